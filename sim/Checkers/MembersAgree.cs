@@ -38,6 +38,7 @@ public sealed class MembersAgree(Func<SimHost, Swim?> swimOf)
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {
+        if (host.IsOtherBuild) _claimed[host.Id] = long.MaxValue;
         if (input is not (NodeInput.Started or NodeInput.Tick
             or NodeInput.Received { Message: Message.Membership })) return;
         if (swimOf(host) is not { } swim) return;

@@ -10,8 +10,8 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// <remarks>Each hash includes all earlier entries, so equal hashes mean equal histories.</remarks>
 public sealed class OneHistory() : ReplicaChecker("one-history", CheckerViews.None)
 {
-    // The hash of each committed op. Op 0 is the empty log.
-    private readonly SortedDictionary<(string Home, int Group), List<ulong>> _histories = [];
+    // The hash of each committed op. Op 0 is the empty log. Null if only nodes of another build committed it.
+    private readonly SortedDictionary<(string Home, int Group), List<ulong?>> _histories = [];
 
     protected override void OnMoved(SimHost host, VsrReplica replica, Outbox<NodeEffect> effects)
     {
@@ -19,6 +19,8 @@ public sealed class OneHistory() : ReplicaChecker("one-history", CheckerViews.No
         if (!_histories.TryGetValue(key, out var history))
             _histories.Add(key, history = [LogPosition.Start.Hash]);
         var log = replica.Log;
+        if (World.Plan.Build is not null)
+            while (history.Count <= log.Base.Op) history.Add(null);
         Require(log.Base.Op < history.Count, () =>
             $"{host.Id} has a state of group {replica.Group} up to op {log.Base.Op}; "
             + $"committed were {history.Count - 1}");
@@ -27,10 +29,10 @@ public sealed class OneHistory() : ReplicaChecker("one-history", CheckerViews.No
         for (long op = history.Count; op <= replica.Commit; op++) history.Add(log.At(op).Hash);
     }
 
-    private void Same(SimHost host, VsrReplica replica, List<ulong> history, long op)
+    private void Same(SimHost host, VsrReplica replica, List<ulong?> history, long op)
     {
-        var known = history[(int)op];
         var found = replica.Log.At(op).Hash;
+        var known = history[(int)op] ??= found;
         Require(found == known, () =>
             $"{host.Id} committed {found:x16} at op {op} of group {replica.Group} in view {replica.View}; "
             + $"{known:x16} was committed there");

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Invocation;
 using Hyperscale.Det.Sim.Mutation;
 using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Versions;
 
 namespace Hyperscale.Det.Sim.Cli;
 
@@ -28,9 +29,22 @@ public static class SimCommands
         };
         foreach (var version in root.Options.OfType<VersionOption>()) version.Action = new ShowVersion();
         var parsed = root.Parse(args);
-        if (parsed.Action is not ParseErrorAction) return parsed.Invoke();
+        if (parsed.Action is not ParseErrorAction) return Invoke(parsed);
         foreach (var error in parsed.Errors) Console.Error.WriteLine(error.Message);
         return Usage;
+    }
+
+    private static int Invoke(ParseResult parsed)
+    {
+        try
+        {
+            return parsed.Invoke(new InvocationConfiguration { EnableDefaultExceptionHandler = false });
+        }
+        catch (Exception e) when (e is MissingBuildException or IOException or UnauthorizedAccessException)
+        {
+            Console.Error.WriteLine(e.Message);
+            return Usage;
+        }
     }
 
     /// <summary>Runs the same command line with a mutated core.</summary>

@@ -2,6 +2,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Versions;
 
 namespace Hyperscale.Det.Sim.Engine;
 
@@ -46,6 +47,18 @@ public sealed record NodePlace(int Index, NodeId Id, NodeRole Role, string Datac
         NodeRole.Manager => new ManagerNode(Id, Datacenter, topology, options.Manager),
         NodeRole.Worker => new WorkerNode(Id, Datacenter, topology, options.Worker with { Cores = Cores }),
         NodeRole.Client => new ClientNode(Id, topology, options.Client),
+        _ => throw new System.Diagnostics.UnreachableException($"unhandled {Role}"),
+    };
+
+    /// <summary>The same node of another build.</summary>
+    public INode CreateNode(CoreBuild build, Topology topology, PlanOptions options) => Role switch
+    {
+        NodeRole.Gate => build.CreateNode(typeof(GateNode), Id, topology, options.Gate),
+        NodeRole.Manager =>
+            build.CreateNode(typeof(ManagerNode), Id, Datacenter, topology, options.Manager),
+        NodeRole.Worker => build.CreateNode(
+            typeof(WorkerNode), Id, Datacenter, topology, options.Worker with { Cores = Cores }),
+        NodeRole.Client => build.CreateNode(typeof(ClientNode), Id, topology, options.Client),
         _ => throw new System.Diagnostics.UnreachableException($"unhandled {Role}"),
     };
 }

@@ -76,9 +76,11 @@ public sealed partial class SimHost
         else _armed = crash;
     }
 
-    /// <summary>Asks the process to stop, as a service manager does.</summary>
+    /// <summary>Asks the process to stop, as a service manager does. The next one may run another
+    /// build.</summary>
     public void AskToStop(PlannedFault.Stop stop)
     {
+        Build = stop.Build;
         if (State != HostState.Running) return;
         _stop = stop;
         Post(new NodeInput.StopAsked(stop.Within));
@@ -197,7 +199,7 @@ public sealed partial class SimHost
         State = HostState.Running;
         Boot = boot;
         Clock.Restart(_world.Now);
-        _node = _world.CreateNode(Place);
+        _node = _world.CreateNode(Place, Build);
         _gate = new DurabilityGate(recovered.LastLsn);
         _busyUntil = _world.Now;
         _world.Checks.OnStarted(this, recovered);

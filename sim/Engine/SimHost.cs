@@ -7,6 +7,7 @@ using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Disk;
 using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Versions;
 
 namespace Hyperscale.Det.Sim.Engine;
 
@@ -35,11 +36,18 @@ public sealed partial class SimHost : ISimLogOwner
     {
         _world = world;
         Place = place;
+        Build = place.Role == NodeRole.Client ? world.Plan.ClientBuild : world.Plan.Build;
         _options = world.Plan.Options.Host;
         _seed = Rng.Draw(world.Plan.Seed, "host", place.Id.Name);
     }
 
     public NodePlace Place { get; }
+
+    /// <summary>The build that its next process runs; null for this one.</summary>
+    public string? Build { get; private set; }
+
+    /// <summary>Whether its process runs another build. Checkers cannot look into such a node.</summary>
+    public bool IsOtherBuild => _node is OtherNode;
 
     public NodeId Id => Place.Id;
 
@@ -167,7 +175,18 @@ public sealed partial class SimHost : ISimLogOwner
     {
         var life = Life;
         _outbox.Clear();
-        var verdict = _node!.Step(input, LocalNow, _outbox);
+        NodeVerdict verdict;
+        try
+        {
+            verdict = _node!.Step(input, LocalNow, _outbox);
+        }
+        catch (UnreadableMessageException) when (IsOfClient(input, out var client))
+        {
+            // A client may be newer than its gate, which then closes the connection.
+            _world.Network.Reset(Place.Index, client);
+            return;
+        }
+
         _world.Checks.OnStep(this, input, verdict, _outbox);
         if (++_steps % _options.InvariantsEvery == 0 || input is NodeInput.Started) _node.CheckInvariants();
         for (var i = 0; i < _outbox.Count; i++)
@@ -180,6 +199,13 @@ public sealed partial class SimHost : ISimLogOwner
         HeldCountMax = Math.Max(HeldCountMax, _gate!.HeldCount);
         if (_armed is { Point: >= CrashPoint.RetryGranted })
             CrashIfArmedFor(_armed.Point, Decision.Fits(_armed.Point, _node, input, verdict, _outbox));
+    }
+
+    private bool IsOfClient(NodeInput input, out int client)
+    {
+        client = 0;
+        return input is NodeInput.Received { From: var from } && _world.TryPlace(from, out client)
+            && _world.Places[client].Role == NodeRole.Client;
     }
 
     private void CarryOut(NodeEffect effect)

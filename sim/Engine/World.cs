@@ -8,6 +8,7 @@ using Hyperscale.Det.Sim.Network;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Processes;
 using Hyperscale.Det.Sim.Targets;
+using Hyperscale.Det.Sim.Versions;
 
 namespace Hyperscale.Det.Sim.Engine;
 
@@ -110,7 +111,7 @@ public sealed class World : INetworkEnds
         {
             simEvent.Fire();
         }
-        catch (Exception e) when (e is not CheckFailedException)
+        catch (Exception e) when (e is not (CheckFailedException or MissingBuildException))
         {
             // A node must not throw, whatever happens in the world. So any exception is a bug.
             throw new CheckFailedException(
@@ -132,7 +133,10 @@ public sealed class World : INetworkEnds
 
     void INetworkEnds.Post(int node, NodeInput input) => _hosts[node].Post(input);
 
-    internal INode CreateNode(NodePlace place) => _createNode(place);
+    /// <param name="build">Another build of core; null for the running one.</param>
+    internal INode CreateNode(NodePlace place, string? build) => build is null
+        ? _createNode(place)
+        : place.CreateNode(CoreBuild.Named(build), Topology, Plan.Options);
 
     internal void OnProcessEnded(SimHost host, CrashExtent extent)
     {

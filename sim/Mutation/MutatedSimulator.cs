@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Runtime.Loader;
 using Hyperscale.Det.Sim.Cli;
+using Hyperscale.Det.Sim.Versions;
 
 namespace Hyperscale.Det.Sim.Mutation;
 
@@ -43,7 +44,7 @@ public sealed class MutatedSimulator
     {
         protected override Assembly? Load(AssemblyName assemblyName)
         {
-            if (assemblyName.Name != MutantCompiler.CoreAssembly) return null;
+            if (assemblyName.Name != CoreCompiler.AssemblyName) return null;
             using var image = new MemoryStream(core);
             return LoadFromStream(image);
         }

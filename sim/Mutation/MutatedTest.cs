@@ -1,6 +1,7 @@
 using System.Collections.ObjectModel;
 using System.Reflection;
 using System.Runtime.Loader;
+using Hyperscale.Det.Sim.Versions;
 
 namespace Hyperscale.Det.Sim.Mutation;
 
@@ -70,7 +71,7 @@ public sealed class MutatedTest(string assembly)
 
         protected override Assembly? Load(AssemblyName assemblyName)
         {
-            if (assemblyName.Name == MutantCompiler.CoreAssembly)
+            if (assemblyName.Name == CoreCompiler.AssemblyName)
                 return LoadFromStream(new MemoryStream(core));
             return _resolver.ResolveAssemblyToPath(assemblyName) is { } path
                 ? LoadFromAssemblyPath(path)

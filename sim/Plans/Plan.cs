@@ -21,6 +21,12 @@ public sealed record Plan(
 {
     public const int FormatVersion = 1;
 
+    /// <summary>The build that gates, managers and workers start with; null for this one.</summary>
+    public string? Build { get; init; }
+
+    /// <summary>The build that clients start with; null for this one.</summary>
+    public string? ClientBuild { get; init; }
+
     /// <summary>The targets of the jobs.</summary>
     public IReadOnlyList<PlannedTarget> Targets { get; init; } = [PlannedTarget.Standard];
 }

@@ -19,7 +19,12 @@ public static class PlanGenerator
             Host = options.Host with { InvariantsEvery = profile.InvariantsEvery },
         };
         var faults = FaultGenerator.Generate(seed, profile, topology, families);
+        var clientBuild = Rng.Stream(seed, "build of clients").Chance(1, 2) ? profile.Build : null;
+        if (profile.Build is { } build)
+            faults = [.. faults, .. UpgradeGenerator.Generate(seed, build, topology, profile.FaultsEnd)];
         var operations = OperationGenerator.Generate(seed, profile, topology);
+        // A client of an older build cannot submit a job that it does not know.
+        if (clientBuild != profile.Build) operations = UpgradeGenerator.WithWebSockets(seed, operations);
         return new Plan(
             Plan.FormatVersion,
             seed,
@@ -32,6 +37,8 @@ public static class PlanGenerator
             operations,
             Overrides: [])
         {
+            Build = profile.Build,
+            ClientBuild = clientBuild,
             Targets = TargetGenerator.Generate(seed, profile, topology),
         };
     }

@@ -108,6 +108,9 @@ public abstract record PlannedFault(Duration At)
     public sealed record Stop(Duration At, string Node, Duration Within, Duration Restart) : PlannedFault(At)
     {
         public override FaultFamily Family => FaultFamily.Stop;
+
+        /// <summary>The build that starts again; null for this one.</summary>
+        public string? Build { get; init; }
     }
 
     /// <summary>Changes the speed of the node's monotonic clock, in thousandths of normal.</summary>

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.Sim.Plans;
 
@@ -54,6 +55,10 @@ public sealed record PlannedJob(
     /// <summary>Numbers of the files that it brings.</summary>
     public IReadOnlyList<int> Files { get; init; } = [];
 
+    /// <summary>Whether its HTTP workflows use a WebSocket. Nodes that speak protocol 4.0 do not know
+    /// them.</summary>
+    public bool UsesWebSocket { get; init; }
+
     /// <summary>Host name of its target.</summary>
     public string Target { get; init; } = PlannedTarget.StandardHost;
 
@@ -71,10 +76,18 @@ public sealed record PlannedJob(
         Thresholds: [],
         [
             .. WorkflowParts.Spread(
-                [.. Workflows.Select((workflow, index) => workflow.ToSpec(index, Target))],
+                [.. Workflows.Select((workflow, index) => WithSteps(workflow.ToSpec(index, Target)))],
                 [.. Workflows.Select(workflow => workflow.Workers)])
                 .Select(workflow => workflow with { Files = [.. Files.Select(PlannedFile.RefOf)] }),
         ]);
+
+    private WorkflowSpec WithSteps(WorkflowSpec workflow)
+    {
+        if (!UsesWebSocket || workflow.Http is not { } http) return workflow;
+        var request = new RequestSpec("GET", TextTemplate.Literal(http.Url), [], null, [], http.Timeout);
+        var step = new StepSpec("socket", request) { WebSocket = new WebSocketSpec(Opens: true, [], null) };
+        return workflow with { Scenario = new ScenarioSpec([step], [], [], Seed: 1) };
+    }
 }
 
 public sealed record PlannedWorkflow(

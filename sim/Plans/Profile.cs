@@ -32,6 +32,10 @@ public sealed record Profile(
     /// <summary>Whether jobs bring files.</summary>
     public bool HasFiles { get; init; }
 
+    /// <summary>The commit that every node starts with, before a rolling upgrade; null for no
+    /// upgrade.</summary>
+    public string? Build { get; init; }
+
     /// <summary>How many steps pass between two checks of a node's invariants.</summary>
     public int InvariantsEvery { get; init; } = 16;
 
@@ -140,7 +144,22 @@ public sealed record Profile(
         HasFiles = true,
     };
 
-    public static IReadOnlyList<Profile> All => [Smoke, Swarm, Liveness, Performance, Users, Files];
+    public static readonly Profile Upgrade = Smoke with
+    {
+        Name = "upgrade",
+        About = "small clusters of an earlier release that are upgraded node by node",
+        Build = "dda7331e",
+    };
+
+    public static readonly Profile Rollback = Smoke with
+    {
+        Name = "rollback",
+        About = "upgrades from a release with the same data format; some nodes go back to it",
+        Build = "9d2adbf8",
+    };
+
+    public static IReadOnlyList<Profile> All =>
+        [Smoke, Swarm, Liveness, Performance, Users, Files, Upgrade, Rollback];
 
     /// <summary>Null if there is no such profile.</summary>
     public static Profile? Named(string name) => All.FirstOrDefault(profile => profile.Name == name);

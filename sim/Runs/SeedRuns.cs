@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Versions;
 
 namespace Hyperscale.Det.Sim.Runs;
 
@@ -27,6 +28,7 @@ public sealed class SeedRuns(Profile profile, int jobs, int twiceEvery)
 
     public SeedReport Run(ulong from, long count)
     {
+        if (profile.Build is { } commit) CoreBuild.Named(commit);
         var started = Stopwatch.GetTimestamp();
         var threads = Enumerable.Range(0, jobs).Select(_ => new Thread(() => Work(from, count))).ToList();
         foreach (var thread in threads) thread.Start();

@@ -1,0 +1,50 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+
+namespace Hyperscale.Det.Sim.Versions;
+
+/// <summary>Compiles sources of core with the options of its project.</summary>
+internal static class CoreCompiler
+{
+    public const string AssemblyName = "Hyperscale.Det.Core";
+
+    private const string ImplicitUsings = """
+        global using System;
+        global using System.Collections.Generic;
+        global using System.IO;
+        global using System.Linq;
+        """;
+
+    private static readonly CSharpParseOptions Parsing = new(LanguageVersion.CSharp14);
+
+    public static SyntaxTree Parse(string path, string text) =>
+        CSharpSyntaxTree.ParseText(text, Parsing, path);
+
+    /// <param name="sources">The text of each file, by path.</param>
+    public static CSharpCompilation Prepare(IEnumerable<KeyValuePair<string, string>> sources) =>
+        CSharpCompilation.Create(
+            AssemblyName,
+            sources.Select(source => Parse(source.Key, source.Value)).Prepend(Parse("", ImplicitUsings)),
+            References(),
+            new CSharpCompilationOptions(
+                OutputKind.DynamicallyLinkedLibrary,
+                optimizationLevel: OptimizationLevel.Release,
+                checkOverflow: true,
+                nullableContextOptions: NullableContextOptions.Annotations,
+                deterministic: true));
+
+    /// <summary>The assembly; null, with the first error, if the sources do not compile.</summary>
+    public static byte[]? Emit(CSharpCompilation compilation, out string fault)
+    {
+        using var image = new MemoryStream();
+        var result = compilation.Emit(image);
+        fault = $"{result.Diagnostics.FirstOrDefault(one => one.Severity == DiagnosticSeverity.Error)}";
+        return result.Success ? image.ToArray() : null;
+    }
+
+    private static IEnumerable<MetadataReference> References() =>
+        ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!)
+        .Split(Path.PathSeparator)
+        .Where(path => Path.GetFileName(path).StartsWith("System.", StringComparison.Ordinal))
+        .Select(path => MetadataReference.CreateFromFile(path));
+}
