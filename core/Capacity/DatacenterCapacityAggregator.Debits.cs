@@ -10,13 +10,13 @@ public sealed partial class DatacenterCapacityAggregator
     public const int DispatchesMax = 100_000;
 
     [NotInFingerprint("follows from _byId")]
-    private readonly SortedDictionary<NodeId, List<Debit>> _debits = [];
+    private readonly SortedMap<NodeId, List<Debit>> _debits = [];
     [NotInFingerprint("follows from _byId")]
     private readonly LaneTable<DatacenterName, long> _debited = new(lanes: 1);
     private readonly LaneTable<SlotPlace, (Debit Debit, int Cores)> _dispatches = new(lanes: 1);
-    private readonly SortedDictionary<NodeId, (long Incarnation, long Revision)> _told = [];
+    private readonly SortedMap<NodeId, (long Incarnation, long Revision)> _told = [];
     private readonly DeadlineQueue<long> _debitDeadlines = new();
-    private readonly SortedDictionary<long, Debit> _byId = [];
+    private readonly SortedMap<long, Debit> _byId = [];
     private long _lastDebit;
     private long _revision;
 

@@ -281,7 +281,7 @@ public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
         public DatacenterName Name { get; } = name;
 
         [field: NotInFingerprint("follows from _managers")]
-        public SortedSet<NodeId> Members { get; } = [];
+        public SortedKeys<NodeId> Members { get; } = [];
 
         public long View { get; set; }
 

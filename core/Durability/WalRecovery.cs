@@ -141,7 +141,7 @@ internal sealed class WalRecovery
     /// <summary>Deletes old snapshots, copied segments and a spare segment of the wrong length.</summary>
     private void DropLeftovers(WriteAheadLog log)
     {
-        var gone = new SortedSet<string>(StringComparer.Ordinal);
+        var gone = new SortedKeys<string>();
         foreach (var command in _plan.Effects)
         {
             if (command is DiskCommand.Rename rename) gone.Add(rename.From);

@@ -23,13 +23,13 @@ internal sealed class FileArrival
     public Instant GiveUpAt { get; set; }
 
     /// <summary>Nodes that said that they do not have it.</summary>
-    public SortedSet<NodeId> MissingAt { get; } = [];
+    public SortedKeys<NodeId> MissingAt { get; } = [];
 
     /// <summary>Nodes that wait for it, with the pieces that they asked for.</summary>
-    public SortedSet<(NodeId Node, long Offset)> Readers { get; } = [];
+    public SortedKeys<(NodeId Node, long Offset)> Readers { get; } = [];
 
     /// <summary>Nodes that want to know when it is on disk.</summary>
-    public SortedSet<NodeId> Offerers { get; } = [];
+    public SortedKeys<NodeId> Offerers { get; } = [];
 
     /// <summary>Asks another node, from the next piece on.</summary>
     public void FetchFrom(int source) => (IsFetched, Source, AskedTo) = (true, source, Next);

@@ -13,8 +13,8 @@ public sealed class FileStore(
     : IMachine<FileInput, FileEffect, FileVerdict>
 {
     // When each file was last used.
-    private readonly SortedDictionary<FileId, Instant> _kept = [];
-    private readonly SortedDictionary<FileId, FileArrival> _arriving = [];
+    private readonly SortedMap<FileId, Instant> _kept = [];
+    private readonly SortedMap<FileId, FileArrival> _arriving = [];
     private readonly DeadlineQueue<FileId> _deadlines = new();
     private long _bytes;
     private int _reads;
@@ -315,7 +315,7 @@ public sealed class FileStore(
     private bool MakeRoom(long bytes, Instant now, Outbox<FileEffect> outbox)
     {
         if (HasRoom(bytes)) return true;
-        var open = new SortedSet<FileId>(needed());
+        var open = new SortedKeys<FileId>(needed());
         var unused = _kept
             .Where(kept => kept.Value + FileConfig.UnusedTerm <= now && !open.Contains(kept.Key))
             .OrderBy(kept => kept.Value).Select(kept => kept.Key).ToList();

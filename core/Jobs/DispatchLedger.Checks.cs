@@ -9,7 +9,7 @@ public sealed partial class DispatchLedger
     {
         var ready = 0;
         var reserved = 0;
-        var loads = new SortedDictionary<NodeId, (int Cores, int Attempts)>();
+        var loads = new SortedMap<NodeId, (int Cores, int Attempts)>();
         foreach (var slot in _slots.Values)
         {
             Invariant.Holds(PlaceOf(slot.Key)?.Held == slot);

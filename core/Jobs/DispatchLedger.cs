@@ -19,16 +19,16 @@ public sealed partial class DispatchLedger(int closedMax = DispatchLedger.Closed
     /// workflow gets an equal part.</summary>
     public const int SlotOutputBytesMax = 2 * 1024 * 1024;
 
-    private readonly SortedDictionary<JobId, JobRecord> _jobs = [];
-    private readonly SortedDictionary<SlotKey, SlotRecord> _slots = [];
+    private readonly SortedMap<JobId, JobRecord> _jobs = [];
+    private readonly SortedMap<SlotKey, SlotRecord> _slots = [];
     [NotInFingerprint("follows from _jobs")]
-    private readonly SortedDictionary<long, (JobId Job, int Slot)> _closed = [];
+    private readonly SortedMap<long, (JobId Job, int Slot)> _closed = [];
     [NotInFingerprint("follows from _slots")]
-    private readonly SortedDictionary<(WallTime, SlotKey), SlotRecord> _reserved = [];
+    private readonly SortedMap<(WallTime, SlotKey), SlotRecord> _reserved = [];
     [NotInFingerprint("follows from _slots")]
-    private readonly SortedDictionary<long, ReadyWorkflow> _ready = [];
+    private readonly SortedMap<long, ReadyWorkflow> _ready = [];
     [NotInFingerprint("follows from _slots")]
-    private readonly SortedDictionary<NodeId, WorkerLoad> _loads = [];
+    private readonly SortedMap<NodeId, WorkerLoad> _loads = [];
     [NotInFingerprint("a setting")]
     private readonly int _closedMax = closedMax;
     private ManagerIdempotencyLedger _keys = new();

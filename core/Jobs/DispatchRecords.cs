@@ -232,7 +232,7 @@ internal sealed class JobRecord(long fence, NodeId gate)
 
     public NodeId Gate { get; set; } = gate;
 
-    public SortedDictionary<int, PlaceRecord> Places { get; } = [];
+    public SortedMap<int, PlaceRecord> Places { get; } = [];
 }
 
 /// <summary>Live attempts of a worker, and their cores.</summary>
@@ -240,5 +240,5 @@ internal sealed class WorkerLoad
 {
     public int Cores { get; set; }
 
-    public SortedSet<AttemptKey> Attempts { get; } = [];
+    public SortedKeys<AttemptKey> Attempts { get; } = [];
 }

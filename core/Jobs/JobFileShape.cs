@@ -1,4 +1,5 @@
 using System.Text;
+using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs;
 
@@ -7,11 +8,11 @@ namespace Hyperscale.Det.Jobs;
 /// allows what the reader allows.</remarks>
 public sealed class JobFileShape
 {
-    private readonly SortedDictionary<string, JobFileShape> _fields = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, int> _required = new(StringComparer.Ordinal);
+    private readonly SortedMap<string, JobFileShape> _fields = [];
+    private readonly SortedMap<string, int> _required = [];
     private readonly List<string> _known = [];
     private readonly List<string> _choices = [];
-    private readonly SortedDictionary<JobFileTypes, (decimal Min, decimal Max)> _ranges = [];
+    private readonly SortedMap<JobFileTypes, (decimal Min, decimal Max)> _ranges = [];
     private int _opened;
 
     public JobFileTypes Types { get; private set; }

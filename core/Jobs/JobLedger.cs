@@ -22,11 +22,11 @@ public sealed partial class JobLedger(
     /// <summary>64 MiB.</summary>
     public const long EndedBytesPerGroupDefault = 64 * 1024 * 1024;
 
-    private readonly SortedDictionary<int, GroupState> _groups = [];
+    private readonly SortedMap<int, GroupState> _groups = [];
 
     // How many workflows of open jobs use each file.
     [NotInFingerprint("follows from _groups")]
-    private readonly SortedDictionary<FileId, int> _liveFiles = [];
+    private readonly SortedMap<FileId, int> _liveFiles = [];
 
     [field: NotInFingerprint("follows from _groups")]
     public int Count { get; private set; }

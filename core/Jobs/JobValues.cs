@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.Jobs;
@@ -20,7 +21,7 @@ internal sealed record JobValues(
 
     public static JobValues Read(JsonFields job, TargetPlaceholder target)
     {
-        var names = new SortedSet<string>(BuiltIn, StringComparer.Ordinal) { "TARGET" };
+        var names = new SortedKeys<string>(BuiltIn) { "TARGET" };
         return new JobValues(
             job.Find("variables") is { } variables
                 ? [.. Named(variables, "an object of names and their values", names, at => Source(at, target))
@@ -41,7 +42,7 @@ internal sealed record JobValues(
         && name.All(c => char.IsLetterOrDigit(c) || c is '_' or '-');
 
     private static List<(string Name, T Value)> Named<T>(
-        JsonValue block, string allowed, SortedSet<string> names, Func<JsonValue, T?> read)
+        JsonValue block, string allowed, SortedKeys<string> names, Func<JsonValue, T?> read)
         where T : class
     {
         if (block.AnyFields(allowed) is not { } fields) return [];

@@ -1,11 +1,12 @@
 using System.Text.Json;
+using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs;
 
 /// <summary>The fields of a JSON object. Null counts as absent.</summary>
 internal sealed class JsonFields
 {
-    private readonly SortedDictionary<string, JsonValue> _fields = new(StringComparer.Ordinal);
+    private readonly SortedMap<string, JsonValue> _fields = [];
     private readonly List<(string Name, JsonValue Value)> _inOrder = [];
     private readonly string _path;
     private readonly JobFileFindings _findings;

@@ -137,7 +137,7 @@ public sealed record RunStats(
     // the merge order.
     private static List<ErrorCount> MergeKinds(IReadOnlyList<ErrorCount> a, IReadOnlyList<ErrorCount> b)
     {
-        var sums = new SortedDictionary<string, long>(StringComparer.Ordinal);
+        var sums = new SortedMap<string, long>();
         foreach (var kind in a.Concat(b)) Add(sums, kind.Kind, kind.Count);
         if (sums.Count > JobLimits.ErrorKindsMax)
         {
@@ -153,7 +153,7 @@ public sealed record RunStats(
     }
 
     // Sums of invalid counts could overflow, so they stop at the maximum.
-    private static void Add(SortedDictionary<string, long> sums, string kind, long count)
+    private static void Add(SortedMap<string, long> sums, string kind, long count)
     {
         var sum = sums.GetValueOrDefault(kind);
         sums[kind] = sum + Math.Min(count, long.MaxValue - sum);

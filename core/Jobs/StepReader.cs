@@ -16,7 +16,7 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
         ["status", "text", "latency", .. Sources, "is", "contains"];
 
     private static readonly Duration LongestThink = Duration.FromSeconds(JobLimits.DurationSecondsMax);
-    private readonly SortedSet<string> _names = new(StringComparer.Ordinal);
+    private readonly SortedKeys<string> _names = [];
 
     public StepSpec? Read(JsonValue at)
     {

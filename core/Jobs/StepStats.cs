@@ -82,7 +82,7 @@ internal static class NamedSums
     {
         if (b.Count == 0 && a.Count <= countMax) return a;
         if (a.Count == 0 && b.Count <= countMax) return b;
-        var places = new SortedDictionary<string, int>(StringComparer.Ordinal);
+        var places = new SortedMap<string, int>();
         var sums = new List<T>();
         foreach (var item in a.Concat(b)) Add(item);
         if (sums.Count <= countMax) return sums;

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.Jobs;
@@ -7,14 +8,13 @@ namespace Hyperscale.Det.Jobs;
 /// <c>data</c> and <c>steps</c> they stay as written.</param>
 internal sealed class TemplateReader(JobValues values, TargetPlaceholder target, bool isTemplated)
 {
-    private readonly SortedSet<string> _known = new(
-        [.. JobValues.BuiltIn, .. values.Variables.Select(variable => variable.Name)],
-        StringComparer.Ordinal);
+    private readonly SortedKeys<string> _known = new(
+        [.. JobValues.BuiltIn, .. values.Variables.Select(variable => variable.Name)]);
 
-    private readonly SortedSet<string> _tables = new(
-        values.Data.Select(data => data.Name), StringComparer.Ordinal);
+    private readonly SortedKeys<string> _tables = new(
+        values.Data.Select(data => data.Name));
 
-    private readonly SortedSet<string> _used = new(StringComparer.Ordinal);
+    private readonly SortedKeys<string> _used = [];
 
     /// <summary>The variables that any text used.</summary>
     public IReadOnlyList<VariableSpec> UsedVariables =>

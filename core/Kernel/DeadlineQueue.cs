@@ -6,8 +6,8 @@ public sealed class DeadlineQueue<TKey>
     where TKey : IComparable<TKey>, IEquatable<TKey>
 {
     [NotInFingerprint("follows from _byTime")]
-    private readonly SortedDictionary<TKey, Instant> _byKey = [];
-    private readonly SortedSet<(Instant At, TKey Key)> _byTime = [];
+    private readonly SortedMap<TKey, Instant> _byKey = [];
+    private readonly SortedKeys<(Instant At, TKey Key)> _byTime = [];
 
     public int Count => _byKey.Count;
 
@@ -18,12 +18,21 @@ public sealed class DeadlineQueue<TKey>
     /// <summary>Sets or replaces the key's deadline; <see cref="Instant.Never"/> removes it.</summary>
     public void Set(TKey key, Instant at)
     {
-        if (_byKey.TryGetValue(key, out var before) && before == at) return;
-        Remove(key);
-        if (at == Instant.Never) return;
-        _byKey.Add(key, at);
+        if (at == Instant.Never)
+        {
+            Remove(key);
+            return;
+        }
+
+        if (_byKey.TryGetValue(key, out var before))
+        {
+            if (before == at) return;
+            _byTime.Remove((before, key));
+        }
+
+        _byKey[key] = at;
         _byTime.Add((at, key));
-        NextDeadline = Instant.Sooner(NextDeadline, at);
+        NextDeadline = _byTime.Min.At;
     }
 
     public bool Remove(TKey key)

@@ -17,6 +17,11 @@ public static class Invariant
         [CallerMemberName] string member = "",
         [CallerLineNumber] int line = 0)
     {
-        if (!condition) throw new InvariantViolationException(expression, member, line);
+        if (!condition) Fail(expression, member, line);
     }
+
+    // A method of its own, so that Holds is inlined as one branch.
+    [DoesNotReturn]
+    private static void Fail(string expression, string member, int line) =>
+        throw new InvariantViolationException(expression, member, line);
 }

@@ -15,9 +15,13 @@ public readonly record struct NodeId : IComparable<NodeId>, IHashed
     /// <inheritdoc/>
     public ulong Hash => Rng.Mix(Rng.HashText(Name));
 
-    public static bool IsValid(string? name) =>
-        name is { Length: > 0 and <= LengthMax }
-        && name.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '-' or '_' or '.' or '/');
+    public static bool IsValid(string? name)
+    {
+        if (name is not { Length: > 0 and <= LengthMax }) return false;
+        foreach (var c in name)
+            if (c is not (>= 'a' and <= 'z' or >= '0' and <= '9' or '-' or '_' or '.' or '/')) return false;
+        return true;
+    }
 
     /// <exception cref="ArgumentException">The name is invalid. Check outside input with
     /// <see cref="IsValid"/> first.</exception>

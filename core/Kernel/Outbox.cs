@@ -12,6 +12,8 @@ public sealed class Outbox<TEffect>
 
     public TEffect this[int index] => _effects[index];
 
+    public List<TEffect>.Enumerator GetEnumerator() => _effects.GetEnumerator();
+
     public void Emit(TEffect effect) => _effects.Add(effect);
 
     public void Clear() => _effects.Clear();

@@ -7,9 +7,9 @@ namespace Hyperscale.Det.Membership;
 /// <remarks>There is at most one for each member.</remarks>
 public sealed class Gossip
 {
-    private readonly SortedDictionary<NodeId, (MemberUpdate Update, int Told)> _news = [];
+    private readonly SortedMap<NodeId, (MemberUpdate Update, int Told)> _news = [];
     [NotInFingerprint("follows from _news")]
-    private readonly SortedSet<(int Told, NodeId Node)> _leastTold = [];
+    private readonly SortedKeys<(int Told, NodeId Node)> _leastTold = [];
 
     public int Count => _news.Count;
 

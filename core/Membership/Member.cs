@@ -7,7 +7,7 @@ internal sealed class Member(NodeId node)
 {
     private static readonly Duration RttMax = Duration.FromSeconds(10);
 
-    private readonly SortedSet<NodeId> _accusers = [];
+    private readonly SortedKeys<NodeId> _accusers = [];
     private Duration _deviation;
 
     public NodeId Node { get; } = node;

@@ -176,10 +176,10 @@ public sealed partial class Swim
         public bool IsIndirect { get; set; }
 
         /// <summary>Members that were asked to probe.</summary>
-        public SortedSet<NodeId> Asked { get; } = [];
+        public SortedKeys<NodeId> Asked { get; } = [];
 
         /// <summary>Those of them that have not reported anything.</summary>
-        public SortedSet<NodeId> Silent { get; } = [];
+        public SortedKeys<NodeId> Silent { get; } = [];
 
         public void AddTo(ref Fingerprint fingerprint)
         {

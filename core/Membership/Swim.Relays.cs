@@ -8,7 +8,7 @@ public sealed partial class Swim
     /// <summary>Limit for open probes on request.</summary>
     public const int RelaysMax = 256;
 
-    private readonly SortedDictionary<long, Relay> _relays = [];
+    private readonly SortedMap<long, Relay> _relays = [];
     private readonly DeadlineQueue<long> _relayDeadlines = new();
 
     private SwimVerdict OnPingRequest(

@@ -13,7 +13,7 @@ public sealed partial class Swim : IMachine<SwimInput, SwimEffect, SwimVerdict>
     public const int HealthMax = 8;
 
     private readonly SwimConfig _config;
-    private readonly SortedDictionary<NodeId, Member> _members = [];
+    private readonly SortedMap<NodeId, Member> _members = [];
     private readonly DeadlineQueue<NodeId> _suspicions = new();
     private readonly Gossip _gossip = new();
     private Rng _rng = new(0);

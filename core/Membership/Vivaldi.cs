@@ -46,7 +46,7 @@ public sealed class Vivaldi
 
     private static readonly Duration RttMax = Duration.FromSeconds(10);
 
-    private readonly SortedDictionary<NodeId, List<long>> _lastRtts = [];
+    private readonly SortedMap<NodeId, List<long>> _lastRtts = [];
     private readonly double[] _axes = new double[NetworkCoordinate.Dimensions];
     private readonly double[] _adjustments = new double[AdjustmentWindow];
     private readonly Rng _rng;

@@ -14,9 +14,9 @@ public sealed class ClientNode(NodeId id, Topology topology, ClientConfig config
     /// <summary>How often the backoff can double: up to a million times the shortest one.</summary>
     private const int DoublingsMax = 20;
 
-    private readonly SortedDictionary<long, PendingRequest> _pending = [];
+    private readonly SortedMap<long, PendingRequest> _pending = [];
     [NotInFingerprint("follows from _pending")]
-    private readonly SortedDictionary<long, long> _requestOfCall = [];
+    private readonly SortedMap<long, long> _requestOfCall = [];
     private readonly DeadlineQueue<long> _deadlines = new();
     private Rng _rng = new(0);
     private long _nextCallId;

@@ -54,7 +54,7 @@ internal sealed class NodeFiles(
     {
         var outbox = new Outbox<FileEffect>();
         var verdict = _store.Step(input, turn.Now, outbox);
-        foreach (var effect in outbox.Effects)
+        foreach (var effect in outbox)
         {
             if (effect is FileEffect.Send send) turn.Send(send.To, new Message.OfFile(send.Message));
             else if (effect is FileEffect.Settle settled) onSettled(settled, turn);

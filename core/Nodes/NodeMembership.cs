@@ -15,7 +15,7 @@ internal sealed class NodeMembership(NodeId self, IReadOnlyList<NodeId> members,
     private readonly HealthPiggyback _health = new(self, members.Count);
 
     // Members that last reported high pressure.
-    private readonly SortedSet<NodeId> _pressed = [];
+    private readonly SortedKeys<NodeId> _pressed = [];
     private StateVersion _version;
     private NodeReading? _last;
 
@@ -105,7 +105,7 @@ internal sealed class NodeMembership(NodeId self, IReadOnlyList<NodeId> members,
     {
         _fromSwim.Clear();
         var verdict = _swim.Step(input, turn.Now, _fromSwim);
-        foreach (var effect in _fromSwim.Effects) Route(effect, turn);
+        foreach (var effect in _fromSwim) Route(effect, turn);
         return verdict;
     }
 

@@ -32,7 +32,7 @@ internal sealed class NodeReplicas(LedgerReplicas replicas, int snapshotEveryRec
     private readonly Outbox<ReplicaEffect> _effects = new();
 
     // The groups that this node leads, with the view. The view is the fence of its commands.
-    private readonly SortedDictionary<int, long> _led = [];
+    private readonly SortedMap<int, long> _led = [];
     private bool _isSnapshotStoring;
     private bool _isLeadershipNews;
 
@@ -189,7 +189,7 @@ internal sealed class NodeReplicas(LedgerReplicas replicas, int snapshotEveryRec
     public void TakeSnapshot(IReplicatedState state, Turn turn)
     {
         if (_isSnapshotStoring || !replicas.IsSnapshotDue(snapshotEveryRecords)) return;
-        var states = new SortedDictionary<int, ReadOnlyMemory<byte>>();
+        var states = new SortedMap<int, ReadOnlyMemory<byte>>();
         foreach (var replica in replicas.Groups) states.Add(replica.Group, state.StateOf(replica.Group));
         if (Step(new ReplicaInput.StateCaptured(states), turn) == ReplicaVerdict.TooLarge)
             turn.Tell(new TelemetryEvent.SnapshotTooLarge(

@@ -11,7 +11,7 @@ internal sealed class PeerReleases
     // The minor version of the protocol that knows WebSockets, and load tools that judge their own load.
     private const int Newest = 1;
 
-    private readonly SortedDictionary<NodeId, int> _minors = [];
+    private readonly SortedMap<NodeId, int> _minors = [];
 
     private NodeId? AnyOlder => _minors.Where(release => release.Value < Newest)
         .Select(release => (NodeId?)release.Key).FirstOrDefault();

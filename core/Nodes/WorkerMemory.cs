@@ -8,7 +8,7 @@ namespace Hyperscale.Det.Nodes;
 internal sealed class WorkerMemory(int attemptsMax)
 {
     [NotInFingerprint("follows from _attemptOrder")]
-    private readonly SortedSet<AttemptKey> _attempts = [];
+    private readonly SortedKeys<AttemptKey> _attempts = [];
     private readonly Queue<AttemptKey> _attemptOrder = new();
 
     public bool Knows(AttemptKey attempt) => _attempts.Contains(attempt);

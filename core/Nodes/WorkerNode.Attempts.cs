@@ -13,8 +13,8 @@ public sealed partial class WorkerNode
     /// <summary>An attempt's progress is reported at most this often.</summary>
     private static readonly Duration ProgressInterval = Duration.FromMilliseconds(500);
 
-    private readonly SortedDictionary<AttemptKey, Workload> _running = [];
-    private readonly SortedDictionary<AttemptKey, Message.AttemptFinished> _finished = [];
+    private readonly SortedMap<AttemptKey, Workload> _running = [];
+    private readonly SortedMap<AttemptKey, Message.AttemptFinished> _finished = [];
 
     // When a workload counts as hung, or, if it is stopping, when to kill it.
     private readonly DeadlineQueue<AttemptKey> _stopAt = new();

@@ -13,7 +13,7 @@ public sealed partial class WorkerNode
     private readonly NodeFiles _files;
 
     // Attempts that have not started, with the files that are missing.
-    private readonly SortedDictionary<AttemptKey, SortedSet<FileId>> _awaited = [];
+    private readonly SortedMap<AttemptKey, SortedKeys<FileId>> _awaited = [];
 
     private Turn Turn => new(_now, _outbox);
 
@@ -24,7 +24,7 @@ public sealed partial class WorkerNode
     /// <param name="manager">Who is asked for them first.</param>
     private void Prepare(AttemptKey attempt, WorkflowSpec workflow, NodeId manager)
     {
-        var missing = new SortedSet<FileId>(
+        var missing = new SortedKeys<FileId>(
             workflow.Files.Select(file => file.Id).Where(file => !_files.Has(file, _now)));
         if (missing.Count == 0)
         {

@@ -59,7 +59,7 @@ public sealed partial class WorkerNode
     {
         _fromGuard.Clear();
         workload.Guard!.Step(input, _now, _fromGuard);
-        foreach (var effect in _fromGuard.Effects) Route(attempt, workload, effect);
+        foreach (var effect in _fromGuard) Route(attempt, workload, effect);
     }
 
     private void ShowEnd(AttemptKey attempt, Workload workload, TreeEnd? end)

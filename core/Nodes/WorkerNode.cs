@@ -24,7 +24,7 @@ public sealed partial class WorkerNode : INode
     private readonly int _knownMax;
     private readonly DatacenterTopology _datacenter;
     private readonly WorkerMemory _memory = new(RememberedAttemptsMax);
-    private readonly SortedDictionary<long, Instant> _heartbeats = [];
+    private readonly SortedMap<long, Instant> _heartbeats = [];
     private readonly NodeDrain _drain = new();
 
     // The manager that last answered a heartbeat. It gets the outcomes.

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Replication;
@@ -8,8 +9,8 @@ namespace Hyperscale.Det.Replication;
 /// must not take part, because the restored ones do not remember what they acknowledged later.</remarks>
 public sealed class LedgerCopies
 {
-    private readonly SortedDictionary<int, VsrDurable> _newest = [];
-    private readonly SortedSet<int> _lost = [];
+    private readonly SortedMap<int, VsrDurable> _newest = [];
+    private readonly SortedKeys<int> _lost = [];
 
     /// <summary>The groups that have any data.</summary>
     public IReadOnlyCollection<int> Groups => _newest.Keys;
@@ -57,7 +58,7 @@ public sealed class LedgerCopies
     }
 
     /// <summary>The replicas of a node's log; null if a record does not match the earlier ones.</summary>
-    internal static SortedDictionary<int, VsrDurable>? Read(
+    internal static SortedMap<int, VsrDurable>? Read(
         ReadOnlyMemory<byte> snapshot, IEnumerable<ReadOnlyMemory<byte>> records)
     {
         if (ReplicaSnapshot.Decode(snapshot.Span) is not { } replicas) return null;

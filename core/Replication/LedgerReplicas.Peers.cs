@@ -12,7 +12,7 @@ public sealed partial class LedgerReplicas
     private ReplicaVerdict OnHeartbeat(
         ReplicaInput.HeartbeatReceived heartbeat, Instant now, Outbox<ReplicaEffect> outbox)
     {
-        if (!_peers.Nodes.Contains(heartbeat.From)) return ReplicaVerdict.NotMember;
+        if (!_peers.Contains(heartbeat.From)) return ReplicaVerdict.NotMember;
         Hear(heartbeat.From, now, outbox);
         if (_peers.Note(heartbeat.From, heartbeat.IsDiskFull, heartbeat.IsDraining))
             Suspect(heartbeat.From, IsPassedOver(heartbeat.From), now, outbox);
@@ -30,7 +30,7 @@ public sealed partial class LedgerReplicas
     private ReplicaVerdict OnHeartbeatAnswered(
         ReplicaInput.HeartbeatAnswered answered, Instant now, Outbox<ReplicaEffect> outbox)
     {
-        if (!_peers.Nodes.Contains(answered.From)) return ReplicaVerdict.NotMember;
+        if (!_peers.Contains(answered.From)) return ReplicaVerdict.NotMember;
         Hear(answered.From, now, outbox);
         var verdict = _peers.Support(answered.From, answered.Sequence, answered.Following);
         if (verdict != ReplicaVerdict.Accepted) return verdict;
@@ -51,7 +51,7 @@ public sealed partial class LedgerReplicas
     private ReplicaVerdict OnSuspected(
         ReplicaInput.Suspected suspected, Instant now, Outbox<ReplicaEffect> outbox)
     {
-        if (!_peers.Nodes.Contains(suspected.Node)) return ReplicaVerdict.NotMember;
+        if (!_peers.Contains(suspected.Node)) return ReplicaVerdict.NotMember;
         _peers.Judge(suspected.Node, suspected.IsSuspect);
         SuspectSilent(now, outbox);
         return ReplicaVerdict.Accepted;

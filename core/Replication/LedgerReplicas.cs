@@ -19,9 +19,9 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
     /// <summary>Messages of groups are sent together up to about this many bytes.</summary>
     private const int BatchBytesMax = 1024 * 1024;
 
-    private readonly SortedDictionary<int, VsrReplica> _replicas = [];
+    private readonly SortedMap<int, VsrReplica> _replicas = [];
     [NotInFingerprint("a setting")]
-    private readonly SortedDictionary<int, IReadOnlyList<NodeId>> _members = [];
+    private readonly SortedMap<int, IReadOnlyList<NodeId>> _members = [];
     private readonly NodeId _self;
     private readonly ReplicaPeers _peers;
     [NotInFingerprint("follows from _replicas")]
@@ -33,7 +33,7 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
     private readonly DeadlineQueue<int> _deadlines = new();
     private readonly Outbox<VsrEffect> _fromGroup = new();
     [NotInFingerprint("only used within a step")]
-    private readonly SortedDictionary<(NodeId To, bool AfterPersist), List<GroupMessage>> _sends = [];
+    private readonly SortedMap<(NodeId To, bool AfterPersist), List<GroupMessage>> _sends = [];
     [NotInFingerprint("only used within a step")]
     private readonly FieldWriter _writer = new();
 
@@ -176,7 +176,7 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
 
     /// <summary>Rebuilds the replicas from the snapshot and the records. Null if they do not match, or name a
     /// group of other nodes.</summary>
-    private SortedDictionary<int, VsrDurable>? DurableOf(ReplicaInput.Recovered recovered)
+    private SortedMap<int, VsrDurable>? DurableOf(ReplicaInput.Recovered recovered)
     {
         var durables = LedgerCopies.Read(recovered.Snapshot, recovered.Records);
         return durables?.Keys.All(_replicas.ContainsKey) == true ? durables : null;
@@ -200,7 +200,7 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
     private ReplicaVerdict OnReceived(
         ReplicaInput.Received received, Instant now, Outbox<ReplicaEffect> outbox)
     {
-        if (!_peers.Nodes.Contains(received.From)) return ReplicaVerdict.NotMember;
+        if (!_peers.Contains(received.From)) return ReplicaVerdict.NotMember;
         Hear(received.From, now, outbox);
         var verdict = ReplicaVerdict.Accepted;
         foreach (var (group, message) in received.Messages)
@@ -217,7 +217,7 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
     {
         Invariant.Holds(persisted.Lsn >= PersistedLsn && persisted.Lsn <= AppendedLsn);
         PersistedLsn = persisted.Lsn;
-        var touched = new SortedSet<int>();
+        var touched = new SortedKeys<int>();
         while (_inFlight.TryPeek(out var append) && append.Lsn <= persisted.Lsn)
         {
             _inFlight.Dequeue();
@@ -251,7 +251,7 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
         var replica = _byGroup[group]!;
         _fromGroup.Clear();
         var verdict = replica.Step(input, now, _fromGroup);
-        foreach (var effect in _fromGroup.Effects) Route(group, effect, now, outbox);
+        foreach (var effect in _fromGroup) Route(group, effect, now, outbox);
         _deadlines.Set(group, replica.NextDeadline);
         return verdict;
     }

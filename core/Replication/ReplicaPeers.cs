@@ -29,8 +29,8 @@ internal sealed class ReplicaPeers
     /// <summary>How many sent heartbeats are remembered.</summary>
     private const int HeartbeatsMax = 64;
 
-    private readonly SortedDictionary<NodeId, Peer> _peers = [];
-    private readonly Queue<(long Sequence, Instant At)> _sent = new();
+    private readonly SortedMap<NodeId, Peer> _peers = [];
+    private readonly SortedMap<long, Instant> _sent = [];
     private readonly ReplicaTimes _times;
     private long _sequence;
     private Instant _heartbeatAt = Instant.Never;
@@ -42,6 +42,8 @@ internal sealed class ReplicaPeers
     }
 
     public IReadOnlyCollection<NodeId> Nodes => _peers.Keys;
+
+    public bool Contains(NodeId node) => _peers.ContainsKey(node);
 
     public Instant NextDeadline
     {
@@ -78,8 +80,8 @@ internal sealed class ReplicaPeers
         if (_heartbeatAt > now) return false;
         sequence = ++_sequence;
         _heartbeatAt = now + _times.HeartbeatInterval;
-        _sent.Enqueue((sequence, now));
-        if (_sent.Count > HeartbeatsMax) _sent.Dequeue();
+        _sent.Add(sequence, now);
+        if (_sent.Count > HeartbeatsMax) _sent.Remove(_sent.KeyMin);
         return true;
     }
 
@@ -119,11 +121,10 @@ internal sealed class ReplicaPeers
     /// <summary>Records how long the peer follows this node in its groups.</summary>
     public ReplicaVerdict Support(NodeId from, long sequence, IReadOnlyList<FollowedView> following)
     {
-        var sent = _sent.FirstOrDefault(heartbeat => heartbeat.Sequence == sequence);
-        if (sent.Sequence != sequence || sequence == 0) return ReplicaVerdict.Unexpected;
+        if (!_sent.TryGetValue(sequence, out var sentAt)) return ReplicaVerdict.Unexpected;
         var peer = _peers[from];
-        if (sent.At < peer.SupportedAt) return ReplicaVerdict.Stale;
-        peer.SupportedAt = sent.At;
+        if (sentAt < peer.SupportedAt) return ReplicaVerdict.Stale;
+        peer.SupportedAt = sentAt;
         peer.Following = following;
         return ReplicaVerdict.Accepted;
     }

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Replication;
@@ -21,9 +22,9 @@ public static class ReplicaSnapshot
     }
 
     /// <summary>Decodes the replicas; null if the bytes are invalid.</summary>
-    public static SortedDictionary<int, VsrDurable>? Decode(ReadOnlySpan<byte> snapshot)
+    public static SortedMap<int, VsrDurable>? Decode(ReadOnlySpan<byte> snapshot)
     {
-        var durables = new SortedDictionary<int, VsrDurable>();
+        var durables = new SortedMap<int, VsrDurable>();
         var reader = new FieldReader(snapshot);
         while (reader.Next(out var field))
         {

@@ -58,7 +58,7 @@ public sealed class VsrDurable
 
     public VsrLog Log { get; private set; } = new(LogPosition.Start, new WallTime(0));
 
-    public SortedDictionary<int, long> PeerIncarnations { get; } = [];
+    public SortedMap<int, long> PeerIncarnations { get; } = [];
 
     public VsrDurable()
     {

@@ -7,8 +7,8 @@ namespace Hyperscale.Det.Replication;
 // an earlier incarnation do not count (Michael et al., DISC 2017).
 public sealed partial class VsrReplica
 {
-    private readonly SortedDictionary<int, VsrMessage.RecoveryResponse> _recoveries = [];
-    private readonly SortedDictionary<int, StateAt> _captures = [];
+    private readonly SortedMap<int, VsrMessage.RecoveryResponse> _recoveries = [];
+    private readonly SortedMap<int, StateAt> _captures = [];
     private Transfer? _transfer;
     private ulong _nonce;
 

@@ -8,8 +8,8 @@ public sealed partial class VsrReplica
 {
     private const int EscalationsMax = 3;
 
-    private readonly SortedSet<int> _exits = [];
-    private readonly SortedDictionary<int, VsrMessage.DoViewChange> _votes = [];
+    private readonly SortedKeys<int> _exits = [];
+    private readonly SortedMap<int, VsrMessage.DoViewChange> _votes = [];
     private bool _wantsExit;
 
     private void AddViewChangeTo(ref Fingerprint fingerprint)

@@ -13,9 +13,9 @@ namespace Hyperscale.Det.Replication;
 /// Revisited" (2012).</remarks>
 public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, VsrEffect, VsrVerdict>
 {
-    private readonly SortedSet<int> _suspects = [];
+    private readonly SortedKeys<int> _suspects = [];
     private readonly Queue<(long Record, long Op)> _appends = new();
-    private SortedDictionary<int, long> _peerIncarnations = [];
+    private SortedMap<int, long> _peerIncarnations = [];
     private VsrLog _log = new(LogPosition.Start, new WallTime(0));
     private Rng _rng = new(0);
     private long _records;

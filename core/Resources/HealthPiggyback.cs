@@ -76,7 +76,7 @@ public sealed class HealthPiggyback(NodeId self, int membersMax)
     private readonly NodeHealthTracker<HealthRecord> _members = new(Staleness, membersMax);
 
     // When each member's record was last sent. A new one is sent first, once.
-    private readonly SortedDictionary<NodeId, long> _toldIn = [];
+    private readonly SortedMap<NodeId, long> _toldIn = [];
     private long _turn;
 
     /// <summary>Updates this node's own health.</summary>

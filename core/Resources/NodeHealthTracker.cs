@@ -25,7 +25,7 @@ public enum TrackerVerdict : byte
 public sealed class NodeHealthTracker<T>(Duration staleness, int nodesMax)
     where T : class
 {
-    private readonly SortedDictionary<NodeId, Known> _known = [];
+    private readonly SortedMap<NodeId, Known> _known = [];
 
     public int Count => _known.Count;
 

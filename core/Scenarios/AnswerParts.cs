@@ -1,12 +1,13 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Scenarios;
 
 /// <summary>Finds parts of answers, with the regular expressions of a scenario ready.</summary>
 public sealed class AnswerParts
 {
-    private readonly SortedDictionary<string, Regex> _patterns = new(StringComparer.Ordinal);
+    private readonly SortedMap<string, Regex> _patterns = [];
 
     /// <summary>Null if the answer has no such part.</summary>
     public string? Find(AnswerSource source, in AnswerView answer) => source switch

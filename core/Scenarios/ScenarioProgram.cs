@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
+using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Scenarios;
 
 /// <summary>A scenario in which every value has a number, so that users need not look names up.</summary>
 public sealed class ScenarioProgram
 {
-    private readonly SortedDictionary<string, int> _slots = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, string> _constants = new(StringComparer.Ordinal);
+    private readonly SortedMap<string, int> _slots = [];
+    private readonly SortedMap<string, string> _constants = [];
 
     public ScenarioProgram(ScenarioSpec scenario)
     {

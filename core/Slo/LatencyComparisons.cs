@@ -38,7 +38,7 @@ public sealed class LatencyComparisons(SloConfig config)
     // How many requests of a datacenter keep their jobs' targets.
     private const int RequestsMax = 1000;
 
-    private readonly SortedDictionary<string, Known> _known = new(StringComparer.Ordinal);
+    private readonly SortedMap<string, Known> _known = [];
 
     /// <summary>Takes the latencies of a datacenter. Returns the targets that became slow for it, or
     /// recovered.</summary>
@@ -134,7 +134,7 @@ public sealed class LatencyComparisons(SloConfig config)
 
     private void Judge(string datacenter, Known known, Instant now)
     {
-        var found = new SortedDictionary<string, TargetStanding>(StringComparer.Ordinal);
+        var found = new SortedMap<string, TargetStanding>();
         foreach (var latency in known.Slo!.Requests)
         {
             var target = RequestName.TargetOf(latency.Request);
@@ -228,11 +228,10 @@ public sealed class LatencyComparisons(SloConfig config)
 
         public Instant HeardAt { get; set; }
 
-        public SortedDictionary<string, Judged> Targets { get; } = new(StringComparer.Ordinal);
+        public SortedMap<string, Judged> Targets { get; } = [];
 
         /// <summary>The strictest target of each request, and when a job last had it.</summary>
-        public SortedDictionary<string, (LatencySlo Target, Instant At)> Wanted { get; } =
-            new(StringComparer.Ordinal);
+        public SortedMap<string, (LatencySlo Target, Instant At)> Wanted { get; } = [];
 
         /// <summary>Targets that were reported as slow.</summary>
         public IReadOnlyList<string> ToldSlow { get; set; } = [];

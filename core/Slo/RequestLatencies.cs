@@ -9,7 +9,7 @@ public sealed class RequestLatencies(SloConfig config)
     // The current bucket may have started in the last window.
     private const int WindowsMin = 2;
 
-    private readonly SortedDictionary<string, Request> _requests = new(StringComparer.Ordinal);
+    private readonly SortedMap<string, Request> _requests = [];
 
     // For all requests together.
     [NotInFingerprint("follows from _requests")]

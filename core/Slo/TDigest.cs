@@ -180,6 +180,7 @@ public sealed partial class TDigest
             return;
         }
 
+        centroids.Capacity = centroids.Count + _centroids + _buffered;
         for (var i = 0; i < _centroids; i++) centroids.Add(new Centroid(whole(_means[i]), WeightOf(i)));
         if (_centroids > 0) return;
         foreach (var sample in _buffer.AsSpan(0, _buffered)) centroids.Add(new Centroid(whole(sample), 1));

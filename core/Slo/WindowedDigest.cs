@@ -27,17 +27,17 @@ public enum BucketVerdict : byte
 public sealed class WindowedDigest<TOwner>(SloConfig config)
     where TOwner : IComparable<TOwner>
 {
-    private readonly SortedDictionary<TOwner, Owner> _owners = [];
+    private readonly SortedMap<TOwner, Owner> _owners = [];
     private long _window = long.MinValue;
 
     // Merged buckets of all owners by window. Most reports only change the newest window, so the others stay
     // merged.
     [NotInFingerprint("follows from _owners")]
-    private readonly SortedDictionary<long, LatencyDigest> _windows = [];
+    private readonly SortedMap<long, LatencyDigest> _windows = [];
 
     // Merged windows by their first one, until something changes.
     [NotInFingerprint("follows from _owners")]
-    private readonly SortedDictionary<long, TDigest> _merged = [];
+    private readonly SortedMap<long, TDigest> _merged = [];
 
     public bool IsEmpty => _owners.Count == 0;
 
@@ -130,7 +130,7 @@ public sealed class WindowedDigest<TOwner>(SloConfig config)
     /// <summary>The buckets of one owner.</summary>
     private sealed class Owner(long incarnation)
     {
-        private readonly SortedDictionary<(long Incarnation, long Number), Kept> _buckets = [];
+        private readonly SortedMap<(long Incarnation, long Number), Kept> _buckets = [];
 
         // Buckets of the newest incarnation up to this number were dropped.
         private long _forgotten = long.MinValue;
@@ -148,7 +148,7 @@ public sealed class WindowedDigest<TOwner>(SloConfig config)
             LatencyBucket bucket,
             long window,
             int bucketsMax,
-            SortedDictionary<long, LatencyDigest> windows)
+            SortedMap<long, LatencyDigest> windows)
         {
             HeardIn = window;
             var key = (Incarnation, bucket.Number);

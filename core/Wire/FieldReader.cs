@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Unicode;
@@ -12,6 +13,8 @@ namespace Hyperscale.Det.Wire;
 /// occurs twice, the last one counts.</remarks>
 public ref struct FieldReader(ReadOnlySpan<byte> bytes)
 {
+    private const string Unnamed = "";
+
     private ReadOnlySpan<byte> _rest = bytes;
     private FieldKind _kind;
     private int _field;
@@ -24,16 +27,16 @@ public ref struct FieldReader(ReadOnlySpan<byte> bytes)
     /// <summary>Moves to the next field; false at the end and after a fault.</summary>
     public bool Next(out int field)
     {
-        Skip();
+        if (_isUnread && Fault is null) Skip();
         field = 0;
         if (Fault is not null || _rest.IsEmpty) return false;
         var tag = TakeVarint();
         if (Fault is not null) return false;
         var number = tag >> 2;
-        if (number is 0 or > FieldWriter.FieldMax) return Fail($"has a field numbered {number}");
+        if (number is 0 or > FieldWriter.FieldMax) return Fail("has a field numbered {0}", number);
         _field = field = (int)number;
         _kind = (FieldKind)(tag & 3);
-        if (_kind > FieldKind.Bits) return Fail($"field {_field} is of an unknown kind");
+        if (_kind > FieldKind.Bits) return Fail("field {0} is of an unknown kind", _field);
         _isUnread = true;
         if (_field < 64) _seen |= 1UL << _field;
         return true;
@@ -56,7 +59,7 @@ public ref struct FieldReader(ReadOnlySpan<byte> bytes)
         var value = unchecked((long)(raw >> 1) ^ -(long)(raw & 1));
         if (Fault is not null) return 0;
         if (value >= min && value <= max) return value;
-        Fail($"{name} is {value}; {min} to {max} is allowed");
+        Fail("{0} is {1}; {2} to {3} is allowed", name, value, min, max);
         return 0;
     }
 
@@ -70,7 +73,7 @@ public ref struct FieldReader(ReadOnlySpan<byte> bytes)
         if (!Take(FieldKind.Bits, name)) return 0;
         if (_rest.Length < sizeof(ulong))
         {
-            Fail($"{name} is cut off");
+            FailAsCutOff(name);
             return 0;
         }
 
@@ -123,13 +126,13 @@ public ref struct FieldReader(ReadOnlySpan<byte> bytes)
         if (Fault is not null) return default;
         if (length > (ulong)_rest.Length)
         {
-            Fail($"{name} is cut off");
+            FailAsCutOff(name);
             return default;
         }
 
         if (length > (ulong)bytesMax)
         {
-            Fail($"{name} has {length} bytes; at most {bytesMax} are allowed");
+            Fail("{0} has {1} bytes; at most {2} are allowed", name, length, bytesMax);
             return default;
         }
 
@@ -153,7 +156,7 @@ public ref struct FieldReader(ReadOnlySpan<byte> bytes)
         if (!HasRoom(name, list.Count, countMax)) return;
         var inner = Enter(name);
         var value = read(ref inner);
-        if (inner.Fault is not null) Fail($"{name}[{list.Count}]: {inner.Fault}");
+        if (inner.Fault is not null) Fail("{0}[{1}]: {2}", name, list.Count, inner.Fault);
         if (Fault is null && value is not null) list.Add(value);
     }
 
@@ -168,7 +171,7 @@ public ref struct FieldReader(ReadOnlySpan<byte> bytes)
 
     /// <summary>Whether the list may have another element; reports a fault if not.</summary>
     public bool HasRoom(string name, int count, int countMax) =>
-        count < countMax || Fail($"{name} has more than {countMax} elements");
+        count < countMax || Fail("{0} has more than {1} elements", name, countMax);
 
     /// <summary>Reports a fault if this field is missing. Only for fields up to 63.</summary>
     public void Require(int field, string name) => Require((_seen & (1UL << field)) != 0, name);
@@ -186,6 +189,7 @@ public ref struct FieldReader(ReadOnlySpan<byte> bytes)
         return false;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool Take(FieldKind kind, string name)
     {
         if (Fault is not null) return false;
@@ -195,7 +199,6 @@ public ref struct FieldReader(ReadOnlySpan<byte> bytes)
 
     private void Skip()
     {
-        if (!_isUnread || Fault is not null) return;
         switch (_kind)
         {
             case FieldKind.Number:
@@ -203,20 +206,36 @@ public ref struct FieldReader(ReadOnlySpan<byte> bytes)
                 TakeVarint();
                 break;
             case FieldKind.Bytes:
-                Bytes($"field {_field}", int.MaxValue);
+                Bytes(Unnamed, int.MaxValue);
                 break;
             case FieldKind.Bits:
-                Bits($"field {_field}");
+                Bits(Unnamed);
                 break;
             default:
                 throw new System.Diagnostics.UnreachableException($"unhandled {_kind}");
         }
     }
 
+    private void FailAsCutOff(string name) =>
+        Fail(name is Unnamed ? $"field {_field} is cut off" : $"{name} is cut off");
+
+    // An interpolated text would cost its method time even where nothing fails.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private bool Fail(string format, params object[] values) =>
+        Fail(string.Format(CultureInfo.InvariantCulture, format, values));
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ulong TakeVarint()
     {
+        if (_rest is not [< 0x80 and var small, ..]) return TakeLongVarint();
+        _rest = _rest[1..];
+        return small;
+    }
+
+    private ulong TakeLongVarint()
+    {
         if (Varint.TryRead(ref _rest, out var value)) return value;
-        Fail($"a number at field {_field} is cut off or too long");
+        Fail("a number at field {0} is cut off or too long", _field);
         return 0;
     }
 }

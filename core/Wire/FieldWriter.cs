@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Hyperscale.Det.Kernel;
 
@@ -58,10 +60,11 @@ public sealed class FieldWriter
 
     public void Text(int field, string value)
     {
-        Tag(field, FieldKind.Bytes);
-        var count = Encoding.UTF8.GetByteCount(value);
-        Packed((ulong)count);
-        _length += Encoding.UTF8.GetBytes(value, Room(count));
+        var mark = Begin(field);
+        _length += Ascii.FromUtf16(value, Room(value.Length), out var count) == OperationStatus.Done
+            ? count
+            : Encoding.UTF8.GetBytes(value, Room(Encoding.UTF8.GetByteCount(value)));
+        End(mark);
     }
 
     public void Bytes(int field, ReadOnlySpan<byte> value)
@@ -74,7 +77,12 @@ public sealed class FieldWriter
 
     /// <summary>A number without a tag: before the first field (see <see cref="FieldReader.Leading"/>), or in
     /// a field that contains only numbers (see <see cref="Varint.TryRead"/>).</summary>
-    public void Packed(ulong value) => _length += Varint.Write(Room(Varint.BytesMax), value);
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void Packed(ulong value)
+    {
+        if (value < 0x80 && _length < _buffer.Length) _buffer[_length++] = (byte)value;
+        else PackLong(value);
+    }
 
     /// <summary>Writes the fields of <paramref name="value"/> as one nested field.</summary>
     public void Nested<T>(int field, T value, Action<FieldWriter, T> write)
@@ -109,6 +117,10 @@ public sealed class FieldWriter
         _length += length;
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void PackLong(ulong value) => _length += Varint.Write(Room(Varint.BytesMax), value);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Tag(int field, FieldKind kind)
     {
         Invariant.Holds(field is > 0 and <= FieldMax);

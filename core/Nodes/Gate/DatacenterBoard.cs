@@ -21,13 +21,13 @@ public sealed record DatacenterView(
 /// <summary>The newest heartbeat of every datacenter.</summary>
 public sealed class DatacenterBoard(Topology topology, Duration staleness)
 {
-    private readonly SortedDictionary<string, Heard> _heard = new(StringComparer.Ordinal);
+    private readonly SortedMap<string, Heard> _heard = [];
 
     // When each manager was last heard, whether it leads or not.
-    private readonly SortedDictionary<NodeId, Instant> _aliveAt = [];
+    private readonly SortedMap<NodeId, Instant> _aliveAt = [];
 
     // What each manager last said of itself and its workers.
-    private readonly SortedDictionary<NodeId, IReadOnlyList<DrainingNode>> _draining = [];
+    private readonly SortedMap<NodeId, IReadOnlyList<DrainingNode>> _draining = [];
 
     /// <summary>The managers and workers that drain.</summary>
     public IEnumerable<DrainingNode> Draining(Instant now) =>

@@ -10,7 +10,7 @@ namespace Hyperscale.Det.Nodes;
 internal sealed class DatacenterPressure
 {
     // By manager, so that an outdated view of a dead manager can be ignored.
-    private readonly SortedDictionary<NodeId, (ClusterResources Resources, Instant At)> _told = [];
+    private readonly SortedMap<NodeId, (ClusterResources Resources, Instant At)> _told = [];
 
     /// <summary>Whether the pressure rose above the limit and has not fallen well below it since.</summary>
     public bool IsPressed { get; private set; }

@@ -20,20 +20,20 @@ public sealed partial class DatacenterRouting
     [NotInFingerprint("the gate adds it")]
     private readonly DatacenterBoard _board;
     [NotInFingerprint("a setting")]
-    private readonly SortedDictionary<string, DatacenterName> _names = new(StringComparer.Ordinal);
+    private readonly SortedMap<string, DatacenterName> _names = [];
     private readonly DatacenterCapacityAggregator _capacity;
     private readonly ObservedLatencyTracker _latencies;
     private readonly GateJobManager _dispatches = new();
     private readonly GateJobRouter _router;
-    private readonly SortedDictionary<NodeId, ManagerCircuit> _circuits = [];
-    private readonly SortedDictionary<string, DatacenterPressure> _pressures = new(StringComparer.Ordinal);
+    private readonly SortedMap<NodeId, ManagerCircuit> _circuits = [];
+    private readonly SortedMap<string, DatacenterPressure> _pressures = [];
     private readonly LatencyComparisons _slo;
 
     // Network coordinates of managers.
-    private readonly SortedDictionary<NodeId, NetworkCoordinate> _places = [];
+    private readonly SortedMap<NodeId, NetworkCoordinate> _places = [];
 
     // Datacenters with latency observations that still count.
-    private readonly SortedSet<string> _observed = new(StringComparer.Ordinal);
+    private readonly SortedKeys<string> _observed = [];
     private Vivaldi _vivaldi;
     private NodeId _self;
     private long _incarnation;

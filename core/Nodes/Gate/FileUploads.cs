@@ -13,7 +13,7 @@ internal sealed class FileUploads(
     /// offers.</summary>
     private const int OffersMax = 20;
 
-    private readonly SortedDictionary<FileId, Upload> _uploads = [];
+    private readonly SortedMap<FileId, Upload> _uploads = [];
     private readonly DeadlineQueue<FileId> _offerAt = new();
 
     [NotInFingerprint("follows from the topology")]
@@ -140,10 +140,10 @@ internal sealed class FileUploads(
 
     private sealed class Upload
     {
-        public SortedSet<Caller> Callers { get; } = [];
+        public SortedKeys<Caller> Callers { get; } = [];
 
         /// <summary>Other gates that have the file on disk.</summary>
-        public SortedSet<NodeId> Copies { get; } = [];
+        public SortedKeys<NodeId> Copies { get; } = [];
 
         public int Offers { get; set; }
     }

@@ -15,7 +15,7 @@ internal sealed record ForwardedCall(Asked Asked, NodeId To, Message.ClientCall 
 /// <summary>Calls to other gates that are not answered yet.</summary>
 internal sealed class ForwardedCalls
 {
-    private readonly SortedDictionary<long, ForwardedCall> _calls = [];
+    private readonly SortedMap<long, ForwardedCall> _calls = [];
     private readonly DeadlineQueue<long> _deadlines = new();
 
     public int Count => _calls.Count;

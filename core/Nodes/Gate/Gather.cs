@@ -9,8 +9,8 @@ namespace Hyperscale.Det.Nodes;
 /// <param name="asked">The other gates.</param>
 internal abstract class Gather(Asked request, IEnumerable<NodeId> asked)
 {
-    private readonly SortedSet<NodeId> _open = [.. asked];
-    private readonly SortedSet<NodeId> _missing = [];
+    private readonly SortedKeys<NodeId> _open = [.. asked];
+    private readonly SortedKeys<NodeId> _missing = [];
 
     public Asked Request => request;
 
@@ -58,7 +58,7 @@ internal sealed class ClusterGather(
     Asked request, GateReplicas own, IReadOnlyList<DrainingNode> draining, IEnumerable<NodeId> asked)
     : Gather(request, asked)
 {
-    private readonly SortedDictionary<NodeId, GateReplicas> _gates = new() { [own.Gate] = own };
+    private readonly SortedMap<NodeId, GateReplicas> _gates = new() { [own.Gate] = own };
     private readonly List<DrainingNode> _draining = [.. draining];
 
     public override bool IsFinal => true;
@@ -102,10 +102,10 @@ internal sealed class ListGather(
 {
     private const int NamedGroupsMax = 8;
 
-    private readonly SortedSet<int> _led = [.. own.Led];
+    private readonly SortedKeys<int> _led = [.. own.Led];
 
     // While a group changes its leader, two gates may report the same job. An ended state wins.
-    private readonly SortedDictionary<JobId, JobSummary> _jobs = ById(own.List);
+    private readonly SortedMap<JobId, JobSummary> _jobs = ById(own.List);
 
     /// <summary>Whether every ledger group has a leader in the list, or a gate does not answer.</summary>
     public override bool IsFinal => Missing.Count > 0 || _led.Count >= groups;
@@ -148,9 +148,9 @@ internal sealed class ListGather(
         foreach (var job in _jobs.Keys) job.AddTo(ref fingerprint);
     }
 
-    private static SortedDictionary<JobId, JobSummary> ById(IEnumerable<JobSummary> jobs)
+    private static SortedMap<JobId, JobSummary> ById(IEnumerable<JobSummary> jobs)
     {
-        var byId = new SortedDictionary<JobId, JobSummary>();
+        var byId = new SortedMap<JobId, JobSummary>();
         foreach (var job in jobs) byId.Add(job.Id, job);
         return byId;
     }

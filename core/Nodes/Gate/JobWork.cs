@@ -48,7 +48,7 @@ internal sealed class JobWork(int slots)
     public List<Caller> CancelCallers { get; } = [];
 
     /// <summary>The managers that asked for retries whose entries are proposed and not committed.</summary>
-    public SortedDictionary<AttemptKey, NodeId> RetryAskers { get; } = [];
+    public SortedMap<AttemptKey, NodeId> RetryAskers { get; } = [];
 
     /// <summary>How many entries about the job are proposed and not committed.</summary>
     public int Proposed => Slots.Count(slot => slot.Proposed != SlotProposal.None) + RetryAskers.Count
@@ -62,9 +62,9 @@ internal sealed class JobWork(int slots)
     public JobShape ShapeOf(JobSpec spec) => _shape ??= JobShape.Of(spec.Workflows);
 
     /// <summary>Datacenters that the job's other slots have or are about to have.</summary>
-    public SortedSet<string> UsedByOthers(LedgerJob job, int slot)
+    public SortedKeys<string> UsedByOthers(LedgerJob job, int slot)
     {
-        var used = new SortedSet<string>(StringComparer.Ordinal);
+        var used = new SortedKeys<string>();
         foreach (var other in job.Slots)
         {
             if (other.Slot == slot) continue;

@@ -10,7 +10,7 @@ internal sealed class JobWorks(NodeReplicas replicas)
     private readonly ArrivalTable<JobId, JobWork> _works = new();
 
     [NotInFingerprint("empty between steps")]
-    private readonly SortedSet<JobId> _changed = [];
+    private readonly SortedKeys<JobId> _changed = [];
 
     /// <summary>When to look at each slot again.</summary>
     public SlotTimers Timers { get; } = new();

@@ -12,7 +12,7 @@ internal sealed class KeyExpiry(
 
     // When to look at each group's keys, and the groups with an expiry that is proposed but not committed.
     private readonly DeadlineQueue<int> _lookAt = new();
-    private readonly SortedSet<int> _proposed = [];
+    private readonly SortedKeys<int> _proposed = [];
 
     public int Proposed => _proposed.Count;
 

@@ -25,7 +25,7 @@ internal sealed class KeyedSubmissions(
 {
     // Proposed jobs and refusals with their keys. Their callers wait in the cache.
     private readonly ArrivalTable<JobId, IdempotencyKey> _reserving = new();
-    private readonly SortedSet<IdempotencyKey> _rejecting = [];
+    private readonly SortedKeys<IdempotencyKey> _rejecting = [];
 
     /// <summary>Jobs whose entry is not committed yet.</summary>
     public int Proposed => _reserving.Count;

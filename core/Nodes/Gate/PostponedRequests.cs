@@ -25,7 +25,7 @@ internal sealed record Asked(Caller Caller, int Hops, ClientRequest Request, Ins
 /// and at an interval.</summary>
 internal sealed class PostponedRequests(Duration retryInterval)
 {
-    private readonly SortedDictionary<long, Asked> _requests = [];
+    private readonly SortedMap<long, Asked> _requests = [];
     [NotInFingerprint("follows from _requests")]
     private readonly DeadlineQueue<long> _deadlines = new();
     private Instant _retryAt = Instant.Never;

@@ -9,7 +9,7 @@ internal sealed class SlotTimers
     private readonly DeadlineQueue<SlotPlace> _due = new();
     private readonly ArrivalTable<SlotPlace, NodeId> _askedOf = new();
     [NotInFingerprint("follows from _askedOf and _due")]
-    private readonly SortedDictionary<NodeId, ArrivalTable<SlotPlace, Instant>> _asked = [];
+    private readonly SortedMap<NodeId, ArrivalTable<SlotPlace, Instant>> _asked = [];
 
     public Instant NextDeadline => _due.NextDeadline;
 

@@ -6,7 +6,7 @@ namespace Hyperscale.Det.Nodes;
 /// once.</summary>
 internal sealed class SubmissionCalls(int countMax)
 {
-    private readonly SortedDictionary<Caller, JobId?> _jobs = [];
+    private readonly SortedMap<Caller, JobId?> _jobs = [];
     private readonly Queue<Caller> _order = new();
 
     /// <summary>Whether the call is known. The job is null until it is created.</summary>

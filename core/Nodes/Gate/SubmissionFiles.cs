@@ -11,7 +11,7 @@ internal sealed class SubmissionFiles(GateConfig config, JobLedger jobs, GateLoa
     private readonly PostponedRequests _waiting = new(config.ResendInterval);
 
     // Why files did not come, until the submissions that wait for them are answered.
-    private readonly SortedDictionary<FileId, string> _faults = [];
+    private readonly SortedMap<FileId, string> _faults = [];
     private bool _isNews;
     private Instant _reviewAt = Instant.Never;
 

@@ -5,9 +5,9 @@ namespace Hyperscale.Det.Nodes;
 /// <summary>Reserved slots that wait for cores, ordered by the submission of their jobs.</summary>
 internal sealed class WaitingSlots
 {
-    private readonly SortedSet<(WallTime Submitted, SlotPlace Place)> _inOrder = [];
+    private readonly SortedKeys<(WallTime Submitted, SlotPlace Place)> _inOrder = [];
     [NotInFingerprint("follows from _inOrder")]
-    private readonly SortedDictionary<SlotPlace, WallTime> _submitted = [];
+    private readonly SortedMap<SlotPlace, WallTime> _submitted = [];
 
     public int Count => _inOrder.Count;
 

@@ -5,9 +5,9 @@ namespace Hyperscale.Det.Nodes;
 /// <summary>Callers that wait for a change of a job, with their deadlines.</summary>
 internal sealed class WatchList
 {
-    private readonly SortedDictionary<Caller, JobId> _jobs = [];
+    private readonly SortedMap<Caller, JobId> _jobs = [];
     [NotInFingerprint("follows from _jobs")]
-    private readonly SortedDictionary<JobId, SortedSet<Caller>> _callers = [];
+    private readonly SortedMap<JobId, SortedKeys<Caller>> _callers = [];
     private readonly DeadlineQueue<Caller> _deadlines = new();
 
     public int Count => _jobs.Count;

@@ -23,10 +23,10 @@ internal sealed class AttemptDispatch(
     AttemptLatencies latencies)
 {
     // One for each live attempt.
-    private readonly SortedDictionary<AttemptKey, AttemptTrack> _tracks = [];
+    private readonly SortedMap<AttemptKey, AttemptTrack> _tracks = [];
 
     // Attempts whose end is proposed and not yet committed; true when the worker waits for the answer.
-    private readonly SortedDictionary<AttemptKey, bool> _ending = [];
+    private readonly SortedMap<AttemptKey, bool> _ending = [];
     private readonly DeadlineQueue<AttemptKey> _sendAt = new();
 
     public Instant NextDeadline => _sendAt.NextDeadline;
@@ -108,7 +108,7 @@ internal sealed class AttemptDispatch(
     /// <summary>Compares the attempts that a worker reports with the ledger.</summary>
     public void Compare(NodeId worker, Message.WorkerHeartbeat heartbeat)
     {
-        var inventory = new SortedSet<AttemptKey>(heartbeat.Attempts.Select(item => item.Attempt));
+        var inventory = new SortedKeys<AttemptKey>(heartbeat.Attempts.Select(item => item.Attempt));
         foreach (var attempt in context.Ledger.LiveOn(worker))
         {
             if (_ending.ContainsKey(attempt)) continue;

@@ -12,11 +12,11 @@ namespace Hyperscale.Det.Nodes;
 internal sealed class CoreClaims(DispatchContext context, WorkerPool workers)
 {
     // Attempts whose start is proposed and not yet committed.
-    private readonly SortedDictionary<AttemptKey, Placing> _placing = [];
-    private readonly SortedDictionary<SlotKey, CoreHold> _holds = [];
+    private readonly SortedMap<AttemptKey, Placing> _placing = [];
+    private readonly SortedMap<SlotKey, CoreHold> _holds = [];
 
     // Reserved slots whose jobs wait for other datacenters that have no workers.
-    private readonly SortedSet<SlotKey> _stuck = [];
+    private readonly SortedKeys<SlotKey> _stuck = [];
 
     public IReadOnlyDictionary<AttemptKey, Placing> Placings => _placing;
 
@@ -50,8 +50,13 @@ internal sealed class CoreClaims(DispatchContext context, WorkerPool workers)
         + _placing.Values.Where(p => p.Worker == worker).Sum(p => p.Cores);
 
     /// <summary>Free cores, including those lent to other slots.</summary>
-    public int CoresFree(SlotRecord? oldest) =>
-        workers.CoresFree + LentCores(oldest).Sum(held => held.Cores);
+    public int CoresFree(SlotRecord? oldest)
+    {
+        var free = workers.CoresFree;
+        foreach (var (key, hold) in _holds)
+            if (IsLent(key, oldest)) free += hold.Total;
+        return free;
+    }
 
     /// <summary>How many of them each worker has that is not set aside.</summary>
     public IEnumerable<int> FreeByWorker(SlotRecord? oldest)
@@ -66,8 +71,7 @@ internal sealed class CoreClaims(DispatchContext context, WorkerPool workers)
     {
         if (oldest is null || !_holds.TryGetValue(oldest.Key, out var hold)) return null;
         if (hold.IsWhole && !StartsWithOthers(oldest)) return null;
-        var cores = hold.OnWorkers.Sum(held => held.Cores)
-            + (SetAsideFor?.Slot == oldest.Key ? workers.CoresSetAside : 0);
+        var cores = hold.Total + (SetAsideFor?.Slot == oldest.Key ? workers.CoresSetAside : 0);
         return cores == 0 ? null : new CoresHeld(cores, oldest.Turn.Submitted);
     }
 
@@ -274,6 +278,8 @@ internal readonly record struct Placing(NodeId Worker, BootId Boot, int Cores);
 /// <param name="IsWhole">Whether they are enough for all that the slot begins with.</param>
 internal sealed record CoreHold(List<HeldCores> Cores, bool IsWhole)
 {
+    public int Total => Cores.Sum(held => held.Workers.Count * held.Spec.Cores);
+
     public IEnumerable<(NodeId Worker, int Cores)> OnWorkers =>
         Cores.SelectMany(held => held.Workers.Select(worker => (worker, held.Spec.Cores)));
 }

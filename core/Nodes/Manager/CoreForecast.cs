@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Nodes;
 internal sealed class CoreForecast(
     DispatchContext context, WorkerPool workers, CoreClaims claims, Pauses pauses)
 {
-    private readonly SortedDictionary<SlotKey, CoreWait> _waits = [];
+    private readonly SortedMap<SlotKey, CoreWait> _waits = [];
     private Instant _estimatedAt = Instant.Zero;
 
     /// <summary>Workflows of started slots that wait for cores, without those being placed.</summary>

@@ -5,7 +5,7 @@ namespace Hyperscale.Det.Nodes;
 /// <summary>Estimates when each worker will have free cores, from what runs there.</summary>
 internal sealed class CoreSchedule
 {
-    private readonly SortedDictionary<NodeId, long[]> _freeAt = [];
+    private readonly SortedMap<NodeId, long[]> _freeAt = [];
 
     public void AddWorker(NodeId worker, int cores) => _freeAt.Add(worker, new long[cores]);
 

@@ -16,7 +16,7 @@ internal sealed class ManagerHeartbeat(NodeId self, IReadOnlyList<NodeId> gates,
     /// <summary>How often the gates are told about newly free cores if there were some already.</summary>
     private static readonly Duration FreeCoresInterval = Duration.FromSeconds(1);
 
-    private readonly SortedDictionary<NodeId, Duration> _rtts = [];
+    private readonly SortedMap<NodeId, Duration> _rtts = [];
     private Vivaldi _vivaldi = new(default, seed: 0);
     private BootId _boot;
     private long _version;

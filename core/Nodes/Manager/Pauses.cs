@@ -11,7 +11,7 @@ internal sealed class Pauses(DispatchContext context)
     private readonly DeadlineQueue<AttemptKey> _endsAt = new();
 
     // Ready workflows with a pause, whether it is over or not.
-    private readonly SortedSet<AttemptKey> _known = [];
+    private readonly SortedKeys<AttemptKey> _known = [];
 
     public Instant NextDeadline => _endsAt.NextDeadline;
 

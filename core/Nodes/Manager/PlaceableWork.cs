@@ -6,9 +6,9 @@ namespace Hyperscale.Det.Nodes;
 /// <summary>Ready workflows whose slots are still wanted. Only these are considered for placement.</summary>
 internal sealed class PlaceableWork
 {
-    private readonly SortedDictionary<long, ReadyWorkflow> _inOrder = [];
+    private readonly SortedMap<long, ReadyWorkflow> _inOrder = [];
     [NotInFingerprint("follows from _inOrder")]
-    private readonly SortedDictionary<SlotKey, IReadOnlyList<ReadyWorkflow>> _bySlot = [];
+    private readonly SortedMap<SlotKey, IReadOnlyList<ReadyWorkflow>> _bySlot = [];
 
     // When each slot stops being wanted, unless a gate confirms it again.
     private readonly DeadlineQueue<SlotKey> _until = new();

@@ -10,7 +10,7 @@ internal sealed class ProgressTimes(DispatchContext context)
     private static readonly Duration Interval = Duration.FromMilliseconds(500);
 
     private readonly DeadlineQueue<SlotKey> _dueAt = new();
-    private readonly SortedDictionary<SlotKey, Instant> _toldAt = [];
+    private readonly SortedMap<SlotKey, Instant> _toldAt = [];
 
     public Instant NextDeadline => _dueAt.NextDeadline;
 

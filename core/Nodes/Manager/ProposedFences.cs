@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Nodes;
 /// commands.</summary>
 internal sealed class ProposedFences
 {
-    private readonly SortedDictionary<SlotKey, long> _fences = [];
+    private readonly SortedMap<SlotKey, long> _fences = [];
 
     public int Count => _fences.Count;
 

@@ -10,10 +10,10 @@ internal sealed class ReservationAnswers(
     DispatchContext context, CoreClaims claims, CoreForecast forecast)
 {
     // Gates that get the state of a reservation at the end of the step.
-    private readonly SortedDictionary<SlotKey, NodeId> _unanswered = [];
+    private readonly SortedMap<SlotKey, NodeId> _unanswered = [];
 
     // Slots whose gates were told that the cores are held.
-    private readonly SortedSet<SlotKey> _toldHeld = [];
+    private readonly SortedKeys<SlotKey> _toldHeld = [];
 
     public void Owe(SlotKey slot, NodeId gate) => _unanswered[slot] = gate;
 

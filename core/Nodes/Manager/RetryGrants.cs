@@ -16,10 +16,10 @@ internal sealed class RetryGrants(
     private readonly DeadlineQueue<AttemptKey> _lookAt = new();
 
     // Proposed grants and denials, with the job's remaining retries.
-    private readonly SortedDictionary<AttemptKey, (RetryDecision Decision, int Left)> _proposed = [];
+    private readonly SortedMap<AttemptKey, (RetryDecision Decision, int Left)> _proposed = [];
 
     // Attempts for which a gate was asked.
-    private readonly SortedSet<AttemptKey> _asked = [];
+    private readonly SortedKeys<AttemptKey> _asked = [];
 
     public Instant NextDeadline => _lookAt.NextDeadline;
 

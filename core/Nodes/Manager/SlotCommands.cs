@@ -23,10 +23,10 @@ internal sealed class SlotCommands(
     private readonly ProposedFences _reserving = new();
     private readonly ProposedFences _starting = new();
     private readonly ProposedFences _cancelling = new();
-    private readonly SortedSet<SlotKey> _expiring = [];
+    private readonly SortedKeys<SlotKey> _expiring = [];
 
     // When a gate asked for each start that is proposed.
-    private readonly SortedDictionary<SlotKey, Instant> _startAskedAt = [];
+    private readonly SortedMap<SlotKey, Instant> _startAskedAt = [];
 
     // When each reservation expires.
     private readonly DeadlineQueue<SlotKey> _expireAt = new();

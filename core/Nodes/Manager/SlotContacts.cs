@@ -27,7 +27,7 @@ internal sealed class SlotContacts(
 
     // One for each slot that has no outcome and is not cancelled. After a newer epoch, the old entry is
     // dropped when its next question is due.
-    private readonly SortedDictionary<SlotKey, SlotContact> _contacts = [];
+    private readonly SortedMap<SlotKey, SlotContact> _contacts = [];
     private readonly DeadlineQueue<SlotKey> _askAt = new();
 
     // When the next questions may be sent.

@@ -34,12 +34,12 @@ public enum WorkerStanding : byte
 /// does not fit yet, so that it does not starve.</remarks>
 internal sealed class WorkerPool
 {
-    private readonly SortedDictionary<NodeId, Member> _members = [];
+    private readonly SortedMap<NodeId, Member> _members = [];
     [NotInFingerprint("follows from _members")]
-    private readonly SortedSet<FreeEntry> _byFree = [];
+    private readonly SortedKeys<FreeEntry> _byFree = [];
     [NotInFingerprint("follows from _members")]
-    private readonly SortedDictionary<int, int> _bySize = [];
-    private readonly SortedSet<NodeId> _held = [];
+    private readonly SortedMap<int, int> _bySize = [];
+    private readonly SortedKeys<NodeId> _held = [];
 
     public int Count => _members.Count;
 
@@ -54,7 +54,7 @@ internal sealed class WorkerPool
         CoresTotal - _members.Values.Where(m => !m.TakesWork).Sum(m => Math.Max(0, m.Cores - m.Used));
 
     /// <summary>Cores of the largest worker; 0 without one.</summary>
-    public int LargestCores => _bySize.Count == 0 ? 0 : _bySize.Keys.Last();
+    public int LargestCores => _bySize.KeyMax;
 
     /// <summary>The workers that are reserved for the workflow that has waited longest.</summary>
     public IReadOnlyCollection<NodeId> Held => _held;
@@ -151,15 +151,20 @@ internal sealed class WorkerPool
     }
 
     /// <summary>Whether there are enough workers that are large enough, however busy they are.</summary>
-    public bool IsLargeEnoughFor(CoreNeed need) =>
-        _bySize.Where(size => size.Key >= need.Cores).Sum(size => size.Value)
-        - need.Except.Count(worker => _members.TryGetValue(worker, out var one) && one.Cores >= need.Cores)
-        >= need.Workers;
+    public bool IsLargeEnoughFor(CoreNeed need)
+    {
+        var large = 0;
+        foreach (var (cores, count) in _bySize)
+            if (cores >= need.Cores) large += count;
+        foreach (var worker in need.Except)
+            if (_members.TryGetValue(worker, out var one) && one.Cores >= need.Cores) large--;
+        return large >= need.Workers;
+    }
 
     /// <summary>Whether the workflows fit at the same time if all workers are idle.</summary>
     public bool FitTogether(IEnumerable<CoreNeed> workflows)
     {
-        var free = new SortedSet<(int Cores, int Worker)>(_members.Values.Select((m, i) => (m.Cores, i)));
+        var free = new SortedKeys<(int Cores, int Worker)>(_members.Values.Select((m, i) => (m.Cores, i)));
         foreach (var need in workflows)
         {
             var most = free.Reverse().Take(need.Workers).ToList();

@@ -14,14 +14,14 @@ internal sealed class WorkerWatch(
     ManagerHeartbeat heartbeats)
 {
     // Number of the newest heartbeat of each registered worker.
-    private readonly SortedDictionary<NodeId, long> _heard = [];
+    private readonly SortedMap<NodeId, long> _heard = [];
 
     // When each worker counts as dead. Includes workers with attempts that were not heard since this manager
     // leads.
     private readonly DeadlineQueue<NodeId> _deadAt = new();
 
     // What each draining worker still has to do.
-    private readonly SortedDictionary<NodeId, string> _draining = [];
+    private readonly SortedMap<NodeId, string> _draining = [];
 
     public Instant NextDeadline => _deadAt.NextDeadline;
 
