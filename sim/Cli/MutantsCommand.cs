@@ -1,7 +1,8 @@
 using System.CommandLine;
+using System.Diagnostics;
 using Hyperscale.Det.Sim.Mutation;
+using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Runs;
-using Spectre.Console;
 
 namespace Hyperscale.Det.Sim.Cli;
 
@@ -29,12 +30,15 @@ internal static class MutantsCommand
         var tests = new Option<FileInfo?>("--tests")
         {
             Description = "The assembly of core's tests, for the mutants that only they notice.",
+            DefaultValueFactory = _ => BuiltTests(),
         };
         var jobs = SimCommands.JobsOption();
         var profile = SimCommands.ProfileOption();
+        profile.DefaultValueFactory = _ => Profile.Swarm.Name;
+        var shrink = SimCommands.NumberOption("--shrink", 0, "Seconds to shrink each failure.", 0, 3600);
         var command = new Command("mutants", "Runs known-bad versions of core: each has to be noticed.")
         {
-            list, names, seeds, from, profile, tests, jobs,
+            list, names, seeds, from, profile, tests, jobs, shrink,
         };
         command.SetAction(parsed =>
         {
@@ -46,9 +50,19 @@ internal static class MutantsCommand
             var hunt = new MutantHunt(
                 parsed.GetRequiredValue(profile), parsed.GetValue(from), parsed.GetValue(seeds),
                 parsed.GetValue(tests)?.FullName);
-            return Run(hunt, chosen, parsed.GetValue(jobs));
+            var within = TimeSpan.FromSeconds(parsed.GetValue(shrink));
+            return Run(hunt with { ShrinkWithin = within }, chosen, parsed.GetValue(jobs));
         });
         return command;
+    }
+
+    // In a checkout, they are built beside the simulator.
+    private static FileInfo? BuiltTests()
+    {
+        const string name = "Hyperscale.Det.Tests.Core";
+        var own = new DirectoryInfo(AppContext.BaseDirectory);
+        var tests = new FileInfo(Path.Combine(own.FullName, "..", "..", name, own.Name, $"{name}.dll"));
+        return tests.Exists ? tests : null;
     }
 
     private static int List(List<Mutant> mutants)
@@ -72,50 +86,21 @@ internal static class MutantsCommand
 
     private static int Run(MutantHunt hunt, List<Mutant> mutants, int jobs)
     {
-        var verdicts = new MutantVerdict[mutants.Count];
-        Parallel.For(0, mutants.Count, new ParallelOptions { MaxDegreeOfParallelism = jobs }, i =>
-        {
-            verdicts[i] = hunt.Run(mutants[i]);
-            lock (verdicts) Console.WriteLine(LineOf(verdicts[i], hunt.ProfileOf(mutants[i])));
-        });
-        Print(verdicts);
+        var started = Stopwatch.GetTimestamp();
+        var verdicts = hunt.Run(
+            mutants, jobs, verdict => Console.WriteLine(LineOf(verdict, hunt.ProfileOf(verdict.Mutant))));
+        MutantTables.Print(verdicts);
+        Console.WriteLine($"{Stopwatch.GetElapsedTime(started).TotalSeconds:F0} s on {jobs} threads");
         return verdicts.All(verdict => verdict.IsKilled) ? SimCommands.Ok : SimCommands.Failed;
     }
 
     private static string LineOf(MutantVerdict verdict, string profile)
     {
-        if (verdict.Fault is { } fault) return fault;
+        if (verdict.Fault is not null) return $"{verdict.Mutant.Name} did not run";
         if (verdict.TestFailure is { } failure)
             return $"{verdict.Mutant.Name}: {verdict.Mutant.Test}: {failure.Split('\n')[0]}";
         if (verdict.Death is not { } death) return $"{verdict.Mutant.Name} survived";
         return $"{verdict.Mutant.Name}: {death.Checker} after {death.Seeds} seeds: "
             + FailureLine.Of(death.Seed, profile, verdict.Mutant.Name);
-    }
-
-    private static void Print(MutantVerdict[] verdicts)
-    {
-        var table = new Table().Border(TableBorder.Simple)
-            .AddColumns("mutant", "outcome", "by", "expected", "seeds");
-        foreach (var folder in verdicts.GroupBy(verdict => verdict.Mutant.Folder))
-        {
-            table.AddRow($"{folder.Key}:");
-            foreach (var verdict in folder)
-            {
-                table.AddRow(
-                    $"  {verdict.Mutant.Name}",
-                    verdict.IsKilled ? "killed" : verdict.Fault is null ? "SURVIVED" : "not run",
-                    verdict.Death?.Checker ?? (verdict.TestFailure is null ? "" : "a test"),
-                    verdict.Mutant.Test ?? string.Join(" or ", verdict.Mutant.Checkers),
-                    $"{verdict.Death?.Seeds}");
-            }
-        }
-
-        AnsiConsole.Write(table);
-        var seeds = verdicts.Select(one => one.Death?.Seeds).OfType<long>().Order().ToList();
-        var median = seeds.Count == 0 ? 0 : seeds[seeds.Count / 2];
-        Console.WriteLine(
-            $"{verdicts.Count(one => one.IsKilled)} of {verdicts.Length} killed, {seeds.Count} of them by "
-            + $"seeds, median {median}; "
-            + $"{verdicts.Count(one => one.IsAsExpected)} by a checker that was expected to");
     }
 }

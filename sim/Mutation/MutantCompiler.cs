@@ -9,9 +9,6 @@ public static class MutantCompiler
     private static readonly Lazy<CSharpCompilation> Unchanged =
         new(() => CoreCompiler.Prepare(MutantShelf.Sources));
 
-    private static readonly Lazy<byte[]> UnchangedImage = new(() =>
-        CoreCompiler.Emit(Unchanged.Value, out var fault) ?? throw new InvalidOperationException(fault));
-
     /// <summary>The assembly. Null, with a fault, if the change cannot be made or does not compile.</summary>
     public static byte[]? Compile(Mutant mutant, out string fault)
     {
@@ -29,6 +26,19 @@ public static class MutantCompiler
         return image;
     }
 
-    /// <summary>Compiles core without changes.</summary>
-    public static byte[] Compile() => UnchangedImage.Value;
+    /// <summary>Compiles core with a switch for each mutant that can have one. Null, with a fault, if one of
+    /// them does not compile.</summary>
+    /// <param name="switched">Gets the names of these mutants, in the order of their numbers.</param>
+    public static byte[]? Compile(IEnumerable<Mutant> mutants, List<string> switched, out string fault)
+    {
+        var byFile = mutants.ToLookup(mutant => mutant.File);
+        var core = Unchanged.Value.AddSyntaxTrees(CoreCompiler.Parse("", MutantSwitches.Declaration));
+        foreach (var file in Unchanged.Value.SyntaxTrees.Where(file => byFile.Contains(file.FilePath)))
+        {
+            var text = MutantSwitches.Write(file, byFile[file.FilePath], switched);
+            core = core.ReplaceSyntaxTree(file, CoreCompiler.Parse(file.FilePath, text));
+        }
+
+        return CoreCompiler.Emit(core, out fault);
+    }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Shrinking;
 
 namespace Hyperscale.Det.Sim.Mutation;
 
@@ -22,6 +23,11 @@ public sealed record MutantDeath(ulong Seed, long Seeds, string Checker, string 
 
         return null;
     }
+
+    /// <summary>How many faults and operations are left of a failing seed.</summary>
+    public static int Shrink(string profile, ulong seed, TimeSpan within) =>
+        new PlanShrinker(plan => PlanRunner.Run(plan), within)
+            .Shrink(PlanGenerator.Generate(seed, Profile.Named(profile)!))!.Items;
 
     internal static MutantDeath Of(string[] texts) => new(
         ulong.Parse(texts[0], CultureInfo.InvariantCulture),

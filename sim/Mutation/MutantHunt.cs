@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Hyperscale.Det.Sim.Mutation;
 
 /// <summary>Finds the first seed that detects a mutant, or runs the test of core that does.</summary>
@@ -5,26 +7,61 @@ namespace Hyperscale.Det.Sim.Mutation;
 /// <param name="Tests">Path of core's test assembly.</param>
 public sealed record MutantHunt(string Profile, ulong From, long Seeds, string? Tests = null)
 {
-    public MutantVerdict Run(Mutant mutant)
+    // What each seed does without a mutant.
+    private readonly ConcurrentDictionary<(string Profile, ulong Seed), MutantDeath?> _unmutated = [];
+
+    /// <summary>How long each failing seed is shrunk; zero for not at all.</summary>
+    public TimeSpan ShrinkWithin { get; init; }
+
+    public MutantVerdict Run(Mutant mutant) => Run([mutant], jobs: 1, _ => { })[0];
+
+    /// <param name="jobs">Number of threads.</param>
+    /// <param name="onDone">Called for each mutant, from any thread.</param>
+    public IReadOnlyList<MutantVerdict> Run(
+        IReadOnlyList<Mutant> mutants, int jobs, Action<MutantVerdict> onDone)
     {
-        if (mutant.Test is { } test) return Run(mutant, test);
-        return MutatedSimulator.Load(mutant, out var fault) is { } simulator
-            ? new MutantVerdict(mutant, simulator.FirstFailure(ProfileOf(mutant), From, Seeds), null)
-            : new MutantVerdict(mutant, null, fault);
+        var switched = new List<string>();
+        if (MutantCompiler.Compile(mutants, switched, out var fault) is not { } core)
+            return [.. mutants.Select(mutant => new MutantVerdict(mutant, null, fault))];
+        // The longest hunts come first, so that the threads end together.
+        var left = new ConcurrentQueue<Mutant>(mutants.OrderByDescending(mutant => mutant.Seeds));
+        var verdicts = new ConcurrentDictionary<Mutant, MutantVerdict>();
+        Parallel.For(0, Math.Min(jobs, mutants.Count), _ =>
+        {
+            var shared = new MutatedSimulator(core, Tests);
+            while (left.TryDequeue(out var mutant))
+                onDone(verdicts[mutant] = Run(mutant, shared, switched.IndexOf(mutant.Name) + 1));
+        });
+        return [.. mutants.Select(mutant => verdicts[mutant])];
     }
 
     /// <summary>The profile for a mutant's seeds.</summary>
     public string ProfileOf(Mutant mutant) => mutant.Profile ?? Profile;
 
-    private MutantVerdict Run(Mutant mutant, string test)
+    /// <param name="number">Its switch in the shared simulator; 0 if it needs a build of its own.</param>
+    private MutantVerdict Run(Mutant mutant, MutatedSimulator shared, int number)
     {
-        if (Tests is null) return new MutantVerdict(mutant, null, "core's tests are needed: --tests");
-        if (MutantCompiler.Compile(mutant, out var fault) is not { } core)
-            return new MutantVerdict(mutant, null, fault);
-        var tests = new MutatedTest(Tests);
-        if (tests.Run(test, MutantCompiler.Compile()) is { } broken)
-            return new MutantVerdict(mutant, null, $"{test} fails without {mutant.Name}, too: {broken}");
-        return new MutantVerdict(mutant, null, null) { TestFailure = tests.Run(test, core) };
+        var verdict = new MutantVerdict(mutant, null, null);
+        if (mutant.Test is not null && Tests is null)
+            return verdict with { Fault = "core's tests are missing; build tests/core, or use --tests" };
+        if (mutant.Test is not null && shared.SwitchTo(0).FailureOf(mutant.Test) is { } broken)
+            return verdict with { Fault = $"{mutant.Test} fails without {mutant.Name}, too: {broken}" };
+        var mutated = shared.SwitchTo(number);
+        if (number == 0)
+        {
+            if (MutantCompiler.Compile(mutant, out var fault) is not { } own) return verdict with { Fault = fault };
+            mutated = new MutatedSimulator(own, Tests);
+        }
+
+        if (mutant.Test is not null) return verdict with { TestFailure = mutated.FailureOf(mutant.Test) };
+        var profile = ProfileOf(mutant);
+        if (mutated.FirstFailure(profile, From, Seeds) is not { } death) return verdict;
+        int? items = ShrinkWithin > TimeSpan.Zero ? mutated.Shrink(profile, death.Seed, ShrinkWithin) : null;
+        var unmutated = _unmutated.GetOrAdd(
+            (profile, death.Seed), _ => shared.SwitchTo(0).FirstFailure(profile, death.Seed, 1));
+        return unmutated is null
+            ? verdict with { Death = death, ShrunkTo = items }
+            : verdict with { Fault = $"seed {death.Seed} of {profile} fails without a mutant, too" };
     }
 }
 
@@ -34,6 +71,9 @@ public sealed record MutantVerdict(Mutant Mutant, MutantDeath? Death, string? Fa
 {
     /// <summary>How its test failed; null if it passed or seeds were used.</summary>
     public string? TestFailure { get; init; }
+
+    /// <summary>The faults and operations of its shrunk seed; null if it was not shrunk.</summary>
+    public int? ShrunkTo { get; init; }
 
     public bool IsKilled => Death is not null || TestFailure is not null;
 

@@ -1,29 +1,22 @@
 using System.Collections.ObjectModel;
 using System.Reflection;
-using System.Runtime.Loader;
-using Hyperscale.Det.Sim.Versions;
 
 namespace Hyperscale.Det.Sim.Mutation;
 
 /// <summary>Runs a test of core with another build of core.</summary>
-/// <param name="assembly">Path of core's test assembly.</param>
-public sealed class MutatedTest(string assembly)
+internal static class MutatedTest
 {
     private const string Namespace = "Hyperscale.Det.Tests.Core.";
 
     /// <summary>Why the test fails; null when it passes.</summary>
     /// <param name="test">Type and method, without the common namespace.</param>
-    /// <param name="core">The build of core to test.</param>
-    /// <exception cref="ArgumentException">There is no such test.</exception>
-    public string? Run(string test, byte[] core)
+    public static string? Run(Assembly tests, string test)
     {
         var dot = test.LastIndexOf('.');
-        var context = new TestContext(assembly, core);
-        var type = context.LoadFromAssemblyPath(assembly).GetType(Namespace + test[..Math.Max(0, dot)]);
-        var method = type?.GetMethod(test[(dot + 1)..])
-            ?? throw new ArgumentException($"core has no test {test}", nameof(test));
+        var type = tests.GetType(Namespace + test[..Math.Max(0, dot)]);
+        if (type?.GetMethod(test[(dot + 1)..]) is not { } method) return "core has no such test";
         foreach (var arguments in CasesOf(method))
-            if (FaultOf(type!, method, arguments) is { } fault) return fault;
+            if (FaultOf(type, method, arguments) is { } fault) return fault;
         return null;
     }
 
@@ -63,19 +56,5 @@ public sealed class MutatedTest(string assembly)
                    ? Enum.ToObject(parameters[i].ParameterType, one.Value!)
                    : one.Value).ToArray(),
         ];
-    }
-
-    private sealed class TestContext(string assembly, byte[] core) : AssemblyLoadContext("a test of core")
-    {
-        private readonly AssemblyDependencyResolver _resolver = new(assembly);
-
-        protected override Assembly? Load(AssemblyName assemblyName)
-        {
-            if (assemblyName.Name == CoreCompiler.AssemblyName)
-                return LoadFromStream(new MemoryStream(core));
-            return _resolver.ResolveAssemblyToPath(assemblyName) is { } path
-                ? LoadFromAssemblyPath(path)
-                : null;
-        }
     }
 }

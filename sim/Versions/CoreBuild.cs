@@ -19,7 +19,7 @@ public sealed class CoreBuild
     {
         using var image = new MemoryStream(
             CoreCompiler.Emit(CoreCompiler.Prepare(GitSources.At(commit)), out var fault)
-            ?? throw new MissingBuildException(commit, fault));
+            ?? throw new InvalidDataException($"core of commit {commit} does not compile: {fault}"));
         _core = new AssemblyLoadContext($"core {commit}").LoadFromStream(image);
     }
 

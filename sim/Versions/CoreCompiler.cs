@@ -33,12 +33,12 @@ internal static class CoreCompiler
                 nullableContextOptions: NullableContextOptions.Annotations,
                 deterministic: true));
 
-    /// <summary>The assembly; null, with the first error, if the sources do not compile.</summary>
+    /// <summary>The assembly; null, with the errors, if the sources do not compile.</summary>
     public static byte[]? Emit(CSharpCompilation compilation, out string fault)
     {
         using var image = new MemoryStream();
         var result = compilation.Emit(image);
-        fault = $"{result.Diagnostics.FirstOrDefault(one => one.Severity == DiagnosticSeverity.Error)}";
+        fault = string.Join('\n', result.Diagnostics.Where(one => one.Severity == DiagnosticSeverity.Error));
         return result.Success ? image.ToArray() : null;
     }
 

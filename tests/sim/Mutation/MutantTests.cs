@@ -8,15 +8,6 @@ namespace Hyperscale.Det.Tests.Sim.Mutation;
 
 public sealed class MutantTests
 {
-    private const int SampledOfTested = 64;
-
-    // There are too many to hunt all of them here: `hyperscale-sim mutants` does.
-    public static TheoryData<string> Tested =>
-    [
-        .. MutantShelf.All.Where(mutant => mutant.Test is not null)
-            .Where((_, index) => index % SampledOfTested == 0).Select(mutant => mutant.Name),
-    ];
-
     private static string CoreTests =>
         Path.Combine(AppContext.BaseDirectory, "Hyperscale.Det.Tests.Core.dll");
 
@@ -51,23 +42,32 @@ public sealed class MutantTests
             mutant => Assert.All(mutant.Checkers, checker => Assert.Contains(checker, names)));
     }
 
-    [Theory(Explicit = true)]
-    [MemberData(nameof(Tested))]
-    public void A_mutant_that_no_seed_shows_is_noticed_by_a_test_of_core(string name)
+    [Fact]
+    public void Nearly_all_mutants_compile_into_one_core()
     {
-        var verdict = new MutantHunt("swarm", From: 1, Seeds: 0, CoreTests).Run(MutantShelf.Named(name)!);
+        var switched = new List<string>();
 
-        Assert.Null(verdict.Fault);
-        Assert.True(verdict.IsKilled, name);
+        Assert.True(MutantCompiler.Compile(MutantShelf.All, switched, out var fault) is not null, fault);
+        Assert.InRange(switched.Count, MutantShelf.All.Count * 9 / 10, MutantShelf.All.Count);
     }
 
-    [Fact(Explicit = true)]
-    public void A_test_that_core_does_not_have_notices_nothing()
+    [Fact]
+    public void A_hunt_turns_on_one_mutant_at_a_time()
     {
-        var tests = new MutatedTest(CoreTests);
+        var bySeed = MutantShelf.Named("answer-before-durable")!;
+        var byTest = MutantShelf.All.First(mutant => mutant.Test is not null);
+        Mutant[] mutants =
+        [
+            bySeed, byTest,
+            byTest with { Name = "harmless", Replace = $"{byTest.Find}/* the same */" },
+            byTest with { Name = "untested", Test = "Kernel.InstantTests.Time_goes_backwards" },
+        ];
 
-        foreach (var name in new[] { "Kernel.InstantTests.Time_goes_backwards", "Kernel" })
-            Assert.Throws<ArgumentException>(() => tests.Run(name, MutantCompiler.Compile()));
+        var verdicts = new MutantHunt("smoke", From: 1, Seeds: 200, CoreTests).Run(mutants, jobs: 1, _ => { });
+
+        Assert.Equal([true, true, false, false], verdicts.Select(verdict => verdict.IsAsExpected));
+        Assert.Null(verdicts[2].Fault);
+        Assert.EndsWith("core has no such test", verdicts[3].Fault, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,0 +1,75 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Runtime.Loader;
+using Hyperscale.Det.Sim.Cli;
+using Hyperscale.Det.Sim.Versions;
+
+namespace Hyperscale.Det.Sim.Mutation;
+
+/// <summary>A second copy of the simulator with a mutated core. It does not affect the first one.</summary>
+public sealed class MutatedSimulator
+{
+    private readonly MutatedContext _context;
+    private readonly Assembly _simulator;
+    private readonly FieldInfo? _switch;
+
+    /// <param name="tests">Path of core's test assembly; null if no test is to run.</param>
+    internal MutatedSimulator(byte[] core, string? tests = null)
+    {
+        _context = new MutatedContext(tests);
+        using var image = new MemoryStream(core);
+        var loaded = _context.LoadFromStream(image);
+        _simulator = _context.LoadFromAssemblyPath(typeof(MutatedSimulator).Assembly.Location);
+        _switch = loaded.GetType(MutantSwitches.Type)?.GetField(MutantSwitches.Field);
+        if (_switch is null) return;
+        // A mutant that computed a static value would leave it to all later ones.
+        foreach (var type in loaded.GetTypes().Where(type => !type.ContainsGenericParameters))
+            RuntimeHelpers.RunClassConstructor(type.TypeHandle);
+    }
+
+    /// <summary>Null, with a fault, if the change cannot be made or does not compile.</summary>
+    public static MutatedSimulator? Load(Mutant mutant, out string fault) =>
+        MutantCompiler.Compile(mutant, out fault) is { } core ? new MutatedSimulator(core) : null;
+
+    /// <summary>Runs a command line with the mutated core.</summary>
+    public int Invoke(string[] args, string mutant) =>
+        (int)Call(typeof(SimCommands), nameof(SimCommands.Invoke), args, mutant)!;
+
+    /// <summary>Runs seeds until one fails.</summary>
+    public MutantDeath? FirstFailure(string profile, ulong from, long count)
+    {
+        var death = (string[]?)Call(
+            typeof(MutantDeath), nameof(MutantDeath.FirstFailure), profile, from, count);
+        return death is null ? null : MutantDeath.Of(death);
+    }
+
+    /// <summary>How many faults and operations are left of a failing seed.</summary>
+    internal int Shrink(string profile, ulong seed, TimeSpan within) =>
+        (int)Call(typeof(MutantDeath), nameof(MutantDeath.Shrink), profile, seed, within)!;
+
+    /// <summary>Why a test of core fails; null if it passes.</summary>
+    internal string? FailureOf(string test) => MutatedTest.Run(_context.Tests, test);
+
+    /// <summary>Turns one mutant of a core with switches on, and the others off; 0 for none.</summary>
+    internal MutatedSimulator SwitchTo(int number)
+    {
+        _switch!.SetValue(null, number);
+        return this;
+    }
+
+    // The two copies have different types, so only common types can be passed.
+    private object? Call(Type type, string method, params object[] arguments) =>
+        _simulator.Like(type).GetMethod(method, BindingFlags.Public | BindingFlags.Static)!
+            .Invoke(null, BindingFlags.DoNotWrapExceptions, null, arguments, null);
+
+    private sealed class MutatedContext(string? tests) : AssemblyLoadContext("mutants")
+    {
+        private readonly AssemblyDependencyResolver? _resolver = tests is null ? null : new(tests);
+
+        public Assembly Tests => LoadFromAssemblyPath(tests!);
+
+        protected override Assembly? Load(AssemblyName assemblyName) =>
+            Assemblies.FirstOrDefault(loaded => loaded.GetName().Name == assemblyName.Name)
+            ?? (_resolver?.ResolveAssemblyToPath(assemblyName) is { } path ? LoadFromAssemblyPath(path) : null);
+    }
+}
