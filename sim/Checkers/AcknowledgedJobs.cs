@@ -11,7 +11,7 @@ namespace Hyperscale.Det.Sim.Checkers;
 public sealed class AcknowledgedJobs() : Checker(
     "acknowledged-jobs", CheckerViews.Sent | CheckerViews.Effects)
 {
-    private readonly SortedDictionary<int, ReplicaDisk> _disks = [];
+    private readonly SortedMap<int, ReplicaDisk> _disks = [];
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
     {
@@ -51,7 +51,7 @@ public sealed class AcknowledgedJobs() : Checker(
         switch (response)
         {
             case ClientResponse.NotFound missing:
-                Require(!World.Clients.Accepted.ContainsKey(missing.Job), () =>
+                Require(!World.Clients.Accepted.ContainsKey(missing.Job),
                     $"{missing.Job} was acknowledged and is not found");
                 break;
             case ClientResponse.Jobs { Missing.Count: 0 } jobs when request is ClientRequest.ListJobs list:
@@ -64,10 +64,10 @@ public sealed class AcknowledgedJobs() : Checker(
 
     private void IsWhole(ClientResponse.Jobs jobs, Instant askedAt)
     {
-        var listed = new SortedSet<JobId>(jobs.List.Select(job => job.Id));
+        var listed = new SortedKeys<JobId>(jobs.List.Select(job => job.Id));
         foreach (var job in World.Clients.Accepted.Values)
         {
-            Require(job.AcceptedAt > askedAt || listed.Contains(job.Id), () =>
+            Require(job.AcceptedAt > askedAt || listed.Contains(job.Id),
                 $"{job.Id} was acknowledged at {job.AcceptedAt} and is not in a list asked for at {askedAt}");
         }
     }
@@ -77,7 +77,7 @@ public sealed class AcknowledgedJobs() : Checker(
         var replicas = World.Topology.ReplicasOfGroup(job.Group);
         var holding = _disks.Where(disk => replicas.Contains(World.Hosts[disk.Key].Id))
             .Count(disk => disk.Value.IsLost(job.Group) || disk.Value.HasOp(job.Group, job.Op));
-        Require(holding > replicas.Count / 2, () =>
+        Require(holding > replicas.Count / 2,
             $"{host.Id} acknowledges {job}, which {holding} of {replicas.Count} disks hold");
     }
 }

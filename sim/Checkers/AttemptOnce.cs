@@ -8,7 +8,7 @@ public sealed class AttemptOnce() : Checker("attempt-once", CheckerViews.None)
     public override void OnProcessStarted(SimProcess process)
     {
         var all = World.Processes.Of(process.Attempt);
-        Require(all.Count == 1, () => $"{process.Attempt} is started again: "
-            + string.Join(", ", all.Select(one => $"at {one.StartedAt} on {one.Host.Id}")));
+        Require(all.Count == 1, $"{process.Attempt} is started again: "
+            + $"{string.Join(", ", all.Select(one => $"at {one.StartedAt} on {one.Host.Id}"))}");
     }
 }

@@ -21,12 +21,12 @@ public sealed class BestEffort() : Checker("best-effort", CheckerViews.Steps | C
     // Stamps are in whole milliseconds, from the node's last look at its clock.
     private static readonly Duration Rounding = Duration.FromMilliseconds(2);
 
-    private readonly SortedDictionary<JobId, Instant> _takenAt = [];
-    private readonly SortedDictionary<JobId, Instant> _endedAt = [];
-    private readonly SortedDictionary<JobId, Duration> _deadlines = [];
+    private readonly SortedMap<JobId, Instant> _takenAt = [];
+    private readonly SortedMap<JobId, Instant> _endedAt = [];
+    private readonly SortedMap<JobId, Duration> _deadlines = [];
 
     // Jobs that got a late result in the step that ended them. How they ended is no longer visible.
-    private readonly SortedSet<JobId> _merged = [];
+    private readonly SortedKeys<JobId> _merged = [];
 
     // After failed view changes without a quorum, a view can last eight times 2.5 s, plus up to a quarter.
     private static readonly Duration LongestView = Duration.FromSeconds(25);
@@ -41,7 +41,7 @@ public sealed class BestEffort() : Checker("best-effort", CheckerViews.Steps | C
     {
         if (World.Plan.Options.Gate.BestEffort.LateResults == LateResultPolicy.LogOnly) return;
         if (host.Node is not GateNode) return;
-        foreach (var effect in effects.Effects)
+        foreach (var effect in effects)
             if (effect is NodeEffect.Emit { Event: TelemetryEvent.LateResult { IsMerged: true } late })
                 _merged.Add(late.Slot.Job);
     }
@@ -73,14 +73,14 @@ public sealed class BestEffort() : Checker("best-effort", CheckerViews.Steps | C
         if (World.Plan.Options.Gate.BestEffort.LateResults == LateResultPolicy.LogOnly)
             foreach (var job in ended)
                 if (!_endedAt.ContainsKey(job.Id)) Judge(job);
-        var isOver = new SortedSet<JobId>(ended.Select(job => job.Id).Concat(_endedAt.Keys));
+        var isOver = new SortedKeys<JobId>(ended.Select(job => job.Id).Concat(_endedAt.Keys));
         foreach (var (job, deadline) in _deadlines)
         {
             var latest = Instant.Later(_takenAt[job] + deadline, HealedAt) + Slack;
             var at = _endedAt.GetValueOrDefault(job, isOver.Contains(job) ? latest : World.Now);
-            Require(at <= latest, () =>
+            Require(at <= latest,
                 $"{job}, taken at {_takenAt[job]}, had not ended before {at}; its deadline was {deadline} "
-                + "after that");
+                + $"after that");
         }
 
         foreach (var place in World.Places)
@@ -112,10 +112,10 @@ public sealed class BestEffort() : Checker("best-effort", CheckerViews.Steps | C
                 ? CompletionReason.MinDcsReached
             : isEnabled && completed + open < min ? CompletionReason.MinDcsUnreachable
             : CompletionReason.DeadlineExpired;
-        Require(job.Completion == reason, () => $"{job.Id} is complete as {job.Completion}; it is {reason}");
-        Require(job.State == JobState.Completed == completed >= min, () =>
+        Require(job.Completion == reason, $"{job.Id} is complete as {job.Completion}; it is {reason}");
+        Require(job.State == JobState.Completed == completed >= min,
             $"{job.Id} ended as {job.State} with {completed} slots; it needs {min}");
-        Require(reason != CompletionReason.DeadlineExpired || IsDue(job), () =>
+        Require(reason != CompletionReason.DeadlineExpired || IsDue(job),
             $"{job.Id}, submitted at {job.Submitted}, is at its deadline at {job.Ended}");
     }
 
@@ -139,6 +139,6 @@ public sealed class BestEffort() : Checker("best-effort", CheckerViews.Steps | C
     {
         if (!_endedAt.TryGetValue(attempt.Slot.Job, out var ended)) return;
         var latest = Instant.Later(ended, HealedAt) + Slack;
-        Require(World.Now <= latest, () => $"{attempt} still runs at {World.Now}; its job ended at {ended}");
+        Require(World.Now <= latest, $"{attempt} still runs at {World.Now}; its job ended at {ended}");
     }
 }

@@ -13,19 +13,19 @@ public sealed class BoundedQueues() : Checker("bounded-queues", CheckerViews.Sam
 
     public override void OnSample()
     {
-        Require(World.Scheduler.Pending <= EventsMax, () => $"{World.Scheduler.Pending} events are pending");
+        Require(World.Scheduler.Pending <= EventsMax, $"{World.Scheduler.Pending} events are pending");
         foreach (var host in World.Hosts)
         {
             if (!host.IsRunning) continue;
             var bound = World.Plan.Options.Host.MailboxMax;
             // A paused process cannot read. A real host would slow its peers down meanwhile.
             var isFull = host.MailboxCount > bound && World.Now > host.HamperedUntil;
-            Require(!isFull, () => $"{host.Id} has {host.MailboxCount} inputs waiting; {bound} are allowed");
+            Require(!isFull, $"{host.Id} has {host.MailboxCount} inputs waiting; {bound} are allowed");
             Bounded(host, host.Gate!.HeldCount, RecordsMax, "effects held back");
             Bounded(host, host.Log?.Pending ?? 0, RecordsMax, "records waiting for the disk");
         }
     }
 
     private void Bounded(SimHost host, int count, int bound, string what) =>
-        Require(count <= bound, () => $"{host.Id} has {count} {what}; {bound} are allowed");
+        Require(count <= bound, $"{host.Id} has {count} {what}; {bound} are allowed");
 }

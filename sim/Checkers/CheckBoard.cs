@@ -21,6 +21,7 @@ public sealed class CheckBoard
     private readonly Checker[] _sent;
     private readonly Checker[] _effects;
     private readonly Checker[] _samples;
+    private readonly ReplicaChecker.Moves _moves;
 
     public CheckBoard(World world, IReadOnlyList<Checker> checkers)
     {
@@ -31,6 +32,7 @@ public sealed class CheckBoard
         _sent = Wanting(CheckerViews.Sent);
         _effects = Wanting(CheckerViews.Effects);
         _samples = Wanting(CheckerViews.Samples);
+        _moves = new ReplicaChecker.Moves(world.Places.Count, [.. _all.OfType<ReplicaChecker>()]);
         foreach (var checker in _all) checker.World = world;
     }
 
@@ -56,6 +58,7 @@ public sealed class CheckBoard
         var kind = received is null ? input.GetType() : received.Message.GetType();
         _world.Coverage.Verdict(host.Place.Role, kind, verdict);
         _world.Trace?.OnStep(host, input, verdict, effects);
+        _moves.OnStep(host, input, effects);
         foreach (var checker in _steps) checker.OnStep(host, input, verdict, effects);
         if (received is null) return;
         foreach (var checker in _received) checker.OnReceived(host, received.From, received.Message);

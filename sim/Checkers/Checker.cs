@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
@@ -94,9 +95,9 @@ public abstract class Checker(string name, CheckerViews views)
     {
     }
 
-    protected void Require(bool holds, Func<string> message)
+    protected void Require(bool holds, [InterpolatedStringHandlerArgument(nameof(holds))] FailureText message)
     {
-        if (!holds) throw Broken(message());
+        if (!holds) throw Broken(message.ToString());
     }
 
     protected CheckFailedException Broken(string message) => new(Name, $"at {World.Now}: {message}");

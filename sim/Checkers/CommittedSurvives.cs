@@ -11,8 +11,8 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// <remarks>A lost disk does not count until its replica has restored its data.</remarks>
 public sealed class CommittedSurvives() : ReplicaChecker("committed-survives", CheckerViews.Effects)
 {
-    private readonly SortedDictionary<int, ReplicaDisk> _disks = [];
-    private readonly SortedDictionary<(string Home, int Group), LogPosition> _committed = [];
+    private readonly SortedMap<int, ReplicaDisk> _disks = [];
+    private readonly SortedMap<(string Home, int Group), LogPosition> _committed = [];
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
     {
@@ -51,7 +51,7 @@ public sealed class CommittedSurvives() : ReplicaChecker("committed-survives", C
             if (disk.IsLost(group) || disk.Holds(group, position)) holding++;
         }
 
-        Require(holding > members / 2, () =>
+        Require(holding > members / 2,
             $"when {host.Id} {why}, {holding} of {members} disks hold op {position.Op} "
             + $"of group {group}, which is committed");
     }

@@ -14,8 +14,11 @@ public sealed class Convergence() : Checker("convergence", CheckerViews.Samples)
     // Comparing states is slow. Once they differ, they stay different, so seldom checks are enough.
     private static readonly Duration CompareEvery = Duration.FromSeconds(1);
 
-    private readonly SortedDictionary<(string Home, int Group), SortedDictionary<long, Seen>> _states = [];
-    private readonly SortedDictionary<(int Place, int Life, int Group), long> _sampled = [];
+    // Large states are compared less often: about this much of them in each simulated second.
+    private const int BytesPerSecond = 32 * 1024;
+
+    private readonly SortedMap<(string Home, int Group), SortedMap<long, Seen>> _states = [];
+    private readonly SortedMap<(int Place, int Life, int Group), long> _sampled = [];
     private Instant _nextAt = Instant.Zero;
 
     /// <inheritdoc/>
@@ -40,7 +43,7 @@ public sealed class Convergence() : Checker("convergence", CheckerViews.Samples)
     public override void OnEnd()
     {
         Compare();
-        Require(Apart() is null, () => $"the world is healed and {Apart()}");
+        Require(Apart() is null, $"the world is healed and {Apart()}");
     }
 
     private void Sample(SimHost host, IReplicaNode node, VsrReplica replica)
@@ -52,17 +55,19 @@ public sealed class Convergence() : Checker("convergence", CheckerViews.Samples)
         var key = (host.Place.Datacenter, replica.Group);
         if (!_states.TryGetValue(key, out var states)) _states.Add(key, states = []);
         var hash = default(Fingerprint);
-        hash.Add(node.StateOf(replica.Group).Span);
+        var state = node.StateOf(replica.Group);
+        hash.Add(state.Span);
+        _nextAt += Duration.FromMilliseconds(state.Length * 1000L / BytesPerSecond);
         if (states.TryAdd(op, new Seen(hash.Value, host.Id))) return;
-        Require(states[op].Hash == hash.Value, () =>
+        Require(states[op].Hash == hash.Value,
             $"{host.Id} and {states[op].By} have applied op {op} of group {replica.Group} "
-            + "and have different states");
+            + $"and have different states");
     }
 
     /// <summary>Two replicas of a group with different applied ops; null if there are none.</summary>
     private string? Apart()
     {
-        var firsts = new SortedDictionary<(string Home, int Group), (NodeId Node, long Commit)>();
+        var firsts = new SortedMap<(string Home, int Group), (NodeId Node, long Commit)>();
         foreach (var host in World.Hosts)
         {
             if (!host.Place.HasDisk) continue;

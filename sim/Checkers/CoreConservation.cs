@@ -14,14 +14,14 @@ public sealed class CoreConservation() : Checker("core-conservation", CheckerVie
     {
         var running = World.Processes.RunningOn(process.Host.Place.Index);
         var cores = running.Sum(one => one.Workflow.Cores);
-        Require(cores <= process.Host.Place.Cores, () => Describe(process.Host, cores));
+        Require(cores <= process.Host.Place.Cores, $"{Describe(process.Host, cores)}");
     }
 
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {
         if (host.Place.Role != NodeRole.Manager) return;
-        foreach (var effect in effects.Effects)
+        foreach (var effect in effects)
         {
             if (effect is not NodeEffect.Send { Message: Message.ManagerHeartbeat told }) continue;
             JudgeHeartbeat(host, told);
@@ -38,10 +38,10 @@ public sealed class CoreConservation() : Checker("core-conservation", CheckerVie
     public void JudgeWorker(SimHost manager, WorkerView worker, int active)
     {
         var cores = World.HostOf(worker.Id.Name).Place.Cores;
-        Require(worker.Cores == cores, () =>
+        Require(worker.Cores == cores,
             $"{manager.Id} counts {worker.Cores} cores of {worker.Id}, which has {cores}");
         // Proposed work that is not in the ledger yet is neither active nor free.
-        Require(worker.FreeCores >= 0 && active + worker.FreeCores <= cores, () =>
+        Require(worker.FreeCores >= 0 && active + worker.FreeCores <= cores,
             $"{manager.Id} counts {active} active and {worker.FreeCores} free cores of {worker.Id}, "
             + $"which has {cores}");
     }
@@ -50,10 +50,10 @@ public sealed class CoreConservation() : Checker("core-conservation", CheckerVie
     {
         var cores = World.Plan.Topology.Datacenters
             .First(datacenter => datacenter.Name == host.Place.Datacenter).WorkerCores.Sum();
-        Require(told.CoresFree >= 0 && told.CoresFree <= told.CoresTotal && told.CoresTotal <= cores, () =>
+        Require(told.CoresFree >= 0 && told.CoresFree <= told.CoresTotal && told.CoresTotal <= cores,
             $"{host.Id} tells of {told.CoresFree} free cores of {told.CoresTotal}; there are {cores}");
         if (told.Capacity?.Freeing is not { } freeing) return;
-        Require(freeing.FreeNow <= told.CoresFree && freeing.Total <= told.CoresTotal, () =>
+        Require(freeing.FreeNow <= told.CoresFree && freeing.Total <= told.CoresTotal,
             $"{host.Id} tells of {told.CoresFree} free cores of {told.CoresTotal}, and that "
             + $"{freeing.FreeNow} are free now and {freeing.Total} in the end");
     }

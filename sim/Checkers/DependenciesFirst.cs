@@ -10,7 +10,7 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// <remarks>A pause is as exact as the clocks of the managers, whose stamps are whole milliseconds.</remarks>
 public sealed class DependenciesFirst() : Checker("dependencies-first", CheckerViews.None)
 {
-    private readonly SortedDictionary<(SlotKey Slot, int Workflow), Instant> _completed = [];
+    private readonly SortedMap<(SlotKey Slot, int Workflow), Instant> _completed = [];
 
     private bool HasTrueClocks =>
         !World.Plan.Faults.Any(fault => fault is PlannedFault.ClockRate or PlannedFault.WallJump);
@@ -20,10 +20,10 @@ public sealed class DependenciesFirst() : Checker("dependencies-first", CheckerV
         var attempt = process.Attempt;
         foreach (var workflow in process.Workflow.DependsOn)
         {
-            Require(_completed.TryGetValue((attempt.Slot, workflow), out var completed), () =>
+            Require(_completed.TryGetValue((attempt.Slot, workflow), out var completed),
                 $"{process.Host.Id} starts {attempt}, and w{workflow} has not completed");
             if (process.Workflow.Pause is not { } pause || !HasTrueClocks) continue;
-            Require(World.Now - completed >= pause - Duration.FromMilliseconds(1), () =>
+            Require(World.Now - completed >= pause - Duration.FromMilliseconds(1),
                 $"{process.Host.Id} starts {attempt} {World.Now - completed} after w{workflow}; it "
                 + $"pauses for {pause}");
         }

@@ -12,12 +12,12 @@ namespace Hyperscale.Det.Sim.Checkers;
 public sealed class FencesRise() : Checker(
     "fences-rise", CheckerViews.Sent | CheckerViews.Effects | CheckerViews.Steps)
 {
-    private readonly SortedDictionary<(int Place, string Owner), long> _fences = [];
-    private readonly SortedDictionary<int, Commands> _commands = [];
-    private readonly SortedDictionary<(int Place, int Group), VsrDurable> _logs = [];
-    private readonly SortedDictionary<(int Place, int Group), long> _viewsBefore = [];
-    private readonly SortedDictionary<int, long> _lives = [];
-    private readonly SortedDictionary<(int Place, int Life), long> _obeyed = [];
+    private readonly SortedMap<(int Place, string Owner), long> _fences = [];
+    private readonly SortedMap<int, Commands> _commands = [];
+    private readonly SortedMap<(int Place, int Group), VsrDurable> _logs = [];
+    private readonly SortedMap<(int Place, int Group), long> _viewsBefore = [];
+    private readonly SortedMap<int, long> _lives = [];
+    private readonly SortedMap<(int Place, int Life), long> _obeyed = [];
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
     {
@@ -31,14 +31,14 @@ public sealed class FencesRise() : Checker(
                 _viewsBefore.Remove(key);
         _lives[place] = recovered.Incarnation;
         var snapshot = ReplicaSnapshot.Decode(recovered.Snapshot.Span);
-        Require(snapshot is not null, () => $"{host.Id} recovers a snapshot that cannot be read");
+        Require(snapshot is not null, $"{host.Id} recovers a snapshot that cannot be read");
         foreach (var (group, log) in snapshot!) _logs.Add((place, group), log);
         foreach (var record in recovered.Records) Replay(host, record, "recovers");
         foreach (var (key, log) in _logs.Where(entry => entry.Key.Place == place))
         {
             var before = _viewsBefore.GetValueOrDefault(key);
             var view = Math.Max(log.View, log.Log.LastView);
-            Require(view >= before, () => $"{host.Id} recovers view {view} after {before}");
+            Require(view >= before, $"{host.Id} recovers view {view} after {before}");
             _viewsBefore[key] = view;
         }
     }
@@ -52,7 +52,7 @@ public sealed class FencesRise() : Checker(
         foreach (var entry in appended.Entries)
         {
             var isOwn = World.Topology.PrimaryOf(host.Id, record.Group, entry.View) == host.Id;
-            Require(!isOwn || entry.View > before, () =>
+            Require(!isOwn || entry.View > before,
                 $"{host.Id} appends in view {entry.View}; its lives before had view {before}");
         }
     }
@@ -71,7 +71,7 @@ public sealed class FencesRise() : Checker(
         var last = commands.Committed.GetValueOrDefault(job, long.MinValue);
         // Entries that only this disk has may not be committed, so the ledger may not know them.
         if (host.Node is ManagerNode manager) last = Math.Min(last, manager.Ledger.FenceOf(job));
-        Require(fence >= last, () => $"{host.Id} accepts fence {fence} of {job} after {last}");
+        Require(fence >= last, $"{host.Id} accepts fence {fence} of {job} after {last}");
         var appends = effects.Effects.Count(effect => effect is NodeEffect.Append);
         if (appends > 0) commands.Pending.Enqueue((host.Gate!.AppendedLsn + appends, job, fence));
     }
@@ -93,7 +93,7 @@ public sealed class FencesRise() : Checker(
         if (told is not { } fence) return;
         var key = (host.Place.Index, host.Life);
         var last = _obeyed.GetValueOrDefault(key, long.MinValue);
-        Require(fence >= last, () => $"{host.Id} obeys fence {fence} after {last}");
+        Require(fence >= last, $"{host.Id} obeys fence {fence} after {last}");
         _obeyed[key] = fence;
     }
 
@@ -101,10 +101,10 @@ public sealed class FencesRise() : Checker(
     private GroupRecord Replay(SimHost host, WalRecord record, string what)
     {
         var decoded = GroupRecord.Decode(record.Payload.Span);
-        Require(decoded is not null, () => $"{host.Id} {what} a record that cannot be read");
+        Require(decoded is not null, $"{host.Id} {what} a record that cannot be read");
         var key = (host.Place.Index, decoded!.Group);
         if (!_logs.TryGetValue(key, out var log)) _logs.Add(key, log = new VsrDurable());
-        Require(log.TryReplay(decoded.Record), () =>
+        Require(log.TryReplay(decoded.Record),
             $"{host.Id} {what} {decoded.Record} of group {decoded.Group}; the log is in view {log.View} "
             + $"and ends with op {log.Log.Op} at {log.Log.LastStamp}");
         return decoded;
@@ -115,7 +115,7 @@ public sealed class FencesRise() : Checker(
         // A replaced leader that does not know it yet may still send commands. Its fence is refused.
         var key = (host.Place.Index, owner);
         var last = _fences.GetValueOrDefault(key);
-        Require(fence >= last, () => $"{host.Id} commands with fence {fence} of {owner} after {last}");
+        Require(fence >= last, $"{host.Id} commands with fence {fence} of {owner} after {last}");
         _fences[key] = fence;
     }
 
@@ -124,7 +124,7 @@ public sealed class FencesRise() : Checker(
     {
         public Queue<(long Lsn, JobId Job, long Fence)> Pending { get; } = new();
 
-        public SortedDictionary<JobId, long> Committed { get; } = [];
+        public SortedMap<JobId, long> Committed { get; } = [];
 
         public void Commit(long lsn)
         {

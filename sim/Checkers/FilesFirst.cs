@@ -12,6 +12,6 @@ public sealed class FilesFirst() : Checker("files-first", CheckerViews.Effects)
         foreach (var file in start.Workflow.Files)
             Require(
                 host.Files.IsWhole(file.Id),
-                () => $"{host.Id} starts {start.Attempt} without its file {file.Name}");
+                $"{host.Id} starts {start.Attempt} without its file {file.Name}");
     }
 }

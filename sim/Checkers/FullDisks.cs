@@ -13,7 +13,7 @@ public sealed class FullDiskLeadsNobody() : ReplicaChecker("full-disk-leads-nobo
     // Time for a heartbeat to arrive, with broken connections and slow processes.
     private static readonly Duration Bound = Duration.FromSeconds(10);
 
-    private readonly SortedDictionary<(int Place, int Group), Lead> _leads = [];
+    private readonly SortedMap<(int Place, int Group), Lead> _leads = [];
 
     // The new leader may have to start first.
     private Instant _lastStart;
@@ -40,7 +40,7 @@ public sealed class FullDiskLeadsNobody() : ReplicaChecker("full-disk-leads-nobo
         var others = MembersOf(host, replica.Group).Where(other => other != host && IsNormal(other, replica));
         if (others.Count() < replica.Quorum) return;
         var since = Instant.Later(Instant.Later(full, lead.Since), _lastStart);
-        Require(World.Now - since < Bound, () =>
+        Require(World.Now - since < Bound,
             $"{host.Id} commits op {replica.Commit} of group {replica.Group} as its primary since "
             + $"{lead.Since}; its disk is full since {full}");
     }

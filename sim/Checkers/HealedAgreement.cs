@@ -14,7 +14,7 @@ public abstract class HealedAgreement(string name, CheckerViews views, Duration 
     public sealed override void OnEnd()
     {
         if (SinceHealed < bound) return;
-        Require(Disagreement() is null, () =>
+        Require(Disagreement() is null,
             $"the world healed at {World.Plan.FaultsEnd}, and still {Disagreement()}");
     }
 

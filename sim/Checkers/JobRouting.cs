@@ -25,7 +25,7 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         if (host.Place.Role != NodeRole.Gate) return;
         JobId? taken = null;
         var places = new List<string>();
-        foreach (var effect in effects.Effects)
+        foreach (var effect in effects)
         {
             if (effect is not NodeEffect.Emit { Event: var told }) continue;
             if (told is TelemetryEvent.JobAccepted accepted)
@@ -50,7 +50,7 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         JudgeRequest(job, spec, decision);
         JudgeRanking(job, spec, decision);
         foreach (var place in places) JudgePlace(job, spec, decision, place, places);
-        Require(places.Distinct().Count() == places.Count && places.Count <= spec.Datacenters.Count, () =>
+        Require(places.Distinct().Count() == places.Count && places.Count <= spec.Datacenters.Count,
             $"{job} wants {spec.Datacenters.Count} datacenters and gets {string.Join(", ", places)}");
         foreach (var spillover in decision.Spillovers) JudgeSpillover(job, decision, spillover);
         foreach (var detour in decision.Detours) JudgeDetour(job, decision, detour);
@@ -68,7 +68,7 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         var (asked, choice) = (decision.Request, spec.Datacenters);
         var isOfJob = asked.Count == choice.Count && asked.Only.SequenceEqual(choice.Only)
             && asked.Preferred.SequenceEqual(choice.Preferred);
-        Require(isOfJob, () =>
+        Require(isOfJob,
             $"{job} wants {choice.Count} of [{string.Join(", ", choice.Only)}]; what was decided about it is "
             + $"for {asked.Count} of [{string.Join(", ", asked.Only)}]");
     }
@@ -78,11 +78,11 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         var ranked = decision.Ranking.Select(score => score.Datacenter).ToList();
         var known = World.Plan.Topology.Datacenters.Select(datacenter => datacenter.Name);
         var judged = ranked.Concat(decision.Excluded.Select(excluded => excluded.Datacenter));
-        Require(judged.Order(StringComparer.Ordinal).SequenceEqual(known.Order(StringComparer.Ordinal)), () =>
+        Require(judged.Order(StringComparer.Ordinal).SequenceEqual(known.Order(StringComparer.Ordinal)),
             $"for {job} {string.Join(", ", judged)} are ranked or excluded; there are "
             + $"{string.Join(", ", known)}");
         var primaries = Math.Min(spec.Datacenters.Count, ranked.Count);
-        Require(decision.PrimaryCount == primaries, () =>
+        Require(decision.PrimaryCount == primaries,
             $"{job} has {decision.PrimaryCount} primaries; {primaries} are right");
         foreach (var name in ranked) RequireAllowed(job, spec, name);
     }
@@ -90,10 +90,10 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
     private void JudgeDetour(JobId job, RoutingDecision decision, LatencyDetour detour)
     {
         var there = CandidateOf(decision, detour.For).Capacity;
-        Require(there.IsFresh && there.AvailableCores >= decision.Request.CoresRequired, () =>
+        Require(there.IsFresh && there.AvailableCores >= decision.Request.CoresRequired,
             $"{job} leaves {detour.Left} for its latencies; {detour.For} has {there.AvailableCores} cores, "
             + $"and {decision.Request.CoresRequired} are needed");
-        Require(BucketOf(decision, detour.For) <= BucketOf(decision, detour.Left), () =>
+        Require(BucketOf(decision, detour.For) <= BucketOf(decision, detour.Left),
             $"{job} leaves {detour.Left} for its latencies, and {detour.For} is "
             + $"{BucketOf(decision, detour.For)}");
     }
@@ -102,12 +102,12 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         JobId job, JobSpec spec, RoutingDecision decision, string place, IReadOnlyList<string> places)
     {
         RequireAllowed(job, spec, place);
-        Require(decision.Ranking.Any(score => score.Datacenter == place), () =>
+        Require(decision.Ranking.Any(score => score.Datacenter == place),
             $"{job} goes to {place}, which is not in its ranking");
         foreach (var score in decision.Ranking)
         {
             if (places.Contains(score.Datacenter) || !IsLargeEnough(score.Datacenter, spec)) continue;
-            Require(BucketOf(decision, place) <= BucketOf(decision, score.Datacenter), () =>
+            Require(BucketOf(decision, place) <= BucketOf(decision, score.Datacenter),
                 $"{job} goes to {place}, which is {BucketOf(decision, place)}; {score.Datacenter}, which is "
                 + $"{BucketOf(decision, score.Datacenter)}, is not used");
         }
@@ -117,13 +117,13 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
     {
         if (!spillover.ShouldSpill) return;
         var (home, there) = (spillover.PrimaryDatacenter, spillover.SpilloverDatacenter!);
-        Require(BucketOf(decision, there) <= BucketOf(decision, home), () =>
+        Require(BucketOf(decision, there) <= BucketOf(decision, home),
             $"{job} spills from {home}, which is {BucketOf(decision, home)}, to {there}, which is "
             + $"{BucketOf(decision, there)}");
         var capacity = CandidateOf(decision, there).Capacity;
-        Require(capacity.IsFresh, () => $"{job} spills to {there}, of which too little is known");
+        Require(capacity.IsFresh, $"{job} spills to {there}, of which too little is known");
         Require(spillover.SpilloverWait is { } wait
-            && (spillover.PrimaryWait is not { } left || wait * 2 <= left), () =>
+            && (spillover.PrimaryWait is not { } left || wait * 2 <= left),
             $"{job} spills from {home} with a wait of {spillover.PrimaryWait} to {there} with "
             + $"{spillover.SpilloverWait}");
     }
@@ -131,7 +131,7 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
     private void RequireAllowed(JobId job, JobSpec spec, string datacenter)
     {
         var only = spec.Datacenters.Only;
-        Require(only.Count == 0 || only.Contains(datacenter), () =>
+        Require(only.Count == 0 || only.Contains(datacenter),
             $"{job} is to go to {datacenter}; it may use {string.Join(", ", only)} only");
     }
 

@@ -22,16 +22,19 @@ public sealed class JobsStart() : Checker(
     // Time for nodes to find each other after the faults.
     private static readonly Duration Recovery = Duration.FromSeconds(90);
 
+    private static readonly Duration LookEvery = Duration.FromSeconds(1);
+
     // Time for the cluster to form.
     private static readonly Duration Forming = Duration.FromSeconds(10);
 
     // Jobs that were submitted within this time may start in any order.
     private static readonly Duration Together = Duration.FromSeconds(1);
 
-    private readonly SortedDictionary<JobId, Instant> _submittedAt = [];
-    private readonly SortedSet<JobId> _started = [];
-    private readonly SortedSet<JobId> _ended = [];
-    private readonly SortedDictionary<JobId, Instant> _hasRoomSince = [];
+    private readonly SortedMap<JobId, Instant> _submittedAt = [];
+    private readonly SortedKeys<JobId> _started = [];
+    private readonly SortedKeys<JobId> _ended = [];
+    private readonly SortedMap<JobId, Instant> _hasRoomSince = [];
+    private Instant _lookedAt = Instant.Zero;
 
     private bool IsHealthy =>
         World.Now >= Instant.Zero + (IsCalm ? Forming : World.Plan.FaultsEnd + Recovery);
@@ -51,11 +54,15 @@ public sealed class JobsStart() : Checker(
         if (_hasRoomSince.Count > 0) Look();
     }
 
-    public override void OnSample() => Look();
+    public override void OnSample()
+    {
+        if (_hasRoomSince.Count > 0 || World.Now >= _lookedAt + LookEvery) Look();
+    }
 
     private void Look()
     {
         if (!IsHealthy) return;
+        _lookedAt = World.Now;
         var cluster = new Cluster(
             [
                 .. World.Clients.Accepted.Values.Where(job => job.Ended is null && !_ended.Contains(job.Id))
@@ -104,17 +111,19 @@ public sealed class JobsStart() : Checker(
     /// <summary>Whether a job's first workflows fit beside running work and earlier jobs.</summary>
     private bool HasRoom(Cluster cluster, AcceptedJob job, PlanDatacenter datacenter)
     {
+        var left = cluster.Free[datacenter.Name];
+        // Earlier jobs only leave less.
+        if (left.Count == 0 || left[^1] == 0 || !HasRoom([.. left], job)) return false;
         // A datacenter takes no part of a job that has a workflow which its workers are too small or few for.
         if (!datacenter.Fits(job.Spec)) return false;
-        // Earlier jobs only leave less.
-        if (!HasRoom([.. cluster.Free[datacenter.Name]], job)) return false;
-        List<int> free = [.. cluster.Free[datacenter.Name]];
+        List<int> free = [.. left];
         var together = SubmittedAt(job) + Together;
         // What has started comes before what only waits.
         var earlierJobs = cluster.Open
             .Where(one => SubmittedAt(one) <= together || _started.Contains(one.Id));
         foreach (var earlier in earlierJobs)
         {
+            if (free.Count == 0 || free[^1] == 0) return false;
             if (earlier == job || !PlacesOf(earlier).Contains(datacenter)) continue;
             // A workflow that fits nowhere yet reserves the largest workers.
             foreach (var need in WaitingNeedsOf(earlier, datacenter.Name))

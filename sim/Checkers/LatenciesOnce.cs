@@ -16,7 +16,7 @@ namespace Hyperscale.Det.Sim.Checkers;
 public sealed class LatenciesOnce() : Checker("latencies-once", CheckerViews.Steps)
 {
     // For each job with targets, the attempts whose end each manager has heard since it leads.
-    private readonly SortedDictionary<NodeId, SortedDictionary<JobId, SortedSet<AttemptKey>>> _heard = [];
+    private readonly SortedMap<NodeId, SortedMap<JobId, SortedKeys<AttemptKey>>> _heard = [];
 
     public override void OnStarted(SimHost host, RecoveredLog recovered) => _heard.Remove(host.Id);
 
@@ -25,7 +25,7 @@ public sealed class LatenciesOnce() : Checker("latencies-once", CheckerViews.Ste
     {
         if (host.Node is not ManagerNode manager) return;
         if (input is NodeInput.Received { Message: var message }) Hear(manager, message, verdict);
-        foreach (var effect in effects.Effects)
+        foreach (var effect in effects)
         {
             // A manager that starts or stops leading forgets these.
             if (effect is NodeEffect.Emit { Event: TelemetryEvent.GroupLed }) _heard.Remove(host.Id);
@@ -49,10 +49,10 @@ public sealed class LatenciesOnce() : Checker("latencies-once", CheckerViews.Ste
             if (IsWhole(World.Processes.Of(job, datacenter), ended)) least += answers.Count;
         }
 
-        Require(told.Samples >= least && told.Samples <= most, () =>
+        Require(told.Samples >= least && told.Samples <= most,
             $"{datacenter} tells of {told.Samples} latencies; there were {least} to {most}");
         // Latencies are sent with single precision.
-        Require(told.P99Ms <= slowest.Nanoseconds / 1e6 * 1.000001, () =>
+        Require(told.P99Ms <= slowest.Nanoseconds / 1e6 * 1.000001,
             $"{datacenter} tells of a p99 of {told.P99Ms} ms; the slowest took {slowest}");
         if (least > 0) World.Coverage.Sometimes(Probe.LatenciesOfAJobWhole);
     }
@@ -67,7 +67,7 @@ public sealed class LatenciesOnce() : Checker("latencies-once", CheckerViews.Ste
     }
 
     /// <summary>Ended attempts of the job; null if it has no targets.</summary>
-    private SortedSet<AttemptKey>? JudgedOf(ManagerNode manager, AttemptKey attempt)
+    private SortedKeys<AttemptKey>? JudgedOf(ManagerNode manager, AttemptKey attempt)
     {
         var config = World.Plan.Options.Manager.Slo;
         if (manager.Ledger.Find(attempt.Slot)?.Spec.Slo is not { } slo || !config.IsEnabled) return null;
@@ -79,7 +79,7 @@ public sealed class LatenciesOnce() : Checker("latencies-once", CheckerViews.Ste
 
     /// <summary>Whether the manager must know all latencies: each attempt had at most two buckets, which it
     /// sent with its end, and none is too old.</summary>
-    private bool IsWhole(IReadOnlyList<SimProcess> processes, SortedSet<AttemptKey> ended)
+    private bool IsWhole(IReadOnlyList<SimProcess> processes, SortedKeys<AttemptKey> ended)
     {
         var slo = World.Plan.Options.Manager.Slo;
         // Clocks of workers and managers may differ.

@@ -24,7 +24,7 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
     // Time for managers to report and gates to receive it.
     private static readonly Duration Hearing = Duration.FromSeconds(30);
 
-    private readonly SortedDictionary<JobId, SloSpec> _slos = [];
+    private readonly SortedMap<JobId, SloSpec> _slos = [];
 
     private Duration Window => World.Plan.Options.Gate.Slo.EvaluationWindow;
 
@@ -56,9 +56,9 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
         var isInnocent = World.Plan.Options.Gate.Slo.MinSampleCount >= TellingSamples
             && IsInnocent(target, datacenter)
             && World.Targets.All.Count(other => !IsInnocent(other, datacenter)) < 2;
-        Require(!isInnocent || !isBlamed, () =>
+        Require(!isInnocent || !isBlamed,
             $"{job} finds {datacenter} slow; {target.Plan.Host} never answered it slower than the others");
-        Require(isBlamed || !IsGuilty(target, datacenter), () =>
+        Require(isBlamed || !IsGuilty(target, datacenter),
             $"{job} does not find {datacenter} slow; for {Window + Hearing} {target.Plan.Host} answered it "
             + $"{GuiltyTimes} times slower than another one");
     }

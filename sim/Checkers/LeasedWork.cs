@@ -18,7 +18,7 @@ public sealed class LeasedWork() : Checker(
     // Time to stop a workload, rounding of the timer, and a batch before it.
     private static readonly Duration Slack = Duration.FromMilliseconds(200);
 
-    private readonly SortedDictionary<int, Lease> _leases = [];
+    private readonly SortedMap<int, Lease> _leases = [];
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
     {
@@ -45,7 +45,7 @@ public sealed class LeasedWork() : Checker(
     public override void OnProcessStarted(SimProcess process)
     {
         var lease = _leases[process.Host.Place.Index];
-        Require(process.Host.LocalNow <= lease.Until, () =>
+        Require(process.Host.LocalNow <= lease.Until,
             $"{process.Host.Id} starts {process.Attempt} at its {process.Host.LocalNow}, "
             + $"its lease ended at {lease.Until}");
     }
@@ -71,14 +71,14 @@ public sealed class LeasedWork() : Checker(
         var grace = World.Plan.Options.Worker.StopGrace + Slack
             + (again * running.Max(process => process.Tree.Missed));
         if (World.Now <= host.HamperedUntil + grace) return;
-        Require(host.LocalNow <= lease.Until + grace, () =>
+        Require(host.LocalNow <= lease.Until + grace,
             $"{host.Id} still runs {running[0].Attempt} at its {host.LocalNow}, "
             + $"its lease ended at {lease.Until}");
     }
 
     private sealed class Lease
     {
-        public SortedDictionary<long, Instant> Sent { get; } = [];
+        public SortedMap<long, Instant> Sent { get; } = [];
 
         public Instant Until { get; set; } = new(-1);
 

@@ -54,7 +54,7 @@ public sealed class Liveness() : Checker("liveness", CheckerViews.None)
             // A job that fits nowhere waits until its deadline, because a larger worker may come.
             if (!World.Plan.Topology.Fits(job.Spec)) continue;
             var begins = job.AcceptedAt > healed ? job.AcceptedAt : healed;
-            Require(job.EndedAt <= begins + work + Resumption, () =>
+            Require(job.EndedAt <= begins + work + Resumption,
                 $"{job.Id}, accepted at {job.AcceptedAt}, ended at {job.EndedAt}; the world healed at "
                 + $"{healed}, "
                 + $"and all work together takes {work}: {job.Ended!.State} ({job.Ended.Reason})");
@@ -66,12 +66,12 @@ public sealed class Liveness() : Checker("liveness", CheckerViews.None)
 /// <remarks>Most of this is checked when answers arrive. At the end, no request may be open.</remarks>
 public sealed class OneAnswer() : Checker("one-answer", CheckerViews.None)
 {
-    private readonly SortedDictionary<long, int> _asked = [];
+    private readonly SortedMap<long, int> _asked = [];
 
     public override void OnAsked(SimHost host, long requestId, ClientRequest request) =>
-        Require(_asked.TryAdd(requestId, host.Life), () => $"request {requestId} is asked twice");
+        Require(_asked.TryAdd(requestId, host.Life), $"request {requestId} is asked twice");
 
-    public override void OnEnd() => Require(!World.Clients.IsSettled || World.Clients.OpenCount == 0, () =>
+    public override void OnEnd() => Require(!World.Clients.IsSettled || World.Clients.OpenCount == 0,
         $"{World.Clients.OpenCount} requests were never answered");
 }
 

@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// is.</summary>
 public sealed class LogSurvives() : Checker("log-survives", CheckerViews.Effects)
 {
-    private readonly SortedDictionary<int, History> _histories = [];
+    private readonly SortedMap<int, History> _histories = [];
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
     {
@@ -17,14 +17,14 @@ public sealed class LogSurvives() : Checker("log-survives", CheckerViews.Effects
         if (!_histories.TryGetValue(host.Place.Index, out var history))
             _histories.Add(host.Place.Index, history = new History());
         if (recovered.Incarnation != history.Incarnation) BeginLife(host, recovered, history);
-        Require(recovered.LastLsn >= history.Durable, () =>
+        Require(recovered.LastLsn >= history.Durable,
             $"{host.Id} recovers up to {recovered.LastLsn}; durable were {history.Durable}");
-        Require(recovered.LastLsn <= history.Records.Count, () =>
+        Require(recovered.LastLsn <= history.Records.Count,
             $"{host.Id} recovers up to {recovered.LastLsn}; it appended {history.Records.Count}");
         for (var i = 0; i < recovered.Records.Count; i++)
         {
             var lsn = recovered.SnapshotLsn + i + 1;
-            Require(history.Records[(int)lsn - 1] == HashOf(recovered.Records[i].Payload), () =>
+            Require(history.Records[(int)lsn - 1] == HashOf(recovered.Records[i].Payload),
                 $"{host.Id} recovers another record {lsn} than it appended");
         }
 
@@ -33,7 +33,7 @@ public sealed class LogSurvives() : Checker("log-survives", CheckerViews.Effects
             Require(
                 history.Snapshots.TryGetValue(recovered.SnapshotLsn, out var hashes)
                     && hashes.Contains(HashOf(recovered.Snapshot)),
-                () => $"{host.Id} recovers another snapshot at {recovered.SnapshotLsn} than it stored");
+                $"{host.Id} recovers another snapshot at {recovered.SnapshotLsn} than it stored");
         }
 
         var lost = history.Records.Count - (int)recovered.LastLsn;
@@ -62,7 +62,7 @@ public sealed class LogSurvives() : Checker("log-survives", CheckerViews.Effects
     public override void OnDurable(SimHost host, long lsn)
     {
         var history = _histories[host.Place.Index];
-        Require(lsn >= history.Durable && lsn <= history.Records.Count, () =>
+        Require(lsn >= history.Durable && lsn <= history.Records.Count,
             $"{host.Id}: durable up to {lsn}, before up to {history.Durable}, "
             + $"appended {history.Records.Count}");
         history.Durable = lsn;
@@ -72,9 +72,9 @@ public sealed class LogSurvives() : Checker("log-survives", CheckerViews.Effects
     /// damage.</summary>
     private void BeginLife(SimHost host, RecoveredLog recovered, History history)
     {
-        Require(history.Lives.Add(recovered.Incarnation), () =>
+        Require(history.Lives.Add(recovered.Incarnation),
             $"{host.Id} is in life {recovered.Incarnation} again, after life {history.Incarnation}");
-        Require(host.DiskLosses > history.Losses, () =>
+        Require(host.DiskLosses > history.Losses,
             $"{host.Id} begins life {recovered.Incarnation} though nothing of its disk was lost");
         (history.Incarnation, history.Losses) = (recovered.Incarnation, host.DiskLosses);
         history.Durable = 0;
@@ -91,9 +91,9 @@ public sealed class LogSurvives() : Checker("log-survives", CheckerViews.Effects
     {
         public List<ulong> Records { get; } = [];
 
-        public SortedDictionary<long, SortedSet<ulong>> Snapshots { get; } = [];
+        public SortedMap<long, SortedKeys<ulong>> Snapshots { get; } = [];
 
-        public SortedSet<long> Lives { get; } = [1];
+        public SortedKeys<long> Lives { get; } = [1];
 
         public long Durable { get; set; }
 

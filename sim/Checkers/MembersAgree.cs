@@ -16,8 +16,8 @@ public sealed class MembersAgree(Func<SimHost, Swim?> swimOf)
     /// <summary>Two suspicions of the longest kind and three full exchanges.</summary>
     private static readonly Duration Bound = Duration.FromMinutes(6);
 
-    private readonly SortedDictionary<NodeId, long> _claimed = [];
-    private readonly SortedDictionary<(int Place, NodeId Member), View> _views = [];
+    private readonly SortedMap<NodeId, long> _claimed = [];
+    private readonly SortedMap<(int Place, NodeId Member), View> _views = [];
 
     public MembersAgree()
         : this(host => host.Node switch
@@ -47,9 +47,9 @@ public sealed class MembersAgree(Func<SimHost, Swim?> swimOf)
         {
             var view = new View(swim.IncarnationOf(member), state);
             var before = _views.GetValueOrDefault((host.Place.Index, member));
-            Require(view.CompareTo(before) >= 0, () =>
+            Require(view.CompareTo(before) >= 0,
                 $"{host.Id} thought {before} of {member} and goes back to {view}");
-            Require(view.Incarnation.Number <= _claimed.GetValueOrDefault(member), () =>
+            Require(view.Incarnation.Number <= _claimed.GetValueOrDefault(member),
                 $"{host.Id} thinks {view} of {member}, which did not claim that");
             _views[(host.Place.Index, member)] = view;
         }

@@ -11,8 +11,8 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// <remarks>A replaced leader may not know of the end. Its commands have a lower fence.</remarks>
 public sealed class NoDispatchAfterEnd() : Checker("no-dispatch-after-end", CheckerViews.Sent)
 {
-    private readonly SortedDictionary<JobId, Ended> _cancelled = [];
-    private readonly SortedDictionary<SlotKey, Ended> _finished = [];
+    private readonly SortedMap<JobId, Ended> _cancelled = [];
+    private readonly SortedMap<SlotKey, Ended> _finished = [];
 
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
@@ -38,7 +38,7 @@ public sealed class NoDispatchAfterEnd() : Checker("no-dispatch-after-end", Chec
                 break;
             case Message.StartAttempt start:
                 var isOver = _finished.TryGetValue(start.Attempt.Slot, out var end);
-                Require(!isOver || start.Fence < end.Fence, () =>
+                Require(!isOver || start.Fence < end.Fence,
                     $"{host.Id} starts {start.Attempt}, whose end it reported at {end.At}");
                 break;
             default:
@@ -47,7 +47,7 @@ public sealed class NoDispatchAfterEnd() : Checker("no-dispatch-after-end", Chec
     }
 
     private void NotCancelled(SimHost host, SlotKey slot, long fence, string verb) =>
-        Require(!_cancelled.TryGetValue(slot.Job, out var end) || fence < end.Fence, () =>
+        Require(!_cancelled.TryGetValue(slot.Job, out var end) || fence < end.Fence,
             $"{host.Id} {verb} {slot}, whose cancellation was acknowledged at {end.At}");
 
     /// <summary>When something ended, and the leader's fence.</summary>

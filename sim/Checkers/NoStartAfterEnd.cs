@@ -16,12 +16,12 @@ public sealed class NoStartAfterEnd() : Checker(
     private static readonly Duration Bound =
         SlotContact.Term + (SlotContact.Term / 10) + Duration.FromSeconds(1);
 
-    private readonly SortedDictionary<JobId, Instant> _overAt = [];
+    private readonly SortedMap<JobId, Instant> _overAt = [];
 
-    private readonly SortedDictionary<JobId, Instant> _cancelledAt = [];
+    private readonly SortedMap<JobId, Instant> _cancelledAt = [];
 
     // When a manager last accepted a start. The command was sent a while before.
-    private readonly SortedDictionary<SlotKey, Instant> _askedAt = [];
+    private readonly SortedMap<SlotKey, Instant> _askedAt = [];
 
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
@@ -43,7 +43,7 @@ public sealed class NoStartAfterEnd() : Checker(
         if (input is NodeInput.Received { Message: Message.StartSlot { Slot: var slot } }
             && verdict == NodeVerdict.Accepted)
             _askedAt[slot] = World.Now;
-        foreach (var effect in effects.Effects)
+        foreach (var effect in effects)
             if (effect is NodeEffect.Send { Message: Message.StartAttempt start }) Judge(host, start.Attempt);
     }
 
@@ -55,6 +55,6 @@ public sealed class NoStartAfterEnd() : Checker(
         // A start from before the cancellation has used up its time by now.
         if (askedAt <= over && _cancelledAt.TryGetValue(attempt.Slot.Job, out var cancelled))
             latest = Instant.Sooner(latest, cancelled);
-        Require(World.Now <= latest, () => $"{host.Id} starts {attempt}, whose job was over at {over}");
+        Require(World.Now <= latest, $"{host.Id} starts {attempt}, whose job was over at {over}");
     }
 }

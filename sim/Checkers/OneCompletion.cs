@@ -11,7 +11,7 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// <summary>A job ends once, in one way, and everyone sees the same end.</summary>
 public sealed class OneCompletion() : Checker("one-completion", CheckerViews.Effects)
 {
-    private readonly SortedDictionary<JobId, End> _ends = [];
+    private readonly SortedMap<JobId, End> _ends = [];
 
     public override void OnEffect(SimHost host, NodeEffect effect)
     {
@@ -91,7 +91,7 @@ public sealed class OneCompletion() : Checker("one-completion", CheckerViews.Eff
             _ends.Add(job, end = new End(state, reason));
         }
 
-        Require(end.State == state && end.Reason == reason, () =>
+        Require(end.State == state && end.Reason == reason,
             $"{who} that {job} ended as {state} ({reason}); it ended as {end.State} ({end.Reason})");
         return end;
     }
@@ -110,11 +110,11 @@ public sealed class OneCompletion() : Checker("one-completion", CheckerViews.Eff
             var digest = DigestOf(datacenter, outcome);
             if (end.Results.TryAdd(slot, digest))
             {
-                Require(!end.HasResults || IsMergingLate, () =>
+                Require(!end.HasResults || IsMergingLate,
                     $"{who} results of slot {slot} of {job} that were not there at its end");
             }
 
-            Require(end.Results[slot] == digest, () =>
+            Require(end.Results[slot] == digest,
                 $"{who} other results of slot {slot} of {job} than were seen before");
         }
 
@@ -127,7 +127,7 @@ public sealed class OneCompletion() : Checker("one-completion", CheckerViews.Eff
     private void StillOpen(JobId job, JobState state, Instant askedAt)
     {
         if (!_ends.TryGetValue(job, out var end)) return;
-        Require(askedAt <= end.SeenAt, () =>
+        Require(askedAt <= end.SeenAt,
             $"{job} is {state} for a request of {askedAt}, and a client saw its end at {end.SeenAt}");
     }
 
@@ -155,7 +155,7 @@ public sealed class OneCompletion() : Checker("one-completion", CheckerViews.Eff
         public string Reason { get; } = reason;
 
         /// <summary>Digests of the results, by slot.</summary>
-        public SortedDictionary<int, ulong> Results { get; } = [];
+        public SortedMap<int, ulong> Results { get; } = [];
 
         public bool HasResults { get; set; }
 

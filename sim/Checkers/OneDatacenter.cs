@@ -8,8 +8,8 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// only if the job allows it.</summary>
 public sealed class OneDatacenter() : Checker("one-datacenter", CheckerViews.None)
 {
-    private readonly SortedDictionary<(JobId Job, int Slot), (string Datacenter, SlotKey Key)> _placeOf = [];
-    private readonly SortedDictionary<(JobId Job, string Datacenter), int> _slotIn = [];
+    private readonly SortedMap<(JobId Job, int Slot), (string Datacenter, SlotKey Key)> _placeOf = [];
+    private readonly SortedMap<(JobId Job, string Datacenter), int> _slotIn = [];
 
     public override void OnProcessStarted(SimProcess process)
     {
@@ -18,12 +18,12 @@ public sealed class OneDatacenter() : Checker("one-datacenter", CheckerViews.Non
         if (_placeOf.TryAdd((key.Job, key.Slot), (datacenter, key)))
         {
             IsAllowed(key.Job, datacenter);
-            Require(_slotIn.TryAdd((key.Job, datacenter), key.Slot), () =>
+            Require(_slotIn.TryAdd((key.Job, datacenter), key.Slot),
                 $"slot {key} starts in {datacenter}, where slot {_slotIn[(key.Job, datacenter)]} started");
         }
 
         var first = _placeOf[(key.Job, key.Slot)];
-        Require(first.Datacenter == datacenter && first.Key == key, () =>
+        Require(first.Datacenter == datacenter && first.Key == key,
             $"slot {key} starts in {datacenter}, and as {first.Key} it started in {first.Datacenter}");
     }
 
@@ -31,7 +31,7 @@ public sealed class OneDatacenter() : Checker("one-datacenter", CheckerViews.Non
     {
         if (!World.Clients.Accepted.TryGetValue(job, out var accepted)) return;
         var only = accepted.Spec.Datacenters.Only;
-        Require(only.Count == 0 || only.Contains(datacenter), () =>
+        Require(only.Count == 0 || only.Contains(datacenter),
             $"{job} starts in {datacenter}; it may run in {string.Join(", ", only)} only");
     }
 }

@@ -11,7 +11,7 @@ namespace Hyperscale.Det.Sim.Checkers;
 public sealed class OneHistory() : ReplicaChecker("one-history", CheckerViews.None)
 {
     // The hash of each committed op. Op 0 is the empty log. Null if only nodes of another build committed it.
-    private readonly SortedDictionary<(string Home, int Group), List<ulong?>> _histories = [];
+    private readonly SortedMap<(string Home, int Group), List<ulong?>> _histories = [];
 
     protected override void OnMoved(SimHost host, VsrReplica replica, Outbox<NodeEffect> effects)
     {
@@ -21,7 +21,7 @@ public sealed class OneHistory() : ReplicaChecker("one-history", CheckerViews.No
         var log = replica.Log;
         if (World.Plan.Build is not null)
             while (history.Count <= log.Base.Op) history.Add(null);
-        Require(log.Base.Op < history.Count, () =>
+        Require(log.Base.Op < history.Count,
             $"{host.Id} has a state of group {replica.Group} up to op {log.Base.Op}; "
             + $"committed were {history.Count - 1}");
         Same(host, replica, history, log.Base.Op);
@@ -33,7 +33,7 @@ public sealed class OneHistory() : ReplicaChecker("one-history", CheckerViews.No
     {
         var found = replica.Log.At(op).Hash;
         var known = history[(int)op] ??= found;
-        Require(found == known, () =>
+        Require(found == known,
             $"{host.Id} committed {found:x16} at op {op} of group {replica.Group} in view {replica.View}; "
             + $"{known:x16} was committed there");
     }

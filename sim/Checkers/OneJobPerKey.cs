@@ -13,8 +13,8 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// answers fit a single history in real time. No key expires or becomes free too early.</summary>
 public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerViews.None)
 {
-    private readonly SortedDictionary<IdempotencyKey, KeyHistory> _histories = [];
-    private readonly SortedDictionary<int, List<KeyHistory>> _ofGroup = [];
+    private readonly SortedMap<IdempotencyKey, KeyHistory> _histories = [];
+    private readonly SortedMap<int, List<KeyHistory>> _ofGroup = [];
     private bool _hasForgottenEarly;
 
     private bool IsClockSteady => !World.Plan.Options.Has(FaultFamily.Clock);
@@ -48,18 +48,18 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
                 break;
             case ClientResponse.KeyReused reused:
                 World.Coverage.Sometimes(Probe.KeyReusedForAnother);
-                Require(reused.Given == given && reused.Stored != given, () =>
+                Require(reused.Given == given && reused.Stored != given,
                     $"{key} of payload {given} is answered {reused}");
                 // Before the first answer, another submission may have had the key and lost it again.
-                Require(!isLater || IsForgettable(history) || reused.Stored == history.Answer!.Payload, () =>
+                Require(!isLater || IsForgettable(history) || reused.Stored == history.Answer!.Payload,
                     $"{key} was answered at {history.Answer!.At} for payload {history.Answer.Payload}; asked "
                     + $"again at {askedAt} it is said to be of {reused.Stored}");
                 break;
             case ClientResponse.KeyExpired:
                 World.Coverage.Sometimes(Probe.KeyExpired);
-                Require(MayBeExpired(history), () =>
+                Require(MayBeExpired(history),
                     $"{key} is said to be expired before its time: {history}; "
-                    + string.Join("; ", _histories.Values.Where(other => other.EndedAt < Instant.Never)));
+                    + $"{string.Join("; ", _histories.Values.Where(one => one.EndedAt < Instant.Never))}");
                 break;
             default:
                 break;
@@ -95,9 +95,9 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
     {
         if (entry.Status == IdempotencyStatus.Committed) history.Job ??= job;
         if (history.Job is not { } first) return;
-        Require(job.Op <= first.Op || IsForgettable(history), () =>
+        Require(job.Op <= first.Op || IsForgettable(history),
             $"the ledger of {host.Id} has {entry.Status} {job} of {history.Key}, whose job is {first}");
-        Require(job == first || entry.Status == IdempotencyStatus.Pending || IsForgettable(history), () =>
+        Require(job == first || entry.Status == IdempotencyStatus.Pending || IsForgettable(history),
             $"the ledger of {host.Id} has {entry.Status} {job} of {history.Key}, whose job is {first}");
     }
 
@@ -105,16 +105,16 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
         KeyHistory history, PayloadFingerprint given, ClientResponse.Accepted accepted, bool isLater)
     {
         if (accepted.WasDuplicate) World.Coverage.Sometimes(Probe.KeyAnsweredAgain);
-        Require(accepted.IsDeduplicated, () => $"{history.Key} is accepted as if it were no key");
+        Require(accepted.IsDeduplicated, $"{history.Key} is accepted as if it were no key");
         var answer = history.Answer ??= new Answer(World.Now, given, accepted.Job, "");
         if (IsForgettable(history)) return;
-        Require(answer.Job == accepted.Job && answer.Payload == given, () =>
+        Require(answer.Job == accepted.Job && answer.Payload == given,
             $"{history.Key} of payload {given} is answered {accepted.Job}; {answer} was before");
-        Require(history.Job is null || history.Job == accepted.Job, () =>
+        Require(history.Job is null || history.Job == accepted.Job,
             $"{history.Key} is answered {accepted.Job}; the ledger has {history.Job}");
-        Require(!isLater || accepted.WasDuplicate, () =>
+        Require(!isLater || accepted.WasDuplicate,
             $"{history.Key} is accepted for the first time again; {answer} was before");
-        Require(accepted.WasDuplicate || !history.WasFirstTold, () =>
+        Require(accepted.WasDuplicate || !history.WasFirstTold,
             $"{history.Key} is accepted for the first time twice; {answer}");
         history.WasFirstTold |= !accepted.WasDuplicate;
     }
@@ -127,9 +127,9 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
         history.EndedAt = Instant.Sooner(history.EndedAt, World.Now);
         var answer = history.Answer ??= new Answer(World.Now, given, null, rejected.Reason);
         if (IsForgettable(history)) return;
-        Require(answer.Job is null && answer.Payload == given && answer.Reason == rejected.Reason, () =>
+        Require(answer.Job is null && answer.Payload == given && answer.Reason == rejected.Reason,
             $"{history.Key} of payload {given} is rejected: {rejected.Reason}; {answer} was before");
-        Require(!isLater || rejected.WasDuplicate, () =>
+        Require(!isLater || rejected.WasDuplicate,
             $"{history.Key} is rejected for the first time again; {answer} was before");
     }
 

@@ -9,23 +9,22 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// give each submission a unique name.</summary>
 public sealed class OneJobPerSubmission() : Checker("one-job-per-submission", CheckerViews.None)
 {
-    private readonly SortedDictionary<string, JobId> _jobOf = new(StringComparer.Ordinal);
-    private SortedSet<string>? _keyed;
+    private readonly SortedMap<string, JobId> _jobOf = [];
+    private SortedKeys<string>? _keyed;
 
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
         if (response is not ClientResponse.Jobs jobs) return;
-        _keyed ??= new SortedSet<string>(
+        _keyed ??= new SortedKeys<string>(
             World.Plan.Operations.OfType<PlannedOperation.Submit>().Where(s => s.Key is not null)
-                .SelectMany(submit => new[] { submit.Job.Name, submit.Job.Other.Name }),
-            StringComparer.Ordinal);
+                .SelectMany(submit => new[] { submit.Job.Name, submit.Job.Other.Name }));
         foreach (var job in jobs.List)
         {
             if (_keyed.Contains(job.Name)) continue;
             if (_jobOf.TryAdd(job.Name, job.Id)) continue;
             var first = _jobOf[job.Name];
-            Require(first == job.Id, () => $"submission {job.Name} made {first} and {job.Id}");
+            Require(first == job.Id, $"submission {job.Name} made {first} and {job.Id}");
         }
     }
 }

@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// <summary>At most one process commits as the primary of a view.</summary>
 public sealed class OnePrimary() : ReplicaChecker("one-primary", CheckerViews.None)
 {
-    private readonly SortedDictionary<(string Home, int Group, long View), (NodeId Node, int Life)>
+    private readonly SortedMap<(string Home, int Group, long View), (NodeId Node, int Life)>
         _leaders = [];
 
     protected override void OnMoved(SimHost host, VsrReplica replica, Outbox<NodeEffect> effects)
@@ -20,7 +20,7 @@ public sealed class OnePrimary() : ReplicaChecker("one-primary", CheckerViews.No
         var key = (host.Place.Datacenter, replica.Group, replica.View);
         if (_leaders.TryAdd(key, leader)) return;
         var first = _leaders[key];
-        Require(first == leader, () =>
+        Require(first == leader,
             $"{host.Id} in its life {host.Life} leads group {replica.Group} in view {replica.View}; "
             + $"{first.Node} in its life {first.Life} did");
     }
@@ -30,9 +30,9 @@ public sealed class OnePrimary() : ReplicaChecker("one-primary", CheckerViews.No
 /// restarts, and stored commit hints never fall at all.</summary>
 public sealed class ReplicasRise() : ReplicaChecker("replicas-rise", CheckerViews.None)
 {
-    private readonly SortedDictionary<(int Place, int Group), Floor> _floors = [];
-    private readonly SortedDictionary<int, long> _durable = [];
-    private readonly SortedDictionary<int, long?> _lives = [];
+    private readonly SortedMap<(int Place, int Group), Floor> _floors = [];
+    private readonly SortedMap<int, long> _durable = [];
+    private readonly SortedMap<int, long?> _lives = [];
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
     {
@@ -61,7 +61,7 @@ public sealed class ReplicasRise() : ReplicaChecker("replicas-rise", CheckerView
         if (!_floors.TryGetValue(key, out var floor)) _floors.Add(key, floor = new Floor());
         var at = new Height(replica.View, replica.LastNormalView, replica.Commit);
         var least = floor.Least;
-        Require(at.View >= least.View && at.NormalView >= least.NormalView && at.Commit >= least.Commit, () =>
+        Require(at.View >= least.View && at.NormalView >= least.NormalView && at.Commit >= least.Commit,
             $"{host.Id} has group {replica.Group} at {at} after {least}");
         var appends = effects.Effects.Count(effect => effect is NodeEffect.Append);
         floor.Reach(at, host.Gate!.AppendedLsn + appends);

@@ -12,8 +12,8 @@ public sealed class PartsApart() : Checker("parts-apart", CheckerViews.Samples)
     // Two messages, and the difference between two of them.
     private static readonly Duration Within = Duration.FromMilliseconds(200);
 
-    private readonly SortedDictionary<(SlotKey Slot, int First), Beginning> _beginnings = [];
-    private readonly SortedSet<AttemptKey> _begun = [];
+    private readonly SortedMap<(SlotKey Slot, int First), Beginning> _beginnings = [];
+    private readonly SortedKeys<AttemptKey> _begun = [];
 
     public override void OnProcessStarted(SimProcess process)
     {
@@ -41,7 +41,7 @@ public sealed class PartsApart() : Checker("parts-apart", CheckerViews.Samples)
         {
             if (World.Now - beginning.At <= Within) continue;
             _beginnings.Remove((slot, first));
-            Require(IsOver(slot.Job), () =>
+            Require(IsOver(slot.Job),
                 $"{beginning.Started} of {beginning.Parts} parts of w{first} of {slot} began at "
                 + $"{beginning.At}; the others are late by more than {Within}");
         }

@@ -16,7 +16,7 @@ public sealed class ProgressRises() : Checker("progress-rises", CheckerViews.Eff
     // After this time, every running workflow has reported again.
     private static readonly Duration Settling = Duration.FromSeconds(5);
 
-    private readonly SortedDictionary<(JobId Job, int Slot, int Workflow), Seen> _seen = [];
+    private readonly SortedMap<(JobId Job, int Slot, int Workflow), Seen> _seen = [];
     private Instant _lastRestart = Instant.Zero;
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
@@ -58,7 +58,7 @@ public sealed class ProgressRises() : Checker("progress-rises", CheckerViews.Eff
         {
             // Another attempt starts at zero.
             var isSame = last.Datacenter == saw.Datacenter && last.Attempt == saw.Attempt;
-            Require(!isSame || saw.Requests >= last.Requests, () =>
+            Require(!isSame || saw.Requests >= last.Requests,
                 $"w{progress.Workflow} of {job}/{slot.Slot} shows {saw.Requests} requests; "
                 + $"it showed {last.Requests} at {last.At}");
         }

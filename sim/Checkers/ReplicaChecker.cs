@@ -6,22 +6,8 @@ using Hyperscale.Det.Sim.Engine;
 namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>A rule about replicas. It checks each one after every change.</summary>
-public abstract class ReplicaChecker(string name, CheckerViews views)
-    : Checker(name, views | CheckerViews.Steps)
+public abstract class ReplicaChecker(string name, CheckerViews views) : Checker(name, views)
 {
-    private readonly SortedDictionary<int, Watched[]> _watched = [];
-
-    public override void OnStep(
-        SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
-    {
-        if (host.Node is not IReplicaNode node) return;
-        var place = host.Place.Index;
-        if (input is NodeInput.Started || !_watched.TryGetValue(place, out var all))
-            _watched[place] = all = [.. node.Replicas.Select(replica => new Watched(replica))];
-        foreach (var watched in all)
-            if (watched.HasMoved()) OnMoved(host, watched.Replica, effects);
-    }
-
     /// <summary>The view, last normal view, commit or status of a replica changed in this step. Also called
     /// for all replicas after a start.</summary>
     protected abstract void OnMoved(SimHost host, VsrReplica replica, Outbox<NodeEffect> effects);
@@ -37,15 +23,33 @@ public abstract class ReplicaChecker(string name, CheckerViews views)
             if (World.TryPlace(id, out var place)) yield return World.Hosts[place];
     }
 
-    private sealed class Watched(VsrReplica replica)
+    /// <summary>Finds the replicas that a step changed, once for all checkers.</summary>
+    internal sealed class Moves(int places, ReplicaChecker[] checkers)
+    {
+        private readonly Watched[]?[] _watched = new Watched[places][];
+
+        public void OnStep(SimHost host, NodeInput input, Outbox<NodeEffect> effects)
+        {
+            ref var all = ref _watched[host.Place.Index];
+            if (all is null || input is NodeInput.Started)
+                all = [.. ((host.Node as IReplicaNode)?.Replicas ?? []).Select(one => new Watched(one))];
+            foreach (ref var watched in all.AsSpan())
+            {
+                if (!watched.HasMoved()) continue;
+                foreach (var checker in checkers) checker.OnMoved(host, watched.Replica, effects);
+            }
+        }
+    }
+
+    private struct Watched(VsrReplica replica)
     {
         private (long View, long Normal, long Commit, VsrStatus Status) _last = (-1, -1, -1, default);
 
-        public VsrReplica Replica { get; } = replica;
+        public readonly VsrReplica Replica => replica;
 
         public bool HasMoved()
         {
-            var at = (Replica.View, Replica.LastNormalView, Replica.Commit, Replica.Status);
+            var at = (replica.View, replica.LastNormalView, replica.Commit, replica.Status);
             if (at == _last) return false;
             _last = at;
             return true;

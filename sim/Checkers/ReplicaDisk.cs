@@ -1,4 +1,5 @@
 using Hyperscale.Det.Durability;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Replication;
 
 namespace Hyperscale.Det.Sim.Checkers;
@@ -6,7 +7,7 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// <summary>What a node's disk surely has of each replica: the sum of its synced records.</summary>
 internal sealed class ReplicaDisk
 {
-    private readonly SortedDictionary<int, VsrDurable> _groups;
+    private readonly SortedMap<int, VsrDurable> _groups;
     private readonly Queue<(long Lsn, GroupRecord Record)> _unsynced = new();
     private readonly long _life;
     private long _appended;
@@ -29,7 +30,7 @@ internal sealed class ReplicaDisk
     /// <summary>All records up to this LSN are on disk. Returns the groups whose log was replaced.</summary>
     public IReadOnlyCollection<int> Sync(long lsn)
     {
-        var replaced = new SortedSet<int>();
+        var replaced = new SortedKeys<int>();
         while (_unsynced.TryPeek(out var next) && next.Lsn <= lsn)
         {
             Fold(_unsynced.Dequeue().Record);

@@ -29,8 +29,8 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
     // A throttle works from the next sample on, and may be slightly late.
     private const int HotMax = 2;
 
-    private readonly SortedDictionary<AttemptKey, WatchedWorkload> _watched = [];
-    private readonly SortedDictionary<AttemptKey, WatchedWorkload> _ended = [];
+    private readonly SortedMap<AttemptKey, WatchedWorkload> _watched = [];
+    private readonly SortedMap<AttemptKey, WatchedWorkload> _ended = [];
 
     public ResourceGuards()
         : this((host, attempt) => host.Node is ManagerNode manager
@@ -43,7 +43,7 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
     public override void OnProcessStarted(SimProcess process)
     {
         _watched[process.Attempt] = new WatchedWorkload(process, process.Host.LocalNow);
-        Require(process.Host.Node is not WorkerNode { OverBudget: not null }, () =>
+        Require(process.Host.Node is not WorkerNode { OverBudget: not null },
             $"{process.Host.Id} starts {process.Attempt} although it takes no work");
     }
 
@@ -59,7 +59,7 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
         var sampled = input as NodeInput.ResourcesSampled;
         if (sampled is not null)
             foreach (var workload in sampled.Workloads) Note(workload);
-        foreach (var effect in effects.Effects)
+        foreach (var effect in effects)
             if (effect is NodeEffect.Emit { Event: var told }) OnTold(host, told);
         if (sampled is null) return;
         foreach (var (attempt, _) in sampled.Workloads)
@@ -71,7 +71,7 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
         if (message is not Message.StartAttempt { Attempt: { Attempt: > 1 } attempt } start) return;
         if (lastOf(host, attempt) != AttemptState.KilledByGuard) return;
         World.Coverage.Sometimes(Probe.KilledWorkloadRetried);
-        Require(start.Workflow.Budget is { RetryKilled: true }, () =>
+        Require(start.Workflow.Budget is { RetryKilled: true },
             $"{host.Id} starts {attempt} although the one before was killed by its guard");
     }
 
@@ -85,7 +85,7 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
             var late = ResourceConfig.TerminateGrace + Slack
                 + (ResourceConfig.VerifyInterval * watched.Process.Tree.Missed);
             if (World.Now <= host.HamperedUntil + late) continue;
-            Require(host.LocalNow <= at + late, () =>
+            Require(host.LocalNow <= at + late,
                 $"{attempt} was killed by its guard at {at} of {host.Id} and lives at {host.LocalNow}");
         }
     }
@@ -106,7 +106,7 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
         EndsWithin(attempt, watched, GuardDimension.Cpu, within);
         if (!IsHeldHog(watched.Process)) return;
         World.Coverage.Sometimes(Probe.GuardHeldAHog);
-        Require(watched.HotWhileHeld <= HotMax, () =>
+        Require(watched.HotWhileHeld <= HotMax,
             $"{attempt} is held back since {watched.Process.HeldSince} and was over its budget of the "
             + $"processor in the last {watched.HotWhileHeld} samples");
     }
@@ -115,7 +115,7 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
         AttemptKey attempt, WatchedWorkload watched, GuardDimension dimension, Duration within)
     {
         var held = watched.UnbrokenOf(dimension);
-        Require(held < within, () =>
+        Require(held < within,
             $"{attempt} has been over its budget of {dimension} for {held}, and its guard is at level "
             + $"{watched.Levels.GetValueOrDefault(dimension)}");
     }
@@ -151,7 +151,7 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
     {
         if (!_watched.TryGetValue(changed.Attempt, out var watched)) return;
         var at = watched.Levels.GetValueOrDefault(changed.Dimension);
-        Require(changed.From == at && Math.Abs((int)changed.To - (int)at) == 1, () =>
+        Require(changed.From == at && Math.Abs((int)changed.To - (int)at) == 1,
             $"the guard of {changed.Attempt} goes from {changed.From} of {changed.Dimension} to "
             + $"{changed.To}; it was at {at}");
         watched.Levels[changed.Dimension] = changed.To;
@@ -160,14 +160,14 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
         World.Coverage.Sometimes(Probe.GuardKilled);
         watched.KilledAt ??= host.LocalNow;
         var held = watched.ViolatedOf(changed.Dimension);
-        Require(held >= Config.GracePeriod, () =>
+        Require(held >= Config.GracePeriod,
             $"the guard of {changed.Attempt} kills it; it was over its budget of {changed.Dimension} "
             + $"for {held}");
         if (changed.Dimension != GuardDimension.Cpu) return;
         World.Coverage.Sometimes(Probe.GuardKilledForCpu);
-        Require(!IsFirm(watched.Process) || watched.Process.Shape.Shape != RunawayShape.Hog, () =>
+        Require(!IsFirm(watched.Process) || watched.Process.Shape.Shape != RunawayShape.Hog,
             $"the guard of {changed.Attempt} kills it for its use of the processor, which {host.Id} can hold "
-            + "to its budget");
+            + $"to its budget");
     }
 
     /// <summary>A load generator is only throttled for its CPU use.</summary>
@@ -178,14 +178,14 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
         Require(
             watched.Process.Workflow.Kind == WorkflowKind.Exec
                 || watched.Levels.GetValueOrDefault(GuardDimension.Cpu) >= GuardLevel.Throttle,
-            () => $"{throttled.Attempt} generates load and is slowed down, though not for its processor");
+            $"{throttled.Attempt} generates load and is slowed down, though not for its processor");
     }
 
     private void OnRampHeld(TelemetryEvent.RampHeld held)
     {
         if (held.IsHeld) World.Coverage.Sometimes(Probe.RampHeld);
         if (!_watched.TryGetValue(held.Attempt, out var watched)) return;
-        Require(watched.Process.Workflow.Kind == WorkflowKind.Http, () =>
+        Require(watched.Process.Workflow.Kind == WorkflowKind.Http,
             $"the users of {held.Attempt} are held or let go, and it has none");
     }
 
@@ -198,7 +198,7 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
         if (!_ended.TryGetValue(attempt, out var watched)) return;
         var seen = watched.LastSeen;
         var most = seen.Group.Processes + watched.Process.Tree.Family.Started - seen.Started;
-        Require(kill.ProcessesKilled >= seen.Group.Processes && kill.ProcessesKilled <= most, () =>
+        Require(kill.ProcessesKilled >= seen.Group.Processes && kill.ProcessesKilled <= most,
             $"{kill.ProcessesKilled} processes of {attempt} are said to have been killed; "
             + $"{seen.Group.Processes} to {most} were");
     }
@@ -208,7 +208,7 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
         foreach (var process in World.Processes.Of(attempt))
         {
             var living = process.Tree.Family.Living.Count;
-            Require(!process.IsRunning && living == 0, () =>
+            Require(!process.IsRunning && living == 0,
                 $"{attempt} is said to have been killed by its guard, and {living} of its processes live");
         }
     }

@@ -9,8 +9,8 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// lost attempt's last report may be missing.</summary>
 public sealed class ResultsConserved() : Checker("results-conserved", CheckerViews.Sent)
 {
-    private readonly SortedDictionary<(JobId Job, int Slot, int Workflow), AttemptKey> _newest = [];
-    private readonly SortedSet<JobId> _judged = [];
+    private readonly SortedMap<(JobId Job, int Slot, int Workflow), AttemptKey> _newest = [];
+    private readonly SortedKeys<JobId> _judged = [];
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
@@ -44,11 +44,11 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
     private Sum Judge(JobStatus job, int slot, string datacenter, SlotOutcome outcome)
     {
         var truth = default(Sum);
-        var seen = new SortedSet<int>();
+        var seen = new SortedKeys<int>();
         foreach (var result in outcome.Workflows)
         {
             var what = $"w{result.Workflow} of {job.Id}/{slot} in {datacenter}";
-            Require(seen.Add(result.Workflow), () => $"{what} has two results");
+            Require(seen.Add(result.Workflow), $"{what} has two results");
             if (result.Attempts == 0) continue;
             JudgeAttempts(job, slot, what, result);
             truth = truth.With(Sum.Of(result.Outcome.Stats)).With(Sum.Of(result.Repeated));
@@ -62,7 +62,7 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
         // If the worker is lost before the start is sent, the attempt never ran.
         var isStarted = _newest.TryGetValue((job.Id, slot, result.Workflow), out var newest);
         var mayBeUnsent = result.Outcome.State is AttemptState.Lost or AttemptState.Cancelled;
-        Require(newest.Attempt == result.Attempts || (mayBeUnsent && newest.Attempt < result.Attempts), () =>
+        Require(newest.Attempt == result.Attempts || (mayBeUnsent && newest.Attempt < result.Attempts),
             $"{what} counts attempt {result.Attempts}, the newest one is {newest}");
         if (!isStarted) return;
         var hasFiles = job.Spec.Workflows[result.Workflow].Files.Count > 0;
@@ -77,7 +77,7 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
         }
 
         var requests = result.Earlier.Sum(earlier => earlier.Stats.Requests);
-        Require(requests == result.Repeated.Requests, () =>
+        Require(requests == result.Repeated.Requests,
             $"{what} repeated {result.Repeated.Requests} requests; its earlier attempts made {requests}");
     }
 
@@ -91,23 +91,23 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
             || (hasFiles && state == AttemptState.Failed);
         if (mayBeUnbegun && processes.Count == 0)
         {
-            Require(stats.Requests == 0, () => $"{what} counts requests of {attempt}, which never ran");
+            Require(stats.Requests == 0, $"{what} counts requests of {attempt}, which never ran");
             return;
         }
 
-        Require(processes.Count > 0, () => $"{what} has an outcome of {attempt}, which never ran");
+        Require(processes.Count > 0, $"{what} has an outcome of {attempt}, which never ran");
         var process = processes[0];
-        Require(process.Host.Id.Name == worker, () =>
+        Require(process.Host.Id.Name == worker,
             $"{what} is said to have run on {worker}; it ran on {process.Host.Id}");
         var isWhole = process.Told is { } told
             && told.Requests == stats.Requests && told.Errors == stats.Errors;
         var made = process.Load.Requests;
         var mayLack = state is AttemptState.Lost or AttemptState.Cancelled;
-        Require(isWhole || (mayLack && stats.Requests <= made), () =>
+        Require(isWhole || (mayLack && stats.Requests <= made),
             $"{what} counts {stats.Requests} requests, {stats.Errors} errors of {attempt}, which is {state}; "
             + $"it made {made} and told {process.Told?.Requests}");
         var isFine = process is { ExitCode: 0, Fault: null, IsStopped: false };
-        Require(state != AttemptState.Completed || isFine, () =>
+        Require(state != AttemptState.Completed || isFine,
             $"{what} is said to have completed; {attempt} ended with {process.ExitCode} {process.Fault}");
     }
 
@@ -124,7 +124,7 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
     private void Same(JobStatus job, string what, Sum truth, IReadOnlyList<ReportRow> rows)
     {
         var sum = rows.Aggregate(default(Sum), (total, row) => total.With(Sum.Of(row.Stats)));
-        Require(sum == truth, () =>
+        Require(sum == truth,
             $"the {what} of {job.Id} add up to {sum}; its attempts made {truth}");
     }
 
@@ -134,7 +134,7 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
         {
             if (slot.Outcome is not { State: SlotState.Completed } outcome) continue;
             var completed = outcome.Workflows.Count(one => one.Outcome.State == AttemptState.Completed);
-            Require(completed == job.Spec.Workflows.Count, () =>
+            Require(completed == job.Spec.Workflows.Count,
                 $"slot {slot.Slot} of {job.Id} completed with {completed} workflows "
                 + $"of {job.Spec.Workflows.Count}");
         }
@@ -142,7 +142,7 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
         if (job.State != JobState.Completed) return;
         var min = job.Spec.BestEffort is { Enabled: true } effort ? effort.MinDcs : job.Slots.Count;
         var slots = job.Slots.Count(slot => slot.Outcome?.State == SlotState.Completed);
-        Require(slots >= min, () => $"{job.Id} completed with {slots} slots; it needs {min}");
+        Require(slots >= min, $"{job.Id} completed with {slots} slots; it needs {min}");
     }
 
     // Added up independently, because the product's sums are what is tested.

@@ -10,7 +10,7 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// whatever fails. The limits follow from the submission and the gates' settings.</summary>
 public sealed class RetryBudgets() : Checker("retry-budget", CheckerViews.Effects)
 {
-    private readonly SortedDictionary<JobId, JobRetries> _jobs = [];
+    private readonly SortedMap<JobId, JobRetries> _jobs = [];
 
     public override void OnEffect(SimHost host, NodeEffect effect)
     {
@@ -38,10 +38,10 @@ public sealed class RetryBudgets() : Checker("retry-budget", CheckerViews.Effect
         job.Retries[key] = Math.Max(job.Retries.GetValueOrDefault(key), attempt.Attempt - 1);
         var ofWorkflow = job.Retries.Where(entry => entry.Key.Workflow == attempt.Workflow)
             .Sum(entry => entry.Value);
-        Require(ofWorkflow <= job.Terms.RetryBudgetPerWorkflow, () =>
+        Require(ofWorkflow <= job.Terms.RetryBudgetPerWorkflow,
             $"with {attempt} its workflow has used {ofWorkflow} retries over all datacenters; "
             + $"{job.Terms.RetryBudgetPerWorkflow} are allowed");
-        Require(job.Retries.Values.Sum() <= job.Terms.RetryBudget, () =>
+        Require(job.Retries.Values.Sum() <= job.Terms.RetryBudget,
             $"with {attempt} {id} has used {job.Retries.Values.Sum()} retries; "
             + $"{job.Terms.RetryBudget} are allowed");
     }
@@ -63,7 +63,7 @@ public sealed class RetryBudgets() : Checker("retry-budget", CheckerViews.Effect
         var each = Math.Min(
             Math.Min(job.Spec.RetryBudgetPerWorkflow ?? config.PerWorkflowDefault, config.PerWorkflowMax),
             total);
-        Require(job.Terms.RetryBudget == total && job.Terms.RetryBudgetPerWorkflow == each, () =>
+        Require(job.Terms.RetryBudget == total && job.Terms.RetryBudgetPerWorkflow == each,
             $"{job.Id} is entitled to {job.Terms}; {total} retries and {each} a workflow are right");
         return job.Terms;
     }
@@ -75,6 +75,6 @@ public sealed class RetryBudgets() : Checker("retry-budget", CheckerViews.Effect
     public sealed record JobRetries(JobTerms Terms)
     {
         /// <summary>By slot and workflow.</summary>
-        public SortedDictionary<(int Slot, int Workflow), int> Retries { get; } = [];
+        public SortedMap<(int Slot, int Workflow), int> Retries { get; } = [];
     }
 }

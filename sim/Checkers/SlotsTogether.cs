@@ -12,9 +12,9 @@ public sealed class SlotsTogether() : Checker("slots-together", CheckerViews.Sam
     // One second, plus time for slow disks and distant datacenters.
     private static readonly Duration Within = Duration.FromSeconds(3);
 
-    private readonly SortedDictionary<JobId, Beginning> _beginnings = [];
-    private readonly SortedSet<JobId> _seen = [];
-    private readonly SortedDictionary<string, (JobId Job, Instant At)> _lastIn = new(StringComparer.Ordinal);
+    private readonly SortedMap<JobId, Beginning> _beginnings = [];
+    private readonly SortedKeys<JobId> _seen = [];
+    private readonly SortedMap<string, (JobId Job, Instant At)> _lastIn = [];
 
     public override void OnProcessStarted(SimProcess process)
     {
@@ -22,7 +22,7 @@ public sealed class SlotsTogether() : Checker("slots-together", CheckerViews.Sam
         var datacenter = process.Host.Place.Datacenter;
         _lastIn[datacenter] = (slot.Job, World.Now);
         if (_seen.Add(slot.Job) && IsCalm)
-            _beginnings.Add(slot.Job, new Beginning(World.Now, new(StringComparer.Ordinal)));
+            _beginnings.Add(slot.Job, new Beginning(World.Now, []));
         if (_beginnings.TryGetValue(slot.Job, out var beginning)) beginning.Datacenters.Add(datacenter);
     }
 
@@ -33,7 +33,7 @@ public sealed class SlotsTogether() : Checker("slots-together", CheckerViews.Sam
             if (World.Now - beginning.At <= Within) continue;
             _beginnings.Remove(job);
             var needed = DatacentersFor(job);
-            Require(beginning.Datacenters.Count >= needed || IsOver(job) || HasLostRace(beginning), () =>
+            Require(beginning.Datacenters.Count >= needed || IsOver(job) || HasLostRace(beginning),
                 $"{job} began at {beginning.At} in {string.Join(" and ", beginning.Datacenters)} alone; "
                 + $"it needs {needed} datacenters at the same time");
         }
@@ -51,5 +51,5 @@ public sealed class SlotsTogether() : Checker("slots-together", CheckerViews.Sam
         return JobTerms.Of(job.Spec, gate.RetryBudget, gate.BestEffort).MinDcs;
     }
 
-    private sealed record Beginning(Instant At, SortedSet<string> Datacenters);
+    private sealed record Beginning(Instant At, SortedKeys<string> Datacenters);
 }

@@ -17,10 +17,10 @@ public sealed class TargetCounts() : Checker("target-counts", CheckerViews.Steps
 {
     private const string NoAnswer = "no answer";
 
-    private readonly SortedSet<JobId> _judged = [];
+    private readonly SortedKeys<JobId> _judged = [];
 
     // Requests in the last report that the leading manager surely got before it gave the attempt up.
-    private readonly SortedDictionary<AttemptKey, (NodeId Manager, long Requests)> _reported = [];
+    private readonly SortedMap<AttemptKey, (NodeId Manager, long Requests)> _reported = [];
 
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
@@ -75,14 +75,14 @@ public sealed class TargetCounts() : Checker("target-counts", CheckerViews.Steps
             default(TargetCount), (sum, attempt) => sum.With(World.Targets.CountOf(attempt)));
         var stats = result.Stats;
         var unanswered = stats.ErrorKinds.Where(kind => kind.Kind == NoAnswer).Sum(kind => kind.Count);
-        Require(stats.Requests == stats.Timed + unanswered, () =>
+        Require(stats.Requests == stats.Timed + unanswered,
             $"{what} has {stats.Requests} requests: {stats.Timed} with a latency, {unanswered} without an "
-            + "answer");
-        Require(stats.Requests <= counted.Requests, () =>
+            + $"answer");
+        Require(stats.Requests <= counted.Requests,
             $"{what} has {stats.Requests} requests; the target counted {counted.Requests}");
         if (stats.Requests == counted.Requests)
         {
-            Require(unanswered == counted.Unanswered, () =>
+            Require(unanswered == counted.Unanswered,
                 $"{what} has {unanswered} requests without an answer; the target gave "
                 + $"{counted.Unanswered} none");
             return;
@@ -94,7 +94,7 @@ public sealed class TargetCounts() : Checker("target-counts", CheckerViews.Steps
         var isSaid = job.State is JobState.Cancelled or JobState.Failed
             || notes.Any(note => note.StartsWith(place, StringComparison.Ordinal)
                 && note.Contains("missing", StringComparison.Ordinal));
-        Require(isSaid, () =>
+        Require(isSaid,
             $"{what} lacks {counted.Requests - stats.Requests} requests that the target counted, and does "
             + $"not say so: {string.Join("; ", notes)}");
     }
@@ -103,10 +103,10 @@ public sealed class TargetCounts() : Checker("target-counts", CheckerViews.Steps
         string what, WorkflowResult result, IReadOnlyList<AttemptKey> attempts, long requests, long counted)
     {
         var states = result.Earlier.Select(earlier => earlier.State).Append(result.Outcome.State);
-        Require(states.Any(state => state is AttemptState.Lost or AttemptState.Cancelled), () =>
+        Require(states.Any(state => state is AttemptState.Lost or AttemptState.Cancelled),
             $"{what} has {requests} requests; the target counted {counted}, and no attempt was lost");
         var heard = attempts.Sum(attempt => _reported.GetValueOrDefault(attempt).Requests);
-        Require(requests >= heard, () =>
+        Require(requests >= heard,
             $"{what} has {requests} requests; its manager had heard of {heard}");
     }
 }

@@ -18,7 +18,7 @@ internal sealed class WatchedWorkload(SimProcess process, Instant startedAt)
 
     public SimProcess Process { get; } = process;
 
-    public SortedDictionary<GuardDimension, GuardLevel> Levels { get; } = [];
+    public SortedMap<GuardDimension, GuardLevel> Levels { get; } = [];
 
     /// <summary>When its guard decided to kill it, by the host's clock.</summary>
     public Instant? KilledAt { get; set; }

@@ -21,18 +21,18 @@ public sealed class ClientDriver
 
     private readonly World _world;
     private readonly IReadOnlyList<SimHost> _hosts;
-    private readonly SortedDictionary<long, OpenRequest> _open = [];
+    private readonly SortedMap<long, OpenRequest> _open = [];
     private readonly AcceptedJob?[] _jobOf;
-    private readonly SortedDictionary<JobId, AcceptedJob> _jobs = [];
+    private readonly SortedMap<JobId, AcceptedJob> _jobs = [];
     private long _lastRequest;
     private bool _isSettling;
 
     // Sent submissions with a key, by operation number: answered ones and open ones.
-    private readonly SortedSet<int> _settled = [];
-    private readonly SortedSet<int> _unsettled = [];
+    private readonly SortedKeys<int> _settled = [];
+    private readonly SortedKeys<int> _unsettled = [];
 
     // Submissions whose files are on their way, by operation number, with who sends them.
-    private readonly SortedDictionary<int, SimHost> _sending = [];
+    private readonly SortedMap<int, SimHost> _sending = [];
 
     public ClientDriver(World world, IReadOnlyList<SimHost> hosts)
     {

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 
@@ -8,8 +9,8 @@ public sealed class CoverageBoard
 {
     private readonly long[] _probes = new long[Enum.GetValues<Probe>().Length];
     private readonly long[] _faults = new long[Enum.GetValues<FaultFamily>().Length];
-    private readonly SortedDictionary<VerdictKey, long> _verdicts = [];
-    private readonly Dictionary<(Type, NodeRole, NodeVerdict), Counter> _fast = [];
+    private readonly SortedMap<VerdictKey, long> _verdicts = [];
+    private readonly Dictionary<(nint, NodeRole, NodeVerdict), Counter> _fast = [];
 
     /// <summary>Counts a situation.</summary>
     public void Sometimes(Probe probe) => _probes[(int)probe]++;
@@ -22,10 +23,11 @@ public sealed class CoverageBoard
 
     public void Verdict(NodeRole role, Type input, NodeVerdict verdict)
     {
-        if (!_fast.TryGetValue((input, role, verdict), out var counter))
+        var key = (input.TypeHandle.Value, role, verdict);
+        if (!_fast.TryGetValue(key, out var counter))
         {
             counter = new Counter(new VerdictKey(role, input.Name, verdict));
-            _fast.Add((input, role, verdict), counter);
+            _fast.Add(key, counter);
         }
 
         counter.Value++;

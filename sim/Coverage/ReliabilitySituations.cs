@@ -17,11 +17,11 @@ public sealed class ReliabilitySituations() : Checker(
     private static readonly Duration Close = Duration.FromMilliseconds(250);
 
     // Grants by attempt and last results by job, with the process that made or proposed them.
-    private readonly SortedDictionary<AttemptKey, (NodeId Node, int Life)> _granted = [];
-    private readonly SortedDictionary<JobId, (NodeId Node, int Life)> _lastResults = [];
-    private readonly SortedDictionary<JobId, Instant> _cancelled = [];
-    private readonly SortedDictionary<JobId, (Instant At, bool IsByDeadline)> _ended = [];
-    private readonly SortedSet<AttemptKey> _answered = [];
+    private readonly SortedMap<AttemptKey, (NodeId Node, int Life)> _granted = [];
+    private readonly SortedMap<JobId, (NodeId Node, int Life)> _lastResults = [];
+    private readonly SortedMap<JobId, Instant> _cancelled = [];
+    private readonly SortedMap<JobId, (Instant At, bool IsByDeadline)> _ended = [];
+    private readonly SortedKeys<AttemptKey> _answered = [];
 
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
@@ -29,7 +29,7 @@ public sealed class ReliabilitySituations() : Checker(
         if (host.Node is null) return;
         if (Decision.LastResultIn(host.Node, input, verdict) is { } job)
             _lastResults.TryAdd(job, (host.Id, host.Life));
-        foreach (var effect in effects.Effects)
+        foreach (var effect in effects)
             if (effect is NodeEffect.Send { Message: var message }) OnSending(host, input, message);
     }
 

@@ -16,12 +16,12 @@ public sealed class ReplicaSituations() : Checker(
     // After this time, all messages from before a replica asked to leave its view have arrived.
     private static readonly Duration Settling = Duration.FromSeconds(3);
 
-    private readonly SortedDictionary<(string Home, int Group), (NodeId Node, long View)> _leaders = [];
-    private readonly SortedSet<int> _diedLeading = [];
-    private readonly SortedDictionary<(int Place, int Group), (long View, Instant At)> _exits = [];
-    private readonly SortedDictionary<(int Place, int Group), long> _leased = [];
-    private readonly SortedDictionary<(int Place, int Group), NodeId> _forwards = [];
-    private readonly SortedDictionary<string, long> _fences = [];
+    private readonly SortedMap<(string Home, int Group), (NodeId Node, long View)> _leaders = [];
+    private readonly SortedKeys<int> _diedLeading = [];
+    private readonly SortedMap<(int Place, int Group), (long View, Instant At)> _exits = [];
+    private readonly SortedMap<(int Place, int Group), long> _leased = [];
+    private readonly SortedMap<(int Place, int Group), NodeId> _forwards = [];
+    private readonly SortedMap<string, long> _fences = [];
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
     {
@@ -93,7 +93,7 @@ public sealed class ReplicaSituations() : Checker(
     /// <summary>The last part of a log arrived. The installed records show what kind it was.</summary>
     private void CaughtUp(SimHost host, int group, Outbox<NodeEffect> effects)
     {
-        foreach (var effect in effects.Effects)
+        foreach (var effect in effects)
         {
             if (effect is not NodeEffect.Append append) continue;
             if (GroupRecord.Decode(append.Record.Payload.Span) is not { } record || record.Group != group)

@@ -14,8 +14,8 @@ public sealed class RoutingSituations() : Checker(
     "routing-situations", CheckerViews.Steps | CheckerViews.Effects)
 {
     // The last heartbeat of each manager and the last debits of each other gate, by gate.
-    private readonly SortedDictionary<(int Gate, NodeId Manager), Message.ManagerHeartbeat> _heard = [];
-    private readonly SortedDictionary<(int Gate, NodeId Other), (DebitReport Debits, Instant At)> _told = [];
+    private readonly SortedMap<(int Gate, NodeId Manager), Message.ManagerHeartbeat> _heard = [];
+    private readonly SortedMap<(int Gate, NodeId Other), (DebitReport Debits, Instant At)> _told = [];
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
     {

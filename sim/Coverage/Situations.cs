@@ -13,11 +13,11 @@ namespace Hyperscale.Det.Sim.Coverage;
 public sealed class Situations() : Checker(
     "situations", CheckerViews.Steps | CheckerViews.Sent | CheckerViews.Effects)
 {
-    private readonly SortedSet<int> _diedWithWork = [];
-    private readonly SortedSet<JobId> _stopped = [];
-    private readonly SortedSet<(int Place, int Life, NodeId Member)> _joined = [];
-    private readonly SortedSet<(int Place, NodeId Member)> _dead = [];
-    private readonly SortedSet<int> _lost = [];
+    private readonly SortedKeys<int> _diedWithWork = [];
+    private readonly SortedKeys<JobId> _stopped = [];
+    private readonly SortedKeys<(int Place, int Life, NodeId Member)> _joined = [];
+    private readonly SortedKeys<(int Place, NodeId Member)> _dead = [];
+    private readonly SortedKeys<int> _lost = [];
 
     public override void OnEnded(SimHost host, CrashExtent extent)
     {

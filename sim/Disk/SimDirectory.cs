@@ -7,8 +7,8 @@ namespace Hyperscale.Det.Sim.Disk;
 /// crashes.</summary>
 public sealed class SimDirectory
 {
-    private readonly SortedDictionary<string, SimFile> _names = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, SimFile> _safeNames = new(StringComparer.Ordinal);
+    private readonly SortedMap<string, SimFile> _names = [];
+    private readonly SortedMap<string, SimFile> _safeNames = [];
     private readonly List<(string Name, SimFile? File)[]> _unsyncedNames = [];
 
     private long _bytesMax = long.MaxValue;
@@ -122,7 +122,7 @@ public sealed class SimDirectory
     /// there.</summary>
     public SimDirectory Crash(Rng rng, out bool lostSome)
     {
-        var names = new SortedDictionary<string, SimFile>(_safeNames, StringComparer.Ordinal);
+        var names = new SortedMap<string, SimFile>(_safeNames);
         lostSome = false;
         foreach (var change in _unsyncedNames)
         {
@@ -143,7 +143,7 @@ public sealed class SimDirectory
     }
 
     private static void Apply(
-        SortedDictionary<string, SimFile> names, (string Name, SimFile? File)[] change)
+        SortedMap<string, SimFile> names, (string Name, SimFile? File)[] change)
     {
         foreach (var (name, file) in change)
         {

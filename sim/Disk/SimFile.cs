@@ -8,6 +8,9 @@ public sealed class SimFile(byte[] bytes)
     private const int SectorBytes = 512;
     private const int PageBytes = 4096;
 
+    // Most writes replace one empty page, which needs no copy.
+    private static readonly byte[] EmptyPage = new byte[PageBytes];
+
     private readonly List<Undo> _unsynced = [];
     private int _safeLength;
     private bool _hasSticky;
@@ -28,7 +31,8 @@ public sealed class SimFile(byte[] bytes)
         }
 
         if (_hasSticky) Redirty(at, end);
-        _unsynced.Add(new Undo(at, Bytes.AsSpan(at, bytes.Length).ToArray(), IsSticky: false));
+        var old = Bytes.AsSpan(at, bytes.Length);
+        _unsynced.Add(new Undo(at, old.SequenceEqual(EmptyPage) ? EmptyPage : old.ToArray(), IsSticky: false));
         bytes.CopyTo(Bytes.AsSpan(at));
     }
 

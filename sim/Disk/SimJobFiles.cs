@@ -8,8 +8,8 @@ namespace Hyperscale.Det.Sim.Disk;
 /// <summary>The files of jobs on a node's disk.</summary>
 public sealed class SimJobFiles
 {
-    private readonly SortedDictionary<FileId, byte[]> _kept = [];
-    private readonly SortedDictionary<FileId, List<byte>> _partial = [];
+    private readonly SortedMap<FileId, byte[]> _kept = [];
+    private readonly SortedMap<FileId, List<byte>> _partial = [];
 
     public IReadOnlyList<FileId> Kept => [.. _kept.Keys];
 

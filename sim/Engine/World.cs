@@ -18,7 +18,7 @@ namespace Hyperscale.Det.Sim.Engine;
 public sealed class World : INetworkEnds
 {
     private readonly SimHost[] _hosts;
-    private readonly Dictionary<NodeId, int> _placeOf = [];
+    private readonly Dictionary<string, int> _placeOf = [];
     private readonly Func<NodePlace, INode> _createNode;
 
     /// <param name="createNode">Creates the node of a place; null for the real nodes.</param>
@@ -36,7 +36,7 @@ public sealed class World : INetworkEnds
         Places = NodePlace.Of(plan.Topology);
         Scheduler = new Scheduler(plan.Seed, Places.Count);
         _createNode = createNode ?? (place => place.CreateNode(Topology, plan.Options));
-        foreach (var place in Places) _placeOf.Add(place.Id, place.Index);
+        foreach (var place in Places) _placeOf.Add(place.Id.Name, place.Index);
         Network = new SimNetwork(
             Scheduler, plan, [.. Places.Select(place => place.Id)], [.. Places.Select(place => place.Site)],
             this, Coverage);
@@ -121,9 +121,9 @@ public sealed class World : INetworkEnds
         Checks.OnEvent();
     }
 
-    public bool TryPlace(NodeId node, out int place) => _placeOf.TryGetValue(node, out place);
+    public bool TryPlace(NodeId node, out int place) => _placeOf.TryGetValue(node.Name, out place);
 
-    public SimHost HostOf(string name) => _hosts.First(host => host.Id.Name == name);
+    public SimHost HostOf(string name) => _hosts[_placeOf[name]];
 
     bool INetworkEnds.IsListening(int node) => _hosts[node].IsRunning;
 

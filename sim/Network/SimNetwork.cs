@@ -25,7 +25,7 @@ public sealed partial class SimNetwork
     private readonly CoverageBoard _coverage;
     private readonly NetworkPath[] _paths;
     private readonly Connection?[] _open;
-    private readonly SortedDictionary<(int From, int To, long Number), DeliveryOverride> _overrides = [];
+    private readonly SortedMap<(int From, int To, long Number), DeliveryOverride> _overrides = [];
     private readonly FieldWriter _writer = new();
     private readonly int _nodes;
     private bool _isHealed;

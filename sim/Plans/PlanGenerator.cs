@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Sim.Coverage;
 
 namespace Hyperscale.Det.Sim.Plans;
@@ -18,6 +19,7 @@ public static class PlanGenerator
         {
             Host = options.Host with { InvariantsEvery = profile.InvariantsEvery },
         };
+        if (!profile.HasShortLogs) options = WithUsualLogs(options);
         var faults = FaultGenerator.Generate(seed, profile, topology, families);
         var clientBuild = Rng.Stream(seed, "build of clients").Chance(1, 2) ? profile.Build : null;
         if (profile.Build is { } build)
@@ -42,6 +44,12 @@ public static class PlanGenerator
             Targets = TargetGenerator.Generate(seed, profile, topology),
         };
     }
+
+    private static PlanOptions WithUsualLogs(PlanOptions options) => options with
+    {
+        Gate = options.Gate with { SnapshotEveryRecords = GateConfig.Default.SnapshotEveryRecords },
+        Manager = options.Manager with { SnapshotEveryRecords = ManagerConfig.Default.SnapshotEveryRecords },
+    };
 
     private static PlanTopology TopologyOf(ulong seed, Profile profile)
     {

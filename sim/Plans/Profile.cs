@@ -39,6 +39,9 @@ public sealed record Profile(
     /// <summary>How many steps pass between two checks of a node's invariants.</summary>
     public int InvariantsEvery { get; init; } = 16;
 
+    /// <summary>Whether nodes may take snapshots far more often than real ones do.</summary>
+    public bool HasShortLogs { get; init; } = true;
+
     /// <summary>Whether targets have limits, distances and problems.</summary>
     public bool HasMoodyTargets { get; init; } = true;
 
@@ -115,7 +118,8 @@ public sealed record Profile(
         IntensityMax: 1)
     {
         TargetsMax = 1,
-        InvariantsEvery = 64,
+        InvariantsEvery = 1024,
+        HasShortLogs = false,
         HasMoodyTargets = false,
     };
 

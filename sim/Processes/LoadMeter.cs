@@ -11,7 +11,7 @@ public sealed class LoadMeter
 {
     private const int BytesOfAnswer = 512;
 
-    private readonly SortedDictionary<string, long> _errors = new(StringComparer.Ordinal);
+    private readonly SortedMap<string, long> _errors = [];
     private LatencyHistogram _succeeded = LatencyHistogram.Empty;
     private LatencyHistogram _failed = LatencyHistogram.Empty;
 

@@ -16,11 +16,11 @@ public sealed class ProcessTable(World world)
     private static readonly Duration KillTime = Duration.FromMilliseconds(2);
     private static readonly Duration SweepTime = Duration.FromMilliseconds(10);
 
-    private readonly SortedDictionary<AttemptKey, List<SimProcess>> _all = [];
+    private readonly SortedMap<AttemptKey, List<SimProcess>> _all = [];
     private readonly ResourceTable _resources = new(world);
     private readonly NodeLooks _looks = new(world);
-    private readonly SortedDictionary<(JobId, string), (long Count, Duration Slowest)> _answers = [];
-    private readonly SortedDictionary<(JobId, string), List<SimProcess>> _ofJobs = [];
+    private readonly SortedMap<(JobId, string), (long Count, Duration Slowest)> _answers = [];
+    private readonly SortedMap<(JobId, string), List<SimProcess>> _ofJobs = [];
     private readonly List<SimProcess>[] _running = [.. world.Places.Select(_ => new List<SimProcess>())];
 
     /// <summary>All answers that the workloads of a job in a datacenter have measured.</summary>

@@ -85,7 +85,7 @@ public sealed class SimHeldTree(SimEnforcer enforcer, ProcessFamily family, bool
 {
     private const int LooksMax = 4096;
 
-    private readonly SortedDictionary<Instant, TreeTruth> _looks = [];
+    private readonly SortedMap<Instant, TreeTruth> _looks = [];
     private IReadOnlyList<ProcessReading> _processes = [];
     private GroupReading _group;
 

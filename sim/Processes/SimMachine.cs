@@ -17,7 +17,7 @@ public sealed class SimMachine(int idsMax)
     // The last free entries are reserved for the worker.
     private const int Reserved = 16;
 
-    private readonly SortedDictionary<int, ProcessEntry> _table = [];
+    private readonly SortedMap<int, ProcessEntry> _table = [];
     private readonly List<ProcessFamily> _families = [];
     private readonly bool[] _wasUsed = new bool[idsMax + 2];
     private int _newest = Worker;

@@ -14,9 +14,9 @@ public sealed class SystemUnderTest(PlannedTarget plan)
 
     private const long TimesMax = 1_000_000;
 
-    private readonly SortedDictionary<AttemptKey, TargetCount> _counts = [];
-    private readonly SortedDictionary<string, List<SeenLatency>> _seen = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, int> _slowFrom = new(StringComparer.Ordinal);
+    private readonly SortedMap<AttemptKey, TargetCount> _counts = [];
+    private readonly SortedMap<string, List<SeenLatency>> _seen = [];
+    private readonly SortedMap<string, int> _slowFrom = [];
 
     public PlannedTarget Plan { get; } = plan;
 

@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Sim.Targets;
 /// <summary>The targets of a world, by host name.</summary>
 public sealed class TargetTable
 {
-    private readonly SortedDictionary<string, SystemUnderTest> _targets = new(StringComparer.Ordinal);
+    private readonly SortedMap<string, SystemUnderTest> _targets = [];
     private readonly CoverageBoard _coverage;
 
     public TargetTable(Plan plan, CoverageBoard coverage)
