@@ -25,6 +25,7 @@ public static class SimCommands
             PlanCommand.Create(),
             MutantsCommand.Create(),
             ExploreCommand.Create(active),
+            ExhaustCommand.Create(active),
             StudyCommand.Create(),
         };
         foreach (var version in root.Options.OfType<VersionOption>()) version.Action = new ShowVersion();

@@ -10,17 +10,13 @@ namespace Hyperscale.Det.Sim.Exhaustive;
 internal sealed record ExplorationBounds(
     int Replicas, long ViewMax, int EntriesMax, int CrashesMax, int TicksMax = 0)
 {
-    public int Quorum => (Replicas / 2) + 1;
-
     public int PrimaryOf(long view) => (int)(view % Replicas);
 }
 
 /// <summary>The result of an exploration.</summary>
 /// <param name="States">How many different states of the whole group were found.</param>
-/// <param name="LocalStates">How many different states of single replicas were found.</param>
+/// <param name="LocalStates">How many different states of single nodes were found.</param>
 /// <param name="Depth">The most events on a shortest path to a state.</param>
-/// <param name="Committing">How many states have a committed client entry. Without any, nothing was
-/// tested.</param>
 /// <param name="IsComplete">Whether every state within the limits was found.</param>
 /// <param name="Violation">The broken rule; null if there is none.</param>
 /// <param name="Way">A shortest path to the broken rule.</param>
@@ -29,7 +25,6 @@ internal sealed record ExplorationResult(
     int LocalStates,
     long Transitions,
     int Depth,
-    long Committing,
     bool IsComplete,
     string? Violation,
     IReadOnlyList<string> Way);
@@ -50,8 +45,15 @@ internal enum EventKind : byte
 
     /// <summary>All deadlines of the replica pass.</summary>
     Ticked,
+
+    /// <summary>The first leader of the gates sends the heartbeats that give it a lease.</summary>
+    Woken,
+
+    /// <summary>The start of the gates is over.</summary>
+    Opened,
 }
 
 /// <summary>An event of one replica.</summary>
 /// <param name="Argument">Number of the letter, the kept records or the proposal.</param>
-internal readonly record struct WorldEvent(EventKind Kind, int Replica, int Argument = 0);
+/// <param name="Lost">How many letters are lost that were ahead of this one on its connection.</param>
+internal readonly record struct WorldEvent(EventKind Kind, int Replica, int Argument = 0, byte Lost = 0);

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Replication;
 
 namespace Hyperscale.Det.Sim.Exhaustive;
@@ -17,64 +19,99 @@ namespace Hyperscale.Det.Sim.Exhaustive;
 /// <item>With no crash left, anything before a sync: it only lets letters leave, and own votes count.</item>
 /// </list>
 /// </remarks>
-internal sealed class GroupModel(ExplorationBounds bounds)
+internal sealed class GroupModel(ExplorationBounds bounds) : IModel<GroupState>
 {
     private readonly List<int> _letters = [];
     private readonly HashSet<ulong> _ofClients = [];
+    private readonly NodeStates<NodeFacts> _states = new();
+    private readonly LetterTable _table = new();
 
-    public ReplicaStates States { get; } = new(bounds);
+    // By print: the states that no other state covers.
+    private readonly Dictionary<ulong, List<GroupState>> _seen = [];
+
+    public int LocalStates => _states.Count;
+
+    /// <summary>How many states have a committed client entry. Without any, nothing was tested.</summary>
+    public long Committing { get; private set; }
 
     /// <summary>The initial state, with empty disks.</summary>
-    public GroupState Start()
+    public bool TryStart(out GroupState start, out string? violation)
     {
-        var starts = Enumerable.Range(0, bounds.Replicas).Select(States.Start).ToList();
-        return new GroupState(
-            [.. starts.Select(start => start.State)],
-            LetterSet.Of(starts.SelectMany(start => start.Posted)), [], default);
+        NodeId[] names = [.. Enumerable.Range(0, bounds.Replicas).Select(i => NodeId.Of($"replica-{i}"))];
+        var boot = new NodeBoot([], [], default);
+        var starts = Enumerable.Range(0, bounds.Replicas)
+            .Select(self => _states.Start(() => new ReplicaNode(bounds, _table, names, self, boot))).ToList();
+        start = new GroupState(
+            [.. starts.Select(one => one.State)],
+            LetterSet.Of(starts.SelectMany(one => one.Posted)), [], default);
+        violation = starts.Find(one => one.Violation is not null)?.Violation;
+        return violation is null;
     }
 
-    /// <summary>Whether a client's entry is committed.</summary>
-    public bool HasCommitted(GroupState state) => state.Committed.Any(_ofClients.Contains);
-
-    /// <summary>All possible next events, in a fixed order.</summary>
-    public void EventsOf(GroupState state, List<WorldEvent> events)
+    public void AddEvents(in GroupState state, List<WorldEvent> events)
     {
-        events.Clear();
+        if (state.IsCovered) return;
         for (var i = 0; i < bounds.Replicas; i++)
         {
-            var facts = States[state.Replicas[i]];
+            var facts = _states[state.Replicas[i]];
             if (facts.Unsynced == 0 || !(facts.IsQuiet || state.Used.Crashes == bounds.CrashesMax)) continue;
             AddDisk(state, i, facts, events);
             return;
         }
 
         foreach (var letter in state.Letters.Letters())
-            events.Add(new WorldEvent(EventKind.Delivered, States.Letters[letter].To, letter));
+            events.Add(new WorldEvent(EventKind.Delivered, _table[letter].To, letter));
 
         for (var i = 0; i < bounds.Replicas; i++) AddOwn(state, i, events);
     }
 
-    /// <summary>The state after an event; null if it is outside of the limits or nothing changed.</summary>
-    /// <param name="violation">The broken rule, if any.</param>
-    public GroupState? After(GroupState state, WorldEvent next, out string? violation)
+    public bool TryStep(in GroupState state, WorldEvent next, out GroupState after, out string? violation)
     {
+        after = state;
         var before = state.Replicas[next.Replica];
-        var outcome = States.After(before, next);
+        var outcome = _states.After(before, next);
         violation = outcome.Violation;
-        if (violation is not null) return null;
+        if (violation is not null) return false;
         // The answer was already added with the letter. Waiting messages can be asked for again later.
-        if (States[outcome.State].Core == States[before].Core) return null;
-        if (States[outcome.State].View > bounds.ViewMax) return null;
+        if (_states[outcome.State].Core == _states[before].Core) return false;
+        if (_states[outcome.State].View > bounds.ViewMax) return false;
 
         var replicas = (int[])state.Replicas.Clone();
         replicas[next.Replica] = outcome.State;
-        var committed = Commit(state.Committed, outcome.Applied, out violation);
-        if (violation is not null) return null;
+        foreach (var entry in outcome.Applied)
+            if (!entry.IsNoop) _ofClients.Add(entry.Hash);
+        var committed = state.Committed;
+        violation = CommitRules.Add(ref committed, outcome.Applied);
+        if (violation is not null) return false;
         var letters = LettersAfter(state.Letters, replicas, outcome.Posted);
-        var after = new GroupState(replicas, letters, committed, UsedAfter(state.Used, next));
-        violation = Lost(after);
-        return violation is null ? after : null;
+        after = new GroupState(replicas, letters, committed, UsedAfter(state.Used, next));
+        violation = CommitRules.Lost(committed, Array.ConvertAll(replicas, replica => _states[replica].Disk));
+        return violation is null;
     }
+
+    public bool TryAdd(in GroupState state)
+    {
+        var print = state.Print();
+        if (!_seen.TryGetValue(print, out var alike)) _seen.Add(print, alike = []);
+        foreach (var other in alike)
+            if (other.Covers(state)) return false;
+        foreach (var other in alike) other.IsCovered = state.Covers(other);
+        alike.RemoveAll(other => other.IsCovered);
+        alike.Add(state);
+        if (state.Committed.Any(_ofClients.Contains)) Committing++;
+        return true;
+    }
+
+    public string Describe(WorldEvent next) => next.Kind switch
+    {
+        EventKind.Delivered => $"arrives: {_table[next.Argument]}",
+        EventKind.Synced => $"{next.Replica} syncs",
+        EventKind.Crashed => $"{next.Replica} crashes; {next.Argument} unsynced records are on disk",
+        EventKind.Proposed => $"{next.Replica} is given entry {next.Argument + 1}",
+        EventKind.Suspected => $"{next.Replica} takes the primary for dead",
+        EventKind.Ticked => $"the deadlines of {next.Replica} pass",
+        _ => throw new UnreachableException($"unhandled {next}"),
+    };
 
     private void AddDisk(GroupState state, int i, NodeFacts facts, List<WorldEvent> events)
     {
@@ -86,7 +123,7 @@ internal sealed class GroupModel(ExplorationBounds bounds)
 
     private void AddOwn(GroupState state, int i, List<WorldEvent> events)
     {
-        var facts = States[state.Replicas[i]];
+        var facts = _states[state.Replicas[i]];
         AddDisk(state, i, facts, events);
         if (facts.IsPrimary && state.Used.Entries < bounds.EntriesMax)
             events.Add(new WorldEvent(EventKind.Proposed, i, state.Used.Entries));
@@ -104,9 +141,9 @@ internal sealed class GroupModel(ExplorationBounds bounds)
         foreach (var letter in posted) Post(letter, replicas);
         for (var i = 0; i < _letters.Count; i++)
         {
-            var to = States.Letters[_letters[i]].To;
-            var answer = States.After(replicas[to], new WorldEvent(EventKind.Delivered, to, _letters[i]));
-            if (answer.State < 0 || States[answer.State].Core != States[replicas[to]].Core) continue;
+            var to = _table[_letters[i]].To;
+            var answer = _states.After(replicas[to], new WorldEvent(EventKind.Delivered, to, _letters[i]));
+            if (answer.State < 0 || _states[answer.State].Core != _states[replicas[to]].Core) continue;
             foreach (var letter in answer.Posted) Post(letter, replicas);
         }
 
@@ -122,8 +159,8 @@ internal sealed class GroupModel(ExplorationBounds bounds)
     /// answer.</summary>
     private bool IsDead(int number, int[] replicas)
     {
-        var letter = States.Letters[number];
-        var to = States[replicas[letter.To]];
+        var letter = _table[number];
+        var to = _states[replicas[letter.To]];
         if (letter.Message is VsrMessage.NewerView newer)
         {
             return newer.View < to.DiskView
@@ -131,7 +168,7 @@ internal sealed class GroupModel(ExplorationBounds bounds)
         }
 
         return letter.Message.View < to.DiskView
-            && States[replicas[letter.From]].DiskView == bounds.ViewMax
+            && _states[replicas[letter.From]].DiskView == bounds.ViewMax
             && bounds.PrimaryOf(bounds.ViewMax) != letter.To;
     }
 
@@ -142,47 +179,4 @@ internal sealed class GroupModel(ExplorationBounds bounds)
         EventKind.Ticked => used with { Ticks = (ushort)(used.Ticks + 1) },
         _ => used,
     };
-
-    /// <summary>V1: at each op, only one entry can be committed.</summary>
-    private ulong[] Commit(ulong[] committed, VsrEntry[] applied, out string? violation)
-    {
-        violation = null;
-        foreach (var entry in applied)
-        {
-            if (!entry.IsNoop) _ofClients.Add(entry.Hash);
-            if (entry.Op > committed.Length) committed = [.. committed, entry.Hash];
-            else if (committed[entry.Op - 1] != entry.Hash)
-                violation = $"two entries are committed at op {entry.Op}";
-        }
-
-        return committed;
-    }
-
-    /// <summary>V2: every quorum of disks would choose a log with all committed entries.</summary>
-    private string? Lost(GroupState state)
-    {
-        if (state.Committed.Length == 0) return null;
-        for (var set = 1; set < 1 << bounds.Replicas; set++)
-        {
-            if (System.Numerics.BitOperations.PopCount((uint)set) != bounds.Quorum) continue;
-            NodeFacts? best = null;
-            for (var i = 0; i < bounds.Replicas; i++)
-            {
-                if ((set & (1 << i)) == 0) continue;
-                var facts = States[state.Replicas[i]];
-                if (best is null || IsBetter(facts, best)) best = facts;
-            }
-
-            var op = state.Committed.Length;
-            if (best!.Disk.Length < op || best.Disk[op - 1] != state.Committed[^1])
-                return $"a quorum of disks has lost the entry committed at op {op}";
-        }
-
-        return null;
-    }
-
-    private static bool IsBetter(NodeFacts one, NodeFacts other) =>
-        one.DiskLastNormalView != other.DiskLastNormalView
-            ? one.DiskLastNormalView > other.DiskLastNormalView
-            : one.Disk.Length > other.Disk.Length;
 }

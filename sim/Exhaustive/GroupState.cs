@@ -9,6 +9,12 @@ namespace Hyperscale.Det.Sim.Exhaustive;
 /// <param name="Used">How much of the limits is used.</param>
 internal sealed record GroupState(int[] Replicas, LetterSet Letters, ulong[] Committed, Used Used)
 {
+    /// <summary>Whether a later state can do everything that this one can.</summary>
+    public bool IsCovered { get; set; }
+
+    /// <summary>Whether it can do everything that another state with the same print can.</summary>
+    public bool Covers(GroupState other) => Used.IsWithin(other.Used) && Letters.Covers(other.Letters);
+
     /// <summary>Equal for states that differ only in their letters, crashes and ticks.</summary>
     public ulong Print()
     {

@@ -30,8 +30,10 @@ internal sealed class LetterTable
 
 internal sealed record Letter(int From, int To, VsrMessage Message)
 {
-    public override string ToString() =>
-        $"{From}->{To} {Message.GetType().Name} view {Message.View}{Show(Message)}";
+    public override string ToString() => $"{From}->{To} {Describe(Message)}";
+
+    public static string Describe(VsrMessage message) =>
+        $"{message.GetType().Name} view {message.View}{Show(message)}";
 
     private static string Show(VsrMessage message) => message switch
     {

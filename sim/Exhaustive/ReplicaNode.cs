@@ -5,8 +5,8 @@ using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Sim.Exhaustive;
 
-/// <summary>A running replica with its disk. Equal events always lead to the same node.</summary>
-internal sealed class ReplicaNode
+/// <summary>A running replica with its disk.</summary>
+internal sealed class ReplicaNode : IExploredNode<NodeFacts>
 {
     // Longer than any wait of a replica, so that every deadline passes.
     private static readonly Duration Long = Duration.FromSeconds(3600);
@@ -46,15 +46,10 @@ internal sealed class ReplicaNode
         Step(new VsrInput.Recovered(durable, Seed: 1, NewLife: null));
     }
 
-    /// <summary>Letters that the last event sent.</summary>
-    public IReadOnlyList<int> Posted => _posted;
+    public IEnumerable<int> Posted => _posted;
 
-    /// <summary>Entries that the last event applied.</summary>
-    public IReadOnlyList<VsrEntry> Applied => _applied;
+    public IEnumerable<VsrEntry> Applied => _applied;
 
-    /// <summary>Handles an event. After a crash, <see cref="BootAfter"/> gives the start of the next
-    /// process.</summary>
-    /// <exception cref="InvariantViolationException">A rule was broken.</exception>
     public void Happen(WorldEvent next)
     {
         _posted.Clear();
@@ -81,28 +76,31 @@ internal sealed class ReplicaNode
                 Step(new VsrInput.Tick());
                 break;
             case EventKind.Crashed:
+            case EventKind.Woken:
+            case EventKind.Opened:
             default:
                 throw new UnreachableException($"unhandled {next}");
         }
     }
 
-    /// <summary>The start after a crash that keeps this many unsynced records.</summary>
-    public NodeBoot BootAfter(int kept) =>
-        new([.. _disk, .. _unsynced.Take(kept)], [.. _ledBefore, .. _led], _promised);
+    public void CheckInvariants() => _replica.CheckInvariants();
+
+    public Func<IExploredNode<NodeFacts>> BootAfter(int kept)
+    {
+        var boot = new NodeBoot([.. _disk, .. _unsynced.Take(kept)], [.. _ledBefore, .. _led], _promised);
+        return () => new ReplicaNode(_bounds, _letters, _names, _self, boot);
+    }
 
     public NodeFacts Facts()
     {
         var durable = Fold();
-        var hashes = new ulong[durable.Log.Op];
-        for (var op = 1L; op <= durable.Log.Op; op++) hashes[op - 1] = durable.Log.At(op).Hash;
         var mayCommit = _replica.IsPrimary;
         return new NodeFacts(
-            _replica.View, durable.View, durable.LastNormalView, hashes, mayCommit, _unsynced.Count,
+            _replica.View, durable.View, DiskLog.Of(durable), mayCommit, _unsynced.Count,
             _unsynced.Count > 0 && !_hasLeft, (_suspects & (1 << _bounds.PrimaryOf(_replica.View))) != 0,
             _replica.NextDeadline != Instant.Never, CorePrint());
     }
 
-    /// <summary>Equal for nodes with the same possible future.</summary>
     public ulong Print()
     {
         var print = default(Fingerprint);
@@ -156,7 +154,6 @@ internal sealed class ReplicaNode
     {
         _outbox.Clear();
         _replica.Step(input, _now, _outbox);
-        _replica.CheckInvariants();
         for (var i = 0; i < _outbox.Count; i++) CarryOut(_outbox[i]);
         // V5: entries that it acknowledged in the view of its log stay in the log.
         Invariant.Holds(_promised.View != _replica.LastNormalView || _promised.Op <= _replica.Op);
@@ -217,14 +214,12 @@ internal sealed record NodeBoot(
     IReadOnlyList<VsrRecord> Disk, IReadOnlyList<long> Led, (long View, long Op) Promised);
 
 /// <summary>What the explorer needs to know about a node.</summary>
-/// <param name="Disk">Hashes of the log on disk, from op 1.</param>
 /// <param name="Core">Equal for nodes that differ only in messages that wait for the disk.</param>
 /// <param name="IsQuiet">Whether no other node has seen anything that is not synced.</param>
 internal sealed record NodeFacts(
     long View,
     long DiskView,
-    long DiskLastNormalView,
-    ulong[] Disk,
+    DiskLog Disk,
     bool IsPrimary,
     int Unsynced,
     bool IsQuiet,
