@@ -1,9 +1,11 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Hyperscale.Det.Sim.Exhaustive;
 
 namespace Hyperscale.Det.Sim.Cli;
 
-/// <summary>Explores all states of one group's replicas within limits.</summary>
+/// <summary>Explores all states of one group's replicas within limits, or schedules of whole
+/// clusters with Coyote.</summary>
 internal static class ExploreCommand
 {
     public static Command Create(string? active)
@@ -15,15 +17,28 @@ internal static class ExploreCommand
         var ticks = SimCommands.NumberOption("--ticks", 0, "How often a replica's deadlines pass.", 0, 100);
         var states = SimCommands.NumberOption("--states-max", 5_000_000, "Where to stop.", 1, 200_000_000);
         var mutant = SimCommands.MutantOption();
-        var command = new Command(
-            "explore", "Looks at every state that the replicas of a group can reach within bounds.")
+        var coyote = new Option<bool>("--coyote")
         {
-            replicas, views, entries, crashes, ticks, states, mutant,
+            Description = "Runs small whole clusters instead, in orders of events that Coyote chooses.",
         };
+        var suites = new CoyoteOptions(active);
+        Option[] ofReplicas = [replicas, views, entries, crashes, ticks, states];
+        Option[] ofCoyote = [.. suites.OfSearch, suites.Replay];
+        var command = new Command(
+            "explore", "Looks at every state that the replicas of a group can reach within bounds.");
+        foreach (var option in ofReplicas.Concat([mutant, coyote, .. ofCoyote])) command.Add(option);
+        command.Validators.Add(result =>
+        {
+            if (!result.GetValue(coyote)) Forbid(result, ofCoyote, "needs --coyote");
+            else Forbid(result, ofReplicas, "has no effect with --coyote; leave it out");
+            if (result.GetResult(suites.Replay) is not null)
+                Forbid(result, suites.OfSearch, "has no effect with --replay; leave it out");
+        });
         command.SetAction(parsed =>
         {
             if (active is null && parsed.GetValue(mutant) is { } name)
                 return SimCommands.OnMutant(parsed, name);
+            if (parsed.GetValue(coyote)) return suites.Run(parsed);
             var bounds = new ExplorationBounds(
                 parsed.GetValue(replicas), parsed.GetValue(views), parsed.GetValue(entries),
                 parsed.GetValue(crashes), parsed.GetValue(ticks));
@@ -33,5 +48,11 @@ internal static class ExploreCommand
                 () => $"{model.Committing} of them with a client's entry committed");
         });
         return command;
+    }
+
+    private static void Forbid(CommandResult result, Option[] options, string reason)
+    {
+        foreach (var option in options)
+            if (result.GetResult(option) is { Implicit: false }) result.AddError($"{option.Name} {reason}");
     }
 }

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Shell.Hosting;
-using Hyperscale.Det.Tests.Exploration;
 
 namespace Hyperscale.Det.Tests.CoyoteShell;
 

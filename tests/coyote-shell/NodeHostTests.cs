@@ -2,7 +2,6 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Disk;
 using Hyperscale.Det.Shell.Hosting;
-using Hyperscale.Det.Tests.Exploration;
 using CoyoteRandom = Microsoft.Coyote.Random.Generator;
 
 namespace Hyperscale.Det.Tests.CoyoteShell;

@@ -1,7 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Transport;
-using Hyperscale.Det.Tests.Exploration;
 
 namespace Hyperscale.Det.Tests.CoyoteShell;
 

@@ -1,11 +1,10 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Coyote;
-using Microsoft.Coyote.Actors;
 using Microsoft.Coyote.SystematicTesting;
 
-namespace Hyperscale.Det.Tests.Exploration;
+namespace Hyperscale.Det.Tests.CoyoteShell;
 
-/// <summary>Something that Coyote runs under many schedules: rewritten tasks, or actors.</summary>
+/// <summary>Rewritten tasks that Coyote runs under many schedules.</summary>
 internal sealed class Scenario
 {
     private const uint Schedules = 150;
@@ -19,9 +18,6 @@ internal sealed class Scenario
 
     public static Scenario Of(Func<Task> tasks) =>
         new(configuration => TestingEngine.Create(configuration, tasks));
-
-    public static Scenario Of(Action<IActorRuntime> actors) =>
-        new(configuration => TestingEngine.Create(configuration, actors));
 
     /// <summary>No schedule breaks it, and Coyote controlled everything it did.</summary>
     public void HoldsAlways(uint schedules = Schedules)

@@ -3,7 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Reliability;
 
-namespace Hyperscale.Det.Tests.Exploration;
+namespace Hyperscale.Det.Sim.Coyote;
 
 /// <summary>What must hold of retry budgets and of how jobs end, by what any ledger has ever committed
 /// (AD-44).</summary>
@@ -26,8 +26,8 @@ internal sealed class BudgetObserver
     /// one.</summary>
     public bool HasMoved { get; private set; }
 
-    /// <summary>Attempts that a worker started.</summary>
-    public int Started => _started.Count;
+    /// <summary>Whether a job was granted its whole budget.</summary>
+    public bool IsUsedUp { get; private set; }
 
     public IEnumerable<(JobState State, CompletionReason Reason)> Ends => _ends.Values;
 
@@ -100,6 +100,7 @@ internal sealed class BudgetObserver
         // A slot that runs is in the ledger of the gate that had it started.
         var terms = _terms[job];
         var granted = _granted.Where(entry => entry.Key.Slot.Job == job).ToList();
+        IsUsedUp |= granted.Sum(entry => entry.Value) == terms.RetryBudget;
         Observer.Holds(
             granted.Sum(entry => entry.Value) <= terms.RetryBudget,
             $"job {job} is granted {granted.Sum(entry => entry.Value)} of {terms.RetryBudget} retries");

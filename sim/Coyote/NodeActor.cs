@@ -7,7 +7,7 @@ using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Wire;
 using Microsoft.Coyote.Actors;
 
-namespace Hyperscale.Det.Tests.Exploration;
+namespace Hyperscale.Det.Sim.Coyote;
 
 /// <summary>The host of one node whose every turn Coyote chooses: arrivals, syncs, passing time, crashes.
 /// </summary>
@@ -26,6 +26,10 @@ internal sealed class NodeActor : Actor
     private readonly FieldWriter _writer = new();
     private readonly List<WalRecord> _unsynced = [];
     private readonly SortedSet<AttemptKey> _workloads = [];
+    private readonly List<TelemetryEvent> _told = [];
+
+    // The tick until which gossip to a node is held up.
+    private readonly Dictionary<NodeId, int> _gossipAt = [];
     private Cluster _cluster = null!;
     private NodeId _id;
     private INode _node = null!;
@@ -36,8 +40,9 @@ internal sealed class NodeActor : Actor
 
     private List<WalRecord> Disk => _cluster.Disks[_id];
 
-    /// <summary>The node without the bug that a scenario planted around it.</summary>
-    private INode Machine => _node is IPlantedNode planted ? planted.Genuine : _node;
+    private ClusterSetup Setup => _cluster.Setup;
+
+    private BootId Boot => new((ulong)_life);
 
     private WallTime Wall => new(WallOrigin + (_now.Nanoseconds / 1_000_000));
 
@@ -48,16 +53,25 @@ internal sealed class NodeActor : Actor
         return Task.CompletedTask;
     }
 
+    // The report of a broken rule is its text alone. Coyote reports other exceptions with their stack.
+    protected override OnExceptionOutcome OnException(Exception ex, string methodName, Event e)
+    {
+        var isRule = ex is InvariantViolationException or ObservedViolationException;
+        Assert(!isRule, "{0}: {1}", _id, ex.Message);
+        return OnExceptionOutcome.ThrowException;
+    }
+
     private void Start()
     {
         _life++;
         _unsynced.Clear();
         _workloads.Clear();
+        _told.Clear();
         _awaitsSync = false;
         _node = _cluster.Create(_id);
         _gate = new DurabilityGate(Disk.Count);
         var recovered = new RecoveredLog(0, default, [.. Disk]);
-        Step(new NodeInput.Started(recovered, (ulong)_life, new BootId((ulong)_life), Wall));
+        Step(new NodeInput.Started(recovered, (ulong)_life, Boot, Wall));
     }
 
     private void OnArrived(Event e)
@@ -66,6 +80,7 @@ internal sealed class NodeActor : Actor
         if (_life == 0) return;
         var arrived = (NodeEvents.Arrived)e;
         Assert(MessageCodec.TryDecode(arrived.Bytes, out var message, out var fault), fault);
+        if (_cluster.Bug is { } bug) message = bug.Change(new Receiver(_node, Boot, _told), message!);
         Step(new NodeInput.Received(arrived.From, message!));
     }
 
@@ -80,12 +95,15 @@ internal sealed class NodeActor : Actor
         Step(new NodeInput.Durable(Disk.Count));
     }
 
-    private void OnTimePassed()
+    private void OnTimePassed(Event e)
     {
-        _cluster.Ticking.Remove(_id);
-        if (_node.NextDeadline == Instant.Never) return;
-        _now = Instant.Later(_now, _node.NextDeadline);
-        Step(new NodeInput.Tick(Wall));
+        if (_node.NextDeadline != Instant.Never)
+        {
+            _now = Instant.Later(_now, _node.NextDeadline);
+            Step(new NodeInput.Tick(Wall));
+        }
+
+        SendEvent(((NodeEvents.TimePassed)e).Clock, new ClockActor.Next());
     }
 
     private void OnCrashed()
@@ -110,11 +128,12 @@ internal sealed class NodeActor : Actor
 
     private void Step(NodeInput input)
     {
+        _cluster.Story?.WriteLine($"{_now} {_id} <- {Describe(input)}");
         _outbox.Clear();
         _node.Step(input, _now, _outbox);
         _node.CheckInvariants();
-        if (Machine is ManagerNode manager) _cluster.Observer.Budgets.OnLedger(manager.Ledger);
-        if (Machine is GateNode keeper) _cluster.Observer.Budgets.OnLedger(keeper.Ledger);
+        if (_node is ManagerNode manager) _cluster.Observer.Budgets.OnLedger(manager.Ledger);
+        if (_node is GateNode keeper) _cluster.Observer.OnLedger(keeper.Ledger);
         foreach (var effect in _outbox.Effects.ToList())
             if (_gate.Offer(effect)) CarryOut(effect);
         if (_unsynced.Count > 0 && !_awaitsSync)
@@ -146,7 +165,7 @@ internal sealed class NodeActor : Actor
                 _cluster.Observer.OnStarted(start.Attempt);
                 _workloads.Add(start.Attempt);
                 SendEvent(Id, new NodeEvents.WorkloadEnded(
-                    start.Attempt, _life, RandomInteger(_cluster.ExitCodes)));
+                    start.Attempt, _life, RandomInteger(Setup.ExitCodes)));
                 break;
             case NodeEffect.StopWorkload stop:
                 SendEvent(Id, new NodeEvents.WorkloadEnded(stop.Attempt, _life, 128 + 15));
@@ -154,7 +173,6 @@ internal sealed class NodeActor : Actor
             case NodeEffect.RenewLease:
                 break;
             case NodeEffect.Emit emit:
-                _cluster.Observer.OnTold(_id, emit.Event);
                 OnTold(emit.Event);
                 break;
             case NodeEffect.Snapshot:
@@ -164,6 +182,7 @@ internal sealed class NodeActor : Actor
                 throw new UnreachableException($"unhandled {effect}");
         }
 
+        if (Setup.CrashesAfter(effect)) CrashSoon();
         // Until the gate leads its group its ledger may lack what is in the log.
         if (_node is GateNode { LedGroups.Count: > 0 } gate)
             _cluster.Observer.OnLedger(gate);
@@ -171,9 +190,10 @@ internal sealed class NodeActor : Actor
 
     private void OnTold(TelemetryEvent told)
     {
-        if (told is TelemetryEvent.RetryGranted && _cluster.CrashesAfterGrants) CrashSoon();
-        if (told is TelemetryEvent.JobAccepted accepted) Cancel(accepted.Job);
-        if (told is TelemetryEvent.JobAccepted && _cluster.CrashesAfterAnswers) CrashSoon();
+        _cluster.Story?.WriteLine($"{_now} {_id} -> {told}");
+        _cluster.Observer.OnTold(_id, told);
+        _told.Add(told);
+        if (told is TelemetryEvent.JobAccepted accepted && Setup.CancelTicks > 0) Cancel(accepted.Job);
         if (told is TelemetryEvent.GroupLed { IsLed: true } && _cluster.Observer.Accepted > 0
             && _cluster.LaterRepeats.TryDequeue(out var repeat))
             SendEvent(_cluster.Actors[Cluster.Client], repeat);
@@ -186,14 +206,8 @@ internal sealed class NodeActor : Actor
         SendEvent(Id, new NodeEvents.Crashed());
     }
 
-    private void Cancel(JobId job)
-    {
-        if (!_cluster.CancelsAccepted || !_cluster.Cancelled.Add(job)) return;
-        var asked = new NodeEvents.Asked(1000 + _cluster.Cancelled.Count, new ClientRequest.CancelJob(job));
-        SendEvent(
-            _cluster.Detour,
-            new DetourActor.Underway(_cluster.Actors[Cluster.Client], asked, RandomInteger(300)));
-    }
+    private void Cancel(JobId job) => _cluster.Delay(
+        Cluster.Client, _cluster.Ask(new ClientRequest.CancelJob(job)), RandomInteger(Setup.CancelTicks));
 
     /// <summary>Each message may be lost, come twice, or come late.</summary>
     private void Deliver(NodeId to, Message message)
@@ -203,18 +217,32 @@ internal sealed class NodeActor : Actor
         var arrived = new NodeEvents.Arrived(_id, _writer.ToArray());
         var fate = RandomInteger(16);
         if (fate == 0) return;
+        if (Setup.GossipTicks > 0 && IsGossip(message))
+        {
+            _cluster.Delay(to, arrived, GossipDelayTo(to));
+            return;
+        }
+
         var isOnlyLate = fate < 3;
         if (!isOnlyLate) SendEvent(_cluster.Actors[to], arrived);
-        if (!isOnlyLate && fate >= 3 + _cluster.LateCopies) return;
-        SendEvent(
-            _cluster.Detour,
-            new DetourActor.Underway(
-                _cluster.Actors[to], arrived, RandomInteger(_cluster.DetourTurns)));
+        if (fate < 3 + Setup.LateCopies) _cluster.Delay(to, arrived, RandomInteger(Setup.LateTicks));
     }
-}
 
-/// <summary>A node with a planted bug.</summary>
-internal interface IPlantedNode : INode
-{
-    INode Genuine { get; }
+    /// <summary>Gossip to a node stalls for a while, and then arrives out of order.</summary>
+    private int GossipDelayTo(NodeId to)
+    {
+        if (_gossipAt.GetValueOrDefault(to) <= _cluster.Ticks)
+            _gossipAt[to] = _cluster.Ticks + RandomInteger(Setup.GossipTicks);
+        return _gossipAt[to] - _cluster.Ticks + RandomInteger(Setup.LateTicks);
+    }
+
+    private static bool IsGossip(Message message) => message
+        is Message.Membership or Message.ResourcesGossiped or Message.DebitsTold or Message.ManagerHeartbeat;
+
+    private static string Describe(NodeInput input) => input switch
+    {
+        NodeInput.Received received => $"{received.Message.GetType().Name} from {received.From}",
+        NodeInput.ClientRequested asked => $"{asked.Request.GetType().Name}, request {asked.RequestId}",
+        _ => input.GetType().Name,
+    };
 }

@@ -3,7 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Microsoft.Coyote.Actors;
 
-namespace Hyperscale.Det.Tests.Exploration;
+namespace Hyperscale.Det.Sim.Coyote;
 
 /// <summary>What a node's actor is told; the order between actors is Coyote's.</summary>
 internal static class NodeEvents
@@ -34,7 +34,10 @@ internal static class NodeEvents
     }
 
     /// <summary>Time passes until the node's next deadline.</summary>
-    public sealed class TimePassed : Event;
+    public sealed class TimePassed(ActorId clock) : Event
+    {
+        public ActorId Clock { get; } = clock;
+    }
 
     /// <summary>The process dies and starts again; a random part of what was not synced is on disk.</summary>
     public sealed class Crashed : Event;

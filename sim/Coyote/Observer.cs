@@ -4,7 +4,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 
-namespace Hyperscale.Det.Tests.Exploration;
+namespace Hyperscale.Det.Sim.Coyote;
 
 /// <summary>What must hold of everything that anyone outside the nodes can see.</summary>
 internal sealed class Observer
@@ -19,6 +19,10 @@ internal sealed class Observer
     private readonly SortedDictionary<IdempotencyKey, long> _answeredIn = [];
     private readonly SortedSet<NodeId> _leaders = [];
     private readonly SortedDictionary<long, NodeId> _views = [];
+
+    // Each submission has its own job name. So these do not depend on the key that a ledger has stored.
+    private readonly SortedSet<string> _keyedNames = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, JobId> _takenAs = new(StringComparer.Ordinal);
     private long _view;
 
     /// <summary>What must hold of retry budgets and of ends.</summary>
@@ -27,6 +31,14 @@ internal sealed class Observer
     public int Accepted => _accepted.Count;
 
     public int Ended => _ended.Count;
+
+    public int Answered => _answered.Count;
+
+    /// <summary>Whether a repeat came while its key was pending.</summary>
+    public bool HasWaited { get; private set; }
+
+    /// <summary>Whether a member was suspected. Nodes restart at once, so it was running.</summary>
+    public bool HasSuspected { get; private set; }
 
     /// <summary>Requests that were told of a job that an earlier one had made.</summary>
     public int Duplicates { get; private set; }
@@ -45,8 +57,13 @@ internal sealed class Observer
         if (_keyOf.TryGetValue(requestId, out var key)) OnAccepted(key, accepted);
     }
 
-    /// <summary>The request is about to be asked, under this key.</summary>
-    public void Expect(long requestId, IdempotencyKey key) => _keyOf.Add(requestId, key);
+    /// <summary>The request is about to be asked.</summary>
+    public void Expect(long requestId, ClientRequest request)
+    {
+        if (request is not ClientRequest.SubmitJob { Key: { } key } submit) return;
+        _keyOf.Add(requestId, key);
+        _keyedNames.Add(submit.Spec.Name);
+    }
 
     public void OnStarted(AttemptKey attempt)
     {
@@ -56,6 +73,8 @@ internal sealed class Observer
 
     public void OnTold(NodeId node, TelemetryEvent told)
     {
+        HasWaited |= told is TelemetryEvent.SubmissionRepeated(nameof(CacheVerdict.Waiting));
+        HasSuspected |= told is TelemetryEvent.MemberSuspected;
         if (node.Name.StartsWith("dc-a/", StringComparison.Ordinal)) Budgets.OnTold(told);
         if (told is TelemetryEvent.GroupLed { IsLed: true } led && !IsManager(node))
         {
@@ -71,6 +90,18 @@ internal sealed class Observer
             $"job {ended.Job} ended {_ended[ended.Job]} and then {ended.State}");
     }
 
+    /// <summary>Only one job of a key may start, also if no client hears of the other.</summary>
+    public void OnLedger(JobLedger ledger)
+    {
+        Budgets.OnLedger(ledger);
+        foreach (var job in ledger.Live.Where(job => _keyedNames.Contains(job.Spec.Name)))
+        {
+            if (job.Slots.All(slot => slot.Stage != SlotStage.Starting)) continue;
+            _takenAs.TryAdd(job.Spec.Name, job.Id);
+            HoldsOneJob(_takenAs[job.Spec.Name], job.Id);
+        }
+    }
+
     /// <summary>The newest leader has everything that was acknowledged; one that was replaced and does not
     /// know it yet need not.</summary>
     public void OnLedger(GateNode gate)
@@ -84,7 +115,7 @@ internal sealed class Observer
     {
         _jobOf.TryAdd(key, accepted.Job);
         _answeredIn.TryAdd(key, _view);
-        Holds(_jobOf[key] == accepted.Job, $"{key} made {_jobOf[key]} and {accepted.Job}");
+        HoldsOneJob(_jobOf[key], accepted.Job);
         if (accepted.WasDuplicate)
         {
             Duplicates++;
@@ -96,10 +127,16 @@ internal sealed class Observer
         }
     }
 
+    private static void HoldsOneJob(JobId first, JobId next) =>
+        Holds(first == next, $"one key made two jobs: {first} and {next}");
+
     private static bool IsManager(NodeId node) => node.Name.Contains("/manager-", StringComparison.Ordinal);
 
     public static void Holds(bool condition, string otherwise)
     {
-        if (!condition) throw new InvariantViolationException(otherwise, nameof(Observer), 0);
+        if (!condition) throw new ObservedViolationException(otherwise);
     }
 }
+
+/// <summary>An observer saw the nodes break a rule.</summary>
+internal sealed class ObservedViolationException(string rule) : Exception(rule);

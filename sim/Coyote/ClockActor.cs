@@ -1,11 +1,12 @@
-using Hyperscale.Det.Kernel;
 using Microsoft.Coyote.Actors;
 
-namespace Hyperscale.Det.Tests.Exploration;
+namespace Hyperscale.Det.Sim.Coyote;
 
 /// <summary>Lets time pass at one node after the other: mostly where a deadline comes first, at times
 /// anywhere, so that clocks drift apart. Without it a node that only has heartbeats to send would outrun the
 /// others by minutes, and most schedules would end before anything happened in them.</summary>
+/// <remarks>Late messages and crashes come with its ticks. It waits for each node that it wakes, so a run
+/// goes on even if a strategy always prefers the same actors.</remarks>
 [OnEventDoAction(typeof(Next), nameof(Pass))]
 internal sealed class ClockActor : Actor
 {
@@ -20,20 +21,23 @@ internal sealed class ClockActor : Actor
         return Task.CompletedTask;
     }
 
-    private void Pass(Event e)
+    private void Pass()
     {
-        if (_cluster.TicksLeft == 0) return;
-        SendEvent(Id, e);
-        if (RandomInteger(_cluster.TurnsPerTick) != 0) return;
-        var due = _cluster.Due.Where(node => node.Value != Instant.Never).ToList();
-        if (due.Count == 0) return;
+        if (_cluster.IsOver) return;
+        foreach (var (to, late) in _cluster.Tick()) SendEvent(_cluster.Actors[to], late);
+        if (_cluster.CrashesLeft > 0 && RandomInteger(_cluster.Setup.TicksPerCrash) == 0)
+        {
+            _cluster.CrashesLeft--;
+            var victim = _cluster.Victims[RandomInteger(_cluster.Victims.Count)];
+            SendEvent(_cluster.Actors[victim], new NodeEvents.Crashed());
+        }
+
+        var latest = _cluster.Due.Values.Min() + _cluster.Setup.DriftMax;
+        var due = _cluster.Due.Where(node => node.Value <= latest).ToList();
         var next = RandomInteger(TurnsPerDrift) == 0
             ? due[RandomInteger(due.Count)].Key
             : due.MinBy(node => node.Value).Key;
-        // Its last tick may still be on its way.
-        if (!_cluster.Ticking.Add(next)) return;
-        _cluster.TicksLeft--;
-        SendEvent(_cluster.Actors[next], new NodeEvents.TimePassed());
+        SendEvent(_cluster.Actors[next], new NodeEvents.TimePassed(Id));
     }
 
     internal sealed class Begun(Cluster cluster) : Event
@@ -41,5 +45,5 @@ internal sealed class ClockActor : Actor
         public Cluster Cluster { get; } = cluster;
     }
 
-    private sealed class Next : Event;
+    internal sealed class Next : Event;
 }

@@ -1,0 +1,114 @@
+using Hyperscale.Det.Durability;
+using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
+using Microsoft.Coyote.Actors;
+
+namespace Hyperscale.Det.Sim.Coyote;
+
+/// <summary>Gates, managers, a worker in each datacenter and one client as actors, and what an outside
+/// observer has seen of them.</summary>
+internal sealed class Cluster(ClusterSetup setup, PlantedBug? bug)
+{
+    public static readonly NodeId Client = NodeId.Of("client-1");
+
+    private readonly Topology _topology = setup.Topology;
+    private readonly Dictionary<NodeId, ActorId> _actors = [];
+    private readonly PriorityQueue<(NodeId To, Event Event), (int Tick, int Order)> _later = new();
+    private int _delayed;
+    private int _requests;
+    private int _lastTick = setup.TicksMax;
+
+    public ClusterSetup Setup => setup;
+
+    public PlantedBug? Bug => bug;
+
+    /// <summary>Gets a line for each input and each report of a node; null if nobody reads them.</summary>
+    public TextWriter? Story { get; init; }
+
+    public IReadOnlyDictionary<NodeId, ActorId> Actors => _actors;
+
+    /// <summary>Each node's records that are on disk; they outlive the process.</summary>
+    public Dictionary<NodeId, List<WalRecord>> Disks { get; } = [];
+
+    /// <summary>When each node wants to be woken.</summary>
+    public SortedDictionary<NodeId, Instant> Due { get; } = [];
+
+    /// <summary>Whom crashes may hit.</summary>
+    public List<NodeId> Victims { get; } = [];
+
+    /// <summary>Repeats that wait for a later view.</summary>
+    public Queue<NodeEvents.Asked> LaterRepeats { get; } = [];
+
+    public int CrashesLeft { get; set; } = setup.CrashesMax;
+
+    public int Ticks { get; private set; }
+
+    public bool IsOver => Ticks >= _lastTick;
+
+    public Observer Observer { get; } = new();
+
+    public INode Create(NodeId id) => RoleOf(id) switch
+    {
+        NodeRole.Gate => new GateNode(id, _topology, GateConfig.Default),
+        NodeRole.Manager => new ManagerNode(id, DatacenterOf(id), _topology, ManagerConfig.Default),
+        NodeRole.Worker => new WorkerNode(id, DatacenterOf(id), _topology, WorkerConfig.Default(cores: 1)),
+        _ => new ClientNode(id, _topology, ClientConfig.Default),
+    };
+
+    /// <summary>Starts everything and lets a client submit jobs.</summary>
+    public void Run(IActorRuntime runtime)
+    {
+        var workers = _topology.Datacenters.Select(dc => NodeId.Of($"{dc.Name}/worker-1"));
+        NodeId[] nodes = [.. _topology.Members.Select(member => member.Node), .. workers, Client];
+        Victims.AddRange(nodes.Where(node => setup.Victims.Contains(RoleOf(node))));
+        foreach (var node in nodes) (Disks[node], Due[node]) = ([], Instant.Zero);
+        foreach (var node in nodes)
+            _actors[node] = runtime.CreateActor(typeof(NodeActor), new NodeEvents.Begun(this, node));
+        foreach (var node in nodes) runtime.SendEvent(_actors[node], new NodeEvents.Started());
+        for (var job = 1; job <= setup.Jobs; job++) Submit(runtime, job);
+        runtime.CreateActor(typeof(ClockActor), new ClockActor.Begun(this));
+    }
+
+    /// <summary>Gives a request of the client its number.</summary>
+    public NodeEvents.Asked Ask(ClientRequest request)
+    {
+        Observer.Expect(++_requests, request);
+        return new NodeEvents.Asked(_requests, request);
+    }
+
+    /// <summary>Holds an event back for some ticks.</summary>
+    public void Delay(NodeId to, Event late, int ticks) =>
+        _later.Enqueue((to, late), (Ticks + ticks, _delayed++));
+
+    /// <summary>Counts a tick, and returns the events whose delay is over.</summary>
+    public List<(NodeId To, Event Event)> Tick()
+    {
+        Ticks++;
+        // When all work is done, only late messages can still break a rule.
+        if (Observer.Ended >= setup.Jobs && Observer.Answered + LaterRepeats.Count == _requests)
+            _lastTick = Math.Min(_lastTick, Ticks + (2 * setup.LateTicks));
+        var due = new List<(NodeId, Event)>();
+        while (_later.TryPeek(out _, out var at) && at.Tick <= Ticks) due.Add(_later.Dequeue());
+        return due;
+    }
+
+    private void Submit(IActorRuntime runtime, int job)
+    {
+        IdempotencyKey? key = setup.Repeats > 0 ? IdempotencyKey.Of("client-1", job, nonce: 7) : null;
+        var submit = new ClientRequest.SubmitJob(setup.JobOf($"job-{job}"), key);
+        for (var repeat = 0; repeat <= setup.Repeats; repeat++)
+        {
+            if (repeat > 0 && setup.RepeatsInLaterViews) LaterRepeats.Enqueue(Ask(submit));
+            else Delay(Client, Ask(submit), runtime.RandomInteger(setup.TicksMax / 8));
+        }
+    }
+
+    private NodeRole RoleOf(NodeId id) => id == Client
+        ? NodeRole.Client
+        : _topology.Members.FirstOrDefault(member => member.Node == id)?.Role ?? NodeRole.Worker;
+
+    private static string DatacenterOf(NodeId id) =>
+        id.Name[..id.Name.IndexOf('/', StringComparison.Ordinal)];
+}
