@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using System.Globalization;
 using Hyperscale.Det.Sim.Mutation;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Versions;
@@ -84,7 +85,9 @@ public static class SimCommands
         var option = new Option<int>(name) { Description = description, DefaultValueFactory = _ => value };
         option.Validators.Add(result =>
         {
-            if (result.GetValueOrDefault<int>() is var given && (given < least || given > most))
+            if (result.Tokens is not [var token]) return;
+            var isNumber = int.TryParse(token.Value, CultureInfo.InvariantCulture, out var given);
+            if (!isNumber || given < least || given > most)
                 result.AddError($"{name} is {least} to {most}");
         });
         return option;

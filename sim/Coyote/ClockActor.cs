@@ -34,10 +34,11 @@ internal sealed class ClockActor : Actor
 
         var latest = _cluster.Due.Values.Min() + _cluster.Setup.DriftMax;
         var due = _cluster.Due.Where(node => node.Value <= latest).ToList();
-        var next = RandomInteger(TurnsPerDrift) == 0
-            ? due[RandomInteger(due.Count)].Key
-            : due.MinBy(node => node.Value).Key;
-        SendEvent(_cluster.Actors[next], new NodeEvents.TimePassed(Id));
+        // A saved schedule gives its old number, also when changed code has fewer nodes to choose from.
+        var (next, until) = RandomInteger(TurnsPerDrift) == 0
+            ? due[RandomInteger(due.Count) % due.Count]
+            : due.MinBy(node => node.Value);
+        SendEvent(_cluster.Actors[next], new NodeEvents.TimePassed(Id, until));
     }
 
     internal sealed class Begun(Cluster cluster) : Event

@@ -97,13 +97,14 @@ internal sealed class NodeActor : Actor
 
     private void OnTimePassed(Event e)
     {
-        if (_node.NextDeadline != Instant.Never)
+        var passed = (NodeEvents.TimePassed)e;
+        if (_node.NextDeadline <= passed.Until)
         {
             _now = Instant.Later(_now, _node.NextDeadline);
             Step(new NodeInput.Tick(Wall));
         }
 
-        SendEvent(((NodeEvents.TimePassed)e).Clock, new ClockActor.Next());
+        SendEvent(passed.Clock, new ClockActor.Next());
     }
 
     private void OnCrashed()

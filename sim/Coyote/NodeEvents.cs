@@ -33,10 +33,12 @@ internal static class NodeEvents
         public int Life { get; } = life;
     }
 
-    /// <summary>Time passes until the node's next deadline.</summary>
-    public sealed class TimePassed(ActorId clock) : Event
+    /// <summary>Time passes until the node's next deadline, unless that has moved further away.</summary>
+    public sealed class TimePassed(ActorId clock, Instant until) : Event
     {
         public ActorId Clock { get; } = clock;
+
+        public Instant Until { get; } = until;
     }
 
     /// <summary>The process dies and starts again; a random part of what was not synced is on disk.</summary>

@@ -28,7 +28,10 @@ internal sealed record Suite(
             new("one key", Gates: 3, Managers: [1], TicksMax: 300) { Repeats = 3, LateCopies = 4 },
             new("two keys and crashes", Gates: 3, Managers: [1], TicksMax: 300)
             {
-                Jobs = 2, Repeats = 2, CrashesMax = 3, Victims = [NodeRole.Gate],
+                Jobs = 2,
+                Repeats = 2,
+                CrashesMax = 3,
+                Victims = [NodeRole.Gate],
             },
         ],
         [PlantedBug.HastyGate],
@@ -39,7 +42,10 @@ internal sealed record Suite(
         [
             new("gates crash after a new job", Gates: 3, Managers: [1], TicksMax: 300)
             {
-                Repeats = 2, RepeatsInLaterViews = true, CrashesMax = 3, Victims = [NodeRole.Gate],
+                Repeats = 2,
+                RepeatsInLaterViews = true,
+                CrashesMax = 3,
+                Victims = [NodeRole.Gate],
                 TicksPerCrash = 100,
                 CrashesAfter = effect =>
                     effect is NodeEffect.Emit { Event: TelemetryEvent.JobAccepted }
@@ -47,12 +53,19 @@ internal sealed record Suite(
             },
             new("managers crash after a grant", Gates: 1, Managers: [2, 1], TicksMax: 400)
             {
-                RetryBudget = 3, CrashesMax = 6, Victims = [NodeRole.Manager], TicksPerCrash = 200,
+                RetryBudget = 3,
+                CrashesMax = 6,
+                Victims = [NodeRole.Manager],
+                TicksPerCrash = 200,
                 CrashesAfter = effect => effect is NodeEffect.Emit { Event: TelemetryEvent.RetryGranted },
             },
             new("gates crash anywhere, no keys", Gates: 3, Managers: [1], TicksMax: 200)
             {
-                Jobs = 2, Repeats = 0, CrashesMax = 3, Victims = [NodeRole.Gate], LateTicks = 40,
+                Jobs = 2,
+                Repeats = 0,
+                CrashesMax = 3,
+                Victims = [NodeRole.Gate],
+                LateTicks = 40,
             },
         ],
         [PlantedBug.ForgetfulLeader],
@@ -69,22 +82,33 @@ internal sealed record Suite(
         [
             new("any node crashes", Gates: 1, Managers: [1], TicksMax: 120)
             {
-                Jobs = 2, Workflows = 2, ExitCodes = 2, CrashesMax = 3, TicksPerCrash = 10,
+                Jobs = 2,
+                Workflows = 2,
+                ExitCodes = 2,
+                CrashesMax = 3,
+                TicksPerCrash = 10,
                 DriftMax = Duration.FromMinutes(60),
             },
             new("workers crash after a start", Gates: 1, Managers: [1, 1], TicksMax: 120)
             {
-                CrashesMax = 3, Victims = [NodeRole.Worker], TicksPerCrash = 100, LateCopies = 8,
+                CrashesMax = 3,
+                Victims = [NodeRole.Worker],
+                TicksPerCrash = 100,
+                LateCopies = 8,
                 CrashesAfter = effect => effect is NodeEffect.StartWorkload,
             },
             new("a deadline races with results", Gates: 2, Managers: [1, 1], TicksMax: 300)
             {
-                ExitCodes = 2, CrashesMax = 2, Victims = [NodeRole.Gate],
+                ExitCodes = 2,
+                CrashesMax = 2,
+                Victims = [NodeRole.Gate],
                 BestEffort = new BestEffortSpec(true, 1, Duration.FromSeconds(4), WaitForAll: true),
             },
             new("a cancellation races with both", Gates: 2, Managers: [1, 1], TicksMax: 300)
             {
-                ExitCodes = 2, CrashesMax = 2, CancelTicks = 30,
+                ExitCodes = 2,
+                CrashesMax = 2,
+                CancelTicks = 30,
                 BestEffort = new BestEffortSpec(true, 1, Duration.FromSeconds(4), WaitForAll: true),
             },
         ],
@@ -106,7 +130,10 @@ internal sealed record Suite(
             new("late gossip of managers", Gates: 1, Managers: [2, 1], TicksMax: 300) { GossipTicks = 120 },
             new("late gossip of gates, a crash", Gates: 3, Managers: [1, 1], TicksMax: 400)
             {
-                GossipTicks = 200, CrashesMax = 1, Victims = [NodeRole.Gate], TicksPerCrash = 100,
+                GossipTicks = 200,
+                CrashesMax = 1,
+                Victims = [NodeRole.Gate],
+                TicksPerCrash = 100,
             },
         ],
         [PlantedBug.LonelyManager],

@@ -33,7 +33,8 @@ public sealed class ScheduleTests
     [Fact]
     public void Only_an_unchanged_text_is_a_schedule()
     {
-        var setups = Gen.OneOfConst([.. Suite.All.SelectMany(suite => suite.Setups)]);
+        var all = Suite.All.SelectMany(suite => suite.Setups).ToList();
+        var setups = Gen.Int[0, all.Count - 1].Select(index => all[index]);
         Gen.Select(setups, Gen.Int[0, 1000], Gen.String).Sample((setup, at, end) =>
         {
             var schedule = new Schedule(setup, null, "{\n}");
