@@ -3,7 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Microsoft.Coyote.Actors;
 
-namespace Hyperscale.Det.Tests.Exploration;
+namespace Hyperscale.Det.Sim.Coyote;
 
 /// <summary>What a node's actor is told; the order between actors is Coyote's.</summary>
 internal static class NodeEvents
@@ -33,8 +33,13 @@ internal static class NodeEvents
         public int Life { get; } = life;
     }
 
-    /// <summary>Time passes until the node's next deadline.</summary>
-    public sealed class TimePassed : Event;
+    /// <summary>Time passes until the node's next deadline, unless that has moved further away.</summary>
+    public sealed class TimePassed(ActorId clock, Instant until) : Event
+    {
+        public ActorId Clock { get; } = clock;
+
+        public Instant Until { get; } = until;
+    }
 
     /// <summary>The process dies and starts again; a random part of what was not synced is on disk.</summary>
     public sealed class Crashed : Event;
