@@ -68,9 +68,9 @@ ClientOp(r) ==
   /\ UNCHANGED <<view, lnv, status, commit, life, known, undo, acks, dvc, sv, exits, answers, committed,
                  given, crashes, losses>>
 
-Sync(r) ==
-  /\ tail[r] > 0 /\ undo[r] = <<>>
-  /\ tail' = [tail EXCEPT ![r] = 0]
+\* Entries that were appended during the write stay unwritten.
+Sync(r) == tail[r] > 0 /\ undo[r] = <<>> /\ \E left \in 0..(tail[r] - 1) :
+  /\ tail' = [tail EXCEPT ![r] = left]
   /\ UNCHANGED <<view, lnv, log, status, commit, life, known, undo, prep, acks, dvc, sv, exits, answers,
                  committed, given, ops, crashes, losses>>
 

@@ -38,10 +38,12 @@ public static class PlanRunner
     }
 
     /// <summary>Runs a plan twice. It is a failure if the two runs differ.</summary>
-    public static RunResult RunTwice(Plan plan, Func<NodePlace, INode>? createNode = null)
+    public static RunResult RunTwice(Plan plan, Func<NodePlace, INode>? createNode = null) =>
+        RunAgain(Run(plan, createNode: createNode), createNode);
+
+    internal static RunResult RunAgain(RunResult first, Func<NodePlace, INode>? createNode = null)
     {
-        var first = Run(plan, createNode: createNode);
-        var second = Run(plan, createNode: createNode);
+        var second = Run(first.Plan, createNode: createNode);
         if (first.Hash == second.Hash && first.Events == second.Events) return first;
         var message = $"determinism: two runs of one plan differ: {first.Events} events, {first.Hash:x16}; "
             + $"{second.Events} events, {second.Hash:x16}";

@@ -19,6 +19,7 @@ public sealed class SeedRuns(Profile profile, int jobs, int twiceEvery)
     private long _events;
     private long _done;
     private long _next;
+    private Exception? _writeError;
 
     /// <summary>Called for each finished seed, from any thread, but only once at a time.</summary>
     public Action<RunResult>? OnDone { get; init; }
@@ -26,29 +27,46 @@ public sealed class SeedRuns(Profile profile, int jobs, int twiceEvery)
     /// <summary>Whether to stop at the first failure.</summary>
     public bool StopsAtFailure { get; init; }
 
+    /// <summary>The folder for each seed's <see cref="TlaTraceFile"/>; null for none.</summary>
+    public DirectoryInfo? TlaTraces { get; init; }
+
     public SeedReport Run(ulong from, long count)
     {
         if (profile.Build is { } commit) CoreBuild.Named(commit);
         var started = Stopwatch.GetTimestamp();
-        var threads = Enumerable.Range(0, jobs).Select(_ => new Thread(() => Work(from, count))).ToList();
+        var threads = Enumerable.Range(0, jobs).Select(_ => new Thread(() => TryWork(from, count))).ToList();
         foreach (var thread in threads) thread.Start();
         foreach (var thread in threads) thread.Join();
+        if (_writeError is not null) throw new IOException(_writeError.Message, _writeError);
         var failures = _failures.OrderBy(failure => failure.Seed).ToList();
         return new SeedReport(
             profile.Name, _done, _events, _simulated, Stopwatch.GetElapsedTime(started), jobs, _coverage,
             _figures, failures);
     }
 
+    private void TryWork(ulong from, long count)
+    {
+        try
+        {
+            Work(from, count);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            _writeError = e;
+        }
+    }
+
     private void Work(ulong from, long count)
     {
-        while (true)
+        while (_writeError is null)
         {
             var index = Interlocked.Increment(ref _next) - 1;
             if (index >= count || (StopsAtFailure && _failures.Count > 0)) return;
             var seed = unchecked(from + (ulong)index);
             var plan = PlanGenerator.Generate(seed, profile);
             var isTwice = twiceEvery > 0 && seed % (ulong)twiceEvery == 0;
-            Take(seed, isTwice ? PlanRunner.RunTwice(plan) : PlanRunner.Run(plan), isTwice ? 2 : 1);
+            var result = TlaTraces is null ? PlanRunner.Run(plan) : TlaTraceFile.Run(plan, TlaTraces);
+            Take(seed, isTwice ? PlanRunner.RunAgain(result) : result, isTwice ? 2 : 1);
         }
     }
 

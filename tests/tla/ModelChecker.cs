@@ -5,7 +5,7 @@ using Hyperscale.Det.Tests.Architecture;
 
 namespace Hyperscale.Det.Tests.Tla;
 
-/// <summary>Runs <c>check.mjs</c>; installs the checker first, once.</summary>
+/// <summary>Runs <c>check.mjs</c> and <c>trace.mjs</c>; installs the checker first, once.</summary>
 public sealed class ModelChecker : IAsyncLifetime
 {
     private const string Needs =
@@ -16,7 +16,7 @@ public sealed class ModelChecker : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        var (exitCode, _, error) = await Run("--install");
+        var (exitCode, _, error) = await Run("check.mjs", "--install");
         Assert.True(exitCode == 0, $"{error}\n{Needs}");
     }
 
@@ -24,7 +24,8 @@ public sealed class ModelChecker : IAsyncLifetime
 
     public static async Task<ModelResult> Check(string module, string config, params string[] settings)
     {
-        var (exitCode, output, error) = await Run([$"tla/{module}.tla", $"tla/{config}", .. settings]);
+        var (exitCode, output, error) =
+            await Run("check.mjs", [$"tla/{module}.tla", $"tla/{config}", .. settings]);
         Assert.True(exitCode is 0 or 1, $"{module} with {config}: {output}{error}");
         var result = JsonDocument.Parse(output).RootElement;
         return new ModelResult(
@@ -33,14 +34,18 @@ public sealed class ModelChecker : IAsyncLifetime
             result.GetProperty("trace").ToString());
     }
 
-    private static async Task<(int ExitCode, string Output, string Error)> Run(params string[] arguments)
+    public static Task<(int ExitCode, string Output, string Error)> CheckTraces(params string[] files) =>
+        Run("trace.mjs", files);
+
+    private static async Task<(int ExitCode, string Output, string Error)> Run(
+        string script, params string[] arguments)
     {
         var start = new ProcessStartInfo("node")
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             WorkingDirectory = Repository.Root,
-            ArgumentList = { "tests/tla/check.mjs" },
+            ArgumentList = { $"tests/tla/{script}" },
         };
         foreach (var argument in arguments) start.ArgumentList.Add(argument);
         using var process = Start(start);
