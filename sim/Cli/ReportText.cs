@@ -19,11 +19,20 @@ internal static class ReportText
             + $"{report.Figures.Attempts} attempts");
         Say($"{report.Took.TotalSeconds:F1} s on {report.Jobs} threads: {report.EventsPerSecond:F0} events/s "
             + $"and {report.SpeedOfTime:F0} simulated seconds a second, each on one thread");
-        Say(report.Failures.Count == 0
-            ? "every rule held"
-            : $"{report.Failures.Count} seeds failed: "
-                + string.Join(", ", report.Failures.GroupBy(one => one.Failure.Checker)
-                    .Select(group => $"{group.Key} {group.Count()}")));
+        Say(Verdict([.. report.Failures.Select(one => one.Failure.Checker)]));
+    }
+
+    /// <param name="checkers">The broken rule of each failed seed.</param>
+    public static string Verdict(IReadOnlyList<string> checkers) => checkers.Count == 0
+        ? "every rule held"
+        : $"{checkers.Count} seeds failed: "
+            + string.Join(", ", checkers.CountBy(name => name).Select(rule => $"{rule.Key} {rule.Value}"));
+
+    public static void PrintFailure(RunResult result, string? mutant)
+    {
+        if (result.Failure is null) return;
+        Say(result.Failure.Message);
+        Say(FailureLine.Of(result.Plan.Seed, result.Plan.Profile, mutant));
     }
 
     public static void Print(RunResult result)

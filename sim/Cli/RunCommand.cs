@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Results;
 using Hyperscale.Det.Sim.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
@@ -26,46 +27,69 @@ internal static class RunCommand
             Description = "Every so many seeds one is run twice and has to come out the same; 0 for none.",
             DefaultValueFactory = _ => 1,
         };
+        var traces = new Option<DirectoryInfo?>("--tla-traces")
+        {
+            Description = "Writes each run into this folder, as steps of tla/PerJobVsrTrace.tla.",
+        };
+        var results = ResultsOption();
         AtLeast(seeds, 1);
         AtLeast(jobs, 1);
         AtLeast(twice, 0);
         var command = new Command("run", "Runs seeds and reports what they met.")
         {
-            seeds, from, profile, jobs, twice, mutant,
+            seeds, from, profile, jobs, twice, mutant, results, traces,
         };
         command.SetAction(parsed =>
         {
             if (active is null && parsed.GetValue(mutant) is { } name)
                 return SimCommands.OnMutant(parsed, name);
-            var runs = RunsOf(
-                Profile.Named(parsed.GetRequiredValue(profile))!,
-                parsed.GetValue(jobs),
-                parsed.GetValue(twice),
-                active);
-            return Run(runs, parsed.GetValue(from), parsed.GetValue(seeds), parsed.GetValue(twice));
+            var (worlds, every) = (Profile.Named(parsed.GetRequiredValue(profile))!, parsed.GetValue(twice));
+            var runs = new SeedRuns(worlds, parsed.GetValue(jobs), every)
+            {
+                OnDone = result => ReportText.PrintFailure(result, active),
+                TlaTraces = parsed.GetValue(traces),
+            };
+            var file = parsed.GetValue(results);
+            return Run(runs, parsed.GetValue(from), parsed.GetValue(seeds), every, file, active);
         });
         return command;
     }
 
-    private static SeedRuns RunsOf(Profile profile, int jobs, int twice, string? mutant) =>
-        new(profile, jobs, twice)
-        {
-            OnDone = result =>
-            {
-                if (result.Failure is null) return;
-                Console.WriteLine(result.Failure.Message);
-                Console.WriteLine(FailureLine.Of(result.Plan.Seed, profile.Name, mutant));
-            },
-        };
-
-    private static int Run(SeedRuns runs, ulong from, long count, int twice)
+    private static int Run(SeedRuns runs, ulong from, long count, int twice, FileInfo? file, string? mutant)
     {
+        var seeds = SeedRange.Of(from, count);
+        if (file is not null && seeds is null) return RefuseSeeds();
+        using var writer = Open(file);
         var report = runs.Run(from, count);
         ReportText.Print(report, twice);
+        writer?.Write(
+            ResultFile.OfThisBuild([BatchResult.Of(report, seeds!, seeds!, mutant)], mutant).Write());
         return report.Failures.Count == 0 ? SimCommands.Ok : SimCommands.Failed;
     }
 
-    private static void AtLeast<T>(Option<T> option, T least)
+    internal static Option<FileInfo?> ResultsOption() => new("--results")
+    {
+        Description = "Writes failures and coverage to this file as JSON, for the command merge.",
+    };
+
+    /// <summary>Empties the file before the run. So a bad path fails at once, and a killed run leaves no old
+    /// results.</summary>
+    internal static StreamWriter? Open(FileInfo? results)
+    {
+        results?.Directory?.Create();
+        return results?.CreateText();
+    }
+
+    internal static int RefuseSeeds() =>
+        Refuse($"--seeds is at least 1, and the last seed is at most {ulong.MaxValue}");
+
+    internal static int Refuse(string message)
+    {
+        Console.Error.WriteLine(message);
+        return SimCommands.Usage;
+    }
+
+    internal static void AtLeast<T>(Option<T> option, T least)
         where T : IComparable<T> => option.Validators.Add(result =>
     {
         var value = result.GetValueOrDefault<T>();

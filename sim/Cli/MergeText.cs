@@ -1,0 +1,37 @@
+using Hyperscale.Det.Sim.Results;
+
+namespace Hyperscale.Det.Sim.Cli;
+
+/// <summary>Prints merged results. The last line is the verdict.</summary>
+internal static class MergeText
+{
+    public static void Print(MergedResults merged, IReadOnlyList<string> problems)
+    {
+        foreach (var build in merged.Builds) Console.WriteLine($"build {build}");
+        foreach (var profile in merged.Batches.Select(one => one.Batch).GroupBy(batch => batch.Profile))
+        {
+            Console.WriteLine(
+                $"{profile.Key}: {profile.Sum(batch => (decimal)batch.Seeds.Size())} seeds, "
+                + $"{profile.Sum(batch => (decimal)batch.Events)} events");
+        }
+
+        PrintCoverage("faults", "fired", merged.Faults);
+        PrintCoverage("situations", "met", merged.Situations);
+        var failures = merged.Failures;
+        foreach (var failure in failures) Console.WriteLine($"{failure.Message}\n{failure.Replay}");
+        foreach (var problem in problems) Console.WriteLine(problem);
+        Console.WriteLine(failures.Count == 0 && problems.Count > 0
+            ? "no seed failed, but the results are not one whole run"
+            : ReportText.Verdict([.. failures.Select(failure => failure.Checker)]));
+    }
+
+    private static void PrintCoverage(string what, string verb, SortedDictionary<string, Int128> counts)
+    {
+        var never = counts.Where(one => one.Value == 0).Select(one => one.Key).ToList();
+        var rarest = counts.Where(one => one.Value != 0).OrderBy(one => one.Value).Take(3)
+            .Select(one => $"{one.Key} {one.Value}").ToList();
+        Console.WriteLine($"{counts.Count - never.Count} of {counts.Count} {what} {verb}");
+        if (rarest.Count > 0) Console.WriteLine($"  rarest: {string.Join(", ", rarest)}");
+        if (never.Count > 0) Console.WriteLine($"  never {verb}: {string.Join(", ", never)}");
+    }
+}

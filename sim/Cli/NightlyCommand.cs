@@ -1,0 +1,68 @@
+using System.CommandLine;
+using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Results;
+using Hyperscale.Det.Sim.Runs;
+
+namespace Hyperscale.Det.Sim.Cli;
+
+internal static class NightlyCommand
+{
+    // Night n begins at n times this, so a seed shows its night.
+    private const int SeedsMax = 100_000_000;
+    private const int TwiceEvery = 10;
+
+    // Other builds need the history of git, which a fleet may not have.
+    private static IEnumerable<Profile> Profiles =>
+        Profile.All.Where(profile => profile.Build is null && profile != Profile.Performance);
+
+    public static Command Create()
+    {
+        var today = DateTime.UtcNow;
+        var night = SimCommands.NumberOption(
+            "--night", (today.Year * 10_000) + (today.Month * 100) + today.Day,
+            "Chooses the seeds. Give all shards the same number.", 0, int.MaxValue);
+        var seeds = SimCommands.NumberOption(
+            "--seeds", 1000, "Seeds of each profile, in all shards together.", 1, SeedsMax);
+        var shards = SimCommands.NumberOption("--shards", 1, "How many machines share them.", 1, SeedsMax);
+        var shard = SimCommands.NumberOption("--shard", 0, "This machine's number, from 0.", 0, SeedsMax);
+        var jobs = SimCommands.JobsOption();
+        var results = RunCommand.ResultsOption();
+        RunCommand.AtLeast(jobs, 1);
+        var names = string.Join(", ", Profiles.Select(profile => profile.Name));
+        var command = new Command("nightly", $"Runs new seeds each night, of the profiles {names}.")
+        {
+            night, seeds, shards, shard, jobs, results,
+        };
+        command.SetAction(parsed =>
+        {
+            var (own, all, count) = (parsed.GetValue(shard), parsed.GetValue(shards), parsed.GetValue(seeds));
+            if (own >= all) return RunCommand.Refuse($"--shard is 0 to {all - 1} with --shards {all}");
+            if (all > count) return RunCommand.Refuse($"--shards is 1 to {count} with --seeds {count}");
+            var planned = SeedRange.Of((ulong)parsed.GetValue(night) * SeedsMax, count)!;
+            return Run(planned.Shard(own, all), planned, parsed.GetValue(jobs), parsed.GetValue(results));
+        });
+        return command;
+    }
+
+    private static int Run(SeedRange seeds, SeedRange planned, int jobs, FileInfo? results)
+    {
+        using var writer = RunCommand.Open(results);
+        var batches = new List<BatchResult>();
+        foreach (var profile in Profiles)
+        {
+            Console.WriteLine($"running seeds {seeds} of profile {profile.Name}");
+            var runs = new SeedRuns(profile, jobs, TwiceEvery)
+            {
+                OnDone = result => ReportText.PrintFailure(result, mutant: null),
+            };
+            var report = runs.Run(seeds.First, (long)seeds.Size());
+            batches.Add(BatchResult.Of(report, seeds, planned, mutant: null));
+        }
+
+        var file = ResultFile.OfThisBuild(batches, mutant: null);
+        writer?.Write(file.Write());
+        var merged = new MergedResults([("", file)], expected: null);
+        MergeText.Print(merged, problems: []);
+        return merged.Failures.Count == 0 ? SimCommands.Ok : SimCommands.Failed;
+    }
+}
