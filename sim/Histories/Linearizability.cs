@@ -16,7 +16,7 @@ public sealed record CallOrder<TOperation>(
 /// <summary>Decides whether each call of a history can have happened at one moment between its question and
 /// its answer.</summary>
 /// <remarks>The search of Wing and Gong (1993). As in Lowe (2017), it visits each pair of placed calls and
-/// state once. The work can double with each call that is open at the same time.</remarks>
+/// state once. The work can double with each different operation that is open at the same time.</remarks>
 public static class Linearizability
 {
     /// <param name="apply">The state after an operation; null if its result is impossible in this
@@ -35,12 +35,14 @@ public static class Linearizability
             if (due == calls.Count || calls[due].Answered == Instant.Never)
                 return new CallOrder<TOperation>(prefix.Of(calls), null);
             if (due > best.Due) best = prefix;
+            // Of equal operations, the one with the first answer can always go first.
+            var candidates = Enumerable.Range(due, calls.Count - due)
+                .Where(i => calls[i].Asked <= calls[due].Answered && (prefix.Placed >> i).IsEven)
+                .DistinctBy(i => calls[i].Operation);
             // Backwards, so that the call with the first answer is tried first.
-            for (var i = calls.Count - 1; i >= due; i--)
+            foreach (var i in candidates.Reverse())
             {
-                if (calls[i].Asked > calls[due].Answered) continue;
                 var placed = prefix.Placed | (BigInteger.One << i);
-                if (placed == prefix.Placed) continue;
                 if (apply(prefix.State, calls[i].Operation) is { } state && seen.Add((placed, state)))
                     open.Push(new Prefix<TState>(placed, state, i, prefix));
             }

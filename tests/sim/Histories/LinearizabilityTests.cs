@@ -34,6 +34,10 @@ public sealed class LinearizabilityTests
     }
 
     [Fact]
+    public void Many_equal_calls_at_once_are_judged_without_trying_every_subset() => Assert.Equal(
+        Read(1, 0, 200), Stuck([.. Enumerable.Range(0, 100).Select(i => Read(0, 0, i)), Read(1, 0, 200)]));
+
+    [Fact]
     public void The_search_agrees_with_brute_force_and_its_order_is_legal()
     {
         var value = Gen.Int[-2, 2].Select(n => n < 0 ? (int?)null : n);
