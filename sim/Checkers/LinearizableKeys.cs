@@ -1,6 +1,7 @@
 using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Engine;
@@ -9,11 +10,12 @@ using Hyperscale.Det.Sim.Histories;
 namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>The answers for each idempotency key are linearizable, for as long as the cluster must remember
-/// the key. It looks only at what clients see.</summary>
+/// the key. It judges only what clients see.</summary>
 public sealed class LinearizableKeys() : Checker("linearizable-keys", CheckerViews.None)
 {
     private readonly SortedDictionary<IdempotencyKey, KeyCalls> _keys = [];
     private readonly Dictionary<int, int> _keysOfGroup = [];
+    private bool _hasEvicted;
 
     public override void OnAsked(SimHost host, long requestId, ClientRequest request)
     {
@@ -55,7 +57,11 @@ public sealed class LinearizableKeys() : Checker("linearizable-keys", CheckerVie
     private bool MayBeForgotten(IdempotencyKey key, Instant firstAsked)
     {
         var kept = World.Plan.Options.Gate.Idempotency.RetentionOf(World.Topology.LedgerGroups);
-        if (_keysOfGroup[World.Topology.GroupOfKey(key)] > kept.EntriesMax) return true;
+        var group = World.Topology.GroupOfKey(key);
+        // A gate may run with a lower limit than the plan's.
+        _hasEvicted |= World.Hosts.Any(host => (host.Node as GateNode)?.Ledger.KeysOf(group)
+            is { EvictedEarly: > 0 } or { ForgottenEarly: > 0 });
+        if (_hasEvicted || _keysOfGroup[group] > kept.EntriesMax) return true;
         if (key.TryGetSequence(out _, out _)) return false;
         var ttl = kept.CommittedTtl < kept.RejectedTtl ? kept.CommittedTtl : kept.RejectedTtl;
         return World.Coverage.Count(FaultFamily.Clock) > 0 || World.Now >= firstAsked + (ttl * 2);
