@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Results;
 using Hyperscale.Det.Sim.Runs;
@@ -90,10 +91,11 @@ internal static class RunCommand
     }
 
     internal static void AtLeast<T>(Option<T> option, T least)
-        where T : IComparable<T> => option.Validators.Add(result =>
+        where T : IComparable<T>, IParsable<T> => option.Validators.Add(result =>
     {
-        var value = result.GetValueOrDefault<T>();
-        if (value is null || value.CompareTo(least) < 0)
-            result.AddError($"{option.Name} is at least {least}");
+        if (result.Tokens is not [var token]) return;
+        if (!T.TryParse(token.Value, CultureInfo.InvariantCulture, out var value))
+            result.AddError($"{option.Name} is '{token.Value}'; use a whole number from {least}");
+        else if (value.CompareTo(least) < 0) result.AddError($"{option.Name} is at least {least}");
     });
 }

@@ -100,6 +100,8 @@ public sealed class MergeTests : IDisposable
     [Theory]
     [InlineData("nightly --shards 4 --shard 4", "--shard is 0 to 3")]
     [InlineData("nightly --shards 4 --seeds 3", "--shards is 1 to 3")]
+    [InlineData("nightly --night today", "--night is 0 to")]
+    [InlineData("run --seeds many", "--seeds is 'many'; use a whole number")]
     [InlineData("merge a.json --seeds 0", "--seeds is at least 1")]
     public async Task A_range_without_seeds_is_refused(string line, string message)
     {
