@@ -15,7 +15,7 @@ public sealed class AcknowledgedJobs() : Checker(
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
     {
-        if (host.Place.Role == NodeRole.Gate) _disks[host.Place.Index] = new ReplicaDisk(recovered);
+        if (host.Place.Role == NodeRole.Gate) _disks[host.Place.Index] = new ReplicaDisk(host, recovered);
     }
 
     public override void OnDurable(SimHost host, long lsn)

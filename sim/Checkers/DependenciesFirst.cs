@@ -13,7 +13,8 @@ public sealed class DependenciesFirst() : Checker("dependencies-first", CheckerV
     private readonly SortedDictionary<(SlotKey Slot, int Workflow), Instant> _completed = [];
 
     private bool HasTrueClocks =>
-        !World.Plan.Faults.Any(fault => fault is PlannedFault.ClockRate or PlannedFault.WallJump);
+        !World.Plan.Faults.Any(fault =>
+            fault is PlannedFault.ClockRate or PlannedFault.WallJump or PlannedFault.ClockStep);
 
     public override void OnProcessStarted(SimProcess process)
     {

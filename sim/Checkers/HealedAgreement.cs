@@ -9,7 +9,7 @@ public abstract class HealedAgreement(string name, CheckerViews views, Duration 
     public sealed override bool IsAtRest =>
         SinceHealed < Duration.Zero || SinceHealed >= bound || Disagreement() is null;
 
-    private Duration SinceHealed => World.Now - (Instant.Zero + World.Plan.FaultsEnd);
+    private Duration SinceHealed => World.Now - World.Faults.AllUpAt;
 
     public sealed override void OnEnd()
     {

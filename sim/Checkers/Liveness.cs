@@ -2,6 +2,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Replication;
+using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Checkers;
@@ -52,7 +53,12 @@ public sealed class Liveness() : Checker("liveness", CheckerViews.None)
         foreach (var job in World.Clients.Accepted.Values)
         {
             // A job that fits nowhere waits until its deadline, because a larger worker may come.
-            if (!World.Plan.Topology.Fits(job.Spec)) continue;
+            if (!World.Plan.Topology.Fits(job.Spec))
+            {
+                World.Coverage.Sometimes(Probe.ExcusedJobFitsNowhere);
+                continue;
+            }
+
             var begins = job.AcceptedAt > healed ? job.AcceptedAt : healed;
             Require(job.EndedAt <= begins + work + Resumption, () =>
                 $"{job.Id}, accepted at {job.AcceptedAt}, ended at {job.EndedAt}; the world healed at "

@@ -16,6 +16,7 @@ public sealed class LogSurvives() : Checker("log-survives", CheckerViews.Effects
         if (!host.Place.HasDisk) return;
         if (!_histories.TryGetValue(host.Place.Index, out var history))
             _histories.Add(host.Place.Index, history = new History());
+        if (host.LivesBeforeOlderDisk != history.OlderDisk) TakeOlderDisk(host, recovered, history);
         if (recovered.Incarnation != history.Incarnation) BeginLife(host, recovered, history);
         Require(recovered.LastLsn >= history.Durable, () =>
             $"{host.Id} recovers up to {recovered.LastLsn}; durable were {history.Durable}");
@@ -80,6 +81,17 @@ public sealed class LogSurvives() : Checker("log-survives", CheckerViews.Effects
         history.Durable = 0;
     }
 
+    /// <summary>An older disk brings its own history. The rule holds again from there.</summary>
+    private static void TakeOlderDisk(SimHost host, RecoveredLog recovered, History history)
+    {
+        (history.OlderDisk, history.Incarnation) = (host.LivesBeforeOlderDisk, recovered.Incarnation);
+        history.Durable = 0;
+        history.Lives.Clear();
+        history.Records.Clear();
+        history.Records.AddRange(new ulong[recovered.SnapshotLsn]);
+        history.Records.AddRange(recovered.Records.Select(record => HashOf(record.Payload)));
+    }
+
     private static ulong HashOf(ReadOnlyMemory<byte> bytes)
     {
         var hash = new Fingerprint();
@@ -100,5 +112,7 @@ public sealed class LogSurvives() : Checker("log-survives", CheckerViews.Effects
         public long Incarnation { get; set; } = 1;
 
         public int Losses { get; set; }
+
+        public IReadOnlyDictionary<int, long>? OlderDisk { get; set; }
     }
 }

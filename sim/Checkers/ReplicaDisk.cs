@@ -1,5 +1,6 @@
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Replication;
+using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
@@ -9,10 +10,12 @@ internal sealed class ReplicaDisk
     private readonly SortedDictionary<int, VsrDurable> _groups;
     private readonly Queue<(long Lsn, GroupRecord Record)> _unsynced = new();
     private readonly long _life;
+    private readonly IReadOnlyDictionary<int, long>? _outdatedLives;
     private long _appended;
 
-    public ReplicaDisk(RecoveredLog recovered)
+    public ReplicaDisk(SimHost host, RecoveredLog recovered)
     {
+        _outdatedLives = host.LivesBeforeOlderDisk;
         _groups = ReplicaSnapshot.Decode(recovered.Snapshot.Span) ?? [];
         _life = recovered.NewLife ?? 0;
         _appended = recovered.LastLsn;
@@ -50,8 +53,8 @@ internal sealed class ReplicaDisk
 
     /// <summary>Whether the disk lost data of the group and has not restored it.</summary>
     public bool IsLost(int group) => !_groups.TryGetValue(group, out var durable)
-        ? _life > 0
-        : durable.IsDiskLost || durable.DiskLife != _life;
+        ? _life > 0 || _outdatedLives is not null
+        : durable.IsDiskLost || durable.DiskLife != _life || durable.Incarnation <= _outdatedLives?[group];
 
     private void Fold(GroupRecord record)
     {

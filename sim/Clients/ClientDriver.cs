@@ -157,7 +157,9 @@ public sealed class ClientDriver
         IdempotencyKey? given = IdempotencyKey.TryParse(key, out var parsed) ? parsed : null;
         var request = new ClientRequest.SubmitJob(job.ToSpec(), given);
         var isAsked = Ask(host, request, Purpose.Submit, operation);
-        if (isAsked && given is not null && !_settled.Contains(operation)) _unsettled.Add(operation);
+        if (!isAsked || given is null || _settled.Contains(operation)) return;
+        if (_world.Plan.Operations[operation].PartOf != FaultFamily.Abandon) _unsettled.Add(operation);
+        else _world.Coverage.Sometimes(Probe.ExcusedKeyAbandoned);
     }
 
     /// <summary>A client that stored its keys repeats its submissions until it gets an answer.</summary>
@@ -172,6 +174,7 @@ public sealed class ClientDriver
     {
         var operation = _world.Plan.Operations[index];
         var host = _hosts[operation.Client];
+        var lastBefore = _lastRequest;
         switch (operation)
         {
             case PlannedOperation.Submit submit:
@@ -195,6 +198,8 @@ public sealed class ClientDriver
             default:
                 throw new UnreachableException($"unhandled {operation}");
         }
+
+        if (operation.PartOf is { } family && _lastRequest > lastBefore) _world.Coverage.Fired(family);
     }
 
     private void OnAccepted(OpenRequest open, JobId id)
@@ -232,8 +237,9 @@ public sealed class ClientDriver
     private void Watch(AcceptedJob job)
     {
         if (job.IsBeingWatched || job.Ended is not null) return;
-        job.IsBeingWatched = Ask(
-            job.Host, new ClientRequest.WatchJob(job.Id, job.Revision), Purpose.Watch, operation: -1);
+        // A full client answers at once, which ends the watch.
+        job.IsBeingWatched = job.Host.IsRunning;
+        Ask(job.Host, new ClientRequest.WatchJob(job.Id, job.Revision), Purpose.Watch, operation: -1);
     }
 
     private void SettleOn()
@@ -242,6 +248,8 @@ public sealed class ClientDriver
         // A request may be answered at once, and the answer may add a job.
         foreach (var job in _jobs.Values.ToList()) Watch(job);
         foreach (var operation in _unsettled.ToList()) SettleKey(operation);
+        if (_unsettled.Count == 0 && _jobs.Values.All(job => job.Ended is not null))
+            _world.Faults.OnJobsEnded();
         if (_jobs.Values.All(job => job.Ended is not null)
             && _open.Values.All(open => open.Purpose != Purpose.FinalList))
         {
@@ -256,7 +264,7 @@ public sealed class ClientDriver
     {
         var submit = (PlannedOperation.Submit)_world.Plan.Operations[operation];
         if (_world.Plan.Topology.Fits(submit.Job.ToSpec())) SubmitAgain(operation);
-        else _unsettled.Remove(operation);
+        else if (_unsettled.Remove(operation)) _world.Coverage.Sometimes(Probe.ExcusedKeyFitsNowhere);
     }
 
     private void OnFinalList(ClientResponse response)

@@ -49,7 +49,8 @@ public sealed class CoverageBoard
             _verdicts[key] = _verdicts.GetValueOrDefault(key) + count;
     }
 
-    public IEnumerable<Probe> NeverMet => Enum.GetValues<Probe>().Where(probe => Count(probe) == 0);
+    public IEnumerable<Probe> NeverMet =>
+        Enum.GetValues<Probe>().Where(probe => probe < Probe.ExcusedJobFitsNowhere && Count(probe) == 0);
 
     private sealed class Counter(VerdictKey key)
     {

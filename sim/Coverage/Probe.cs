@@ -6,6 +6,7 @@ public enum Probe : byte
     // Disk.
     TornTailCut,
     UnsyncedWriteLost,
+    RenameLost,
     SegmentRolled,
     SegmentSealed,
     SnapshotStored,
@@ -45,6 +46,7 @@ public enum Probe : byte
     CorruptFrameRefused,
     OneWayPartition,
     CallNeverLeft,
+    ReplayOfEndedProcess,
 
     // Membership.
     MemberSuspected,
@@ -159,4 +161,12 @@ public enum Probe : byte
     KeyExpired,
     KeyPending,
     KeyWithdrawn,
+
+    // What the rule "liveness" did not demand, and why. A run need not meet these, and they come last.
+    ExcusedJobFitsNowhere,
+    ExcusedKeyFitsNowhere,
+    ExcusedKeyAbandoned,
+    ExcusedReplicaNeeded,
+    ExcusedStartRefused,
+    ExcusedQuorumLost,
 }

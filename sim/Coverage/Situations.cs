@@ -42,6 +42,9 @@ public sealed class Situations() : Checker(
             Met(Probe.LostDiskMadeGood);
         }
 
+        if (verdict == NodeVerdict.Overloaded && World.Plan.Options.Has(FaultFamily.TightLimits)
+            && effects.Effects.Any(IsRefusalAtLimit))
+            World.Coverage.Fired(FaultFamily.TightLimits);
         if (input is not NodeInput.Received received || verdict != NodeVerdict.Duplicate) return;
         if (received.Message is Message.AttemptFinished or Message.SlotFinished) Met(Probe.ResultSentAgain);
     }
@@ -105,6 +108,15 @@ public sealed class Situations() : Checker(
                 break;
         }
     }
+
+    // Nodes also turn requests away while they stop or have no leader.
+    private static bool IsRefusalAtLimit(NodeEffect effect) => effect switch
+    {
+        NodeEffect.Reply { Response: ClientResponse.Unavailable } => true,
+        NodeEffect.Send { Message: Message.ClientAnswer { Response: ClientResponse.Unavailable answer } } =>
+            answer.Reason.Contains("open", StringComparison.Ordinal),
+        _ => false,
+    };
 
     // Every job has a key until it is withdrawn.
     private static bool IsWithdrawn(SimHost host, JobId job) =>

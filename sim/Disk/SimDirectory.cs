@@ -5,7 +5,7 @@ namespace Hyperscale.Det.Sim.Disk;
 
 /// <summary>A data directory in memory. It knows what is synced, and loses the rest if its machine
 /// crashes.</summary>
-public sealed class SimDirectory
+public sealed partial class SimDirectory
 {
     private readonly SortedDictionary<string, SimFile> _names = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, SimFile> _safeNames = new(StringComparer.Ordinal);
@@ -21,13 +21,16 @@ public sealed class SimDirectory
     /// <summary>Whether a crash of the machine could lose anything.</summary>
     public bool HasUnsynced => _unsyncedNames.Count > 0 || _names.Values.Any(file => file.HasUnsynced);
 
+    /// <summary>Whether the crash that left this directory undid a rename.</summary>
+    public bool HasLostRename { get; private init; }
+
     /// <summary>All files, with the content of those that opening a log reads.</summary>
     public IReadOnlyList<DiskFile> Read() =>
     [
         .. _names.Select(entry => new DiskFile(
             entry.Key,
             entry.Value.Bytes.Length,
-            WalFiles.IsRead(entry.Key) ? entry.Value.Bytes.ToArray() : ReadOnlyMemory<byte>.Empty)),
+            WalFiles.IsRead(entry.Key) ? entry.Value.Read() : ReadOnlyMemory<byte>.Empty)),
     ];
 
     /// <summary>Other programs use all free space, or release it.</summary>
@@ -81,8 +84,7 @@ public sealed class SimDirectory
                 places.Add((name, 0, file.Bytes.Length));
         }
 
-        var frames = _names.Where(entry => WalFiles.TryParseSegment(entry.Key, out _))
-            .SelectMany(entry => FramesOf(entry.Key, entry.Value)).ToList();
+        var frames = Frames();
         // Most damage hits the log, because it is the largest part.
         if (frames.Count > 1 && rng.Chance(3, 4)) places = frames[..^1];
         if (places.Count == 0) return;
@@ -124,13 +126,14 @@ public sealed class SimDirectory
     {
         var names = new SortedDictionary<string, SimFile>(_safeNames, StringComparer.Ordinal);
         lostSome = false;
+        var lostRename = false;
         foreach (var change in _unsyncedNames)
         {
             if (rng.Chance(1, 2)) Apply(names, change);
-            else lostSome = true;
+            else (lostSome, lostRename) = (true, lostRename || change.Length == 2);
         }
 
-        var survivor = new SimDirectory();
+        var survivor = new SimDirectory { HasLostRename = lostRename };
         foreach (var (name, file) in names)
         {
             var left = file.Crash(rng, out var lostOfFile);

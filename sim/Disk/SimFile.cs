@@ -11,6 +11,7 @@ public sealed class SimFile(byte[] bytes)
     private readonly List<Undo> _unsynced = [];
     private int _safeLength;
     private bool _hasSticky;
+    private (int Offset, byte[] Bytes)? _misread;
 
     public byte[] Bytes { get; private set; } = bytes;
 
@@ -31,6 +32,18 @@ public sealed class SimFile(byte[] bytes)
         _unsynced.Add(new Undo(at, Bytes.AsSpan(at, bytes.Length).ToArray(), IsSticky: false));
         bytes.CopyTo(Bytes.AsSpan(at));
     }
+
+    /// <summary>A copy of the content, as the disk returns it.</summary>
+    public byte[] Read()
+    {
+        var content = Bytes.ToArray();
+        if (_misread is var (offset, wrong)) wrong.CopyTo(content, offset);
+        _misread = null;
+        return content;
+    }
+
+    /// <summary>The next read returns these bytes at this offset.</summary>
+    public void MisreadOnce(long offset, byte[] wrong) => _misread = ((int)offset, wrong);
 
     /// <summary>Damages a byte.</summary>
     public void Flip(long offset, byte mask) => Bytes[(int)offset] ^= mask;

@@ -44,6 +44,12 @@ public sealed class SimLog(
     /// <summary>Added to the time of every sync.</summary>
     public Duration Stall { get; set; } = Duration.Zero;
 
+    /// <summary>Whether the next write stores half of its bytes and fails.</summary>
+    public bool FailsWrite { get; set; }
+
+    /// <summary>Whether the sync under way makes a rename durable.</summary>
+    public bool IsSyncingRename => IsSyncing && _at > 0 && _steps[_at - 1] is DiskCommand.Rename;
+
     /// <summary>Opens the directory. <see cref="ISimLogOwner.OnOpened"/> follows when the start's plan is
     /// complete. Returns the fault if the directory is refused.</summary>
     public WalFault? Open(DiskStart start)
@@ -90,7 +96,7 @@ public sealed class SimLog(
         {
             _isDead = true;
             if (command is DiskCommand.SyncFile file) directory.FailSync(file.Name);
-            owner.OnDiskFailed();
+            owner.OnDiskFailed(FaultFamily.DiskError);
             return;
         }
 
@@ -158,6 +164,9 @@ public sealed class SimLog(
                 case DiskCommand.CreateFile create when directory.FreeBytes < create.Length:
                     WaitForRoom(then);
                     return;
+                case DiskCommand.Write write when FailsWrite:
+                    FailHalfWay(write);
+                    return;
                 case DiskCommand.SyncFile or DiskCommand.SyncDirectory:
                     var length = SyncTime();
                     scheduler.After(length, new SyncDone(this, node, life, then));
@@ -191,6 +200,16 @@ public sealed class SimLog(
         if (then is not null) then();
         else if (_isFlushed && _queue.Count > 0) TakeWork();
         else ScheduleSeal();
+    }
+
+    /// <summary>The log stays busy until its owner learns of the error.</summary>
+    private void FailHalfWay(DiskCommand.Write write)
+    {
+        directory.Execute(write with { Bytes = write.Bytes[..(write.Bytes.Length / 2)] });
+        scheduler.After(options.SyncMin, new PlainEvent(node, (ulong)life, "a write fails", () =>
+        {
+            if (!_isDead) owner.OnDiskFailed(FaultFamily.WriteError);
+        }));
     }
 
     /// <summary>Tries again every second. A start without room ends instead.</summary>
@@ -276,5 +295,5 @@ public interface ISimLogOwner
     void OnNoRoomToStart();
 
     /// <summary>The disk failed, so the node must stop.</summary>
-    void OnDiskFailed();
+    void OnDiskFailed(FaultFamily family);
 }

@@ -15,8 +15,7 @@ internal static class Decision
             CrashPoint.RetryGranted => effects.Effects.Any(effect =>
                 effect is NodeEffect.Emit { Event: TelemetryEvent.RetryGranted }),
             CrashPoint.LastResultProposed => LastResultIn(node, input, verdict) is not null,
-            CrashPoint.Anywhere or CrashPoint.DuringSync or CrashPoint.BetweenEffects
-                or CrashPoint.WithEffectsHeld => false,
+            < CrashPoint.RetryGranted => false,
             _ => throw new System.Diagnostics.UnreachableException($"unhandled {point}"),
         };
 

@@ -10,11 +10,10 @@ public sealed class FaultDriver
 {
     private readonly World _world;
 
-    // Faults that have started.
-
     public FaultDriver(World world)
     {
         _world = world;
+        AllUpAt = Instant.Zero + world.Plan.FaultsEnd;
         for (var i = 0; i < world.Plan.Faults.Count; i++)
         {
             var fault = world.Plan.Faults[i];
@@ -28,6 +27,20 @@ public sealed class FaultDriver
         if (world.Plan.Options.Network.TailDoublings > 0) world.Coverage.Fired(FaultFamily.Latency);
     }
 
+    /// <summary>From when on all nodes run again.</summary>
+    public Instant AllUpAt { get; private set; }
+
+    /// <summary>Every job has ended, so the nodes that stayed down may start.</summary>
+    internal void OnJobsEnded()
+    {
+        foreach (var host in _world.Hosts.Where(host => host.StaysDown))
+        {
+            _world.Coverage.Fired(FaultFamily.StaysDown);
+            AllUpAt = _world.Now;
+            host.ComeBack();
+        }
+    }
+
     private void Schedule(Duration at, PlannedFault fault, int number, Action then) =>
         _world.Scheduler.At(
             Instant.Zero + at, new PlainEvent(SimEvent.World, 1000 + (ulong)number, fault.ToString(), then));
@@ -37,12 +50,28 @@ public sealed class FaultDriver
         switch (fault)
         {
             case PlannedFault.Partition partition:
-                _world.Coverage.Fired(FaultFamily.Partition);
+                _world.Coverage.Fired(fault.Family);
                 if (partition.OneWay) _world.Coverage.Sometimes(Probe.OneWayPartition);
                 ForEachWay(partition, _world.Network.Block);
                 break;
             case PlannedFault.ConnectionLoss loss:
                 _world.Network.Reset(PlaceOf(loss.A), PlaceOf(loss.B));
+                break;
+            case PlannedFault.OfPaths paths:
+                _world.Network.Hamper(paths, isOn: true);
+                break;
+            default:
+                BeginOnMachine(fault);
+                break;
+        }
+    }
+
+    private void BeginOnMachine(PlannedFault fault)
+    {
+        switch (fault)
+        {
+            case PlannedFault.OfNode one:
+                HostOf(one.Node).BeginFault(one);
                 break;
             case PlannedFault.Crash crash:
                 HostOf(crash.Node).Arm(crash);
@@ -100,6 +129,12 @@ public sealed class FaultDriver
             case PlannedFault.Partition partition:
                 ForEachWay(partition, _world.Network.Unblock);
                 break;
+            case PlannedFault.OfPaths paths:
+                _world.Network.Hamper(paths, isOn: false);
+                break;
+            case PlannedFault.Lasting lasting:
+                HostOf(lasting.Node).EndFault(lasting);
+                break;
             case PlannedFault.DiskStall stall:
                 HostOf(stall.Node).DiskStall = Duration.Zero;
                 break;
@@ -121,16 +156,29 @@ public sealed class FaultDriver
     private void LoseDisk(PlannedFault.DiskLoss loss)
     {
         var host = HostOf(loss.Node);
-        var others = _world.Hosts.Where(other => other != host && other.Place.HasDisk
-            && other.Place.Role == host.Place.Role && other.Place.Datacenter == host.Place.Datacenter);
-        if (_world.Topology.CopiesOf(host.Id) >= 3 && others.All(other => other.IsWhole)) host.LoseDisk(loss);
+        if (loss.Family == FaultFamily.QuorumLoss || IsSpare(host, other => other.IsWhole))
+            host.LoseDisk(loss);
     }
+
+    /// <summary>Whether the others that keep its ledgers are a quorum, and all are well.</summary>
+    private bool IsSpare(SimHost host, Func<SimHost, bool> isWell) =>
+        host.Place.HasDisk && _world.Topology.CopiesOf(host.Id) >= 3 && _world.Hosts
+            .Where(other => other != host && other.Place.Role == host.Place.Role)
+            .Where(other => other.Place.Datacenter == host.Place.Datacenter)
+            .All(isWell);
 
     private void Heal()
     {
         _world.IsHealed = true;
         _world.Network.Heal();
         foreach (var host in _world.Hosts) host.Recover();
+        foreach (var host in _world.Hosts.Where(host => host.StaysDown))
+        {
+            if (IsSpare(host, other => !other.StaysDown && (other.DiskLosses == 0 || other.IsWhole))) continue;
+            _world.Coverage.Sometimes(Probe.ExcusedReplicaNeeded);
+            host.ComeBack();
+        }
+
         _world.Targets.Heal();
         _world.Clients.Settle();
     }
@@ -148,8 +196,11 @@ public sealed class FaultDriver
         }
     }
 
-    private static Duration? EndOf(PlannedFault fault) => fault switch
+    /// <summary>When a fault ends; null if it has no length.</summary>
+    internal static Duration? EndOf(PlannedFault fault) => fault switch
     {
+        PlannedFault.OfPaths paths => paths.Until,
+        PlannedFault.Lasting lasting => lasting.Until,
         PlannedFault.Partition partition => partition.Until,
         PlannedFault.DiskStall stall => stall.Until,
         PlannedFault.DiskFull full => full.Until,

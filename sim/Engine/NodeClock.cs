@@ -29,6 +29,9 @@ public sealed class NodeClock
         Rate = perThousand;
     }
 
+    /// <summary>The monotonic clock jumps forward.</summary>
+    public void Step(Duration by) => _localBase += by;
+
     public void SetWall(long milliseconds) => _wallOffset += milliseconds;
 
     public Instant LocalAt(Instant world) =>

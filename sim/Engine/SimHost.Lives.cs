@@ -33,7 +33,11 @@ public sealed partial class SimHost
     }
 
     /// <summary>Until when the process is paused or slow.</summary>
-    public Instant HamperedUntil { get; private set; } = Instant.Zero;
+    public Instant HamperedUntil
+    {
+        get => Instant.Later(field, _timersLateUntil);
+        private set;
+    }
 
     /// <summary>Added to the time of every sync.</summary>
     public Duration DiskStall
@@ -71,7 +75,7 @@ public sealed partial class SimHost
         if (State == HostState.Down) return;
         var needsDisk = crash.Point is CrashPoint.DuringSync or CrashPoint.WithEffectsHeld;
         var isNow = crash.Point == CrashPoint.Anywhere || (needsDisk && !Place.HasDisk)
-            || (crash.Point == CrashPoint.DuringSync && _log is { IsSyncing: true });
+            || (crash is { Point: CrashPoint.DuringSync, Skips: 0 } && _log is { IsSyncing: true });
         if (isNow) Die(crash);
         else _armed = crash;
     }
@@ -81,6 +85,7 @@ public sealed partial class SimHost
     public void AskToStop(PlannedFault.Stop stop)
     {
         Build = stop.Build;
+        Settings = stop.Settings ?? Settings;
         if (State != HostState.Running) return;
         _stop = stop;
         Post(new NodeInput.StopAsked(stop.Within));
@@ -89,8 +94,8 @@ public sealed partial class SimHost
     internal void OnStopDue(int life)
     {
         if (life != Life) return;
-        Coverage.Fired(FaultFamily.Stop);
-        End(CrashExtent.Process, _stop!.Restart);
+        Coverage.Fired(_stop!.Family);
+        End(CrashExtent.Process, _stop.Restart);
     }
 
     /// <summary>Ends all faults of this node.</summary>
@@ -107,10 +112,12 @@ public sealed partial class SimHost
 
         FillDisk(false);
         _log?.FailNext(false);
+        _log?.FailsWrite = false;
+        (_lasting, _wrongId) = (null, null);
         SlowBy = Duration.Zero;
         DiskStall = Duration.Zero;
         SetClockRate(1000);
-        if (State == HostState.Down) Start();
+        if (State == HostState.Down && !StaysDown) Start();
     }
 
     /// <summary>Changes the speed of the monotonic clock.</summary>
@@ -133,14 +140,15 @@ public sealed partial class SimHost
 
     void ISimLogOwner.OnSyncBegins(Duration length)
     {
-        if (_armed is not { Point: CrashPoint.DuringSync } crash) return;
+        if (_armed is not { Point: CrashPoint.DuringSync or CrashPoint.AfterRename } crash) return;
+        if ((crash.Point == CrashPoint.AfterRename && !_log!.IsSyncingRename) || SkipsMoment()) return;
         _armed = null;
         _world.Scheduler.After(length / 2, new CrashDue(this, Life, crash));
     }
 
-    void ISimLogOwner.OnDiskFailed()
+    void ISimLogOwner.OnDiskFailed(FaultFamily family)
     {
-        Coverage.Fired(FaultFamily.DiskError);
+        Coverage.Fired(family);
         End(CrashExtent.Process, _restartAfterDiskError);
     }
 
@@ -171,15 +179,16 @@ public sealed partial class SimHost
         {
             Stall = DiskStall,
         };
-        if (_log.Open(DiskStart()) is not { } fault) return;
-        if (fault.Verdict == WalVerdict.NoSpace) EndWithoutRoom();
-        else _world.Checks.OnRefusedDirectory(this, fault);
+        Refusal = null;
+        if (_wrongId is { } wrong) OpenAs(wrong);
+        else if (_log.Open(DiskStart()) is { } fault) OnRefused(fault);
     }
 
     internal void OnTimer(int life, int timer)
     {
-        if (life != Life || timer != _timer) return;
-        _timerAt = Instant.Never;
+        if (life != Life) return;
+        if (timer == _timer) _timerAt = Instant.Never;
+        else if (Active<PlannedFault.EarlyTimers>() is null) return;
         Post(new NodeInput.Tick(default));
     }
 
@@ -211,8 +220,15 @@ public sealed partial class SimHost
 
     private void CrashIfArmedFor(CrashPoint point, bool fits)
     {
-        if (!fits || _armed?.Point != point) return;
+        if (!fits || _armed?.Point != point || SkipsMoment()) return;
         Die(_armed);
+    }
+
+    private bool SkipsMoment()
+    {
+        if (_armed!.Skips <= 0) return false;
+        _armed = _armed with { Skips = _armed.Skips - 1 };
+        return true;
     }
 
     private void Die(PlannedFault.Crash crash)
@@ -255,7 +271,7 @@ public sealed partial class SimHost
 
     internal void OnRestartDue(int life)
     {
-        if (life == Life && State == HostState.Down) Start();
+        if (life == Life && State == HostState.Down && !StaysDown) Start();
     }
 
     private void LoseUnsynced()
@@ -266,6 +282,7 @@ public sealed partial class SimHost
         _directory = _directory.Crash(rng, out var lostSome);
         _directory.Fill(IsDiskFull);
         if (lostSome) Coverage.Sometimes(Probe.UnsyncedWriteLost);
+        if (_directory.HasLostRename) Coverage.Sometimes(Probe.RenameLost);
     }
 
     private void ArmTimer()
@@ -276,6 +293,6 @@ public sealed partial class SimHost
         _timerAt = due;
         _timer++;
         var at = Instant.Later(due, _world.Now) + new Duration(lateness + 1);
-        _world.Scheduler.At(at, new TimerDue(this, Life, _timer));
+        _world.Scheduler.At(_lasting is null ? at : Skewed(at), new TimerDue(this, Life, _timer));
     }
 }

@@ -46,6 +46,9 @@ public sealed partial class SimHost : ISimLogOwner
     /// <summary>The build that its next process runs; null for this one.</summary>
     public string? Build { get; private set; }
 
+    /// <summary>The settings that its next process has; null for those of the plan.</summary>
+    public ChangedSettings? Settings { get; private set; }
+
     /// <summary>Whether its process runs another build. Checkers cannot look into such a node.</summary>
     public bool IsOtherBuild => _node is OtherNode;
 
@@ -112,6 +115,7 @@ public sealed partial class SimHost : ISimLogOwner
     void ISimLogOwner.OnDurable(long lsn)
     {
         _world.Checks.OnDurable(this, lsn);
+        CrashIfArmedFor(CrashPoint.AfterSync, fits: true);
         Post(new NodeInput.Durable(lsn));
     }
 
@@ -156,7 +160,7 @@ public sealed partial class SimHost : ISimLogOwner
         switch (input)
         {
             case NodeInput.Tick:
-                if (_node!.NextDeadline > LocalNow) return;
+                if (_node!.NextDeadline > LocalNow && Strike<PlannedFault.EarlyTimers>() is null) return;
                 break;
             case NodeInput.Durable durable:
                 _gate!.OnDurable(durable.Lsn);
@@ -175,6 +179,7 @@ public sealed partial class SimHost : ISimLogOwner
     {
         var life = Life;
         _outbox.Clear();
+        long? applied = _armed is { Point: CrashPoint.AfterApply } ? AppliedOps : null;
         NodeVerdict verdict;
         try
         {
@@ -189,6 +194,7 @@ public sealed partial class SimHost : ISimLogOwner
 
         _world.Checks.OnStep(this, input, verdict, _outbox);
         if (++_steps % _options.InvariantsEvery == 0 || input is NodeInput.Started) _node.CheckInvariants();
+        if (applied is not null) CrashIfArmedFor(CrashPoint.AfterApply, AppliedOps > applied);
         for (var i = 0; i < _outbox.Count; i++)
         {
             if (i == _outbox.Count / 2) CrashIfArmedFor(CrashPoint.BetweenEffects, _outbox.Count > 1);
@@ -196,6 +202,7 @@ public sealed partial class SimHost : ISimLogOwner
             if (_gate!.Offer(_outbox[i])) CarryOut(_outbox[i]);
         }
 
+        if (life != Life) return;
         HeldCountMax = Math.Max(HeldCountMax, _gate!.HeldCount);
         if (_armed is { Point: >= CrashPoint.RetryGranted })
             CrashIfArmedFor(_armed.Point, Decision.Fits(_armed.Point, _node, input, verdict, _outbox));
@@ -214,7 +221,8 @@ public sealed partial class SimHost : ISimLogOwner
         switch (effect)
         {
             case NodeEffect.Send send:
-                SendTo(send.To, send.Message);
+                SendTo(send.To, _lasting is null ? send.Message : Falsified(send.Message));
+                CrashIfArmedFor(CrashPoint.AfterSend, fits: true);
                 break;
             case NodeEffect.SendDatagram datagram:
                 if (_world.TryPlace(datagram.To, out var place))
@@ -223,6 +231,7 @@ public sealed partial class SimHost : ISimLogOwner
             case NodeEffect.Append append:
                 _log!.Append(append.Record);
                 _appended = true;
+                CrashIfArmedFor(CrashPoint.AfterAppend, fits: true);
                 break;
             case NodeEffect.Snapshot snapshot:
                 _log!.Snapshot(snapshot.Lsn, snapshot.State);
@@ -247,8 +256,7 @@ public sealed partial class SimHost : ISimLogOwner
                 _world.Processes.HoldRamp(this, hold.Attempt, hold.IsHeld);
                 break;
             case NodeEffect.UseFile use:
-                if (Files.Execute(use.Order, IsDiskFull) is { } told)
-                    _world.Scheduler.After(FileTime, new FileUsed(this, Life, told));
+                UseFile(use.Order);
                 break;
             case NodeEffect.AllowStop:
                 _world.Scheduler.After(Duration.Zero, new StopDue(this, Life));
@@ -256,6 +264,14 @@ public sealed partial class SimHost : ISimLogOwner
             default:
                 throw new UnreachableException($"unhandled {effect}");
         }
+    }
+
+    private void UseFile(FileEffect order)
+    {
+        var told = order is FileEffect.ReadPiece read && Strike<PlannedFault.ReadError>() is not null
+            ? new FileInput.PieceRead(read.Reader, read.File, read.Offset, null)
+            : Files.Execute(order, IsDiskFull);
+        if (told is not null) _world.Scheduler.After(FileTime, new FileUsed(this, Life, told));
     }
 
     private void SendTo(NodeId to, Message message)

@@ -20,6 +20,7 @@ public sealed class World : INetworkEnds
     private readonly SimHost[] _hosts;
     private readonly Dictionary<NodeId, int> _placeOf = [];
     private readonly Func<NodePlace, INode> _createNode;
+    private readonly DetectedStop? _detectedStop;
 
     /// <param name="createNode">Creates the node of a place; null for the real nodes.</param>
     /// <param name="checkers">Null for all checkers.</param>
@@ -35,7 +36,7 @@ public sealed class World : INetworkEnds
         Topology = WorldNames.Configured(plan.Topology);
         Places = NodePlace.Of(plan.Topology);
         Scheduler = new Scheduler(plan.Seed, Places.Count);
-        _createNode = createNode ?? (place => place.CreateNode(Topology, plan.Options));
+        _createNode = createNode ?? (place => place.CreateNode(Topology, OptionsOf(place)));
         foreach (var place in Places) _placeOf.Add(place.Id, place.Index);
         Network = new SimNetwork(
             Scheduler, plan, [.. Places.Select(place => place.Id)], [.. Places.Select(place => place.Site)],
@@ -44,7 +45,9 @@ public sealed class World : INetworkEnds
         Processes = new ProcessTable(this);
         _hosts = [.. Places.Select(place => new SimHost(this, place))];
         Clients = new ClientDriver(this, [.. _hosts.Where(host => host.Place.Role == NodeRole.Client)]);
-        Checks = new CheckBoard(this, checkers ?? AllCheckers.Create());
+        checkers ??= AllCheckers.Create();
+        Checks = new CheckBoard(this, checkers);
+        _detectedStop = checkers.OfType<DetectedStop>().FirstOrDefault();
         Faults = new FaultDriver(this);
         foreach (var host in _hosts) host.Start();
     }
@@ -85,8 +88,13 @@ public sealed class World : INetworkEnds
     public void Run()
     {
         var limit = Instant.Zero + Plan.FaultsEnd + Plan.SettleWithin;
-        while ((!Clients.IsSettled || !Checks.AreAtRest) && Scheduler.Next <= limit) Step();
-        Checks.OnEnd();
+        Settle(Instant.Sooner(limit, Instant.Zero + Plan.FaultsEnd + DetectedStop.JudgedAfter));
+        if (_detectedStop?.ExcusesLiveness() != true)
+        {
+            Settle(limit);
+            Checks.OnEnd();
+        }
+
         foreach (var host in _hosts)
         {
             var fingerprint = new Fingerprint();
@@ -136,7 +144,10 @@ public sealed class World : INetworkEnds
     /// <param name="build">Another build of core; null for the running one.</param>
     internal INode CreateNode(NodePlace place, string? build) => build is null
         ? _createNode(place)
-        : place.CreateNode(CoreBuild.Named(build), Topology, Plan.Options);
+        : place.CreateNode(CoreBuild.Named(build), Topology, OptionsOf(place));
+
+    private PlanOptions OptionsOf(NodePlace place) =>
+        _hosts[place.Index].Settings?.AppliedTo(Plan.Options) ?? Plan.Options;
 
     internal void OnProcessEnded(SimHost host, CrashExtent extent)
     {
@@ -144,6 +155,11 @@ public sealed class World : INetworkEnds
         Network.OnProcessEnded(host.Place.Index, extent);
         Processes.OnWorkerEnded(host);
         if (host.Place.Role == NodeRole.Client) Clients.OnHostEnded(host);
+    }
+
+    private void Settle(Instant limit)
+    {
+        while ((!Clients.IsSettled || !Checks.AreAtRest) && Scheduler.Next <= limit) Step();
     }
 
     private string WhereOf(SimEvent simEvent, Exception e)

@@ -36,6 +36,12 @@ public sealed class NetworkPath
     /// <summary>How many partitions block this path.</summary>
     public int Blocks { get; set; }
 
+    /// <summary>The faults that hamper this path now; null if there are none.</summary>
+    public IReadOnlyList<PlannedFault.OfPaths>? Faults { get; set; }
+
+    /// <summary>Until when a narrow path carries earlier messages.</summary>
+    public Instant BusyUntil { get; set; } = Instant.Zero;
+
     /// <summary>Messages sent so far.</summary>
     public long Sent { get; private set; }
 

@@ -32,7 +32,7 @@ public sealed partial class SimNetwork
     public void Heal()
     {
         _isHealed = true;
-        foreach (var path in _paths) path.Blocks = 0;
+        foreach (var path in _paths) (path.Blocks, path.Faults) = (0, null);
         ResumeStalled();
     }
 

@@ -28,6 +28,7 @@ public sealed partial class SimNetwork
     private readonly SortedDictionary<(int From, int To, long Number), DeliveryOverride> _overrides = [];
     private readonly FieldWriter _writer = new();
     private readonly int _nodes;
+    private readonly Instant _faultsEnd;
     private bool _isHealed;
 
     /// <param name="sites">The datacenter of each node.</param>
@@ -42,6 +43,7 @@ public sealed partial class SimNetwork
         (_scheduler, _options) = (scheduler, plan.Options.Network);
         (_ends, _names, _coverage) = (ends, names, coverage);
         _nodes = names.Count;
+        _faultsEnd = Instant.Zero + plan.FaultsEnd;
         _paths = new NetworkPath[_nodes * _nodes];
         _open = new Connection?[_nodes * _nodes];
         for (var from = 0; from < _nodes; from++)
@@ -72,7 +74,8 @@ public sealed partial class SimNetwork
         var item = Encode(PathOf(from, to), message);
         var connection = _open[(from * _nodes) + to] ?? Dial(from, to);
         var direction = connection.DirectionFrom(from);
-        if (direction.InFlight >= _options.QueueMax)
+        if (direction.InFlight >= _options.QueueMax
+            || (item.Path.Faults is not null && IsQueueFull(item.Path, direction)))
         {
             // The sender's queue is full. The message is lost, and the sender is told.
             _ends.Post(from, new NodeInput.PeerLost(_names[to]));
@@ -107,6 +110,7 @@ public sealed partial class SimNetwork
             _coverage.Sometimes(Probe.DatagramReordered);
         }
 
+        if (path.Faults is not null && !PassesFaults(item, null, ref arrival)) return;
         _scheduler.At(arrival, new DatagramArrival(this, item));
         if (Doubles(item, change))
             _scheduler.At(arrival + DuplicateDelay(item), new DatagramArrival(this, item));
@@ -191,6 +195,13 @@ public sealed partial class SimNetwork
 
         var arrival = _scheduler.Now + item.Path.Latency(item.Number, _isHealed);
         arrival += change?.Delay ?? Duration.Zero;
+        if (item.Path.Faults is not null && !PassesFaults(item, connection, ref arrival))
+        {
+            direction.InFlight--;
+            LoseFrom(connection, item);
+            return;
+        }
+
         arrival = Instant.Later(arrival, direction.LastArrival + Gap);
         direction.LastArrival = arrival;
         _scheduler.At(arrival, new StreamArrival(this, connection, direction, item, isStraggler: false));

@@ -8,8 +8,8 @@ internal sealed class FaultGenerator
 {
     private static readonly Duration FirstFault = Duration.FromSeconds(1);
 
-    // A family with intensity 1 strikes about once in this time.
-    private static readonly Duration Beat = Duration.FromSeconds(12);
+    private static readonly DiskLossKind[] Losses =
+        [DiskLossKind.Everything, DiskLossKind.OneFile, DiskLossKind.OneByte];
 
     private static readonly CrashPoint[] AnyNodes =
     [
@@ -55,7 +55,7 @@ internal sealed class FaultGenerator
 
     private IEnumerable<PlannedFault> OfFamily(FaultFamily family, int intensity)
     {
-        var count = Math.Max(1, _end.Nanoseconds * intensity / Beat.Nanoseconds);
+        var count = Math.Max(1, _end.Nanoseconds * intensity / _profile.Beat.Nanoseconds);
         for (var i = 0; i < count; i++)
         {
             var rng = Rng.Stream(_seed, "fault", family.ToString(), (ulong)i);
@@ -65,7 +65,7 @@ internal sealed class FaultGenerator
         }
     }
 
-    /// <summary>A fault of the family; null if the family works with probabilities instead.</summary>
+    /// <summary>A fault of the family; null if the family works with probabilities or patterns.</summary>
     private PlannedFault? OneOf(FaultFamily family, Duration at, Rng rng) => family switch
     {
         FaultFamily.Partition => PartitionAt(at, rng),
@@ -81,7 +81,7 @@ internal sealed class FaultGenerator
         FaultFamily.DiskFull => new PlannedFault.DiskFull(at, at + (Length(rng) * 2), rng.Pick(_disks)),
         FaultFamily.DiskError => new PlannedFault.DiskError(at, rng.Pick(_disks), Restart(rng)),
         FaultFamily.DiskLoss => new PlannedFault.DiskLoss(
-            at, rng.Pick(_disks), rng.Pick(Enum.GetValues<DiskLossKind>()), Restart(rng)),
+            at, rng.Pick(_disks), rng.Pick(Losses), Restart(rng)),
         FaultFamily.SlowProcess => new PlannedFault.SlowProcess(
             at, at + Length(rng), rng.Pick(_servers),
             rng.Between(Duration.FromMilliseconds(1), Duration.FromMilliseconds(300))),
@@ -96,7 +96,7 @@ internal sealed class FaultGenerator
             at, rng.Pick(_servers), rng.Between(Duration.Zero, Duration.FromSeconds(15)), Restart(rng)),
         FaultFamily.Corruption or FaultFamily.Latency or FaultFamily.Loss or FaultFamily.Duplication
             or FaultFamily.Reordering or FaultFamily.Workload or FaultFamily.Runaway => null,
-        _ => throw new System.Diagnostics.UnreachableException($"unhandled {family}"),
+        > FaultFamily.Stop => null,
     };
 
     private PlannedFault.Partition PartitionAt(Duration at, Rng rng)

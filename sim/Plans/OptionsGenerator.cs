@@ -24,6 +24,39 @@ internal static class OptionsGenerator
         WorkerOf(seed),
         ClientConfig.Default);
 
+    /// <summary>Lowers some limits so far that a few jobs reach them.</summary>
+    public static PlanOptions WithTightLimits(ulong seed, PlanOptions options)
+    {
+        var rng = Rng.Stream(seed, "tight limits");
+        int Tight(long usual, int min, int max) => (int)(rng.Chance(1, 2) ? rng.Between(min, max) : usual);
+        return options with
+        {
+            Gate = options.Gate with
+            {
+                WaitersMax = Tight(options.Gate.WaitersMax, 6, 12),
+                LiveJobsMax = Tight(options.Gate.LiveJobsMax, 2, 6),
+                LiveBytesMax = Tight(options.Gate.LiveBytesMax, 4000, 20_000),
+            },
+            Manager = options.Manager with
+            {
+                LiveSlotsMax = Tight(options.Manager.LiveSlotsMax, 2, 6),
+                LedgerBytesMax = Tight(options.Manager.LedgerBytesMax, 4000, 20_000),
+            },
+            Worker = options.Worker with { FinishedMax = Tight(options.Worker.FinishedMax, 4, 8) },
+            Client = options.Client with { PendingMax = Tight(options.Client.PendingMax, 4, 12) },
+        };
+    }
+
+    /// <summary>Other settings for one node. Keys never live shorter than the plan promises.</summary>
+    public static ChangedSettings Changed(GateConfig gate, Rng rng) => new(
+        KeysOf(rng.Next()) with
+        {
+            CommittedTtl = gate.Idempotency.CommittedTtl * rng.Between(1, 4),
+            RejectedTtl = gate.Idempotency.RejectedTtl * rng.Between(1, 4),
+        },
+        gate.Capacity with { MaxLatencyPenaltyMs = rng.Pick([20, 100, 1000]) },
+        LearningOf(rng.Next()));
+
     private static NetworkOptions NetworkOf(ulong seed, IReadOnlyDictionary<FaultFamily, int> families)
     {
         var rng = Rng.Stream(seed, "network options");

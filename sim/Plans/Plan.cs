@@ -29,7 +29,14 @@ public sealed record Plan(
 
     /// <summary>The targets of the jobs.</summary>
     public IReadOnlyList<PlannedTarget> Targets { get; init; } = [PlannedTarget.Standard];
+
+    /// <summary>How fast jobs must be after a surge; null for no such demand.</summary>
+    public PlannedGoodput? Goodput { get; init; }
 }
+
+/// <summary>Each job that is submitted after <paramref name="From"/> completes within
+/// <paramref name="Within"/>.</summary>
+public sealed record PlannedGoodput(Duration From, Duration Within);
 
 /// <summary>The nodes of a world. Their names follow from the numbers.</summary>
 public sealed record PlanTopology(

@@ -25,8 +25,21 @@ public static class PlanCheck
         if (names.Count > NodesMax) return $"topology: {names.Count} nodes; at most {NodesMax} are allowed";
         return names.FirstOrDefault(name => !NodeId.IsValid(name)) is { } bad
             ? $"topology: '{bad}' is no node name"
-            : FaultOfNames(plan, [.. names]) ?? FaultOfOperations(plan);
+            : FaultOfNames(plan, [.. names]) ?? FaultOfOperations(plan) ?? FaultOfValues(plan);
     }
+
+    private static string? FaultOfValues(Plan plan) => plan.Faults.Select((fault, i) => fault switch
+    {
+        PlannedFault.OfPaths paths when paths.Until <= paths.At => $"faults[{i}].until: must be after at",
+        PlannedFault.Lasting one when one.Until <= one.At => $"faults[{i}].until: must be after at",
+        PlannedFault.NarrowPath { BytesPerSecond: < 1 } =>
+            $"faults[{i}].bytesPerSecond: at least 1 is needed",
+        PlannedFault.ShortQueue { MessagesMax: < 1 } => $"faults[{i}].messagesMax: at least 1 is needed",
+        PlannedFault.Straggler { Times: < 1 or > 1000 } => $"faults[{i}].times: 1 to 1000 are allowed",
+        PlannedFault.WrongIdentity wrong when wrong.As == wrong.Node =>
+            $"faults[{i}].as: must be another node than '{wrong.Node}'",
+        _ => null,
+    }).FirstOrDefault(fault => fault is not null);
 
     private static string? FaultOfNames(Plan plan, HashSet<string> names)
     {
@@ -72,6 +85,9 @@ public static class PlanCheck
     internal static IEnumerable<string> NodesOf(PlannedFault fault) => fault switch
     {
         PlannedFault.Partition partition => partition.From.Concat(partition.To),
+        PlannedFault.OfPaths paths => paths.From.Concat(paths.To),
+        PlannedFault.WrongIdentity wrong => [wrong.Node, wrong.As],
+        PlannedFault.OfNode one => [one.Node],
         PlannedFault.ConnectionLoss loss => [loss.A, loss.B],
         PlannedFault.Crash crash => [crash.Node],
         PlannedFault.DiskStall stall => [stall.Node],

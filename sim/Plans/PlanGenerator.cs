@@ -11,6 +11,7 @@ public static class PlanGenerator
 
     public static Plan Generate(ulong seed, Profile profile)
     {
+        profile = profile.VariantOf(seed);
         var topology = TopologyOf(seed, profile);
         var families = FamiliesOf(seed, profile);
         var options = OptionsGenerator.Generate(seed, families);
@@ -25,7 +26,7 @@ public static class PlanGenerator
         var operations = OperationGenerator.Generate(seed, profile, topology);
         // A client of an older build cannot submit a job that it does not know.
         if (clientBuild != profile.Build) operations = UpgradeGenerator.WithWebSockets(seed, operations);
-        return new Plan(
+        var plan = new Plan(
             Plan.FormatVersion,
             seed,
             profile.Name,
@@ -41,6 +42,8 @@ public static class PlanGenerator
             ClientBuild = clientBuild,
             Targets = TargetGenerator.Generate(seed, profile, topology),
         };
+        if (profile.StreamEvery is { } every) plan = JobStream.AddTo(plan, every, profile.DemandsGoodput);
+        return ClientPatterns.AddTo(FaultPatterns.AddTo(plan, families));
     }
 
     private static PlanTopology TopologyOf(ulong seed, Profile profile)
@@ -71,10 +74,10 @@ public static class PlanGenerator
     private static SortedDictionary<FaultFamily, int> FamiliesOf(ulong seed, Profile profile)
     {
         var families = new SortedDictionary<FaultFamily, int>();
-        foreach (var family in Enum.GetValues<FaultFamily>())
+        foreach (var family in profile.Families.Union(profile.AlwaysOn))
         {
             var rng = Rng.Stream(seed, "family", family.ToString());
-            var isOn = rng.Chance(1, 2);
+            var isOn = rng.Chance(1, 2) || profile.AlwaysOn.Contains(family);
             var intensity = (int)rng.Between(1, profile.IntensityMax);
             if (isOn && !profile.AlwaysOff.Contains(family)) families.Add(family, intensity);
         }

@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Sim.Coverage;
 
 namespace Hyperscale.Det.Sim.Plans;
 
@@ -15,6 +16,10 @@ namespace Hyperscale.Det.Sim.Plans;
 [JsonDerivedType(typeof(List), "list")]
 public abstract record PlannedOperation(Duration At, int Client)
 {
+    /// <summary>The fault family that added it, such as a surge; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FaultFamily? PartOf { get; init; }
+
     /// <summary>Submits a job and watches it until its end with <paramref name="Watches"/>.</summary>
     /// <param name="Key">The idempotency key; null for a submission that is never repeated.</param>
     public sealed record Submit(Duration At, int Client, PlannedJob Job, bool Watches, string? Key = null)

@@ -42,6 +42,25 @@ public sealed record Profile(
     /// <summary>Whether targets have limits, distances and problems.</summary>
     public bool HasMoodyTargets { get; init; } = true;
 
+    /// <summary>The families that a seed turns on or off.</summary>
+    public IReadOnlyList<FaultFamily> Families { get; init; } =
+        [.. Enum.GetValues<FaultFamily>().Where(family => family <= FaultFamily.Stop)];
+
+    /// <summary>Families that every seed has.</summary>
+    public IReadOnlyList<FaultFamily> AlwaysOn { get; init; } = [];
+
+    /// <summary>Each seed takes its world from one of these; empty to take it from this profile.</summary>
+    public IReadOnlyList<Profile> Variants { get; init; } = [];
+
+    /// <summary>A family with intensity 1 strikes about once in this time.</summary>
+    public Duration Beat { get; init; } = Duration.FromSeconds(12);
+
+    /// <summary>Time between the jobs of a steady stream of equal jobs; null for no stream.</summary>
+    public Duration? StreamEvery { get; init; }
+
+    /// <summary>Whether the stream must be fast again before it ends.</summary>
+    public bool DemandsGoodput { get; init; }
+
     public static readonly Profile Smoke = new(
         "smoke",
         "small clusters, half a minute of faults",
@@ -158,8 +177,73 @@ public sealed record Profile(
         Build = "9d2adbf8",
     };
 
+    public static readonly Profile Harsh = Swarm with
+    {
+        Name = "harsh",
+        About = "small to large clusters with every fault that they must survive",
+        Families = [.. Enum.GetValues<FaultFamily>().Where(family => family != FaultFamily.QuorumLoss)],
+        // With so many families, each strikes seldom. Otherwise no job would run before the faults end.
+        Variants =
+        [
+            Files with { ManagersMax = 3 },
+            Smoke with
+            {
+                GatesMin = 3,
+                ManagersMax = 3,
+                FaultsEnd = Duration.FromSeconds(60),
+                Beat = Duration.FromSeconds(60),
+            },
+            Smoke with
+            {
+                DatacentersMin = 2,
+                FaultsEnd = Duration.FromSeconds(90),
+                Beat = Duration.FromSeconds(120),
+                StreamEvery = Duration.FromSeconds(3),
+                TargetsMax = 1,
+            },
+            Swarm with { Beat = Duration.FromSeconds(60) },
+        ],
+    };
+
+    public static readonly Profile Beyond = Smoke with
+    {
+        Name = "beyond",
+        About = "a ledger loses more disks than it survives; it must stop and never forget silently",
+        GatesMax = 5,
+        ManagersMax = 3,
+        AlwaysOn = [FaultFamily.QuorumLoss],
+    };
+
+    public static readonly Profile Metastable = Smoke with
+    {
+        Name = "metastable",
+        About = "a steady stream of jobs meets a surge; then jobs must be as fast as before",
+        DatacentersMin = 2,
+        WorkersMin = 2,
+        JobsMin = 0,
+        JobsMax = 0,
+        FaultsEnd = Duration.FromSeconds(120),
+        Families = [FaultFamily.RetryStorm, FaultFamily.Hedge],
+        AlwaysOn = [FaultFamily.Surge],
+        TargetsMax = 1,
+        HasMoodyTargets = false,
+        StreamEvery = Duration.FromSeconds(2),
+        DemandsGoodput = true,
+    };
+
     public static IReadOnlyList<Profile> All =>
-        [Smoke, Swarm, Liveness, Performance, Users, Files, Upgrade, Rollback];
+        [Smoke, Swarm, Liveness, Performance, Users, Files, Upgrade, Rollback, Harsh, Beyond, Metastable];
+
+    /// <summary>The variant of a seed, with this profile's name and families.</summary>
+    internal Profile VariantOf(ulong seed) => Variants.Count == 0
+        ? this
+        : Rng.Stream(seed, "variant").Pick(Variants) with
+        {
+            Name = Name,
+            Families = Families,
+            AlwaysOn = AlwaysOn,
+            AlwaysOff = AlwaysOff,
+        };
 
     /// <summary>Null if there is no such profile.</summary>
     public static Profile? Named(string name) => All.FirstOrDefault(profile => profile.Name == name);

@@ -50,6 +50,8 @@ public sealed class ProcessTable(World world)
         var plan = world.Plan;
         var behaviour = WorkloadBehaviour.Of(
             plan.Seed, attempt, workflow, plan.Options.Workload, world.IsHealed);
+        if (behaviour.Fate == WorkloadFate.Completes && host.Strike<PlannedFault.Straggler>() is { } slow)
+            behaviour = behaviour with { Length = behaviour.Length * slow.Times };
         var shape = ShapeOf(plan, attempt, workflow, world.IsHealed);
         var tree = _resources.Start(host, shape, workflow, behaviour.IsStubborn);
         var process = new SimProcess(
@@ -168,6 +170,8 @@ public sealed class ProcessTable(World world)
     private (RunStats Stats, LatencyDigest Recent) Measure(SimProcess process)
     {
         var recent = world.Targets.Load(process, world.Now);
+        if (recent.Count > 0 && process.Host.Strike<PlannedFault.PoisonedDigest>() is { } poison)
+            recent = LatencyDigest.From([(poison.Latency.Nanoseconds / 1000, recent.Count)]);
         var key = (process.Attempt.Slot.Job, process.Host.Place.Datacenter);
         var known = _answers.GetValueOrDefault(key);
         _answers[key] = (known.Count + recent.Count, Duration.Longer(known.Slowest, recent.Max));

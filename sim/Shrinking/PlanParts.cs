@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Plans;
 
@@ -19,7 +20,8 @@ internal static class PlanParts
     public static Plan Without(Plan plan, FaultFamily family)
     {
         var (options, network) = (plan.Options, plan.Options.Network);
-        return plan with
+        if (family == FaultFamily.TightLimits) options = WithUsualLimits(options);
+        return WithOperations(plan, [.. plan.Operations.Where(operation => operation.PartOf != family)]) with
         {
             Faults = [.. plan.Faults.Where(fault => fault.Family != family)],
             Options = options with
@@ -72,11 +74,17 @@ internal static class PlanParts
     /// <summary>With fewer nodes. Faults of those that are gone are left out.</summary>
     public static Plan? With(Plan plan, PlanTopology topology)
     {
+        // A smaller cluster is too slow for another reason.
+        if (plan.Goodput is not null) return null;
         var names = WorldNames.Of(topology).ToHashSet(StringComparer.Ordinal);
         var smaller = plan with
         {
             Topology = topology,
-            Faults = [.. plan.Faults.Where(fault => PlanCheck.NodesOf(fault).All(names.Contains))],
+            Faults =
+            [
+                .. plan.Faults.Select(fault => Among(fault, names))
+                    .Where(fault => PlanCheck.NodesOf(fault).All(names.Contains)),
+            ],
             Overrides = [.. plan.Overrides.Where(one => names.Contains(one.From) && names.Contains(one.To))],
             Operations =
             [
@@ -121,6 +129,35 @@ internal static class PlanParts
             yield return submit with { Job = job with { Datacenters = 1, BestEffort = null } };
         if (job.Files.Count > 0) yield return submit with { Job = job with { Files = [] } };
     }
+
+    /// <summary>A fault between two sides stays for the nodes that are left.</summary>
+    private static PlannedFault Among(PlannedFault fault, HashSet<string> names)
+    {
+        List<string> Left(IReadOnlyList<string> side) => [.. side.Where(names.Contains)];
+        return fault switch
+        {
+            PlannedFault.Partition cut => cut with { From = Left(cut.From), To = Left(cut.To) },
+            PlannedFault.OfPaths paths => paths with { From = Left(paths.From), To = Left(paths.To) },
+            _ => fault,
+        };
+    }
+
+    private static PlanOptions WithUsualLimits(PlanOptions options) => options with
+    {
+        Gate = options.Gate with
+        {
+            WaitersMax = GateConfig.Default.WaitersMax,
+            LiveJobsMax = GateConfig.Default.LiveJobsMax,
+            LiveBytesMax = GateConfig.Default.LiveBytesMax,
+        },
+        Manager = options.Manager with
+        {
+            LiveSlotsMax = ManagerConfig.Default.LiveSlotsMax,
+            LedgerBytesMax = ManagerConfig.Default.LedgerBytesMax,
+        },
+        Worker = options.Worker with { FinishedMax = WorkerConfig.Default(1).FinishedMax },
+        Client = options.Client with { PendingMax = ClientConfig.Default.PendingMax },
+    };
 
     private static WorkloadOptions Without(WorkloadOptions workload, FaultFamily family) => family switch
     {

@@ -24,7 +24,7 @@ public sealed class PlanShrinker(Func<Plan, RunResult> run, TimeSpan within)
         _smallest = new ShrunkPlan(plan, failure);
         // What comes after the failure cannot have caused it.
         StillFails(PlanParts.Until(plan, first.Simulated));
-        foreach (var family in Smallest.Options.Families) StillFails(PlanParts.Without(Smallest, family));
+        DropFamilies();
         int before;
         do
         {
@@ -37,6 +37,13 @@ public sealed class PlanShrinker(Func<Plan, RunResult> run, TimeSpan within)
         while (SizeOf(Smallest) < before);
 
         return _smallest;
+    }
+
+    private void DropFamilies()
+    {
+        var plan = Smallest;
+        var all = plan.Options.Families;
+        ListReduction.Reduce(all, kept => StillFails(all.Except(kept).Aggregate(plan, PlanParts.Without)));
     }
 
     private void DropFaults()

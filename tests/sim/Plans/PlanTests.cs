@@ -31,7 +31,7 @@ public sealed class PlanTests
 
     [Fact]
     public void Each_family_is_on_in_about_half_of_the_seeds() =>
-        Assert.All(Enum.GetValues<FaultFamily>(), family =>
+        Assert.All(Profile.Smoke.Families, family =>
             Assert.InRange(Plans("smoke", 400).Count(plan => plan.Options.Has(family)), 150, 250));
 
     [Fact]

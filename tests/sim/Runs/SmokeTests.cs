@@ -1,4 +1,3 @@
-using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Runs;
 
@@ -40,7 +39,7 @@ public sealed class SmokeTests
 
     [Fact]
     public void Every_fault_family_fires_in_a_handful_of_seeds() => Assert.All(
-        Enum.GetValues<FaultFamily>(), family => Assert.True(Smoke.Value.Coverage.Count(family) > 0));
+        Profile.Smoke.Families, family => Assert.True(Smoke.Value.Coverage.Count(family) > 0));
 
     [Fact]
     public void A_saved_plan_runs_as_its_seed_does()
