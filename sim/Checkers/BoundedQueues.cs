@@ -1,5 +1,7 @@
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Replication;
 using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Plans;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
@@ -11,6 +13,9 @@ public sealed class BoundedQueues() : Checker("bounded-queues", CheckerViews.Sam
     // A node appends its own proposals and those of others.
     private const int RecordsMax = 2 * LedgerReplicas.InFlightMax;
 
+    // Time to work off the messages that a stalled disk or a clogged path held back.
+    private static readonly Duration BurstLength = Duration.FromSeconds(20);
+
     public override void OnSample()
     {
         Require(World.Scheduler.Pending <= EventsMax, () => $"{World.Scheduler.Pending} events are pending");
@@ -18,6 +23,7 @@ public sealed class BoundedQueues() : Checker("bounded-queues", CheckerViews.Sam
         {
             if (!host.IsRunning) continue;
             var bound = World.Plan.Options.Host.MailboxMax;
+            if (host.MailboxCount > bound && IsAfterRelease()) bound += RecordsMax;
             // A paused process cannot read. A real host would slow its peers down meanwhile.
             var isFull = host.MailboxCount > bound && World.Now > host.HamperedUntil;
             Require(!isFull, () => $"{host.Id} has {host.MailboxCount} inputs waiting; {bound} are allowed");
@@ -25,6 +31,13 @@ public sealed class BoundedQueues() : Checker("bounded-queues", CheckerViews.Sam
             Bounded(host, host.Log?.Pending ?? 0, RecordsMax, "records waiting for the disk");
         }
     }
+
+    /// <summary>Whether held messages have just left all at once. A real host would take them
+    /// slowly.</summary>
+    private bool IsAfterRelease() => World.Plan.Faults
+        .Where(fault => fault is PlannedFault.DiskStall or PlannedFault.Clog or PlannedFault.NarrowPath)
+        .Select(one => Instant.Zero + Duration.Shorter(FaultDriver.EndOf(one)!.Value, World.Plan.FaultsEnd))
+        .Any(end => end <= World.Now && World.Now <= end + BurstLength);
 
     private void Bounded(SimHost host, int count, int bound, string what) =>
         Require(count <= bound, () => $"{host.Id} has {count} {what}; {bound} are allowed");

@@ -205,7 +205,9 @@ public sealed class SimLog(
     /// <summary>The log stays busy until its owner learns of the error.</summary>
     private void FailHalfWay(DiskCommand.Write write)
     {
-        directory.Execute(write with { Bytes = write.Bytes[..(write.Bytes.Length / 2)] });
+        // Most of a small frame is padding.
+        var half = write.Bytes.Span.TrimEnd((byte)0).Length / 2;
+        directory.Execute(write with { Bytes = write.Bytes[..half] });
         scheduler.After(options.SyncMin, new PlainEvent(node, (ulong)life, "a write fails", () =>
         {
             if (!_isDead) owner.OnDiskFailed(FaultFamily.WriteError);

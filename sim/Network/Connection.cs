@@ -60,6 +60,9 @@ public sealed class Direction
     /// <summary>Whether messages on their way are lost.</summary>
     public bool IsCut { get; set; }
 
+    /// <summary>Whether a short queue dropped messages, and the sender does not know it yet.</summary>
+    public bool HasDropped { get; set; }
+
     /// <summary>Whether nothing gets through at the moment.</summary>
     public bool IsStalled { get; set; }
 

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Plans;
@@ -8,6 +9,8 @@ namespace Hyperscale.Det.Sim.Network;
 /// <summary>Carries out the faults of paths. A path without faults never gets here.</summary>
 public sealed partial class SimNetwork
 {
+    private static readonly Duration DropNoticeMin = Duration.FromMilliseconds(20);
+
     /// <summary>Begins or ends a fault.</summary>
     public void Hamper(PlannedFault.OfPaths fault, bool isOn)
     {
@@ -21,12 +24,23 @@ public sealed partial class SimNetwork
         }
     }
 
-    private bool IsQueueFull(NetworkPath path, Direction direction)
+    /// <summary>As in the shell, the sender learns of all drops at once, when its queue has moved.</summary>
+    private bool FitsShortQueue(NetworkPath path, Direction direction)
     {
         var full = path.Faults!.OfType<PlannedFault.ShortQueue>()
             .FirstOrDefault(queue => direction.InFlight >= queue.MessagesMax);
-        if (full is not null) _coverage.Fired(full.Family);
-        return full is not null;
+        if (full is null) return true;
+        _coverage.Fired(full.Family);
+        if (direction.HasDropped) return false;
+        direction.HasDropped = true;
+        var life = _ends.Life(path.From);
+        var moved = Instant.Later(direction.LastArrival, _scheduler.Now + DropNoticeMin);
+        _scheduler.At(moved, new PlainEvent(path.From, (ulong)path.To, "a full queue has moved", () =>
+        {
+            direction.HasDropped = false;
+            if (life == _ends.Life(path.From)) _ends.Post(path.From, new NodeInput.PeerLost(_names[path.To]));
+        }));
+        return false;
     }
 
     /// <summary>Delays or replays a message; false if it is lost. A datagram has no connection.</summary>

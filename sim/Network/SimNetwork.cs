@@ -74,8 +74,8 @@ public sealed partial class SimNetwork
         var item = Encode(PathOf(from, to), message);
         var connection = _open[(from * _nodes) + to] ?? Dial(from, to);
         var direction = connection.DirectionFrom(from);
-        if (direction.InFlight >= _options.QueueMax
-            || (item.Path.Faults is not null && IsQueueFull(item.Path, direction)))
+        if (item.Path.Faults is not null && !FitsShortQueue(item.Path, direction)) return;
+        if (direction.InFlight >= _options.QueueMax)
         {
             // The sender's queue is full. The message is lost, and the sender is told.
             _ends.Post(from, new NodeInput.PeerLost(_names[to]));

@@ -68,7 +68,8 @@ internal sealed partial class FaultPatterns
         FaultFamily.StaysDown =>
             [new PlannedFault.StaysDown(_plan.FaultsEnd - Second, _rng.Pick(Ledger(copiesMin: 3)))],
         FaultFamily.WriteError => [new PlannedFault.WriteError(_at, _rng.Pick(Disks), Second)],
-        FaultFamily.ReadError => [new PlannedFault.ReadError(_at / 4, _until, _rng.Pick(Disks))],
+        FaultFamily.ReadError =>
+            QuorumOf(Ledger(copiesMin: 1)).Select(node => new PlannedFault.ReadError(_at / 4, _until, node)),
         FaultFamily.DiskDamage => Enumerable.Range(1, 3)
             .Select(i => Loss(_at * i / 3, _rng.Pick(Ledger(copiesMin: 3)), Damage())),
         FaultFamily.OlderDisk => PutBackDisk(_rng.Pick(Ledger(copiesMin: 3))),
