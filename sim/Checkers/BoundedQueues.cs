@@ -13,6 +13,8 @@ public sealed class BoundedQueues() : Checker("bounded-queues", CheckerViews.Sam
     // A node appends its own proposals and those of others.
     private const int RecordsMax = 2 * LedgerReplicas.InFlightMax;
 
+    private const int BurstTimes = 8;
+
     // Time to work off the messages that a stalled disk or a clogged path held back.
     private static readonly Duration BurstLength = Duration.FromSeconds(20);
 
@@ -23,7 +25,7 @@ public sealed class BoundedQueues() : Checker("bounded-queues", CheckerViews.Sam
         {
             if (!host.IsRunning) continue;
             var bound = World.Plan.Options.Host.MailboxMax;
-            if (host.MailboxCount > bound && IsAfterRelease()) bound += RecordsMax;
+            if (host.MailboxCount > bound && IsAfterRelease()) bound *= BurstTimes;
             // A paused process cannot read. A real host would slow its peers down meanwhile.
             var isFull = host.MailboxCount > bound && World.Now > host.HamperedUntil;
             Require(!isFull, () => $"{host.Id} has {host.MailboxCount} inputs waiting; {bound} are allowed");

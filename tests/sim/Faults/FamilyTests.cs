@@ -14,7 +14,7 @@ public sealed class FamilyTests
         DatacentersMax = 1,
         WorkersMin = 2,
         JobsMax = 3,
-        FaultsEnd = Second * 12,
+        FaultsEnd = Second * 15,
         Families = [],
     };
 

@@ -19,7 +19,10 @@ public sealed class NodeFaultTests
     [InlineData(CrashPoint.AfterRename)]
     public void A_node_crashes_at_each_point(CrashPoint point)
     {
-        var world = Run(PlanOf(new PlannedFault.Crash(Second * 3, Gate, point, CrashExtent.Machine, Second)));
+        var plan = PlanOf(new PlannedFault.Crash(Second * 3, Gate, point, CrashExtent.Machine, Second));
+        var disk = CalmPlan.Disk with { SegmentBytes = 16 * 1024 };
+
+        var world = Run(plan with { Options = plan.Options with { Disk = disk } });
 
         Assert.Equal(1, world.Coverage.Count(FaultFamily.Crash));
     }
