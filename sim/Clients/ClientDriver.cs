@@ -281,7 +281,7 @@ public sealed class ClientDriver
             .ToList();
         Unsettled = $"the last list showed {open.Count} open jobs: {string.Join(", ", open.Take(5))}";
         if (_unsettled.Count > 0) Unsettled += $"; {_unsettled.Count} keys have no final answer";
-        IsSettled = open.Count == 0 && _unsettled.Count == 0 && _open.Count == 0
+        IsSettled = open.Count == 0 && _unsettled.Count == 0 && _open.Count == 0 && _sending.Count == 0
             && _jobs.Values.All(job => job.Ended is not null)
             && _world.Processes.RunningCount == 0;
     }

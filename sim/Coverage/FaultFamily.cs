@@ -103,6 +103,9 @@ public enum FaultFamily : byte
     /// <summary>A node crashes again and again, also while it starts.</summary>
     CrashLoop,
 
+    /// <summary>A replica and a worker are paused for longer than any lease.</summary>
+    LongPause,
+
     /// <summary>A quorum of a ledger's nodes crashes at once.</summary>
     QuorumCrash,
 

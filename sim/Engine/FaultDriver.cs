@@ -95,7 +95,7 @@ public sealed class FaultDriver
                 _world.Targets.Slow(slow, slow.Times);
                 break;
             case PlannedFault.Pause pause:
-                _world.Coverage.Fired(FaultFamily.Pause);
+                _world.Coverage.Fired(fault.Family);
                 HostOf(pause.Node).Pause(pause.Length);
                 break;
             case PlannedFault.Stop stop:
@@ -174,7 +174,8 @@ public sealed class FaultDriver
         foreach (var host in _world.Hosts) host.Recover();
         foreach (var host in _world.Hosts.Where(host => host.StaysDown))
         {
-            if (IsSpare(host, other => !other.StaysDown && (other.DiskLosses == 0 || other.IsWhole))) continue;
+            if (IsSpare(host, other => !other.StaysDown && (other.DiskLosses == 0 || other.IsWhole)))
+                continue;
             _world.Coverage.Sometimes(Probe.ExcusedReplicaNeeded);
             host.ComeBack();
         }

@@ -104,8 +104,12 @@ public sealed partial class SimHost
         return Strike<PlannedFault.FalseCapacity>()?.Lie switch
         {
             null => beat,
-            CapacityLie.Stale =>
-                (_staleHeartbeat ??= beat) with { Boot = beat.Boot, Version = beat.Version, View = beat.View },
+            CapacityLie.Stale => (_staleHeartbeat ??= beat) with
+            {
+                Boot = beat.Boot,
+                Version = beat.Version,
+                View = beat.View,
+            },
             CapacityLie.Idle => beat with
             {
                 CoresFree = beat.CoresTotal,

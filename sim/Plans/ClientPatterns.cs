@@ -62,7 +62,7 @@ internal sealed class ClientPatterns(Plan plan, FaultFamily family)
         foreach (var job in UsualJobs().Where(job => plan.Operations[job].At < at))
         {
             for (var i = 0; i < 3; i++)
-                Add(new PlannedOperation.Cancel(at + _rng.Between(Duration.Zero, Second / 10), Anyone(), job));
+                Add(new PlannedOperation.Cancel(_rng.Between(at, at + (Second / 10)), Anyone(), job));
         }
     }
 
@@ -99,10 +99,10 @@ internal sealed class ClientPatterns(Plan plan, FaultFamily family)
         return _operations.Count - 1;
     }
 
-    private void Repeat(int job, Duration from, Duration within, long times)
+    private void Repeat(int job, Duration at, Duration within, long times)
     {
         for (var i = 0; i < times; i++)
-            Add(new PlannedOperation.Repeat(_rng.Between(from, from + within), Anyone(), job, IsOther: false));
+            Add(new PlannedOperation.Repeat(_rng.Between(at, at + within), Anyone(), job, IsOther: false));
     }
 
     private void Add(PlannedOperation operation) => _operations.Add(

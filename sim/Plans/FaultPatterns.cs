@@ -59,11 +59,13 @@ internal sealed partial class FaultPatterns
     {
         FaultFamily.StepCrash => [StepCrash()],
         FaultFamily.CrashLoop => CrashLoop(_rng.Pick(Servers)),
+        FaultFamily.LongPause => new[] { Disks, Workers }.Select(nodes =>
+            new PlannedFault.Pause(_at, _rng.Pick(nodes), _plan.Options.Manager.DeadAfterTakeover)),
         FaultFamily.QuorumCrash => QuorumOf(Ledger(copiesMin: 2)).Select(node => Crash(_at, node)),
         FaultFamily.DatacenterCrash => Named(_rng.Pick(_plan.Topology.Datacenters).Name + "/")
             .Select(node => Crash(_at, node) with { Extent = CrashExtent.Machine }),
-        FaultFamily.RollingRestart => _rng.Pick([Gates, Managers, Workers])
-            .Select((node, i) => new PlannedFault.Stop(_at + (Second * 3 * i), node, Second * 2, Second / 10)),
+        FaultFamily.RollingRestart => _rng.Pick([Gates, Managers, Workers]).Select((node, i) =>
+            new PlannedFault.Stop(_at + (Second * 3 * i), node, Second * 2, Second / 10)),
         FaultFamily.NewIdentity => ReplaceWorker(),
         FaultFamily.StaysDown =>
             [new PlannedFault.StaysDown(_plan.FaultsEnd - Second, _rng.Pick(Ledger(copiesMin: 3)))],
