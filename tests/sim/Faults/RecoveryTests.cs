@@ -29,6 +29,23 @@ public sealed class RecoveryTests
         Assert.Equal(1, result.Coverage.Count(Probe.ExcusedReplicaNeeded));
     }
 
+    [Fact]
+    public void Messages_do_not_pile_up_behind_a_disk_that_hangs_during_a_view_change()
+    {
+        var hang = Second * 180;
+        var plan = CalmPlan.Smallest.With(
+            new PlannedFault.DiskStall(Second * 5, hang, Gate, PerSync: hang),
+            new PlannedFault.Crash(Second * 6, "gate-2", CrashPoint.Anywhere, CrashExtent.Process, Second));
+        plan = plan.With(CalmPlan.Host with { InvariantsEvery = 1000 })
+            .With(CalmPlan.Network with { QueueMax = 4096 });
+        var topology = plan.Topology with { Gates = 2, LedgerGroups = 64 };
+
+        var result = PlanRunner.Run(plan with { Topology = topology, FaultsEnd = hang });
+
+        Assert.Equal(16_384, result.Figures.HeldMax);
+        Assert.Null(result.Failure?.Message);
+    }
+
     [Theory]
     [InlineData(1, null)]
     [InlineData(5, "goodput-returns")]
