@@ -30,6 +30,8 @@ public static class VsrFields
     private const int Flag = 11;
     private const int Nonce = 12;
     private const int Asker = 13;
+    private const int PeerLife = 14;
+    private const int LivesMax = 1024;
 
     private enum MessageKind : byte
     {
@@ -56,8 +58,7 @@ public static class VsrFields
                 writer.Number(Op, commit.Op);
                 break;
             case VsrMessage.DoViewChange change:
-                WriteLog(writer, change.TailFrom, change.Tail);
-                writer.Number(LastNormal, change.LastNormalView);
+                WriteVote(writer, change);
                 break;
             case VsrMessage.StartView start:
                 WriteLog(writer, start.TailFrom, start.Tail);
@@ -91,11 +92,10 @@ public static class VsrFields
     {
         var kind = MessageKind.Prepare;
         long view = 0, life = 0, op = 0, lastNormal = 0, stamp = 0, asker = 0;
-        var (part, flag) = (0, false);
-        LogPosition position = default;
+        var (part, flag, position) = (0, false, default(LogPosition));
         ReadOnlyMemory<byte>? piece = null;
         ulong nonce = 0;
-        var entries = new List<VsrEntry>();
+        var (entries, lives) = (new List<VsrEntry>(), (List<(int, long)>?)null);
         while (reader.Next(out var field))
         {
             switch (field)
@@ -113,6 +113,7 @@ public static class VsrFields
                 case Flag: flag = reader.Flag("flag"); break;
                 case Nonce: nonce = reader.Bits("nonce"); break;
                 case Asker: asker = reader.Number("asker", 0); break;
+                case PeerLife: reader.Element("lives", lives ??= [], LivesMax, ReadLife); break;
                 default: break;
             }
         }
@@ -125,8 +126,7 @@ public static class VsrFields
             MessageKind.PrepareOk => new VsrMessage.PrepareOk(view, life, position, op),
             MessageKind.Commit => new VsrMessage.Commit(view, life, op),
             MessageKind.ExitView => new VsrMessage.ExitView(view, life),
-            MessageKind.DoViewChange =>
-                new VsrMessage.DoViewChange(view, life, lastNormal, position, entries),
+            MessageKind.DoViewChange => VoteOf(view, life, lastNormal, position, entries, lives ?? []),
             MessageKind.StartView => new VsrMessage.StartView(view, life, position, entries),
             MessageKind.NewerView => new VsrMessage.NewerView(view, life),
             MessageKind.GetState => new VsrMessage.GetState(view, life, position, part),
@@ -202,6 +202,30 @@ public static class VsrFields
     {
         writer.Nested(Position, from, Write);
         foreach (var entry in entries) writer.Nested(Entry, entry, Write);
+    }
+
+    private static VsrMessage.DoViewChange VoteOf(
+        long view, long life, long normal, LogPosition from, List<VsrEntry> tail, List<(int, long)> lives) =>
+        new(view, life, normal, from, tail) { Lives = lives };
+
+    private static void WriteVote(FieldWriter writer, VsrMessage.DoViewChange vote)
+    {
+        WriteLog(writer, vote.TailFrom, vote.Tail);
+        writer.Number(LastNormal, vote.LastNormalView);
+        foreach (var (replica, life) in vote.Lives)
+        {
+            var mark = writer.Begin(PeerLife);
+            writer.Number(1, replica);
+            writer.Number(2, life);
+            writer.End(mark);
+        }
+    }
+
+    private static (int Replica, long Life) ReadLife(ref FieldReader reader)
+    {
+        var peer = VsrRecordFields.ReadPeer(ref reader);
+        if (peer.Life > NumberMax) reader.Fail($"incarnation is {peer.Life}; at most {NumberMax} is allowed");
+        return peer;
     }
 
     private static void WriteState(FieldWriter writer, VsrMessage.NewState state)

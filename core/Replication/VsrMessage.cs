@@ -30,6 +30,9 @@ public abstract record VsrMessage(long View, long Incarnation)
         long View, long Incarnation, long LastNormalView, LogPosition TailFrom, IReadOnlyList<VsrEntry> Tail)
         : VsrMessage(View, Incarnation)
     {
+        /// <summary>The incarnations of other replicas that the sender knows.</summary>
+        public IReadOnlyList<(int Replica, long Life)> Lives { get; init; } = [];
+
         public LogPosition End => Tail.Count == 0 ? TailFrom : new LogPosition(Tail[^1].Op, Tail[^1].Hash);
     }
 

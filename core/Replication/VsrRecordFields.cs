@@ -183,7 +183,7 @@ public static class VsrRecordFields
             view, lastNormal, life, diskLife ?? life, isLost, state, log, peers.ToImmutable());
     }
 
-    private static (int Replica, long Life) ReadPeer(ref FieldReader reader)
+    internal static (int Replica, long Life) ReadPeer(ref FieldReader reader)
     {
         var replica = 0;
         var life = 0L;

@@ -33,7 +33,7 @@ internal static class VsrMessageGens
         Gen.Select(Number, Number, Number, (view, life, op) => new VsrMessage.Commit(view, life, op)),
         Gen.Select(Number, Number, (view, life) => new VsrMessage.ExitView(view, life)),
         Gen.Select(Number, Number, Number, Position, Entries, (view, life, normal, from, tail) =>
-            new VsrMessage.DoViewChange(view, life, normal, from, tail)),
+            new VsrMessage.DoViewChange(view, life, normal, from, tail) { Lives = [(tail.Count, view)] }),
         Gen.Select(Number, Number, Position, Entries, (view, life, from, tail) =>
             new VsrMessage.StartView(view, life, from, tail)),
         Gen.Select(Number, Number, (view, life) => new VsrMessage.NewerView(view, life)),
