@@ -65,10 +65,8 @@ internal sealed class ForwardedCalls
         foreach (var (callId, call) in _calls)
         {
             fingerprint.Add(callId);
-            call.Asked.Caller.AddTo(ref fingerprint);
+            call.Asked.AddTo(ref fingerprint);
             fingerprint.Add(call.To);
-            fingerprint.Add(call.Asked.Request.GetType().Name);
-            fingerprint.Add(call.Asked.Until);
             _deadlines.TryGet(callId, out var deadline);
             fingerprint.Add(deadline);
             call.Gather?.AddTo(ref fingerprint);
