@@ -9,6 +9,10 @@ namespace Hyperscale.Det.Nodes;
 /// The shell and the simulator both use this class.</remarks>
 public sealed class DurabilityGate(long lastLsn)
 {
+    /// <summary>While so many effects wait, further messages are dropped. Replicas send theirs again, so
+    /// copies would pile up for as long as a disk hangs.</summary>
+    public const int HeldMax = 16_384;
+
     private readonly Queue<Held> _held = new();
 
     /// <summary>LSN of the newest record handed to the host.</summary>
@@ -30,6 +34,7 @@ public sealed class DurabilityGate(long lastLsn)
             _ => false,
         };
         if (!mustWait || AppendedLsn == DurableLsn) return true;
+        if (_held.Count >= HeldMax && effect is NodeEffect.Send) return false;
 
         _held.Enqueue(new Held(AppendedLsn, effect));
         return false;
