@@ -7,6 +7,8 @@ public static class AllCheckers
 {
     public static IReadOnlyList<Checker> Create() =>
     [
+        // First, so that its trace has the step at which another rule ends the run.
+        new VsrSpecification(),
         new CoreConservation(),
         new AttemptOnce(),
         new OneDatacenter(),
@@ -49,6 +51,7 @@ public static class AllCheckers
         new Liveness(),
         new GoodputReturns(),
         new Convergence(),
+        new LinearizableKeys(),
         new Situations(),
         new ReplicaSituations(),
         new ReliabilitySituations(),

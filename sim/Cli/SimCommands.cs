@@ -21,6 +21,8 @@ public static class SimCommands
         var root = new RootCommand("Runs whole clusters in a simulated world, from seeds.")
         {
             RunCommand.Create(active),
+            NightlyCommand.Create(),
+            MergeCommand.Create(),
             ReplayCommand.Create(active),
             ShrinkCommand.Create(active),
             PlanCommand.Create(),
