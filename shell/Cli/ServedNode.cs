@@ -7,6 +7,7 @@ using Hyperscale.Det.Shell.Access;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Hosting;
 using Hyperscale.Det.Shell.Http;
+using Hyperscale.Det.Shell.Journals;
 using Hyperscale.Det.Shell.Processes;
 using Hyperscale.Det.Shell.Telemetry;
 
@@ -35,7 +36,8 @@ internal sealed class ServedNode : IAsyncDisposable
     /// <summary>Ends with the node, faulted when it failed.</summary>
     public Task Completion => _node.Completion;
 
-    public static async Task<ServedNode> StartAsync(NodeSettings settings, ILogger logger)
+    public static async Task<ServedNode> StartAsync(
+        NodeSettings settings, ILogger logger, JournalWriter? journal = null)
     {
         settings.Settings.LogWarnings(logger);
         var tokens = settings.TokensFile is { } file
@@ -46,7 +48,8 @@ internal sealed class ServedNode : IAsyncDisposable
         RunningNode? node = null;
         try
         {
-            node = RunningNode.Start(settings, new NodeServices(metrics, BootClock.Instance, logger));
+            node = RunningNode.Start(
+                settings, new NodeServices(metrics, BootClock.Instance, logger) { Journal = journal });
             var api = settings.HttpListen is { } endpoint
                 ? await ApiServer.StartAsync(
                     OptionsOf(endpoint, settings.Settings.Idempotency) with

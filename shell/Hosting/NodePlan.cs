@@ -1,9 +1,12 @@
 using System.Diagnostics;
+using System.Reflection;
+using Hyperscale.Det.Journals;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Disk;
+using Hyperscale.Det.Shell.Journals;
 using Hyperscale.Det.Shell.Security;
 using Hyperscale.Det.Shell.Telemetry;
 using Hyperscale.Det.Shell.Workloads;
@@ -35,29 +38,22 @@ internal sealed record NodePlan(
     public static NodePlan Of(NodeSettings settings, NodeServices services)
     {
         var (id, datacenter, topology) = (settings.Id, settings.Datacenter, settings.Topology);
-        INode node = settings.Role switch
+        var config = ConfigOf(settings, services);
+        INode node = config switch
         {
-            NodeRole.Gate =>
-                new GateNode(id, topology, ConfigOf(services.Gate, settings.Settings)),
-            NodeRole.Manager => new ManagerNode(
-                id, datacenter, topology,
-                ConfigOf(services.Manager, settings.Settings)),
-            NodeRole.Worker => new WorkerNode(
-                id, datacenter, topology,
-                services.Worker(settings.Cores) with
-                {
-                    Resources = settings.Settings.Resources,
-                    Slo = settings.Settings.Slo,
-                    Files = settings.Settings.Files,
-                }),
-            NodeRole.Client => throw new UnreachableException("no configuration describes a client"),
-            _ => throw new UnreachableException($"unhandled {settings.Role}"),
+            GateConfig ofGate => new GateNode(id, topology, ofGate),
+            ManagerConfig ofManager => new ManagerNode(id, datacenter, topology, ofManager),
+            WorkerConfig ofWorker => new WorkerNode(id, datacenter, topology, ofWorker),
+            _ => throw new UnreachableException($"unhandled {config}"),
         };
         var files = settings.DataDirectory.Length == 0
             ? JobFileDirectory.Temporary(services.TemporaryDirectory)
             : JobFileDirectory.In(settings.DataDirectory);
         return new NodePlan(
-            node, settings.Role, datacenter, topology, settings.Addresses,
+            services.Journal is { } journal
+                ? new JournaledNode(node, OpeningOf(settings, config), journal, services.Time)
+                : node,
+            settings.Role, datacenter, topology, settings.Addresses,
             observer => settings.DataDirectory.Length == 0
                 ? new NoLog()
                 : OpenDisk(settings, services, observer),
@@ -73,6 +69,25 @@ internal sealed record NodePlan(
             SampleInterval = settings.Settings.Resources.SampleInterval,
         };
     }
+
+    private static JournalEntry.Opened OpeningOf(NodeSettings settings, object config) => new(
+        typeof(NodePlan).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!
+            .InformationalVersion,
+        settings.Id, settings.Role, settings.Datacenter, settings.Topology, JournalJson.Of(config));
+
+    private static object ConfigOf(NodeSettings settings, NodeServices services) => settings.Role switch
+    {
+        NodeRole.Gate => ConfigOf(services.Gate, settings.Settings),
+        NodeRole.Manager => ConfigOf(services.Manager, settings.Settings),
+        NodeRole.Worker => services.Worker(settings.Cores) with
+        {
+            Resources = settings.Settings.Resources,
+            Slo = settings.Settings.Slo,
+            Files = settings.Settings.Files,
+        },
+        NodeRole.Client => throw new UnreachableException("no configuration describes a client"),
+        _ => throw new UnreachableException($"unhandled {settings.Role}"),
+    };
 
     private static GateConfig ConfigOf(GateConfig config, ReadSettings settings) => config with
     {

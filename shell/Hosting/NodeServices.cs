@@ -1,5 +1,6 @@
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Shell.Journals;
 using Hyperscale.Det.Shell.Telemetry;
 using Hyperscale.Det.Shell.Transport;
 
@@ -27,4 +28,7 @@ public sealed record NodeServices(MetricsRegistry Metrics, TimeProvider Time, IL
     public string TemporaryDirectory { get; init; } = Path.GetTempPath();
 
     public WalOptions Log { get; init; } = WalOptions.Default;
+
+    /// <summary>Records the only node of the process; null for no journal.</summary>
+    internal JournalWriter? Journal { get; init; }
 }

@@ -129,4 +129,12 @@ public static partial class ShellLog
     [LoggerMessage(46, LogLevel.Warning,
         "{Node}: the commands of jobs run as root; set commands.user in its node file to name another user")]
     public static partial void CommandsAreRoots(ILogger logger, NodeId node);
+
+    [LoggerMessage(47, LogLevel.Information,
+        "{Node}: records its inputs in {File}; the file contains jobs with their secrets")]
+    public static partial void JournalOpened(ILogger logger, NodeId node, string file);
+
+    [LoggerMessage(48, LogLevel.Warning,
+        "{Node}: the journal stopped: {Reason}; the node goes on, and records again after a restart")]
+    public static partial void JournalStopped(ILogger logger, NodeId node, string reason);
 }
