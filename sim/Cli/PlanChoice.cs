@@ -10,17 +10,24 @@ internal sealed class PlanChoice(string aboutSeed, string aboutPlan)
     private readonly Option<string> _profile = SimCommands.ProfileOption();
     private readonly Option<FileInfo?> _plan = new("--plan") { Description = aboutPlan };
 
-    public void AddTo(Command command)
+    /// <param name="instead">An option that replaces both.</param>
+    public void AddTo(Command command, Option? instead = null)
     {
         command.Add(_seed);
         command.Add(_profile);
         command.Add(_plan);
+        if (instead is not null) command.Add(instead);
         command.Validators.Add(result =>
         {
-            if (result.GetValue(_seed) is null == (result.GetValue(_plan) is null))
-                result.AddError("one of --seed and --plan is needed");
+            Option?[] choices = [_seed, _plan, instead];
+            if (choices.Count(one => one is not null && result.GetResult(one) is not null) == 1) return;
+            result.AddError(
+                "one of --seed and --plan is needed" + (instead is null ? "" : $", or only {instead.Name}"));
         });
     }
+
+    public string NameOf(ParseResult parsed) =>
+        parsed.GetValue(_plan)?.ToString() ?? $"{parsed.GetValue(_profile)} seed {parsed.GetValue(_seed)}";
 
     /// <summary>Null, with a message for the user, if the plan is invalid.</summary>
     public Plan? Read(ParseResult parsed) => parsed.GetValue(_plan) is { } file

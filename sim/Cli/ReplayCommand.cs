@@ -1,36 +1,126 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Pages;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
 
-internal static class ReplayCommand
+/// <param name="active">The mutant that is active in core; null for the real core.</param>
+internal sealed class ReplayCommand(string? active)
 {
-    public static Command Create(string? active)
+    private readonly PlanChoice _choice = new("The seed to run.", "A plan to run instead of a seed.");
+    private readonly Option<FileInfo?> _journal = FileOption("--journal", "A real node's journal to run.");
+    private readonly Option<FileInfo?> _trace = FileOption("--trace", "Where to write what happened.");
+    private readonly Option<FileInfo?> _html = FileOption("--html", "Where to write a page of the run.");
+    private readonly Option<string?> _mutant = SimCommands.MutantOption();
+
+    private readonly Option<FileInfo?> _againstPlan =
+        FileOption("--against-plan", "Also runs this plan, and names the first difference.");
+
+    private readonly Option<bool> _againstReal = new("--against-real")
     {
-        var choice = new PlanChoice("The seed to run.", "A plan to run instead of a seed.");
-        var trace = new Option<FileInfo?>("--trace") { Description = "Where to write what happened." };
-        var mutant = SimCommands.MutantOption();
-        var command = new Command("replay", "Runs one seed, or one plan, and prints its hash.");
-        choice.AddTo(command);
-        command.Add(trace);
-        command.Add(mutant);
-        command.SetAction(parsed =>
-        {
-            if (active is null && parsed.GetValue(mutant) is { } name)
-                return SimCommands.OnMutant(parsed, name);
-            return choice.Read(parsed) is { } plan
-                ? Replay(plan, parsed.GetValue(trace))
-                : SimCommands.Usage;
-        });
+        Description = "Also runs without the mutant, and names the first difference.",
+    };
+
+    private readonly Option<int> _from =
+        SimCommands.NumberOption("--html-from", 0, "The second at which the page begins.", 0, int.MaxValue);
+
+    private readonly Option<int> _steps =
+        SimCommands.NumberOption("--html-steps", 200_000, "The most steps on the page.", 1, 1_000_000);
+
+    public static Command Create(string? active) => new ReplayCommand(active).Build();
+
+    private static int Replay(Plan plan, FileInfo? trace)
+    {
+        using var writer = trace?.CreateText();
+        return Report(PlanRunner.Run(plan, writer is null ? null : new TraceFile(writer)));
+    }
+
+    private Command Build()
+    {
+        var command = new Command("replay", "Runs one seed, plan or journal, and shows what happened.");
+        _choice.AddTo(command, _journal);
+        Option[] options = [_trace, _html, _from, _steps, _mutant, _againstReal, _againstPlan];
+        foreach (var option in options) command.Add(option);
+        command.Validators.Add(Validate);
+        command.SetAction(Run);
         return command;
     }
 
-    internal static int Replay(Plan plan, FileInfo? trace)
+    private void Validate(CommandResult result)
     {
-        using var writer = trace?.CreateText();
-        var result = PlanRunner.Run(plan, writer is null ? null : new TraceFile(writer));
+        if (Has(_againstReal) && !Has(_mutant)) result.AddError("--against-real needs --mutant");
+        if ((Has(_from) || Has(_steps)) && !Has(_html))
+            result.AddError("--html-from and --html-steps need --html");
+        if (Has(_journal) && (Has(_againstReal) || Has(_againstPlan)))
+            result.AddError("a journal is compared with its own record; remove --against-real, --against-plan");
+
+        bool Has(Option option) => result.GetResult(option) is { Implicit: false };
+    }
+
+    private int Run(ParseResult parsed)
+    {
+        if (active is null && parsed.GetValue(_mutant) is { } name) return SimCommands.OnMutant(parsed, name);
+        var from = Instant.Zero + Duration.FromSeconds(parsed.GetValue(_from));
+        if (parsed.GetValue(_journal) is { } journal) return RunJournal(parsed, journal, from);
+        if (_choice.Read(parsed) is not { } plan) return SimCommands.Usage;
+        var otherFile = parsed.GetValue(_againstPlan);
+        if ((otherFile is null ? plan : PlanCommand.Read(otherFile)) is not { } otherPlan)
+            return SimCommands.Usage;
+        var isCompared = otherFile is not null || parsed.GetValue(_againstReal);
+        using var page = parsed.GetValue(_html)?.CreateText();
+        if (page is null && !isCompared) return Replay(plan, parsed.GetValue(_trace));
+
+        using var trace = parsed.GetValue(_trace)?.CreateText();
+        var watched = new WatchedRun(from, page is null ? 0 : parsed.GetValue(_steps), isCompared);
+        var (title, core) = (_choice.NameOf(parsed), active is null ? "" : $", mutant {active}");
+        var run = watched.Run(plan, title + core, trace is null ? null : new TraceFile(trace), out var result);
+        var code = Report(result);
+        if (!isCompared)
+        {
+            page?.Write(RunPage.Of([run.Json]));
+            return code;
+        }
+
+        title = otherFile?.ToString() ?? title;
+        var other = parsed.GetValue(_againstReal)
+            ? watched.RunOnRealCore(otherPlan, $"{title}, real core")
+            : watched.Run(otherPlan, title + core, null, out _);
+        var difference = RunDifference.Of(run.Prints, other.Prints);
+        Console.WriteLine(difference.Text);
+        page?.Write(RunPage.Of([run.Json, other.Json], difference));
+        return code;
+    }
+
+    private int RunJournal(ParseResult parsed, FileInfo journal, Instant from)
+    {
+        using var trace = CreatePrivate(parsed.GetValue(_trace), journal);
+        using var page = CreatePrivate(parsed.GetValue(_html), journal);
+        return JournalReport.Replay(
+            journal, trace is null ? null : new TraceFile(trace), page,
+            new RunRecord(from, parsed.GetValue(_steps)));
+    }
+
+    /// <summary>What is made from a journal contains its secrets.</summary>
+    private static StreamWriter? CreatePrivate(FileInfo? file, FileInfo journal)
+    {
+        if (file is null) return null;
+        if (file.FullName == journal.FullName)
+            throw new IOException($"{file}: is the journal; name another file to write");
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows())
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        return new StreamWriter(file.FullName, options);
+    }
+
+    private static int Report(RunResult result)
+    {
         ReportText.Print(result);
         return result.Failure is null ? SimCommands.Ok : SimCommands.Failed;
     }
+
+    private static Option<FileInfo?> FileOption(string name, string description) =>
+        new(name) { Description = description };
 }

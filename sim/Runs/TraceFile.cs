@@ -15,13 +15,15 @@ public sealed class TraceFile(TextWriter writer) : ITrace
 
     private string _event = "";
 
-    public void OnEvent(Instant at, SimEvent simEvent) => _event = simEvent.ToString() ?? "";
+    public void OnEvent(Instant at, SimEvent simEvent) => _event = $"   [{simEvent}]";
 
-    public void OnStep(SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
+    public void OnStep(SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects) =>
+        OnStep(host.Clock.WorldAt(host.LocalNow), host.Id, input, verdict.ToString(), effects);
+
+    public void OnStep(Instant at, NodeId node, NodeInput input, string verdict, Outbox<NodeEffect> effects)
     {
-        var at = host.Clock.WorldAt(host.LocalNow);
-        Line($"{Time(at)} {host.Id,-16} {verdict,-12} <- {Describe(input)}   [{_event}]");
-        foreach (var effect in effects.Effects) Line($"{"",14} {host.Id,-16} {"",-12} -> {Describe(effect)}");
+        Line($"{Time(at)} {node,-16} {verdict,-12} <- {Describe(input)}{_event}");
+        foreach (var effect in effects.Effects) Line($"{"",14} {node,-16} {"",-12} -> {Describe(effect)}");
     }
 
     public void OnNote(Instant at, string note) => Line($"{Time(at)} -- {note}");

@@ -1,0 +1,131 @@
+using System.Collections;
+using System.Runtime.CompilerServices;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Replication;
+
+namespace Hyperscale.Det.Sim.Pages;
+
+/// <summary>Reads one version of a value after another into a tree of cells.</summary>
+/// <remarks>It reads fields, not properties, so watching cannot change a run.</remarks>
+/// <param name="role">Says which ledger the commands in the value belong to.</param>
+/// <param name="onTime">Called for each time that is new in its cell.</param>
+internal sealed class WatchedValue(NodeRole role, Action<Instant>? onTime = null)
+{
+    private readonly HashSet<object> _owned = new(ReferenceEqualityComparer.Instance);
+    private readonly List<(Cell Cell, object Value)> _waiting = [];
+    private int _version = -1;
+    private Instant _now;
+
+    public Cell Root { get; } = new("");
+
+    /// <param name="now">The time on the node's own clock.</param>
+    public void Add(object value, Instant now)
+    {
+        (_now, _version) = (now, _version + 1);
+        _owned.Clear();
+        _owned.Add(value);
+        Read(Root, value);
+    }
+
+    private void Read(Cell cell, object value)
+    {
+        var type = value.GetType();
+        if (cell.Layout is not { } layout || layout.Type != type)
+        {
+            cell.Layout = layout = TypeLayout.Of(type);
+            cell.Fields = CellsOf(cell, layout);
+        }
+
+        var source = layout.IsFixed ? value : SummaryOf(value);
+        if (source is ValueType ? source.Equals(cell.Source) : source is not null && source == cell.Source)
+            return;
+        cell.Source = source;
+        if (layout.IsLeaf) ReadLeaf(cell, value);
+        else if (layout.Elements is { } elements) ReadElements(cell, elements(value));
+        else ReadFields(cell, layout, value);
+        cell.DropUnseen(_version);
+    }
+
+    /// <summary>Something that is equal as long as a changing value is; null if it must be read.</summary>
+    private static object? SummaryOf(object value)
+    {
+        if (value is ICollection { Count: 0 }) return value;
+        // Replicas are most of a gate, and a step changes few of them.
+        if (value is not VsrReplica replica) return null;
+        var fingerprint = new Fingerprint();
+        replica.AddTo(ref fingerprint);
+        return fingerprint.Value;
+    }
+
+    private static Cell[] CellsOf(Cell cell, TypeLayout layout) =>
+        [.. layout.Fields.Select(field => cell.Child(TypeLayout.NameOf(field)))];
+
+    private void ReadLeaf(Cell cell, object value)
+    {
+        if (value is Instant { Nanoseconds: > 0 } time && time.Nanoseconds / 1000 < ValueText.ExactMax)
+        {
+            onTime?.Invoke(time);
+            cell.Show(new Moment(time.Nanoseconds / 1000, _now.Nanoseconds / 1000), _version);
+        }
+        else if (value is ReadOnlyMemory<byte> bytes && cell.Name == "Command" && Decode(bytes) is { } command)
+        {
+            var layout = TypeLayout.Of(command.GetType());
+            cell.Fields = CellsOf(cell, layout);
+            ReadFields(cell, layout, command);
+        }
+        else
+        {
+            cell.Show(value is Instant { Nanoseconds: long.MinValue } ? "never" : ValueText.Of(value), _version);
+        }
+    }
+
+    private object? Decode(ReadOnlyMemory<byte> command) => role == NodeRole.Gate
+        ? JobCommandCodec.Decode(command.Span, out _)
+        : DispatchCommandCodec.Decode(command.Span, out _);
+
+    private void ReadFields(Cell cell, TypeLayout layout, object value)
+    {
+        cell.Show(layout.Name, _version);
+        // Parts of a node know their siblings. The parent claims all of them first, so each is shown once.
+        var first = _waiting.Count;
+        for (var i = 0; i < layout.Fields.Length; i++)
+        {
+            if (layout.Fields[i].GetValue(value) is not { } part) continue;
+            if (!layout.MayBeShared[i] || _owned.Add(part) || TypeLayout.Of(part.GetType()).IsLeaf)
+                _waiting.Add((cell.Fields[i], part));
+        }
+
+        for (var i = first; i < _waiting.Count; i++) ReadChild(cell, _waiting[i].Cell, _waiting[i].Value);
+        _waiting.RemoveRange(first, _waiting.Count - first);
+    }
+
+    private void ReadElements(Cell cell, IEnumerable elements)
+    {
+        var index = 0;
+        foreach (var element in elements)
+        {
+            // An element with a key keeps its cell when others come and go.
+            var (key, value) = element switch
+            {
+                DictionaryEntry entry => (entry.Key, entry.Value ?? "null"),
+                ITuple and [Instant at, { } due] when cell.Child(due).SeenIn != _version => (due, at),
+                ITuple and [long id, Instant at] when cell.Child(id).SeenIn != _version => (id, at),
+                VsrEntry entry => ($"op {entry.Op}", entry),
+                _ => ((object)index, element),
+            };
+            if (value is not null) ReadChild(cell, cell.Child(key), value);
+            index++;
+        }
+
+        cell.Show("[]", _version);
+    }
+
+    private void ReadChild(Cell parent, Cell child, object value)
+    {
+        if (!child.IsPresent) parent.Present.Add(child);
+        child.SeenIn = _version;
+        Read(child, value);
+    }
+}
