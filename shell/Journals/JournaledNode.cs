@@ -12,8 +12,12 @@ internal sealed class JournaledNode(
     /// <summary>Fingerprints of the state may take one part in this many of the time.</summary>
     private const int TimeParts = 50;
 
+    /// <summary>A burst of steps may use the share of this many quiet seconds.</summary>
+    private const int SavedSecondsMax = 5;
+
     private readonly StepFingerprints _fingerprints = new();
     private long _nextStateAt = long.MinValue;
+    private long _lastCost;
 
     public NodeId Id => node.Id;
 
@@ -49,9 +53,11 @@ internal sealed class JournaledNode(
         var start = time.GetTimestamp();
         if (start < _nextStateAt && input is not NodeInput.Shutdown) return null;
         var state = StepFingerprints.OfState(node);
-        // Unused time of the last second counts, so a burst of steps on a small state has no gaps.
-        _nextStateAt = Math.Max(_nextStateAt, start - time.TimestampFrequency)
-            + ((time.GetTimestamp() - start) * TimeParts);
+        var cost = time.GetTimestamp() - start;
+        // One slow fingerprint does not count: the code was being compiled, or the process was paused.
+        _nextStateAt = Math.Max(_nextStateAt, start - (SavedSecondsMax * time.TimestampFrequency))
+            + (Math.Min(cost, _lastCost) * TimeParts);
+        _lastCost = cost;
         return state;
     }
 }
