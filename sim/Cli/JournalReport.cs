@@ -44,7 +44,7 @@ internal static class JournalReport
         Say($"start {number}: {start.Opened.Id}{when}, release {start.Opened.Release}");
         if (start.Opened.Release != Release)
             Say($"  this simulator is release {Release}; only the same release has to give the same states");
-        Say($"  {start.EqualSteps} steps have the recorded effects; {start.EqualStates} states are equal");
+        Say($"  equal: the effects of {start.EqualSteps} steps, and {start.EqualStates} recorded states");
         foreach (var finding in start.Findings)
         {
             Say($"  {finding.Text}");
@@ -57,7 +57,8 @@ internal static class JournalReport
     private static string PageOf(FileInfo journal, JournalReplay replay, RunRecord record)
     {
         var findings = replay.Starts.SelectMany(start => start.Findings).ToList();
-        record.Marks.AddRange(findings.Select(one => new Mark("failure", "fails", one.At, one.At, [], one.Text)));
+        record.Marks.AddRange(
+            findings.Select(one => new Mark("failure", "fails", one.At, one.At, [], one.Text)));
         record.Marks.AddRange(replay.Starts.Select(start =>
             new Mark("fault", "ends", start.At, start.At, [start.Opened.Id.Name], start.Ending)));
         var first = findings.FirstOrDefault();

@@ -55,7 +55,8 @@ internal sealed class ReplayCommand(string? active)
         if ((Has(_from) || Has(_steps)) && !Has(_html))
             result.AddError("--html-from and --html-steps need --html");
         if (Has(_journal) && (Has(_againstReal) || Has(_againstPlan)))
-            result.AddError("a journal is compared with its own record; remove --against-real, --against-plan");
+            result.AddError(
+                "a journal is compared with its own record; remove --against-real, --against-plan");
 
         bool Has(Option option) => result.GetResult(option) is { Implicit: false };
     }
@@ -76,7 +77,8 @@ internal sealed class ReplayCommand(string? active)
         using var trace = parsed.GetValue(_trace)?.CreateText();
         var watched = new WatchedRun(from, page is null ? 0 : parsed.GetValue(_steps), isCompared);
         var (title, core) = (_choice.NameOf(parsed), active is null ? "" : $", mutant {active}");
-        var run = watched.Run(plan, title + core, trace is null ? null : new TraceFile(trace), out var result);
+        var run = watched.Run(
+            plan, title + core, trace is null ? null : new TraceFile(trace), out var result);
         var code = Report(result);
         if (!isCompared)
         {

@@ -44,7 +44,8 @@ public sealed record JournalReplay(IReadOnlyList<ReplayedStart> Starts, string? 
             return $"{fault}; replay it with release {opened.Release}";
         last?.End();
         starts.Add(new ReplayedStart(
-            opened, node, last?.At ?? Instant.Zero, step => watch?.Invoke(opened, step)));
+            opened, node, last?.At ?? Instant.Zero, last?.LastStep ?? 0,
+            step => watch?.Invoke(opened, step)));
         return null;
     }
 }

@@ -10,7 +10,7 @@ namespace Hyperscale.Det.Sim.Journals;
 /// stops after different effects, because later inputs answer the recorded ones.</remarks>
 /// <param name="begin">Where this start begins on the time line of the journal.</param>
 public sealed class ReplayedStart(
-    JournalEntry.Opened opened, INode node, Instant begin, Action<SeenStep> watch)
+    JournalEntry.Opened opened, INode node, Instant begin, long stepsBefore, Action<SeenStep> watch)
 {
     private readonly List<Finding> _findings = [];
     private readonly Outbox<NodeEffect> _outbox = new();
@@ -28,6 +28,9 @@ public sealed class ReplayedStart(
     public Instant At => begin + (_now - Instant.Zero);
 
     public long Steps { get; private set; }
+
+    /// <summary>Number of the last step, counted over the whole journal.</summary>
+    public long LastStep => stepsBefore + Steps;
 
     /// <summary>Steps with the recorded verdict and effects.</summary>
     public long EqualSteps { get; private set; }
@@ -71,7 +74,7 @@ public sealed class ReplayedStart(
         }
 
         if (Steps > 0 && _node is not null && ErrorOf(_node.CheckInvariants) is { } error)
-            Find($"after step {Steps}: the state is inconsistent: {error.Message}", error);
+            Find($"after step {LastStep}: the state is inconsistent: {error.Message}", error);
         (_node, _fingerprints) = (null, null);
     }
 
@@ -110,8 +113,9 @@ public sealed class ReplayedStart(
                 $"the verdict is {verdict}, but the journal has {stepped.Verdict}",
             (JournalEntry.Stepped stepped, _)
                 when stepped.Effects != (_fingerprints ??= new()).OfEffects(_outbox) =>
-                "the effects differ from the journal; here they are: " + string.Join(
-                    ", ", _outbox.Effects.Select(effect => Subject.Of(effect).Kind).DefaultIfEmpty("none")),
+                "the effects differ from the journal; here they are: " + string.Join(", ", _outbox.Effects
+                    .CountBy(effect => Subject.Of(effect).Kind).Select(kind => $"{kind.Value} {kind.Key}")
+                    .DefaultIfEmpty("none")),
             _ => null,
         };
     }
@@ -121,7 +125,7 @@ public sealed class ReplayedStart(
         var state = StepFingerprints.OfState(running);
         if (state == recorded)
         {
-            (EqualStates, _lastEqualState) = (EqualStates + 1, Steps);
+            (EqualStates, _lastEqualState) = (EqualStates + 1, LastStep);
             return;
         }
 
@@ -132,7 +136,7 @@ public sealed class ReplayedStart(
     private void Find(string text, Exception? error) =>
         _findings.Add(new Finding(At, text, error?.StackTrace ?? ""));
 
-    private string Name(JournalEntry.Given given) => $"step {Steps} at {At}, {Name(given.Input)}";
+    private string Name(JournalEntry.Given given) => $"step {LastStep} at {At}, {Name(given.Input)}";
 
     private static string Name(NodeInput input) =>
         Subject.Of(input).Kind + (input is NodeInput.Received received ? $" from {received.From}" : "");

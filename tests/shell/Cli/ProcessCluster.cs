@@ -34,6 +34,8 @@ internal sealed partial class ProcessCluster : IAsyncDisposable
     /// <summary>The build that is started from now on; null for this one.</summary>
     public string? Program { get; set; }
 
+    private bool HasJournals { get; init; }
+
     /// <summary>The example's nodes, as processes of another build.</summary>
     public static async Task<ProcessCluster> StartBuildAsync(string program)
     {
@@ -75,14 +77,14 @@ internal sealed partial class ProcessCluster : IAsyncDisposable
     /// written of ports is replaced by free ones.</param>
     public static async Task<ProcessCluster> StartAsync(
         IReadOnlyDictionary<string, string> texts, (string Name, string Value)? variable = null,
-        bool isProtected = false)
+        bool isProtected = false, bool hasJournals = false)
     {
         var written = texts.Values.SelectMany(text => PortOf().Matches(text))
             .Select(match => match.Groups[1].Value).ToHashSet(StringComparer.Ordinal);
         var ports = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var (port, free) in written.Zip(FreePorts(written.Count)))
             ports[port] = free.ToString(CultureInfo.InvariantCulture);
-        var cluster = new ProcessCluster([.. texts.Keys], ports, variable);
+        var cluster = new ProcessCluster([.. texts.Keys], ports, variable) { HasJournals = hasJournals };
         try
         {
             foreach (var (node, text) in texts)
@@ -109,6 +111,8 @@ internal sealed partial class ProcessCluster : IAsyncDisposable
 
     public string FileOf(string node) => Path.Combine(_directory, $"{node}.json");
 
+    public string JournalOf(string node) => Path.Combine(_directory, $"{node}.journal");
+
     /// <summary>The directory of a node's disk.</summary>
     public string DataOf(string node) => Path.Combine(_directory, "data", node);
 
@@ -130,9 +134,10 @@ internal sealed partial class ProcessCluster : IAsyncDisposable
     public void Launch(string node)
     {
         var role = node[..node.IndexOf('-', StringComparison.Ordinal)];
+        string[] journal = HasJournals ? ["--journal", JournalOf(node)] : [];
         _nodes[node] = Program is { } program
             ? CliProcess.StartBuild(program, role, "--config", FileOf(node))
-            : CliProcess.StartWith(_variable, role, "--config", FileOf(node));
+            : CliProcess.StartWith(_variable, [role, "--config", FileOf(node), .. journal]);
     }
 
     private async Task LaunchAllAsync()
