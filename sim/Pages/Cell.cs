@@ -1,3 +1,5 @@
+using Hyperscale.Det.Files;
+
 namespace Hyperscale.Det.Sim.Pages;
 
 /// <summary>A field or element of a watched value, with everything that it has ever been.</summary>
@@ -36,7 +38,7 @@ internal sealed class Cell(string name)
     public Cell Child(object key)
     {
         if (_byKey.TryGetValue(key, out var child)) return child;
-        Children.Add(child = new Cell($"{key}"));
+        Children.Add(child = new Cell(key is FileId file ? $"file {file.Sha256[..8]}" : $"{key}"));
         return _byKey[key] = child;
     }
 

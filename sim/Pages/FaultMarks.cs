@@ -18,7 +18,8 @@ internal static class FaultMarks
                 : Duration.TryParse($"{fields["length"]}", out var length) ? fault.At + length
                 : fault.At;
             var details = fields
-                .Where(field => field is { Key: not ("fault" or "family" or "at" or "until"), Value: not null })
+                .Where(field =>
+                    field is { Key: not ("fault" or "family" or "at" or "until"), Value: not null })
                 .Select(field => $"{field.Key} {string.Join(' ', Words(field.Value))}");
             // The smaller side of a partition is the one that is cut off.
             var nodes = fault is PlannedFault.Partition cut

@@ -14,7 +14,8 @@ internal sealed record RunDifference(int Step, int State, string Text)
         var state = Enumerable.Range(0, equal).FirstOrDefault(i => a[i].State != b[i].State, -1);
         var step = equal == a.Count && equal == b.Count ? -1 : equal;
         var text = step < 0 ? "the runs take the same steps" : $"the runs first differ in {Name(step)}";
-        return new RunDifference(step, state, state < 0 ? text : $"{text}; a state differs after {Name(state)}");
+        return new RunDifference(
+            step, state, state < 0 ? text : $"{text}; a state differs after {Name(state)}");
 
         string Name(int i) =>
             $"step {i + 1}, at {new Instant(a.Skip(i).Take(1).Concat(b.Skip(i).Take(1)).Min().At)}";

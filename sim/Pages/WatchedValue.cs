@@ -8,13 +8,15 @@ using Hyperscale.Det.Replication;
 namespace Hyperscale.Det.Sim.Pages;
 
 /// <summary>Reads one version of a value after another into a tree of cells.</summary>
-/// <remarks>It reads fields, not properties, so watching cannot change a run.</remarks>
+/// <remarks>It reads fields, because properties may fill caches, and watching must not change a
+/// run.</remarks>
 /// <param name="role">Says which ledger the commands in the value belong to.</param>
 /// <param name="onTime">Called for each time that is new in its cell.</param>
 internal sealed class WatchedValue(NodeRole role, Action<Instant>? onTime = null)
 {
     private readonly HashSet<object> _owned = new(ReferenceEqualityComparer.Instance);
     private readonly List<(Cell Cell, object Value)> _waiting = [];
+    private readonly Stack<object> _claims = new();
     private int _version = -1;
     private Instant _now;
 
@@ -24,9 +26,9 @@ internal sealed class WatchedValue(NodeRole role, Action<Instant>? onTime = null
     public void Add(object value, Instant now)
     {
         (_now, _version) = (now, _version + 1);
-        _owned.Clear();
-        _owned.Add(value);
+        Claim(value);
         Read(Root, value);
+        KeepClaims(0);
     }
 
     private void Read(Cell cell, object value)
@@ -52,10 +54,12 @@ internal sealed class WatchedValue(NodeRole role, Action<Instant>? onTime = null
     private static object? SummaryOf(object value)
     {
         if (value is ICollection { Count: 0 }) return value;
-        // Replicas are most of a gate, and a step changes few of them.
-        if (value is not VsrReplica replica) return null;
+        // These are most of a node, and few steps change them.
         var fingerprint = new Fingerprint();
-        replica.AddTo(ref fingerprint);
+        if (value is VsrReplica replica) replica.AddTo(ref fingerprint);
+        else if (value is JobLedger jobs) jobs.AddTo(ref fingerprint);
+        else if (value is DispatchLedger slots) slots.AddTo(ref fingerprint);
+        else return null;
         return fingerprint.Value;
     }
 
@@ -69,7 +73,8 @@ internal sealed class WatchedValue(NodeRole role, Action<Instant>? onTime = null
             onTime?.Invoke(time);
             cell.Show(new Moment(time.Nanoseconds / 1000, _now.Nanoseconds / 1000), _version);
         }
-        else if (value is ReadOnlyMemory<byte> bytes && cell.Name == "Command" && Decode(bytes) is { } command)
+        else if (value is ReadOnlyMemory<byte> bytes && cell.Name == "Command"
+            && Decode(bytes) is { } command)
         {
             var layout = TypeLayout.Of(command.GetType());
             cell.Fields = CellsOf(cell, layout);
@@ -77,7 +82,8 @@ internal sealed class WatchedValue(NodeRole role, Action<Instant>? onTime = null
         }
         else
         {
-            cell.Show(value is Instant { Nanoseconds: long.MinValue } ? "never" : ValueText.Of(value), _version);
+            cell.Show(
+                value is Instant { Nanoseconds: long.MinValue } ? "never" : ValueText.Of(value), _version);
         }
     }
 
@@ -93,7 +99,7 @@ internal sealed class WatchedValue(NodeRole role, Action<Instant>? onTime = null
         for (var i = 0; i < layout.Fields.Length; i++)
         {
             if (layout.Fields[i].GetValue(value) is not { } part) continue;
-            if (!layout.MayBeShared[i] || _owned.Add(part) || TypeLayout.Of(part.GetType()).IsLeaf)
+            if (!layout.MayBeShared[i] || Claim(part) || TypeLayout.Of(part.GetType()).IsLeaf)
                 _waiting.Add((cell.Fields[i], part));
         }
 
@@ -115,11 +121,26 @@ internal sealed class WatchedValue(NodeRole role, Action<Instant>? onTime = null
                 VsrEntry entry => ($"op {entry.Op}", entry),
                 _ => ((object)index, element),
             };
+            // An element may be in several collections. Each shows all of it.
+            var claims = _claims.Count;
             if (value is not null) ReadChild(cell, cell.Child(key), value);
+            KeepClaims(claims);
             index++;
         }
 
         cell.Show("[]", _version);
+    }
+
+    private bool Claim(object part)
+    {
+        if (!_owned.Add(part)) return false;
+        _claims.Push(part);
+        return true;
+    }
+
+    private void KeepClaims(int count)
+    {
+        while (_claims.Count > count) _owned.Remove(_claims.Pop());
     }
 
     private void ReadChild(Cell parent, Cell child, object value)

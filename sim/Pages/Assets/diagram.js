@@ -72,7 +72,8 @@ class Sheet {
     const width = this.pen.measureText(text).width + 6;
     if (x < GUTTER || x > this.width) return;
     x = Math.min(x, this.width - width);
-    if (this.labels.some(old => Math.abs(old.y - y) < 12 && x < old.x + old.width && old.x < x + width)) return;
+    if (this.labels.some(old => Math.abs(old.y - y) < 12 && x < old.x + old.width && old.x < x + width))
+      return;
     this.labels.push({ x, y, width });
     this.ink('back', .8).box(x + 1, y - 6, width - 2, 12);
     this.ink(colour).pen.fillText(text, x + 3, y);
@@ -102,7 +103,9 @@ class Diagram extends Sheet {
     this.#messages();
     this.#steps();
     this.#chain();
-    if (this.visible.length <= LABELLED_MAX) this.visible.forEach(step => this.#name(step));
+    // In narrow lanes, a name covers the steps of the lane above.
+    if (this.visible.length <= (laneHeight < 22 ? 40 : LABELLED_MAX))
+      this.visible.forEach(step => this.#name(step));
   }
 
   y(lane) { return Math.round(this.top + (lane.row + .6) * this.laneHeight) + .5; }
@@ -117,7 +120,8 @@ class Diagram extends Sheet {
   }
 
   faultNear(x, y) {
-    return this.faultBoxes.findLast(box => x >= box.left - 3 && x <= box.right && Math.abs(y - box.y) < 8)?.mark;
+    return this.faultBoxes.findLast(
+      box => x >= box.left - 3 && x <= box.right && Math.abs(y - box.y) < 8)?.mark;
   }
 
   /** Messages take microseconds and waits take seconds. This bends the axis so that both can be read. */
@@ -208,7 +212,8 @@ class Diagram extends Sheet {
     for (let i = 0; i < arrows.length; i += every) {
       const [item, left, from, arrived, to] = arrows[i];
       this.ink(`topic${item.subject.topic}`, clamp(6 / Math.sqrt(arrows.length), .12, .7));
-      this[arrows.length > LABELLED_MAX ? 'line' : 'arrow'](this.x(left), this.y(from), this.x(arrived), this.y(to));
+      this[arrows.length > LABELLED_MAX ? 'line' : 'arrow'](
+        this.x(left), this.y(from), this.x(arrived), this.y(to));
     }
   }
 

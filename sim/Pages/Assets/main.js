@@ -133,7 +133,8 @@ function listen() {
   if (view.runs.length > 1)
     fill(byId('runs'), view.runs.map((run, i) => button('button', () => showRun(run), `Run ${'AB'[i]}`)));
   fill(byId('keys'), make('h2', 'Keys'), KEYS.map(([keys, what]) => make('div', make('kbd', keys), what)),
-    make('p', 'Drag the diagram to move it, and turn the wheel to zoom. Drag over the overview to choose a time.'),
+    make('p',
+      'Drag the diagram to move it, and turn the wheel to zoom. Drag over the overview to choose a time.'),
     make('p', 'A dot is a step, and an arrow is a message. A red cross is a message that was not received. ',
       'A red bar is a node that is down. An amber line is a fault.'),
     button('button', () => byId('keys').close(), 'Close'));
@@ -156,7 +157,8 @@ async function start() {
   Object.assign(view, { runs: runs.map(run => new Run(run)), difference: { step, state } });
   for (const run of view.runs) {
     const at = run.time[step - run.stepsBefore];
-    if (at >= 0) run.marks.push({ kind: 'difference', name: 'runs differ', at, until: at, nodes: [], text: '' });
+    if (at >= 0)
+      run.marks.push({ kind: 'difference', name: 'runs differ', at, until: at, nodes: [], text: '' });
     run.marks.sort((a, b) => a.at - b.at);
   }
   showHeading(view.runs[0]);

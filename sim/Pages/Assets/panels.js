@@ -18,7 +18,8 @@ function fateOf(step, item) {
   if (item.left === -1) return make('div.bad', 'waited for the disk, and never left');
   const results = item.peer ? item.results : item.results.slice(-1);
   return [
-    run.steps[item.left] && make('div.faint', `waited ${lengthText(run.time[item.left] - step.time)} for the disk`),
+    run.steps[item.left]
+      && make('div.faint', `waited ${lengthText(run.time[item.left] - step.time)} for the disk`),
     results.map((result, i) => make('div', link(result, faint(
       `↳ ${item.peer ? `received${i ? ' again' : ''}` : result.input.subject.kind} `,
       `${lengthText(result.time - step.time)} later, in step ${run.numberOf(result)}`)))),
@@ -95,14 +96,16 @@ const markCard = mark => make('div.card', button('button.link', () => {
   showAround(mark.at, Math.max(mark.until, mark.at + 1e6));
 }, markText(mark)));
 
-const faultsPanel = ({ run }) => run.marks.length ? run.marks.map(markCard) : make('p', 'This run has no faults.');
+const faultsPanel = ({ run }) =>
+  run.marks.length ? run.marks.map(markCard) : make('p', 'This run has no faults.');
 
 function comparison(title, number) {
   const steps = view.runs.map(run => run.steps[number - run.stepsBefore]);
   const [a, b] = steps;
   const cards = view.runs.map((run, i) => make('div.card', make('b', `${'AB'[i]} `), faint(run.heading.title),
     make('div', steps[i]
-      ? button('button.link', () => showRun(run, steps[i]), `${seconds(steps[i].time)} ${steps[i].lane.name} `,
+      ? button('button.link', () => showRun(run, steps[i]),
+        `${seconds(steps[i].time)} ${steps[i].lane.name} `,
         inputText(steps[i]), make('div', effectsText(steps[i])))
       : run.stepsAfter || number < run.stepsBefore ? 'is not on this page; see --html-from' : 'has ended')));
   const head = [make('h3', `${title}: step ${number + 1}`), cards];
@@ -120,7 +123,8 @@ function comparison(title, number) {
 
 /** Names the items of a step, so that those of two runs can be paired. */
 function namedItems(step) {
-  const effects = Map.groupBy(step.effects, item => item.subject.kind + (item.peer && ` to ${item.peer.name}`));
+  const effects = Map.groupBy(
+    step.effects, item => item.subject.kind + (item.peer && ` to ${item.peer.name}`));
   return new Map([['input', step.input], ...[...effects].flatMap(([name, items]) =>
     items.map((item, i) => [i ? `${name} (${i + 1})` : name, item]))]);
 }
@@ -131,7 +135,8 @@ const differencePanel = ({ difference: { step, state } }) => [
   step >= 0 && comparison('First different step', step),
 ];
 
-const PANELS = { Step: stepPanel, Why: whyPanel, State: statePanel, Faults: faultsPanel, Difference: differencePanel };
+const PANELS =
+  { Step: stepPanel, Why: whyPanel, State: statePanel, Faults: faultsPanel, Difference: differencePanel };
 
 function showTab(name = view.tab) {
   if (name === 'Difference' && view.runs.length < 2) return;
@@ -151,5 +156,7 @@ function showState(lane) {
 function showChain() {
   const chain = view.chain.slice(0, CAUSES_DRAWN);
   spread(true);
-  showAround((chain.slice(1).find(step => !step.via) ?? chain.at(-1)).time, view.step.time);
+  const first = chain.slice(1).find(step => !step.via) ?? chain.at(-1);
+  const earlier = view.listed[Math.max(0, lastAtMost(view.listed, view.step.index) - CAUSES_DRAWN)];
+  showAround(Math.min(first.time, view.run.time[earlier]), view.step.time);
 }

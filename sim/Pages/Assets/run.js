@@ -41,7 +41,8 @@ class Run {
       const input = given.subject ? itemOf(given) : via;
       const from = given.subject ? given.peer : cause.lane;
       const version = lane.steps.push(index) - 1;
-      const step = { index, time, lane, version, verdict, cause, via, input, from, effects: parts.map(itemOf) };
+      const step =
+        { index, time, lane, version, verdict, cause, via, input, from, effects: parts.map(itemOf) };
       via?.results.push(step);
       this.steps.push(step);
       this.ownTime.push(time + clock[version]);

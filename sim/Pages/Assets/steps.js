@@ -27,7 +27,8 @@ function listSteps() {
   const first = Math.floor(list.scrollTop / ROW);
   fill(rows, view.listed.slice(first, first + list.clientHeight / ROW + 2).map((index, i) => {
     const step = view.run.steps[index];
-    const cells = [view.run.numberOf(step), seconds(step.time), step.lane.name, inputText(step), effectsText(step)];
+    const cells =
+      [view.run.numberOf(step), seconds(step.time), step.lane.name, inputText(step), effectsText(step)];
     const row = button('div', () => select(step), cells.map(cell => make('span', cell)));
     row.style.top = `${(first + i) * ROW}px`;
     return Object.assign(row, { id: `row${index}`, role: 'option', ariaSelected: step === view.step });

@@ -8,7 +8,8 @@ const openPaths = new Map();
 /** Shows the first elements of a list, and a button for the next ones. */
 function paged(list, size, show) {
   const rest = list.slice(size);
-  const more = button('button', () => more.replaceWith(...present(paged(rest, size, show))), `${rest.length} more`);
+  const more =
+    button('button', () => more.replaceWith(...present(paged(rest, size, show))), `${rest.length} more`);
   return [list.slice(0, size).map(show), rest.length > 0 && more];
 }
 
@@ -16,7 +17,8 @@ const valueText = value => value === '' ? '""' : value;
 
 /** `levels` are open at first. In a state, each value links to the step that wrote it. */
 function branches(cell, version, path, levels, isState = false) {
-  return paged(cell.childrenAt(version), 200, child => {
+  const publicFirst = cell.childrenAt(version).sort((a, b) => (a.name[0] === '_') - (b.name[0] === '_'));
+  return paged(publicFirst, 200, child => {
     const [value, count] = [valueText(child.at(version)), child.childrenAt(version).length];
     const isChanged = isState && child.owner === view.step.lane && child.changesIn(version);
     const name = make(isChanged ? 'span.changed' : count ? 'span' : 'span.faint', child.name);
@@ -35,7 +37,8 @@ function branches(cell, version, path, levels, isState = false) {
 
 function writerLink(cell, version, ...text) {
   const step = view.run.steps[cell.owner.steps[cell.writtenIn(version)]];
-  return Object.assign(link(step, text), { title: `Go to step ${view.run.numberOf(step)}, which wrote this` });
+  return Object.assign(
+    link(step, text), { title: `Go to step ${view.run.numberOf(step)}, which wrote this` });
 }
 
 const itemTree = ({ subject, version }) =>

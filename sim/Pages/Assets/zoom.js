@@ -1,11 +1,16 @@
 // Which time the diagram shows, and how the pointer changes that.
 
-const sheets = { diagram: null, overview: null, frame: 0 };
+const sheets = { diagram: null, overview: null, step: null, frame: 0 };
 
 function draw() {
   cancelAnimationFrame(sheets.frame);
-  sheets.frame = requestAnimationFrame(() =>
-    Object.assign(sheets, { overview: new Overview(), diagram: new Diagram() }));
+  sheets.frame = requestAnimationFrame(() => {
+    Object.assign(sheets, { overview: new Overview(), diagram: new Diagram() });
+    if (sheets.step === view.step) return;
+    sheets.step = view.step;
+    const [space, y] = [byId('space'), sheets.diagram.y(view.step.lane)];
+    space.scrollTop = clamp(space.scrollTop, y + AXIS - space.clientHeight, y - AXIS);
+  });
 }
 
 function showTimes(from, until) {
@@ -47,7 +52,8 @@ function onPointer(canvas, { drag, click, hover }) {
 }
 
 function showTip({ offsetX, offsetY, clientX, clientY }) {
-  const [step, mark] = [sheets.diagram.stepNear(offsetX, offsetY), sheets.diagram.faultNear(offsetX, offsetY)];
+  const [step, mark] =
+    [sheets.diagram.stepNear(offsetX, offsetY), sheets.diagram.faultNear(offsetX, offsetY)];
   const tip = byId('tip');
   tip.hidden = !step && !mark;
   byId('diagram').style.cursor = tip.hidden ? 'grab' : 'pointer';
