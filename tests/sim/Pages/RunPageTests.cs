@@ -117,16 +117,27 @@ public sealed class RunPageTests(OpenPage page) : IClassFixture<OpenPage>, IDisp
         Assert.Equal(0, await page.ValueAsync<int>("document.images.length"));
     }
 
+    [Fact]
+    public async Task The_page_of_a_failed_run_opens_at_the_input_on_which_a_node_threw()
+    {
+        var manager = Smoke.Options.Manager;
+        var options = Smoke.Options with
+        {
+            Manager = manager with { Slo = manager.Slo with { TDigestDelta = 0 } },
+        };
+
+        Assert.Equal(1, await page.ReplayAsync("--plan", page.Saved(Smoke with { Options = options })));
+        Assert.Matches("(?s)manager.*Threw", await page.TextAsync(Chosen));
+        Assert.Matches("manager.*Exception", await page.TextAsync("#outcome"));
+    }
+
     [Fact(Explicit = true)]
-    public async Task A_mutant_is_shown_against_the_real_core_up_to_the_step_that_throws()
+    public async Task A_mutant_is_shown_against_the_real_core()
     {
         Assert.Equal(1, await page.ReplayAsync(
-            "--seed", "1", "--profile", "swarm", "--mutant", "late-result-of-a-lost-attempt-counts",
-            "--against-real"));
+            "--seed", "1", "--mutant", "do-not-debit-proposed-cores", "--against-real"));
 
         Assert.Matches("(?s)A .*mutant.*manager.*B .*real core.*state", await page.TextAsync("#panel"));
-        await page.PressAsync("4", "End");
-        Assert.Matches("Threw", await page.TextAsync(Chosen));
     }
 
     [Fact(Explicit = true)]
