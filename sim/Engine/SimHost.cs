@@ -183,6 +183,7 @@ public sealed partial class SimHost : ISimLogOwner
         NodeVerdict verdict;
         try
         {
+            Stepping?.Invoke(input);
             verdict = _node!.Step(input, LocalNow, _outbox);
         }
         catch (UnreadableMessageException) when (IsOfClient(input, out var client))

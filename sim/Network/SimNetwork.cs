@@ -216,6 +216,7 @@ public sealed partial class SimNetwork
         MessagesSent++;
         BytesSent += bytes.Length;
         var number = path.NextNumber();
+        Encoded?.Invoke((path, number), message);
         if (!_isHealed && path.Befalls(Fate.Corrupt, number, _options.CorruptPerMillion))
         {
             _coverage.Fired(FaultFamily.Corruption);
@@ -227,7 +228,12 @@ public sealed partial class SimNetwork
 
     private bool TryDecode(InFlight item, out Message message)
     {
-        if (item.Bytes.TryDecode(out message!)) return true;
+        if (item.Bytes.TryDecode(out message!))
+        {
+            Decoded?.Invoke((item.Path, item.Number), message);
+            return true;
+        }
+
         _coverage.Sometimes(Probe.CorruptFrameRefused);
         return false;
     }

@@ -205,7 +205,7 @@ public sealed record Profile(
                 StreamEvery = Duration.FromSeconds(3),
                 TargetsMax = 1,
             },
-            Swarm with { Beat = Duration.FromSeconds(60) },
+            Swarm with { ManagersMax = 5, Beat = Duration.FromSeconds(60) },
         ],
     };
 

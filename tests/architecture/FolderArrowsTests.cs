@@ -41,6 +41,8 @@ public sealed partial class FolderArrowsTests
             "Kernel", "Wire", "Files", "Idempotency", "Reliability", "Resources", "Jobs", "Protocol",
             "Durability", "Replication", "Membership", "Capacity", "Slo", "Routing",
         ],
+        ["Journals"] =
+            ["Kernel", "Wire", "Files", "Resources", "Jobs", "Protocol", "Durability", "Slo", "Nodes"],
     };
 
     [Fact]
