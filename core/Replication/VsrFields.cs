@@ -44,6 +44,7 @@ public static class VsrFields
         writer.Number(Kind, (long)KindOf(message));
         writer.Number(View, message.View);
         writer.Number(Life, message.Incarnation);
+        foreach (var known in message.Lives) writer.Nested(PeerLife, known, WriteLife);
         switch (message)
         {
             case VsrMessage.Prepare prepare:
@@ -58,7 +59,8 @@ public static class VsrFields
                 writer.Number(Op, commit.Op);
                 break;
             case VsrMessage.DoViewChange change:
-                WriteVote(writer, change);
+                WriteLog(writer, change.TailFrom, change.Tail);
+                writer.Number(LastNormal, change.LastNormalView);
                 break;
             case VsrMessage.StartView start:
                 WriteLog(writer, start.TailFrom, start.Tail);
@@ -90,12 +92,19 @@ public static class VsrFields
 
     public static VsrMessage? ReadMessage(ref FieldReader reader)
     {
+        List<(int, long)>? lives = null;
+        var message = ReadMessage(ref reader, ref lives);
+        return message is null || lives is null ? message : message with { Lives = lives };
+    }
+
+    private static VsrMessage? ReadMessage(ref FieldReader reader, ref List<(int, long)>? lives)
+    {
         var kind = MessageKind.Prepare;
         long view = 0, life = 0, op = 0, lastNormal = 0, stamp = 0, asker = 0;
         var (part, flag, position) = (0, false, default(LogPosition));
         ReadOnlyMemory<byte>? piece = null;
         ulong nonce = 0;
-        var (entries, lives) = (new List<VsrEntry>(), (List<(int, long)>?)null);
+        var entries = new List<VsrEntry>();
         while (reader.Next(out var field))
         {
             switch (field)
@@ -126,7 +135,8 @@ public static class VsrFields
             MessageKind.PrepareOk => new VsrMessage.PrepareOk(view, life, position, op),
             MessageKind.Commit => new VsrMessage.Commit(view, life, op),
             MessageKind.ExitView => new VsrMessage.ExitView(view, life),
-            MessageKind.DoViewChange => VoteOf(view, life, lastNormal, position, entries, lives ?? []),
+            MessageKind.DoViewChange =>
+                new VsrMessage.DoViewChange(view, life, lastNormal, position, entries),
             MessageKind.StartView => new VsrMessage.StartView(view, life, position, entries),
             MessageKind.NewerView => new VsrMessage.NewerView(view, life),
             MessageKind.GetState => new VsrMessage.GetState(view, life, position, part),
@@ -204,21 +214,10 @@ public static class VsrFields
         foreach (var entry in entries) writer.Nested(Entry, entry, Write);
     }
 
-    private static VsrMessage.DoViewChange VoteOf(
-        long view, long life, long normal, LogPosition from, List<VsrEntry> tail, List<(int, long)> lives) =>
-        new(view, life, normal, from, tail) { Lives = lives };
-
-    private static void WriteVote(FieldWriter writer, VsrMessage.DoViewChange vote)
+    private static void WriteLife(FieldWriter writer, (int Replica, long Life) known)
     {
-        WriteLog(writer, vote.TailFrom, vote.Tail);
-        writer.Number(LastNormal, vote.LastNormalView);
-        foreach (var (replica, life) in vote.Lives)
-        {
-            var mark = writer.Begin(PeerLife);
-            writer.Number(1, replica);
-            writer.Number(2, life);
-            writer.End(mark);
-        }
+        writer.Number(1, known.Replica);
+        writer.Number(2, known.Life);
     }
 
     private static (int Replica, long Life) ReadLife(ref FieldReader reader)

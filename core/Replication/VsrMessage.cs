@@ -8,6 +8,10 @@ namespace Hyperscale.Det.Replication;
 /// <param name="Incarnation">The sender's incarnation. It rises when its disk lost data.</param>
 public abstract record VsrMessage(long View, long Incarnation)
 {
+    /// <summary>The incarnations of other replicas that the sender knows. Votes and answers to a recovery
+    /// carry them.</summary>
+    public IReadOnlyList<(int Replica, long Life)> Lives { get; init; } = [];
+
     /// <summary>The primary's entries after <paramref name="Previous"/>, and its last committed op.</summary>
     public sealed record Prepare(
         long View, long Incarnation, LogPosition Previous, long CommitOp, IReadOnlyList<VsrEntry> Entries)
@@ -30,9 +34,6 @@ public abstract record VsrMessage(long View, long Incarnation)
         long View, long Incarnation, long LastNormalView, LogPosition TailFrom, IReadOnlyList<VsrEntry> Tail)
         : VsrMessage(View, Incarnation)
     {
-        /// <summary>The incarnations of other replicas that the sender knows.</summary>
-        public IReadOnlyList<(int Replica, long Life)> Lives { get; init; } = [];
-
         public LogPosition End => Tail.Count == 0 ? TailFrom : new LogPosition(Tail[^1].Op, Tail[^1].Hash);
     }
 

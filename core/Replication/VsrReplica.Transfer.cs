@@ -143,6 +143,12 @@ public sealed partial class VsrReplica
 
     private long LifeOf(int peer) => _peerIncarnations.GetValueOrDefault(peer);
 
+    /// <summary>From five replicas on, a lost disk can recover without the next primary, which may hold its
+    /// old vote. So a quorum keeps and tells each new life (crash vectors, Michael et al. 2017).</summary>
+    private (int Replica, long Life)[] KnownLives => config.Replicas.Count - 1 > config.Quorum
+        ? [.. _peerIncarnations.Select(peer => (peer.Key, peer.Value))]
+        : [];
+
     // An empty state is also sent as one piece, because it contains the position.
     private static int PiecesOf(StateAt capture) =>
         Math.Max(1, ((capture.Bytes.Length - 1) / VsrConfig.BatchBytesMax) + 1);
@@ -220,7 +226,10 @@ public sealed partial class VsrReplica
         if (from == config.PrimaryOf(View)) WantExit(now, outbox);
         if (Status != VsrStatus.Normal) return VsrVerdict.NotNormal;
         var response = new VsrMessage.RecoveryResponse(
-            View, _incarnation, recovery.Nonce, recovery.Incarnation, IsPrimary);
+            View, _incarnation, recovery.Nonce, recovery.Incarnation, IsPrimary)
+        {
+            Lives = KnownLives,
+        };
         // The receiver relies on this answer only because this disk already records that the older
         // incarnation is void.
         Send(from, response, afterPersist: true, outbox);

@@ -132,11 +132,10 @@ public sealed partial class VsrReplica
     {
         var change = new VsrMessage.DoViewChange(
             View, _incarnation, LastNormalView, _log.At(Commit),
-            _log.After(Commit, int.MaxValue, int.MaxValue));
-        // From five replicas on, a lost disk can recover without the new primary, which may hold its old
-        // vote. But in every quorum of voters, one has answered the recovery.
-        if (config.Replicas.Count - 1 > config.Quorum)
-            change = change with { Lives = [.. _peerIncarnations.Select(peer => (peer.Key, peer.Value))] };
+            _log.After(Commit, int.MaxValue, int.MaxValue))
+        {
+            Lives = KnownLives,
+        };
         if (IsOwnView) Vote(config.Self, change, now, outbox);
         else Send(config.PrimaryOf(View), change, afterPersist: true, outbox);
     }
@@ -157,12 +156,6 @@ public sealed partial class VsrReplica
         }
 
         if (Status != VsrStatus.ViewChange) return VsrVerdict.NotNormal;
-        foreach (var (peer, life) in change.Lives)
-        {
-            var isThird = peer < config.Replicas.Count && peer != config.Self && peer != from;
-            if (isThird && life > LifeOf(peer)) BeginPeerLife(peer, life, outbox);
-        }
-
         var isNews = !_votes.ContainsKey(from);
         Vote(from, change, now, outbox);
         return isNews ? VsrVerdict.Accepted : VsrVerdict.Duplicate;

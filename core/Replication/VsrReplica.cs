@@ -214,6 +214,12 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
 
         if (message.Incarnation > known)
             BeginPeerLife(from, message.Incarnation, outbox);
+        foreach (var (peer, life) in message.Lives)
+        {
+            var isThird = peer < config.Replicas.Count && peer != config.Self && peer != from;
+            if (isThird && life > LifeOf(peer)) BeginPeerLife(peer, life, outbox);
+        }
+
         return message switch
         {
             VsrMessage.Prepare prepare => OnPrepare(from, prepare, now, outbox),

@@ -25,7 +25,7 @@ public sealed class BoundedQueues() : Checker("bounded-queues", CheckerViews.Sam
         {
             if (!host.IsRunning) continue;
             var bound = World.Plan.Options.Host.MailboxMax;
-            if (host.MailboxCount > bound && IsAfterRelease()) bound *= BurstTimes;
+            if (host.MailboxCount > bound && IsAfterRelease(host)) bound *= BurstTimes;
             // A paused process cannot read. A real host would slow its peers down meanwhile.
             var isFull = host.MailboxCount > bound && World.Now > host.HamperedUntil;
             Require(!isFull, $"{host.Id} has {host.MailboxCount} inputs waiting; {bound} are allowed");
@@ -36,8 +36,10 @@ public sealed class BoundedQueues() : Checker("bounded-queues", CheckerViews.Sam
 
     /// <summary>Whether held messages have just left all at once. A real host would take them
     /// slowly.</summary>
-    private bool IsAfterRelease() => World.Plan.Faults
-        .Where(fault => fault is PlannedFault.DiskStall or PlannedFault.Clog or PlannedFault.NarrowPath)
+    private bool IsAfterRelease(SimHost host) => World.Plan.Faults
+        .Where(fault => fault is PlannedFault.Clog or PlannedFault.NarrowPath
+            ? ((PlannedFault.OfPaths)fault).To.Contains(host.Id.Name)
+            : fault is PlannedFault.DiskStall stall && World.HostOf(stall.Node).Place.Role == host.Place.Role)
         .Select(one => Instant.Zero + Duration.Shorter(FaultDriver.EndOf(one)!.Value, World.Plan.FaultsEnd))
         .Any(end => end <= World.Now && World.Now <= end + BurstLength);
 

@@ -126,5 +126,10 @@ public sealed class CheckBoard
         foreach (var checker in _all) checker.OnEnd();
     }
 
+    internal void OnDetectedStop()
+    {
+        foreach (var checker in _all) checker.OnDetectedStop();
+    }
+
     private Checker[] Wanting(CheckerViews view) => [.. _all.Where(checker => checker.Views.HasFlag(view))];
 }

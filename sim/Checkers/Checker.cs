@@ -95,6 +95,12 @@ public abstract class Checker(string name, CheckerViews views)
     {
     }
 
+    /// <summary>The run is over because a ledger has stopped. Safety still counts, liveness does
+    /// not.</summary>
+    public virtual void OnDetectedStop()
+    {
+    }
+
     protected void Require(bool holds, [InterpolatedStringHandlerArgument(nameof(holds))] FailureText message)
     {
         if (!holds) throw Broken(message.ToString());

@@ -14,7 +14,7 @@ public sealed class Convergence() : Checker("convergence", CheckerViews.Samples)
     // Comparing states is slow. Once they differ, they stay different, so seldom checks are enough.
     private static readonly Duration CompareEvery = Duration.FromSeconds(1);
 
-    // Large states are compared less often: about this much of them in each simulated second.
+    // Without faults no restart hides a difference, so only this much is compared in a simulated second.
     private const int BytesPerSecond = 32 * 1024;
 
     private readonly SortedMap<(string Home, int Group), SortedMap<long, Seen>> _states = [];
@@ -40,6 +40,8 @@ public sealed class Convergence() : Checker("convergence", CheckerViews.Samples)
         }
     }
 
+    public override void OnDetectedStop() => Compare();
+
     public override void OnEnd()
     {
         Compare();
@@ -57,7 +59,7 @@ public sealed class Convergence() : Checker("convergence", CheckerViews.Samples)
         var hash = default(Fingerprint);
         var state = node.StateOf(replica.Group);
         hash.Add(state.Span);
-        _nextAt += Duration.FromMilliseconds(state.Length * 1000L / BytesPerSecond);
+        if (IsCalm) _nextAt += Duration.FromMilliseconds(state.Length * 1000L / BytesPerSecond);
         if (states.TryAdd(op, new Seen(hash.Value, host.Id))) return;
         Require(states[op].Hash == hash.Value,
             $"{host.Id} and {states[op].By} have applied op {op} of group {replica.Group} "

@@ -39,6 +39,8 @@ public sealed class LinearizableKeys() : Checker("linearizable-keys", CheckerVie
         history.OnAnswer(PayloadFingerprint.Of(submit.Spec, JobFields.Write), response, askedAt, World.Now);
     }
 
+    public override void OnDetectedStop() => OnEnd();
+
     public override void OnEnd()
     {
         foreach (var (key, history) in _keys)

@@ -85,6 +85,8 @@ public sealed class OneAnswer() : Checker("one-answer", CheckerViews.None)
 /// steps.</summary>
 public sealed class NodeInvariants() : Checker("invariants", CheckerViews.None)
 {
+    public override void OnDetectedStop() => OnEnd();
+
     public override void OnEnd()
     {
         foreach (var host in World.Hosts) host.Node?.CheckInvariants();

@@ -62,6 +62,8 @@ public sealed class VsrSpecification()
 
     public override void OnDurable(SimHost host, long lsn) => _nodes[host.Place.Index]?.OnWritten(lsn);
 
+    public override void OnDetectedStop() => OnEnd();
+
     public override void OnEnd()
     {
         if (_refusal is not null) throw _refusal;

@@ -39,6 +39,7 @@ internal static class MergeCommand
             else problems.Add($"{name}: {fault}");
         }
 
+        if (files.Count == 0) return RunCommand.Refuse(string.Join('\n', problems));
         var merged = new MergedResults(files, expected);
         problems.AddRange(merged.Problems());
         MergeText.Print(merged, problems);

@@ -33,8 +33,9 @@ internal static class MutantTables
         var shrunk = verdicts.Select(verdict => verdict.ShrunkTo).OfType<int>().Order().ToList();
         if (shrunk.Count == 0) return;
         Console.WriteLine(
-            $"{shrunk.Count(items => items <= ReadableItemsMax)} of {shrunk.Count} failures shrank to at most "
-            + $"{ReadableItemsMax} faults and operations; median {shrunk[shrunk.Count / 2]}, worst {shrunk[^1]}");
+            $"{shrunk.Count(items => items <= ReadableItemsMax)} of {shrunk.Count} failures shrank "
+            + $"to at most {ReadableItemsMax} faults and operations; "
+            + $"median {shrunk[shrunk.Count / 2]}, worst {shrunk[^1]}");
     }
 
     private static string[] RowOf(MutantVerdict verdict) =>

@@ -57,6 +57,10 @@ internal sealed class ReplayCommand(string? active)
         if (Has(_journal) && (Has(_againstReal) || Has(_againstPlan)))
             result.AddError(
                 "a journal is compared with its own record; remove --against-real, --against-plan");
+        var files = result.Command.Options.OfType<Option<FileInfo?>>().Select(result.GetValue).ToList();
+        foreach (var written in new[] { _trace, _html }.Select(result.GetValue).OfType<FileInfo>())
+            if (files.Count(file => file?.FullName == written.FullName) > 1)
+                result.AddError($"{written}: is named twice; name another file to write");
 
         bool Has(Option option) => result.GetResult(option) is { Implicit: false };
     }
@@ -98,19 +102,17 @@ internal sealed class ReplayCommand(string? active)
 
     private int RunJournal(ParseResult parsed, FileInfo journal, Instant from)
     {
-        using var trace = CreatePrivate(parsed.GetValue(_trace), journal);
-        using var page = CreatePrivate(parsed.GetValue(_html), journal);
+        using var trace = CreatePrivate(parsed.GetValue(_trace));
+        using var page = CreatePrivate(parsed.GetValue(_html));
         return JournalReport.Replay(
             journal, trace is null ? null : new TraceFile(trace), page,
             new RunRecord(from, parsed.GetValue(_steps)));
     }
 
     /// <summary>What is made from a journal contains its secrets.</summary>
-    private static StreamWriter? CreatePrivate(FileInfo? file, FileInfo journal)
+    private static StreamWriter? CreatePrivate(FileInfo? file)
     {
         if (file is null) return null;
-        if (file.FullName == journal.FullName)
-            throw new IOException($"{file}: is the journal; name another file to write");
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows())
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -33,7 +33,8 @@ public sealed class SimFile(byte[] bytes)
 
         if (_hasSticky) Redirty(at, end);
         var old = Bytes.AsSpan(at, bytes.Length);
-        _unsynced.Add(new Undo(at, old.SequenceEqual(EmptyPage) ? EmptyPage : old.ToArray(), IsSticky: false));
+        var kept = old.SequenceEqual(EmptyPage) ? EmptyPage : old.ToArray();
+        _unsynced.Add(new Undo(at, kept, IsSticky: false));
         bytes.CopyTo(Bytes.AsSpan(at));
     }
 

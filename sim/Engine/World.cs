@@ -89,7 +89,11 @@ public sealed class World : INetworkEnds
     {
         var limit = Instant.Zero + Plan.FaultsEnd + Plan.SettleWithin;
         Settle(Instant.Sooner(limit, Instant.Zero + Plan.FaultsEnd + DetectedStop.JudgedAfter));
-        if (_detectedStop?.ExcusesLiveness() != true)
+        if (_detectedStop?.ExcusesLiveness() == true)
+        {
+            Checks.OnDetectedStop();
+        }
+        else
         {
             Settle(limit);
             Checks.OnEnd();

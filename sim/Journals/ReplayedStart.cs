@@ -12,6 +12,8 @@ namespace Hyperscale.Det.Sim.Journals;
 public sealed class ReplayedStart(
     JournalEntry.Opened opened, INode node, Instant begin, long stepsBefore, Action<SeenStep> watch)
 {
+    private static readonly TimeSpan HangsAfter = TimeSpan.FromSeconds(30);
+
     private readonly List<Finding> _findings = [];
     private readonly Outbox<NodeEffect> _outbox = new();
     private INode? _node = node;
@@ -70,7 +72,12 @@ public sealed class ReplayedStart(
         if (_given is not null)
         {
             Ending = $"the record stops inside a step, on {Name(_given.Input)}";
-            Step(null);
+            // The step may be the one that hung the node.
+            if (!Task.Run(() => Step(null)).Wait(HangsAfter))
+            {
+                Find($"step {LastStep}: the node has not ended this step after {HangsAfter.Seconds} s", null);
+                _node = null;
+            }
         }
 
         if (Steps > 0 && _node is not null && ErrorOf(_node.CheckInvariants) is { } error)

@@ -49,7 +49,8 @@ public sealed record MutantHunt(string Profile, ulong From, long Seeds, string? 
         var mutated = shared.SwitchTo(number);
         if (number == 0)
         {
-            if (MutantCompiler.Compile(mutant, out var fault) is not { } own) return verdict with { Fault = fault };
+            if (MutantCompiler.Compile(mutant, out var fault) is not { } own)
+                return verdict with { Fault = fault };
             mutated = new MutatedSimulator(own, Tests);
         }
 

@@ -40,11 +40,13 @@ internal static class MutantSwitches
         var source = file.GetText().ToString();
         if (mutant.Apply(source, out _) is not { } changed) return null;
         var member = file.GetRoot().FindToken(source.AsSpan().CommonPrefixLength(changed)).Parent!
-            .AncestorsAndSelf().FirstOrDefault(one => one is MemberDeclarationSyntax or AccessorDeclarationSyntax);
+            .AncestorsAndSelf()
+            .FirstOrDefault(one => one is MemberDeclarationSyntax or AccessorDeclarationSyntax);
         var body = member?.ChildNodes().OfType<ArrowExpressionClauseSyntax>().FirstOrDefault()?.Expression
             ?? (SyntaxNode?)member?.ChildNodes().OfType<BlockSyntax>().FirstOrDefault();
         if (body is null) return null;
-        var (before, after) = (source[..body.GetFirstToken().GetPreviousToken().Span.End], source[body.Span.End..]);
+        var before = source[..body.GetFirstToken().GetPreviousToken().Span.End];
+        var after = source[body.Span.End..];
         if (!changed.StartsWith(before, StringComparison.Ordinal)) return null;
         if (!changed.AsSpan(before.Length).EndsWith(after, StringComparison.Ordinal)) return null;
         var text = changed[before.Length..^after.Length];

@@ -70,6 +70,8 @@ public sealed class MutatedSimulator
 
         protected override Assembly? Load(AssemblyName assemblyName) =>
             Assemblies.FirstOrDefault(loaded => loaded.GetName().Name == assemblyName.Name)
-            ?? (_resolver?.ResolveAssemblyToPath(assemblyName) is { } path ? LoadFromAssemblyPath(path) : null);
+            ?? (_resolver?.ResolveAssemblyToPath(assemblyName) is { } path
+                ? LoadFromAssemblyPath(path)
+                : null);
     }
 }

@@ -44,6 +44,11 @@ public static class PlanFile
             fault = $"{e.Path}: {e.Message}";
             return null;
         }
+        catch (NotSupportedException e)
+        {
+            fault = $"each fault and operation needs its kind as the first field: {e.Message}";
+            return null;
+        }
     }
 
     private sealed class DurationConverter : JsonConverter<Duration>

@@ -36,6 +36,7 @@ public sealed class PlanShrinker(Func<Plan, RunResult> run, TimeSpan within)
         }
         while (SizeOf(Smallest) < before);
 
+        ShortenDelays();
         return _smallest;
     }
 
@@ -72,10 +73,22 @@ public sealed class PlanShrinker(Func<Plan, RunResult> run, TimeSpan within)
         for (var i = 0; i < Smallest.Operations.Count; i++)
         {
             while (Smallest.Operations[i] is PlannedOperation.Submit submit
-                && PlanParts.SimplerThan(submit).Any(simpler => StillFails(Replaced(Smallest, i, simpler))))
+                && PlanParts.SimplerThan(submit).Any(simpler =>
+                    StillFails(Smallest with { Operations = Replaced(Smallest.Operations, i, simpler) })))
             {
                 // A simpler job may have a part less again.
             }
+        }
+    }
+
+    private void ShortenDelays()
+    {
+        var plan = Smallest;
+        ListReduction.Reduce(plan.Overrides, kept => StillFails(plan with { Overrides = kept }));
+        for (var i = 0; i < plan.Faults.Count; i++)
+        {
+            while (FaultLengths.Halved(Smallest.Faults[i]) is var shorter && shorter != Smallest.Faults[i])
+                if (!StillFails(Smallest with { Faults = Replaced(Smallest.Faults, i, shorter) })) break;
         }
     }
 
@@ -90,10 +103,8 @@ public sealed class PlanShrinker(Func<Plan, RunResult> run, TimeSpan within)
         return true;
     }
 
-    private static Plan Replaced(Plan plan, int index, PlannedOperation operation) => plan with
-    {
-        Operations = [.. plan.Operations.Take(index), operation, .. plan.Operations.Skip(index + 1)],
-    };
+    private static List<T> Replaced<T>(IReadOnlyList<T> list, int index, T item) =>
+        new(list) { [index] = item };
 
     private static int SizeOf(Plan plan) => PlanParts.CountOf(plan) + WorldNames.Of(plan.Topology).Count();
 }

@@ -13,9 +13,11 @@ internal sealed class MessageTransfer(Assembly from, Assembly to)
 
     private readonly MethodInfo _clear = Method(from.Like(typeof(FieldWriter)), nameof(FieldWriter.Clear));
 
-    private readonly MethodInfo _written = Method(from.Like(typeof(FieldWriter)), nameof(FieldWriter.ToArray));
+    private readonly MethodInfo _written =
+        Method(from.Like(typeof(FieldWriter)), nameof(FieldWriter.ToArray));
 
-    private readonly MethodInfo _encode = Method(from.Like(typeof(MessageCodec)), nameof(MessageCodec.Encode));
+    private readonly MethodInfo _encode =
+        Method(from.Like(typeof(MessageCodec)), nameof(MessageCodec.Encode));
 
     private readonly Func<byte[], object> _decode = typeof(MessageTransfer)
         .GetMethod(nameof(DecoderOf), BindingFlags.NonPublic | BindingFlags.Static)!

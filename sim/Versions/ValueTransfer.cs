@@ -28,7 +28,8 @@ internal sealed class ValueTransfer(Assembly from, Assembly to)
         if (!_shapes.TryGetValue(type, out var shape))
             _shapes.Add(type, shape = new Shape(type, type.Assembly == from ? to.Like(type) : target));
         var copy = RuntimeHelpers.GetUninitializedObject(shape.Type);
-        foreach (var (own, other) in shape.Fields) other.SetValue(copy, Take(own.GetValue(value), other.FieldType));
+        foreach (var (own, other) in shape.Fields)
+            other.SetValue(copy, Take(own.GetValue(value), other.FieldType));
         foreach (var (missing, empty) in shape.Missing) missing.SetValue(copy, empty);
         return copy;
     }

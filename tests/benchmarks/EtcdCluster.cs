@@ -14,8 +14,8 @@ internal sealed class EtcdCluster : IDisposable
         Clients = [.. clientPorts.Select(port => new IPEndPoint(IPAddress.Loopback, port))];
 
     /// <summary>Where the program is; null when it is not installed.</summary>
-    public static string? Program => Array.Find(
-        ["/usr/bin/etcd", "/usr/local/bin/etcd", "/usr/sbin/etcd"], File.Exists);
+    public static string? Program => $"{Environment.GetEnvironmentVariable("PATH")}".Split(Path.PathSeparator)
+        .Select(folder => Path.Combine(folder, "etcd")).FirstOrDefault(File.Exists);
 
     public IReadOnlyList<IPEndPoint> Clients { get; }
 

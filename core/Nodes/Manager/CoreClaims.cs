@@ -62,7 +62,7 @@ internal sealed class CoreClaims(DispatchContext context, WorkerPool workers)
     public IEnumerable<int> FreeByWorker(SlotRecord? oldest)
     {
         var lent = LentCores(oldest).ToLookup(held => held.Worker, held => held.Cores);
-        return workers.Views.Where(worker => !workers.Held.Contains(worker.Id))
+        return workers.Views.Where(worker => !workers.IsHeld(worker.Id))
             .Select(worker => worker.FreeCores + lent[worker.Id].Sum());
     }
 

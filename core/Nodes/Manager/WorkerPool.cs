@@ -59,6 +59,8 @@ internal sealed class WorkerPool
     /// <summary>The workers that are reserved for the workflow that has waited longest.</summary>
     public IReadOnlyCollection<NodeId> Held => _held;
 
+    public bool IsHeld(NodeId worker) => _held.Contains(worker);
+
     /// <summary>Free cores that nobody else gets, as their workers are set aside.</summary>
     public int CoresSetAside => _held.Sum(worker => _members[worker].Free);
 

@@ -144,7 +144,7 @@ internal sealed class WorkerWatch(
         if (!workers.Judge(worker, standing)) return;
         if (!workers.TakesWork(worker)) claims.LetGoOn(worker);
         // The workflow needs another worker, because this one takes no work.
-        if (workers.Held.Contains(worker) && !workers.TakesWork(worker)) claims.Release();
+        if (workers.IsHeld(worker) && !workers.TakesWork(worker)) claims.Release();
         placement.SetDue();
     }
 

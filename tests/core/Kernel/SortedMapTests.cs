@@ -53,7 +53,8 @@ public sealed class SortedMapTests
     private static void Change(
         SortedMap<int, int> map, SortedDictionary<int, int> model, int kind, int key, int value)
     {
-        Assert.True((model.TryGetValue(key, out var known), known) == (map.TryGetValue(key, out var got), got));
+        Assert.True(model.TryGetValue(key, out var known) == map.TryGetValue(key, out var got));
+        Assert.True(known == got);
         if (kind < 5) map[key] = model[key] = value;
         else if (kind < 10) Assert.True(model.TryAdd(key, value) == map.TryAdd(key, value));
         else if (kind < 20) Assert.True((model.Remove(key), known) == (map.Remove(key, out var old), old));

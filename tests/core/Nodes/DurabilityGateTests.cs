@@ -27,6 +27,18 @@ public sealed class DurabilityGateTests
     }
 
     [Fact]
+    public void A_hanging_disk_loses_messages_above_the_limit_but_no_reply()
+    {
+        _gate.Offer(Append);
+        for (var i = 0; i <= DurabilityGate.HeldMax; i++) Assert.False(_gate.Offer(Send(i, Barrier.Durable)));
+        Assert.Equal(DurabilityGate.HeldMax, _gate.HeldCount);
+
+        _gate.Offer(new NodeEffect.Reply(1, new ClientResponse.OutcomeUnknown(""), Barrier.Durable));
+
+        Assert.Equal(DurabilityGate.HeldMax + 1, _gate.HeldCount);
+    }
+
+    [Fact]
     public void What_waits_holds_up_nothing_that_need_not_wait()
     {
         _gate.Offer(Append);

@@ -5,8 +5,10 @@ namespace Hyperscale.Det.Tests.Core.Replication;
 
 public sealed class VsrLostVoteTests
 {
-    [Fact]
-    public void The_vote_of_a_lost_disk_does_not_elect_a_log_without_a_committed_entry()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_vote_of_a_lost_disk_does_not_elect_a_log_without_a_committed_entry(bool losesTwo)
     {
         var cluster = new VsrCluster(5, seed: 1);
         Assert.True(cluster.Heal());
@@ -16,19 +18,13 @@ public sealed class VsrLostVoteTests
         foreach (var one in new[] { next, lost, late }) cluster.Suspect(one, old, true);
         cluster.Deliver<VsrMessage.ExitView>(next, lost);
         cluster.Deliver<VsrMessage.ExitView>(late, lost);
-        cluster.Deliver<VsrMessage.DoViewChange>(lost, next);
+        cluster.Sync(lost, int.MaxValue);
+        if (!losesTwo) cluster.Deliver<VsrMessage.DoViewChange>(lost, next);
 
         // The voter returns to the old view. The next primary does not hear of its new life.
-        cluster.LoseDisk(lost);
-        foreach (var one in new[] { old, late, loyal })
-        {
-            cluster.Deliver<VsrMessage.Recovery>(lost, one);
-            cluster.Deliver<VsrMessage.RecoveryResponse>(one, lost);
-        }
-
-        cluster.Deliver<VsrMessage.GetState>(lost, old);
-        cluster.Deliver<VsrMessage.NewState>(old, lost);
-        cluster.Deliver<VsrMessage.PrepareOk>(lost, old);
+        LoseAndRecover(cluster, lost, [old, late, loyal]);
+        // The other voter forgets that life with its own disk.
+        if (losesTwo) LoseAndRecover(cluster, late, [old, next, loyal]);
         var before = cluster.Committed;
         cluster.Propose(old, 7);
         foreach (var one in new[] { lost, loyal })
@@ -39,7 +35,8 @@ public sealed class VsrLostVoteTests
 
         Assert.Equal(before + 1, cluster.Committed);
         var committed = cluster.Nodes[old].Applied;
-        cluster.Suspect(loyal, old, true);
+        if (losesTwo) cluster.Deliver<VsrMessage.DoViewChange>(lost, next);
+        foreach (var one in new[] { late, loyal }) cluster.Suspect(one, old, true);
         cluster.Deliver<VsrMessage.ExitView>(next, late);
         cluster.Deliver<VsrMessage.ExitView>(loyal, late);
         cluster.Deliver<VsrMessage.DoViewChange>(late, next);
@@ -60,5 +57,20 @@ public sealed class VsrLostVoteTests
         var read = Assert.IsType<VsrMessage.DoViewChange>(VsrFields.ReadMessage(ref reader));
 
         Assert.Equal(vote.Lives, read.Lives);
+    }
+
+    /// <param name="helpers">The replicas that answer; the primary first.</param>
+    private static void LoseAndRecover(VsrCluster cluster, int lost, int[] helpers)
+    {
+        cluster.LoseDisk(lost);
+        foreach (var one in helpers)
+        {
+            cluster.Deliver<VsrMessage.Recovery>(lost, one);
+            cluster.Deliver<VsrMessage.RecoveryResponse>(one, lost);
+        }
+
+        cluster.Deliver<VsrMessage.GetState>(lost, helpers[0]);
+        cluster.Deliver<VsrMessage.NewState>(helpers[0], lost);
+        cluster.Deliver<VsrMessage.PrepareOk>(lost, helpers[0]);
     }
 }

@@ -63,7 +63,8 @@ public sealed class MutantTests
             byTest with { Name = "untested", Test = "Kernel.InstantTests.Time_goes_backwards" },
         ];
 
-        var verdicts = new MutantHunt("smoke", From: 1, Seeds: 200, CoreTests).Run(mutants, jobs: 1, _ => { });
+        var verdicts = new MutantHunt("smoke", From: 1, Seeds: 200, CoreTests)
+            .Run(mutants, jobs: 1, _ => { });
 
         Assert.Equal([true, true, false, false], verdicts.Select(verdict => verdict.IsAsExpected));
         Assert.Null(verdicts[2].Fault);

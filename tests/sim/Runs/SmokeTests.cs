@@ -52,6 +52,16 @@ public sealed class SmokeTests
     }
 
     [Fact]
+    public void A_fault_without_its_kind_is_refused_with_its_place()
+    {
+        var text = PlanFile.Write(PlanGenerator.Generate(3, Profile.Smoke) with { Faults = [] })
+            .Replace("\"faults\": []", "\"faults\": [{ \"at\": \"5s\" }]", StringComparison.Ordinal);
+
+        Assert.Null(PlanFile.Read(text, out var fault));
+        Assert.Contains("faults[0]", fault, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_trace_changes_nothing_and_tells_what_happened()
     {
         var plan = PlanGenerator.Generate(3, Profile.Smoke);
@@ -80,6 +90,7 @@ public sealed class SmokeTests
     [InlineData(2, "replay --seed 1 --profile loud", "there is no profile 'loud'")]
     [InlineData(2, "replay --seed 1 --mutant none", "there is no mutant 'none'")]
     [InlineData(2, "replay --plan /nowhere/plan.json", "cannot be read")]
+    [InlineData(2, "replay --plan plan.json --html ./plan.json", "is named twice")]
     [InlineData(2, "run --seeds 0", "--seeds is at least 1")]
     [InlineData(2, "mutants --only none", "there is no mutant 'none'")]
     public async Task A_command_line_that_makes_no_sense_is_refused_with_a_reason(

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Runs;
@@ -40,10 +41,21 @@ public sealed class PlanShrinkerTests
     }
 
     [Fact]
+    public void A_pause_is_halved_for_as_long_as_the_rule_stays_broken()
+    {
+        var pause = new PlannedFault.Pause(Duration.Zero, "gate-1", Duration.FromSeconds(32));
+        var shrunk = new PlanShrinker(
+            plan => Judged(plan, plan.Faults is [PlannedFault.Pause { Length.Nanoseconds: > 3_000_000_000 }]),
+            TimeSpan.FromMinutes(1)).Shrink(Large with { Faults = [pause] })!;
+
+        Assert.Equal([pause with { Length = Duration.FromSeconds(4) }], shrunk.Plan.Faults);
+    }
+
+    [Fact]
     public void Another_broken_rule_is_no_smaller_version_of_the_failure()
     {
         var shrunk = new PlanShrinker(
-            plan => Judged(plan, true, plan.Faults.Count == Large.Faults.Count ? "first" : "other"),
+            plan => Judged(plan, true, plan.Faults.SequenceEqual(Large.Faults) ? "first" : "other"),
             TimeSpan.FromMinutes(1)).Shrink(Large)!;
 
         Assert.Equal(Large.Faults, shrunk.Plan.Faults);
