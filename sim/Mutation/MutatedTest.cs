@@ -26,7 +26,8 @@ internal static class MutatedTest
         try
         {
             test = Activator.CreateInstance(type);
-            method.Invoke(test, arguments);
+            // Unlike MethodInfo.Invoke, this fills a params array.
+            type.InvokeMember(method.Name, BindingFlags.InvokeMethod, null, test, arguments, null);
             return null;
         }
         catch (TargetInvocationException failed)
@@ -44,16 +45,15 @@ internal static class MutatedTest
     {
         if (method.ReturnType != typeof(void))
             throw new ArgumentException($"{method.Name} is not a test that runs to its end at once");
-        var parameters = method.GetParameters();
-        if (parameters.Length == 0) return [[]];
+        if (method.GetParameters().Length == 0) return [[]];
         return
         [
             .. from attribute in method.GetCustomAttributesData()
                where attribute.AttributeType.Name == "InlineDataAttribute"
                let given = (ReadOnlyCollection<CustomAttributeTypedArgument>)
                    attribute.ConstructorArguments[0].Value!
-               select given.Select((one, i) => parameters[i].ParameterType.IsEnum
-                   ? Enum.ToObject(parameters[i].ParameterType, one.Value!)
+               select given.Select(one => one.ArgumentType.IsEnum
+                   ? Enum.ToObject(one.ArgumentType, one.Value!)
                    : one.Value).ToArray(),
         ];
     }

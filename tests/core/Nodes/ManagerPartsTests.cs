@@ -128,13 +128,9 @@ public sealed class ManagerPartsTests
     [Fact]
     public void The_expected_wait_counts_workers_and_not_only_cores()
     {
+        _bench.Join(Worker2, cores: 1);
+        _bench.Run(Job(), job: 1);
         _bench.Join(Worker1, cores: 8);
-        _bench.Join(Worker2);
-        _bench.Run(Job(cores: 8), job: 1);
-        _bench.Finish(Worker1, Attempt(1));
-        _bench.Run(Job(), job: 2);
-        _bench.Run(Job(cores: 7), job: 3);
-        _bench.Run(Job(), job: 4);
 
         _bench.Reserve(Spread(2, Workflow()), job: 5);
 

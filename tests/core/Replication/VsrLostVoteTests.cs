@@ -47,6 +47,19 @@ public sealed class VsrLostVoteTests
     }
 
     [Fact]
+    public void The_primary_alone_does_not_restore_a_lost_disk()
+    {
+        var cluster = new VsrCluster(3, seed: 1);
+        Assert.True(cluster.Heal());
+        var view = (int)cluster.Nodes[0].Replica!.View;
+        var (primary, lost) = (view % 3, (view + 1) % 3);
+
+        LoseAndRecover(cluster, lost, [primary]);
+
+        Assert.Equal(VsrStatus.LostDisk, cluster.Nodes[lost].Replica!.Status);
+    }
+
+    [Fact]
     public void A_vote_carries_the_known_lives_over_the_wire()
     {
         var vote = new VsrMessage.DoViewChange(2, 0, 1, LogPosition.Start, []) { Lives = [(0, 7), (4, 9)] };
