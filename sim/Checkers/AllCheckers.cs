@@ -52,9 +52,9 @@ public static class AllCheckers
         new GoodputReturns(),
         new Convergence(),
         new LinearizableKeys(),
-        new Situations(),
-        new ReplicaSituations(),
-        new ReliabilitySituations(),
-        new RoutingSituations(),
+        .. OfCoverage(),
     ];
+
+    private static Checker[] OfCoverage() =>
+        [new Situations(), new ReplicaSituations(), new ReliabilitySituations(), new RoutingSituations()];
 }

@@ -5,6 +5,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Processes;
 using Hyperscale.Det.Slo;
 
@@ -63,8 +64,14 @@ public sealed class LatenciesOnce() : Checker("latencies-once", CheckerViews.Ste
         if (message is not Message.AttemptFinished finished) return;
         // If the manager gives an attempt up at the same time, its latencies count but its end does not.
         var ended = JudgedOf(manager, finished.Attempt);
-        if (verdict == NodeVerdict.Accepted) ended?.Add(finished.Attempt);
+        if (verdict == NodeVerdict.Accepted && ended is not null && HasAllBuckets(finished.Attempt))
+            ended.Add(finished.Attempt);
     }
+
+    /// <summary>Whether the end of an attempt comes so soon that it has all its buckets.</summary>
+    private bool HasAllBuckets(AttemptKey attempt) => World.Processes.Of(attempt).All(process =>
+        World.Now - process.StartedAt < World.Plan.Options.Manager.Slo.WindowDuration * 2 * 9 / 10
+        && World.Plan.Faults.OfType<PlannedFault.ClockStep>().All(step => step.Node != process.Host.Id.Name));
 
     /// <summary>Ended attempts of the job; null if it has no targets.</summary>
     private SortedKeys<AttemptKey>? JudgedOf(ManagerNode manager, AttemptKey attempt)
@@ -83,10 +90,9 @@ public sealed class LatenciesOnce() : Checker("latencies-once", CheckerViews.Ste
     {
         var slo = World.Plan.Options.Manager.Slo;
         // Clocks of workers and managers may differ.
-        var buckets = slo.WindowDuration * 2 * 9 / 10;
         var window = (slo.EvaluationWindow - slo.WindowDuration) * 9 / 10;
         return processes.All(process =>
             process.Told is not null && ended.Contains(process.Attempt)
-            && process.EndedAt - process.StartedAt < buckets && World.Now - process.StartedAt < window);
+            && World.Now - process.StartedAt < window);
     }
 }

@@ -26,6 +26,8 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
         if (request is not ClientRequest.SubmitJob { Key: { } key } || _histories.ContainsKey(key)) return;
         var group = World.Topology.GroupOfKey(key);
         var history = new KeyHistory(key);
+        // Another build does not show when the key's job ends, so it may be at once.
+        if (World.Plan.Build is not null) history.EndedAt = World.Now;
         _histories.Add(key, history);
         if (!_ofGroup.TryGetValue(group, out var all)) _ofGroup.Add(group, all = []);
         all.Add(history);

@@ -186,10 +186,10 @@ public sealed partial class SimHost : ISimLogOwner
             Stepping?.Invoke(input);
             verdict = _node!.Step(input, LocalNow, _outbox);
         }
-        catch (UnreadableMessageException) when (IsOfClient(input, out var client))
+        catch (UnreadableMessageException) when (input is NodeInput.Received received && HasNewerClients)
         {
-            // A client may be newer than its gate, which then closes the connection.
-            _world.Network.Reset(Place.Index, client);
+            // A job uses what this build does not know. A real node closes the connection, too.
+            _world.Network.Reset(Place.Index, _world.HostOf(received.From.Name).Place.Index);
             return;
         }
 
@@ -209,12 +209,7 @@ public sealed partial class SimHost : ISimLogOwner
             CrashIfArmedFor(_armed.Point, Decision.Fits(_armed.Point, _node, input, verdict, _outbox));
     }
 
-    private bool IsOfClient(NodeInput input, out int client)
-    {
-        client = 0;
-        return input is NodeInput.Received { From: var from } && _world.TryPlace(from, out client)
-            && _world.Places[client].Role == NodeRole.Client;
-    }
+    private bool HasNewerClients => _world.Plan.ClientBuild != _world.Plan.Build;
 
     private void CarryOut(NodeEffect effect)
     {

@@ -145,6 +145,19 @@ public sealed class ManagerAttemptTests
     }
 
     [Fact]
+    public void An_outcome_without_an_answer_goes_to_every_gate_of_its_group()
+    {
+        _bench.Join(Worker1);
+        _bench.Run(Job());
+        _bench.Finish(Worker1, Attempt());
+        Assert.Empty(_bench.SentTo<Message.SlotFinished>(OtherGate));
+
+        _bench.Pass(Seconds(1), Worker1);
+
+        Assert.Single(_bench.SentTo<Message.SlotFinished>(OtherGate));
+    }
+
+    [Fact]
     public void An_outcome_is_on_disk_before_the_worker_may_forget_it()
     {
         _bench.Join(Worker1);

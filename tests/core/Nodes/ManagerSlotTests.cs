@@ -243,19 +243,6 @@ public sealed class ManagerSlotTests
     }
 
     [Fact]
-    public void An_outcome_without_an_answer_goes_to_every_gate_of_its_group()
-    {
-        _bench.Join(Worker1);
-        _bench.Run(Job());
-        _bench.Finish(Worker1, Attempt());
-        Assert.Empty(_bench.SentTo<Message.SlotFinished>(OtherGate));
-
-        _bench.Pass(Seconds(1), Worker1);
-
-        Assert.Single(_bench.SentTo<Message.SlotFinished>(OtherGate));
-    }
-
-    [Fact]
     public void The_outcome_goes_to_the_gate_until_the_job_ledger_has_it()
     {
         _bench.Join(Worker1);

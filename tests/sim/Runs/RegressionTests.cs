@@ -24,6 +24,12 @@ public sealed class RegressionTests
     public void A_guard_whose_samples_come_late_and_early_kills_after_its_grace_and_not_before() =>
         BreaksNone(282, Profile.Smoke, "samples at another rate of the clock");
 
+    [Theory]
+    [InlineData(804, "a step of a worker's clock ages its latencies")]
+    [InlineData(824, "a paused worker tells the end of an attempt late")]
+    public void Latencies_that_are_too_old_to_be_told_break_no_rule(int seed, string what) =>
+        BreaksNone(seed, Profile.Harsh, what);
+
     private static void BreaksNone(int seed, Profile profile, string what)
     {
         var result = PlanRunner.Run(PlanGenerator.Generate((ulong)seed, profile));
