@@ -60,6 +60,19 @@ public sealed class ManagerPlacementTests
     }
 
     [Fact]
+    public void A_small_workflow_passes_several_large_ones()
+    {
+        _bench.Join(Worker1, cores: 4);
+        _bench.Run(Job(cores: 2), job: 1);
+        for (var job = 2; job <= 4; job++) _bench.Run(Job(cores: 4), job);
+        _bench.Run(Job(), job: 5);
+
+        _bench.Join(Worker2, cores: 1);
+
+        Assert.Equal([Attempt(5)], Started(Worker2));
+    }
+
+    [Fact]
     public void A_large_workflow_is_not_passed_on_the_worker_that_is_held_for_it()
     {
         _bench.Join(Worker1, cores: 4);

@@ -72,6 +72,18 @@ public sealed class VsrViewTests
     }
 
     [Fact]
+    public void A_backup_that_alone_suspects_its_primary_stays_in_the_view()
+    {
+        Assert.True(_cluster.Heal());
+        var view = (int)Replica(0).View;
+        var backup = (view + 1) % 3;
+
+        _cluster.Suspect(backup, view % 3, true);
+
+        Assert.Equal((VsrStatus.Normal, view), (Replica(backup).Status, Replica(backup).View));
+    }
+
+    [Fact]
     public void One_wish_alone_ends_no_view_that_has_a_quorum_of_others()
     {
         BeginViewOfOne();
