@@ -23,9 +23,13 @@ public sealed class ManagerCircuit
     public static readonly Duration Window = Duration.FromSeconds(30);
     public static readonly Duration OpenFor = Duration.FromSeconds(10);
 
+    /// <summary>A manager that has answered within this time has a queue, not a fault.</summary>
+    public static readonly Duration BusyFor = Duration.FromSeconds(2);
+
     // The last errors while the circuit is closed, oldest first.
     private readonly Queue<Instant> _errors = new(ErrorsMax);
     private Instant? _openedAt;
+    private Instant _busyUntil = Instant.Zero;
 
     /// <summary>When it last opened; null while it is closed.</summary>
     public Instant? OpenedAt => _openedAt;
@@ -36,8 +40,9 @@ public sealed class ManagerCircuit
         : CircuitState.HalfOpen;
 
     /// <summary>The manager answered a request, with whatever answer.</summary>
-    public void OnAnswer()
+    public void OnAnswer(Instant now)
     {
+        _busyUntil = now + BusyFor;
         _errors.Clear();
         _openedAt = null;
     }
@@ -45,6 +50,7 @@ public sealed class ManagerCircuit
     /// <summary>A request failed or timed out.</summary>
     public void OnError(Instant now)
     {
+        if (now < _busyUntil) return;
         if (StateAt(now) == CircuitState.HalfOpen) Open(now);
         if (_openedAt is not null) return;
         _errors.Enqueue(now);
@@ -61,6 +67,7 @@ public sealed class ManagerCircuit
     public void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(_openedAt ?? Instant.Never);
+        fingerprint.Add(_busyUntil);
         foreach (var at in _errors) fingerprint.Add(at);
     }
 

@@ -139,7 +139,7 @@ public sealed partial class DatacenterRouting
     public void OnAnswered(NodeId manager, Instant now)
     {
         if (!_circuits.TryGetValue(manager, out var circuit)) return;
-        circuit.OnAnswer();
+        circuit.OnAnswer(now);
         _board.OnAlive(manager, now);
     }
 

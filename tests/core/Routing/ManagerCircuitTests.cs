@@ -32,10 +32,21 @@ public sealed class ManagerCircuitTests
     public void An_answer_between_errors_begins_anew()
     {
         Fail(0, 1);
-        _circuit.OnAnswer();
-        Fail(2, 3);
+        _circuit.OnAnswer(At(1));
+        Fail(3, 4);
 
-        Assert.Equal(CircuitState.Closed, _circuit.StateAt(At(3)));
+        Assert.Equal(CircuitState.Closed, _circuit.StateAt(At(4)));
+    }
+
+    [Fact]
+    public void Late_requests_do_not_open_it_while_the_manager_answers_others()
+    {
+        _circuit.OnAnswer(At(0));
+        Fail(0.5, 0.5, 1.9);
+        Assert.Equal(CircuitState.Closed, _circuit.StateAt(At(1.9)));
+
+        Fail(2, 2, 2);
+        Assert.Equal(CircuitState.Open, _circuit.StateAt(At(2)));
     }
 
     [Fact]
@@ -47,7 +58,7 @@ public sealed class ManagerCircuitTests
         Fail(14);
         Assert.Equal(CircuitState.Open, _circuit.StateAt(At(23.9)));
         Assert.Equal(CircuitState.HalfOpen, _circuit.StateAt(At(24)));
-        _circuit.OnAnswer();
+        _circuit.OnAnswer(At(24));
         Assert.Equal(CircuitState.Closed, _circuit.StateAt(At(25)));
     }
 
@@ -62,7 +73,7 @@ public sealed class ManagerCircuitTests
                 now += Duration.FromSeconds(later);
                 if (what == 0)
                 {
-                    circuit.OnAnswer();
+                    circuit.OnAnswer(now);
                     errors = 0;
                 }
                 else
