@@ -48,30 +48,44 @@ public sealed partial class KeyIndex
     }
 
     /// <summary>Writes the whole index.</summary>
-    public static void Write(FieldWriter writer, KeyIndex index)
+    public static void Write(FieldWriter writer, KeyIndex index) => index.Freeze()(writer);
+
+    /// <summary>Keeps the index as it is now, to be written later.</summary>
+    public Action<FieldWriter> Freeze()
     {
-        writer.Number(1, index.EvictedEarly);
-        writer.Number(2, index.ForgottenEarly);
-        foreach (var entry in index.Entries) writer.Nested(3, entry, KeyFields.Write);
-        foreach (var lane in (ReadOnlySpan<int>)[Committed, Rejected])
+        var (evicted, forgotten) = (EvictedEarly, ForgottenEarly);
+        IdempotencyEntry[][] lanes =
+            [_entries.CopyValuesIn(Live), _entries.CopyValuesIn(Committed), _entries.CopyValuesIn(Rejected)];
+        var (committed, rejected) = (_tombstones.In(Committed).ToArray(), _tombstones.In(Rejected).ToArray());
+        var watermarks = _watermarks.In(0).ToArray();
+        return writer =>
         {
-            foreach (var (key, tombstone) in index._tombstones.In(lane))
+            writer.Number(1, evicted);
+            writer.Number(2, forgotten);
+            foreach (var entry in lanes.SelectMany(lane => lane)) writer.Nested(3, entry, KeyFields.Write);
+            WriteTombstones(writer, committed, areRejected: false);
+            WriteTombstones(writer, rejected, areRejected: true);
+            foreach (var (series, sequence) in watermarks)
             {
-                var mark = writer.Begin(4);
-                writer.Text(1, key.Text);
-                writer.Flag(2, lane == Rejected);
-                writer.Number(3, tombstone.ForgetAt.UnixMilliseconds);
-                if (tombstone.Job is { } job) writer.Nested(4, job, KeyFields.Write);
+                var mark = writer.Begin(5);
+                writer.Text(1, series.ClientId);
+                writer.Bits(2, series.Nonce);
+                writer.Number(3, sequence);
                 writer.End(mark);
             }
-        }
+        };
+    }
 
-        foreach (var (series, sequence) in index._watermarks.In(0))
+    private static void WriteTombstones(
+        FieldWriter writer, (IdempotencyKey, Tombstone)[] tombstones, bool areRejected)
+    {
+        foreach (var (key, tombstone) in tombstones)
         {
-            var mark = writer.Begin(5);
-            writer.Text(1, series.ClientId);
-            writer.Bits(2, series.Nonce);
-            writer.Number(3, sequence);
+            var mark = writer.Begin(4);
+            writer.Text(1, key.Text);
+            writer.Flag(2, areRejected);
+            writer.Number(3, tombstone.ForgetAt.UnixMilliseconds);
+            if (tombstone.Job is { } job) writer.Nested(4, job, KeyFields.Write);
             writer.End(mark);
         }
     }

@@ -11,17 +11,26 @@ public sealed partial class JobLedger
     private const int StateMax = int.MaxValue;
 
     /// <summary>The encoded state of a group; empty before its first entry.</summary>
-    public byte[] Encode(int group)
+    public byte[] Encode(int group) => Freeze(group)().ToArray();
+
+    /// <summary>Keeps a group as it is now, to be encoded later. That is quick: jobs and keys never change,
+    /// so only references are copied.</summary>
+    public Func<ReadOnlyMemory<byte>> Freeze(int group)
     {
-        if (!_groups.TryGetValue(group, out var state)) return [];
-        var writer = new FieldWriter();
-        writer.Number(1, group);
-        writer.Number(2, state.AppliedOp);
-        writer.Number(3, state.LateOutcomes);
-        foreach (var ended in state.Ended) writer.Number(4, ended.Op);
-        foreach (var job in state.Jobs.Values) writer.Nested(5, job, WriteJob);
-        writer.Nested(6, state.Keys, KeyIndex.Write);
-        return writer.ToArray();
+        if (!_groups.TryGetValue(group, out var state)) return () => default;
+        var (op, late, ended) = (state.AppliedOp, state.LateOutcomes, state.Ended.ToArray());
+        var (jobs, keys) = (state.Jobs.CopyValues(), state.Keys.Freeze());
+        return () =>
+        {
+            var writer = new FieldWriter();
+            writer.Number(1, group);
+            writer.Number(2, op);
+            writer.Number(3, late);
+            foreach (var id in ended) writer.Number(4, id.Op);
+            foreach (var job in jobs) writer.Nested(5, job, WriteJob);
+            writer.Nested(6, keys, static (inner, write) => write(inner));
+            return writer.ToArray();
+        };
     }
 
     /// <summary>Replaces a group with one from <see cref="Encode"/>. If the bytes are invalid, nothing

@@ -19,6 +19,9 @@ public sealed class ArrivalTable<TKey, TValue>
     /// <summary>The values, oldest key first.</summary>
     public IEnumerable<TValue> Values => _table.In(OnlyLane).Select(entry => entry.Value);
 
+    /// <summary>A copy of <see cref="Values"/>.</summary>
+    public TValue[] CopyValues() => _table.CopyValuesIn(OnlyLane);
+
     /// <summary>The values, newest key first.</summary>
     public IEnumerable<TValue> NewestFirst
     {

@@ -112,6 +112,16 @@ public sealed class LaneTable<TKey, TValue>
             yield return (KeyAt(slot), _entries[slot].Value);
     }
 
+    /// <summary>The values of a lane, oldest first.</summary>
+    public TValue[] CopyValuesIn(int lane)
+    {
+        var values = new TValue[CountIn(lane)];
+        var slot = OldestIn(lane);
+        // Stores through a span do not load each value to check its type.
+        foreach (ref var value in values.AsSpan()) (value, slot) = (_entries[slot].Value, After(slot));
+        return values;
+    }
+
     /// <summary>Throws if the table is inconsistent.</summary>
     public void CheckInvariants()
     {

@@ -38,6 +38,9 @@ public sealed record GateConfig(
     /// <inheritdoc cref="LedgerReplicas.LogBytesMaxDefault"/>
     public long LogBytesMax { get; init; } = LedgerReplicas.LogBytesMaxDefault;
 
+    /// <inheritdoc cref="LedgerReplicas.SnapshotStepBytesDefault"/>
+    public int SnapshotStepBytes { get; init; } = LedgerReplicas.SnapshotStepBytesDefault;
+
     /// <summary>Settings of idempotency keys.</summary>
     public IdempotencyConfig Idempotency { get; init; } = IdempotencyConfig.Default;
 

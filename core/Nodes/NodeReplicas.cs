@@ -11,6 +11,9 @@ internal interface IReplicatedState
     /// <summary>The group's state, as a snapshot keeps it.</summary>
     ReadOnlyMemory<byte> StateOf(int group);
 
+    /// <summary>The same state, to be encoded later.</summary>
+    FrozenState Freeze(int group);
+
     /// <summary>Takes a group's state from a snapshot. Returns why it cannot be read; null if it
     /// can.</summary>
     string? Restore(int group, ReadOnlyMemory<byte> state);
@@ -189,11 +192,9 @@ internal sealed class NodeReplicas(LedgerReplicas replicas, int snapshotEveryRec
     public void TakeSnapshot(IReplicatedState state, Turn turn)
     {
         if (_isSnapshotStoring || !replicas.IsSnapshotDue(snapshotEveryRecords)) return;
-        var states = new SortedMap<int, ReadOnlyMemory<byte>>();
-        foreach (var replica in replicas.Groups) states.Add(replica.Group, state.StateOf(replica.Group));
-        if (Step(new ReplicaInput.StateCaptured(states), turn) == ReplicaVerdict.TooLarge)
-            turn.Tell(new TelemetryEvent.SnapshotTooLarge(
-                states.Values.Sum(captured => (long)captured.Length), LedgerReplicas.SnapshotBytesMax));
+        var states = new SortedMap<int, FrozenState>();
+        foreach (var replica in replicas.Groups) states.Add(replica.Group, state.Freeze(replica.Group));
+        Step(new ReplicaInput.StateCaptured(states), turn);
         Settle(state, turn);
     }
 
@@ -242,6 +243,9 @@ internal sealed class NodeReplicas(LedgerReplicas replicas, int snapshotEveryRec
             case ReplicaEffect.Store store:
                 _isSnapshotStoring = true;
                 turn.Outbox.Emit(new NodeEffect.Snapshot(store.Lsn, store.Snapshot));
+                break;
+            case ReplicaEffect.TellTooLarge large:
+                turn.Tell(new TelemetryEvent.SnapshotTooLarge(large.Bytes, LedgerReplicas.SnapshotBytesMax));
                 break;
             case ReplicaEffect.CaptureGroup capture:
                 Step(

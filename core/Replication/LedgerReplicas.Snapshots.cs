@@ -22,12 +22,20 @@ public sealed partial class LedgerReplicas
     /// <summary>1 GiB. A snapshot also contains uncommitted entries.</summary>
     public const long SnapshotFileBytesMax = 2 * SnapshotBytesMax;
 
+    /// <summary>256 KiB. A step that has encoded so much of a snapshot leaves the rest to later
+    /// steps.</summary>
+    public const int SnapshotStepBytesDefault = 256 * 1024;
+
     private const long RetryEveryRecords = 256;
+
+    private static readonly Duration SnapshotStepEvery = Duration.FromMilliseconds(20);
 
     private long _snapshotLsn;
     private long _snapshotBytes;
     private long _bytesSinceSnapshot;
     private long _logBytes;
+    private SnapshotDraft? _draft;
+    private Instant _draftAt = Instant.Never;
 
     /// <summary>Whether a new snapshot is due. The log must have grown by this many records, or by more bytes
     /// than a segment, and by as many bytes as the last snapshot had. So the cost of snapshots stays
@@ -35,6 +43,7 @@ public sealed partial class LedgerReplicas
     /// ended.</summary>
     public bool IsSnapshotDue(long everyRecords)
     {
+        if (_draft is not null) return false;
         if (IsLogFull) return AppendedLsn - _snapshotLsn >= Math.Min(everyRecords, RetryEveryRecords);
         if (_snapshotBytes > SnapshotBytesSmall && _bytesSinceSnapshot < _snapshotBytes) return false;
         return AppendedLsn - _snapshotLsn >= everyRecords || _bytesSinceSnapshot >= SnapshotEveryBytesMin;
@@ -42,6 +51,9 @@ public sealed partial class LedgerReplicas
 
     /// <inheritdoc cref="LogBytesMaxDefault"/>
     public long LogBytesMax { get; init; } = LogBytesMaxDefault;
+
+    /// <inheritdoc cref="SnapshotStepBytesDefault"/>
+    public int SnapshotStepBytes { get; init; } = SnapshotStepBytesDefault;
 
     /// <summary>Whether the log is too long to accept anything new.</summary>
     public bool IsLogFull => _logBytes >= LogBytesMax;
@@ -53,22 +65,27 @@ public sealed partial class LedgerReplicas
         return ReplicaVerdict.Accepted;
     }
 
-    private ReplicaVerdict OnStateCaptured(ReplicaInput.StateCaptured captured, Outbox<ReplicaEffect> outbox)
+    private ReplicaVerdict OnStateCaptured(
+        ReplicaInput.StateCaptured captured, Instant now, Outbox<ReplicaEffect> outbox)
     {
+        Invariant.Holds(_draft is null);
         // If the state is too large, try again after the usual number of bytes.
         (_snapshotLsn, _bytesSinceSnapshot, _snapshotBytes) = (AppendedLsn, 0, SnapshotEveryBytesMin);
-        if (captured.States.Values.Sum(state => (long)state.Length) > SnapshotBytesMax)
-            return ReplicaVerdict.TooLarge;
-        _writer.Clear();
-        foreach (var (group, replica) in _replicas)
-        {
-            var (head, tail) = replica.Capture();
-            ReplicaSnapshot.WriteGroup(_writer, group, head, captured.States[group].Span, tail);
-        }
-
-        if (_writer.Length > SnapshotFileBytesMax) return ReplicaVerdict.TooLarge;
-        (_snapshotBytes, _logBytes) = (_writer.Length, 0);
-        outbox.Emit(new ReplicaEffect.Store(AppendedLsn, _writer.ToArray()));
+        _draft = new SnapshotDraft(AppendedLsn);
+        foreach (var (group, replica) in _replicas) _draft.Add(replica, captured.States[group]);
+        ContinueSnapshot(_draft, now, outbox);
         return ReplicaVerdict.Accepted;
+    }
+
+    private void ContinueSnapshot(SnapshotDraft draft, Instant now, Outbox<ReplicaEffect> outbox)
+    {
+        (_draft, _draftAt) = (null, Instant.Never);
+        if (draft.Continue(SnapshotStepBytes, _writer) is { } snapshot)
+        {
+            (_snapshotBytes, _logBytes) = (snapshot.Length, _bytesSinceSnapshot);
+            outbox.Emit(new ReplicaEffect.Store(draft.Lsn, snapshot));
+        }
+        else if (draft.IsTooLarge) outbox.Emit(new ReplicaEffect.TellTooLarge(draft.StateBytes));
+        else (_draft, _draftAt) = (draft, now + SnapshotStepEvery);
     }
 }

@@ -69,7 +69,8 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
     public long PersistedLsn { get; private set; }
 
     /// <inheritdoc/>
-    public Instant NextDeadline => Instant.Sooner(_deadlines.NextDeadline, _peers.NextDeadline);
+    public Instant NextDeadline =>
+        Instant.Sooner(_draftAt, Instant.Sooner(_deadlines.NextDeadline, _peers.NextDeadline));
 
     /// <summary>The nodes that share a group with this one.</summary>
     public IReadOnlyCollection<NodeId> Peers => _peers.Nodes;
@@ -118,7 +119,7 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
             ReplicaInput.DiskSpaceChanged changed => OnDiskSpaceChanged(changed, now, outbox),
             ReplicaInput.DrainChanged changed => OnDrainChanged(changed, now, outbox),
             ReplicaInput.GroupCaptured captured => OnGroupCaptured(captured, now, outbox),
-            ReplicaInput.StateCaptured captured => OnStateCaptured(captured, outbox),
+            ReplicaInput.StateCaptured captured => OnStateCaptured(captured, now, outbox),
             ReplicaInput.Tick => OnTick(now, outbox),
             _ => throw new UnreachableException($"unhandled {input}"),
         };
@@ -142,6 +143,8 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
         fingerprint.Add(_snapshotBytes);
         fingerprint.Add(_bytesSinceSnapshot);
         fingerprint.Add(_logBytes);
+        fingerprint.Add(_draftAt);
+        _draft?.AddTo(ref fingerprint);
         fingerprint.Add(IsDiskFull);
         fingerprint.Add(IsDraining);
         _peers.AddTo(ref fingerprint);
@@ -240,6 +243,7 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
         }
 
         SuspectSilent(now, outbox);
+        if (_draftAt <= now) ContinueSnapshot(_draft!, now, outbox);
         // A group may set a deadline that is already due; it is handled at the next tick.
         for (var turns = _replicas.Count; turns > 0 && _deadlines.TryPop(now, out var group); turns--)
             StepGroup(group, new VsrInput.Tick(), now, outbox);

@@ -50,7 +50,7 @@ public abstract record ReplicaInput
         : ReplicaInput;
 
     /// <summary>The state of every group after all applied entries, for a snapshot.</summary>
-    public sealed record StateCaptured(IReadOnlyDictionary<int, ReadOnlyMemory<byte>> States) : ReplicaInput;
+    public sealed record StateCaptured(IReadOnlyDictionary<int, FrozenState> States) : ReplicaInput;
 
     public sealed record Tick : ReplicaInput;
 }
@@ -87,6 +87,9 @@ public abstract record ReplicaEffect
     /// <summary>Stores a snapshot that covers all records up to <paramref name="Lsn"/>.</summary>
     public sealed record Store(long Lsn, ReadOnlyMemory<byte> Snapshot) : ReplicaEffect;
 
+    /// <summary>No snapshot is stored, because the states have at least so many bytes.</summary>
+    public sealed record TellTooLarge(long Bytes) : ReplicaEffect;
+
     /// <summary>The group works normally in this view. Its leader has everything that was committed in
     /// earlier views; a follower may still lack some of it.</summary>
     public sealed record ViewStarted(int Group, long View, bool IsPrimary) : ReplicaEffect;
@@ -107,9 +110,6 @@ public enum ReplicaVerdict : byte
 
     /// <summary>Too many entries are not committed.</summary>
     Overloaded,
-
-    /// <summary>Too large for a snapshot; none is stored.</summary>
-    TooLarge,
 
     /// <summary>Older than what is known.</summary>
     Stale,

@@ -21,6 +21,9 @@ public static class PlanGenerator
             Host = options.Host with { InvariantsEvery = profile.InvariantsEvery },
         };
         if (!profile.HasShortLogs) options = WithUsualLogs(options);
+        // Small ledgers then need many steps for a snapshot, as large ones do, and crash between them.
+        if (options.Has(FaultFamily.StepCrash))
+            options = options with { Gate = options.Gate with { SnapshotStepBytes = 200 } };
         var faults = FaultGenerator.Generate(seed, profile, topology, families);
         var clientBuild = Rng.Stream(seed, "build of clients").Chance(1, 2) ? profile.Build : null;
         if (profile.Build is { } build)

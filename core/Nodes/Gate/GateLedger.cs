@@ -29,6 +29,9 @@ internal sealed class GateLedger(
     public ReadOnlyMemory<byte> StateOf(int group) => jobs.Encode(group);
 
     /// <inheritdoc/>
+    public FrozenState Freeze(int group) => new(jobs.Freeze(group));
+
+    /// <inheritdoc/>
     public string? Restore(int group, ReadOnlyMemory<byte> state)
     {
         if (!jobs.TryRestore(group, state.Span, out var fault))

@@ -54,6 +54,7 @@ public sealed class GateNode : IReplicaNode
         var replicas = new LedgerReplicas(id, GroupsOf(id, topology), config.ReplicaTimes)
         {
             LogBytesMax = config.LogBytesMax,
+            SnapshotStepBytes = config.SnapshotStepBytes,
         };
         _replicas = new NodeReplicas(replicas, config.SnapshotEveryRecords);
         _membership = new NodeMembership(id, topology.Gates, _replicas);

@@ -359,4 +359,10 @@ public sealed class ManagerNode : IReplicaNode, IReplicatedState
 
     /// <summary>The next primary takes over the workers.</summary>
     void IReplicatedState.StopLeading(int group, Turn turn) => _primary = null;
+
+    FrozenState IReplicatedState.Freeze(int group)
+    {
+        var state = StateOf(group);
+        return () => state;
+    }
 }

@@ -96,8 +96,8 @@ public sealed class LedgerReplicasTests
 
         ReplicaEffect.Store? store = null;
         var outbox = new Outbox<ReplicaEffect>();
-        var states = new SortedDictionary<int, ReadOnlyMemory<byte>>();
-        for (var group = 0; group < ReplicaLife.Groups; group++) states.Add(group, default);
+        var states = new SortedDictionary<int, FrozenState>();
+        for (var group = 0; group < ReplicaLife.Groups; group++) states.Add(group, () => default);
         life.Replicas.Step(new ReplicaInput.StateCaptured(states), Instant.Zero, outbox);
         store = Assert.IsType<ReplicaEffect.Store>(Assert.Single(outbox.Effects));
         outbox.Clear();
@@ -129,14 +129,15 @@ public sealed class LedgerReplicasTests
         Assert.True(replicas.IsSnapshotDue(everyRecords: 1));
         outbox.Clear();
         ReplicaVerdict Capture(long bytes) => replicas.Step(
-            new ReplicaInput.StateCaptured(new SortedDictionary<int, ReadOnlyMemory<byte>>
+            new ReplicaInput.StateCaptured(new SortedDictionary<int, FrozenState>
             {
-                [0] = new byte[bytes],
+                [0] = () => new byte[bytes],
             }),
             Instant.Zero, outbox);
 
-        Assert.Equal(ReplicaVerdict.TooLarge, Capture(LedgerReplicas.SnapshotBytesMax + 1));
-        Assert.Empty(outbox.Effects);
+        Capture(LedgerReplicas.SnapshotBytesMax + 1);
+        Assert.Equal([new ReplicaEffect.TellTooLarge(LedgerReplicas.SnapshotBytesMax + 1)], outbox.Effects);
+        outbox.Clear();
         Assert.False(replicas.IsSnapshotDue(everyRecords: 1));
         Assert.Equal(ReplicaVerdict.Accepted, Capture(1));
         Assert.IsType<ReplicaEffect.Store>(Assert.Single(outbox.Effects));

@@ -87,9 +87,13 @@ internal sealed class ReplicaLife
     /// <summary>The ledger's state goes to the disk, behind the records that it covers.</summary>
     public void Snapshot()
     {
-        var states = new SortedDictionary<int, ReadOnlyMemory<byte>>();
+        var states = new SortedDictionary<int, FrozenState>();
         for (var group = 0; group < Groups; group++)
-            states.Add(group, Encoding.UTF8.GetBytes(string.Join(' ', Applied[group])));
+        {
+            var state = Encoding.UTF8.GetBytes(string.Join(' ', Applied[group]));
+            states.Add(group, () => state);
+        }
+
         Step(new ReplicaInput.StateCaptured(states));
     }
 
