@@ -51,7 +51,11 @@ public sealed class GateNode : IReplicaNode
         // Must be equal on every replica of a group, or their ledgers would differ.
         Ledger = new JobLedger(
             Math.Max(1, config.EndedJobsMax / topology.LedgerGroups), EndedBytesMax / topology.LedgerGroups);
-        var replicas = ReplicasOf(id, topology, config);
+        var replicas = new LedgerReplicas(id, GroupsOf(id, topology), config.ReplicaTimes)
+        {
+            LogBytesMax = config.LogBytesMax,
+            SnapshotStepBytes = config.SnapshotStepBytes,
+        };
         _replicas = new NodeReplicas(replicas, config.SnapshotEveryRecords);
         _membership = new NodeMembership(id, topology.Gates, _replicas);
         _board = new DatacenterBoard(topology, config.ManagerStaleness);
@@ -71,8 +75,7 @@ public sealed class GateNode : IReplicaNode
         _forwarding = new RequestForwarding(id, topology, config, _replicas, _load);
         _files = new GateFiles(id, topology, config, Ledger, _load);
         _submissions = new JobSubmissions(
-            id, topology, config, _replicas, _load, _forwarding, placement, statuses,
-            _files.OfJobs);
+            id, topology, config, _replicas, _load, _forwarding, placement, statuses, _files.OfJobs);
         _keys = new KeyAnswers(config, statuses);
         _expiry = new KeyExpiry(topology, config.Idempotency, Ledger, _replicas);
         _keyed = new KeyedSubmissions(
@@ -146,13 +149,6 @@ public sealed class GateNode : IReplicaNode
     /// <summary>A datacenter's latencies as this gate uses them, for tests and checkers; null if nothing is
     /// known.</summary>
     public SloView? SloOf(string datacenter, Instant now) => _routing.SloOf(datacenter, now);
-
-    private static LedgerReplicas ReplicasOf(NodeId id, Topology topology, GateConfig config) =>
-        new(id, GroupsOf(id, topology), config.ReplicaTimes)
-        {
-            LogBytesMax = config.LogBytesMax,
-            SnapshotStepBytes = config.SnapshotStepBytes,
-        };
 
     private static IEnumerable<(int Group, IReadOnlyList<NodeId> Members)> GroupsOf(
         NodeId id, Topology topology) =>
