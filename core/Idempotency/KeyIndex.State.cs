@@ -47,9 +47,6 @@ public sealed partial class KeyIndex
         }
     }
 
-    /// <summary>Writes the whole index.</summary>
-    public static void Write(FieldWriter writer, KeyIndex index) => index.Freeze()(writer);
-
     /// <summary>Keeps the index as it is now, to be written later.</summary>
     public Action<FieldWriter> Freeze()
     {
@@ -90,7 +87,7 @@ public sealed partial class KeyIndex
         }
     }
 
-    /// <summary>Reads an index that <see cref="Write"/> wrote. Check the reader for a fault.</summary>
+    /// <summary>Reads an index that <see cref="Freeze"/> wrote. Check the reader for a fault.</summary>
     public static KeyIndex Read(ref FieldReader reader)
     {
         var index = new KeyIndex();

@@ -11,13 +11,13 @@ public sealed partial class JobLedger
     private const int StateMax = int.MaxValue;
 
     /// <summary>The encoded state of a group; empty before its first entry.</summary>
-    public byte[] Encode(int group) => Freeze(group)().ToArray();
+    public byte[] Encode(int group) => Freeze(group)();
 
     /// <summary>Keeps a group as it is now, to be encoded later. That is quick: jobs and keys never change,
     /// so only references are copied.</summary>
-    public Func<ReadOnlyMemory<byte>> Freeze(int group)
+    public Func<byte[]> Freeze(int group)
     {
-        if (!_groups.TryGetValue(group, out var state)) return () => default;
+        if (!_groups.TryGetValue(group, out var state)) return () => [];
         var (op, late, ended) = (state.AppliedOp, state.LateOutcomes, state.Ended.ToArray());
         var (jobs, keys) = (state.Jobs.CopyValues(), state.Keys.Freeze());
         return () =>

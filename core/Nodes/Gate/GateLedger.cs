@@ -29,7 +29,11 @@ internal sealed class GateLedger(
     public ReadOnlyMemory<byte> StateOf(int group) => jobs.Encode(group);
 
     /// <inheritdoc/>
-    public FrozenState Freeze(int group) => new(jobs.Freeze(group));
+    public FrozenState Freeze(int group)
+    {
+        var encode = jobs.Freeze(group);
+        return () => encode();
+    }
 
     /// <inheritdoc/>
     public string? Restore(int group, ReadOnlyMemory<byte> state)
