@@ -1,9 +1,11 @@
+using System.Globalization;
 using System.Net;
+using System.Text.Json.Nodes;
 
 namespace Hyperscale.Det.Benchmarks;
 
 /// <summary>Three members of etcd on loopback, with disks in one directory.</summary>
-internal sealed class EtcdCluster : IDisposable
+internal sealed class EtcdCluster : IServers
 {
     private const int Members = 3;
     private static readonly TimeSpan ReadyWithin = TimeSpan.FromSeconds(60);
@@ -19,7 +21,6 @@ internal sealed class EtcdCluster : IDisposable
 
     public IReadOnlyList<IPEndPoint> Clients { get; }
 
-    /// <summary>Processor time of all members so far.</summary>
     public TimeSpan CpuTime =>
         _members.Aggregate(TimeSpan.Zero, (sum, member) => sum + member.CpuTime);
 
@@ -55,6 +56,16 @@ internal sealed class EtcdCluster : IDisposable
             cluster.Dispose();
             throw;
         }
+    }
+
+    public async Task<long> CountStoredAsync()
+    {
+        using var http = new HttpClient();
+        // The range from the zero byte to the zero byte means all keys.
+        using var all = new StringContent("""{"key":"AA==","range_end":"AA==","count_only":true}""");
+        using var answer = await http.PostAsync(new Uri($"http://{Clients[0]}/v3/kv/range"), all);
+        var found = JsonNode.Parse(await answer.EnsureSuccessStatusCode().Content.ReadAsStringAsync())!;
+        return long.Parse((string?)found["count"] ?? "0", CultureInfo.InvariantCulture);
     }
 
     public void Dispose()

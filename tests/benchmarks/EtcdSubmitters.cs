@@ -68,7 +68,7 @@ internal sealed class EtcdGrpcSubmitter(HttpClient client, IPEndPoint member) : 
     {
         var name = Encoding.ASCII.GetBytes(key.Text);
         byte[] compare = [0x10, 0x01, .. Field(0x1A, name), 0x28, 0x00];
-        var put = Field(0x0A, [.. Field(0x0A, name), .. Field(0x12, Value)]);
+        var put = Field(0x12, [.. Field(0x0A, name), .. Field(0x12, Value)]);
         byte[] txn = [.. Field(0x0A, compare), .. Field(0x12, put)];
         return [0, 0, 0, (byte)(txn.Length >> 8), (byte)txn.Length, .. txn];
     }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
@@ -13,7 +14,7 @@ namespace Hyperscale.Det.Benchmarks;
 
 /// <summary>Three gates as processes of their own on loopback, with disks in one directory, and a datacenter
 /// in this process that takes every slot.</summary>
-internal sealed class GateCluster : IDisposable
+internal sealed class GateCluster : IServers
 {
     public const int Gates = 3;
     private const string ManagerName = "dc/manager-1";
@@ -41,7 +42,7 @@ internal sealed class GateCluster : IDisposable
         Addresses = settings[0].Addresses;
         Services = new NodeServices(_metrics, TimeProvider.System, NullLogger.Instance);
         using var init = ChildProcess.Start(
-            WorkloadProgram.Own.Path, ["init", "--config", .. Enumerable.Range(0, Gates).Select(FileOf)],
+            Program, ["init", "--config", .. Enumerable.Range(0, Gates).Select(FileOf)],
             awaited: null);
         init.AwaitEnd(ReadyWithin);
         var manager = NodeId.Of(ManagerName);
@@ -53,6 +54,10 @@ internal sealed class GateCluster : IDisposable
             PeerListener.Bind(new IPEndPoint(IPAddress.Loopback, _managerPort)));
     }
 
+    /// <summary>The program of the gates: <c>HYPERSCALE_PROGRAM</c>, or the one beside this.</summary>
+    public static string Program =>
+        Environment.GetEnvironmentVariable("HYPERSCALE_PROGRAM") ?? WorkloadProgram.Own.Path;
+
     public Topology Topology { get; }
 
     public IReadOnlyDictionary<NodeId, PeerAddress> Addresses { get; }
@@ -63,7 +68,6 @@ internal sealed class GateCluster : IDisposable
     public IReadOnlyList<IPEndPoint> Http =>
         [.. _httpPorts.Select(port => new IPEndPoint(IPAddress.Loopback, port))];
 
-    /// <summary>Processor time of all gates so far.</summary>
     public TimeSpan CpuTime => _gates.Aggregate(TimeSpan.Zero, (sum, gate) => sum + gate!.CpuTime);
 
     /// <param name="directory">Is made; the caller removes it.</param>
@@ -85,6 +89,16 @@ internal sealed class GateCluster : IDisposable
         }
     }
 
+    public async Task<long> CountStoredAsync()
+    {
+        using var http = new HttpClient();
+        var pages = await Task.WhenAll(
+            Http.Select(gate => http.GetStringAsync(new Uri($"http://{gate}/metrics"))));
+        return pages.SelectMany(page => page.Split('\n'))
+            .Where(line => line.StartsWith("hyperscale_jobs_accepted_total", StringComparison.Ordinal))
+            .Sum(line => long.Parse(line.Split(' ')[^1], CultureInfo.InvariantCulture));
+    }
+
     /// <summary>Kills a gate as a power failure would.</summary>
     public void Kill(int gate) => _gates[gate]!.Kill();
 
@@ -96,7 +110,7 @@ internal sealed class GateCluster : IDisposable
     }
 
     private void Launch(int gate) => _gates[gate] = ChildProcess.Start(
-        WorkloadProgram.Own.Path, ["gate", "--config", FileOf(gate)], "ready", _variables);
+        Program, ["gate", "--config", FileOf(gate)], "ready", _variables);
 
     private string FileOf(int gate) => Path.Combine(_directory, $"gate-{gate + 1}.json");
 

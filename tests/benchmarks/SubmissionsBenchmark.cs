@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net;
 using Hyperscale.Det.Shell.Hosting;
 
 namespace Hyperscale.Det.Benchmarks;
@@ -99,54 +98,44 @@ internal sealed class SubmissionsBenchmark : IBenchmark
 
         public void Measure(int clients)
         {
-            var etcdHttp = Etcd("etcd-http", clients, EtcdOverHttp);
-            var http = Gates("http", clients, OverHttp);
-            var etcdGrpc = Etcd("etcd-grpc", clients, EtcdOverGrpc);
-            var native = Gates("native", clients, OverNative);
+            var hasEtcd = EtcdCluster.Program is not null;
+            var etcdHttp = hasEtcd ? Measure("etcd-http", clients, EtcdCluster.Start, EtcdOverHttp) : null;
+            var http = Measure("http", clients, directory => GateCluster.Start(directory), OverHttp);
+            var etcdGrpc = hasEtcd ? Measure("etcd-grpc", clients, EtcdCluster.Start, EtcdOverGrpc) : null;
+            var native = Measure("native", clients, directory => GateCluster.Start(directory), OverNative);
             if (etcdHttp is not null && http is not null) Compare("http", clients, http, etcdHttp);
             if (etcdGrpc is not null && native is not null) Compare("native", clients, native, etcdGrpc);
         }
 
-        private LoadResult? Etcd(
-            string name, int clients, Func<EtcdCluster, int, TimeSpan, Func<TimeSpan>, Measured> measure)
-        {
-            if (EtcdCluster.Program is null || (only != "" && only != name)) return null;
-            var directory = owned.Next(_next++);
-            using var child = owned.Own(EtcdCluster.Start(directory));
-            var measured = measure(child.Value, clients, time, () => child.Value.CpuTime);
-            return Print(name, clients, measured);
-        }
-
-        private LoadResult? Gates(
-            string name, int clients, Func<GateCluster, int, TimeSpan, Func<TimeSpan>, Measured> measure)
+        private Measured? Measure<TServers>(
+            string name, int clients, Func<string, TServers> start, Func<TServers, int, Measured> load)
+            where TServers : IServers
         {
             if (only != "" && only != name) return null;
-            var directory = owned.Next(_next++);
-            using var child = owned.Own(GateCluster.Start(directory));
-            var measured = measure(child.Value, clients, time, () => child.Value.CpuTime);
-            return Print(name, clients, measured);
+            using var servers = owned.Own(start(owned.Next(_next++)));
+            var measured = load(servers.Value, clients);
+            var (result, cpu) = measured;
+            Console.WriteLine(
+                $"{name,-11}{clients,8}{result.PerSecond,10:F0}{result.P50Ms,9:F2}{result.P99Ms,9:F2}"
+                + $"{cpu.TotalMicroseconds,12:F0}{LoadAverage(),6}");
+            if (result.Refused > 0) Console.WriteLine($"  {result.Refused} not taken: {result.Refusal}");
+            return measured;
         }
 
-        private static Measured EtcdOverHttp(
-            EtcdCluster etcd, int clients, TimeSpan time, Func<TimeSpan> cpu) =>
-            Load(
-                [.. Spread(etcd.Clients, clients).Select(member => new EtcdHttpSubmitter(member))],
-                time, cpu);
+        private Measured EtcdOverHttp(EtcdCluster etcd, int clients) =>
+            Load(etcd, [.. Spread(etcd.Clients, clients).Select(member => new EtcdHttpSubmitter(member))]);
 
-        private static Measured OverHttp(GateCluster gates, int clients, TimeSpan time, Func<TimeSpan> cpu) =>
-            Load([.. Spread(gates.Http, clients).Select(gate => new HttpSubmitter(gate))], time, cpu);
+        private Measured OverHttp(GateCluster gates, int clients) =>
+            Load(gates, [.. Spread(gates.Http, clients).Select(gate => new HttpSubmitter(gate))]);
 
-        private static Measured EtcdOverGrpc(
-            EtcdCluster etcd, int clients, TimeSpan time, Func<TimeSpan> cpu)
+        private Measured EtcdOverGrpc(EtcdCluster etcd, int clients)
         {
             var https = Enumerable.Range(0, GrpcHandlers).Select(_ => new HttpClient(
                 new SocketsHttpHandler { EnableMultipleHttp2Connections = true })).ToList();
             try
             {
-                var members = Spread(etcd.Clients, clients);
-                return Load(
-                    [.. members.Select((member, i) => new EtcdGrpcSubmitter(https[i % https.Count], member))],
-                    time, cpu);
+                var both = Spread(https, clients).Zip(Spread(etcd.Clients, clients));
+                return Load(etcd, [.. both.Select(one => new EtcdGrpcSubmitter(one.First, one.Second))]);
             }
             finally
             {
@@ -154,19 +143,13 @@ internal sealed class SubmissionsBenchmark : IBenchmark
             }
         }
 
-        private static Measured OverNative(
-            GateCluster gates, int clients, TimeSpan time, Func<TimeSpan> cpu)
+        private Measured OverNative(GateCluster gates, int clients)
         {
             var nodes = Enumerable.Range(0, Math.Min(NativeNodes, clients)).Select(_ =>
                 NativeClient.Start(gates.Topology, gates.Addresses, gates.Services)).ToList();
             try
             {
-                return Load(
-                    [
-                        .. Enumerable.Range(0, clients)
-                            .Select(i => new NativeSubmitter(nodes[i % nodes.Count])),
-                    ],
-                    time, cpu);
+                return Load(gates, [.. Spread(nodes, clients).Select(node => new NativeSubmitter(node))]);
             }
             finally
             {
@@ -174,15 +157,22 @@ internal sealed class SubmissionsBenchmark : IBenchmark
             }
         }
 
-        private static Measured Load(ISubmitter[] clients, TimeSpan time, Func<TimeSpan> cpu)
+        /// <exception cref="InvalidOperationException">The servers stored less than they answered.
+        /// </exception>
+        private Measured Load(IServers servers, ISubmitter[] clients)
         {
             try
             {
                 var load = new SubmissionLoad(clients);
-                load.Run(WarmUp, WarmUpJobsMax);
-                var before = cpu();
+                var warm = load.Run(WarmUp, WarmUpJobsMax);
+                var before = servers.CpuTime;
                 var result = load.Run(time, JobsMax);
-                return new Measured(result, cpu() - before);
+                var cpu = servers.CpuTime - before;
+                var taken = warm.Taken + result.Taken;
+                var stored = servers.CountStoredAsync().GetAwaiter().GetResult();
+                return stored >= taken
+                    ? new Measured(result, cpu / Math.Max(1, result.Taken))
+                    : throw new InvalidOperationException($"the servers took {taken} and stored {stored}");
             }
             finally
             {
@@ -190,27 +180,19 @@ internal sealed class SubmissionsBenchmark : IBenchmark
             }
         }
 
-        private static IEnumerable<IPEndPoint> Spread(IReadOnlyList<IPEndPoint> servers, int clients) =>
-            Enumerable.Range(0, clients).Select(client => servers[client % servers.Count]);
+        private static IEnumerable<T> Spread<T>(IReadOnlyList<T> shared, int clients) =>
+            Enumerable.Range(0, clients).Select(client => shared[client % shared.Count]);
 
-        private static LoadResult Print(string name, int clients, Measured measured)
-        {
-            var (result, cpu) = measured;
+        private static void Compare(string name, int clients, Measured ours, Measured etcd) =>
             Console.WriteLine(
-                $"{name,-11}{clients,8}{result.PerSecond,10:F0}{result.P50Ms,9:F2}{result.P99Ms,9:F2}"
-                + $"{cpu.TotalMicroseconds / Math.Max(1, result.Taken),12:F0}{LoadAverage(),6}");
-            if (result.Refused > 0) Console.WriteLine($"  {result.Refused} not taken: {result.Refusal}");
-            return result;
-        }
-
-        private static void Compare(string name, int clients, LoadResult ours, LoadResult etcd) =>
-            Console.WriteLine(
-                $"  {name} at {clients}: {ours.PerSecond / etcd.PerSecond:F2} times etcd's throughput, "
-                + $"{ours.P99Ms / etcd.P99Ms:F2} times its p99");
+                $"  {name} at {clients}, in times etcd's: "
+                + $"throughput {ours.Result.PerSecond / etcd.Result.PerSecond:F2}, "
+                + $"p50 {ours.Result.P50Ms / etcd.Result.P50Ms:F2}, "
+                + $"p99 {ours.Result.P99Ms / etcd.Result.P99Ms:F2}, cpu {ours.Cpu / etcd.Cpu:F2}");
 
         private static string LoadAverage() => File.ReadAllText("/proc/loadavg").Split(' ')[0];
     }
 
-    /// <param name="Cpu">What the servers used meanwhile.</param>
+    /// <param name="Cpu">What the servers used for each submission.</param>
     private sealed record Measured(LoadResult Result, TimeSpan Cpu);
 }
