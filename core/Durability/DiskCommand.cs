@@ -9,9 +9,13 @@ public abstract record DiskCommand
     private DiskCommand() { }
 
     /// <summary>Creates a file with <paramref name="Length"/> zero bytes. They must be written, because
-    /// setting a length reserves no blocks. Only this command needs free space. If there is none, it leaves
-    /// nothing behind and can be repeated later.</summary>
+    /// setting a length reserves no blocks. If there is no free space, it leaves nothing behind and can be
+    /// repeated later.</summary>
     public sealed record CreateFile(string Name, long Length) : DiskCommand;
+
+    /// <summary>Adds <paramref name="Length"/> zero bytes at the end of a file, which is at
+    /// <paramref name="Offset"/>. If there is no free space, it can be repeated later.</summary>
+    public sealed record GrowFile(string Name, long Offset, long Length) : DiskCommand;
 
     public sealed record Write(string Name, long Offset, ReadOnlyMemory<byte> Bytes) : DiskCommand;
 

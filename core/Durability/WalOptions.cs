@@ -32,6 +32,9 @@ public sealed record WalOptions(long SegmentBytes, int BatchRecordsMax, int Batc
     /// <summary>Length of the reserve file: 8 MiB for segments of 64 MiB.</summary>
     public long ReserveBytes => Math.Max(SegmentBytes / 8, ReserveBytesMin);
 
+    /// <summary>How much of a snapshot is written between two batches: at most 512 KiB.</summary>
+    public int SnapshotPieceBytes => (int)Math.Min(SegmentBytes / 4, 512 * 1024);
+
     public void CheckInvariants()
     {
         Invariant.Holds(CopyBytesMax is >= 16 * 1024 and <= 2_000_000_000);

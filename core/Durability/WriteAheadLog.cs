@@ -23,6 +23,7 @@ public sealed class WriteAheadLog
     private bool _hasSpare;
     private bool _hasReserve;
     private bool _needsSeal;
+    private OpenSnapshot? _open;
 
     internal WriteAheadLog(WalIdentity identity, WalOptions options, DiskLife life, long lastLsn)
     {
@@ -41,6 +42,10 @@ public sealed class WriteAheadLog
 
     /// <summary>Whether damage to the last batch would look like a torn tail.</summary>
     public bool NeedsSeal => _needsSeal && _position + WalFrame.BlockBytes <= Active.Length;
+
+    /// <summary>Whether a snapshot has pieces left. Call <see cref="ContinueSnapshot"/> while no records
+    /// wait.</summary>
+    public bool HasOpenSnapshot => _open is not null;
 
     private SegmentExtent Active => _segments[^1];
 
@@ -64,6 +69,9 @@ public sealed class WriteAheadLog
             _needsSeal = true;
             start += count;
         }
+
+        // A log that is never idle must complete its snapshot, too.
+        if (HasOpenSnapshot) ContinueSnapshot(outbox);
     }
 
     /// <summary>Writes an empty frame after the last batch if there is room, so that later damage to the
@@ -76,30 +84,43 @@ public sealed class WriteAheadLog
         _needsSeal = false;
     }
 
-    /// <summary>Stores the state that covers all records up to <paramref name="lsn"/>. Then drops segments
-    /// and snapshots that are no longer needed.</summary>
+    /// <summary>Begins to store the state that covers all records up to <paramref name="lsn"/>. A large one
+    /// takes turns with the batches, so that they do not wait for all of it.</summary>
     public void Snapshot(long lsn, ReadOnlyMemory<byte> state, Outbox<DiskCommand> outbox)
     {
+        while (HasOpenSnapshot) ContinueSnapshot(outbox);
         Invariant.Holds(lsn > 0);
         Invariant.Holds(lsn <= LastLsn);
         Invariant.Holds(_snapshots.Count == 0 || lsn >= _snapshots[^1]);
-        if (_snapshots.Count == 0 || lsn > _snapshots[^1])
+        if (_snapshots.Contains(lsn))
         {
-            var header = SnapshotFile.EncodeHeader(_identity, lsn, state.Span);
-            outbox.Emit(
-                new DiskCommand.CreateFile(WalFiles.SnapshotTemporary, header.Length + state.Length));
-            outbox.Emit(new DiskCommand.Write(WalFiles.SnapshotTemporary, 0, header));
-            outbox.Emit(new DiskCommand.Write(WalFiles.SnapshotTemporary, header.Length, state));
-            outbox.Emit(new DiskCommand.SyncFile(WalFiles.SnapshotTemporary));
-            outbox.Emit(new DiskCommand.Rename(WalFiles.SnapshotTemporary, WalFiles.Snapshot(lsn)));
-            outbox.Emit(new DiskCommand.SyncDirectory());
-            _snapshots.Add(lsn);
+            EndSnapshot(lsn, outbox);
+            return;
         }
 
-        outbox.Emit(new DiskCommand.AnnounceSnapshot(lsn));
-        DropCovered(outbox);
-        // A start on a full disk used it.
-        if (!_hasReserve) MakeReserve(outbox);
+        var header = SnapshotFile.EncodeHeader(_identity, lsn, state.Span);
+        outbox.Emit(new DiskCommand.CreateFile(WalFiles.SnapshotTemporary, header.Length));
+        outbox.Emit(new DiskCommand.Write(WalFiles.SnapshotTemporary, 0, header));
+        _open = new OpenSnapshot(lsn, header.Length, state);
+        ContinueSnapshot(outbox);
+    }
+
+    /// <summary>Stores the next piece of the open snapshot. After the last one, it drops segments and
+    /// snapshots that are no longer needed.</summary>
+    public void ContinueSnapshot(Outbox<DiskCommand> outbox)
+    {
+        Invariant.Holds(_open is not null);
+        var (lsn, offset, rest) = _open.Value;
+        var bytes = Math.Min(rest.Length, _options.SnapshotPieceBytes);
+        outbox.Emit(new DiskCommand.GrowFile(WalFiles.SnapshotTemporary, offset, bytes));
+        outbox.Emit(new DiskCommand.Write(WalFiles.SnapshotTemporary, offset, rest[..bytes]));
+        outbox.Emit(new DiskCommand.SyncFile(WalFiles.SnapshotTemporary));
+        _open = bytes < rest.Length ? new OpenSnapshot(lsn, offset + bytes, rest[bytes..]) : null;
+        if (HasOpenSnapshot) return;
+        outbox.Emit(new DiskCommand.Rename(WalFiles.SnapshotTemporary, WalFiles.Snapshot(lsn)));
+        outbox.Emit(new DiskCommand.SyncDirectory());
+        _snapshots.Add(lsn);
+        EndSnapshot(lsn, outbox);
     }
 
     public void CheckInvariants()
@@ -126,6 +147,8 @@ public sealed class WriteAheadLog
         fingerprint.Add(_hasSpare);
         fingerprint.Add(_hasReserve);
         fingerprint.Add(_needsSeal);
+        fingerprint.Add(_open?.Lsn ?? 0);
+        fingerprint.Add(_open?.Offset ?? 0);
         foreach (var segment in _segments)
         {
             fingerprint.Add(segment.Id);
@@ -191,6 +214,14 @@ public sealed class WriteAheadLog
         outbox.Emit(new DiskCommand.CreateFile(WalFiles.Reserve, _options.ReserveBytes));
         outbox.Emit(new DiskCommand.SyncFile(WalFiles.Reserve));
         _hasReserve = true;
+    }
+
+    private void EndSnapshot(long lsn, Outbox<DiskCommand> outbox)
+    {
+        outbox.Emit(new DiskCommand.AnnounceSnapshot(lsn));
+        DropCovered(outbox);
+        // A start on a full disk used it.
+        if (!_hasReserve) MakeReserve(outbox);
     }
 
     private void Roll(long frameBytes, Outbox<DiskCommand> outbox)
@@ -279,6 +310,9 @@ public sealed class WriteAheadLog
         foreach (var record in records) body += WalFrame.EncodedBytes(record);
         return WalFrame.Padded(body);
     }
+
+    /// <param name="Rest">What is not written yet; it belongs at <paramref name="Offset"/>.</param>
+    private readonly record struct OpenSnapshot(long Lsn, long Offset, ReadOnlyMemory<byte> Rest);
 
     private readonly record struct SegmentExtent(long Id, long FirstLsn, long Length)
     {

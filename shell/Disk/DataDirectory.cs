@@ -14,7 +14,9 @@ public interface IDisk
 public sealed class DataDirectory : IDisk, IDisposable
 {
     private const string LockFile = "lock";
-    private const int ZeroBytes = 1024 * 1024;
+
+    // Linux caches a file in units as large as its first writes, and each later sync goes over a whole unit.
+    private const int ZeroBytes = 64 * 1024;
     private const int WriteBytesMax = 16 * 1024 * 1024;
 
     private static readonly byte[] Zeros = new byte[ZeroBytes];
@@ -126,6 +128,8 @@ public sealed class DataDirectory : IDisk, IDisposable
         {
             case DiskCommand.CreateFile create:
                 return Create(create);
+            case DiskCommand.GrowFile grow:
+                return Grow(grow);
             case DiskCommand.Write write:
                 Write(write);
                 break;
@@ -202,29 +206,46 @@ public sealed class DataDirectory : IDisk, IDisposable
     {
         CloseFile(create.Name);
         // Asked first, so as not to take the last room from others on the disk again and again.
-        if (FreeBytes < create.Length) return ShortageOf(create);
+        if (FreeBytes < create.Length) return ShortageOf(create.Length);
         var path = PathOf(create.Name);
         try
         {
-            var descriptor = NativeDisk.CreateFile(path);
-            _open.Add(create.Name, descriptor);
-            for (var offset = 0L; offset < create.Length; offset += ZeroBytes)
-            {
-                var count = (int)Math.Min(ZeroBytes, create.Length - offset);
-                NativeDisk.Write(descriptor, path, offset, Zeros.AsSpan(0, count));
-            }
-
+            _open.Add(create.Name, NativeDisk.CreateFile(path));
+            WriteZeros(create.Name, 0, create.Length);
             return null;
         }
         catch (DiskFailureException e) when (NativeDisk.IsFull(e.ErrorNumber))
         {
             CloseFile(create.Name);
             if (File.Exists(path)) NativeDisk.Delete(path);
-            return ShortageOf(create);
+            return ShortageOf(create.Length);
         }
     }
 
-    private DiskShortage ShortageOf(DiskCommand.CreateFile create) => new(_path, FreeBytes, create.Length);
+    private DiskShortage? Grow(DiskCommand.GrowFile grow)
+    {
+        if (FreeBytes < grow.Length) return ShortageOf(grow.Length);
+        try
+        {
+            WriteZeros(grow.Name, grow.Offset, grow.Length);
+            return null;
+        }
+        catch (DiskFailureException e) when (NativeDisk.IsFull(e.ErrorNumber))
+        {
+            return ShortageOf(grow.Length);
+        }
+    }
+
+    private DiskShortage ShortageOf(long bytes) => new(_path, FreeBytes, bytes);
+
+    private void WriteZeros(string name, long offset, long length)
+    {
+        for (var done = 0L; done < length; done += ZeroBytes)
+        {
+            var count = (int)Math.Min(ZeroBytes, length - done);
+            NativeDisk.Write(Descriptor(name), PathOf(name), offset + done, Zeros.AsSpan(0, count));
+        }
+    }
 
     private void Write(DiskCommand.Write write)
     {

@@ -29,7 +29,7 @@ public sealed class WalWriter(
     private bool _isStopping;
     private bool _hasFailed;
 
-    private enum Work : byte { Batch, Snapshot, Seal, Stop }
+    private enum Work : byte { Batch, Snapshot, SnapshotPiece, Seal, Stop }
 
     /// <summary>What is appended and not yet taken by the writing thread.</summary>
     public int Pending
@@ -83,6 +83,9 @@ public sealed class WalWriter(
                         break;
                     case Work.Snapshot:
                         log.Snapshot(snapshot.Lsn, snapshot.State, _plan);
+                        break;
+                    case Work.SnapshotPiece:
+                        log.ContinueSnapshot(_plan);
                         break;
                     case Work.Seal:
                     case Work.Stop:
@@ -178,6 +181,7 @@ public sealed class WalWriter(
         {
             while (_queue.Count == 0 || !(_isFlushed || _isStopping))
             {
+                if (log.HasOpenSnapshot) return Work.SnapshotPiece;
                 if (_isStopping) return Work.Stop;
                 if (!WaitForWork()) return Work.Seal;
             }

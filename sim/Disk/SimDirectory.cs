@@ -44,6 +44,10 @@ public sealed partial class SimDirectory
             case DiskCommand.CreateFile create:
                 Rename((create.Name, new SimFile(new byte[create.Length])));
                 break;
+            case DiskCommand.GrowFile grow:
+                Invariant.Holds(grow.Offset == _names[grow.Name].Bytes.Length);
+                _names[grow.Name].Write(grow.Offset, new byte[grow.Length]);
+                break;
             case DiskCommand.Write write:
                 // Writing beyond the end of a file would need more space than was planned.
                 Invariant.Holds(write.Offset + write.Bytes.Length <= _names[write.Name].Bytes.Length);

@@ -162,6 +162,7 @@ public sealed class SimLog(
             switch (command)
             {
                 case DiskCommand.CreateFile create when directory.FreeBytes < create.Length:
+                case DiskCommand.GrowFile grow when directory.FreeBytes < grow.Length:
                     WaitForRoom(then);
                     return;
                 case DiskCommand.Write write when FailsWrite:
@@ -183,7 +184,7 @@ public sealed class SimLog(
                     owner.Coverage.Sometimes(Probe.SegmentRolled);
                     directory.Execute(command);
                     break;
-                case DiskCommand.CreateFile when ShortSince is not null:
+                case DiskCommand.CreateFile or DiskCommand.GrowFile when ShortSince is not null:
                     directory.Execute(command);
                     ShortSince = null;
                     owner.OnSpaceChanged(isFull: false);
@@ -198,8 +199,21 @@ public sealed class SimLog(
 
         _isBusy = false;
         if (then is not null) then();
-        else if (_isFlushed && _queue.Count > 0) TakeWork();
+        else GoOn();
+    }
+
+    private void GoOn()
+    {
+        if (_isFlushed && _queue.Count > 0) TakeWork();
+        else if (_log!.HasOpenSnapshot) ContinueSnapshot();
         else ScheduleSeal();
+    }
+
+    private void ContinueSnapshot()
+    {
+        _plan.Clear();
+        _log!.ContinueSnapshot(_plan);
+        Begin();
     }
 
     /// <summary>The log stays busy until its owner learns of the error.</summary>

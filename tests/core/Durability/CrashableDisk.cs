@@ -42,6 +42,10 @@ internal sealed class CrashableDisk
             case DiskCommand.CreateFile create:
                 Rename((create.Name, new Inode(new byte[create.Length])));
                 break;
+            case DiskCommand.GrowFile grow:
+                Assert.Equal(LengthOf(grow.Name), grow.Offset);
+                _names[grow.Name].Write(grow.Offset, new byte[grow.Length]);
+                break;
             case DiskCommand.Write write:
                 _names[write.Name].Write(write.Offset, write.Bytes.Span);
                 break;

@@ -23,6 +23,9 @@ internal sealed class LogHistory
     /// <summary>What starts are told to be free.</summary>
     public long FreeBytes { get; set; } = long.MaxValue;
 
+    /// <summary>Makes states so much longer.</summary>
+    public int StatePadding { get; init; }
+
     public BootId Boot { get; private set; }
 
     public WalVerdict Verdict { get; private set; }
@@ -100,7 +103,7 @@ internal sealed class LogHistory
     /// <summary>The same history on what a crash leaves of the disk.</summary>
     public LogHistory Crash(Rng rng)
     {
-        var survivor = new LogHistory { Disk = Disk.Crash(rng) };
+        var survivor = new LogHistory { Disk = Disk.Crash(rng), StatePadding = StatePadding };
         survivor._records.AddRange(_records);
         return survivor;
     }
@@ -119,7 +122,8 @@ internal sealed class LogHistory
     {
         var digest = default(Fingerprint);
         foreach (var record in _records.Take((int)lsn)) digest.Add(record.Payload.Span);
-        var state = new byte[sizeof(ulong) + (lsn * 3 % 5000)];
+        var state = new byte[sizeof(ulong) + (lsn * 3 % 5000) + StatePadding];
+        for (var i = 0; i < state.Length; i++) state[i] = (byte)(i % 251);
         BinaryPrimitives.WriteUInt64LittleEndian(state, digest.Value);
         return state;
     }

@@ -14,9 +14,13 @@ public sealed class WriteAheadLogCrashTests
     public void Starts_that_crash_again_and_again_lose_nothing_and_never_repeat_a_boot() =>
         Gen.ULong.Sample(CrashRepeatedly, iter: 60);
 
+    // Snapshots have one to three pieces.
+    private static LogHistory NewHistory(ulong seed) =>
+        new() { StatePadding = (int)(seed % 3) * LogHistory.Options.SnapshotPieceBytes };
+
     private static void CrashAtEveryCommand(ulong seed)
     {
-        var history = new LogHistory();
+        var history = NewHistory(seed);
         var rng = new Rng(seed);
         RunWithCrashes(history, history.PlanOpen(), rng);
         for (var step = 0; step < 12; step++) RunWithCrashes(history, PlanAny(history, rng), rng);
@@ -55,7 +59,7 @@ public sealed class WriteAheadLogCrashTests
 
     private static void CrashRepeatedly(ulong seed)
     {
-        var history = new LogHistory();
+        var history = NewHistory(seed);
         var rng = new Rng(seed);
         var boots = new HashSet<BootId>();
         for (var start = 0; start < 8; start++)

@@ -23,6 +23,23 @@ public sealed class WriteAheadLogTests
     }
 
     [Fact]
+    public void A_large_snapshot_takes_turns_with_appends()
+    {
+        var history = new LogHistory { StatePadding = 2 * LogHistory.Options.SnapshotPieceBytes };
+        history.Do(history.PlanOpen());
+        history.Do(history.PlanAppend(Record(10)));
+
+        history.Do(history.PlanSnapshot(1));
+        history.Do(history.PlanAppend(Record(10)));
+        Assert.Equal((2, 0), (history.Disk.DurableLsn, history.Disk.SnapshotLsn));
+        history.Do(history.PlanAppend(Record(10)));
+        Assert.Equal((3, 1), (history.Disk.DurableLsn, history.Disk.SnapshotLsn));
+
+        history.Do(history.PlanOpen());
+        Assert.Equal(1, history.SnapshotLsn);
+    }
+
+    [Fact]
     public void A_batch_beyond_the_bounds_becomes_several_frames_each_durable_before_the_next()
     {
         _history.Do(_history.PlanOpen());
