@@ -41,6 +41,10 @@ public sealed record GateConfig(
     /// <inheritdoc cref="LedgerReplicas.SnapshotStepBytesDefault"/>
     public int SnapshotStepBytes { get; init; } = LedgerReplicas.SnapshotStepBytesDefault;
 
+    /// <summary>While a gate works on so many submissions, it refuses new ones at once. More would only wait
+    /// longer.</summary>
+    public int SubmissionsMax { get; init; } = 1024;
+
     /// <summary>Settings of idempotency keys.</summary>
     public IdempotencyConfig Idempotency { get; init; } = IdempotencyConfig.Default;
 
@@ -88,7 +92,7 @@ public sealed record GateConfig(
         LiveJobsMax: 100_000,
         EndedJobsMax: 10_000,
         SnapshotEveryRecords: 10_000,
-        ReplicaTimes: ReplicaTimes.Default);
+        ReplicaTimes: ReplicaTimes.Default with { LeaseTermMin = Duration.FromMilliseconds(650) });
 }
 
 /// <summary>Settings of a manager.</summary>

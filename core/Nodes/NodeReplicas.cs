@@ -166,6 +166,9 @@ internal sealed class NodeReplicas(LedgerReplicas replicas, int snapshotEveryRec
     public void Suspect(NodeId member, bool isSuspect, Turn turn) =>
         Step(new ReplicaInput.Suspected(member, isSuspect), turn);
 
+    /// <summary>The connection to a node broke.</summary>
+    public void OnPeerLost(NodeId peer, Turn turn) => Step(new ReplicaInput.Disconnected(peer), turn);
+
     /// <summary>Proposes an entry. False if too many are waiting for the disk, or another node
     /// leads.</summary>
     public bool Propose(int group, ReadOnlyMemory<byte> command, Turn turn) =>

@@ -15,7 +15,7 @@ internal static class ReplicaTraffic
         Message.Replication replication => new ReplicaInput.Received(from, replication.Messages),
         Message.ReplicaHeartbeat heartbeat =>
             new ReplicaInput.HeartbeatReceived(
-                from, heartbeat.Sequence, heartbeat.IsDiskFull, heartbeat.IsDraining),
+                from, heartbeat.Sequence, heartbeat.IsDiskFull, heartbeat.IsDraining, heartbeat.Lease),
         Message.ReplicaHeartbeatAnswered answered =>
             new ReplicaInput.HeartbeatAnswered(from, answered.Sequence, answered.Following),
         _ => throw new UnreachableException($"unhandled {message}"),
@@ -43,6 +43,7 @@ internal static class ReplicaTraffic
             {
                 IsDiskFull = heartbeat.IsDiskFull,
                 IsDraining = heartbeat.IsDraining,
+                Lease = heartbeat.Lease,
                 Minor = ProtocolVersion.Current.Minor,
             },
             Barrier.None),

@@ -244,6 +244,9 @@ public abstract record Message
 
         /// <summary>The sender's minor version of the protocol; 0 from 4.0, which does not tell it.</summary>
         public int Minor { get; init; }
+
+        /// <summary>The term of the lease that the sender asks for; null for the longest.</summary>
+        public Duration? Lease { get; init; }
     }
 
     /// <param name="Following">The groups in which the sender follows the receiver.</param>

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Replication;
 using Hyperscale.Det.Wire;
 
@@ -27,6 +28,7 @@ public static partial class MessageCodec
         if (heartbeat.IsDiskFull) writer.Flag(2, true);
         if (heartbeat.IsDraining) writer.Flag(3, true);
         if (heartbeat.Minor > 0) writer.Number(4, heartbeat.Minor);
+        if (heartbeat.Lease is { } lease) writer.Number(5, lease.Nanoseconds);
     }
 
     private static Message.ReplicaHeartbeat? ReadReplicaHeartbeat(ref FieldReader reader)
@@ -34,12 +36,14 @@ public static partial class MessageCodec
         var sequence = 0L;
         var (isDiskFull, isDraining) = (false, false);
         var minor = 0;
+        Duration? lease = null;
         while (reader.Next(out var field))
         {
             if (field == 1) sequence = reader.Number("sequence", 0);
             if (field == 2) isDiskFull = reader.Flag("isDiskFull");
             if (field == 3) isDraining = reader.Flag("isDraining");
             if (field == 4) minor = reader.Integer("minor", 0, ProtocolVersion.NumberMax);
+            if (field == 5) lease = ReadDuration(ref reader, "lease");
         }
 
         reader.Require(1, "sequence");
@@ -49,6 +53,7 @@ public static partial class MessageCodec
                 IsDiskFull = isDiskFull,
                 IsDraining = isDraining,
                 Minor = minor,
+                Lease = lease,
             }
             : null;
     }

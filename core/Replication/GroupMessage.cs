@@ -43,6 +43,10 @@ public sealed record GroupMessage(int Group, VsrMessage Message)
         return reader.Fault is null && message is not null ? new GroupMessage(group, message) : null;
     }
 
-    private static long Sum(IReadOnlyList<VsrEntry> entries) =>
-        entries.Sum(entry => (long)entry.Command.Length);
+    private static long Sum(IReadOnlyList<VsrEntry> entries)
+    {
+        var bytes = 0L;
+        for (var i = 0; i < entries.Count; i++) bytes += entries[i].Command.Length;
+        return bytes;
+    }
 }

@@ -32,12 +32,13 @@ public sealed partial class LedgerReplicas
         return null;
     }
 
-    /// <summary>Tells the others at once, and they choose other leaders.</summary>
+    /// <summary>Tells the others at once, and they choose other leaders. So its leases end now.</summary>
     private ReplicaVerdict OnDrainChanged(
         ReplicaInput.DrainChanged changed, Instant now, Outbox<ReplicaEffect> outbox)
     {
         if (changed.IsDraining == IsDraining) return ReplicaVerdict.Stale;
         IsDraining = changed.IsDraining;
+        if (IsDraining) _peers.EndLeases();
         _peers.HeartbeatAt(now);
         JudgeAgain(now, outbox);
         return ReplicaVerdict.Accepted;

@@ -14,6 +14,7 @@ public sealed partial class LedgerReplicas
     {
         if (!_peers.Contains(heartbeat.From)) return ReplicaVerdict.NotMember;
         Hear(heartbeat.From, now, outbox);
+        _peers.Promise(heartbeat.From, heartbeat.Lease, now);
         if (_peers.Note(heartbeat.From, heartbeat.IsDiskFull, heartbeat.IsDraining))
             Suspect(heartbeat.From, IsPassedOver(heartbeat.From), now, outbox);
         List<FollowedView> following =
@@ -32,7 +33,7 @@ public sealed partial class LedgerReplicas
     {
         if (!_peers.Contains(answered.From)) return ReplicaVerdict.NotMember;
         Hear(answered.From, now, outbox);
-        var verdict = _peers.Support(answered.From, answered.Sequence, answered.Following);
+        var verdict = _peers.Support(answered.From, answered.Sequence, answered.Following, now);
         if (verdict != ReplicaVerdict.Accepted) return verdict;
         foreach (var followed in answered.Following)
         {
@@ -53,6 +54,15 @@ public sealed partial class LedgerReplicas
     {
         if (!_peers.Contains(suspected.Node)) return ReplicaVerdict.NotMember;
         _peers.Judge(suspected.Node, suspected.IsSuspect);
+        SuspectSilent(now, outbox);
+        return ReplicaVerdict.Accepted;
+    }
+
+    private ReplicaVerdict OnDisconnected(
+        ReplicaInput.Disconnected lost, Instant now, Outbox<ReplicaEffect> outbox)
+    {
+        if (!_peers.Contains(lost.Node)) return ReplicaVerdict.NotMember;
+        _peers.Disconnect(lost.Node, now);
         SuspectSilent(now, outbox);
         return ReplicaVerdict.Accepted;
     }

@@ -86,7 +86,7 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
     /// alone. This assumes that clock rates differ by less than a tenth. Commits do not depend on
     /// it.</summary>
     public bool HasLease(int group, Instant now) =>
-        Leads(group) && now < _peers.LeaseOf(group, ViewOf(group), _self, _members[group]);
+        Leads(group) && _peers.HasLease(group, ViewOf(group), _members[group], now);
 
     /// <summary>The newest known view of the group. It is the fence of commands.</summary>
     public long ViewOf(int group) => _byGroup[group]!.View;
@@ -116,6 +116,7 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
             ReplicaInput.HeartbeatReceived heartbeat => OnHeartbeat(heartbeat, now, outbox),
             ReplicaInput.HeartbeatAnswered answered => OnHeartbeatAnswered(answered, now, outbox),
             ReplicaInput.Suspected suspected => OnSuspected(suspected, now, outbox),
+            ReplicaInput.Disconnected lost => OnDisconnected(lost, now, outbox),
             ReplicaInput.DiskSpaceChanged changed => OnDiskSpaceChanged(changed, now, outbox),
             ReplicaInput.DrainChanged changed => OnDrainChanged(changed, now, outbox),
             ReplicaInput.GroupCaptured captured => OnGroupCaptured(captured, now, outbox),
@@ -236,10 +237,10 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
 
     private ReplicaVerdict OnTick(Instant now, Outbox<ReplicaEffect> outbox)
     {
-        if (_peers.TryHeartbeat(now, out var sequence))
+        if (_peers.TryHeartbeat(now, out var sequence, out var lease))
         {
             foreach (var peer in _peers.Nodes)
-                outbox.Emit(new ReplicaEffect.SendHeartbeat(peer, sequence, IsDiskFull, IsDraining));
+                outbox.Emit(new ReplicaEffect.SendHeartbeat(peer, sequence, IsDiskFull, IsDraining, lease));
         }
 
         SuspectSilent(now, outbox);
@@ -307,21 +308,20 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
         foreach (var ((to, afterPersist), messages) in _sends)
         {
             if (afterPersist && IsDiskFull) continue;
-            var batch = new List<GroupMessage>();
-            var bytes = 0L;
-            foreach (var message in messages)
+            var (first, bytes) = (0, 0L);
+            for (var i = 0; i < messages.Count; i++)
             {
-                if (bytes > 0 && bytes + message.CommandBytes > BatchBytesMax)
+                var more = messages[i].CommandBytes;
+                if (bytes > 0 && bytes + more > BatchBytesMax)
                 {
-                    outbox.Emit(new ReplicaEffect.Send(to, batch, afterPersist));
-                    (batch, bytes) = ([], 0);
+                    outbox.Emit(new ReplicaEffect.Send(to, messages[first..i], afterPersist));
+                    (first, bytes) = (i, 0);
                 }
 
-                batch.Add(message);
-                bytes += message.CommandBytes;
+                bytes += more;
             }
 
-            outbox.Emit(new ReplicaEffect.Send(to, batch, afterPersist));
+            outbox.Emit(new ReplicaEffect.Send(to, first == 0 ? messages : messages[first..], afterPersist));
         }
 
         _sends.Clear();

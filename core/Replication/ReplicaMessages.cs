@@ -29,8 +29,10 @@ public abstract record ReplicaInput
 
     /// <param name="IsDiskFull">Whether the sender's disk is full.</param>
     /// <param name="IsDraining">Whether the sender wants to lead nothing.</param>
+    /// <param name="Lease">The term that the sender asks for; null for the longest.</param>
     public sealed record HeartbeatReceived(
-        NodeId From, long Sequence, bool IsDiskFull = false, bool IsDraining = false) : ReplicaInput;
+        NodeId From, long Sequence, bool IsDiskFull = false, bool IsDraining = false, Duration? Lease = null)
+        : ReplicaInput;
 
     /// <param name="Following">The groups in which the sender followed this node when it answered.</param>
     public sealed record HeartbeatAnswered(
@@ -38,6 +40,9 @@ public abstract record ReplicaInput
 
     /// <summary>Membership takes a node for dead, or no longer does.</summary>
     public sealed record Suspected(NodeId Node, bool IsSuspect) : ReplicaInput;
+
+    /// <summary>The connection to a node broke.</summary>
+    public sealed record Disconnected(NodeId Node) : ReplicaInput;
 
     /// <summary>The node's disk became full, or has room again.</summary>
     public sealed record DiskSpaceChanged(bool IsFull) : ReplicaInput;
@@ -62,7 +67,7 @@ public abstract record ReplicaEffect
 
     /// <summary>Promises nothing, so it and its answer may leave at once.</summary>
     public sealed record SendHeartbeat(
-        NodeId To, long Sequence, bool IsDiskFull = false, bool IsDraining = false) : ReplicaEffect;
+        NodeId To, long Sequence, bool IsDiskFull, bool IsDraining, Duration Lease) : ReplicaEffect;
 
     public sealed record AnswerHeartbeat(
         NodeId To, long Sequence, IReadOnlyList<FollowedView> Following) : ReplicaEffect;

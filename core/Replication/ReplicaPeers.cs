@@ -14,6 +14,10 @@ public sealed record ReplicaTimes(Duration HeartbeatInterval, Duration SuspectAf
         HeartbeatInterval: Duration.FromMilliseconds(500),
         SuspectAfter: Duration.FromMilliseconds(2500),
         LeaseTerm: Duration.FromSeconds(2));
+
+    /// <summary>A node asks for a lease of this term plus two round trips, up to <see cref="LeaseTerm"/>. The
+    /// others wait only for that lease when its process ends. Null for always the whole term.</summary>
+    public Duration? LeaseTermMin { get; init; }
 }
 
 /// <summary>A view in which the sender follows the receiver.</summary>
@@ -30,7 +34,7 @@ internal sealed class ReplicaPeers
     private const int HeartbeatsMax = 64;
 
     private readonly SortedMap<NodeId, Peer> _peers = [];
-    private readonly SortedMap<long, Instant> _sent = [];
+    private readonly SortedMap<long, (Instant At, Duration Term)> _sent = [];
     private readonly ReplicaTimes _times;
     private long _sequence;
     private Instant _heartbeatAt = Instant.Never;
@@ -63,7 +67,11 @@ internal sealed class ReplicaPeers
     {
         _sequence = firstSequence;
         if (_peers.Count > 0) _heartbeatAt = now;
-        foreach (var peer in _peers.Values) peer.HeardAt = now;
+        foreach (var (node, peer) in _peers)
+        {
+            peer.HeardAt = now;
+            Promise(node, _times.LeaseTerm, now);
+        }
     }
 
     /// <summary>Sends a heartbeat at this time, because a new leader gets its lease with the next
@@ -73,14 +81,17 @@ internal sealed class ReplicaPeers
         if (_peers.Count > 0) _heartbeatAt = Instant.Sooner(_heartbeatAt, now);
     }
 
-    /// <summary>Whether heartbeats are due. They get the number <paramref name="sequence"/>.</summary>
-    public bool TryHeartbeat(Instant now, out long sequence)
+    /// <summary>Whether heartbeats are due. They get the number <paramref name="sequence"/>, and ask for a
+    /// lease of <paramref name="term"/>.</summary>
+    public bool TryHeartbeat(Instant now, out long sequence, out Duration term)
     {
-        sequence = 0;
+        (sequence, term) = (0, _times.LeaseTerm);
         if (_heartbeatAt > now) return false;
         sequence = ++_sequence;
         _heartbeatAt = now + _times.HeartbeatInterval;
-        _sent.Add(sequence, now);
+        var needed = _times.LeaseTermMin + (_peers.Values.Max(peer => peer.RoundTrip) * 2);
+        if (needed < term) term = needed.Value;
+        _sent.Add(sequence, (now, term));
         if (_sent.Count > HeartbeatsMax) _sent.Remove(_sent.KeyMin);
         return true;
     }
@@ -94,6 +105,17 @@ internal sealed class ReplicaPeers
         peer.IsSuspect = false;
         return wasSuspect;
     }
+
+    /// <summary>This node does not suspect the peer before its lease has ended.</summary>
+    /// <param name="term">Null from an older release, which takes the whole term.</param>
+    public void Promise(NodeId to, Duration? term, Instant now)
+    {
+        var (peer, lease) = (_peers[to], term ?? _times.LeaseTerm);
+        peer.PromisedUntil = Instant.Later(peer.PromisedUntil, now + lease + (lease / 5));
+    }
+
+    /// <summary>The connection to the peer broke, as it does when its process ends.</summary>
+    public void Disconnect(NodeId node, Instant now) => _peers[node].DisconnectedAt = now;
 
     /// <summary>Records whether the peer's disk is full and whether it drains; true if one of them
     /// changed.</summary>
@@ -119,34 +141,25 @@ internal sealed class ReplicaPeers
     }
 
     /// <summary>Records how long the peer follows this node in its groups.</summary>
-    public ReplicaVerdict Support(NodeId from, long sequence, IReadOnlyList<FollowedView> following)
+    public ReplicaVerdict Support(
+        NodeId from, long sequence, IReadOnlyList<FollowedView> following, Instant now)
     {
-        if (!_sent.TryGetValue(sequence, out var sentAt)) return ReplicaVerdict.Unexpected;
-        var peer = _peers[from];
+        if (!_sent.TryGetValue(sequence, out var sent)) return ReplicaVerdict.Unexpected;
+        var (peer, sentAt) = (_peers[from], sent.At);
         if (sentAt < peer.SupportedAt) return ReplicaVerdict.Stale;
-        peer.SupportedAt = sentAt;
+        (peer.SupportedAt, peer.SupportedUntil, peer.RoundTrip) = (sentAt, sentAt + sent.Term, now - sentAt);
         peer.Following = following;
         return ReplicaVerdict.Accepted;
     }
 
-    /// <summary>Until when a quorum of members, this node included, lets the primary answer reads
+    /// <summary>Whether a quorum of members, this node included, lets the primary answer reads
     /// alone.</summary>
-    public Instant LeaseOf(int group, long view, NodeId self, IReadOnlyList<NodeId> members)
+    public bool HasLease(int group, long view, IReadOnlyList<NodeId> members, Instant now)
     {
-        var quorum = (members.Count / 2) + 1;
-        if (quorum == 1) return Instant.Never;
-        var supports = new List<Instant>(members.Count);
-        foreach (var member in members)
-        {
-            if (member == self || _peers[member] is not { } peer) continue;
-            if (peer.Following.Any(one => one.Group == group && one.View == view && !one.WantsExit))
-                supports.Add(peer.SupportedAt + _times.LeaseTerm);
-        }
-
-        if (supports.Count < quorum - 1) return new Instant(long.MinValue);
-        supports.Sort();
-        // This node always supports itself.
-        return supports[^(quorum - 1)];
+        var supporters = 1;
+        for (var i = 0; i < members.Count; i++)
+            if (_peers.TryGetValue(members[i], out var peer) && peer.Supports(group, view, now)) supporters++;
+        return supporters > members.Count / 2;
     }
 
     /// <summary>Takes the opinion of membership, which shortens the wait for a silent node.</summary>
@@ -174,10 +187,11 @@ internal sealed class ReplicaPeers
     {
         fingerprint.Add(_sequence);
         fingerprint.Add(_heartbeatAt);
-        foreach (var (sequence, at) in _sent)
+        foreach (var (sequence, (at, term)) in _sent)
         {
             fingerprint.Add(sequence);
             fingerprint.Add(at);
+            fingerprint.Add(term.Nanoseconds);
         }
 
         foreach (var (node, peer) in _peers)
@@ -185,6 +199,10 @@ internal sealed class ReplicaPeers
             fingerprint.Add(node);
             fingerprint.Add(peer.HeardAt);
             fingerprint.Add(peer.SupportedAt);
+            fingerprint.Add(peer.SupportedUntil);
+            fingerprint.Add(peer.RoundTrip.Nanoseconds);
+            fingerprint.Add(peer.PromisedUntil);
+            fingerprint.Add(peer.DisconnectedAt ?? Instant.Never);
             fingerprint.Add(peer.IsSuspect);
             fingerprint.Add(peer.IsThoughtDead);
             fingerprint.Add(peer.IsDiskFull);
@@ -202,9 +220,10 @@ internal sealed class ReplicaPeers
     private Instant SuspectAt(Peer peer)
     {
         if (peer.IsSuspect) return Instant.Never;
-        // Always wait until the peer's lease has ended.
-        var wait = peer.IsThoughtDead ? _times.LeaseTerm + (_times.LeaseTerm / 5) : _times.SuspectAfter;
-        return peer.HeardAt + wait;
+        // A broken connection counts until the peer answers a later heartbeat.
+        var isGone = peer.IsThoughtDead || peer.DisconnectedAt >= peer.SupportedAt;
+        var wait = isGone ? _times.HeartbeatInterval : _times.SuspectAfter;
+        return Instant.Later(peer.HeardAt + wait, peer.PromisedUntil);
     }
 
     private sealed class Peer
@@ -213,6 +232,17 @@ internal sealed class ReplicaPeers
 
         /// <summary>When the newest answered heartbeat was sent.</summary>
         public Instant SupportedAt { get; set; } = new(long.MinValue);
+
+        /// <summary>The end of the lease that this heartbeat asked for.</summary>
+        public Instant SupportedUntil { get; set; }
+
+        /// <summary>How long its answer took.</summary>
+        public Duration RoundTrip { get; set; }
+
+        /// <summary>Until when the peer may have a lease that this node supports.</summary>
+        public Instant PromisedUntil { get; set; } = new(long.MinValue);
+
+        public Instant? DisconnectedAt { get; set; }
 
         public IReadOnlyList<FollowedView> Following { get; set; } = [];
 
@@ -223,5 +253,8 @@ internal sealed class ReplicaPeers
         public bool IsDiskFull { get; set; }
 
         public bool IsDraining { get; set; }
+
+        public bool Supports(int group, long view, Instant now) => now < SupportedUntil
+            && Following.Any(one => one.Group == group && one.View == view && !one.WantsExit);
     }
 }

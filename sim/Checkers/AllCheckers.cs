@@ -23,6 +23,7 @@ public static class AllCheckers
         new OneHistory(),
         new CommittedSurvives(),
         new OnePrimary(),
+        new OneLease(),
         new ReplicasRise(),
         new FullDiskLeadsNobody(),
         new DisksAgree(),

@@ -139,6 +139,9 @@ public sealed class GateNode : IReplicaNode
     /// it.</summary>
     public long FenceOf(int group) => _replicas.FenceOf(group);
 
+    /// <inheritdoc cref="LedgerReplicas.HasLease"/>
+    public bool HasLease(int group, Instant now) => _replicas.HasLease(group, now);
+
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> StateOf(int group) => _ledger.StateOf(group);
 
@@ -251,6 +254,7 @@ public sealed class GateNode : IReplicaNode
     {
         _slots.OnPeerLost(peer, turn);
         _forwarding.OnPeerLost(peer, turn);
+        _replicas.OnPeerLost(peer, turn);
         return NodeVerdict.Accepted;
     }
 

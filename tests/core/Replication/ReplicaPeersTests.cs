@@ -4,7 +4,7 @@ using Hyperscale.Det.Replication;
 namespace Hyperscale.Det.Tests.Core.Replication;
 
 /// <summary>Heartbeats, suspicion and leases among three nodes that share one group.</summary>
-public sealed class ReplicaPeersTests
+public sealed partial class ReplicaPeersTests
 {
     private static readonly ReplicaTimes Times = ReplicaTimes.Default;
     private static readonly NodeId[] Names = [NodeId.Of("a"), NodeId.Of("b"), NodeId.Of("c")];
@@ -18,15 +18,7 @@ public sealed class ReplicaPeersTests
     private Instant _now = Instant.Zero;
     private readonly SortedSet<int> _started = [];
 
-    public ReplicaPeersTests()
-    {
-        foreach (var name in Names) _nodes.Add(new LedgerReplicas(name, [(0, Names)], Times));
-        for (var i = 0; i < Names.Length; i++)
-        {
-            Step(i, new ReplicaInput.Recovered(0, default, [], (ulong)i + 1, null));
-            _started.Add(i);
-        }
-    }
+    public ReplicaPeersTests() => Start(Times);
 
     [Fact]
     public void The_first_leader_has_its_lease_as_soon_as_its_heartbeats_are_answered()
@@ -74,7 +66,7 @@ public sealed class ReplicaPeersTests
         var cutAt = _now;
         while (Leaders.All(other => other == leader) && _now - cutAt < Duration.FromSeconds(20))
             Run(Duration.FromMilliseconds(10));
-        Assert.True(_now - cutAt >= Times.LeaseTerm);
+        Assert.False(_nodes[leader].HasLease(0, _now));
         Assert.True(_now - cutAt < Times.SuspectAfter + Times.HeartbeatInterval);
     }
 
@@ -233,6 +225,18 @@ public sealed class ReplicaPeersTests
     private static IEnumerable<int> Others(int node) =>
         Enumerable.Range(0, Names.Length).Where(other => other != node);
 
+    private void Start(ReplicaTimes times)
+    {
+        _nodes.Clear();
+        _started.Clear();
+        foreach (var name in Names) _nodes.Add(new LedgerReplicas(name, [(0, Names)], times));
+        for (var i = 0; i < Names.Length; i++)
+        {
+            Step(i, new ReplicaInput.Recovered(0, default, [], (ulong)i + 1, null));
+            _started.Add(i);
+        }
+    }
+
     private void Fill(int node, bool isFull)
     {
         Step(node, new ReplicaInput.DiskSpaceChanged(isFull));
@@ -278,7 +282,7 @@ public sealed class ReplicaPeersTests
             ReplicaEffect.Send send => (send.To, new ReplicaInput.Received(Names[from], send.Messages)),
             ReplicaEffect.SendHeartbeat beat =>
                 (beat.To, new ReplicaInput.HeartbeatReceived(
-                    Names[from], beat.Sequence, beat.IsDiskFull, beat.IsDraining)),
+                    Names[from], beat.Sequence, beat.IsDiskFull, beat.IsDraining, beat.Lease)),
             ReplicaEffect.AnswerHeartbeat answer => (
                 answer.To,
                 new ReplicaInput.HeartbeatAnswered(Names[from], answer.Sequence, answer.Following)),
