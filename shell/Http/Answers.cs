@@ -55,7 +55,7 @@ internal static class ShortAnswer
     public static async Task WriteAsync<T>(HttpContext context, T value, JsonTypeInfo<T> type)
     {
         var body = JsonSerializer.SerializeToUtf8Bytes(value, type);
-        context.Response.ContentType = "application/json";
+        context.Response.ContentType ??= "application/json";
         context.Response.ContentLength = body.Length;
         // It fits what the server buffers for a connection, so no reader is waited for.
         await context.Response.BodyWriter.WriteAsync(body, context.RequestAborted);

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Text.Json;
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
@@ -175,8 +174,7 @@ internal static class Problems
         context.Response.StatusCode = problem.Status;
         context.Response.ContentType = ProblemJson.ContentType;
         if (retryAfter is { } wait) context.Response.Headers.RetryAfter = WholeSeconds(wait);
-        return JsonSerializer.SerializeAsync(
-            context.Response.BodyWriter, problem, ApiJson.Compact.ProblemJson, context.RequestAborted);
+        return ShortAnswer.WriteAsync(context, problem, ApiJson.Compact.ProblemJson);
     }
 
     /// <summary>Writes an answer of the gate that is not what was asked for.</summary>

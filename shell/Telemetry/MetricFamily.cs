@@ -8,10 +8,11 @@ namespace Hyperscale.Det.Shell.Telemetry;
 internal abstract class MetricFamily(string type, string help)
 {
     private readonly object _gate = new();
+    private readonly LabelTexts _labels = new();
 
-    public void Record(string labels, double value)
+    public void Record(ReadOnlySpan<KeyValuePair<string, object?>> tags, double value)
     {
-        lock (_gate) Add(labels, value);
+        lock (_gate) Add(_labels.Of(tags), value);
     }
 
     /// <param name="factor">For every value; a histogram has none.</param>

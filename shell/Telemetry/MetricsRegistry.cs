@@ -66,7 +66,7 @@ public sealed class MetricsRegistry : IDisposable
 
     private static void Record(
         object? family, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags) =>
-        ((MetricFamily)family!).Record(PrometheusText.Labels(tags), value);
+        ((MetricFamily)family!).Record(tags, value);
 
     private MetricFamily FamilyOf(Instrument instrument)
     {
