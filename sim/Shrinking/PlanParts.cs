@@ -147,6 +147,7 @@ internal static class PlanParts
         Gate = options.Gate with
         {
             WaitersMax = GateConfig.Default.WaitersMax,
+            SubmissionsMax = GateConfig.Default.SubmissionsMax,
             LiveJobsMax = GateConfig.Default.LiveJobsMax,
             LiveBytesMax = GateConfig.Default.LiveBytesMax,
         },

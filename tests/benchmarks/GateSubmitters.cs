@@ -34,6 +34,8 @@ internal sealed class HttpSubmitter(IPEndPoint gate) : ISubmitter
 
     private readonly HttpConnection _connection = new(gate);
 
+    public bool WasToldToRetry => _connection.Head.Contains("\r\nRetry-After: ", StringComparison.Ordinal);
+
     public async Task<string?> SubmitAsync(long number)
     {
         var key = SubmittedJob.KeyOf(number).Text;

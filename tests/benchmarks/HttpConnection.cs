@@ -13,6 +13,9 @@ internal sealed class HttpConnection(IPEndPoint address) : IDisposable
     private byte[] _buffer = new byte[4096];
     private int _length;
 
+    /// <summary>The status line and the headers of the last answer.</summary>
+    public string Head { get; private set; } = "";
+
     /// <summary>Status and body of the answer; one without a length as its chunks came.</summary>
     /// <exception cref="IOException">The connection ended.</exception>
     public async Task<(int Status, string Body)> PostAsync(string path, string headers, string content)
@@ -24,10 +27,10 @@ internal sealed class HttpConnection(IPEndPoint address) : IDisposable
         _length = 0;
         int end;
         while ((end = _buffer.AsSpan(0, _length).IndexOf("\r\n\r\n"u8)) < 0) await ReceiveAsync();
-        var head = Encoding.ASCII.GetString(_buffer, 0, end);
-        var status = int.Parse(head.AsSpan(9, 3), NumberStyles.None, CultureInfo.InvariantCulture);
+        Head = Encoding.ASCII.GetString(_buffer, 0, end);
+        var status = int.Parse(Head.AsSpan(9, 3), NumberStyles.None, CultureInfo.InvariantCulture);
         var body = end + 4;
-        if (LengthOf(head) is { } length)
+        if (LengthOf(Head) is { } length)
             while (_length < body + length) await ReceiveAsync();
         else
             while (!_buffer.AsSpan(body, _length - body).EndsWith("0\r\n\r\n"u8)) await ReceiveAsync();

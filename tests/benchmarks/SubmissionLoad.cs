@@ -5,15 +5,16 @@ namespace Hyperscale.Det.Benchmarks;
 /// <summary>What clients saw.</summary>
 /// <param name="Refusal">One of the answers that were none of an acceptance; null when all were.</param>
 internal sealed record LoadResult(
-    long Taken, long Refused, string? Refusal, double Seconds, double P50Ms, double P99Ms)
+    long Taken, long Refused, string? Refusal, double Seconds, double P50Ms, double P99Ms, double MaxMs)
 {
     public double PerSecond => Taken / Seconds;
 }
 
 /// <summary>Clients that submit one after another, each as soon as it has its answer.</summary>
-internal sealed class SubmissionLoad(IReadOnlyList<ISubmitter> clients)
+/// <param name="begun">Submissions that other loads have begun before.</param>
+internal sealed class SubmissionLoad(IReadOnlyList<ISubmitter> clients, long begun = 0)
 {
-    private long _number;
+    private long _number = begun;
     private long _refused;
     private string? _refusal;
 
@@ -33,7 +34,8 @@ internal sealed class SubmissionLoad(IReadOnlyList<ISubmitter> clients)
         var latencies = tasks.SelectMany(task => task.Result).ToArray();
         Array.Sort(latencies);
         return new LoadResult(
-            latencies.Length, _refused, _refusal, seconds, At(latencies, 0.5), At(latencies, 0.99));
+            latencies.Length, _refused, _refusal, seconds, At(latencies, 0.5), At(latencies, 0.99),
+            At(latencies, 1));
     }
 
     private async Task<List<long>> RunAsync(ISubmitter client, long end, long most)

@@ -58,7 +58,8 @@ internal sealed class SubmissionsBenchmark : IBenchmark
         }
 
         Console.WriteLine(
-            $"{"",-11}{"clients",8}{"taken/s",10}{"p50 ms",9}{"p99 ms",9}{"cpu us each",12}{"load",6}");
+            $"{"",-11}{"clients",8}{"taken/s",10}{"p50 ms",9}{"p99 ms",9}{"max ms",9}"
+            + $"{"cpu us each",12}{"load",6}");
         try
         {
             foreach (var count in clients) run.Measure(count);
@@ -117,7 +118,7 @@ internal sealed class SubmissionsBenchmark : IBenchmark
             var (result, cpu) = measured;
             Console.WriteLine(
                 $"{name,-11}{clients,8}{result.PerSecond,10:F0}{result.P50Ms,9:F2}{result.P99Ms,9:F2}"
-                + $"{cpu.TotalMicroseconds,12:F0}{LoadAverage(),6}");
+                + $"{result.MaxMs,9:F0}{cpu.TotalMicroseconds,12:F0}{LoadAverage(),6}");
             if (result.Refused > 0) Console.WriteLine($"  {result.Refused} not taken: {result.Refusal}");
             return measured;
         }

@@ -19,7 +19,7 @@ internal sealed class ClientRequests(
 {
     public NodeVerdict OnAsked(Caller caller, int hops, ClientRequest request, Turn turn)
     {
-        if (request is ClientRequest.SubmitJob submitted && releases.WhyWait(submitted.Spec) is { } reason)
+        if (request is ClientRequest.SubmitJob submitted && WhyWait(submitted, hops) is { } reason)
             return turn.TurnAway(caller, reason);
         var asked = new Asked(caller, hops, request, turn.Now + config.ForwardDeadline);
         return request is ClientRequest.SubmitJob { Key: null } submit
@@ -65,6 +65,16 @@ internal sealed class ClientRequests(
         ClientRequest.FindFile find => uploads.OnFind(asked.Caller, find, turn),
         _ => throw new UnreachableException($"unhandled {asked.Request}"),
     };
+
+    /// <summary>Why a submission cannot begin now; null if it can. One that another gate has begun goes on,
+    /// and so does a repeat that this gate can answer.</summary>
+    private string? WhyWait(ClientRequest.SubmitJob submit, int hops)
+    {
+        var isBusy = keys.Waiters + submissions.Proposed + forwarding.Submissions >= config.SubmissionsMax;
+        return isBusy && hops == 0 && !(submit.Key is { } key && keys.Knows(key))
+            ? Refusals.TooManySubmissions
+            : releases.WhyWait(submit.Spec);
+    }
 
     private void Repeat(Asked asked, Turn turn)
     {

@@ -8,6 +8,8 @@ namespace Hyperscale.Det.Nodes;
 /// answer.</param>
 internal sealed record ForwardedCall(Asked Asked, NodeId To, Message.ClientCall Call, Gather? Gather)
 {
+    public bool IsSubmission => Asked.Request is ClientRequest.SubmitJob;
+
     /// <summary>Whether the request can safely be carried out twice.</summary>
     public bool IsRepeatable => Gather is null && Asked.Request is not ClientRequest.SubmitJob { Key: null };
 }
@@ -20,20 +22,23 @@ internal sealed class ForwardedCalls
 
     public int Count => _calls.Count;
 
+    [field: NotInFingerprint("follows from _calls")]
+    public int Submissions { get; private set; }
+
     public Instant NextDeadline => _deadlines.NextDeadline;
 
     public void Add(ForwardedCall call, Instant deadline)
     {
         _calls.Add(call.Call.CallId, call);
         _deadlines.Set(call.Call.CallId, deadline);
+        if (call.IsSubmission) Submissions++;
     }
 
     /// <summary>Takes the call that this gate answered; false if no such call is open.</summary>
     public bool TryTake(long callId, NodeId gate, out ForwardedCall call)
     {
         if (!_calls.TryGetValue(callId, out call!) || call.To != gate) return false;
-        _calls.Remove(callId);
-        _deadlines.Remove(callId);
+        Remove(call);
         return true;
     }
 
@@ -41,7 +46,8 @@ internal sealed class ForwardedCalls
     {
         call = null!;
         if (!_deadlines.TryPop(now, out var callId)) return false;
-        _calls.Remove(callId, out call!);
+        call = _calls[callId];
+        Remove(call);
         return true;
     }
 
@@ -49,16 +55,15 @@ internal sealed class ForwardedCalls
     public IReadOnlyList<Asked> TakeRepeatable(Func<ForwardedCall, bool> isMeant)
     {
         List<ForwardedCall> taken = [.. _calls.Values.Where(call => call.IsRepeatable && isMeant(call))];
-        foreach (var call in taken)
-        {
-            _calls.Remove(call.Call.CallId);
-            _deadlines.Remove(call.Call.CallId);
-        }
-
+        taken.ForEach(Remove);
         return [.. taken.Select(call => call.Asked with { MayBeDone = true })];
     }
 
-    public void CheckInvariants() => Invariant.Holds(_deadlines.Count == _calls.Count);
+    public void CheckInvariants()
+    {
+        Invariant.Holds(_deadlines.Count == _calls.Count);
+        Invariant.Holds(Submissions == _calls.Values.Count(call => call.IsSubmission));
+    }
 
     public void AddTo(ref Fingerprint fingerprint)
     {
@@ -71,5 +76,12 @@ internal sealed class ForwardedCalls
             fingerprint.Add(deadline);
             call.Gather?.AddTo(ref fingerprint);
         }
+    }
+
+    private void Remove(ForwardedCall call)
+    {
+        _calls.Remove(call.Call.CallId);
+        _deadlines.Remove(call.Call.CallId);
+        if (call.IsSubmission) Submissions--;
     }
 }

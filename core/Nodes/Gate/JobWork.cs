@@ -11,9 +11,10 @@ internal sealed class JobWork(int slots)
     private JobShape? _shape;
     [NotInFingerprint("follows from the job's workflows")]
     private Beginning? _beginning;
+    private SortedMap<AttemptKey, NodeId>? _retryAskers;
 
     public IReadOnlyList<SlotWork> Slots { get; } =
-        [.. Enumerable.Range(0, slots).Select(_ => new SlotWork())];
+        Enumerable.Range(0, slots).Select(_ => new SlotWork()).ToArray();
 
     /// <summary>How long the job may wait for cores, on the gate's clock; null until it is
     /// computed.</summary>
@@ -48,12 +49,12 @@ internal sealed class JobWork(int slots)
     public List<Caller> CancelCallers { get; } = [];
 
     /// <summary>The managers that asked for retries whose entries are proposed and not committed.</summary>
-    public SortedMap<AttemptKey, NodeId> RetryAskers { get; } = [];
+    public SortedMap<AttemptKey, NodeId> RetryAskers => _retryAskers ??= [];
 
     /// <summary>How many entries about the job are proposed and not committed.</summary>
-    public int Proposed => Slots.Count(slot => slot.Proposed != SlotProposal.None) + RetryAskers.Count
-        + (IsCancelProposed ? 1 : 0) + (IsDeadlineProposed ? 1 : 0) + (IsUnplaceableProposed ? 1 : 0)
-        + (IsWithdrawProposed ? 1 : 0);
+    public int Proposed => Slots.Count(slot => slot.Proposed != SlotProposal.None)
+        + (_retryAskers?.Count ?? 0) + (IsCancelProposed ? 1 : 0) + (IsDeadlineProposed ? 1 : 0)
+        + (IsUnplaceableProposed ? 1 : 0) + (IsWithdrawProposed ? 1 : 0);
 
     /// <summary>What the job's slots begin with.</summary>
     public Beginning BeginningOf(JobSpec spec) => _beginning ??= Beginning.Of(spec);
@@ -87,7 +88,7 @@ internal sealed class JobWork(int slots)
         fingerprint.Add(Changes);
         fingerprint.Add((long)CancelCallers.Count);
         foreach (var caller in CancelCallers) caller.AddTo(ref fingerprint);
-        foreach (var (attempt, asker) in RetryAskers)
+        foreach (var (attempt, asker) in _retryAskers ?? [])
         {
             attempt.AddTo(ref fingerprint);
             fingerprint.Add(asker);
@@ -108,6 +109,7 @@ internal sealed class SlotWork
 {
     private int _epoch;
     private SlotCommand _command;
+    private ReportOrder? _reports;
 
     public SlotProposal Proposed { get; set; }
 
@@ -153,7 +155,7 @@ internal sealed class SlotWork
     /// <summary>What an unassigned slot waits for.</summary>
     public string Waiting { get; set; } = "";
 
-    public ReportOrder Reports { get; private set; } = new();
+    public ReportOrder Reports => _reports ??= new ReportOrder();
 
     public IReadOnlyList<WorkflowProgress> Workflows { get; set; } = [];
 
@@ -186,7 +188,7 @@ internal sealed class SlotWork
         CoresAt = null;
         Ahead = 0;
         Waiting = "";
-        Reports = new ReportOrder();
+        _reports = null;
         Workflows = [];
     }
 
@@ -218,7 +220,7 @@ internal sealed class SlotWork
         fingerprint.Add(CoresAt ?? Instant.Never);
         fingerprint.Add((long)Ahead);
         fingerprint.Add(Waiting);
-        Reports.AddTo(ref fingerprint);
+        _reports?.AddTo(ref fingerprint);
         Run?.AddTo(ref fingerprint);
         foreach (var workflow in Workflows)
         {

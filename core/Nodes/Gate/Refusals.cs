@@ -8,6 +8,7 @@ namespace Hyperscale.Det.Nodes;
 internal static class Refusals
 {
     public const string TooManyRequests = "this gate has too many open requests";
+    public const string TooManySubmissions = "this gate gets more submissions than it can take";
     public const string SlowDisk = "the gate's disk cannot keep up";
     public const string Stopping = "this gate is stopping";
 

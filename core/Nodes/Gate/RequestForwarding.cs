@@ -26,6 +26,9 @@ internal sealed class RequestForwarding(
     /// <summary>Requests that wait for another gate.</summary>
     public int Count => _calls.Count + _postponed.Count;
 
+    /// <summary>Submissions that another gate was asked to take.</summary>
+    public int Submissions => _calls.Submissions;
+
     /// <summary>The other gates that keep ledger groups.</summary>
     public IReadOnlyList<NodeId> OtherMembers =>
         [.. _members.SelectMany(members => members).Where(gate => gate != self).Distinct().Order()];

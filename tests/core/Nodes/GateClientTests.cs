@@ -225,7 +225,7 @@ public sealed class GateClientTests
     [Fact]
     public void Entries_that_the_disk_does_not_keep_up_with_turn_submissions_away_and_slots_wait()
     {
-        var bench = new GateBench(config: GateConfig.Default with { WaitersMax = 100_000 });
+        var bench = new GateBench(config: GateConfig.Default with { SubmissionsMax = 100_000 });
         var hasty = Specs.Job() with { MaxWait = Duration.FromSeconds(1) };
         var first = bench.Reserve(bench.Submit(hasty), 0, East);
         var second = bench.Reserve(bench.Submit(Specs.Job()), 0, East);
