@@ -94,11 +94,7 @@ public readonly record struct IdempotencyKey : IComparable<IdempotencyKey>, IHas
 
     public override string ToString() => Text;
 
-    private static bool IsPrintable(string text)
-    {
-        foreach (var c in text) if (c is < ' ' or > '~') return false;
-        return true;
-    }
+    private static bool IsPrintable(string text) => !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 }
 
 /// <summary>One start of a client. Its structured keys differ only in the sequence.</summary>

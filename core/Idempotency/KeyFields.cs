@@ -89,7 +89,9 @@ public static class KeyFields
             }
         }
 
-        for (var field = 1; field <= 3; field++) reader.Require(field, $"field {field} of the key");
+        reader.Require(1, "key");
+        reader.Require(2, "fingerprint");
+        reader.Require(3, "gate");
         return reader.Fault is null ? new IdempotencyReservedEvent(key, fingerprint, gate) : null;
     }
 
@@ -159,7 +161,11 @@ public static class KeyFields
             }
         }
 
-        foreach (var field in (ReadOnlySpan<int>)[1, 2, 3, 6, 7]) reader.Require(field, $"field {field}");
+        reader.Require(1, "key");
+        reader.Require(2, "fingerprint");
+        reader.Require(3, "status");
+        reader.Require(6, "gate");
+        reader.Require(7, "created");
         var isRejected = status == IdempotencyStatus.Rejected;
         reader.Require(isRejected == job is null, "what its status goes with");
         reader.Require(status == IdempotencyStatus.Pending == settled is null, "when it was settled");

@@ -119,7 +119,7 @@ public sealed partial class KeyIndex
             { Ended: not null } => Committed,
             _ => Live,
         };
-        _entries.Add(entry.Key, entry, lane);
+        _entries.Add(entry.Key, entry with { SourceGate = _gates.Of(entry.SourceGate) }, lane);
         return true;
     }
 

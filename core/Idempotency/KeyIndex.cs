@@ -20,6 +20,7 @@ public sealed partial class KeyIndex
 
     // The highest expired sequence of each client, least recently raised first.
     private readonly LaneTable<KeySeries, long> _watermarks = new(1);
+    private readonly SharedValues<NodeId> _gates = new();
 
     /// <summary>How many keys are held.</summary>
     public int Count => _entries.Count;
@@ -59,8 +60,8 @@ public sealed partial class KeyIndex
     {
         if (Refuse(reserved) is { } verdict) return verdict;
         var entry = new IdempotencyEntry(
-            reserved.Key, reserved.Fingerprint, IdempotencyStatus.Pending, job, "", reserved.SourceGate,
-            stamp, null, null);
+            reserved.Key, reserved.Fingerprint, IdempotencyStatus.Pending, job, "",
+            _gates.Of(reserved.SourceGate), stamp, null, null);
         _entries.Add(reserved.Key, entry, Live);
         return KeyVerdict.Applied;
     }

@@ -23,6 +23,9 @@ public abstract record JobCommand
         /// <summary>Whether datacenters ask for each retry. In data formats 1 and 2, the budget is split
         /// evenly among the slots instead.</summary>
         public bool AsksForRetries { get; init; }
+
+        /// <summary>The spec as the entry has it; null unless it was decoded with a cache.</summary>
+        internal StoredSpec? Stored { get; init; }
     }
 
     /// <summary>The submission is invalid. Its key is rejected.</summary>

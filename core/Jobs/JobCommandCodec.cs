@@ -122,7 +122,8 @@ public static class JobCommandCodec
     }
 
     /// <summary>Decodes a command. Null, with the fault, if this build does not know it.</summary>
-    public static JobCommand? Decode(ReadOnlySpan<byte> bytes, out string fault)
+    /// <param name="specs">The cache of the ledger that gets the command. It saves time.</param>
+    public static JobCommand? Decode(ReadOnlySpan<byte> bytes, out string fault, SpecCache? specs = null)
     {
         var reader = new FieldReader(bytes);
         JobCommand? command = null;
@@ -130,7 +131,7 @@ public static class JobCommandCodec
         {
             if (number is < Created or > Retried) continue;
             var inner = reader.Enter("command");
-            var parts = ReadParts(number, ref inner);
+            var parts = ReadParts(number, ref inner, specs);
             reader.Leave(inner, "command");
             if (reader.Fault is null) command = Compose(number, parts);
         }
@@ -160,13 +161,14 @@ public static class JobCommandCodec
         _ => throw new UnreachableException($"unhandled {command}"),
     };
 
-    private static Parts ReadParts(int number, ref FieldReader reader)
+    private static Parts ReadParts(int number, ref FieldReader reader, SpecCache? specs)
     {
         var parts = default(Parts);
         while (reader.Next(out var field))
         {
             switch ((number, field))
             {
+                case (Created, 1) when specs is not null: parts.Stored = specs.Read(ref reader); break;
                 case (Created, 1): parts.Spec = reader.Nested("spec", JobFields.ReadJobSpec); break;
                 case (Created, 2) or (Refused, 1):
                     parts.Reserved = reader.Nested("key", KeyFields.ReadReserved);
@@ -178,9 +180,7 @@ public static class JobCommandCodec
                     break;
                 case (Created, 5): parts.AsksForRetries = reader.Flag("asksForRetries"); break;
                 case (Retried, 1): parts.Attempt = reader.Nested("attempt", JobFields.ReadAttemptKey); break;
-                case (Share, 2):
-                    parts.Amount = reader.Integer("amount", 1, JobLimits.RetryBudgetMax);
-                    break;
+                case (Share, 2): parts.Amount = reader.Integer("amount", 1, JobLimits.RetryBudgetMax); break;
                 case (Share, 3): parts.Revision = reader.Number("revision", 1); break;
                 case (Expired, 1):
                     parts.Retention = reader.Nested("retention", KeyFields.ReadRetention);
@@ -212,8 +212,9 @@ public static class JobCommandCodec
 
     private static JobCommand Compose(int number, in Parts parts) => number switch
     {
-        Created => new JobCommand.JobCreated(parts.Spec!, parts.Reserved, parts.Terms)
+        Created => new JobCommand.JobCreated(parts.Spec ?? parts.Stored!.Spec, parts.Reserved, parts.Terms)
         {
+            Stored = parts.Stored,
             Datacenters = parts.Texts ?? [],
             AsksForRetries = parts.AsksForRetries,
         },
@@ -241,6 +242,7 @@ public static class JobCommandCodec
         public string? Text;
         public List<string>? Texts;
         public JobSpec? Spec;
+        public StoredSpec? Stored;
         public SlotOutcome? Outcome;
         public IdempotencyReservedEvent? Reserved;
         public KeyRetention Retention;

@@ -138,7 +138,11 @@ public static partial class JobFields
             }
         }
 
-        for (var field = 1; field <= 5; field++) reader.Require(field, $"field {field}");
+        reader.Require(1, "field 1");
+        reader.Require(2, "field 2");
+        reader.Require(3, "field 3");
+        reader.Require(4, "field 4");
+        reader.Require(5, "field 5");
         return reader.Fault is null
             ? new EarlierAttempt(attempt, worker, state, reason, stats!) { Kill = kill }
             : null;

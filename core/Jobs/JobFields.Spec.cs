@@ -187,7 +187,7 @@ public static partial class JobFields
 
     private static void CheckDependencies(ref FieldReader reader, List<WorkflowSpec> workflows)
     {
-        if (reader.Fault is not null) return;
+        if (reader.Fault is not null || workflows.TrueForAll(workflow => workflow.IsFirst)) return;
         for (var i = 0; i < workflows.Count; i++)
         {
             foreach (var index in workflows[i].DependsOn)

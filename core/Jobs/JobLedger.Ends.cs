@@ -1,4 +1,3 @@
-using Hyperscale.Det.Files;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Reliability;
 
@@ -12,7 +11,7 @@ public sealed partial class JobLedger
     {
         Invariant.Holds(Count == _groups.Values.Sum(group => group.Jobs.Count));
         Invariant.Holds(LiveBytes == Live.Sum(job => job.Bytes));
-        Invariant.Holds(LiveFiles.SequenceEqual(Live.SelectMany(FilesOf).Distinct().Order()));
+        Invariant.Holds(LiveFiles.SequenceEqual(Live.SelectMany(job => job.Stored.Files).Distinct().Order()));
         Invariant.Holds(LiveCount + _groups.Values.Sum(group => group.Ended.Count) == Count);
         foreach (var (number, group) in _groups)
         {
@@ -189,16 +188,13 @@ public sealed partial class JobLedger
         if ((before ?? after) is not { } job || before is null == after is null) return;
         var sign = after is null ? -1 : 1;
         LiveCount += sign;
-        foreach (var file in FilesOf(job))
+        foreach (var file in job.Stored.Files)
         {
             var uses = _liveFiles.GetValueOrDefault(file) + sign;
             if (uses == 0) _liveFiles.Remove(file);
             else _liveFiles[file] = uses;
         }
     }
-
-    private static IEnumerable<FileId> FilesOf(LedgerJob job) =>
-        job.Spec.Workflows.SelectMany(workflow => workflow.Files).Select(file => file.Id);
 
     private static string Describe(LedgerJob job, CompletionCheck check)
     {

@@ -19,7 +19,7 @@ public sealed partial class JobLedger
     {
         if (!_groups.TryGetValue(group, out var state)) return () => [];
         var (op, late, ended) = (state.AppliedOp, state.LateOutcomes, state.Ended.ToArray());
-        var (jobs, keys) = (state.Jobs.CopyValues(), state.Keys.Freeze());
+        var (jobs, keys) = (CopyOf(state.Jobs), state.Keys.Freeze());
         return () =>
         {
             var writer = new FieldWriter();
@@ -57,6 +57,16 @@ public sealed partial class JobLedger
         return true;
     }
 
+    private static LedgerJob[] CopyOf(SortedMap<JobId, LedgerJob> jobs)
+    {
+        var copy = new LedgerJob[jobs.Count];
+        // Stores through a span do not load each job to check its type.
+        var places = copy.AsSpan();
+        var next = 0;
+        foreach (var job in jobs.Values) places[next++] = job;
+        return copy;
+    }
+
     private void Drop(int group)
     {
         if (!_groups.Remove(group, out var state)) return;
@@ -64,7 +74,7 @@ public sealed partial class JobLedger
         Count -= state.Jobs.Count;
     }
 
-    private static GroupState? ReadGroup(ref FieldReader reader, int group)
+    private GroupState? ReadGroup(ref FieldReader reader, int group)
     {
         var state = new GroupState();
         while (reader.Next(out var field))
@@ -114,7 +124,7 @@ public sealed partial class JobLedger
     private static void WriteJob(FieldWriter writer, LedgerJob job)
     {
         writer.Nested(1, job.Id, JobFields.Write);
-        writer.Nested(2, job.Spec, JobFields.Write);
+        writer.Bytes(2, job.Stored.Bytes);
         writer.Number(3, job.Submitted.UnixMilliseconds);
         writer.Number(4, (long)job.State);
         writer.Text(5, job.Reason);
@@ -130,10 +140,10 @@ public sealed partial class JobLedger
         if (job.Crossed is { } crossed) writer.Text(15, crossed);
     }
 
-    private static LedgerJob? ReadJob(ref FieldReader reader)
+    private LedgerJob? ReadJob(ref FieldReader reader)
     {
         JobId id = default;
-        JobSpec? spec = null;
+        StoredSpec? spec = null;
         WallTime submitted = default;
         var (state, reason, changedOp) = (JobState.Accepted, "", 0L);
         WallTime? cancelled = null, ended = null, since = null;
@@ -147,7 +157,7 @@ public sealed partial class JobLedger
             switch (field)
             {
                 case 1: id = reader.Nested("id", JobFields.ReadJobId); break;
-                case 2: spec = reader.Nested("spec", JobFields.ReadJobSpec); break;
+                case 2: spec = Specs.Read(ref reader); break;
                 case 3: submitted = new WallTime(reader.Number("submitted")); break;
                 case 4: state = reader.Choice("state", JobState.Cancelled); break;
                 case 5: reason = reader.Text("reason", JobLimits.ReasonLengthMax); break;
@@ -170,14 +180,14 @@ public sealed partial class JobLedger
         reader.Require(3, "submitted");
         reader.Require(4, "state");
         reader.Require(8, "changedOp");
-        for (var i = 0; i < slots.Count; i++) reader.Require(slots[i].Slot == i, $"slot {i}");
+        for (var i = 0; i < slots.Count; i++) if (slots[i].Slot != i) reader.Fail($"slot {i} is missing");
         if (reader.Fault is not null) return null;
-        var (digest, size) = JobFields.Measure(spec!, JobFields.Write);
-        var bytes = size + slots.Sum(BytesOfOutcome);
+        AttemptKey[] retried = retries.Count == 0 ? [] : [.. retries];
+        var bytes = spec!.Bytes.Length + slots.Sum(BytesOfOutcome);
         return new LedgerJob(
-            id, spec!, digest, submitted, state, reason, cancelled, ended, changedOp, bytes, slots,
-            key, terms ?? JobTerms.OfUnstamped(spec!))
-        { Completion = completion, Since = since ?? submitted, Retries = retries, Crossed = crossed };
+            id, spec, submitted, state, _texts.Of(reason), cancelled, ended, changedOp, bytes,
+            slots.ToArray(), key, _terms.Of(terms ?? JobTerms.OfUnstamped(spec.Spec)))
+        { Completion = completion, Since = since ?? submitted, Retries = retried, Crossed = crossed };
     }
 
     private static long BytesOfOutcome(LedgerSlot slot) =>
@@ -196,7 +206,7 @@ public sealed partial class JobLedger
         writer.Number(9, slot.Since.UnixMilliseconds);
     }
 
-    private static LedgerSlot? ReadSlot(ref FieldReader reader)
+    private LedgerSlot? ReadSlot(ref FieldReader reader)
     {
         int number = 0, epoch = 0, share = 0;
         var shareRevision = 0L;
@@ -227,7 +237,8 @@ public sealed partial class JobLedger
         reader.Require(3, "stage");
         if (reader.Fault is not null) return null;
         var digest = outcome is null ? 0 : JobFields.Measure(outcome, JobFields.Write).Digest;
-        return new LedgerSlot(number, epoch, stage, datacenter, outcome, digest, refusals)
+        SlotRefusal[] refused = refusals.Count == 0 ? [] : [.. refusals];
+        return new LedgerSlot(number, epoch, stage, _texts.Of(datacenter), outcome, digest, refused)
         {
             Share = share,
             ShareRevision = shareRevision,

@@ -27,6 +27,11 @@ public sealed partial class JobLedger(
     // How many workflows of open jobs use each file.
     [NotInFingerprint("follows from _groups")]
     private readonly SortedMap<FileId, int> _liveFiles = [];
+    private readonly SharedValues<JobTerms> _terms = new();
+    private readonly SharedValues<string> _texts = new();
+
+    /// <summary>For decoding the entries of this ledger.</summary>
+    public SpecCache Specs { get; } = new();
 
     [field: NotInFingerprint("follows from _groups")]
     public int Count { get; private set; }
@@ -56,7 +61,7 @@ public sealed partial class JobLedger(
             var heads = new List<IEnumerator<LedgerJob>>();
             foreach (var group in _groups.Values)
             {
-                var jobs = group.Jobs.NewestFirst.GetEnumerator();
+                var jobs = group.Jobs.Reverse().Select(job => job.Value).GetEnumerator();
                 if (jobs.MoveNext()) heads.Add(jobs);
             }
 
@@ -91,8 +96,8 @@ public sealed partial class JobLedger(
     {
         Invariant.Holds(group >= 0);
         Invariant.Holds(op >= 1);
-        if (op <= AppliedOp(group)) return JobVerdict.Duplicate;
         if (!_groups.TryGetValue(group, out var state)) _groups.Add(group, state = new GroupState());
+        if (op <= state.AppliedOp) return JobVerdict.Duplicate;
         state.AppliedOp = op;
         var entry = new Position(group, op, stamp);
         return command switch
@@ -126,20 +131,20 @@ public sealed partial class JobLedger(
         if (created.Reserved is { } reserved
             && VerdictOf(_groups[entry.Group].Keys.Reserve(reserved, id, entry.Stamp)) is { } fault)
             return fault;
-        var (digest, bytes) = JobFields.Measure(created.Spec, JobFields.Write);
-        var terms = created.Terms ?? JobTerms.OfUnstamped(created.Spec);
+        var spec = created.Stored ?? Specs.Store(created.Spec);
+        var terms = _terms.Of(created.Terms ?? JobTerms.OfUnstamped(created.Spec));
         var share = created.AsksForRetries ? 0 : terms.RetryBudget / count;
         var slots = new LedgerSlot[count];
         for (var slot = 0; slot < count; slot++)
         {
             slots[slot] = LedgerSlot.Fresh(slot, entry.Stamp, share);
             if (slot < created.Datacenters.Count)
-                slots[slot] = slots[slot].For(created.Datacenters[slot], epoch: 1, entry.Stamp);
+                slots[slot] = slots[slot].For(_texts.Of(created.Datacenters[slot]), epoch: 1, entry.Stamp);
         }
 
         Put(new LedgerJob(
-            id, created.Spec, digest, entry.Stamp, JobState.Accepted, "waiting for datacenters", null, null,
-            entry.Op, bytes, slots, created.Reserved?.Key, terms)
+            id, spec, entry.Stamp, JobState.Accepted, "waiting for datacenters", null, null,
+            entry.Op, spec.Bytes.Length, slots, created.Reserved?.Key, terms)
         { Since = entry.Stamp });
         return JobVerdict.Applied;
     }
@@ -298,7 +303,7 @@ public sealed partial class JobLedger(
         public long LateOutcomes { get; set; }
 
         /// <summary>All jobs of the group, in the order of their ids.</summary>
-        public ArrivalTable<JobId, LedgerJob> Jobs { get; } = new();
+        public SortedMap<JobId, LedgerJob> Jobs { get; } = [];
 
         /// <summary>Ended jobs, in the order of their ends.</summary>
         public Queue<JobId> Ended { get; } = new();

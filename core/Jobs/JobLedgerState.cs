@@ -5,15 +5,13 @@ using Hyperscale.Det.Reliability;
 namespace Hyperscale.Det.Jobs;
 
 /// <summary>A job in the ledger.</summary>
-/// <param name="SpecDigest">Replaces <paramref name="Spec"/> in fingerprints.</param>
 /// <param name="CancelledAt">When the cancellation was committed.</param>
 /// <param name="ChangedOp">Op of the last entry that changed the job.</param>
 /// <param name="Bytes">Encoded size of the spec and the outcomes.</param>
 /// <param name="Key">The idempotency key; null if there was none, or if the job was withdrawn.</param>
 public sealed record LedgerJob(
     JobId Id,
-    [field: NotInFingerprint("SpecDigest replaces it")] JobSpec Spec,
-    ulong SpecDigest,
+    StoredSpec Stored,
     WallTime Submitted,
     JobState State,
     string Reason,
@@ -25,6 +23,9 @@ public sealed record LedgerJob(
     IdempotencyKey? Key,
     JobTerms Terms)
 {
+    /// <summary>Is decoded on demand. Do not keep it.</summary>
+    public JobSpec Spec => Stored.Spec;
+
     /// <summary>When <see cref="State"/> last changed.</summary>
     public WallTime Since { get; init; }
 
@@ -102,7 +103,7 @@ public sealed record LedgerJob(
     internal void AddTo(ref Fingerprint fingerprint)
     {
         Id.AddTo(ref fingerprint);
-        fingerprint.Add(SpecDigest);
+        fingerprint.Add(Stored.Digest);
         fingerprint.Add(Submitted.UnixMilliseconds);
         fingerprint.Add((long)State);
         fingerprint.Add(Reason);
@@ -166,7 +167,7 @@ public sealed record LedgerSlot(
 
     /// <summary>Assigns the slot to a datacenter.</summary>
     internal LedgerSlot For(string datacenter, int epoch, WallTime stamp) =>
-        In(SlotStage.Assigned, stamp) with { Epoch = epoch, Datacenter = datacenter };
+        this with { Stage = SlotStage.Assigned, Since = stamp, Epoch = epoch, Datacenter = datacenter };
 
     /// <summary>Whether a datacenter may still have the slot.</summary>
     public bool IsOpen => Stage is SlotStage.Assigned or SlotStage.Starting;

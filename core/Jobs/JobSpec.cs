@@ -19,8 +19,9 @@ public sealed record JobSpec(
     IReadOnlyList<WorkflowSpec> Workflows)
 {
     /// <summary>The files that its workflows use, each once.</summary>
-    public IReadOnlyList<JobFileRef> Files =>
-        [.. Workflows.SelectMany(workflow => workflow.Files).DistinctBy(file => file.Name)];
+    public IReadOnlyList<JobFileRef> Files => Workflows.Any(workflow => workflow.Files.Count > 0)
+        ? [.. Workflows.SelectMany(workflow => workflow.Files).DistinctBy(file => file.Name)]
+        : [];
 
     /// <summary>How long the job may wait for cores; null for the gates' default.</summary>
     public Duration? MaxWait { get; init; }

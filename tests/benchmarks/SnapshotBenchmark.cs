@@ -76,7 +76,9 @@ internal sealed class SnapshotBenchmark : IBenchmark
             _now += after;
             foreach (var node in _nodes)
                 if (node.NextDeadline <= _now) Give(node, new NodeInput.Tick(Wall));
-            var request = new ClientRequest.SubmitJob(SubmittedJob.Spec(), SubmittedJob.KeyOf(job));
+            // Equal jobs would share their spec.
+            var spec = SubmittedJob.Spec() with { Name = $"job-{job}" };
+            var request = new ClientRequest.SubmitJob(spec, SubmittedJob.KeyOf(job));
             Give(_gate, new NodeInput.ClientRequested(job, request));
         }
 

@@ -55,9 +55,15 @@ internal sealed class JobStatuses(
     private string? WaitOf(LedgerJob job, Instant now)
     {
         var work = works.Find(job.Id);
-        var reasons = job.Slots.Select(slot => PhaseOf(job, slot, work?.Slots[slot.Slot], now))
-            .Where(slot => slot.Phase == SlotPhase.Queued).Select(slot => slot.Reason).ToList();
-        return reasons.Count == 0 ? null : JobLimits.Clip(string.Join("; ", reasons));
+        string? reasons = null;
+        for (var slot = 0; slot < job.Slots.Count; slot++)
+        {
+            if (PhaseOf(job, job.Slots[slot], work?.Slots[slot]) != SlotPhase.Queued) continue;
+            var reason = PhaseOf(job, job.Slots[slot], work?.Slots[slot], now).Reason;
+            reasons = reasons is null ? reason : $"{reasons}; {reason}";
+        }
+
+        return reasons is null ? null : JobLimits.Clip(reasons);
     }
 
     private static IEnumerable<string> DatacentersOf(LedgerJob job) => job.Slots
@@ -104,10 +110,8 @@ internal sealed class JobStatuses(
     private static WorkflowProgress FinalOf(WorkflowResult result) =>
         new(result.Workflow, WorkflowPhase.Ended, result.Worker, result.Outcome.Stats);
 
-    private (SlotPhase Phase, string Reason) PhaseOf(
-        LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)
-    {
-        var phase = slot.Stage switch
+    private SlotPhase PhaseOf(LedgerJob job, LedgerSlot slot, SlotWork? work) =>
+        slot.Stage switch
         {
             SlotStage.Unassigned => SlotPhase.Unassigned,
             SlotStage.Assigned when work?.Wait is null => SlotPhase.Reserving,
@@ -119,6 +123,11 @@ internal sealed class JobStatuses(
             SlotStage.Reported or SlotStage.Closed => SlotPhase.Reported,
             _ => throw new UnreachableException($"unhandled {slot.Stage}"),
         };
+
+    private (SlotPhase Phase, string Reason) PhaseOf(
+        LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)
+    {
+        var phase = PhaseOf(job, slot, work);
         if (slot.Outcome is { } outcome) return (phase, outcome.Reason);
         if (job.IsEnded) return (phase, "the job ended before a result came");
         if (job.IsCancelling && slot.IsOpen) return (phase, $"waiting for {slot.Datacenter} to stop");
