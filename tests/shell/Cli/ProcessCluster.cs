@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
 using System.Text.RegularExpressions;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
@@ -82,8 +80,7 @@ internal sealed partial class ProcessCluster : IAsyncDisposable
         var written = texts.Values.SelectMany(text => PortOf().Matches(text))
             .Select(match => match.Groups[1].Value).ToHashSet(StringComparer.Ordinal);
         var ports = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        foreach (var (port, free) in written.Zip(FreePorts(written.Count)))
-            ports[port] = free.ToString(CultureInfo.InvariantCulture);
+        foreach (var port in written) ports[port] = FreePorts.Take().ToString(CultureInfo.InvariantCulture);
         var cluster = new ProcessCluster([.. texts.Keys], ports, variable) { HasJournals = hasJournals };
         try
         {
@@ -176,17 +173,6 @@ internal sealed partial class ProcessCluster : IAsyncDisposable
     {
         foreach (var node in _nodes.Values) await node.DisposeAsync();
         Directory.Delete(_directory, recursive: true);
-    }
-
-    // Taken together, so that they differ; between here and their use somebody else could take one.
-    private static List<int> FreePorts(int count)
-    {
-        var listeners = Enumerable.Range(0, count)
-            .Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToList();
-        foreach (var listener in listeners) listener.Start();
-        var ports = listeners.Select(listener => ((IPEndPoint)listener.LocalEndpoint).Port).ToList();
-        foreach (var listener in listeners) listener.Dispose();
-        return ports;
     }
 
     [GeneratedRegex("127\\.0\\.0\\.1:([0-9]+)")]
