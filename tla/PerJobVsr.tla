@@ -24,10 +24,10 @@ VARIABLES view,        \* [replica -> view]                                     
           undo,        \* [replica -> what its disk still holds when a view began in memory only]
           prep,        \* Prepare         <<view, op, entry>>
           acks,        \* PrepareOk       <<view, from, life, op>>
-          dvc,         \* DoViewChange    <<view, from, life, lnv, log>>
+          dvc,         \* DoViewChange    <<view, from, life, lnv, log, lives>>
           sv,          \* StartView and NewState <<view, log>>
           exits,       \* ExitView        <<view, from>>
-          answers,     \* RecoveryResponse <<to, life of to, from, view, from is primary>>
+          answers,     \* RecoveryResponse <<to, life of to, from, view, from is primary, lives>>
           committed,   \* ghost: <<op, entry>> that some primary counted a quorum for
           given,       \* ghost: views that their own primary left by a restart
           ops, crashes, losses
@@ -39,6 +39,11 @@ Quorums == {q \in SUBSET R : Cardinality(q) * 2 > N}
 Noop == 0
 IsPrim(r) == status[r] = "normal" /\ Primary(view[r]) = r
 Written(r) == Len(log[r]) - tail[r]
+
+\* The crash vector: the lives that a replica knows. With fewer than five replicas a recovery needs the answer
+\* of all others, so nobody has to pass them on.
+Lives(lvr) == [lvf \in R |-> IF N < 5 THEN 0 ELSE IF lvf = lvr THEN life[lvr] ELSE known[lvr][lvf]]
+Newest(nes) == CHOOSE nea \in nes : \A neb \in nes : neb <= nea
 
 Init == /\ view = [r \in R |-> 0] /\ lnv = [r \in R |-> 0] /\ log = [r \in R |-> <<>>]
         /\ tail = [r \in R |-> 0] /\ status = [r \in R |-> "normal"] /\ commit = [r \in R |-> 0]
@@ -124,7 +129,7 @@ JoinView(r, jv) ==
   /\ view' = [view EXCEPT ![r] = jv] /\ acks' = AcksAfter(r, jv) /\ status' = [status EXCEPT ![r] = "vc"]
   /\ lnv' = IF Bug = "LastNormalTooEarly" THEN [lnv EXCEPT ![r] = jv] ELSE lnv
   /\ commit' = [commit EXCEPT ![r] = 0] /\ tail' = [tail EXCEPT ![r] = 0]
-  /\ dvc' = dvc \union {<<jv, r, life[r], lnv[r], log[r]>>}
+  /\ dvc' = dvc \union {<<jv, r, life[r], lnv[r], log[r], Lives(r)>>}
   /\ undo' = Undone(r, jv)
 
 LeaveView(r) ==
@@ -155,6 +160,7 @@ StartView(r) ==
   /\ \E votes \in SUBSET VotesFor(r) :
        /\ {x[2] : x \in votes} \in Quorums \/ Bug = "ViewWithoutQuorum"
        /\ Cardinality(votes) = Cardinality({y[2] : y \in votes})
+       /\ Bug = "VoteTellsNoLives" \/ \A teller, voter \in votes : teller[6][voter[2]] <= voter[3]
        /\ \E own \in votes : own[2] = r /\ own[3] = life[r]
        /\ \E best \in votes :
             /\ \A other \in votes : Better(best, other)
@@ -243,7 +249,7 @@ RestartsPrimary(r) == crashes < MaxCrashes /\ \E j \in 0..tail[r] :
   /\ acks' = AcksAfter(r, DiskView(r) + 1) /\ status' = [status EXCEPT ![r] = "vc"]
   /\ lnv' = [lnv EXCEPT ![r] = DiskLnv(r)]
   /\ log' = [log EXCEPT ![r] = DiskLog(r, j)]
-  /\ dvc' = dvc \union {<<DiskView(r) + 1, r, life[r], DiskLnv(r), DiskLog(r, j)>>}
+  /\ dvc' = dvc \union {<<DiskView(r) + 1, r, life[r], DiskLnv(r), DiskLog(r, j), Lives(r)>>}
   /\ commit' = [commit EXCEPT ![r] = 0] /\ tail' = [tail EXCEPT ![r] = 0] /\ undo' = [undo EXCEPT ![r] = <<>>]
   /\ UNCHANGED <<life, known, prep, sv, exits, answers, committed, ops, losses>>
 
@@ -257,7 +263,7 @@ Restarts(r) == crashes < MaxCrashes /\ \E j \in 0..tail[r] :
   /\ log' = [log EXCEPT ![r] = DiskLog(r, j)]
   /\ status' = [status EXCEPT ![r] = IF DiskLnv(r) = DiskView(r) THEN "normal" ELSE "vc"]
   /\ dvc' = IF DiskLnv(r) = DiskView(r) THEN dvc
-            ELSE dvc \union {<<DiskView(r), r, life[r], DiskLnv(r), DiskLog(r, j)>>}
+            ELSE dvc \union {<<DiskView(r), r, life[r], DiskLnv(r), DiskLog(r, j), Lives(r)>>}
   /\ commit' = [commit EXCEPT ![r] = 0] /\ tail' = [tail EXCEPT ![r] = 0] /\ undo' = [undo EXCEPT ![r] = <<>>]
   /\ UNCHANGED <<life, known, prep, acks, sv, exits, answers, committed, given, ops, losses>>
 
@@ -291,22 +297,25 @@ HearsLife(r) == losses > 0 /\ status[r] # "normal" /\ \E f \in R :
 \* Who answers has voided the older life on its own disk.
 AnswersRecovery(r) == losses > 0 /\ status[r] = "normal" /\ \E to \in R :
   /\ status[to] = "lost" /\ r # to
-  /\ <<to, life[to], r, view[r], IsPrim(r)>> \notin answers
+  /\ <<to, life[to], r, view[r], IsPrim(r), [Lives(r) EXCEPT ![to] = 0]>> \notin answers
   /\ known' = [known EXCEPT ![r][to] = life[to]]
-  /\ answers' = answers \union {<<to, life[to], r, view[r], IsPrim(r)>>}
+  /\ answers' = answers \union {<<to, life[to], r, view[r], IsPrim(r), [Lives(r) EXCEPT ![to] = 0]>>}
   /\ UNCHANGED <<view, lnv, log, tail, status, commit, life, undo, prep, acks, dvc, sv, exits, committed,
                  given, ops, crashes, losses>>
 
 AnswersTo(ar) == {aa \in answers : aa[1] = ar /\ aa[2] = life[ar]}
+Told(toa, tof) == IF Bug = "AnswerTellsNoLives" /\ tof # toa[3] THEN 0 ELSE toa[6][tof]
 Recovers(r) ==
   /\ status[r] = "lost"
   /\ \E got \in SUBSET AnswersTo(r) :
        /\ {g[3] : g \in got} \in Quorums
+       /\ known' = [known EXCEPT ![r] =
+                      [kf \in R |-> Newest({known[r][kf]} \union {Told(kg, kf) : kg \in got})]]
        /\ \E p \in got : /\ p[5] \/ Bug = "RecoversFromAnyone"
                          /\ \A q \in got : q[4] <= p[4]
                          /\ view' = [view EXCEPT ![r] = p[4]]
   /\ status' = [status EXCEPT ![r] = "back"] /\ answers' = {}
-  /\ UNCHANGED <<lnv, log, tail, commit, life, known, undo, prep, acks, dvc, sv, exits, committed, given,
+  /\ UNCHANGED <<lnv, log, tail, commit, life, undo, prep, acks, dvc, sv, exits, committed, given,
                  ops, crashes, losses>>
 
 \* The log that its primary has after it was asked.
@@ -326,6 +335,14 @@ Next == \E r \in R :
   \/ RestartsPrimary(r) \/ Restarts(r)
   \/ LosesDisk(r) \/ ForgetsLife(r) \/ HearsLife(r) \/ AnswersRecovery(r) \/ Recovers(r) \/ FetchesLog(r)
 Spec == Init /\ [][Next]_vars
+
+\* Five replicas have too many states, so this is a part of Next. Replicas 0, 2 and 4 commit in view 0, while
+\* 1, 2 and 3 vote for view 1. Nothing else happens during a recovery.
+IsRecovering == \E ir \in R : status[ir] \in {"lost", "back"}
+NextOfFive == \E r \in R :
+  \/ AnswersRecovery(r) \/ Recovers(r) \/ FetchesLog(r)
+  \/ ~IsRecovering /\ r \in {0, 2, 4} /\ (ClientOp(r) \/ RecvPrepare(r) \/ AdvanceCommit(r))
+  \/ ~IsRecovering /\ r \in {1, 2, 3} /\ (LeaveView(r) \/ StartView(r) \/ (life[r] = 0 /\ LosesDisk(r)))
 
 \* ---- invariants
 

@@ -16,6 +16,7 @@ public sealed class SpecificationTests
     private const string Exit = "PerJobVsr-exit.cfg";
     private const string Transfer = "PerJobVsr-transfer.cfg";
     private const string Loss = "PerJobVsr-loss.cfg";
+    private const string Five = "PerJobVsr-five.cfg";
     private const string Move = "Idempotency-move.cfg";
     private const string Again = "Idempotency-again.cfg";
     private const string Last = "RetryBudget-budget.cfg";
@@ -31,6 +32,7 @@ public sealed class SpecificationTests
         { Vsr, Exit, 3_920 },
         { Vsr, Transfer, 3_488 },
         { Vsr, Loss, 13_733 },
+        { Vsr, Five, 903 },
         { Keys, Move, 9_532 },
         { Keys, Again, 10_103 },
         { Budget, Last, 1_906 },
@@ -63,6 +65,8 @@ public sealed class SpecificationTests
         { Vsr, Loss, "EmptyDiskStarts", "ViewsKept", "" },
         { Vsr, Loss, "LifeToldOnce", "ViewsKept", "" },
         { Vsr, Loss, "RecoversFromAnyone", "CommittedSurvives", "" },
+        { Vsr, Five, "VoteTellsNoLives", "CommittedSurvives", "" },
+        Slow(Vsr, Five, "AnswerTellsNoLives", "CommittedSurvives", "MaxLosses=2 Losers={2,3}"),
         { Keys, Again, "OnlyGateMemory", "OneJobPerKey", "" },
         { Keys, Again, "NoTombstone", "OneAnswer", "MaxView=0 MaxInFlight=1" },
         { Keys, Again, "WithdrawsWhatStarts", "AnswerIsCommitted", "" },
