@@ -61,6 +61,16 @@ internal static class ProcessScan
     /// <summary>A clock tick; there are 100 a second on most machines.</summary>
     public static readonly long NanosecondsPerTick = 1_000_000_000 / NativeProcess.SystemValue(2);
 
+    private static readonly Lock Reaping = new();
+
+    /// <summary>As <see cref="All"/>, while no other thread reaps an orphan.</summary>
+    /// <remarks>A process can start a successor and end during the scan. Then only its zombie shows that the
+    /// tree is not empty.</remarks>
+    public static ProcessSnapshot AllWithZombies()
+    {
+        lock (Reaping) return All();
+    }
+
     /// <summary>All processes of the machine at about one moment; those that end meanwhile are left
     /// out.</summary>
     /// <exception cref="IOException">They cannot be listed.</exception>
@@ -134,8 +144,11 @@ internal static class ProcessScan
     /// this process.</summary>
     public static void ReapAdopted(in ProcessStat seen)
     {
-        if (Read(seen.Id, out var now) != ProcessLook.Found || !now.IsSame(seen)) return;
-        if (now.IsZombie && now.Parent == Environment.ProcessId) NativeProcess.ReapEnded(now.Id);
+        lock (Reaping)
+        {
+            if (Read(seen.Id, out var now) != ProcessLook.Found || !now.IsSame(seen)) return;
+            if (now.IsZombie && now.Parent == Environment.ProcessId) NativeProcess.ReapEnded(now.Id);
+        }
     }
 
     /// <summary>How many descriptors a process has open; 0 of one that is gone. Before kernel 6.2 those of

@@ -43,7 +43,8 @@ internal static class ProcessTree
         {
             for (var look = 0; look < LooksMax; look++)
             {
-                var all = ProcessScan.All();
+                // Only the first look can tell that nobody is left.
+                var all = look == 0 ? ProcessScan.AllWithZombies() : ProcessScan.All();
                 var members = find(all).FindAll(member => member.Id != root);
                 var running = members.FindAll(member => !member.IsZombie && !member.IsStopped);
                 if (members.Count == 0 && stopped.Count == 0) return all.IsPartial ? 1 : 0;

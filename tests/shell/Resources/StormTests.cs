@@ -49,7 +49,7 @@ public sealed class StormTests : IDisposable
     {
         var mark = Mark();
         await using var attempts = new Attempts(enforcer: EnforcerTests.Make(name));
-        var attempt = attempts.Start(Attempts.Shell($"{Storm(mark)}; sleep 0.5; kill -9 $PPID"));
+        var attempt = attempts.Start(Attempts.Shell(StormWithoutSupervisor(mark)));
 
         await attempts.EndOf(attempt);
         Assert.True(Steps() > 0);
@@ -61,6 +61,24 @@ public sealed class StormTests : IDisposable
             () => !ProcessScan.All().Entries.Any(each => steps.Contains(each.Id) && IsOwnZombie(each)),
             "everything to be reaped");
     }
+
+    [Fact]
+    public async Task A_storm_ends_while_another_thread_reaps_its_zombies()
+    {
+        var mark = Mark();
+        var enforcer = EnforcerTests.Make("proc");
+        await using var attempts = new Attempts(enforcer: enforcer);
+        var end = attempts.EndOf(attempts.Start(Attempts.Shell(StormWithoutSupervisor(mark))));
+        await Attempts.UntilAsync(() => Steps() > 0, "the storm");
+
+        while (!end.IsCompleted) enforcer.Refresh();
+        await end;
+
+        await NothingLivesAsync(mark);
+    }
+
+    private string StormWithoutSupervisor(string mark) =>
+        $"{Storm(mark)}; until [ $(wc -l < {Log}) -gt {Lines * 10} ]; do sleep 0.1; done; kill -9 $PPID";
 
     private static bool IsOwnZombie(ProcessStat process) =>
         process.IsZombie && process.Parent == Environment.ProcessId;
