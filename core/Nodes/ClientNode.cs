@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Hyperscale.Det.Files;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 
@@ -18,6 +19,9 @@ public sealed class ClientNode(NodeId id, Topology topology, ClientConfig config
     [NotInFingerprint("follows from _pending")]
     private readonly SortedMap<long, long> _requestOfCall = [];
     private readonly DeadlineQueue<long> _deadlines = new();
+
+    // The gate that has the first pieces of a file. No other gate can take the next one.
+    private readonly SortedMap<FileId, int> _gateOfFile = [];
     private Rng _rng = new(0);
     private long _nextCallId;
 
@@ -58,6 +62,7 @@ public sealed class ClientNode(NodeId id, Topology topology, ClientConfig config
     public void CheckInvariants()
     {
         Invariant.Holds(_pending.Count <= config.PendingMax);
+        Invariant.Holds(_gateOfFile.Count <= config.PendingMax);
         Invariant.Holds(_deadlines.Count == _pending.Count);
         Invariant.Holds(_requestOfCall.Count == _pending.Values.Count(request => request.Call is not null));
         foreach (var (requestId, request) in _pending)
@@ -84,6 +89,12 @@ public sealed class ClientNode(NodeId id, Topology topology, ClientConfig config
             fingerprint.Add(request.LastFault?.Reason);
         }
 
+        foreach (var (file, gate) in _gateOfFile)
+        {
+            file.AddTo(ref fingerprint);
+            fingerprint.Add((long)gate);
+        }
+
         _deadlines.AddTo(ref fingerprint, requestId => (ulong)requestId);
         _rng.AddTo(ref fingerprint);
         fingerprint.Add(_nextCallId);
@@ -107,7 +118,9 @@ public sealed class ClientNode(NodeId id, Topology topology, ClientConfig config
         var request = new PendingRequest(
             asked.RequestId, asked.Request, turn.Now + config.GiveUpOf(asked.Request))
         {
-            Gate = (int)_rng.Below(topology.Gates.Count),
+            Gate = asked.Request is ClientRequest.KeepFile keep && _gateOfFile.Remove(keep.File, out var gate)
+                ? gate
+                : (int)_rng.Below(topology.Gates.Count),
         };
         _pending.Add(asked.RequestId, request);
         Call(request, turn);
@@ -134,6 +147,13 @@ public sealed class ClientNode(NodeId id, Topology topology, ClientConfig config
             case ClientResponse.OutcomeUnknown when IsRepeatable(request.Request):
                 request.MayBeDone = true;
                 Retry(request, Duration.Zero, turn);
+                break;
+            case ClientResponse.FileHeld { IsKept: false }
+                when request.Request is ClientRequest.KeepFile keep:
+                // Only abandoned uploads fill the table.
+                if (_gateOfFile.Count == config.PendingMax) _gateOfFile.Clear();
+                _gateOfFile[keep.File] = request.Gate;
+                Finish(request, answer.Response, turn);
                 break;
             default:
                 Finish(request, answer.Response, turn);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Jobs;
@@ -18,6 +19,9 @@ public static class PlannedFile
         (6 * FileLimits.PieceBytes) + 100,
     ];
 
+    // Every piece and every submission names its file.
+    private static readonly ConcurrentDictionary<int, JobFileRef> Refs = [];
+
     public static byte[] ContentOf(int number)
     {
         var content = new byte[Lengths[number % Lengths.Length]];
@@ -26,7 +30,9 @@ public static class PlannedFile
         return content;
     }
 
-    public static JobFileRef RefOf(int number)
+    public static JobFileRef RefOf(int number) => Refs.GetOrAdd(number, Hash);
+
+    private static JobFileRef Hash(int number)
     {
         var content = ContentOf(number);
         return new JobFileRef(

@@ -1,4 +1,5 @@
 using CsCheck;
+using Hyperscale.Det.Files;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
@@ -38,6 +39,21 @@ public sealed class ClientNodeTests
         Assert.Equal(Instant.Never, _client.NextDeadline);
         Assert.Empty(Answer(gate, call, accepted));
         Assert.Equal(NodeVerdict.Stale, _verdict);
+    }
+
+    [Fact]
+    public void All_pieces_of_a_file_go_to_one_gate()
+    {
+        var file = new FileId(new string('a', 64), 100);
+        var gates = new HashSet<NodeId>();
+        for (var offset = 0; offset < 20; offset++)
+        {
+            var (gate, call) = Call(Ask(new ClientRequest.KeepFile(file, offset, new byte[1])));
+            Answer(gate, call, new ClientResponse.FileHeld(offset + 1, IsKept: false));
+            gates.Add(gate);
+        }
+
+        Assert.Single(gates);
     }
 
     [Fact]
