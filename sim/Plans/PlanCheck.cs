@@ -16,6 +16,8 @@ public static class PlanCheck
         if (topology.Datacenters.Count < 1) return "topology.datacenters: at least 1 is needed";
         if (topology.Datacenters.Any(dc => dc.Managers < 1))
             return "topology.datacenters: each needs at least 1 manager";
+        if (topology.Datacenters.Any(dc => dc.WorkerCores.Any(cores => cores < 1)))
+            return "topology.datacenters: each worker needs at least 1 core";
         if (topology.LedgerGroups is < 1 or > 1024) return "topology.ledgerGroups: 1 to 1024 are allowed";
         var names = WorldNames.Of(topology).ToList();
         if (plan.Targets.Select(target => target.Host).Distinct().Count() != plan.Targets.Count)
@@ -25,7 +27,8 @@ public static class PlanCheck
         if (names.Count > NodesMax) return $"topology: {names.Count} nodes; at most {NodesMax} are allowed";
         return names.FirstOrDefault(name => !NodeId.IsValid(name)) is { } bad
             ? $"topology: '{bad}' is no node name"
-            : FaultOfNames(plan, [.. names]) ?? FaultOfOperations(plan) ?? FaultOfValues(plan);
+            : FaultOfNames(plan, [.. names]) ?? FaultOfOperations(plan) ?? FaultOfValues(plan)
+                ?? SettingsCheck.Fault(plan);
     }
 
     private static string? FaultOfValues(Plan plan) => plan.Faults.Select((fault, i) => fault switch

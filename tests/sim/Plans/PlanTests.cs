@@ -62,6 +62,8 @@ public sealed class PlanTests
     [InlineData("\"format\": 1", "\"format\": 2", "format is 2; this build reads 1")]
     [InlineData("\"seed\": 7", "\"seed\": 7, \"speed\": 3", "could not be mapped")]
     [InlineData("\"faultsEnd\": \"1m\"", "\"faultsEnd\": \"soon\"", "'soon' is no duration")]
+    [InlineData("\"waitersMax\": ", "\"waitersMax\": -", "options.gate.waitersMax: is negative")]
+    [InlineData("\"leaseTerm\": \"2s\"", "\"leaseTerm\": \"0s\"", "gate.replicaTimes.leaseTerm: is 0")]
     public void A_plan_that_makes_no_sense_is_refused_with_a_reason(string good, string bad, string reason)
     {
         var text = PlanFile.Write(CalmPlan.Smallest);
