@@ -2,6 +2,7 @@ using System.CommandLine;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Results;
 using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Versions;
 
 namespace Hyperscale.Det.Sim.Cli;
 
@@ -11,9 +12,7 @@ internal static class NightlyCommand
     private const int SeedsMax = 100_000_000;
     private const int TwiceEvery = 10;
 
-    // Other builds need the history of git, which a fleet may not have.
-    private static IEnumerable<Profile> Profiles =>
-        Profile.All.Where(profile => profile.Build is null && profile != Profile.Performance);
+    private static IEnumerable<Profile> Profiles => Profile.All.Where(one => one != Profile.Performance);
 
     public static Command Create()
     {
@@ -44,11 +43,26 @@ internal static class NightlyCommand
         return command;
     }
 
+    // Other builds need the history of git, which a fleet may not have.
+    private static bool CanRun(Profile profile)
+    {
+        try
+        {
+            if (profile.Build is { } commit) CoreBuild.Named(commit);
+            return true;
+        }
+        catch (MissingBuildException e)
+        {
+            Console.Error.WriteLine($"profile {profile.Name} is left out: {e.Message}");
+            return false;
+        }
+    }
+
     private static int Run(SeedRange seeds, SeedRange planned, int jobs, FileInfo? results)
     {
         using var writer = RunCommand.Open(results);
         var batches = new List<BatchResult>();
-        foreach (var profile in Profiles)
+        foreach (var profile in Profiles.Where(CanRun))
         {
             Console.WriteLine($"running seeds {seeds} of profile {profile.Name}");
             var runs = new SeedRuns(profile, jobs, TwiceEvery)
