@@ -27,7 +27,12 @@ internal static class JournalReport
         });
         foreach (var (index, start) in replay.Starts.Index()) Print(index + 1, start);
         if (replay.IsTorn) Console.WriteLine("the last entry is incomplete, as after a kill or a full disk");
-        if (page is not null && replay.Starts.Count > 0) page.Write(PageOf(journal, replay, record));
+        if (page is not null && replay.Starts.Count > 0)
+        {
+            page.Write(PageOf(journal, replay, record));
+            ReplayCommand.WarnOfEmptyPage(record.From, replay.Starts[^1].At);
+        }
+
         if (replay.Fault is { } fault) Console.Error.WriteLine(Printable($"{journal}: {fault}"));
         if (replay.Starts.Any(start => start.Findings.Count > 0)) return SimCommands.Failed;
         if (replay.Fault is not null) return SimCommands.Usage;

@@ -32,6 +32,14 @@ internal sealed class ReplayCommand(string? active)
 
     public static Command Create(string? active) => new ReplayCommand(active).Build();
 
+    public static void WarnOfEmptyPage(Instant from, Instant end)
+    {
+        if (from <= end) return;
+        Console.Error.WriteLine(
+            $"the page has no steps, because the run ends at {end}; "
+            + $"use --html-from 0 to {(end - Instant.Zero).Milliseconds / 1000}");
+    }
+
     private static int Replay(Plan plan, FileInfo? trace)
     {
         using var writer = trace?.CreateText();
@@ -84,6 +92,7 @@ internal sealed class ReplayCommand(string? active)
         var run = watched.Run(
             plan, title + core, trace is null ? null : new TraceFile(trace), out var result);
         var code = Report(result);
+        WarnOfEmptyPage(from, Instant.Zero + result.Simulated);
         if (!isCompared)
         {
             page?.Write(RunPage.Of([run.Json]));

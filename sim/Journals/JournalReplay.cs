@@ -28,9 +28,9 @@ public sealed record JournalReplay(IReadOnlyList<ReplayedStart> Starts, string? 
         {
             JournalVerdict.Foreign => "is not a journal; 'hyperscale gate --journal FILE' writes one",
             JournalVerdict.Damaged => $"is damaged after byte {frames.Position}; the rest is not replayed",
-            _ => starts.Count == 0 ? "is empty: its node recorded nothing" : null,
+            _ => starts.Count == 0 ? "has no steps; look in its node's log for why it did not start" : null,
         };
-        return new JournalReplay(starts, fault, verdict == JournalVerdict.Torn);
+        return new JournalReplay(starts, fault, verdict == JournalVerdict.Torn && starts.Count > 0);
     }
 
     private static string? Take(

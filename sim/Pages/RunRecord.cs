@@ -14,6 +14,8 @@ internal sealed class RunRecord(Instant from, int stepsMax)
 
     private readonly StringBuilder _shape = new();
 
+    public Instant From => from;
+
     public OrderedDictionary<NodeId, Lane> Lanes { get; } = [];
 
     /// <summary>The inputs and effects of each node, by their kind.</summary>

@@ -34,7 +34,10 @@ public sealed record ResultFile(int Format, string Build, IReadOnlyList<BatchRes
         }
         catch (JsonException e)
         {
-            fault = $"this is no file of --results; see {e.Path} in line {e.LineNumber + 1}";
+            var what = e.Path is null or "$"
+                ? "it is not a JSON object with format, build and batches"
+                : $"{e.Path} in line {e.LineNumber + 1} is invalid";
+            fault = $"{what}; name a file that run or nightly wrote with --results";
             return null;
         }
     }
