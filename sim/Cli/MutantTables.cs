@@ -1,4 +1,5 @@
 using Hyperscale.Det.Sim.Mutation;
+using Hyperscale.Det.Sim.Shrinking;
 using Spectre.Console;
 
 namespace Hyperscale.Det.Sim.Cli;
@@ -6,9 +7,6 @@ namespace Hyperscale.Det.Sim.Cli;
 /// <summary>Prints what detected each mutant, and the sums by folder.</summary>
 internal static class MutantTables
 {
-    // A person can read a plan of this many faults and operations.
-    private const int ReadableItemsMax = 15;
-
     public static void Print(IReadOnlyList<MutantVerdict> verdicts)
     {
         var each = new Table().Border(TableBorder.Simple).AddColumns("mutant", "outcome", "by", "seeds");
@@ -33,8 +31,8 @@ internal static class MutantTables
         var shrunk = verdicts.Select(verdict => verdict.ShrunkTo).OfType<int>().Order().ToList();
         if (shrunk.Count == 0) return;
         Console.WriteLine(
-            $"{shrunk.Count(items => items <= ReadableItemsMax)} of {shrunk.Count} failures shrank "
-            + $"to at most {ReadableItemsMax} faults and operations; "
+            $"{shrunk.Count(items => items <= PlanShrinker.ReadableItemsMax)} of {shrunk.Count} failures "
+            + $"shrank to at most {PlanShrinker.ReadableItemsMax} faults and operations; "
             + $"median {shrunk[shrunk.Count / 2]}, worst {shrunk[^1]}");
     }
 

@@ -96,11 +96,12 @@ internal static class MutantsCommand
 
     private static string LineOf(MutantVerdict verdict, string profile)
     {
-        if (verdict.Fault is not null) return $"{verdict.Mutant.Name} did not run";
+        if (verdict is { Fault: not null, IsKilled: false }) return $"{verdict.Mutant.Name} did not run";
         if (verdict.TestFailure is { } failure)
             return $"{verdict.Mutant.Name}: {verdict.Mutant.Test}: {failure.Split('\n')[0]}";
         if (verdict.Death is not { } death) return $"{verdict.Mutant.Name} survived";
-        return $"{verdict.Mutant.Name}: {death.Checker} after {death.Seeds} seeds: "
+        var shrunk = verdict.ShrunkTo is { } items ? $", shrunk to {items}" : "";
+        return $"{verdict.Mutant.Name}: {death.Checker} after {death.Seeds} seeds{shrunk}: "
             + FailureLine.Of(death.Seed, profile, verdict.Mutant.Name);
     }
 }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Hyperscale.Det.Sim.Plans;
-using Hyperscale.Det.Sim.Runs;
 using Hyperscale.Det.Sim.Shrinking;
 
 namespace Hyperscale.Det.Sim.Cli;
@@ -39,7 +38,7 @@ internal static class ShrinkCommand
 
     private static int Shrink(Plan plan, TimeSpan within, FileInfo output, FileInfo? test, string? mutant)
     {
-        var shrinker = new PlanShrinker(one => PlanRunner.Run(one), within);
+        var shrinker = new PlanShrinker(within);
         if (shrinker.Shrink(plan) is not { } shrunk)
         {
             Console.WriteLine("every rule held, so there is nothing to shrink");

@@ -83,12 +83,16 @@ public sealed class World : INetworkEnds
     /// <summary>Whether the faults are over.</summary>
     public bool IsHealed { get; internal set; }
 
+    /// <summary>A run that lasts longer is cut off, and its end is not checked.</summary>
+    public Instant GiveUpAt { get; init; } = Instant.Never;
+
     /// <summary>Runs to the end of the plan.</summary>
     /// <exception cref="CheckFailedException">A rule was broken.</exception>
     public void Run()
     {
         var limit = Instant.Zero + Plan.FaultsEnd + Plan.SettleWithin;
         Settle(Instant.Sooner(limit, Instant.Zero + Plan.FaultsEnd + DetectedStop.JudgedAfter));
+        if (Now > GiveUpAt) return;
         if (_detectedStop?.ExcusesLiveness() == true)
         {
             Checks.OnDetectedStop();
@@ -96,6 +100,7 @@ public sealed class World : INetworkEnds
         else
         {
             Settle(limit);
+            if (Now > GiveUpAt) return;
             Checks.OnEnd();
         }
 
@@ -163,7 +168,8 @@ public sealed class World : INetworkEnds
 
     private void Settle(Instant limit)
     {
-        while ((!Clients.IsSettled || !Checks.AreAtRest) && Scheduler.Next <= limit) Step();
+        while ((!Clients.IsSettled || !Checks.AreAtRest) && Scheduler.Next <= limit && Now <= GiveUpAt)
+            Step();
     }
 
     private string WhereOf(SimEvent simEvent, Exception e)

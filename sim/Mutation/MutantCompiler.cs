@@ -26,10 +26,22 @@ public static class MutantCompiler
         return image;
     }
 
-    /// <summary>Compiles core with a switch for each mutant that can have one. Null, with a fault, if one of
-    /// them does not compile.</summary>
+    /// <summary>Compiles core with a switch for each mutant that can have one. A mutant that does not
+    /// compile gets none.</summary>
     /// <param name="switched">Gets the names of these mutants, in the order of their numbers.</param>
-    public static byte[]? Compile(IEnumerable<Mutant> mutants, List<string> switched, out string fault)
+    /// <param name="fault">The errors of the mutants that do not compile.</param>
+    public static byte[] Compile(IReadOnlyList<Mutant> mutants, List<string> switched, out string fault)
+    {
+        if (WithSwitches(mutants, switched, out fault) is { } core) return core;
+        if (mutants.Count == 0) throw new InvalidDataException($"core does not compile: {fault}");
+        // An error begins with its mutant. Some, such as a missing return, name only the file.
+        var blamed = fault.Split('\n').Select(error => error.Split('(')[0]).ToHashSet(StringComparer.Ordinal);
+        var rest = mutants.Where(one => !blamed.Contains(one.Name) && !blamed.Contains(one.File)).ToList();
+        switched.Clear();
+        return Compile(rest.Count < mutants.Count ? rest : [], switched, out _);
+    }
+
+    private static byte[]? WithSwitches(IEnumerable<Mutant> mutants, List<string> switched, out string fault)
     {
         var byFile = mutants.ToLookup(mutant => mutant.File);
         var core = Unchanged.Value.AddSyntaxTrees(CoreCompiler.Parse("", MutantSwitches.Declaration));

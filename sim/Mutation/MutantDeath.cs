@@ -24,10 +24,9 @@ public sealed record MutantDeath(ulong Seed, long Seeds, string Checker, string 
         return null;
     }
 
-    /// <summary>How many faults and operations are left of a failing seed.</summary>
-    public static int Shrink(string profile, ulong seed, TimeSpan within) =>
-        new PlanShrinker(plan => PlanRunner.Run(plan), within)
-            .Shrink(PlanGenerator.Generate(seed, Profile.Named(profile)!))!.Items;
+    /// <summary>The small plan of a failing seed, as text.</summary>
+    public static string Shrink(string profile, ulong seed, TimeSpan within) => PlanFile.Write(
+        new PlanShrinker(within).Shrink(PlanGenerator.Generate(seed, Profile.Named(profile)!))!.Plan);
 
     internal static MutantDeath Of(string[] texts) => new(
         ulong.Parse(texts[0], CultureInfo.InvariantCulture),

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Shrinking;
 
 namespace Hyperscale.Det.Sim.Mutation;
 
@@ -21,8 +23,7 @@ public sealed record MutantHunt(string Profile, ulong From, long Seeds, string? 
         IReadOnlyList<Mutant> mutants, int jobs, Action<MutantVerdict> onDone)
     {
         var switched = new List<string>();
-        if (MutantCompiler.Compile(mutants, switched, out var fault) is not { } core)
-            return [.. mutants.Select(mutant => new MutantVerdict(mutant, null, fault))];
+        var core = MutantCompiler.Compile(mutants, switched, out _);
         // The longest hunts come first, so that the threads end together.
         var left = new ConcurrentQueue<Mutant>(mutants.OrderByDescending(mutant => mutant.Seeds));
         var verdicts = new ConcurrentDictionary<Mutant, MutantVerdict>();
@@ -57,12 +58,16 @@ public sealed record MutantHunt(string Profile, ulong From, long Seeds, string? 
         if (mutant.Test is not null) return verdict with { TestFailure = mutated.FailureOf(mutant.Test) };
         var profile = ProfileOf(mutant);
         if (mutated.FirstFailure(profile, From, Seeds) is not { } death) return verdict;
-        int? items = ShrinkWithin > TimeSpan.Zero ? mutated.Shrink(profile, death.Seed, ShrinkWithin) : null;
+        var shrunk = ShrinkWithin > TimeSpan.Zero ? mutated.Shrink(profile, death.Seed, ShrinkWithin) : null;
         var unmutated = _unmutated.GetOrAdd(
             (profile, death.Seed), _ => shared.SwitchTo(0).FirstFailure(profile, death.Seed, 1));
-        return unmutated is null
-            ? verdict with { Death = death, ShrunkTo = items }
-            : verdict with { Fault = $"seed {death.Seed} of {profile} fails without a mutant, too" };
+        if (unmutated is not null)
+            return verdict with { Fault = $"seed {death.Seed} of {profile} fails without a mutant, too" };
+        verdict = verdict with { Death = death };
+        if (shrunk is null) return verdict;
+        return PlanRunner.Run(shrunk).Failure is { } real
+            ? verdict with { Fault = $"the small plan of {mutant.Name} fails without it: {real.Message}" }
+            : verdict with { ShrunkTo = PlanParts.CountOf(shrunk) };
     }
 }
 

@@ -2,6 +2,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
 using Hyperscale.Det.Sim.Cli;
+using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Versions;
 
 namespace Hyperscale.Det.Sim.Mutation;
@@ -43,9 +44,12 @@ public sealed class MutatedSimulator
         return death is null ? null : MutantDeath.Of(death);
     }
 
-    /// <summary>How many faults and operations are left of a failing seed.</summary>
-    internal int Shrink(string profile, ulong seed, TimeSpan within) =>
-        (int)Call(typeof(MutantDeath), nameof(MutantDeath.Shrink), profile, seed, within)!;
+    /// <summary>The small plan of a failing seed.</summary>
+    internal Plan Shrink(string profile, ulong seed, TimeSpan within)
+    {
+        var text = (string)Call(typeof(MutantDeath), nameof(MutantDeath.Shrink), profile, seed, within)!;
+        return PlanFile.Read(text, out var fault) ?? throw new InvalidDataException(fault);
+    }
 
     /// <summary>Why a test of core fails; null if it passes.</summary>
     internal string? FailureOf(string test) => MutatedTest.Run(_context.Tests, test);

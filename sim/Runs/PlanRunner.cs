@@ -13,9 +13,10 @@ public static class PlanRunner
         Plan plan,
         ITrace? trace = null,
         Func<NodePlace, INode>? createNode = null,
-        IReadOnlyList<Checker>? checkers = null)
+        IReadOnlyList<Checker>? checkers = null,
+        Instant? giveUpAt = null)
     {
-        var world = new World(plan, createNode, checkers, trace);
+        var world = new World(plan, createNode, checkers, trace) { GiveUpAt = giveUpAt ?? Instant.Never };
         RunFailure? failure = null;
         try
         {

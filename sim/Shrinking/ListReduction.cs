@@ -3,12 +3,14 @@ namespace Hyperscale.Det.Sim.Shrinking;
 /// <summary>Delta debugging: removes parts of a list for as long as the rest still fails.</summary>
 public static class ListReduction
 {
-    /// <summary>A shorter list that fails. Unless <paramref name="fails"/> stops early, no single item can be
-    /// removed from it.</summary>
-    public static IReadOnlyList<T> Reduce<T>(IReadOnlyList<T> items, Func<IReadOnlyList<T>, bool> fails)
+    /// <summary>A shorter list that fails. Unless the search stops early, no single item can be removed from
+    /// it.</summary>
+    /// <param name="partsMax">Stops before the list is cut into more parts than this.</param>
+    public static IReadOnlyList<T> Reduce<T>(
+        IReadOnlyList<T> items, Func<IReadOnlyList<T>, bool> fails, int partsMax = int.MaxValue)
     {
         var size = items.Count;
-        while (size > 0)
+        while (size > 0 && items.Count <= (long)size * partsMax)
         {
             var isShorter = false;
             for (var from = 0; from < items.Count;)
@@ -19,7 +21,8 @@ public static class ListReduction
             }
 
             // What could not be removed before may be superfluous without the others.
-            if (!isShorter || size > 1) size /= 2;
+            if (size > 1) size = (Math.Min(size, items.Count) + 1) / 2;
+            else if (!isShorter) break;
         }
 
         return items;

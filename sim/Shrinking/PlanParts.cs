@@ -12,7 +12,7 @@ internal static class PlanParts
     public static int CountOf(Plan plan) => plan.Faults.Count + plan.Operations.Count + plan.Overrides.Count;
 
     /// <summary>Only what begins before an instant.</summary>
-    public static Plan? Until(Plan plan, Duration end) => WithOperations(
+    public static Plan Until(Plan plan, Duration end) => WithOperations(
         plan with { Faults = [.. plan.Faults.Where(fault => fault.At <= end)] },
         [.. plan.Operations.Where(operation => operation.At <= end)]);
 
@@ -89,23 +89,38 @@ internal static class PlanParts
             Operations =
             [
                 .. plan.Operations.Select(operation =>
-                    operation with { Client = Math.Min(operation.Client, topology.Clients - 1) }),
+                    Within(operation, topology) with
+                    {
+                        Client = Math.Min(operation.Client, topology.Clients - 1),
+                    }),
             ],
         };
         // A job without a place for it waits for ever, which is another failure.
-        var jobs = smaller.Operations.OfType<PlannedOperation.Submit>().Select(one => one.Job.ToSpec());
-        return jobs.All(topology.Fits) ? smaller : null;
+        bool Fits(PlannedOperation operation) =>
+            operation is not PlannedOperation.Submit submit || topology.Fits(submit.Job.ToSpec());
+        return WithOperations(smaller, [.. smaller.Operations.Where(Fits)]);
+    }
+
+    /// <summary>The same cluster without a part that takes much time to simulate.</summary>
+    public static IEnumerable<PlanTopology> MuchSmallerThan(PlanTopology topology)
+    {
+        var all = topology.Datacenters;
+        if (topology.LedgerGroups > 1) yield return topology with { LedgerGroups = 1 };
+        if (topology.Gates > 1) yield return topology with { Gates = 1 };
+        if (topology.Gates > 3) yield return topology with { Gates = 3 };
+        foreach (var gone in all.Count > 1 ? all.Reverse() : [])
+            yield return topology with { Datacenters = [.. all.Where(one => one != gone)] };
+        if (all.Any(one => one.Managers > 1))
+            yield return topology with { Datacenters = [.. all.Select(one => one with { Managers = 1 })] };
     }
 
     /// <summary>The same cluster with one thing less, such as a gate or a worker.</summary>
     public static IEnumerable<PlanTopology> SmallerThan(PlanTopology topology)
     {
         var datacenters = topology.Datacenters;
-        if (datacenters.Count > 1)
-            yield return topology with { Datacenters = [.. datacenters.SkipLast(1)] };
-        if (topology.Gates > 1) yield return topology with { Gates = topology.Gates - 1 };
+        foreach (var smaller in MuchSmallerThan(topology)) yield return smaller;
+        if (topology.Gates > 2) yield return topology with { Gates = topology.Gates - 1 };
         if (topology.Clients > 1) yield return topology with { Clients = 1 };
-        if (topology.LedgerGroups > 1) yield return topology with { LedgerGroups = 1 };
         for (var i = 0; i < datacenters.Count; i++)
         {
             var datacenter = datacenters[i];
@@ -128,6 +143,16 @@ internal static class PlanParts
         if (job.Datacenters > 1)
             yield return submit with { Job = job with { Datacenters = 1, BestEffort = null } };
         if (job.Files.Count > 0) yield return submit with { Job = job with { Files = [] } };
+    }
+
+    /// <summary>A job stays for the datacenters that are left.</summary>
+    private static PlannedOperation Within(PlannedOperation operation, PlanTopology topology)
+    {
+        if (operation is not PlannedOperation.Submit { Job: var job } submit) return operation;
+        var names = topology.Datacenters.Select(datacenter => datacenter.Name).ToList();
+        if (job.Datacenters > names.Count) job = job with { Datacenters = names.Count, BestEffort = null };
+        job = job with { Preferred = [.. job.Preferred.Where(names.Contains)] };
+        return submit with { Job = job with { Only = [.. job.Only.Where(names.Contains)] } };
     }
 
     /// <summary>A fault between two sides stays for the nodes that are left.</summary>

@@ -1,37 +1,56 @@
 using System.Diagnostics;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Runs;
 
 namespace Hyperscale.Det.Sim.Shrinking;
 
 /// <summary>Makes a failing plan smaller while the same rule stays broken.</summary>
-/// <param name="run">Runs a plan.</param>
+/// <remarks>Large parts go first, because each one makes all later runs faster.</remarks>
 /// <param name="within">When this time is over, the smallest plan so far is the result.</param>
-public sealed class PlanShrinker(Func<Plan, RunResult> run, TimeSpan within)
+/// <param name="run">Runs a plan instead of the simulator.</param>
+public sealed class PlanShrinker(TimeSpan within, Func<Plan, RunResult>? run = null)
 {
+    /// <summary>A person can read a plan of this many faults and operations.</summary>
+    public const int ReadableItemsMax = 15;
+
+    // The search ends after so many random cuts in a row that lose the failure.
+    private const int MissesMax = 1000;
+
+    // A smaller plan may fail this much later.
+    private static readonly Duration LaterMax = Duration.FromSeconds(15);
+
+    // Not cut out, because the cluster forms in it.
+    private static readonly Duration Beginning = Duration.FromSeconds(2);
+
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private ShrunkPlan? _smallest;
+    private Duration _failsAt;
 
     /// <summary>Plans that were run after the first.</summary>
     public int Runs { get; private set; }
 
     private Plan Smallest => _smallest!.Plan;
 
+    private bool HasTime => _clock.Elapsed <= within;
+
     /// <summary>The smallest plan that was found; null if the plan breaks no rule.</summary>
     public ShrunkPlan? Shrink(Plan plan)
     {
-        if (run(plan) is not { Failure: { } failure } first) return null;
-        _smallest = new ShrunkPlan(plan, failure);
-        // What comes after the failure cannot have caused it.
-        StillFails(PlanParts.Until(plan, first.Simulated));
-        DropFamilies();
+        if (Run(plan, Instant.Never) is not { Failure: { } failure } first) return null;
+        (_smallest, _failsAt) = (new ShrunkPlan(plan, failure), first.Simulated);
+        DropTime(parts: 2);
+        DropNodes(PlanParts.MuchSmallerThan);
+        DropItems(partsMax: 2);
+        DropTime(parts: 4);
+        DropAtRandom();
         int before;
         do
         {
             before = SizeOf(Smallest);
-            DropFaults();
-            DropOperations();
-            DropNodes();
+            DropItems(int.MaxValue);
+            DropNodes(PlanParts.SmallerThan);
+            DropTime(parts: 4);
             SimplifyJobs();
         }
         while (SizeOf(Smallest) < before);
@@ -40,32 +59,50 @@ public sealed class PlanShrinker(Func<Plan, RunResult> run, TimeSpan within)
         return _smallest;
     }
 
-    private void DropFamilies()
+    private void DropTime(int parts)
+    {
+        var length = (Duration.Shorter(_failsAt, Smallest.FaultsEnd) - Beginning) / parts;
+        for (var part = parts - 1; part >= 0 && length > Beginning; part--)
+        {
+            var from = Beginning + (length * part);
+            StillFails(PlanTimes.Without(Smallest, from, from + length));
+        }
+
+        DropLate();
+    }
+
+    // What comes after the failure cannot have caused it.
+    private void DropLate()
+    {
+        var early = PlanParts.Until(Smallest, _failsAt);
+        if (PlanParts.CountOf(early) < PlanParts.CountOf(Smallest)) StillFails(early);
+    }
+
+    private void DropItems(int partsMax)
     {
         var plan = Smallest;
         var all = plan.Options.Families;
-        ListReduction.Reduce(all, kept => StillFails(all.Except(kept).Aggregate(plan, PlanParts.Without)));
+        ListReduction.Reduce(
+            all, kept => StillFails(all.Except(kept).Aggregate(plan, PlanParts.Without)), partsMax);
+        plan = Smallest;
+        ListReduction.Reduce(plan.Faults, kept => StillFails(plan with { Faults = kept }), partsMax);
+        plan = Smallest;
+        ListReduction.Reduce(
+            plan.Operations, kept => StillFails(PlanParts.WithOperations(plan, kept)), partsMax);
     }
 
-    private void DropFaults()
+    private void DropAtRandom()
     {
-        var plan = Smallest;
-        ListReduction.Reduce(plan.Faults, faults => StillFails(plan with { Faults = faults }));
+        var cuts = new RandomCuts(Smallest.Seed);
+        while (_smallest!.Items > ReadableItemsMax && cuts.Misses < MissesMax && HasTime)
+            if (cuts.Try(Smallest, StillFails)) DropLate();
     }
 
-    private void DropOperations()
+    private void DropNodes(Func<PlanTopology, IEnumerable<PlanTopology>> smallerThan)
     {
-        var plan = Smallest;
-        ListReduction.Reduce(plan.Operations, kept => StillFails(PlanParts.WithOperations(plan, kept)));
-    }
-
-    private void DropNodes()
-    {
-        while (PlanParts.SmallerThan(Smallest.Topology)
-            .Any(topology => StillFails(PlanParts.With(Smallest, topology))))
-        {
-            // With fewer nodes, one more may be superfluous.
-        }
+        var needed = 0;
+        while (smallerThan(Smallest.Topology).ElementAtOrDefault(needed) is { } topology)
+            if (!StillFails(PlanParts.With(Smallest, topology))) needed++;
     }
 
     private void SimplifyJobs()
@@ -87,21 +124,23 @@ public sealed class PlanShrinker(Func<Plan, RunResult> run, TimeSpan within)
         ListReduction.Reduce(plan.Overrides, kept => StillFails(plan with { Overrides = kept }));
         for (var i = 0; i < plan.Faults.Count; i++)
         {
-            while (FaultLengths.Halved(Smallest.Faults[i]) is var shorter && shorter != Smallest.Faults[i])
+            while (PlanTimes.Halved(Smallest.Faults[i]) is var shorter && shorter != Smallest.Faults[i])
                 if (!StillFails(Smallest with { Faults = Replaced(Smallest.Faults, i, shorter) })) break;
         }
     }
 
     private bool StillFails(Plan? candidate)
     {
-        if (_clock.Elapsed > within) return false;
-        if (candidate is null || PlanCheck.Fault(candidate) is not null) return false;
+        if (!HasTime || candidate is null || PlanCheck.Fault(candidate) is not null) return false;
         Runs++;
-        if (run(candidate).Failure is not { } found) return false;
-        if (found.Checker != _smallest!.Failure.Checker) return false;
-        _smallest = new ShrunkPlan(candidate, found);
+        var result = Run(candidate, Instant.Zero + _failsAt + LaterMax);
+        if (result.Failure is not { } found || found.Checker != _smallest!.Failure.Checker) return false;
+        (_smallest, _failsAt) = (new ShrunkPlan(candidate, found), result.Simulated);
         return true;
     }
+
+    private RunResult Run(Plan plan, Instant giveUpAt) =>
+        run?.Invoke(plan) ?? PlanRunner.Run(plan, giveUpAt: giveUpAt);
 
     private static List<T> Replaced<T>(IReadOnlyList<T> list, int index, T item) =>
         new(list) { [index] = item };

@@ -13,7 +13,7 @@ internal static class RegressionTest
 
         namespace Hyperscale.Det.Tests.Sim.Runs;
 
-        public sealed class {{name}}
+        public sealed class {{Identifier(name)}}
         {
             // Seed {{shrunk.Plan.Seed}} of profile {{shrunk.Plan.Profile}}, made smaller.
             private const string World = """

@@ -48,7 +48,7 @@ public sealed class FamilyTests
             plan, Fails(plan) ? new RunFailure("rule", "", "") : null, 0, 0, plan.FaultsEnd,
             new CoverageBoard(), RunFigures.None);
 
-        var shrunk = new PlanShrinker(Run, TimeSpan.MaxValue).Shrink(Plans(all, 40).First(Fails))!;
+        var shrunk = new PlanShrinker(TimeSpan.MaxValue, Run).Shrink(Plans(all, 40).First(Fails))!;
 
         Assert.Equal([family], shrunk.Plan.Options.Families);
         // A cancellation needs its job.

@@ -47,7 +47,9 @@ public sealed class MutantTests
     {
         var switched = new List<string>();
 
-        Assert.True(MutantCompiler.Compile(MutantShelf.All, switched, out var fault) is not null, fault);
+        MutantCompiler.Compile(MutantShelf.All, switched, out var fault);
+
+        Assert.True(fault.Length == 0, fault);
         Assert.InRange(switched.Count, MutantShelf.All.Count * 9 / 10, MutantShelf.All.Count);
     }
 
@@ -61,13 +63,17 @@ public sealed class MutantTests
             bySeed, byTest,
             byTest with { Name = "harmless", Replace = $"{byTest.Find}/* the same */" },
             byTest with { Name = "untested", Test = "Kernel.InstantTests.Time_goes_backwards" },
+            new(
+                "broken", "core/Nodes/ClientNode.cs", "=> _pending.Count;", "=> _missing.Count;",
+                ["invariants"], "about"),
         ];
 
         var verdicts = new MutantHunt("smoke", From: 1, Seeds: 200, CoreTests)
             .Run(mutants, jobs: 1, _ => { });
 
-        Assert.Equal([true, true, false, false], verdicts.Select(verdict => verdict.IsAsExpected));
+        Assert.Equal([true, true, false, false, false], verdicts.Select(verdict => verdict.IsAsExpected));
         Assert.Null(verdicts[2].Fault);
+        Assert.StartsWith("mutant broken does not compile", verdicts[4].Fault, StringComparison.Ordinal);
         Assert.EndsWith("core has no such test", verdicts[3].Fault, StringComparison.Ordinal);
     }
 
@@ -109,17 +115,6 @@ public sealed class MutantTests
 
         Assert.Contains("'checker:'", noChecker, StringComparison.Ordinal);
         Assert.Contains("'--- find'", noText, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_mutant_that_does_not_compile_is_an_error()
-    {
-        var mutant = new Mutant(
-            "broken", "core/Kernel/WallTime.cs", "namespace Hyperscale.Det.Kernel;",
-            "namespace Hyperscale.Det.Kernel; class Broken { int x = \"text\"; }", ["invariants"], "about");
-
-        Assert.Null(MutantCompiler.Compile(mutant, out var fault));
-        Assert.Contains("does not compile", fault, StringComparison.Ordinal);
     }
 
     [Fact(Explicit = true)]

@@ -30,9 +30,10 @@ public sealed class PlanShrinkerTests
         var crash = Large.Faults.OfType<PlannedFault.Crash>().First();
         var submit = Large.Operations.OfType<PlannedOperation.Submit>().Last();
         var shrunk = new PlanShrinker(
+            TimeSpan.FromMinutes(1),
             plan => Judged(
-                plan, plan.Faults.Contains(crash) && plan.Operations.Any(one => one.At == submit.At)),
-            TimeSpan.FromMinutes(1)).Shrink(Large)!;
+                plan, plan.Faults.Contains(crash) && plan.Operations.Any(one => one.At == submit.At)))
+            .Shrink(Large)!;
 
         Assert.Equal([crash], shrunk.Plan.Faults);
         Assert.Equal(submit.At, Assert.Single(shrunk.Plan.Operations).At);
@@ -45,18 +46,57 @@ public sealed class PlanShrinkerTests
     {
         var pause = new PlannedFault.Pause(Duration.Zero, "gate-1", Duration.FromSeconds(32));
         var shrunk = new PlanShrinker(
-            plan => Judged(plan, plan.Faults is [PlannedFault.Pause { Length.Nanoseconds: > 3_000_000_000 }]),
-            TimeSpan.FromMinutes(1)).Shrink(Large with { Faults = [pause] })!;
+            TimeSpan.FromMinutes(1),
+            plan => Judged(plan, plan.Faults is [PlannedFault.Pause { Length.Nanoseconds: > 3_000_000_000 }]))
+            .Shrink(Large with { Faults = [pause], FaultsEnd = Duration.FromSeconds(4) })!;
 
         Assert.Equal([pause with { Length = Duration.FromSeconds(4) }], shrunk.Plan.Faults);
+    }
+
+    [Fact]
+    public void A_race_that_most_cuts_hide_becomes_small_too()
+    {
+        var crashes = Large.Faults.OfType<PlannedFault.Crash>().Take(2).ToList();
+        static bool IsRaceLost(Plan plan) =>
+            Rng.HashText(string.Join(' ', plan.Faults.Select(fault => fault.At))) % 16 != 0;
+
+        var shrunk = new PlanShrinker(
+            TimeSpan.FromMinutes(1),
+            plan => Judged(plan, plan == Large || (crashes.All(plan.Faults.Contains) && !IsRaceLost(plan))))
+            .Shrink(Large)!;
+
+        Assert.InRange(shrunk.Items, crashes.Count, PlanShrinker.ReadableItemsMax);
+    }
+
+    [Fact]
+    public void Time_that_is_cut_out_shortens_a_fault_and_brings_later_ones_forward()
+    {
+        static PlannedFault Pause(int at, int length) =>
+            new PlannedFault.Pause(Duration.FromSeconds(at), "gate-1", Duration.FromSeconds(length));
+        var plan = Large with { Faults = [Pause(5, 30), Pause(15, 1), Pause(40, 3)] };
+
+        var shorter = PlanTimes.Without(plan, Duration.FromSeconds(10), Duration.FromSeconds(30))!;
+
+        Assert.Equal([Pause(5, 10), Pause(20, 3)], shorter.Faults);
+        Assert.Equal(plan.FaultsEnd - Duration.FromSeconds(20), shorter.FaultsEnd);
+    }
+
+    [Fact]
+    public void A_run_that_is_cut_off_does_not_fail_for_its_open_jobs()
+    {
+        var result = PlanRunner.Run(Large, giveUpAt: Instant.Zero + Duration.FromSeconds(10));
+
+        Assert.Null(result.Failure);
+        Assert.InRange(result.Simulated.Milliseconds, 10_000, 11_000);
     }
 
     [Fact]
     public void Another_broken_rule_is_no_smaller_version_of_the_failure()
     {
         var shrunk = new PlanShrinker(
-            plan => Judged(plan, true, plan.Faults.SequenceEqual(Large.Faults) ? "first" : "other"),
-            TimeSpan.FromMinutes(1)).Shrink(Large)!;
+            TimeSpan.FromMinutes(1),
+            plan => Judged(plan, true, plan.Faults.SequenceEqual(Large.Faults) ? "first" : "other"))
+            .Shrink(Large)!;
 
         Assert.Equal(Large.Faults, shrunk.Plan.Faults);
         Assert.Equal("first", shrunk.Failure.Checker);
@@ -64,7 +104,7 @@ public sealed class PlanShrinkerTests
 
     [Fact]
     public void A_plan_that_breaks_no_rule_is_left_alone() =>
-        Assert.Null(new PlanShrinker(plan => Judged(plan, false), TimeSpan.Zero).Shrink(Large));
+        Assert.Null(new PlanShrinker(TimeSpan.Zero, plan => Judged(plan, false)).Shrink(Large));
 
     private static RunResult Judged(Plan plan, bool fails, string rule = "rule") => new(
         plan, fails ? new RunFailure(rule, "broken", "") : null, Hash: 0, Events: 0, Large.FaultsEnd,
