@@ -31,6 +31,8 @@ internal sealed class BudgetObserver
 
     public IEnumerable<(JobState State, CompletionReason Reason)> Ends => _ends.Values;
 
+    public bool HasEnded(JobId job) => _ends.ContainsKey(job);
+
     /// <summary>Told by a manager of the first datacenter, the only one whose primary changes.</summary>
     public void OnTold(TelemetryEvent told)
     {

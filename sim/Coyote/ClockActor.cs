@@ -23,9 +23,10 @@ internal sealed class ClockActor : Actor
 
     private void Pass()
     {
-        if (_cluster.IsOver) return;
+        Monitor<ProgressMonitor>(new ProgressMonitor.Looked(_cluster));
+        if (_cluster.TryEnd()) return;
         foreach (var (to, late) in _cluster.Tick()) SendEvent(_cluster.Actors[to], late);
-        if (_cluster.CrashesLeft > 0 && RandomInteger(_cluster.Setup.TicksPerCrash) == 0)
+        if (_cluster.MayCrash && RandomInteger(_cluster.Setup.TicksPerCrash) == 0)
         {
             _cluster.CrashesLeft--;
             var victim = _cluster.Victims[RandomInteger(_cluster.Victims.Count)];
@@ -35,7 +36,7 @@ internal sealed class ClockActor : Actor
         var latest = _cluster.Due.Values.Min() + _cluster.Setup.DriftMax;
         var due = _cluster.Due.Where(node => node.Value <= latest).ToList();
         // A saved schedule gives its old number, also when changed code has fewer nodes to choose from.
-        var (next, until) = RandomInteger(TurnsPerDrift) == 0
+        var (next, until) = !_cluster.IsHealed && RandomInteger(TurnsPerDrift) == 0
             ? due[RandomInteger(due.Count) % due.Count]
             : due.MinBy(node => node.Value);
         SendEvent(_cluster.Actors[next], new NodeEvents.TimePassed(Id, until));

@@ -11,6 +11,8 @@ namespace Hyperscale.Det.Sim.Coyote;
 /// observer has seen of them.</summary>
 internal sealed class Cluster(ClusterSetup setup, PlantedBug? bug)
 {
+    private const int HealedTicksMax = 3000;
+
     public static readonly NodeId Client = NodeId.Of("client-1");
 
     private readonly Topology _topology = setup.Topology;
@@ -45,7 +47,14 @@ internal sealed class Cluster(ClusterSetup setup, PlantedBug? bug)
 
     public int Ticks { get; private set; }
 
-    public bool IsOver => Ticks >= _lastTick;
+    /// <summary>Whether the faults are over.</summary>
+    public bool IsHealed => Ticks >= _lastTick;
+
+    public bool MayCrash => CrashesLeft > 0 && !IsHealed;
+
+    public bool HasOpenRequest => Observer.Answered + LaterRepeats.Count < _requests;
+
+    public bool IsOver { get; private set; }
 
     public Observer Observer { get; } = new();
 
@@ -60,6 +69,7 @@ internal sealed class Cluster(ClusterSetup setup, PlantedBug? bug)
     /// <summary>Starts everything and lets a client submit jobs.</summary>
     public void Run(IActorRuntime runtime)
     {
+        runtime.RegisterMonitor<ProgressMonitor>();
         var workers = _topology.Datacenters.Select(dc => NodeId.Of($"{dc.Name}/worker-1"));
         NodeId[] nodes = [.. _topology.Members.Select(member => member.Node), .. workers, Client];
         Victims.AddRange(nodes.Where(node => setup.Victims.Contains(RoleOf(node))));
@@ -82,12 +92,16 @@ internal sealed class Cluster(ClusterSetup setup, PlantedBug? bug)
     public void Delay(NodeId to, Event late, int ticks) =>
         _later.Enqueue((to, late), (Ticks + ticks, _delayed++));
 
+    /// <summary>Ends a healed run that has done its work, or has had enough time for it.</summary>
+    public bool TryEnd() => IsOver =
+        IsHealed && (!(HasOpenRequest || Observer.HasOpenJob) || Ticks >= _lastTick + HealedTicksMax);
+
     /// <summary>Counts a tick, and returns the events whose delay is over.</summary>
     public List<(NodeId To, Event Event)> Tick()
     {
         Ticks++;
         // When all work is done, only late messages can still break a rule.
-        if (Observer.Ended >= setup.Jobs && Observer.Answered + LaterRepeats.Count == _requests)
+        if (Observer.Ended >= setup.Jobs && !HasOpenRequest)
             _lastTick = Math.Min(_lastTick, Ticks + (2 * setup.LateTicks));
         var due = new List<(NodeId, Event)>();
         while (_later.TryPeek(out _, out var at) && at.Tick <= Ticks) due.Add(_later.Dequeue());

@@ -81,7 +81,7 @@ internal sealed class NodeActor : Actor
         var arrived = (NodeEvents.Arrived)e;
         Assert(MessageCodec.TryDecode(arrived.Bytes, out var message, out var fault), fault);
         if (_cluster.Bug is { } bug) message = bug.Change(new Receiver(_node, Boot, _told), message!);
-        Step(new NodeInput.Received(arrived.From, message!));
+        if (message is not null) Step(new NodeInput.Received(arrived.From, message));
     }
 
     private void OnSynced(Event e)
@@ -202,7 +202,7 @@ internal sealed class NodeActor : Actor
 
     private void CrashSoon()
     {
-        if (!_cluster.Victims.Contains(_id) || _cluster.CrashesLeft == 0) return;
+        if (!_cluster.Victims.Contains(_id) || !_cluster.MayCrash) return;
         _cluster.CrashesLeft--;
         SendEvent(Id, new NodeEvents.Crashed());
     }
@@ -216,6 +216,12 @@ internal sealed class NodeActor : Actor
         _writer.Clear();
         MessageCodec.Encode(message, _writer);
         var arrived = new NodeEvents.Arrived(_id, _writer.ToArray());
+        if (_cluster.IsHealed)
+        {
+            SendEvent(_cluster.Actors[to], arrived);
+            return;
+        }
+
         var fate = RandomInteger(16);
         if (fate == 0) return;
         if (Setup.GossipTicks > 0 && IsGossip(message))

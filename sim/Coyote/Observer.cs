@@ -34,6 +34,9 @@ internal sealed class Observer
 
     public int Answered => _answered.Count;
 
+    /// <summary>Whether a client was told of a job whose end no ledger has.</summary>
+    public bool HasOpenJob => !_accepted.All(Budgets.HasEnded);
+
     /// <summary>Whether a repeat came while its key was pending.</summary>
     public bool HasWaited { get; private set; }
 

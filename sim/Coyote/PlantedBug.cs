@@ -6,9 +6,9 @@ using Hyperscale.Det.Reliability;
 
 namespace Hyperscale.Det.Sim.Coyote;
 
-/// <summary>A bug that a suite has to find. It changes a message just before a real node gets it.</summary>
+/// <summary>A bug that a suite has to find. It changes or drops a message before a real node gets it.</summary>
 /// <param name="Breaks">A part of the text of the rule that it breaks.</param>
-internal sealed record PlantedBug(string Name, string Breaks, Func<Receiver, Message, Message> Change)
+internal sealed record PlantedBug(string Name, string Breaks, Func<Receiver, Message, Message?> Change)
 {
     /// <summary>A gate takes a repeat for a new submission while the first one has no answer yet.</summary>
     public static readonly PlantedBug HastyGate = new(
@@ -40,6 +40,11 @@ internal sealed record PlantedBug(string Name, string Breaks, Func<Receiver, Mes
             message is Message.RetryAnswered answer && to.Told.OfType<TelemetryEvent.MemberSuspected>().Any()
                 ? answer with { Decision = RetryDecision.Granted }
                 : message);
+
+    /// <summary>A gate that has restarted takes no results.</summary>
+    public static readonly PlantedBug DeafGate = new(
+        "a-restarted-gate-ignores-results", "JobHasNotEnded",
+        (to, message) => message is Message.SlotFinished && to.Boot.Value > 1 ? null : message);
 
     private static Message ForgetKey(Receiver to, Message message, Func<IdempotencyEntry, bool> forgets) =>
         to.Node is GateNode { LedGroups.Count: > 0 } gate

@@ -68,7 +68,7 @@ internal sealed record Suite(
                 LateTicks = 40,
             },
         ],
-        [PlantedBug.ForgetfulLeader],
+        [PlantedBug.ForgetfulLeader, PlantedBug.DeafGate],
         [
             .. GoalsOfAll,
             new("several gates lead in turn", run => run.Observer is { Accepted: > 0, Leaders: > 1 }),

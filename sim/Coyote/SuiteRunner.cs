@@ -61,6 +61,8 @@ internal static class SuiteRunner
         // A busy machine is no deadlock.
         .WithDeadlockTimeout(60_000)
         .WithMaxSchedulingSteps(Strategy.StepsMax, Strategy.StepsMax)
+        // Ticks limit how long a monitor may be hot.
+        .WithLivenessTemperatureThreshold(Strategy.StepsMax)
         .WithFailureOnMaxStepsBoundEnabled();
 
     private static string? ViolationOf(TestReport report) => report.BugReports

@@ -6,6 +6,8 @@ namespace Hyperscale.Det.Tests.Exploration;
 /// <summary><c>explore --coyote</c> as its users run it.</summary>
 public sealed class CommandTests : IDisposable
 {
+    private const string Searched = "duplicate-submissions";
+
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("schedules");
 
     public void Dispose() => _folder.Delete(recursive: true);
@@ -37,7 +39,7 @@ public sealed class CommandTests : IDisposable
     private async Task FindAndReplay(string[] search, int exitCode, string[] replay, string rule)
     {
         var found = await SimProcess.Run(
-            ["explore", "--coyote", "--suite", "view-changes", "--schedules", _folder.FullName, .. search]);
+            ["explore", "--coyote", "--suite", Searched, "--schedules", _folder.FullName, .. search]);
         Assert.True(found.ExitCode == exitCode, found.Output);
         var file = Assert.Single(_folder.GetFiles()).FullName;
 
