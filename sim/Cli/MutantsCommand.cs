@@ -91,7 +91,7 @@ internal static class MutantsCommand
             mutants, jobs, verdict => Console.WriteLine(LineOf(verdict, hunt.ProfileOf(verdict.Mutant))));
         MutantTables.Print(verdicts);
         Console.WriteLine($"{Stopwatch.GetElapsedTime(started).TotalSeconds:F0} s on {jobs} threads");
-        return verdicts.All(verdict => verdict.IsKilled) ? SimCommands.Ok : SimCommands.Failed;
+        return verdicts.All(one => one.IsKilled && one.Fault is null) ? SimCommands.Ok : SimCommands.Failed;
     }
 
     private static string LineOf(MutantVerdict verdict, string profile)

@@ -1,4 +1,3 @@
-using System.Text;
 using Hyperscale.Det.Sim.Plans;
 
 namespace Hyperscale.Det.Sim.Shrinking;
@@ -6,6 +5,8 @@ namespace Hyperscale.Det.Sim.Shrinking;
 /// <summary>The source of a test that runs a plan and expects that no rule is broken.</summary>
 internal static class RegressionTest
 {
+    private const int LineMax = 110;
+
     /// <param name="name">Of the class.</param>
     public static string Write(string name, ShrunkPlan shrunk) => $$""""
         using Hyperscale.Det.Sim.Plans;
@@ -17,7 +18,7 @@ internal static class RegressionTest
         {
             // Seed {{shrunk.Plan.Seed}} of profile {{shrunk.Plan.Profile}}, made smaller.
             private const string World = """
-        {{Indented(PlanFile.Write(shrunk.Plan).TrimEnd())}}
+        {{Packed(PlanFile.Write(shrunk.Plan).TrimEnd())}}
                 """;
 
             [Fact]
@@ -26,7 +27,7 @@ internal static class RegressionTest
                 var plan = PlanFile.Read(World, out var fault);
 
                 Assert.Equal("", fault);
-                Assert.Null(PlanRunner.Run(plan!).Failure?.Message);
+                if (PlanRunner.Run(plan!).Failure is { } failure) Assert.Fail(failure.Message);
             }
         }
 
@@ -35,10 +36,19 @@ internal static class RegressionTest
     private static string Identifier(string text) =>
         string.Concat(text.Select(c => char.IsAsciiLetterOrDigit(c) ? c : '_'));
 
-    private static string Indented(string text)
+    /// <summary>Joins the short lines of a plan. Each fault and operation still begins a line.</summary>
+    private static string Packed(string json)
     {
-        var lines = new StringBuilder();
-        foreach (var line in text.Split('\n')) lines.Append("        ").Append(line).Append('\n');
-        return lines.ToString().TrimEnd('\n');
+        var lines = new List<string>();
+        foreach (var line in json.Split('\n'))
+        {
+            var text = line.Trim();
+            var depth = (line.Length - line.TrimStart().Length) / 2;
+            var isInner = depth > 2 || text[0] is '}' or ']';
+            if (isInner && lines[^1].Length + text.Length < LineMax) lines[^1] += $" {text}";
+            else lines.Add(new string(' ', 8 + (2 * Math.Min(depth, 3))) + text);
+        }
+
+        return string.Join('\n', lines);
     }
 }

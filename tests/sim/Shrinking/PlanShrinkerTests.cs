@@ -91,6 +91,16 @@ public sealed class PlanShrinkerTests
     }
 
     [Fact]
+    public void A_written_test_holds_the_whole_plan()
+    {
+        var test = RegressionTest.Write("LargeTests", new ShrunkPlan(Large, new RunFailure("rule", "", "")));
+
+        var plan = PlanFile.Read(test.Split("\"\"\"")[1], out _);
+
+        Assert.Equal(PlanFile.Write(Large), PlanFile.Write(plan!));
+    }
+
+    [Fact]
     public void Another_broken_rule_is_no_smaller_version_of_the_failure()
     {
         var shrunk = new PlanShrinker(
