@@ -6,7 +6,7 @@ using Hyperscale.Det.Reliability;
 
 namespace Hyperscale.Det.Sim.Coyote;
 
-/// <summary>A bug that a suite has to find. It changes or drops a message before a real node gets it.</summary>
+/// <summary>A bug that a suite has to find. It changes or drops a message to a real node.</summary>
 /// <param name="Breaks">A part of the text of the rule that it breaks.</param>
 internal sealed record PlantedBug(string Name, string Breaks, Func<Receiver, Message, Message?> Change)
 {
