@@ -74,7 +74,8 @@ internal static class ProcessScan
     /// <summary>All processes of the machine at about one moment; those that end meanwhile are left
     /// out.</summary>
     /// <exception cref="IOException">They cannot be listed.</exception>
-    public static ProcessSnapshot All(string proc = Proc)
+    /// <param name="known">Processes that are not read again, by id.</param>
+    public static ProcessSnapshot All(string proc = Proc, Dictionary<int, ProcessStat>? known = null)
     {
         var entries = new List<ProcessStat>(256);
         var denied = new HashSet<int>();
@@ -83,7 +84,9 @@ internal static class ProcessScan
         {
             var name = Path.GetFileName(directory.AsSpan());
             if (!int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var id)) continue;
-            var look = Read(id, out var entry, proc);
+            var look = known is not null && known.TryGetValue(id, out var entry)
+                ? ProcessLook.Found
+                : Read(id, out entry, proc);
             if (look == ProcessLook.Found) entries.Add(entry);
             else if (look == ProcessLook.Denied) denied.Add(id);
             isPartial |= look == ProcessLook.Lost;

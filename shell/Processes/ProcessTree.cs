@@ -39,19 +39,25 @@ internal static class ProcessTree
     public static int Kill(int root, Func<ProcessSnapshot, List<ProcessStat>> find)
     {
         var stopped = new Dictionary<int, ProcessStat>();
+        var seen = new HashSet<int> { root };
+        // Reading every process of a large machine takes longer than a step of a storm lives.
+        Dictionary<int, ProcessStat>? others = null;
         try
         {
             for (var look = 0; look < LooksMax; look++)
             {
                 // Only the first look can tell that nobody is left.
-                var all = look == 0 ? ProcessScan.AllWithZombies() : ProcessScan.All();
+                var all = look == 0 ? ProcessScan.AllWithZombies() : ProcessScan.All(known: others);
                 var members = find(all).FindAll(member => member.Id != root);
                 var running = members.FindAll(member => !member.IsZombie && !member.IsStopped);
-                if (members.Count == 0 && stopped.Count == 0) return all.IsPartial ? 1 : 0;
+                if (members.Count == 0 && look == 0) return all.IsPartial ? 1 : 0;
                 foreach (var member in members)
                     if (!member.IsZombie) stopped[member.Id] = member;
-                if (running.Count == 0) break;
                 foreach (var member in running) ProcessScan.Signal(member, NativeProcess.SignalStop);
+                var seenBefore = seen.Count;
+                seen.UnionWith(members.Select(member => member.Id));
+                if (running.Count == 0 && seen.Count == seenBefore) break;
+                others ??= all.Entries.ExceptBy(seen, entry => entry.Id).ToDictionary(entry => entry.Id);
             }
         }
         // There are no descriptors left to look with: those that were seen are ended, the rest by and by.
