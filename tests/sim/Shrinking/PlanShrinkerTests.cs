@@ -71,8 +71,8 @@ public sealed class PlanShrinkerTests
     [Fact]
     public void Time_that_is_cut_out_shortens_a_fault_and_brings_later_ones_forward()
     {
-        static PlannedFault Pause(int at, int length) =>
-            new PlannedFault.Pause(Duration.FromSeconds(at), "gate-1", Duration.FromSeconds(length));
+        static PlannedFault.Pause Pause(int at, int length) =>
+            new(Duration.FromSeconds(at), "gate-1", Duration.FromSeconds(length));
         var plan = Large with { Faults = [Pause(5, 30), Pause(15, 1), Pause(40, 3)] };
 
         var shorter = PlanTimes.Without(plan, Duration.FromSeconds(10), Duration.FromSeconds(30))!;
