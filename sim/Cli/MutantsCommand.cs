@@ -91,16 +91,17 @@ internal static class MutantsCommand
             mutants, jobs, verdict => Console.WriteLine(LineOf(verdict, hunt.ProfileOf(verdict.Mutant))));
         MutantTables.Print(verdicts);
         Console.WriteLine($"{Stopwatch.GetElapsedTime(started).TotalSeconds:F0} s on {jobs} threads");
-        return verdicts.All(verdict => verdict.IsKilled) ? SimCommands.Ok : SimCommands.Failed;
+        return verdicts.All(one => one.IsKilled && one.Fault is null) ? SimCommands.Ok : SimCommands.Failed;
     }
 
     private static string LineOf(MutantVerdict verdict, string profile)
     {
-        if (verdict.Fault is not null) return $"{verdict.Mutant.Name} did not run";
+        if (verdict is { Fault: not null, IsKilled: false }) return $"{verdict.Mutant.Name} did not run";
         if (verdict.TestFailure is { } failure)
             return $"{verdict.Mutant.Name}: {verdict.Mutant.Test}: {failure.Split('\n')[0]}";
         if (verdict.Death is not { } death) return $"{verdict.Mutant.Name} survived";
-        return $"{verdict.Mutant.Name}: {death.Checker} after {death.Seeds} seeds: "
+        var shrunk = verdict.ShrunkTo is { } items ? $", shrunk to {items}" : "";
+        return $"{verdict.Mutant.Name}: {death.Checker} after {death.Seeds} seeds{shrunk}: "
             + FailureLine.Of(death.Seed, profile, verdict.Mutant.Name);
     }
 }
