@@ -61,7 +61,8 @@ public sealed class DetectedStop() : Checker("detected-stop", CheckerViews.None)
     }
 
     private bool HasStopped(SimHost host) =>
-        host.Refusal is not null || host.Replicas.Any(replica => HasStopped(host.Id, replica.Group));
+        Enumerable.Range(0, host.Place.Role == NodeRole.Gate ? World.Topology.LedgerGroups : 1)
+            .Any(group => HasStopped(host.Id, group));
 
     private bool HasStopped(NodeId member, int group)
     {

@@ -1,6 +1,5 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Plans;
 
@@ -17,9 +16,6 @@ public sealed class OneJobPerSubmission() : Checker("one-job-per-submission", Ch
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
         if (response is not ClientResponse.Jobs jobs) return;
-        // A gate with tight limits remembers few calls. Real connections never repeat one much later.
-        var options = World.Plan.Options;
-        if (options.Has(FaultFamily.TightLimits) && options.Has(FaultFamily.Replay)) return;
         _keyed ??= new SortedKeys<string>(
             World.Plan.Operations.OfType<PlannedOperation.Submit>().Where(s => s.Key is not null)
                 .SelectMany(submit => new[] { submit.Job.Name, submit.Job.Other.Name }));

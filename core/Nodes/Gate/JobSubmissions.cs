@@ -18,7 +18,7 @@ internal sealed class JobSubmissions(
 {
     // Who waits for a job whose entry is proposed and not committed.
     private readonly ArrivalTable<JobId, Caller> _creations = new();
-    private readonly SubmissionCalls _calls = new(config.WaitersMax);
+    private readonly SubmissionCalls _calls = new(Math.Max(config.WaitersMax, SubmissionCalls.CountMin));
     private Rng _rng = new(0);
 
     /// <summary>Jobs whose entry is not committed yet.</summary>

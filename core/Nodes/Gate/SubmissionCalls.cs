@@ -6,6 +6,9 @@ namespace Hyperscale.Det.Nodes;
 /// once.</summary>
 internal sealed class SubmissionCalls(int countMax)
 {
+    /// <summary>A gate that lets few clients wait still remembers this many calls.</summary>
+    public const int CountMin = 1000;
+
     private readonly SortedMap<Caller, JobId?> _jobs = [];
     private readonly Queue<Caller> _order = new();
 
