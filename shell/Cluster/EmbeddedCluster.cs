@@ -37,7 +37,7 @@ public sealed class EmbeddedCluster : IAsyncDisposable
     {
         _options = options;
         Metrics = new MetricsRegistry();
-        _services = new NodeServices(Metrics, BootClock.Instance, logger)
+        _services = new NodeServices(Metrics, new BeatClock(BootClock.Instance), logger)
         {
             Log = LogOptions,
             EmptyDisk = EmptyDisk.LostDisk,

@@ -13,9 +13,12 @@ internal static class MachineReader
     // What a worker does with control groups leaves it below the same limits.
     private static readonly MemoryLimits Limits = MemoryLimits.Find();
 
+    private static readonly SharedReading<(long Used, long Total)> Memory =
+        new(() => Limits.Read(MachineMemory), TimeProvider.System);
+
     public static NodeReading Read(Instant at)
     {
-        var (used, total) = Limits.Read(MachineMemory);
+        var (used, total) = Memory.Read();
         return new NodeReading(at, Environment.CpuUsage.TotalTime.Ticks * 100, used, total);
     }
 }
