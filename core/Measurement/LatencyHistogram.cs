@@ -76,7 +76,11 @@ public sealed class LatencyHistogram
     {
         if (other.Count == 0) return this;
         if (Count == 0) return other;
-        var merged = ImmutableArray.CreateBuilder<HistogramBucket>(Buckets.Length + other.Buckets.Length);
+        // A sum of many workers soon has every bucket of its range. Then the builder needs no copy.
+        var range = Math.Max(Buckets[^1].Index, other.Buckets[^1].Index)
+            - Math.Min(Buckets[0].Index, other.Buckets[0].Index) + 1;
+        var merged = ImmutableArray.CreateBuilder<HistogramBucket>(
+            Math.Min(range, Buckets.Length + other.Buckets.Length));
         int mine = 0, theirs = 0;
         while (mine < Buckets.Length || theirs < other.Buckets.Length)
         {

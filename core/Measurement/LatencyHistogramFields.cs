@@ -54,8 +54,11 @@ public static class LatencyHistogramFields
     private static ImmutableArray<HistogramBucket> ReadBuckets(ref FieldReader reader)
     {
         var rest = reader.Bytes("buckets", BytesMax);
+        // Each number ends with a byte below 128. A builder of the exact size needs no copy.
+        var numbers = 0;
+        foreach (var one in rest) numbers += 1 - (one >> 7);
         var buckets = ImmutableArray.CreateBuilder<HistogramBucket>(
-            Math.Min(rest.Length / 2, HistogramBuckets.Count));
+            Math.Min(numbers / 2, HistogramBuckets.Count));
         var last = -1;
         while (!rest.IsEmpty)
         {
