@@ -10,9 +10,6 @@ namespace Hyperscale.Det.Nodes;
 // The life of an attempt: started, followed, stopped, reported, forgotten.
 public sealed partial class WorkerNode
 {
-    /// <summary>An attempt's progress is reported at most this often.</summary>
-    private static readonly Duration ProgressInterval = Duration.FromMilliseconds(500);
-
     private readonly SortedMap<AttemptKey, Workload> _running = [];
     private readonly SortedMap<AttemptKey, Message.AttemptFinished> _finished = [];
 
@@ -209,7 +206,7 @@ public sealed partial class WorkerNode
     private void SendProgress(AttemptKey attempt)
     {
         var workload = _running[attempt];
-        workload.ProgressAfter = _now + ProgressInterval;
+        workload.ProgressAfter = _now + ProgressPace.IntervalOf(workload.Spec.Part.Count);
         var bucket = BucketOf(workload);
         workload.IsBucketUntold = false;
         var stats = StatsOf(workload).WithShortTimeline();

@@ -16,6 +16,9 @@ public sealed partial class WorkerNode : INode
     /// lease.</summary>
     private const int HeartbeatsMax = 1024;
 
+    /// <summary>With more unanswered heartbeats, the manager is behind.</summary>
+    private const int UnansweredMax = 2;
+
     private const int RememberedAttemptsMax = 65_536;
 
     private readonly WorkerConfig _config;
@@ -200,10 +203,23 @@ public sealed partial class WorkerNode : INode
     {
         if (_heartbeatAt <= _now) Heartbeat();
         while (_stopAt.TryPop(_now, out var attempt)) OnStopDue(attempt);
-        while (_reportAt.TryPop(_now, out var attempt)) SendOutcome(attempt);
-        while (_progressAt.TryPop(_now, out var attempt)) SendProgress(attempt);
+        while (TryTakeReport(_reportAt, out var attempt)) SendOutcome(attempt);
+        while (TryTakeReport(_progressAt, out var attempt)) SendProgress(attempt);
         _files.Tick(Turn);
         return NodeVerdict.Accepted;
+    }
+
+    /// <summary>Takes a report that is due, unless the manager is behind with its answers. More reports would
+    /// then queue up before the heartbeats, until all workers lose their leases.</summary>
+    private bool TryTakeReport(DeadlineQueue<AttemptKey> due, out AttemptKey attempt)
+    {
+        while (due.TryPop(_now, out attempt))
+        {
+            if (_heartbeats.Count <= UnansweredMax) return true;
+            due.Set(attempt, _now + _config.ResendInterval);
+        }
+
+        return false;
     }
 
     private NodeVerdict OnHeartbeatAnswered(NodeId from, Message.HeartbeatAnswered answered)

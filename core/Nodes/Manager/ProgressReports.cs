@@ -24,7 +24,8 @@ internal sealed class ProgressReports(
         var workflows = Enumerable.Range(0, slot.Workflows.Count).Select(i => ProgressOf(slot, i)).ToList();
         context.Send(
             context.Ledger.GateOf(key.Job)!.Value,
-            new Message.SlotProgressed(key, context.Boot, nextRevision(), workflows));
+            new Message.SlotProgressed(
+                key, context.Boot, nextRevision(), PooledParts.Of(slot.Spec, workflows)));
     }
 
     private WorkflowProgress ProgressOf(SlotRecord slot, int index)
@@ -32,8 +33,11 @@ internal sealed class ProgressReports(
         var workflow = slot.Workflows[index];
         var running = attempts.StatsOf(NewestOf(slot, index));
         var wait = WaitOf(slot, index);
+        // Parts that run report no latencies in their timelines, so those that have ended need none either.
+        var isPart = slot.Spec.Workflows[index].Part.Count > 1;
+        var done = isPart ? workflow.Done.WithShortTimeline() : workflow.Done;
         return new WorkflowProgress(
-            index, PhaseOf(slot, index), workflow.Worker.Name, RunStats.Sum([workflow.Done, running]))
+            index, PhaseOf(slot, index), workflow.Worker.Name, RunStats.Sum([done, running]))
         {
             Attempt = workflow.Attempts,
             Started = workflow.Attempts > 0 ? workflow.StartedAt : null,

@@ -6,9 +6,6 @@ namespace Hyperscale.Det.Nodes;
 /// <summary>When the gates are told about the progress of each started slot.</summary>
 internal sealed class ProgressTimes(DispatchContext context)
 {
-    /// <summary>Progress of a slot is reported at most this often.</summary>
-    private static readonly Duration Interval = Duration.FromMilliseconds(500);
-
     private readonly DeadlineQueue<SlotKey> _dueAt = new();
     private readonly SortedMap<SlotKey, Instant> _toldAt = [];
 
@@ -17,10 +14,11 @@ internal sealed class ProgressTimes(DispatchContext context)
     /// <summary>Something changed that users see in the status.</summary>
     public void Mark(SlotKey slot)
     {
-        if (context.Ledger.Find(slot) is not { IsStarted: true, Outcome: null }) return;
+        if (context.Ledger.Find(slot) is not { IsStarted: true, Outcome: null, Spec: var spec }) return;
         if (_dueAt.TryGet(slot, out _)) return;
+        var interval = ProgressPace.IntervalOf(spec.Workflows.Count * spec.Datacenters.Count);
         var isFirst = !_toldAt.TryGetValue(slot, out var last);
-        _dueAt.Set(slot, isFirst ? context.Now : Instant.Later(context.Now, last + Interval));
+        _dueAt.Set(slot, isFirst ? context.Now : Instant.Later(context.Now, last + interval));
     }
 
     /// <summary>Takes a slot whose report is due.</summary>

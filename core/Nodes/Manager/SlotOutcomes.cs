@@ -77,7 +77,7 @@ internal sealed class SlotOutcomes(DispatchContext context, SlotContacts contact
     {
         if (context.Ledger.Find(key) is not { Outcome: { } outcome } slot) return;
         var held = Duration.Longer(Duration.Zero, context.Stamp() - slot.ReservedAt);
-        var message = new Message.SlotFinished(key, outcome) { Held = held };
+        var message = new Message.SlotFinished(key, PooledParts.Of(slot.Spec, outcome)) { Held = held };
         foreach (var gate in gates) context.Send(gate, message);
         _sendAt.Set(key, context.Now + again);
     }

@@ -1,0 +1,17 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Nodes;
+
+/// <summary>How often workers and managers report progress.</summary>
+/// <remarks>One manager reads the reports of all parts, and one gate sends all parts to each watcher whenever
+/// a datacenter reports. So a job with many parts reports less often.</remarks>
+internal static class ProgressPace
+{
+    private const long PartMilliseconds = 10;
+    private const long MillisecondsMin = 500;
+    private const long MillisecondsMax = 2000;
+
+    /// <param name="parts">How many parts the receiver hears about.</param>
+    public static Duration IntervalOf(int parts) =>
+        Duration.FromMilliseconds(Math.Clamp(parts * PartMilliseconds, MillisecondsMin, MillisecondsMax));
+}

@@ -1,0 +1,121 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Tests.Core.Measurement;
+using Hyperscale.Det.Wire;
+using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
+
+namespace Hyperscale.Det.Tests.Core.Nodes;
+
+/// <summary>What a manager tells the gate about workflows that many workers share.</summary>
+public sealed class WideJobTests
+{
+    private readonly ManagerBench _bench = new();
+
+    [Fact]
+    public void The_result_of_200_busy_workers_reaches_the_gate_whole()
+    {
+        var stats = BusyWorker.Stats(steps: 5);
+
+        var sum = ResultOf(workers: 200, stats);
+
+        Assert.Equal(FingerprintOf(RunStats.Sum(Enumerable.Repeat(stats, 200))), FingerprintOf(sum));
+        Assert.Equal(1_000_000, sum.Timeline.Intervals[0].Latency.Count);
+    }
+
+    [Fact]
+    public void Counts_too_large_to_add_up_still_reach_the_gate() => Assert.Equal(
+        2 * JobLimits.CountMax, ResultOf(workers: 2, WithStep(JobLimits.CountMax)).Steps[0].Requests);
+
+    [Fact]
+    public void Progress_has_the_steps_of_each_workflow_once()
+    {
+        var parts = ProgressOf(Spread(2, 3));
+
+        Assert.Equal([20, 0, 30, 0, 0], parts.Select(part => part.Steps.Sum(step => step.Requests)));
+        Assert.Equal([2, 0, 3, 0, 0], parts.Select(part => part.Checks.Sum(check => check.Passed)));
+        Assert.All(parts, part => Assert.Equal(Stats.Requests, part.Requests));
+    }
+
+    [Theory]
+    [InlineData(ThresholdMetric.P95Ms, "p95Ms < 1", "pay")]
+    [InlineData(ThresholdMetric.CheckRate, "checkRate < 1", null)]
+    public void Parts_keep_their_steps_if_a_threshold_on_them_can_end_the_job(
+        ThresholdMetric metric, string text, string? step)
+    {
+        var threshold = new Threshold(metric, ThresholdOperator.Below, 1_000_000, text);
+
+        var parts = ProgressOf(Spread(2) with { Thresholds = [threshold with { Abort = true, Step = step }] });
+
+        Assert.Equal([10, 10], parts.Select(part => part.Steps.Sum(one => one.Requests)));
+    }
+
+    [Theory]
+    [InlineData(1, 8)]
+    [InlineData(10, 4)]
+    [InlineData(64, 2)]
+    public void A_manager_reports_less_often_for_a_wider_job(int datacenters, int reports)
+    {
+        var (worker, attempt) = Run(Spread(10) with { Datacenters = new(datacenters, [], []) })[0];
+        _bench.Pass(Duration.FromMilliseconds(1));
+        _bench.Forget();
+
+        for (var revision = 1; revision <= 40; revision++)
+        {
+            _bench.Receive(worker, new Message.AttemptProgressed(attempt, revision, Stats));
+            _bench.Pass(Duration.FromMilliseconds(100));
+        }
+
+        Assert.Equal(reports, _bench.SentTo<Message.SlotProgressed>(Gate).Count);
+    }
+
+    private static JobSpec Spread(params int[] workers) =>
+        Job([.. WorkflowParts.Spread([.. workers.Select((_, i) => Request($"w{i}"))], workers)]);
+
+    private static RunStats WithStep(long requests) => Stats with
+    {
+        Steps = [new StepStats("pay", requests, 0, 0, LatencyHistogram.Empty, LatencyHistogram.Empty)],
+        Checks = [new CheckCount("pay", "paid", Passed: 1, Failed: 0)],
+    };
+
+    private static ulong FingerprintOf(RunStats stats)
+    {
+        var fingerprint = new Fingerprint();
+        stats.AddTo(ref fingerprint);
+        return fingerprint.Value;
+    }
+
+    private List<(NodeId Worker, AttemptKey Attempt)> Run(JobSpec job)
+    {
+        var workers = job.Workflows.Select((_, i) => NodeId.Of($"east/worker-{i}")).ToList();
+        foreach (var worker in workers) _bench.Join(worker);
+        _bench.Run(job);
+        return workers.ConvertAll(worker => (worker, _bench.SentTo<Message.StartAttempt>(worker)[0].Attempt));
+    }
+
+    private List<RunStats> ProgressOf(JobSpec job)
+    {
+        foreach (var (worker, attempt) in Run(job))
+            _bench.Receive(worker, new Message.AttemptProgressed(attempt, 1, WithStep(10)));
+        _bench.Pass(Seconds(1));
+        return [.. Arrived<Message.SlotProgressed>().Workflows.Select(part => part.Stats)];
+    }
+
+    private RunStats ResultOf(int workers, RunStats stats)
+    {
+        foreach (var (worker, attempt) in Run(Spread(workers)))
+            _bench.Finish(worker, attempt, Completed with { Stats = stats });
+        return RunStats.Sum(Arrived<Message.SlotFinished>().Outcome.Workflows.Select(part => part.Stats));
+    }
+
+    // The encoder leaves details out of a message that is too large.
+    private T Arrived<T>()
+        where T : Message
+    {
+        var writer = new FieldWriter();
+        MessageCodec.Encode(_bench.SentTo<T>(Gate)[^1], writer);
+        Assert.True(MessageCodec.TryDecode(writer.Written, out var message, out var fault), fault);
+        return Assert.IsType<T>(message);
+    }
+}
