@@ -44,9 +44,9 @@ public sealed class WideJobTests
     public void Parts_keep_their_steps_if_a_threshold_on_them_can_end_the_job(
         ThresholdMetric metric, string text, string? step)
     {
-        var threshold = new Threshold(metric, ThresholdOperator.Below, 1_000_000, text);
+        var threshold = new Threshold(metric, ThresholdOperator.Below, 1_000_000, text) { Abort = true };
 
-        var parts = ProgressOf(Spread(2) with { Thresholds = [threshold with { Abort = true, Step = step }] });
+        var parts = ProgressOf(Spread(2) with { Thresholds = [threshold with { Step = step }] });
 
         Assert.Equal([10, 10], parts.Select(part => part.Steps.Sum(one => one.Requests)));
     }

@@ -1,6 +1,4 @@
-using Hyperscale.Det.Jobs;
-
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Jobs;
 
 /// <summary>Adds up the timelines, steps and checks of the workers that share a workflow.</summary>
 /// <remarks>They are most of a result's size, and no report shows them by worker. So the first part carries
