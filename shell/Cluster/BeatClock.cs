@@ -6,6 +6,7 @@ namespace Hyperscale.Det.Shell.Cluster;
 /// little slower. So each such timer drifts until it meets the beat, and then stays with it.</remarks>
 internal sealed class BeatClock(TimeProvider time) : TimeProvider
 {
+    private static readonly TimeSpan NodeInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Beat = TimeSpan.FromMilliseconds(510);
 
     /// <summary>Enough to keep a timer of 5 s on every tenth beat.</summary>
@@ -22,14 +23,18 @@ internal sealed class BeatClock(TimeProvider time) : TimeProvider
 
     public override ITimer CreateTimer(
         TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-        new BeatTimer(this, time.CreateTimer(callback, state, WaitFor(dueTime, period), period));
+        new BeatTimer(this, time.CreateTimer(callback, state, WaitFor(dueTime, period), InBeats(period)));
+
+    /// <summary>A multiple of 500 ms becomes as many beats. Other periods stay.</summary>
+    private static TimeSpan InBeats(TimeSpan period) =>
+        period.Ticks % NodeInterval.Ticks == 0 ? Beat * (period / NodeInterval) : period;
 
     private TimeSpan WaitFor(TimeSpan wait, TimeSpan period)
     {
         if (wait < WaitMin) return wait;
         var now = time.GetElapsedTime(0);
-        // A periodic timer keeps its period. It starts at a multiple of it, like all others with that period.
-        if (period == wait) return UntilMultiple(period, now);
+        // A periodic timer starts at a multiple of its period, like all others with that period.
+        if (period == wait) return UntilMultiple(InBeats(period), now);
         var delay = UntilMultiple(Beat, now + wait);
         return delay <= DelayMax ? wait + delay : wait;
     }
@@ -40,7 +45,7 @@ internal sealed class BeatClock(TimeProvider time) : TimeProvider
     private sealed class BeatTimer(BeatClock clock, ITimer timer) : ITimer
     {
         public bool Change(TimeSpan dueTime, TimeSpan period) =>
-            timer.Change(clock.WaitFor(dueTime, period), period);
+            timer.Change(clock.WaitFor(dueTime, period), InBeats(period));
 
         public void Dispose() => timer.Dispose();
 

@@ -32,9 +32,11 @@ public sealed class BeatClockTests
     public void A_timer_is_never_early_and_only_a_little_late(int wait, int lateMax) => Assert.All(
         Enumerable.Range(0, 1100), now => Assert.InRange(FiresAt(now, wait) - now - wait, 0, lateMax));
 
-    [Fact]
-    public void Timers_with_one_period_start_together() =>
-        Assert.Equal(FiresAt(2010, 1000, period: 1000), FiresAt(2900, 1000, period: 1000));
+    [Theory]
+    [InlineData(2050)]
+    [InlineData(2900)]
+    public void Timers_with_one_period_start_on_the_same_beat(long now) =>
+        Assert.Equal(6 * 510, FiresAt(now, 1000, period: 1000));
 
     [Fact]
     public void Nodes_that_sample_together_read_the_machine_once_for_each_sample()
