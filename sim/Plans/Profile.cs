@@ -235,8 +235,30 @@ public sealed record Profile(
         DemandsGoodput = true,
     };
 
+    public static readonly Profile Large = Smoke with
+    {
+        Name = "large",
+        About = "10 datacenters of 100 workers, half a minute of faults",
+        GatesMin = 3,
+        GatesMax = 5,
+        DatacentersMin = 10,
+        DatacentersMax = 10,
+        ManagersMax = 3,
+        WorkersMin = 100,
+        WorkersMax = 100,
+        ClientsMax = 4,
+        JobsMin = 20,
+        JobsMax = 40,
+        CrowdMax = 16,
+        InvariantsEvery = 256,
+        HasShortLogs = false,
+    };
+
     public static IReadOnlyList<Profile> All =>
-        [Smoke, Swarm, Liveness, Performance, Users, Files, Upgrade, Rollback, Harsh, Beyond, Metastable];
+    [
+        Smoke, Swarm, Liveness, Performance, Users, Files, Upgrade, Rollback, Harsh, Beyond, Metastable,
+        Large,
+    ];
 
     /// <summary>The variant of a seed, with this profile's name and families.</summary>
     internal Profile VariantOf(ulong seed) => Variants.Count == 0

@@ -1,0 +1,52 @@
+using System.CommandLine;
+using Hyperscale.Det.Sim.Checkers;
+using Hyperscale.Det.Sim.Costs;
+
+namespace Hyperscale.Det.Sim.Cli;
+
+internal static class CostsCommand
+{
+    private static readonly (int Datacenters, int Workers)[] Sizes =
+        [(1, 10), (1, 100), (10, 100), (1, 1000)];
+
+    public static Command Create()
+    {
+        var command = new Command("costs", "Measures messages, bytes and CPU with 10 to 1,000 workers.");
+        command.SetAction(_ =>
+        {
+            try
+            {
+                Print();
+                return SimCommands.Ok;
+            }
+            catch (CheckFailedException e)
+            {
+                Console.Error.WriteLine(e.Message);
+                return SimCommands.Failed;
+            }
+        });
+        return command;
+    }
+
+    private static void Print()
+    {
+        // The first run pays for compiling the code.
+        CostMeter.Run(datacenters: 2, workers: 10);
+        var runs = Sizes.Select(size => (
+            Workers: size.Datacenters * size.Workers,
+            Costs: CostMeter.Run(size.Datacenters, size.Workers))).ToList();
+        var sizes = string.Concat(Sizes.Select(size => $"{$"{size.Datacenters}x{size.Workers}",7}"));
+        Console.WriteLine("For each worker and second, by datacenters x workers in each:");
+        Console.WriteLine($"{"",19}{"messages sent",28} |{"bytes sent",28} |{"CPU us",28}");
+        Console.WriteLine($"{"",19}{sizes} |{sizes} |{sizes}");
+        foreach (var key in runs.SelectMany(run => run.Costs.Keys).Distinct().Order())
+        {
+            IEnumerable<double> Each(Func<Cost, double> figure) => runs.Select(run =>
+                figure(run.Costs.GetValueOrDefault(key)) * 1000 / CostPlan.Length.Milliseconds / run.Workers);
+            var messages = string.Concat(Each(cost => cost.Messages).Select(one => $"{one,7:F2}"));
+            var bytes = string.Concat(Each(cost => cost.Bytes).Select(one => $"{one,7:F0}"));
+            var cpu = string.Concat(Each(cost => cost.Cpu.TotalMicroseconds).Select(one => $"{one,7:F1}"));
+            Console.WriteLine($"{key.Role,-8}{key.Kind,-11}{messages} |{bytes} |{cpu}".ToLowerInvariant());
+        }
+    }
+}
