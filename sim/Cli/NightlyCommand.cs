@@ -12,7 +12,7 @@ internal static class NightlyCommand
     private const int SeedsMax = 100_000_000;
     private const int TwiceEvery = 10;
 
-    private static IEnumerable<Profile> Profiles => Profile.All.Where(one => one != Profile.Performance);
+    private static IEnumerable<Profile> Profiles => Profile.All.Except([Profile.Performance, Profile.Large]);
 
     public static Command Create()
     {

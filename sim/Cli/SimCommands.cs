@@ -30,6 +30,7 @@ public static class SimCommands
             ExploreCommand.Create(active),
             ExhaustCommand.Create(active),
             StudyCommand.Create(),
+            CostsCommand.Create(),
         };
         foreach (var version in root.Options.OfType<VersionOption>()) version.Action = new ShowVersion();
         var parsed = root.Parse(args);

@@ -25,7 +25,7 @@ public sealed partial class SimNetwork
     {
         var path = PathOf(from, to);
         if (path.Blocks == 0 || --path.Blocks > 0) return;
-        ResumeStalled();
+        ResumeStalled(only: path);
     }
 
     /// <summary>Ends all network faults.</summary>
@@ -245,11 +245,12 @@ public sealed partial class SimNetwork
             _options.StallLimit, new StallLimitReached(this, connection, direction, _scheduler.Now));
     }
 
-    private void ResumeStalled()
+    private void ResumeStalled(NetworkPath? only = null)
     {
         foreach (var (connection, direction) in _stalled)
         {
             var path = direction.Waiting[0].Path;
+            if (only is not null && path != only) continue;
             if (path.Blocks > 0 || !_ends.IsMachineUp(path.To)) continue;
             _scheduler.After(path.AsideLatency(), new DirectionResumed(this, connection, direction));
         }

@@ -216,6 +216,7 @@ internal static class OperationGenerator
         if (!rng.Chance(1, 3)) return job;
         var most = topology.Datacenters.Max(datacenter => datacenter.WorkerCores.Count);
         if (rng.Chance(1, 20)) most++;
+        most = Math.Min(most, JobLimits.WorkflowsMax / job.Workflows.Count);
         return job with
         {
             Workflows =

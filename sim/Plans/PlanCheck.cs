@@ -6,7 +6,7 @@ namespace Hyperscale.Det.Sim.Plans;
 /// <summary>Validates a plan that was written or edited by hand.</summary>
 public static class PlanCheck
 {
-    private const int NodesMax = 1000;
+    private const int NodesMax = 1100;
 
     /// <summary>The first fault; null if the plan is valid.</summary>
     public static string? Fault(Plan plan)
