@@ -368,8 +368,7 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
     private void ArmTimer()
     {
         var next = _node.NextDeadline;
-        // Under load the deadline moves on with every batch. A timer that fires too early is set again.
-        if (_isStopping || next >= _armed) return;
+        if (_isStopping || next == _armed) return;
         _armed = next;
         // Rounded up: a timer that fires early would only have to be set again.
         var wait = next == Instant.Never
