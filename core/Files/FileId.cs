@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Security.Cryptography;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Files;
@@ -6,11 +8,44 @@ namespace Hyperscale.Det.Files;
 /// <param name="Sha256">In lower-case hexadecimal digits.</param>
 public readonly record struct FileId(string Sha256, long Bytes) : IComparable<FileId>
 {
+    /// <summary>The ledger group of an archive file.</summary>
+    public int Group { get; init; }
+
+    /// <summary>The group's applied op when the archive file was made; 0 for a file of a job.</summary>
+    public long SealedOp { get; init; }
+
+    /// <summary>Whether it holds ended jobs.</summary>
+    public bool IsArchive => SealedOp > 0;
+
+    /// <summary>Its name on disk.</summary>
+    public string Name => IsArchive
+        ? string.Create(CultureInfo.InvariantCulture, $"ended-{Group:D3}-{SealedOp:D10}-{Bytes}-{Sha256}")
+        : Sha256;
+
     public static bool IsSha256(string text) => text.Length == 64 && text.All(char.IsAsciiHexDigitLower);
+
+    public static FileId OfArchive(int group, long sealedOp, ReadOnlySpan<byte> content) =>
+        new(HashOf(content), content.Length) { Group = group, SealedOp = sealedOp };
+
+    /// <summary>The archive file with this <see cref="Name"/>; null for any other text.</summary>
+    public static FileId? OfArchive(string name)
+    {
+        if (name.Split('-') is not [_, var group, var op, var bytes, var sha256] || !IsSha256(sha256))
+            return null;
+        var file = new FileId(sha256, NumberOf(bytes, FileLimits.BytesMax))
+        {
+            Group = (int)NumberOf(group, JobId.GroupMax),
+            SealedOp = NumberOf(op, long.MaxValue),
+        };
+        return file.Name == name ? file : null;
+    }
+
+    public bool Matches(ReadOnlySpan<byte> content) => HashOf(content) == Sha256;
 
     public int CompareTo(FileId other)
     {
-        var order = string.CompareOrdinal(Sha256, other.Sha256);
+        var order = (Group, SealedOp).CompareTo((other.Group, other.SealedOp));
+        if (order == 0) order = string.CompareOrdinal(Sha256, other.Sha256);
         return order != 0 ? order : Bytes.CompareTo(other.Bytes);
     }
 
@@ -26,5 +61,16 @@ public readonly record struct FileId(string Sha256, long Bytes) : IComparable<Fi
     {
         fingerprint.Add(Sha256);
         fingerprint.Add(Bytes);
+        if (!IsArchive) return;
+        fingerprint.Add((long)Group);
+        fingerprint.Add(SealedOp);
     }
+
+    private static string HashOf(ReadOnlySpan<byte> content) =>
+        Convert.ToHexStringLower(SHA256.HashData(content));
+
+    private static long NumberOf(string text, long max) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number <= max
+            ? number
+            : 0;
 }

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Files;
@@ -62,24 +63,30 @@ public sealed record FileMessage(
     {
         writer.Text(1, file.Sha256);
         writer.Number(2, file.Bytes);
+        if (!file.IsArchive) return;
+        writer.Number(3, file.Group);
+        writer.Number(4, file.SealedOp);
     }
 
     public static FileId ReadId(ref FieldReader reader)
     {
-        var (sha256, bytes) = ("", 0L);
+        var (sha256, bytes, group, sealedOp) = ("", 0L, 0, 0L);
         while (reader.Next(out var field))
         {
             switch (field)
             {
                 case 1: sha256 = ReadSha256(ref reader); break;
                 case 2: bytes = reader.Number("bytes", 0, FileLimits.BytesMax); break;
+                case 3: group = reader.Integer("group", 0, JobId.GroupMax); break;
+                case 4: sealedOp = reader.Number("sealedOp", 1); break;
                 default: break;
             }
         }
 
         reader.Require(1, "sha256");
         reader.Require(2, "bytes");
-        return new FileId(sha256, bytes);
+        if (group > 0) reader.Require(4, "sealedOp");
+        return new FileId(sha256, bytes) { Group = group, SealedOp = sealedOp };
     }
 
     public static string ReadSha256(ref FieldReader reader)

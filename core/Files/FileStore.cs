@@ -90,7 +90,7 @@ public sealed class FileStore(
     private FileVerdict OnFound(FileInput.Found found, Instant now)
     {
         foreach (var file in found.Files)
-            if (_kept.TryAdd(file, now)) _bytes += file.Bytes;
+            if (!file.IsArchive && _kept.TryAdd(file, now)) _bytes += file.Bytes;
         return FileVerdict.Accepted;
     }
 

@@ -53,7 +53,7 @@ public sealed partial class KeyIndex
         var (evicted, forgotten) = (EvictedEarly, ForgottenEarly);
         IdempotencyEntry[][] lanes =
             [_entries.CopyValuesIn(Live), _entries.CopyValuesIn(Committed), _entries.CopyValuesIn(Rejected)];
-        var (committed, rejected) = (_tombstones.In(Committed).ToArray(), _tombstones.In(Rejected).ToArray());
+        var (committed, rejected) = (_tombstones.CopyValuesIn(Committed), _tombstones.CopyValuesIn(Rejected));
         var watermarks = _watermarks.In(0).ToArray();
         return writer =>
         {
@@ -73,13 +73,12 @@ public sealed partial class KeyIndex
         };
     }
 
-    private static void WriteTombstones(
-        FieldWriter writer, (IdempotencyKey, Tombstone)[] tombstones, bool areRejected)
+    private static void WriteTombstones(FieldWriter writer, Tombstone[] tombstones, bool areRejected)
     {
-        foreach (var (key, tombstone) in tombstones)
+        foreach (var tombstone in tombstones)
         {
             var mark = writer.Begin(4);
-            writer.Text(1, key.Text);
+            writer.Text(1, tombstone.Key);
             writer.Flag(2, areRejected);
             writer.Number(3, tombstone.ForgetAt.UnixMilliseconds);
             if (tombstone.Job is { } job) writer.Nested(4, job, KeyFields.Write);
@@ -146,7 +145,7 @@ public sealed partial class KeyIndex
         if (inner.Fault is null && (_tombstones.Contains(key) || _entries.Contains(key)))
             inner.Fail($"{key} is there twice");
         if (inner.Fault is null)
-            _tombstones.Add(key, new Tombstone(job, forgetAt), isRejected ? Rejected : Committed);
+            _tombstones.Add(key, new Tombstone(key.Text, job, forgetAt), isRejected ? Rejected : Committed);
         reader.Leave(inner, "tombstone");
     }
 

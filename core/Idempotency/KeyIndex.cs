@@ -182,7 +182,7 @@ public sealed partial class KeyIndex
         var slot = _entries.OldestIn(lane);
         var entry = _entries.ValueAt(slot);
         _entries.Remove(slot);
-        _tombstones.Add(entry.Key, new Tombstone(entry.Job, stamp + ttl), lane);
+        _tombstones.Add(entry.Key, new Tombstone(entry.Key.Text, entry.Job, stamp + ttl), lane);
         if (!entry.Key.TryGetSequence(out var series, out var sequence)) return;
         var mark = _watermarks.Find(series);
         if (mark < 0) mark = _watermarks.Add(series, sequence, 0);
@@ -219,5 +219,6 @@ public sealed partial class KeyIndex
     }
 
     /// <param name="Job">The job of the expired key.</param>
-    private readonly record struct Tombstone(JobId? Job, WallTime ForgetAt);
+    private sealed record Tombstone(
+        [field: NotInFingerprint("the table has it too")] string Key, JobId? Job, WallTime ForgetAt);
 }

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Files;
 using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Kernel;
 
@@ -37,6 +38,20 @@ public abstract record JobCommand
 
     /// <summary>Forgets old keys of the group.</summary>
     public sealed record KeysExpired(KeyRetention Retention) : JobCommand;
+
+    /// <summary>Forgets old ended jobs of the group. The first such entry gives the group an
+    /// archive.</summary>
+    /// <param name="Retention">How long a job is kept after its end; zero for no limit.</param>
+    /// <param name="BytesMax">Most bytes of the group's archive files.</param>
+    public sealed record JobsExpired(Duration Retention, long BytesMax) : JobCommand
+    {
+        internal bool Covers(WallTime ended, WallTime stamp) =>
+            Retention > Duration.Zero && KeyRetention.IsOver(Retention, ended, stamp);
+    }
+
+    /// <summary>A quorum has these ended jobs in a file, so they leave memory.</summary>
+    /// <param name="Ops">The ops in their ids, rising.</param>
+    public sealed record JobsArchived(FileId File, IReadOnlyList<long> Ops) : JobCommand;
 
     /// <summary>Assigns the slot to a datacenter, under the next epoch.</summary>
     public sealed record SlotAssigned(SlotKey Slot, string Datacenter) : JobCommand;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Hyperscale.Det.Files;
 using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Wire;
@@ -24,6 +25,8 @@ public static class JobCommandCodec
     private const int Waiting = 13;
     private const int Moved = 14;
     private const int Retried = 15;
+    private const int JobsExpired = 16;
+    private const int Archived = 17;
 
     public static byte[] Encode(JobCommand command)
     {
@@ -50,6 +53,14 @@ public static class JobCommandCodec
                 break;
             case JobCommand.KeysExpired expired:
                 writer.Nested(1, expired.Retention, KeyFields.Write);
+                break;
+            case JobCommand.JobsExpired limits:
+                writer.Number(1, limits.Retention.Nanoseconds);
+                writer.Number(2, limits.BytesMax);
+                break;
+            case JobCommand.JobsArchived archived:
+                writer.Nested(1, archived.File, FileMessage.WriteId);
+                ArchiveFile.WriteOps(writer, 2, [.. archived.Ops]);
                 break;
             case JobCommand.RetryCounted(var attempt):
                 writer.Nested(1, attempt, JobFields.Write);
@@ -129,9 +140,11 @@ public static class JobCommandCodec
         JobCommand? command = null;
         while (reader.Next(out var number))
         {
-            if (number is < Created or > Retried) continue;
+            if (number is < Created or > Archived) continue;
             var inner = reader.Enter("command");
-            var parts = ReadParts(number, ref inner, specs);
+            var parts = number is JobsExpired or Archived
+                ? ReadOfArchive(number, ref inner)
+                : ReadParts(number, ref inner, specs);
             reader.Leave(inner, "command");
             if (reader.Fault is null) command = Compose(number, parts);
         }
@@ -158,6 +171,8 @@ public static class JobCommandCodec
         JobCommand.SlotWaiting => Waiting,
         JobCommand.SlotMoved => Moved,
         JobCommand.RetryCounted => Retried,
+        JobCommand.JobsExpired => JobsExpired,
+        JobCommand.JobsArchived => Archived,
         _ => throw new UnreachableException($"unhandled {command}"),
     };
 
@@ -210,6 +225,26 @@ public static class JobCommandCodec
         return parts;
     }
 
+    private static Parts ReadOfArchive(int number, ref FieldReader reader)
+    {
+        var parts = default(Parts);
+        while (reader.Next(out var field))
+        {
+            switch ((number, field))
+            {
+                case (JobsExpired, 1): parts.Time = new Duration(reader.Number("retention", 0)); break;
+                case (JobsExpired, 2): parts.Bytes = reader.Number("bytesMax", 0); break;
+                case (Archived, 1): parts.File = reader.Nested("file", FileMessage.ReadId); break;
+                case (Archived, 2): parts.Ops = ArchiveFile.ReadOps(ref reader); break;
+                default: break;
+            }
+        }
+
+        reader.Require(1, "first part");
+        reader.Require(2, "second part");
+        return parts;
+    }
+
     private static JobCommand Compose(int number, in Parts parts) => number switch
     {
         Created => new JobCommand.JobCreated(parts.Spec ?? parts.Stored!.Spec, parts.Reserved, parts.Terms)
@@ -232,6 +267,8 @@ public static class JobCommandCodec
         Waiting => new JobCommand.SlotWaiting(parts.Slot),
         Moved => new JobCommand.SlotMoved(parts.Slot, parts.Text!),
         Retried => new JobCommand.RetryCounted(parts.Attempt),
+        JobsExpired => new JobCommand.JobsExpired(parts.Time, parts.Bytes),
+        Archived => new JobCommand.JobsArchived(parts.File, parts.Ops!),
         _ => throw new UnreachableException($"unhandled {number}"),
     };
 
@@ -251,5 +288,9 @@ public static class JobCommandCodec
         public long Revision;
         public bool AsksForRetries;
         public AttemptKey Attempt;
+        public Duration Time;
+        public long Bytes;
+        public FileId File;
+        public long[]? Ops;
     }
 }

@@ -15,8 +15,9 @@ public sealed partial class JobLedger
         Invariant.Holds(LiveCount + _groups.Values.Sum(group => group.Ended.Count) == Count);
         foreach (var (number, group) in _groups)
         {
-            Invariant.Holds(group.Ended.Count <= endedPerGroupMax);
-            Invariant.Holds(group.EndedBytes <= endedBytesPerGroupMax || group.Ended.Count == 1);
+            Invariant.Holds(group.Archive is not null || !IsOverfull(group));
+            Invariant.Holds(group.Archive is null || group.Ended.All(id => FileOf(id) is null));
+            group.Archive?.CheckInvariants();
             Invariant.Holds(group.EndedBytes == group.Ended.Sum(id => group.Jobs[id].Bytes));
             Invariant.Holds(group.Ended.All(id => group.Jobs[id].IsEnded));
             Invariant.Holds(group.Jobs.Keys.All(id => id.Group == number));
@@ -37,6 +38,7 @@ public sealed partial class JobLedger
             fingerprint.Add((long)group.Jobs.Count);
             foreach (var job in group.Jobs.Values) job.AddTo(ref fingerprint);
             group.Keys.AddTo(ref fingerprint);
+            group.Archive?.AddTo(ref fingerprint);
         }
     }
 
@@ -153,6 +155,7 @@ public sealed partial class JobLedger
         });
         var group = _groups[entry.Group];
         if (job.Key is { } key) group.Keys.End(key, job.Id, entry.Stamp);
+        DropTooLarge(group);
         group.Ended.Enqueue(job.Id);
         group.EndedBytes += job.Bytes;
         Trim(group);
@@ -160,14 +163,19 @@ public sealed partial class JobLedger
 
     private void Trim(GroupState group)
     {
-        while (group.Ended.Count > endedPerGroupMax
-            || (group.EndedBytes > endedBytesPerGroupMax && group.Ended.Count > 1))
-        {
-            var oldest = group.Jobs[group.Ended.Dequeue()];
-            group.EndedBytes -= oldest.Bytes;
-            Count--;
-            group.Jobs.Remove(oldest.Id);
-        }
+        while (group.Archive is null && IsOverfull(group)) Remove(group, group.Ended.Dequeue());
+    }
+
+    private bool IsOverfull(GroupState group) => IsOverfull(group.Ended.Count, group.EndedBytes);
+
+    private bool IsOverfull(int ended, long bytes) =>
+        ended > endedPerGroupMax || (bytes > endedBytesPerGroupMax && ended > 1);
+
+    private void Remove(GroupState group, JobId ended)
+    {
+        group.EndedBytes -= group.Jobs[ended].Bytes;
+        Count--;
+        group.Jobs.Remove(ended);
     }
 
     private void Put(LedgerJob job)

@@ -10,6 +10,9 @@ public sealed partial class JobLedger
 {
     private const int StateMax = int.MaxValue;
 
+    [NotInFingerprint("only saves allocations")]
+    private readonly FieldWriter _writer = new();
+
     /// <summary>The encoded state of a group; empty before its first entry.</summary>
     public byte[] Encode(int group) => Freeze(group)();
 
@@ -20,15 +23,18 @@ public sealed partial class JobLedger
         if (!_groups.TryGetValue(group, out var state)) return () => [];
         var (op, late, ended) = (state.AppliedOp, state.LateOutcomes, state.Ended.ToArray());
         var (jobs, keys) = (CopyOf(state.Jobs), state.Keys.Freeze());
+        var archive = state.Archive?.Freeze();
         return () =>
         {
-            var writer = new FieldWriter();
+            var writer = _writer;
+            writer.Clear();
             writer.Number(1, group);
             writer.Number(2, op);
             writer.Number(3, late);
             foreach (var id in ended) writer.Number(4, id.Op);
             foreach (var job in jobs) writer.Nested(5, job, WriteJob);
             writer.Nested(6, keys, static (inner, write) => write(inner));
+            if (archive is not null) writer.Nested(7, archive, static (inner, write) => write(inner));
             return writer.ToArray();
         };
     }
@@ -90,6 +96,7 @@ public sealed partial class JobLedger
                         reader.Fail($"{job.Id} is there twice");
                     break;
                 case 6: state.Keys = reader.Nested("keys", KeyIndex.Read) ?? state.Keys; break;
+                case 7: state.Archive = reader.Nested("archive", ArchiveIndex.Read); break;
                 default: break;
             }
         }

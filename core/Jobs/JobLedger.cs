@@ -12,8 +12,8 @@ namespace Hyperscale.Det.Jobs;
 /// entry that completes a job also ends it, so the order of the log decides races, and an ended job never
 /// changes its state. A key makes at most one job; the entry that creates the job decides whether the key is
 /// free.</remarks>
-/// <param name="endedPerGroupMax">How many ended jobs each group keeps; the oldest are dropped first. The
-/// limit is per group, because replicas of one group need not share the others.</param>
+/// <param name="endedPerGroupMax">How many ended jobs a group without an archive keeps; the oldest are
+/// dropped first. The limit is per group, because replicas of one group need not share the others.</param>
 /// <param name="endedBytesPerGroupMax">Size limit for a group's ended jobs; the newest is always
 /// kept.</param>
 public sealed partial class JobLedger(
@@ -49,30 +49,8 @@ public sealed partial class JobLedger(
     /// <summary>The files of open jobs.</summary>
     public IEnumerable<FileId> LiveFiles => _liveFiles.Keys;
 
-    /// <summary>All jobs, by id.</summary>
+    /// <summary>All jobs in memory, by id.</summary>
     public IEnumerable<LedgerJob> All => _groups.Values.SelectMany(group => group.Jobs.Values);
-
-    /// <summary>All jobs, newest first.</summary>
-    public IEnumerable<LedgerJob> NewestFirst
-    {
-        get
-        {
-            // Stamps never go back within a group, so its jobs are ordered by submission.
-            var heads = new List<IEnumerator<LedgerJob>>();
-            foreach (var group in _groups.Values)
-            {
-                var jobs = group.Jobs.Reverse().Select(job => job.Value).GetEnumerator();
-                if (jobs.MoveNext()) heads.Add(jobs);
-            }
-
-            while (heads.Count > 0)
-            {
-                var newest = heads.MaxBy(head => (head.Current.Submitted, head.Current.Id))!;
-                yield return newest.Current;
-                if (!newest.MoveNext()) heads.Remove(newest);
-            }
-        }
-    }
 
     /// <summary>How many outcomes came after the end of their job.</summary>
     public long LateOutcomes => _groups.Values.Sum(group => group.LateOutcomes);
@@ -117,6 +95,8 @@ public sealed partial class JobLedger(
             JobCommand.JobRefused refused => OnJobRefused(refused, entry),
             JobCommand.JobWithdrawn withdrawn => OnJobWithdrawn(withdrawn, entry),
             JobCommand.KeysExpired expired => OnKeysExpired(expired, entry),
+            JobCommand.JobsExpired limits => OnJobsExpired(limits, entry),
+            JobCommand.JobsArchived archived => OnJobsArchived(archived, entry),
             _ => throw new UnreachableException($"unhandled {command}"),
         };
     }
@@ -312,5 +292,7 @@ public sealed partial class JobLedger(
         public long EndedBytes { get; set; }
 
         public KeyIndex Keys { get; set; } = new();
+
+        public ArchiveIndex? Archive { get; set; }
     }
 }

@@ -73,6 +73,10 @@ public sealed record GateConfig(
     /// <summary>Settings of the files of jobs.</summary>
     public FileConfig Files { get; init; } = FileConfig.Default;
 
+    /// <summary>Settings of the files of ended jobs; null for a host that keeps no files. The gate then drops
+    /// all but the newest <see cref="EndedJobsMax"/> ended jobs.</summary>
+    public ArchiveConfig? Archive { get; init; }
+
     /// <summary>How long to wait for an answer after sending a command this often. The wait grows, so that
     /// repeated reservations do not fill the queue of a silent peer.</summary>
     public Duration ResendAfter(int sent) => ResendInterval * (1L << Math.Clamp(sent - 3, 0, 3));

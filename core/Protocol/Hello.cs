@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Protocol;
 /// adds fields and messages that older nodes can ignore.</summary>
 public readonly record struct ProtocolVersion(int Major, int Minor)
 {
-    public static readonly ProtocolVersion Current = new(4, 1);
+    public static readonly ProtocolVersion Current = new(4, 2);
 
     /// <summary>Largest major or minor number.</summary>
     public const int NumberMax = 1_000_000;

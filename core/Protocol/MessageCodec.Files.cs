@@ -44,6 +44,7 @@ public static partial class MessageCodec
         reader.Require(1, "file");
         reader.Require(2, "offset");
         reader.Require(3, "piece");
+        if (file.IsArchive) reader.Fail("file is an archive file; only files of jobs are allowed");
         return reader.Fault is null ? new ClientRequest.KeepFile(file, offset, piece) : null;
     }
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Reliability;
@@ -21,7 +22,7 @@ internal sealed class GivenSettings
         IdempotencyConfig.Prefix, RetryBudgetConfig.Prefix, BestEffortConfig.Prefix,
         CapacityConfig.SpilloverPrefix, CapacityConfig.CapacityPrefix, CapacityConfig.JobPrefix,
         AdaptiveRoutingConfig.Prefix, AdaptiveRoutingConfig.OlderPrefix, ResourceConfig.Prefix,
-        SloConfig.Prefix, FileConfig.Prefix, DrainConfig.Prefix,
+        SloConfig.Prefix, FileConfig.Prefix, DrainConfig.Prefix, ArchiveConfig.Prefix,
     ];
 
     private readonly SortedDictionary<string, string> _environment = new(StringComparer.Ordinal);
@@ -95,6 +96,7 @@ internal sealed class GivenSettings
         {
             Files = Read(FileConfig.Read, faults),
             Drain = Read(DrainConfig.Read, faults),
+            Archive = Read(ArchiveConfig.Read, faults),
             Warnings = warnings,
         };
     }

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Resources;
@@ -26,6 +27,8 @@ public sealed record ReadSettings(
         CapacityConfig.Default, AdaptiveRoutingConfig.Default, ResourceConfig.Default, SloConfig.Default);
 
     public FileConfig Files { get; init; } = FileConfig.Default;
+
+    public ArchiveConfig Archive { get; init; } = ArchiveConfig.Default;
 
     public DrainConfig Drain { get; init; } = DrainConfig.Default;
 

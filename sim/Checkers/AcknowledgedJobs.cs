@@ -48,6 +48,8 @@ public sealed class AcknowledgedJobs() : Checker(
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
+        // Jobs can expire, so ArchivedJobs judges the answers.
+        if (World.Plan.Options.Gate.Archive is not null) return;
         switch (response)
         {
             case ClientResponse.NotFound missing:

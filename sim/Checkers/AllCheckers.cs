@@ -20,6 +20,7 @@ public static class AllCheckers
         new FencesRise(),
         new LogSurvives(),
         new AcknowledgedJobs(),
+        new ArchivedJobs(),
         new OneHistory(),
         new CommittedSurvives(),
         new OnePrimary(),

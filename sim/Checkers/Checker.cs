@@ -110,8 +110,9 @@ public abstract class Checker(string name, CheckerViews views)
 
     /// <summary>Whether a gate knows that the job has ended or is being cancelled.</summary>
     protected bool IsOver(JobId job) => World.Hosts.Any(host =>
-        host.Node is GateNode gate && gate.Ledger.TryGet(job, out var found)
-        && (found.IsEnded || found.IsCancelling));
+        host.Node is GateNode gate && (gate.Ledger.TryGet(job, out var found)
+            ? found.IsEnded || found.IsCancelling
+            : gate.Ledger.ArchiveOf(job.Group)?.ChangedOp > job.Op));
 }
 
 /// <summary>The events that a checker watches, besides starts, ends, requests and the end of the

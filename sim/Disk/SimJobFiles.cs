@@ -72,9 +72,11 @@ public sealed class SimJobFiles
         return new FileInput.Stored(file);
     }
 
-    private byte[]? Read(FileEffect.ReadPiece read) => _kept.TryGetValue(read.File, out var bytes)
-        ? [.. bytes.Skip((int)read.Offset).Take(FileLimits.PieceBytes)]
-        : null;
+    private ReadOnlyMemory<byte>? Read(FileEffect.ReadPiece read)
+    {
+        if (!_kept.TryGetValue(read.File, out var bytes)) return null;
+        return bytes.Skip((int)read.Offset).Take(FileLimits.PieceBytes).ToArray();
+    }
 
     private static string HashOf(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 }

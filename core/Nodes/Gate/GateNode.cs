@@ -17,7 +17,7 @@ namespace Hyperscale.Det.Nodes;
 public sealed class GateNode : IReplicaNode
 {
     /// <summary>256 MiB for all ended jobs together.</summary>
-    private const long EndedBytesMax = 256 * 1024 * 1024;
+    internal const long EndedBytesMax = 256 * 1024 * 1024;
 
     private readonly Topology _topology;
     private readonly NodeReplicas _replicas;
@@ -39,6 +39,7 @@ public sealed class GateNode : IReplicaNode
     private readonly GateLedger _ledger;
     private readonly DatacenterBoard _board;
     private readonly GateFiles _files;
+    private readonly GateArchive _archive;
     private readonly NodeDrain _drain = new();
     private readonly PeerReleases _releases = new();
 
@@ -46,8 +47,7 @@ public sealed class GateNode : IReplicaNode
     {
         // A step handles everything that is due, so it must set timers for later.
         Invariant.Holds(config.ResendInterval > Duration.Zero);
-        Id = id;
-        _topology = topology;
+        (Id, _topology) = (id, topology);
         // Must be equal on every replica of a group, or their ledgers would differ.
         Ledger = new JobLedger(
             Math.Max(1, config.EndedJobsMax / topology.LedgerGroups), EndedBytesMax / topology.LedgerGroups);
@@ -69,7 +69,6 @@ public sealed class GateNode : IReplicaNode
             topology, config, Ledger, _replicas, _works, _deadlines, _moves, _slots, _board, _routing,
             new ThresholdWatch(_replicas, _works));
         var statuses = new JobStatuses(Ledger, _replicas, _works, _deadlines, _board, _routing);
-        var explanations = new JobExplanations(_works, _deadlines, statuses, _board, _routing);
         var placement = new JobPlacement(config, _board, _routing);
         _load = new GateLoad(config, Ledger, _replicas, () => Waiters, () => ProposedJobs);
         _forwarding = new RequestForwarding(id, topology, config, _replicas, _load);
@@ -81,8 +80,10 @@ public sealed class GateNode : IReplicaNode
         _keyed = new KeyedSubmissions(
             id, topology, Ledger, _replicas, _load, _forwarding, _deadlines, placement, _keys, _expiry,
             _files.OfJobs);
+        _archive = new GateArchive(id, topology, config, Ledger, _replicas);
         _ofJobs = new JobRequests(
-            topology, config, Ledger, _replicas, _load, _forwarding, _works, statuses, explanations);
+            topology, config, Ledger, _replicas, _load, _forwarding, _works, statuses,
+            new JobExplanations(_works, _deadlines, statuses, _board, _routing), _archive);
         _requests = new ClientRequests(
             config, _forwarding, _submissions, _keyed, _keys, _ofJobs,
             new ClusterRequests(
@@ -90,7 +91,7 @@ public sealed class GateNode : IReplicaNode
             _files.OfJobs, _files.Uploads, _releases);
         _ledger = new GateLedger(
             id, topology, Ledger, _replicas, _works, _deadlines, _moves, _slots, _reports, _ofJobs,
-            _submissions, _keyed, _expiry, _routing, _files.OfJobs);
+            _submissions, _keyed, _expiry, _routing, _files.OfJobs, _archive);
     }
 
     public NodeId Id { get; }
@@ -121,7 +122,7 @@ public sealed class GateNode : IReplicaNode
                 Instant.Sooner(_replicas.NextDeadline, _membership.NextDeadline),
                 Instant.Sooner(
                     Instant.Sooner(_routing.NextDeadline, _drain.NextDeadline),
-                    _works.Timers.NextDeadline)),
+                    Instant.Sooner(_works.Timers.NextDeadline, _archive.NextDeadline))),
             Instant.Sooner(
                 Instant.Sooner(_deadlines.NextDeadline, _forwarding.NextDeadline),
                 Instant.Sooner(
@@ -130,7 +131,7 @@ public sealed class GateNode : IReplicaNode
 
     /// <summary>Callers that wait for an answer of this gate.</summary>
     private int Waiters => _ofJobs.Waiters + _forwarding.Count + _submissions.Proposed + _keys.Waiters
-        + _files.Waiters;
+        + _files.Waiters + _archive.Waiters;
 
     /// <summary>Jobs whose entry is not committed yet.</summary>
     private int ProposedJobs => _submissions.Proposed + _keyed.Proposed;
@@ -177,7 +178,7 @@ public sealed class GateNode : IReplicaNode
             NodeInput.SendFailed failed => _forwarding.OnSendFailed(failed, turn),
             NodeInput.StopAsked asked => OnStopAsked(asked, turn),
             NodeInput.Shutdown => OnShutdown(turn),
-            NodeInput.FileUsed used => _files.OnUsed(used, turn),
+            NodeInput.FileUsed used => _archive.OnUsed(used, turn) ?? _files.OnUsed(used, turn),
             NodeInput.WorkloadReported or NodeInput.WorkloadExited => NodeVerdict.Misdirected,
             NodeInput.ResourcesSampled sampled => _membership.Observe(sampled, turn.Now),
             _ => throw new UnreachableException($"unhandled {input}"),
@@ -210,6 +211,7 @@ public sealed class GateNode : IReplicaNode
         Message.Replication or Message.ReplicaHeartbeat or Message.ReplicaHeartbeatAnswered =>
             OnReplication(from, message, turn),
         Message.Membership membership => _membership.Receive(from, membership, turn),
+        Message.OfFile { Told.File.IsArchive: true } told => _archive.Receive(from, told, turn),
         Message.OfFile told => _files.Receive(from, told, turn),
         _ => turn.Ignore(from, message, NodeVerdict.Misdirected),
     };
@@ -223,6 +225,7 @@ public sealed class GateNode : IReplicaNode
         _membership.Start(started, turn);
         _routing.Start(Id, started.Boot, started.Seed, turn.Now);
         _files.Start(started, turn);
+        _archive.Start(started);
         return NodeVerdict.Accepted;
     }
 
@@ -239,7 +242,9 @@ public sealed class GateNode : IReplicaNode
     {
         var verdict = _replicas.Receive(from, message, turn);
         if (verdict == NodeVerdict.Unknown) return turn.Ignore(from, message, verdict);
-        if (message is Message.ReplicaHeartbeat heartbeat) _releases.Hear(from, heartbeat.Minor);
+        if (message is not Message.ReplicaHeartbeat heartbeat) return verdict;
+        _releases.Hear(from, heartbeat.Minor);
+        _archive.Moves.Hear(from, heartbeat.Minor);
         return verdict;
     }
 
@@ -280,6 +285,7 @@ public sealed class GateNode : IReplicaNode
         _forwarding.Stop(turn);
         _keys.Stop(turn);
         _files.Stop(turn);
+        _archive.Stop(turn);
         return NodeVerdict.Accepted;
     }
 
@@ -295,6 +301,7 @@ public sealed class GateNode : IReplicaNode
         _ofJobs.FireDue(turn);
         _forwarding.FireDue(turn);
         _files.FireDue(turn);
+        _archive.FireDue(turn);
         TellDebits(turn);
         _requests.TakeUpPostponed(turn);
         _replicas.Settle(_ledger, turn);
@@ -343,10 +350,11 @@ public sealed class GateNode : IReplicaNode
         _keyed.CheckInvariants();
         _ofJobs.CheckInvariants();
         _files.CheckInvariants();
+        _archive.CheckInvariants();
         _drain.CheckInvariants();
         // Every entry in flight has exactly one owner.
         Invariant.Holds(_replicas.InFlight == ProposedJobs + _keyed.ProposedRefusals + _expiry.Proposed
-            + _works.All.Sum(work => work.Proposed));
+            + _archive.Moves.Proposed + _works.All.Sum(work => work.Proposed));
         foreach (var job in Ledger.Live)
             if (_replicas.Leads(job.Id.Group)) _slots.CheckInvariants(job);
     }
@@ -370,6 +378,7 @@ public sealed class GateNode : IReplicaNode
         _keyed.AddTo(ref fingerprint);
         _ofJobs.AddTo(ref fingerprint);
         _files.AddTo(ref fingerprint);
+        _archive.AddTo(ref fingerprint);
         _drain.AddTo(ref fingerprint);
         _releases.AddTo(ref fingerprint);
     }

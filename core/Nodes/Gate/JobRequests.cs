@@ -15,7 +15,8 @@ internal sealed class JobRequests(
     RequestForwarding forwarding,
     JobWorks works,
     JobStatuses statuses,
-    JobExplanations explanations)
+    JobExplanations explanations,
+    GateArchive archive)
 {
     private readonly WatchList _watches = new();
 
@@ -38,20 +39,16 @@ internal sealed class JobRequests(
         if (!replicas.Leads(job.Group)) return forwarding.Pass(asked, job.Group, turn);
         // Another gate may lead the group by now, with newer data.
         if (!replicas.HasLease(job.Group, turn.Now)) return forwarding.Postpone(asked, turn);
-        if (!jobs.TryGet(job, out var found))
+        if (jobs.TryGet(job, out var found)) return OnFound(asked, found, turn);
+        if (jobs.FileOf(job) is not { } file)
         {
             turn.Answer(asked.Caller, new ClientResponse.NotFound(job));
             return NodeVerdict.Unknown;
         }
 
-        return asked.Request switch
-        {
-            ClientRequest.GetJob => OnGetJob(asked.Caller, found, turn),
-            ClientRequest.ExplainJob => OnExplainJob(asked.Caller, found, turn),
-            ClientRequest.WatchJob watch => OnWatchJob(asked.Caller, found, watch.AfterRevision, turn),
-            ClientRequest.CancelJob => OnCancelJob(asked.Caller, found, turn),
-            _ => throw new UnreachableException($"unhandled {asked.Request}"),
-        };
+        return load.HasRoom
+            ? archive.Read(asked, job, file, OnFound, turn)
+            : turn.TurnAway(asked.Caller, Refusals.TooManyRequests);
     }
 
     /// <summary>Answers those who watch a job that changed.</summary>
@@ -110,6 +107,15 @@ internal sealed class JobRequests(
     }
 
     public void AddTo(ref Fingerprint fingerprint) => _watches.AddTo(ref fingerprint);
+
+    private NodeVerdict OnFound(Asked asked, LedgerJob job, Turn turn) => asked.Request switch
+    {
+        ClientRequest.GetJob => OnGetJob(asked.Caller, job, turn),
+        ClientRequest.ExplainJob => OnExplainJob(asked.Caller, job, turn),
+        ClientRequest.WatchJob watch => OnWatchJob(asked.Caller, job, watch.AfterRevision, turn),
+        ClientRequest.CancelJob => OnCancelJob(asked.Caller, job, turn),
+        _ => throw new UnreachableException($"unhandled {asked.Request}"),
+    };
 
     private NodeVerdict OnGetJob(Caller caller, LedgerJob job, Turn turn)
     {

@@ -1,5 +1,7 @@
 using CsCheck;
+using Hyperscale.Det.Files;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Tests.Core.Idempotency;
 
 namespace Hyperscale.Det.Tests.Core.Jobs;
@@ -20,6 +22,10 @@ public sealed class JobCommandCodecTests
             (slot, amount, revision) => new JobCommand.BudgetShare(slot, amount, revision)),
         Gen.Select(KeyGens.Reserved, JobGens.Reason, (key, why) => new JobCommand.JobRefused(key, why)),
         Gen.Select(JobGens.JobId, JobGens.Reason, (job, why) => new JobCommand.JobWithdrawn(job, why)),
+        Gen.Select(Gen.Long[0, 1L << 60], Gen.Long[0, 1L << 40], (time, bytes) =>
+            new JobCommand.JobsExpired(new Duration(time), bytes)),
+        Gen.Select(Gen.Int[0, 1023], Gen.Long[1, 1L << 40].List[1, 20], (group, ops) =>
+            new JobCommand.JobsArchived(FileId.OfArchive(group, ops[0], [1]), [.. ops.Distinct().Order()])),
         KeyGens.Retention.Select(retention => new JobCommand.KeysExpired(retention)),
         Gen.Select(JobGens.SlotKey, Name, (slot, dc) => new JobCommand.SlotAssigned(slot, dc)),
         JobGens.SlotKey.Select(slot => new JobCommand.SlotStarting(slot)),

@@ -90,7 +90,7 @@ public sealed class JobLedgerBoundTests
         bench.When(new JobCommand.CancelRequested(new JobId(0, 1)), group: 0);
         var recent = bench.Create(Specs.Job(), group: 0);
 
-        Assert.Equal([recent, old], bench.Ledger.NewestFirst.Select(job => job.Id));
+        Assert.Equal([recent, old], bench.Ledger.Newest(Enumerable.Range(0, 8), 9).Select(job => job.Id));
         Assert.Equal([recent, old], bench.Ledger.Live.Select(job => job.Id));
     }
 

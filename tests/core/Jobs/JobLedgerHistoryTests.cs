@@ -126,14 +126,15 @@ public sealed class JobLedgerHistoryTests
             },
             iter: 2000);
 
+        // JobLedgerArchiveTests has the entries that remove jobs.
+        var cases = Content.CasesOf(typeof(JobCommand))
+            .Except([typeof(JobCommand.JobsExpired), typeof(JobCommand.JobsArchived)]).ToList();
         Assert.Equal(
-            Content.CasesOf(typeof(JobCommand)).OrderBy(type => type.Name),
+            cases.OrderBy(type => type.Name),
             seen.Keys.Select(key => key.Item1).Distinct().OrderBy(type => type.Name));
         Assert.Equal(
             Enum.GetValues<JobVerdict>(), seen.Keys.Select(key => key.Item2).Distinct().Order());
-        Assert.All(
-            Content.CasesOf(typeof(JobCommand)),
-            type => Assert.True(seen.ContainsKey((type, JobVerdict.Applied))));
+        Assert.All(cases, type => Assert.True(seen.ContainsKey((type, JobVerdict.Applied))));
     }
 
     private static void Note(

@@ -98,6 +98,21 @@ public sealed class ReleasedDataTests : IDisposable
             [0, 2], chat.Spec.Workflows[0].Scenario!.Steps.Select(step => step.WebSocket!.Sends.Count));
     }
 
+    [Fact]
+    public async Task Data_of_format_6_opens_with_a_job_in_an_archive_file()
+    {
+        await using var cluster = await OpenAsync("data-format-6.tgz");
+
+        var jobs = Assert.IsType<ClientResponse.Jobs>(
+            await cluster.AskAsync(new ClientRequest.ListJobs(10, false)));
+        var job = await cluster.EndOf(Assert.Single(jobs.List).Id);
+
+        Assert.Equal(3, Directory.GetFiles(_folder, "ended-*", SearchOption.AllDirectories).Length);
+        Assert.Equal(
+            Enumerable.Repeat(60_000, 10),
+            job.Slots[0].Outcome!.Workflows.Select(result => result.Outcome.Output.Length));
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private async Task<TestCluster> OpenAsync(string archive)

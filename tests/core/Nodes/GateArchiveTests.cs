@@ -1,0 +1,86 @@
+using Hyperscale.Det.Files;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
+
+namespace Hyperscale.Det.Tests.Core.Nodes;
+
+public sealed class GateArchiveTests
+{
+    private readonly GateBench _bench = new(
+        GateBench.OneGate with { LedgerGroups = 1 },
+        GateBench.WithoutRetries with
+        {
+            Archive = ArchiveConfig.Default with { JobsInMemory = 0, JobsPerFile = 1 },
+            EndedJobsMax = 1,
+            LiveJobsMax = 2,
+        });
+
+    private IEnumerable<FileEffect> Orders =>
+        _bench.History.OfType<NodeEffect.UseFile>().Select(use => use.Order);
+
+    private FileEffect.WritePiece Written => Orders.OfType<FileEffect.WritePiece>().Last();
+
+    [Fact]
+    public void Every_request_about_an_archived_job_gets_the_same_answer_as_before()
+    {
+        var job = End();
+        ClientRequest[] requests =
+        [
+            new ClientRequest.GetJob(job), new ClientRequest.ExplainJob(job),
+            new ClientRequest.WatchJob(job, 0), new ClientRequest.CancelJob(job),
+        ];
+        var before = requests.SelectMany(request => RepliesIn(_bench.Ask(request))).ToList();
+        Disk(new FileInput.Stored(Written.File));
+
+        Assert.All(requests, request => Assert.Empty(RepliesIn(_bench.Ask(request))));
+        Assert.Equal(before.Select(Content.Of), Read(Written.Piece).Select(Content.Of));
+    }
+
+    [Fact]
+    public void The_only_copy_is_named_and_kept_when_it_reads_wrong()
+    {
+        var get = new ClientRequest.GetJob(End());
+        Disk(new FileInput.Stored(Written.File));
+
+        _bench.Ask(get);
+        var refusal = Assert.IsType<ClientResponse.Unavailable>(Read(new byte[Written.File.Bytes]).Single());
+        _bench.Ask(get);
+
+        Assert.Contains(Written.File.Name, refusal.Reason, StringComparison.Ordinal);
+        Assert.Equal(Written.File.Name, _bench.Told.OfType<TelemetryEvent.ArchiveFileFailed>().Single().File);
+        Assert.IsType<ClientResponse.Status>(Read(Written.Piece).Single());
+        Assert.Empty(Orders.OfType<FileEffect.Delete>());
+    }
+
+    [Fact]
+    public void New_jobs_are_refused_until_the_disk_takes_the_ended_ones()
+    {
+        for (var i = 0; i < 3; i++) End();
+        Disk(new FileInput.Lost(Written.File, "no space"));
+        var submit = new ClientRequest.SubmitJob(Specs.Job());
+        Assert.IsType<ClientResponse.Unavailable>(RepliesIn(_bench.Ask(submit)).Single());
+
+        _bench.Pass(Duration.FromSeconds(3));
+        Disk(new FileInput.Stored(Written.File));
+
+        Assert.IsType<ClientResponse.Accepted>(RepliesIn(_bench.Ask(submit)).Single());
+    }
+
+    private static List<ClientResponse> RepliesIn(IEnumerable<NodeEffect> effects) =>
+        [.. effects.OfType<NodeEffect.Reply>().Select(reply => reply.Response)];
+
+    private List<ClientResponse> Disk(FileInput told) => RepliesIn(_bench.When(new NodeInput.FileUsed(told)));
+
+    private List<ClientResponse> Read(ReadOnlyMemory<byte> content) =>
+        Disk(new FileInput.PieceRead(_bench.Id, Written.File, 0, content));
+
+    private JobId End()
+    {
+        var slot = _bench.Run(Specs.Job(only: ["east"]));
+        _bench.Receive(GateBench.East, new Message.SlotFinished(slot, Specs.Outcome()));
+        _bench.Pass(Duration.FromMilliseconds(100));
+        return slot.Job;
+    }
+}
