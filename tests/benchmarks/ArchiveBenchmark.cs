@@ -17,6 +17,7 @@ internal sealed class ArchiveBenchmark : IBenchmark
 {
     private const int Ended = 1_000_000;
     private const int Live = 99_000;
+    private const int TriesMax = 20;
 
     // Only the results of the newest jobs are in memory. The others are empty, which saves minutes.
     private const int WithLatencies = 50_000;
@@ -39,14 +40,26 @@ internal sealed class ArchiveBenchmark : IBenchmark
         using var gate = owned.Own(
             ChildProcess.Start(WorkloadProgram.Own.Path, ["gate", "--config", file], "ready"));
         gate.Value.AwaitReady(TimeSpan.FromMinutes(2));
-        using var http = new HttpClient(new HttpClientHandler { UseProxy = false });
-        var status = http.GetStringAsync(new Uri($"http://{settings.HttpListen}/v1/jobs/{oldest}")).Result;
+        var status = StatusAt(new Uri($"http://{settings.HttpListen}/v1/jobs/{oldest}"));
         Invariant.Holds(status.Contains("\"job-0\"", StringComparison.Ordinal));
         Console.WriteLine(
             $"from the start to the status of the oldest job: {clock.Elapsed.TotalSeconds:F1} s, "
             + $"{gate.Value.CpuTime.TotalSeconds:F1} s of CPU");
         goals.Speed("10 s", clock.Elapsed.TotalSeconds < 10);
         return goals.ExitCode;
+    }
+
+    private static string StatusAt(Uri job)
+    {
+        using var http = new HttpClient(new HttpClientHandler { UseProxy = false });
+        for (var tries = 1; ; tries++)
+        {
+            using var answer = http.GetAsync(job).Result;
+            var text = answer.Content.ReadAsStringAsync().Result;
+            if (answer.IsSuccessStatusCode || tries == TriesMax) return text;
+            Console.WriteLine(text);
+            Thread.Sleep(500);
+        }
     }
 
     /// <summary>Returns the oldest job.</summary>

@@ -23,6 +23,9 @@ internal sealed class ArchiveFiles(
     /// <summary>After this time without a piece, the next gate is asked.</summary>
     private static readonly Duration SilenceMax = Duration.FromSeconds(2);
 
+    /// <summary>The last gate gets longer, because nobody else can help.</summary>
+    private static readonly Duration LastSilenceMax = Duration.FromSeconds(10);
+
     // By group: the files on disk, and whether each was good when it was last read.
     private readonly SortedMap<int, SortedMap<FileId, bool>> _onDisk = [];
     private readonly SortedMap<FileId, Load> _loads = [];
@@ -208,7 +211,7 @@ internal sealed class ArchiveFiles(
     private void Ask(FileId file, Turn turn)
     {
         var load = _loads[file];
-        _deadlines.Set(file, turn.Now + SilenceMax);
+        _deadlines.Set(file, turn.Now + (load.Sources.Count > 1 ? SilenceMax : LastSilenceMax));
         if (!load.Sources.TryPeek(out var source)) Finish(file, null, turn);
         else if (source != self) Say(source, new FileMessage(FileWord.Asked, file, load.Next), turn);
         else if (!TryRead(self, file, load.Next, turn)) AskNext(file, turn);

@@ -55,6 +55,18 @@ public sealed class GateArchiveTests
     }
 
     [Fact]
+    public void A_gate_without_others_waits_for_its_slow_disk()
+    {
+        var get = new ClientRequest.GetJob(End());
+        Disk(new FileInput.Stored(Written.File));
+
+        _bench.Ask(get);
+        _bench.Pass(Duration.FromSeconds(4));
+
+        Assert.IsType<ClientResponse.Status>(Read(Written.Piece).Single());
+    }
+
+    [Fact]
     public void New_jobs_are_refused_until_the_disk_takes_the_ended_ones()
     {
         for (var i = 0; i < 3; i++) End();
