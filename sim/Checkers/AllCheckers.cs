@@ -18,11 +18,7 @@ public static class AllCheckers
         new LeasedWork(),
         new ResourceGuards(),
         new FencesRise(),
-        new LogSurvives(),
-        new AcknowledgedJobs(),
-        new ArchivedJobs(),
-        new OneHistory(),
-        new CommittedSurvives(),
+        .. OfStoredData(),
         new OnePrimary(),
         new OneLease(),
         new ReplicasRise(),
@@ -55,6 +51,12 @@ public static class AllCheckers
         new Convergence(),
         new LinearizableKeys(),
         .. OfCoverage(),
+    ];
+
+    private static Checker[] OfStoredData() =>
+    [
+        new LogSurvives(), new AcknowledgedJobs(), new ArchivedJobs(), new OneHistory(),
+        new CommittedSurvives(),
     ];
 
     private static Checker[] OfCoverage() =>

@@ -4,6 +4,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Versions;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
@@ -83,12 +84,22 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
         var before = _applied.GetValueOrDefault(group);
         if (ledger.AppliedOp(group) <= before) return;
         _applied[group] = ledger.AppliedOp(group);
+        if (ledger.ArchiveOf(group)?.ChangedOp > before) IsUnderstood(group);
         foreach (var job in ledger.In(group)) _jobs[job.Id] = job;
         foreach (var job in _jobs.Values.Where(job => job.Id.Group == group).ToList())
         {
             if (ledger.TryGet(job.Id, out _)) continue;
             if (ledger.FileOf(job.Id) is not { } file) OnExpired(job);
             else if (_archived.TryAdd(job.Id, file)) OnArchived(job, file);
+        }
+    }
+
+    private void IsUnderstood(int group)
+    {
+        foreach (var gate in World.Topology.ReplicasOfGroup(group).Select(id => World.HostOf(id.Name)))
+        {
+            Require(!gate.IsOtherBuild || CoreBuild.Named(World.Plan.Build!).SharesData,
+                $"group {group} has an archive, which the older build of {gate.Id} cannot read");
         }
     }
 
