@@ -1,13 +1,18 @@
 using System.Diagnostics;
+using System.Net;
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Replication;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Disk;
 using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Shell.Telemetry;
+using Hyperscale.Det.Shell.Transport;
 using Hyperscale.Det.Shell.Workloads;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Hyperscale.Det.Benchmarks;
 
@@ -32,9 +37,18 @@ internal sealed class ArchiveBenchmark : IBenchmark
         var directory = Directory.CreateTempSubdirectory("hyperscale-archive-").FullName;
         using var owned = new OwnedDirectory(directory);
         var file = Path.Combine(directory, "gate.json");
-        var settings = WriteSettings(file);
+        var ports = FreePorts.Take(3);
+        var settings = WriteSettings(file, ports);
         NodeDisk.Init(settings);
         var oldest = Fill(settings, goals);
+        using var metrics = new MetricsRegistry();
+        var topology = settings.Topology;
+        var manager = RunningNode.Start(
+            new NodePlan(
+                new StandInManager(topology.Datacenters[0].Managers[0], topology), NodeRole.Manager, "dc",
+                topology, settings.Addresses, _ => new NoLog(), null, null),
+            new NodeServices(metrics, TimeProvider.System, NullLogger.Instance),
+            PeerListener.Bind(new IPEndPoint(IPAddress.Loopback, ports[2])));
 
         var clock = Stopwatch.StartNew();
         using var gate = owned.Own(
@@ -46,6 +60,7 @@ internal sealed class ArchiveBenchmark : IBenchmark
             $"from the start to the status of the oldest job: {clock.Elapsed.TotalSeconds:F1} s, "
             + $"{gate.Value.CpuTime.TotalSeconds:F1} s of CPU");
         goals.Speed("10 s", clock.Elapsed.TotalSeconds < 10);
+        manager.CrashAsync().GetAwaiter().GetResult();
         return goals.ExitCode;
     }
 
@@ -105,9 +120,8 @@ internal sealed class ArchiveBenchmark : IBenchmark
         return oldest;
     }
 
-    private static NodeSettings WriteSettings(string file)
+    private static NodeSettings WriteSettings(string file, int[] ports)
     {
-        var ports = FreePorts.Take(3);
         File.WriteAllText(file, $$"""
             {
               "clusterId": "benchmark", "nodeId": "gate", "role": "gate", "dataDirectory": "data",
