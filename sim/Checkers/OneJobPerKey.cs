@@ -25,7 +25,7 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
     {
         if (request is not ClientRequest.SubmitJob { Key: { } key } || _histories.ContainsKey(key)) return;
         var group = World.Topology.GroupOfKey(key);
-        var history = new KeyHistory(key);
+        var history = new KeyHistory(key) { FirstAskedAt = World.Now };
         // Another build does not show when the key's job ends, so it may be at once.
         if (World.Plan.Build is not null) history.EndedAt = World.Now;
         _histories.Add(key, history);
@@ -84,6 +84,9 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
                     history.EndedAt, World.Now - Duration.FromMilliseconds(since));
             }
 
+            // One step can apply a rejection and its expiry. The key did not end before it was first used.
+            if (found.Standing == KeyStanding.Expired && history.EndedAt == Instant.Never)
+                history.EndedAt = history.FirstAskedAt;
             if (found.Entry is { Job: { } job } entry) IsOnlyJob(host, history, entry, job);
         }
     }
@@ -164,6 +167,8 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
 
     private sealed class KeyHistory(IdempotencyKey key)
     {
+        public Instant FirstAskedAt { get; init; }
+
         public IdempotencyKey Key { get; } = key;
 
         public Answer? Answer { get; set; }
