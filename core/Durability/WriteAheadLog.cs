@@ -149,6 +149,7 @@ public sealed class WriteAheadLog
         fingerprint.Add(_needsSeal);
         fingerprint.Add(_open?.Lsn ?? 0);
         fingerprint.Add(_open?.Offset ?? 0);
+        fingerprint.Add(_open?.Rest.Length ?? 0L);
         foreach (var segment in _segments)
         {
             fingerprint.Add(segment.Id);

@@ -110,6 +110,15 @@ public abstract record TelemetryEvent
     /// job.</param>
     public sealed record KeysEvicted(int Group, long Evicted, long Forgotten) : TelemetryEvent;
 
+    /// <summary>This gate's copy of a file of ended jobs is damaged, or cannot be written.</summary>
+    public sealed record ArchiveFileFailed(string File, string Fault) : TelemetryEvent;
+
+    /// <summary>This gate lacks files of ended jobs, and asks the other gates for them.</summary>
+    public sealed record ArchiveIncomplete(int Group, int Files, string First) : TelemetryEvent;
+
+    /// <summary>This gate has all its files of ended jobs again.</summary>
+    public sealed record ArchiveRepaired : TelemetryEvent;
+
     /// <summary>The ledgers are too large for a snapshot, so the log grows.</summary>
     public sealed record SnapshotTooLarge(long StateBytes, long BytesMax) : TelemetryEvent;
 

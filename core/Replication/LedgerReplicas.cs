@@ -44,11 +44,15 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
         NodeId self, IEnumerable<(int Group, IReadOnlyList<NodeId> Replicas)> groups, ReplicaTimes times)
     {
         _self = self;
-        foreach (var (group, replicas) in groups)
+        var all = groups.ToList();
+        foreach (var (group, replicas) in all)
         {
             var index = replicas.ToList().IndexOf(self);
             Invariant.Holds(index >= 0);
-            _replicas.Add(group, new VsrReplica(VsrConfig.Default(group, replicas, index)));
+            _replicas.Add(group, new VsrReplica(VsrConfig.Default(group, replicas, index) with
+            {
+                KeptBytes = VsrConfig.KeptBytesOfNode / all.Count,
+            }));
             _members.Add(group, replicas);
         }
 

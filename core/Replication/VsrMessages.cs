@@ -38,6 +38,12 @@ public sealed record VsrConfig(
     /// <summary>Limit for unanswered messages with entries to one backup.</summary>
     public const int WindowMax = 4;
 
+    /// <summary>16 MiB of applied entries for all groups of a node.</summary>
+    public const long KeptBytesOfNode = 16 * 1024 * 1024;
+
+    /// <summary>Fewer than <see cref="KeptEntries"/> are kept if they have more bytes than this.</summary>
+    public long KeptBytes { get; init; } = KeptBytesOfNode;
+
     public int Quorum => (Replicas.Count / 2) + 1;
 
     public static VsrConfig Default(int group, IReadOnlyList<NodeId> replicas, int self) => new(

@@ -23,6 +23,10 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
     private long _ownDurable;
     private long _hinted;
     private long _unhintedBytes;
+
+    // The log keeps the entries after this op. So many bytes were applied since.
+    private long _keptAfter;
+    private long _keptBytes;
     private long _incarnation;
     private long _diskLife;
     private bool _isDiskLost;
@@ -124,6 +128,8 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
         fingerprint.Add(CommittedBeforeView);
         fingerprint.Add(_hinted);
         fingerprint.Add(_unhintedBytes);
+        fingerprint.Add(_keptAfter);
+        fingerprint.Add(_keptBytes);
         fingerprint.Add(_viewOp);
         fingerprint.Add(_persisted < _viewRecord);
         fingerprint.Add(_transfer?.End.Hash ?? 0);
@@ -293,10 +299,14 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
         {
             Commit++;
             _unhintedBytes += _log[Commit].Command.Length;
+            _keptBytes += _log[Commit].Command.Length;
             outbox.Emit(new VsrEffect.Apply(_log[Commit]));
         }
 
         if (Commit - _log.Base.Op > 2L * config.KeptEntries) _log.TrimTo(Commit - config.KeptEntries);
+        if (_keptBytes <= config.KeptBytes) return;
+        _log.TrimTo(Math.Max(_log.Base.Op, _keptAfter));
+        (_keptAfter, _keptBytes) = (Commit, 0);
     }
 
     private void Send(int to, VsrMessage message, bool afterPersist, Outbox<VsrEffect> outbox) =>

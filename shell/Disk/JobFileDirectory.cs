@@ -30,7 +30,7 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
     public static JobFileDirectory In(string dataDirectory) =>
         new(Path.Combine(dataDirectory, "files"), isTemporary: false);
 
-    public string PathOf(FileId file) => Path.Combine(path, file.Sha256);
+    public string PathOf(FileId file) => Path.Combine(path, file.Name);
 
     public string PartialPathOf(FileId file) => PathOf(file) + Partial;
 
@@ -41,8 +41,7 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
         var found = new List<FileId>();
         foreach (var file in new DirectoryInfo(path).EnumerateFiles())
         {
-            if (FileId.IsSha256(file.Name) && file.Length <= FileLimits.BytesMax)
-                found.Add(new FileId(file.Name, file.Length));
+            if (IdOf(file) is { } id) found.Add(id);
             else if (file.Name.EndsWith(Partial, StringComparison.Ordinal)) file.Delete();
         }
 
@@ -51,10 +50,7 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
 
     /// <summary>The complete files. Changes nothing, so another process may use the directory.</summary>
     public IReadOnlyList<FileId> Kept() => Directory.Exists(path)
-        ? [
-            .. new DirectoryInfo(path).EnumerateFiles().Where(file => FileId.IsSha256(file.Name))
-                .Select(file => new FileId(file.Name, file.Length)),
-        ]
+        ? [.. new DirectoryInfo(path).EnumerateFiles().Select(IdOf).OfType<FileId>()]
         : [];
 
     /// <summary>Makes the directory unless it is there.</summary>
@@ -64,7 +60,12 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
         {
             if (Directory.Exists(path)) return;
             NativeDisk.MakePrivateDirectory(path);
-            if (!isTemporary) return;
+            if (!isTemporary)
+            {
+                NativeDisk.SyncNames(Path.GetDirectoryName(path)!);
+                return;
+            }
+
             var lockPath = Path.Combine(path, LockFile);
             _lock = NativeDisk.OpenOrCreateFile(lockPath);
             NativeDisk.TryLock(_lock.Value, lockPath);
@@ -146,6 +147,11 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
         Delete(path);
         NativeDisk.Close(held, path);
     }
+
+    private static FileId? IdOf(FileInfo file) =>
+        FileId.IsSha256(file.Name) && file.Length <= FileLimits.BytesMax
+            ? new FileId(file.Name, file.Length)
+            : FileId.OfArchive(file.Name);
 
     // The owner has to pass the directory of this node, which it still cannot list.
     private void Give(string work, ProcessUser owner)

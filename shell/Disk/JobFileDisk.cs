@@ -108,7 +108,8 @@ public sealed class JobFileDisk(JobFileDirectory directory, Action<FileInput> te
         {
             using var file = File.OpenHandle(directory.PathOf(read.File));
             var piece = new byte[Math.Min(FileLimits.PieceBytes, read.File.Bytes - read.Offset)];
-            return RandomAccess.Read(file, piece, read.Offset) == piece.Length ? piece : null;
+            if (RandomAccess.Read(file, piece, read.Offset) < piece.Length) return null;
+            return piece;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

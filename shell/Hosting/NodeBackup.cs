@@ -1,4 +1,5 @@
 using Hyperscale.Det.Durability;
+using Hyperscale.Det.Files;
 using Hyperscale.Det.Replication;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Disk;
@@ -30,7 +31,7 @@ public static class NodeBackup
             {
                 directory.ExecuteAll(plan.Commands);
                 // Those of the jobs in the copy are all there: files are kept for a while after their job.
-                CopyJobFiles(from, into);
+                CopyJobFiles(from, into, _ => true);
                 return;
             }
 
@@ -65,7 +66,7 @@ public static class NodeBackup
         {
             NodeDisk.Init(gate);
             var groups = Enumerable.Range(0, gate.Topology.LedgerGroups)
-                .Where(group => gate.Topology.ReplicasOfGroup(group).Contains(gate.Id));
+                .Where(group => gate.Topology.ReplicasOfGroup(group).Contains(gate.Id)).ToList();
             using (var store = WalStore.Open(
                 gate.DataDirectory, NodeDisk.OwnerOf(gate), WalOptions.Default, _ => { }, _ => { }, _ => { }))
             {
@@ -74,7 +75,8 @@ public static class NodeBackup
                 store.Flush();
             }
 
-            foreach (var copy in copies) CopyJobFiles(copy, gate.DataDirectory);
+            foreach (var copy in copies)
+                CopyJobFiles(copy, gate.DataDirectory, one => !one.IsArchive || groups.Contains(one.Group));
         }
     }
 
@@ -101,15 +103,28 @@ public static class NodeBackup
         }
     }
 
-    private static void CopyJobFiles(string from, string into)
+    private static void CopyJobFiles(string from, string into, Func<FileId, bool> isWanted)
     {
         var (source, target) = (JobFileDirectory.In(from), JobFileDirectory.In(into));
-        foreach (var file in source.Kept())
+        foreach (var file in source.Kept().Where(isWanted))
         {
             target.Make();
-            if (File.Exists(target.PathOf(file))) continue;
-            File.Copy(source.PathOf(file), target.PartialPathOf(file), overwrite: true);
-            File.Move(target.PartialPathOf(file), target.PathOf(file));
+            // An earlier copy may have it damaged.
+            var place = target.PathOf(file);
+            if (File.Exists(place) && file.Matches(File.ReadAllBytes(place))) continue;
+            try
+            {
+                File.Copy(source.PathOf(file), target.PartialPathOf(file), overwrite: true);
+            }
+            // The running node has just deleted it.
+            catch (FileNotFoundException)
+            {
+                continue;
+            }
+
+            using (var copied = File.OpenHandle(target.PartialPathOf(file))) RandomAccess.FlushToDisk(copied);
+            File.Move(target.PartialPathOf(file), place, overwrite: true);
+            NativeDisk.SyncNames(Path.GetDirectoryName(place)!);
         }
     }
 }

@@ -96,6 +96,7 @@ internal sealed record NodePlan(
         BestEffort = settings.BestEffort,
         Capacity = settings.Capacity,
         Routing = settings.Routing,
+        Archive = settings.Archive,
         Slo = settings.Slo,
         Files = settings.Files,
     };

@@ -200,6 +200,18 @@ internal static partial class NodeLog
     public static partial void KeysEvicted(
         ILogger logger, NodeId node, int group, long evicted, long forgotten);
 
+    [LoggerMessage(170, LogLevel.Error, "{Node}: the file of ended jobs files/{File} {Fault}")]
+    public static partial void ArchiveFileFailed(ILogger logger, NodeId node, string file, string fault);
+
+    [LoggerMessage(171, LogLevel.Warning,
+        "{Node}: lacks {Files} files of ended jobs of ledger group {Group}, such as files/{First}; it asks "
+        + "the other gates for them")]
+    public static partial void ArchiveIncomplete(
+        ILogger logger, NodeId node, int files, int group, string first);
+
+    [LoggerMessage(172, LogLevel.Information, "{Node}: has all files of ended jobs again")]
+    public static partial void ArchiveRepaired(ILogger logger, NodeId node);
+
     [LoggerMessage(126, LogLevel.Error,
         "{Node}: cannot take a snapshot, so the log keeps growing: the ledgers have {StateBytes} bytes, and "
         + "a snapshot at most {BytesMax}")]

@@ -137,6 +137,15 @@ public sealed class NodeTelemetry : ITelemetrySink
                 NodeLog.SnapshotTooLarge(_logger, node, tooLarge.StateBytes, tooLarge.BytesMax);
                 _snapshotsTooLarge.Add(1, Of(node));
                 break;
+            case TelemetryEvent.ArchiveFileFailed failed:
+                NodeLog.ArchiveFileFailed(_logger, node, failed.File, failed.Fault);
+                break;
+            case TelemetryEvent.ArchiveIncomplete lack:
+                NodeLog.ArchiveIncomplete(_logger, node, lack.Files, lack.Group, lack.First);
+                break;
+            case TelemetryEvent.ArchiveRepaired:
+                NodeLog.ArchiveRepaired(_logger, node);
+                break;
             case TelemetryEvent.Recovered recovered:
                 NodeLog.Recovered(_logger, node, recovered.SnapshotLsn, recovered.Records);
                 break;

@@ -5,6 +5,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Plans;
@@ -215,7 +216,7 @@ public sealed class ClientDriver
 
     private void OnWatched(OpenRequest open, ClientResponse response)
     {
-        var job = _jobs[((ClientRequest.WatchJob)open.Request).Job];
+        if (!_jobs.TryGetValue(((ClientRequest.WatchJob)open.Request).Job, out var job)) return;
         job.IsBeingWatched = false;
         if (response is ClientResponse.Status { Job: var status })
         {
@@ -231,7 +232,10 @@ public sealed class ClientDriver
             return;
         }
 
-        Later(_world.Now + AskAgain, $"watch {job.Id}", () => Watch(job));
+        // The job ended unseen and is gone. Checkers have judged whether it may be.
+        if (response is ClientResponse.NotFound || ArchivedJobs.IsDestroyed(_world, job.Id))
+            _jobs.Remove(job.Id);
+        else Later(_world.Now + AskAgain, $"watch {job.Id}", () => Watch(job));
     }
 
     private void Watch(AcceptedJob job)

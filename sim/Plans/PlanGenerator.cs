@@ -48,7 +48,8 @@ public static class PlanGenerator
             Targets = TargetGenerator.Generate(seed, profile, topology),
         };
         if (profile.StreamEvery is { } every) plan = JobStream.AddTo(plan, every, profile.DemandsGoodput);
-        return ClientPatterns.AddTo(FaultPatterns.AddTo(plan, families));
+        plan = ClientPatterns.AddTo(FaultPatterns.AddTo(plan, families));
+        return profile.HasArchive ? ArchivePlans.AddTo(plan) : plan;
     }
 
     private static PlanOptions WithUsualLogs(PlanOptions options) => options with

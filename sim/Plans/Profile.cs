@@ -32,6 +32,9 @@ public sealed record Profile(
     /// <summary>Whether jobs bring files.</summary>
     public bool HasFiles { get; init; }
 
+    /// <summary>Whether gates move ended jobs to files.</summary>
+    public bool HasArchive { get; init; }
+
     /// <summary>The commit that every node starts with, before a rolling upgrade; null for no
     /// upgrade.</summary>
     public string? Build { get; init; }
@@ -172,13 +175,15 @@ public sealed record Profile(
         Name = "upgrade",
         About = "small clusters of an earlier release that are upgraded node by node",
         Build = "dda7331e",
+        HasArchive = true,
     };
 
     public static readonly Profile Rollback = Smoke with
     {
         Name = "rollback",
         About = "upgrades from a release with the same data format; some nodes go back to it",
-        Build = "9d2adbf8",
+        Build = "91e26500",
+        HasArchive = true,
     };
 
     public static readonly Profile Harsh = Swarm with
@@ -207,6 +212,13 @@ public sealed record Profile(
             },
             Swarm with { ManagersMax = 5, Beat = Duration.FromSeconds(60) },
         ],
+    };
+
+    public static readonly Profile Archive = Harsh with
+    {
+        Name = "archive",
+        About = "ended jobs move to files and expire, under every fault that a cluster must survive",
+        HasArchive = true,
     };
 
     public static readonly Profile Beyond = Smoke with
@@ -257,7 +269,7 @@ public sealed record Profile(
     public static IReadOnlyList<Profile> All =>
     [
         Smoke, Swarm, Liveness, Performance, Users, Files, Upgrade, Rollback, Harsh, Beyond, Metastable,
-        Large,
+        Large, Archive,
     ];
 
     /// <summary>The variant of a seed, with this profile's name and families.</summary>
@@ -267,6 +279,7 @@ public sealed record Profile(
         {
             Name = Name,
             Families = Families,
+            HasArchive = HasArchive,
             AlwaysOn = AlwaysOn,
             AlwaysOff = AlwaysOff,
         };

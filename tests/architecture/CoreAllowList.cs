@@ -14,7 +14,7 @@ internal static class CoreAllowList
 
     private static readonly string[] Types =
     [
-        "System.Action", "System.Action`1", "System.Action`2", "System.ArgumentException",
+        "System.Action", "System.Action`1", "System.Action`2", "System.Action`3", "System.ArgumentException",
         "System.ArgumentNullException", "System.ArgumentOutOfRangeException", "System.Array",
         "System.ArraySegment`1", "System.AttributeUsageAttribute", "System.AttributeTargets",
         "System.Attribute", "System.Boolean", "System.Byte", "System.Char", "System.Comparison`1",

@@ -23,7 +23,7 @@ internal sealed class OverloadBenchmark : IBenchmark
 
     public int Run(string[] options)
     {
-        using var owned = new OwnedDirectory(Directory.CreateTempSubdirectory("hyperscale-overload-").FullName);
+        using var owned = new OwnedDirectory(Directory.CreateTempSubdirectory("hyperscale-").FullName);
         using var gates = owned.Own(GateCluster.Start(owned.Next(0)));
         var http = gates.Value.Http;
         var clients = Enumerable.Range(0, Connections).Select(i => new HttpSubmitter(http[i % http.Count]))
@@ -82,7 +82,8 @@ internal sealed class OverloadBenchmark : IBenchmark
         var kept = answers.Count(answer => answer.Refusal is null) / seconds / fits;
         goals.Speed($"at least 0.8 of the throughput stays (it is {kept:F2})", kept >= 0.8);
         goals.Bound(
-            "every refusal has Retry-After", answers.All(answer => answer.Refusal is null || answer.MayRetry));
+            "every refusal has Retry-After",
+            answers.All(answer => answer.Refusal is null || answer.MayRetry));
         return goals.ExitCode;
     }
 

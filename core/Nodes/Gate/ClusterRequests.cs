@@ -26,11 +26,7 @@ internal sealed class ClusterRequests(
             replica.Primary == self && !replicas.HasLease(replica.Group, turn.Now));
         if (isUnsure) return forwarding.Postpone(asked, turn);
         var limit = Math.Clamp(list.Limit, 1, ProtocolLimits.JobsListMax);
-        List<JobSummary> own =
-        [
-            .. jobs.NewestFirst.Where(job => replicas.Leads(job.Id.Group)).Take(limit)
-                .Select(job => job.ToSummary()),
-        ];
+        var own = jobs.Newest(replicas.Led, limit);
         var others = list.LocalOnly ? [] : forwarding.OtherMembers;
         if (!load.HasRoomFor(others.Count)) return turn.TurnAway(asked.Caller, Refusals.TooManyRequests);
 

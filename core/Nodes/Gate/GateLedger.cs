@@ -23,7 +23,8 @@ internal sealed class GateLedger(
     KeyedSubmissions keyed,
     KeyExpiry expiry,
     DatacenterRouting routing,
-    SubmissionFiles files) : IReplicatedState
+    SubmissionFiles files,
+    GateArchive archive) : IReplicatedState
 {
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> StateOf(int group) => jobs.Encode(group);
@@ -42,15 +43,18 @@ internal sealed class GateLedger(
             return $"the state of ledger group {group} cannot be read: {fault}";
         foreach (var job in jobs.In(group))
             if (!job.IsEnded) files.Review(job.Spec, Instant.Zero);
+        archive.OnRestored(group);
         return null;
     }
 
     /// <inheritdoc/>
     public string? Apply(LogEntry entry, Turn turn)
     {
-        if (JobCommandCodec.Decode(entry.Command.Span, out var fault) is not { } command)
+        if (JobCommandCodec.Decode(entry.Command.Span, out var fault, jobs.Specs) is not { } command)
             return $"entry {entry.Op} of ledger group {entry.Group} cannot be read: {fault}";
         if (command is JobCommand.JobRefused or JobCommand.KeysExpired) keyed.Apply(entry, command, turn);
+        else if (command is JobCommand.JobsExpired or JobCommand.JobsArchived)
+            archive.Apply(entry, command, turn);
         else Apply(entry, command, turn);
         if (command is JobCommand.JobCreated created) files.Review(created.Spec, turn.Now);
         return null;
@@ -66,6 +70,7 @@ internal sealed class GateLedger(
         }
 
         expiry.Follow(group, turn.Now);
+        archive.Moves.Follow(group, turn.Now);
     }
 
     /// <summary>The next leader continues the open jobs, and answers those who ask for them.</summary>
@@ -73,6 +78,7 @@ internal sealed class GateLedger(
     {
         submissions.Leave(group, turn);
         keyed.Leave(group, turn);
+        archive.Moves.Forget(group);
         foreach (var id in works.Jobs.Where(id => id.Group == group).ToList())
             requests.Leave(id, slots.Release(id), turn);
         requests.Leave(group, turn);
@@ -95,6 +101,8 @@ internal sealed class GateLedger(
         TellEnd(command, verdict, before, after, turn);
         if (!ReferenceEquals(before, after)) works.NoteEntry(id);
         if ((before ?? after)?.Key is { } key) keyed.Follow(key, after, command, verdict, turn);
+        if (after is { IsEnded: true } || jobs.ArchiveOf(id.Group) is null)
+            archive.Moves.Follow(id.Group, turn.Now);
         if (after is null) slots.Forget(id);
         else if (slot is { } changed && !after.IsEnded)
         {

@@ -24,6 +24,9 @@ internal sealed class GateLoad(
             return $"{LiveJobs} jobs are open; at most {config.LiveJobsMax} are allowed";
         if (jobs.LiveBytes >= config.LiveBytesMax)
             return $"open jobs take {jobs.LiveBytes} bytes; at most {config.LiveBytesMax} are allowed";
+        if (jobs.IsArchiveBehind(group)
+            && (jobs.Count - jobs.LiveCount > config.LiveJobsMax || jobs.EndedBytes > GateNode.EndedBytesMax))
+            return "too many ended jobs wait to be written to files; check the disks and logs of the gates";
         return replicas.WhyFull(group);
     }
 

@@ -43,6 +43,9 @@ internal sealed class VsrCluster
         var node = Nodes[i];
         long? newLife = node.Life > 0 ? node.Life : null;
         var config = VsrConfig.Default(0, Names, i) with { KeptEntries = KeptEntries };
+        // Some short logs are limited by their bytes instead.
+        if (KeptEntries < 1024 && i == 1)
+            config = config with { KeptEntries = 1024, KeptBytes = KeptEntries };
         node.Replica = new VsrReplica(config);
         node.Unsynced.Clear();
         node.Held.Clear();
