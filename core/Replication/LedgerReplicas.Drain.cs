@@ -47,8 +47,13 @@ public sealed partial class LedgerReplicas
     private void JudgeAgain(Instant now, Outbox<ReplicaEffect> outbox)
     {
         foreach (var peer in _peers.Nodes)
-            if (!_peers.IsSilent(peer)) Suspect(peer, IsPassedOver(peer), now, outbox);
+            if (!_peers.IsSilent(peer)) Judge(peer, now, outbox);
     }
+
+    /// <summary>A peer gives up its leases when its trouble begins. This node waits for a lease that it has
+    /// supported since.</summary>
+    private void Judge(NodeId peer, Instant now, Outbox<ReplicaEffect> outbox) =>
+        Suspect(peer, IsPassedOver(peer) && !_peers.IsSpared(peer, now), now, outbox);
 
     /// <summary>Whether the peer counts as failed although it answers, so that it does not lead. A node with
     /// the same trouble does not judge the peer. So if nobody is better, the leader stays.</summary>

@@ -15,14 +15,16 @@ public sealed partial class LedgerReplicas
         if (!_peers.Contains(heartbeat.From)) return ReplicaVerdict.NotMember;
         Hear(heartbeat.From, now, outbox);
         _peers.Promise(heartbeat.From, heartbeat.Lease, now);
-        if (_peers.Note(heartbeat.From, heartbeat.IsDiskFull, heartbeat.IsDraining))
-            Suspect(heartbeat.From, IsPassedOver(heartbeat.From), now, outbox);
+        var isNews = _peers.Note(heartbeat.From, heartbeat.IsDiskFull, heartbeat.IsDraining);
+        var isPassedOver = IsPassedOver(heartbeat.From);
+        if (isNews || isPassedOver) Judge(heartbeat.From, now, outbox);
+        if ((heartbeat.IsDiskFull || heartbeat.IsDraining) && !isPassedOver) _peers.Spare(heartbeat.From);
         List<FollowedView> following =
         [
             .. from replica in _replicas.Values
                where replica.Status == VsrStatus.Normal && replica.Primary == heartbeat.From
                select new FollowedView(
-                   replica.Group, replica.View, replica.Commit, replica.MayHaveAskedToLeave)
+                   replica.Group, replica.View, replica.Commit, replica.MayHaveAskedToLeave || isPassedOver)
         ];
         outbox.Emit(new ReplicaEffect.AnswerHeartbeat(heartbeat.From, heartbeat.Sequence, following));
         return ReplicaVerdict.Accepted;

@@ -114,6 +114,12 @@ internal sealed class ReplicaPeers
         peer.PromisedUntil = Instant.Later(peer.PromisedUntil, now + lease + (lease / 5));
     }
 
+    /// <summary>The peer gets its lease although it drains or has a full disk.</summary>
+    public void Spare(NodeId node) => _peers[node].SparedUntil = _peers[node].PromisedUntil;
+
+    /// <summary>Whether such a lease may still last.</summary>
+    public bool IsSpared(NodeId node, Instant now) => now < _peers[node].SparedUntil;
+
     /// <summary>The connection to the peer broke, as it does when its process ends.</summary>
     public void Disconnect(NodeId node, Instant now) => _peers[node].DisconnectedAt = now;
 
@@ -202,6 +208,7 @@ internal sealed class ReplicaPeers
             fingerprint.Add(peer.SupportedUntil);
             fingerprint.Add(peer.RoundTrip.Nanoseconds);
             fingerprint.Add(peer.PromisedUntil);
+            fingerprint.Add(peer.SparedUntil);
             fingerprint.Add(peer.DisconnectedAt ?? Instant.Never);
             fingerprint.Add(peer.IsSuspect);
             fingerprint.Add(peer.IsThoughtDead);
@@ -241,6 +248,8 @@ internal sealed class ReplicaPeers
 
         /// <summary>Until when the peer may have a lease that this node supports.</summary>
         public Instant PromisedUntil { get; set; } = new(long.MinValue);
+
+        public Instant SparedUntil { get; set; } = new(long.MinValue);
 
         public Instant? DisconnectedAt { get; set; }
 

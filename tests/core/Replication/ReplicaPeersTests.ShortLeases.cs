@@ -66,6 +66,21 @@ public sealed partial class ReplicaPeersTests
         Assert.False(_nodes[leader].HasLease(0, _now));
     }
 
+    [Fact]
+    public void A_node_whose_disk_has_room_again_waits_for_the_lease_that_it_gave_a_full_leader()
+    {
+        var leader = StartGates();
+        var other = Others(leader).First();
+        Fill(other, isFull: true);
+        Fill(leader, isFull: true);
+        Assert.True(_nodes[leader].HasLease(0, _now));
+
+        _cut.Add(leader);
+        Fill(other, isFull: false);
+
+        Assert.InRange(TimeToReplace(leader).Milliseconds, 780, 2510);
+    }
+
     /// <summary>Returns the leader, which has just sent a heartbeat.</summary>
     private int StartGates()
     {
