@@ -45,14 +45,25 @@ public readonly record struct JobShape(Duration Duration, int CoresAtOnce)
             settled = 0;
             for (var i = 0; i < workflows.Count; i++)
             {
-                if (ends[i] is not null || workflows[i].DependsOn.Any(d => ends[d] is null)) continue;
-                var start = workflows[i].DependsOn
-                    .Select(d => ends[d]!.Value).Aggregate(Duration.Zero, Duration.Longer);
+                if (ends[i] is not null || StartOf(workflows[i], ends) is not { } start) continue;
                 ends[i] = start + (workflows[i].Pause ?? Duration.Zero) + lengthOf(workflows[i]);
                 settled++;
             }
         }
 
         return [.. ends.Select(end => end ?? Duration.Zero)];
+    }
+
+    /// <summary>When the workflow's last dependency ends; null while one is not settled.</summary>
+    private static Duration? StartOf(WorkflowSpec workflow, Duration?[] ends)
+    {
+        var start = Duration.Zero;
+        for (var i = 0; i < workflow.DependsOn.Count; i++)
+        {
+            if (ends[workflow.DependsOn[i]] is not { } end) return null;
+            start = Duration.Longer(start, end);
+        }
+
+        return start;
     }
 }

@@ -1,19 +1,10 @@
-using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Membership;
-using Hyperscale.Det.Reliability;
-using Hyperscale.Det.Replication;
-using Hyperscale.Det.Resources;
 using Hyperscale.Det.Routing;
-using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Protocol;
-
-/// <summary>An attempt that a worker knows. Finished ones are kept until their result is committed.</summary>
-public sealed record AttemptInventory(AttemptKey Attempt, bool IsFinished);
 
 /// <summary>A client's request to any gate.</summary>
 public abstract record ClientRequest
@@ -133,13 +124,4 @@ public abstract record ClientResponse
 
     /// <summary>The request was sent but not answered. It may or may not have been carried out.</summary>
     public sealed record OutcomeUnknown(string Reason) : ClientResponse;
-}
-
-/// <summary>A gate's command to a manager about a slot.</summary>
-public interface ISlotCommand
-{
-    SlotKey Slot { get; }
-
-    /// <summary>The fence of the job's ledger group. A command with an older one is ignored.</summary>
-    long Fence { get; }
 }

@@ -7,7 +7,6 @@ using Hyperscale.Det.Membership;
 using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Replication;
 using Hyperscale.Det.Resources;
-using Hyperscale.Det.Routing;
 using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Protocol;
@@ -268,4 +267,16 @@ public abstract record Message
 
     /// <summary>A message about a file of a job.</summary>
     public sealed record OfFile(FileMessage Told) : Message;
+}
+
+/// <summary>An attempt that a worker knows. Finished ones are kept until their result is committed.</summary>
+public sealed record AttemptInventory(AttemptKey Attempt, bool IsFinished);
+
+/// <summary>A gate's command to a manager about a slot.</summary>
+public interface ISlotCommand
+{
+    SlotKey Slot { get; }
+
+    /// <summary>The fence of the job's ledger group. A command with an older one is ignored.</summary>
+    long Fence { get; }
 }

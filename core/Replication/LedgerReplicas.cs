@@ -51,6 +51,7 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
             Invariant.Holds(index >= 0);
             _replicas.Add(group, new VsrReplica(VsrConfig.Default(group, replicas, index) with
             {
+                KeptEntries = Math.Min(VsrConfig.KeptEntriesMax, VsrConfig.KeptEntriesOfNode / all.Count),
                 KeptBytes = VsrConfig.KeptBytesOfNode / all.Count,
             }));
             _members.Add(group, replicas);

@@ -38,6 +38,12 @@ public sealed record VsrConfig(
     /// <summary>Limit for unanswered messages with entries to one backup.</summary>
     public const int WindowMax = 4;
 
+    /// <summary>Applied entries of one group.</summary>
+    public const int KeptEntriesMax = 1024;
+
+    /// <summary>Applied entries for all groups of a node: about a second of the highest load.</summary>
+    public const int KeptEntriesOfNode = 16_384;
+
     /// <summary>16 MiB of applied entries for all groups of a node.</summary>
     public const long KeptBytesOfNode = 16 * 1024 * 1024;
 
@@ -52,7 +58,7 @@ public sealed record VsrConfig(
         Escalation: Duration.FromMilliseconds(2500),
         CommitDelay: Duration.FromMilliseconds(25),
         InFlightMax: 4096,
-        KeptEntries: 1024);
+        KeptEntries: KeptEntriesMax);
 
     public int PrimaryOf(long view) => (int)(view % Replicas.Count);
 }

@@ -182,7 +182,7 @@ public sealed record Profile(
     {
         Name = "rollback",
         About = "upgrades from a release with the same data format; some nodes go back to it",
-        Build = "91e26500",
+        Build = "ea536727",
         HasArchive = true,
     };
 

@@ -11,7 +11,6 @@ using Hyperscale.Det.Shell.Disk;
 using Hyperscale.Det.Shell.Hosting;
 using Hyperscale.Det.Shell.Telemetry;
 using Hyperscale.Det.Shell.Transport;
-using Hyperscale.Det.Shell.Workloads;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Hyperscale.Det.Benchmarks;
@@ -52,7 +51,7 @@ internal sealed class ArchiveBenchmark : IBenchmark
 
         var clock = Stopwatch.StartNew();
         using var gate = owned.Own(
-            ChildProcess.Start(WorkloadProgram.Own.Path, ["gate", "--config", file], "ready"));
+            ChildProcess.Start(GateCluster.Program, ["gate", "--config", file], "ready"));
         gate.Value.AwaitReady(TimeSpan.FromMinutes(2));
         var status = StatusAt(new Uri($"http://{settings.HttpListen}/v1/jobs/{oldest}"));
         Invariant.Holds(status.Contains("\"job-0\"", StringComparison.Ordinal));
@@ -85,7 +84,7 @@ internal sealed class ArchiveBenchmark : IBenchmark
         var result = SampleMessages.Large.Outcome;
         // The log of this gate has no snapshot before the end.
         var config = GateConfig.Default with { Archive = ArchiveConfig.Default, LogBytesMax = long.MaxValue };
-        var gate = new LoneGate(config)
+        var gate = new VirtualGates(config, gates: 1)
         {
             FilesDirectory = files.FullName,
             Outcome = result with { Workflows = [] },

@@ -1,4 +1,3 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 
@@ -17,34 +16,28 @@ internal sealed class SnapshotBenchmark : IBenchmark
     {
         var goals = new Goals(options);
         Console.WriteLine(
-            $"{"",-10}{"MB",5}{"longest step ms",17}{"without GC",12}{"bytes a job",13}{"in its ledger",15}");
-        Measure("warm-up", int.MaxValue);
-        Measure("at once", int.MaxValue);
-        goals.Speed("5 ms", Measure("in steps", GateConfig.Default.SnapshotStepBytes) <= 5);
+            $"{"",-10}{"gates",6}{"MB",5}{"longest step ms",17}{"without GC",12}{"bytes a job and gate",22}");
+        var stepBytes = GateConfig.Default.SnapshotStepBytes;
+        Measure("warm-up", gates: 1, int.MaxValue);
+        Measure("at once", gates: 1, int.MaxValue);
+        Measure("in steps", gates: 1, stepBytes);
+        var (milliseconds, bytes) = Measure("in steps", gates: 3, stepBytes);
+        goals.Speed("5 ms", milliseconds <= 5);
+        goals.Bound("1 KiB", bytes <= 1024);
         return goals.ExitCode;
     }
 
-    private static double Measure(string name, int stepBytes)
+    private static (double LongestMs, long Bytes) Measure(string name, int gates, int stepBytes)
     {
         var empty = GC.GetTotalMemory(forceFullCollection: true);
-        var gate = new LoneGate(GateConfig.Default with { SnapshotStepBytes = stepBytes });
-        gate.Submit(Jobs, Duration.FromMicroseconds(100));
-        var bytes = (GC.GetTotalMemory(forceFullCollection: true) - empty) / Jobs;
-        Invariant.Holds(gate.Ledger.LiveCount == Jobs);
-        gate.TakeSnapshot();
+        var cluster = new VirtualGates(GateConfig.Default with { SnapshotStepBytes = stepBytes }, gates);
+        cluster.Submit(Jobs, Duration.FromMicroseconds(100));
+        var bytes = (GC.GetTotalMemory(forceFullCollection: true) - empty) / Jobs / gates;
+        Invariant.Holds(cluster.Ledger.LiveCount == Jobs);
+        cluster.TakeSnapshot();
         Console.WriteLine(
-            $"{name,-10}{gate.Snapshot.Length / 1e6,5:F0}{gate.LongestMs,17:F1}"
-            + $"{gate.LongestWithoutGcMs,12:F1}{bytes,13}{BytesOfJobIn(gate.Ledger),15}");
-        return gate.LongestMs;
-    }
-
-    /// <summary>Without what only the leader of its group keeps.</summary>
-    private static long BytesOfJobIn(JobLedger ledger)
-    {
-        var before = GC.GetTotalMemory(forceFullCollection: true);
-        var copy = new JobLedger(1);
-        for (var group = 0; group < LoneGate.Topology.LedgerGroups; group++)
-            Invariant.Holds(copy.TryRestore(group, ledger.Encode(group), out _));
-        return (GC.GetTotalMemory(forceFullCollection: true) - before) / copy.Count;
+            $"{name,-10}{gates,6}{cluster.Snapshot.Length / 1e6,5:F0}{cluster.LongestMs,17:F1}"
+            + $"{cluster.LongestWithoutGcMs,12:F1}{bytes,22}");
+        return (cluster.LongestMs, bytes);
     }
 }

@@ -4,15 +4,13 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Benchmarks;
 
-/// <summary>A gate in virtual time, whose disk and datacenter answer at once.</summary>
-internal sealed class LoneGate
+/// <summary>Gates in virtual time, whose disks and datacenter answer at once.</summary>
+internal sealed class VirtualGates
 {
-    public static readonly Topology Topology = new(
-        "benchmark", [NodeId.Of("gate")], [new DatacenterTopology("dc", [NodeId.Of("dc/manager")])]);
-
     private static readonly JobSpec Spec = SubmittedJob.Spec();
 
     private readonly Queue<(INode Node, NodeInput Input)> _inputs = new();
@@ -20,17 +18,32 @@ internal sealed class LoneGate
     private readonly WallTime _began = new(DateTimeOffset.UtcNow.AddHours(-1).ToUnixTimeMilliseconds());
     private readonly GateNode _gate;
     private readonly INode[] _nodes;
+    private readonly Dictionary<INode, long> _lsns = [];
+    private readonly FieldWriter _writer = new();
     private Instant _now = Instant.Zero;
-    private long _lsn;
     private int _jobs;
     private bool _isTimed;
 
-    public LoneGate(GateConfig config)
+    public VirtualGates(GateConfig config, int gates)
     {
-        _gate = new GateNode(Topology.Gates[0], Topology, config with { SnapshotEveryRecords = 1 });
-        _nodes = [_gate, new StandInManager(Topology.Datacenters[0].Managers[0], Topology)];
+        var manager = NodeId.Of("dc/manager");
+        var topology = new Topology(
+            "benchmark", [.. Enumerable.Range(0, gates).Select(i => NodeId.Of($"gate-{i + 1}"))],
+            [new DatacenterTopology("dc", [manager])]);
+        config = config with { SnapshotEveryRecords = 1 };
+        _nodes =
+        [
+            .. topology.Gates.Select(id => new GateNode(id, topology, config)),
+            new StandInManager(manager, topology),
+        ];
+        _gate = (GateNode)_nodes[0];
         foreach (var node in _nodes)
-            Give(node, new NodeInput.Started(RecoveredLog.Nothing, 1, new BootId(1), Wall));
+        {
+            _lsns[node] = 0;
+            _inputs.Enqueue((node, new NodeInput.Started(RecoveredLog.Nothing, 1, new BootId(1), Wall)));
+        }
+
+        Give(_gate, new NodeInput.Tick(Wall));
     }
 
     /// <summary>CPU time of the longest step during the snapshot.</summary>
@@ -39,6 +52,7 @@ internal sealed class LoneGate
     /// <summary>The same among steps without a garbage collection.</summary>
     public double LongestWithoutGcMs { get; private set; }
 
+    /// <summary>The first gate's ledger.</summary>
     public JobLedger Ledger => _gate.Ledger;
 
     public ReadOnlyMemory<byte> Snapshot { get; private set; }
@@ -61,7 +75,7 @@ internal sealed class LoneGate
             // Equal jobs would share their spec.
             var spec = Spec with { Name = $"job-{_jobs}" };
             var request = new ClientRequest.SubmitJob(spec, SubmittedJob.KeyOf(_jobs));
-            Give(_gate, new NodeInput.ClientRequested(_jobs, request));
+            Give(_nodes[_jobs % (_nodes.Length - 1)], new NodeInput.ClientRequested(_jobs, request));
         }
     }
 
@@ -70,7 +84,7 @@ internal sealed class LoneGate
     {
         (_isTimed, Snapshot) = (true, default);
         // The last snapshot is on disk only now, so the next one begins.
-        Give(_gate, new NodeInput.SnapshotDurable(_lsn));
+        Give(_gate, new NodeInput.SnapshotDurable(_lsns[_gate]));
         Submit(900, Duration.FromMilliseconds(10));
         Invariant.Holds(!Snapshot.IsEmpty);
     }
@@ -81,7 +95,7 @@ internal sealed class LoneGate
         while (_inputs.TryDequeue(out var next))
         {
             _outbox.Clear();
-            if (_isTimed) StepTimed(next.Node, next.Input);
+            if (_isTimed && next.Node == _gate) StepTimed(next.Node, next.Input);
             else next.Node.Step(next.Input, _now, _outbox);
             foreach (var effect in _outbox) CarryOut(next.Node, effect);
         }
@@ -98,14 +112,26 @@ internal sealed class LoneGate
 
     private void CarryOut(INode node, NodeEffect effect)
     {
-        if (effect is NodeEffect.Append) _inputs.Enqueue((node, new NodeInput.Durable(++_lsn)));
+        if (effect is NodeEffect.Append) _inputs.Enqueue((node, new NodeInput.Durable(++_lsns[node])));
         if (effect is NodeEffect.Snapshot snapshot) Snapshot = snapshot.State;
         if (effect is NodeEffect.UseFile use) _inputs.Enqueue((node, new NodeInput.FileUsed(Use(use.Order))));
-        if (effect is not NodeEffect.Send send) return;
-        var message = send.Message is Message.SlotStarted started && Outcome is { } outcome
-            ? new Message.SlotFinished(started.Slot, outcome)
-            : send.Message;
-        _inputs.Enqueue((_nodes.First(one => one != node), new NodeInput.Received(node.Id, message)));
+        if (effect is NodeEffect.SendDatagram datagram) Deliver(node.Id, datagram.To, datagram.Message);
+        if (effect is NodeEffect.Send send) Deliver(node.Id, send.To, send.Message);
+    }
+
+    private void Deliver(NodeId from, NodeId to, Message message)
+    {
+        if (message is Message.SlotStarted started && Outcome is { } outcome)
+            message = new Message.SlotFinished(started.Slot, outcome);
+        // Gates must not share memory.
+        if (message is Message.Replication or Message.ClientCall)
+        {
+            _writer.Clear();
+            MessageCodec.Encode(message, _writer);
+            Invariant.Holds(MessageCodec.TryDecode(_writer.Written, out message!, out _));
+        }
+
+        _inputs.Enqueue((_nodes.First(one => one.Id == to), new NodeInput.Received(from, message)));
     }
 
     private FileInput Use(FileEffect order)
@@ -117,7 +143,7 @@ internal sealed class LoneGate
         }
 
         var read = (FileEffect.ReadPiece)order;
-        var rest = File.ReadAllBytes(Path.Combine(FilesDirectory, read.File.Name))[(int)read.Offset..];
+        var rest = File.ReadAllBytes(Path.Combine(FilesDirectory, read.File.Name)).AsMemory((int)read.Offset);
         return new FileInput.PieceRead(
             read.Reader, read.File, read.Offset, rest[..Math.Min(rest.Length, FileLimits.PieceBytes)]);
     }

@@ -9,7 +9,12 @@ namespace Hyperscale.Det.Nodes;
 /// <summary>Keys with a known answer, and callers who wait for the answer of others.</summary>
 internal sealed class KeyAnswers(GateConfig config, JobStatuses statuses)
 {
-    private readonly GateIdempotencyCache<Caller> _keys = new(config.Idempotency, config.WaitersMax);
+    // Repeats come soon, and the ledger answers the others.
+    private const int CachedMax = 10_000;
+
+    private readonly GateIdempotencyCache<Caller> _keys = new(
+        config.Idempotency with { MaxEntries = Math.Min(config.Idempotency.MaxEntries, CachedMax) },
+        config.WaitersMax);
 
     [NotInFingerprint("empty between steps")]
     private readonly List<KeyWaiter<Caller>> _answered = [];

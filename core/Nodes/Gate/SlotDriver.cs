@@ -241,6 +241,7 @@ internal sealed class SlotDriver(
             return;
         }
 
+        if (works.Timers.PutsOff(place, turn.Now)) return;
         var fence = replicas.FenceOf(job.Id.Group);
         work.CountSending(command);
         var manager = board.ManagerFor(datacenter, work.Sent - 1);

@@ -6,10 +6,17 @@ namespace Hyperscale.Det.Nodes;
 /// <remarks>Each slot has at most one timer, so at most one command in flight.</remarks>
 internal sealed class SlotTimers
 {
+    private const int BurstMax = 2048;
+
+    private static readonly Duration Pace = Duration.FromMicroseconds(100);
+
     private readonly DeadlineQueue<SlotPlace> _due = new();
     private readonly ArrivalTable<SlotPlace, NodeId> _askedOf = new();
     [NotInFingerprint("follows from _askedOf and _due")]
     private readonly SortedMap<NodeId, ArrivalTable<SlotPlace, Instant>> _asked = [];
+    private Instant _burstAt;
+    private Instant _pacedUntil;
+    private int _burst;
 
     public Instant NextDeadline => _due.NextDeadline;
 
@@ -30,6 +37,18 @@ internal sealed class SlotTimers
         _askedOf.Add(place, manager);
         if (!_asked.TryGetValue(manager, out var places)) _asked.Add(manager, places = new());
         places.Add(place, again);
+    }
+
+    /// <summary>Whether the slot's command has to wait, because too many leave at once. A new leader asks
+    /// about all its slots. If that took longer than the time to a resend, it would do nothing
+    /// else.</summary>
+    public bool PutsOff(SlotPlace place, Instant now)
+    {
+        if (now != _burstAt) (_burstAt, _burst) = (now, 0);
+        if (++_burst <= BurstMax) return false;
+        _pacedUntil = Instant.Later(_pacedUntil, now) + Pace;
+        Wait(place, _pacedUntil);
+        return true;
     }
 
     public void Remove(SlotPlace place)
@@ -63,6 +82,9 @@ internal sealed class SlotTimers
 
     public void AddTo(ref Fingerprint fingerprint)
     {
+        fingerprint.Add(_burstAt);
+        fingerprint.Add(_pacedUntil);
+        fingerprint.Add((long)_burst);
         _due.AddTo(ref fingerprint, place =>
         {
             var hash = default(Fingerprint);

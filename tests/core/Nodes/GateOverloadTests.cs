@@ -55,6 +55,22 @@ public sealed class GateOverloadTests
         Assert.Equal(2, _bench.Gate.Ledger.Count);
     }
 
+    [Fact]
+    public void A_new_leader_asks_about_its_slots_a_few_at_a_time_and_forgets_none()
+    {
+        var bench = new GateBench(config: GateConfig.Default with { SubmissionsMax = 3000 });
+        bench.Flood(2060);
+        bench.Persist();
+        bench.Forget();
+
+        bench.Restart();
+        Assert.Equal(2048, Reserved());
+        bench.Pass(Duration.FromMilliseconds(2));
+        Assert.Equal(2060, Reserved());
+
+        int Reserved() => bench.Sent.Count(sent => sent.Message is Message.ReserveSlot);
+    }
+
     private ClientRequest.SubmitJob Submission(NodeId leader, int number) => new(
         Specs.Job(),
         Enumerable.Range(0, 100).Select(i => KeyGens.Opaque($"key-{i}"))

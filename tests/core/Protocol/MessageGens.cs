@@ -294,7 +294,7 @@ internal static class MessageGens
                 IsDiskFull = isFull,
                 IsDraining = isDraining,
                 Minor = (int)(sequence % 3),
-                Lease = isFull ? null : new Duration(sequence / 2),
+                Lease = isFull ? null : new Duration(sequence / 100),
             }),
         Gen.Select(
             Counter,
