@@ -1,8 +1,11 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 
 namespace Hyperscale.Det.Kernel;
 
 /// <summary>Identifies a job by its ledger group and the op that created it. Needs no coordination.</summary>
+/// <remarks>It is packed into 12 bytes, because a gate has it many times for each job.</remarks>
+[StructLayout(LayoutKind.Sequential, Pack = 4)]
 public readonly record struct JobId(int Group, long Op) : IComparable<JobId>, IHashed
 {
     /// <summary>The highest group number.</summary>

@@ -12,6 +12,8 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
     /// <summary>Proposals are refused if this many records wait for the disk.</summary>
     public const int InFlightMax = 65_536;
 
+    private const int KeptTimesForSlowMax = 16;
+
     // Stands for a group while only a part of a large record was written. The replica learns of the record
     // with its last part.
     private const int PartOfRecord = -1;
@@ -53,6 +55,7 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
             {
                 KeptEntries = Math.Min(VsrConfig.KeptEntriesMax, VsrConfig.KeptEntriesOfNode / all.Count),
                 KeptBytes = VsrConfig.KeptBytesOfNode / all.Count,
+                KeptTimesForSlow = Math.Min(all.Count, KeptTimesForSlowMax),
             }));
             _members.Add(group, replicas);
         }

@@ -41,14 +41,18 @@ public sealed record VsrConfig(
     /// <summary>Applied entries of one group.</summary>
     public const int KeptEntriesMax = 1024;
 
-    /// <summary>Applied entries for all groups of a node: about a second of the highest load.</summary>
-    public const int KeptEntriesOfNode = 16_384;
+    /// <summary>Applied entries for all groups of a node.</summary>
+    public const int KeptEntriesOfNode = 8192;
 
     /// <summary>16 MiB of applied entries for all groups of a node.</summary>
     public const long KeptBytesOfNode = 16 * 1024 * 1024;
 
     /// <summary>Fewer than <see cref="KeptEntries"/> are kept if they have more bytes than this.</summary>
     public long KeptBytes { get; init; } = KeptBytesOfNode;
+
+    /// <summary>A primary keeps so many times more while a backup lacks them. Otherwise a backup that fetches
+    /// the state would be too far behind again when it has it.</summary>
+    public int KeptTimesForSlow { get; init; } = 1;
 
     public int Quorum => (Replicas.Count / 2) + 1;
 

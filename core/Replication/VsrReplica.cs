@@ -303,10 +303,20 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
             outbox.Emit(new VsrEffect.Apply(_log[Commit]));
         }
 
-        if (Commit - _log.Base.Op > 2L * config.KeptEntries) _log.TrimTo(Commit - config.KeptEntries);
-        if (_keptBytes <= config.KeptBytes) return;
+        var kept = config.KeptEntries * KeptTimes(Commit - config.KeptEntries);
+        if (Commit - _log.Base.Op > 2L * kept) _log.TrimTo(Commit - kept);
+        if (_keptBytes <= config.KeptBytes * KeptTimes(_keptAfter)) return;
         _log.TrimTo(Math.Max(_log.Base.Op, _keptAfter));
         (_keptAfter, _keptBytes) = (Commit, 0);
+    }
+
+    /// <param name="op">The last entry that the log would drop.</param>
+    private int KeptTimes(long op)
+    {
+        if (!IsPrimary) return 1;
+        for (var i = 0; i < _backups.Length; i++)
+            if (i != config.Self && _backups[i].Match < op) return config.KeptTimesForSlow;
+        return 1;
     }
 
     private void Send(int to, VsrMessage message, bool afterPersist, Outbox<VsrEffect> outbox) =>

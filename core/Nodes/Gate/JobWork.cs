@@ -12,6 +12,7 @@ internal sealed class JobWork(int slots)
     [NotInFingerprint("follows from the job's workflows")]
     private Beginning? _beginning;
     private SortedMap<AttemptKey, NodeId>? _retryAskers;
+    private List<Caller>? _cancelCallers;
 
     public IReadOnlyList<SlotWork> Slots { get; } =
         Enumerable.Range(0, slots).Select(_ => new SlotWork()).ToArray();
@@ -46,7 +47,7 @@ internal sealed class JobWork(int slots)
     public long Changes { get; set; }
 
     /// <summary>Callers that wait for the cancellation to be committed.</summary>
-    public List<Caller> CancelCallers { get; } = [];
+    public List<Caller> CancelCallers => _cancelCallers ??= [];
 
     /// <summary>The managers that asked for retries whose entries are proposed and not committed.</summary>
     public SortedMap<AttemptKey, NodeId> RetryAskers => _retryAskers ??= [];
@@ -86,8 +87,8 @@ internal sealed class JobWork(int slots)
         fingerprint.Add(IsUnplaceableProposed);
         fingerprint.Add(IsWithdrawProposed);
         fingerprint.Add(Changes);
-        fingerprint.Add((long)CancelCallers.Count);
-        foreach (var caller in CancelCallers) caller.AddTo(ref fingerprint);
+        fingerprint.Add(_cancelCallers?.Count ?? 0L);
+        foreach (var caller in _cancelCallers ?? []) caller.AddTo(ref fingerprint);
         foreach (var (attempt, asker) in _retryAskers ?? [])
         {
             attempt.AddTo(ref fingerprint);

@@ -219,17 +219,41 @@ public sealed partial class ReplicaPeersTests
         Assert.Equal(2, _nodes[leader].FullDisks.Count());
     }
 
+    [Theory]
+    [InlineData(100, 600)]
+    [InlineData(240_000, 12)]
+    public void A_leader_keeps_more_entries_while_a_backup_lacks_them(int bytes, int entries)
+    {
+        Start(Times, groups: 64);
+        Run(Duration.FromSeconds(5));
+        var leader = Assert.Single(Leaders);
+
+        Assert.InRange(KeptAfter(entries), 1, entries / 2);
+        _cut.Add(Others(leader).First());
+        Assert.InRange(KeptAfter(entries), entries, 2 * entries);
+        Assert.InRange(KeptAfter(8 * entries), entries, 7 * entries);
+
+        long KeptAfter(int more)
+        {
+            for (var i = 0; i < more; i++)
+                Step(leader, new ReplicaInput.Proposed(0, new byte[bytes], new WallTime(1)));
+            var log = _nodes[leader].Groups.First().Log;
+            return log.Op - log.Base.Op;
+        }
+    }
+
     private IReadOnlyList<int> Leaders =>
         [.. Enumerable.Range(0, Names.Length).Where(i => _nodes[i].Leads(0))];
 
     private static IEnumerable<int> Others(int node) =>
         Enumerable.Range(0, Names.Length).Where(other => other != node);
 
-    private void Start(ReplicaTimes times)
+    private void Start(ReplicaTimes times, int groups = 1)
     {
         _nodes.Clear();
         _started.Clear();
-        foreach (var name in Names) _nodes.Add(new LedgerReplicas(name, [(0, Names)], times));
+        var all = Enumerable.Range(0, groups).Select(group => (group, (IReadOnlyList<NodeId>)Names));
+        foreach (var name in Names) _nodes.Add(new LedgerReplicas(name, all, times));
         for (var i = 0; i < Names.Length; i++)
         {
             Step(i, new ReplicaInput.Recovered(0, default, [], (ulong)i + 1, null));
