@@ -11,8 +11,8 @@ namespace Hyperscale.Det.Replication;
 /// is added.</param>
 /// <param name="Escalation">How long a view change or catching up may take before this replica asks for the
 /// next view. It doubles with every failed view, up to 8 times.</param>
-/// <param name="CommitDelay">How long a commit waits for a message with entries before it is sent
-/// alone.</param>
+/// <param name="CommitDelay">The longest time that a commit waits for a message with entries before it is
+/// sent alone.</param>
 /// <param name="InFlightMax">Limit for uncommitted entries.</param>
 /// <param name="KeptEntries">How many applied entries are kept for slow replicas.</param>
 public sealed record VsrConfig(

@@ -321,10 +321,14 @@ public sealed partial class VsrReplica
         if (backup.Match == _log.Op && backup.Committed >= Commit)
             backup.Deadline = Instant.Never;
         else if (backup.Match == _log.Op && backup.CommitTold < Commit)
-            backup.Deadline = Instant.Sooner(backup.Deadline, now + config.CommitDelay);
+            backup.Deadline = Instant.Sooner(backup.Deadline, CommitBeatAfter(now));
         else if (backup.Deadline == Instant.Never)
             backup.Deadline = ResendAfter(now, config.Resend * (1 << backup.Silence));
     }
+
+    /// <summary>All groups of a node use the same times, so their commits share a message.</summary>
+    private Instant CommitBeatAfter(Instant now) =>
+        now + config.CommitDelay - new Duration(now.Nanoseconds % config.CommitDelay.Nanoseconds);
 
     /// <summary>Tells the sender of an outdated message about the newer view.</summary>
     private bool TellNewerView(int from, VsrMessage message, Outbox<VsrEffect> outbox)

@@ -16,7 +16,7 @@ internal static class WorkloadOrders
     // The runtime's settings for our processes. None of the user's reach them, as load would be measured with
     // another collector, compiler or thread pool on each machine. A command of the user's gets the user's.
     private static readonly string[] RuntimeSettings =
-        ["DOTNET_gcServer=0", "DOTNET_TieredPGO=0", "DOTNET_EnableDiagnostics=0"];
+        ["DOTNET_gcServer=0", "DOTNET_gcConcurrent=0", "DOTNET_TieredPGO=0", "DOTNET_EnableDiagnostics=0"];
 
     private static readonly string[] RuntimePrefixes = ["DOTNET_", "COMPlus_", "CORECLR_"];
 
