@@ -2,10 +2,9 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs;
 
-/// <summary>Settings of the archive: the files that hold ended jobs. Ledger groups share the limits
-/// evenly.</summary>
+/// <summary>Settings of the archive: the files that hold ended jobs.</summary>
 /// <param name="Retention">How long a job is kept after its end; zero for no limit.</param>
-/// <param name="BytesMax">Most bytes of all archive files.</param>
+/// <param name="BytesMax">Most bytes of the archive files of a gate.</param>
 /// <param name="JobsInMemory">How many of the newest ended jobs stay in memory.</param>
 /// <param name="JobsPerFile">How many small jobs fill a file.</param>
 public sealed record ArchiveConfig(Duration Retention, long BytesMax, int JobsInMemory, int JobsPerFile)
@@ -39,7 +38,4 @@ public sealed record ArchiveConfig(Duration Retention, long BytesMax, int JobsIn
         reader.Done();
         return config;
     }
-
-    /// <summary>The entry that applies these limits to one of so many groups.</summary>
-    public JobCommand.JobsExpired ExpiryOf(int groups) => new(Retention, BytesMax / groups);
 }

@@ -41,6 +41,8 @@ public sealed class ArchiveIndex
         }
     }
 
+    internal IReadOnlyList<ArchiveFile> OldestFirst => _files;
+
     private int FirstListed => _files.FindLastIndex(file => file.Summaries.Length == 0) + 1;
 
     internal FileId? FileOf(long op) => _files.FindLast(file => file.Has(op))?.Id;

@@ -24,6 +24,9 @@ public sealed partial class JobLedger
         }
     }
 
+    /// <summary>Bytes of the archive files of all groups.</summary>
+    public long ArchiveBytes => _groups.Values.Sum(group => group.Archive?.Bytes ?? 0);
+
     /// <summary>Null before the group's first <see cref="JobCommand.JobsExpired"/>. Until then, the group
     /// drops the ended jobs that exceed its limits.</summary>
     public ArchiveIndex? ArchiveOf(int group) => _groups.GetValueOrDefault(group)?.Archive;
@@ -61,6 +64,40 @@ public sealed partial class JobLedger
             if (jobs.MoveNext()) heads.Add((jobs.Current.Submitted, jobs.Current.Id), jobs);
         }
     }
+
+    /// <summary>The groups that must delete files so that all files together fit, and how many bytes each of
+    /// them may keep. The oldest files go first, but a group keeps its newest.</summary>
+    public SortedMap<int, long> CutsFor(long bytesMax)
+    {
+        var (kept, excess) = (new SortedMap<int, long>(), ArchiveBytes - bytesMax);
+        if (excess <= 0) return kept;
+        var heads = new SortedMap<(WallTime Ended, int Group), int>();
+        foreach (var group in _groups.Keys) Offer(group, 0);
+        while (excess > 0 && heads.Count > 0)
+        {
+            var (oldest, at) = heads.First();
+            heads.Remove(oldest);
+            var archive = ArchiveOf(oldest.Group)!;
+            var freed = archive.OldestFirst[at].Id.Bytes;
+            kept.TryAdd(oldest.Group, archive.Bytes);
+            kept[oldest.Group] -= freed;
+            excess -= freed;
+            Offer(oldest.Group, at + 1);
+        }
+
+        return kept;
+
+        void Offer(int group, int at)
+        {
+            if (ArchiveOf(group)?.OldestFirst is { } files && at < files.Count - 1)
+                heads.Add((files[at].Ended, group), at);
+        }
+    }
+
+    /// <summary>The entry that applies the limits to a group. It has the group's own limit, because replicas
+    /// of one group need not share the others.</summary>
+    public JobCommand.JobsExpired ExpiryOf(int group, ArchiveConfig config) => new(
+        config.Retention, CutsFor(config.BytesMax).TryGetValue(group, out var cut) ? cut : config.BytesMax);
 
     /// <summary>Whether the entry would change the group.</summary>
     public bool IsExpiryDue(int group, JobCommand.JobsExpired limits, WallTime stamp) =>

@@ -147,8 +147,11 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
                 && job.Terms.NotesOn(job.Spec).Count == 0))
             yield return $"keeps ended jobs of group {group} in memory";
         var earliest = World.Hosts.Min(one => one.Clock.WallAt(World.Now));
-        if (ledger.IsExpiryDue(group, Config!.ExpiryOf(World.Topology.LedgerGroups), earliest))
-            yield return $"keeps expired jobs of group {group}";
+        var limits = ledger.ExpiryOf(group, Config!);
+        // Only the leader's files decide about size.
+        if (!((GateNode)host.Node!).LedGroups.Contains(group))
+            limits = limits with { BytesMax = long.MaxValue };
+        if (ledger.IsExpiryDue(group, limits, earliest)) yield return $"keeps expired jobs of group {group}";
         foreach (var file in archive.Files.Where(file => !host.Files.IsWhole(file) && HasCopy(World, file)))
             yield return $"has no good copy of {file.Name}";
         foreach (var file in host.Files.Kept.Except(archive.Files))

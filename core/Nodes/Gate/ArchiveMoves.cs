@@ -47,6 +47,13 @@ internal sealed class ArchiveMoves(
         if (!_lookAt.TryGet(group, out var at) || at > now + Soon) _lookAt.Set(group, now + Soon);
     }
 
+    /// <summary>The files of a group have changed, so other groups may have to make room.</summary>
+    public void FollowSize(Instant now)
+    {
+        if (config is null || replicas.Led.Count == 0) return;
+        foreach (var group in jobs.CutsFor(config.BytesMax).Keys.Where(replicas.Leads)) Follow(group, now);
+    }
+
     public void OnKept(FileId file, NodeId gate, Turn turn)
     {
         if (!_drafts.TryGetValue(file.Group, out var draft) || draft.Jobs.Entry.File != file) return;
@@ -99,7 +106,7 @@ internal sealed class ArchiveMoves(
     {
         _lookAt.Set(group, turn.Now + RetryAfter);
         if (_proposed.Contains(group)) return;
-        var expiry = limits.ExpiryOf(topology.LedgerGroups);
+        var expiry = jobs.ExpiryOf(group, limits);
         if (jobs.IsExpiryDue(group, expiry, replicas.Clock.At(turn.Now)))
         {
             if (IsUnderstood(group)) Propose(group, expiry, turn);

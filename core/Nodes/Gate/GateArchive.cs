@@ -46,6 +46,7 @@ internal sealed class GateArchive
     public void OnRestored(int group)
     {
         if (_jobs.ArchiveOf(group) is not null) _upkeep.Follow(group, Instant.Zero);
+        Moves.FollowSize(Instant.Zero);
     }
 
     /// <summary>Applies a committed entry about the archive.</summary>
@@ -55,6 +56,7 @@ internal sealed class GateArchive
         _upkeep.Follow(entry.Group, turn.Now);
         Moves.Forget(entry.Group);
         if (_replicas.Leads(entry.Group)) Moves.Follow(entry.Group, turn.Now);
+        Moves.FollowSize(turn.Now);
     }
 
     /// <summary>Reads a job from its file, or tells the caller why that fails.</summary>

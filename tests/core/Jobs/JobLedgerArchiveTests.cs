@@ -98,6 +98,33 @@ public sealed class JobLedgerArchiveTests
         Assert.Equal([jobs[2], jobs[1]], Ledger.Newest([0], 9).Select(job => job.Id));
     }
 
+    [Theory]
+    [InlineData(0, new int[0])]
+    [InlineData(1, new[] { 1 })]
+    [InlineData(2, new[] { 1, 2 })]
+    [InlineData(3, new[] { 1, 2, 3 })]
+    public void Groups_share_the_size_limit_and_the_oldest_files_go_first(int tooMany, int[] gone)
+    {
+        var (ledger, op, jobs) = (new JobLedger(1), 0L, new List<JobId>());
+        void Apply(int group, JobCommand command) => ledger.Apply(group, ++op, new WallTime(op), command);
+        // The first file stays, because it is the newest of its group.
+        int[] groups = [2, 1, 0, 1, 0, 0, 0, 0, 0, 1];
+        foreach (var group in groups)
+        {
+            Apply(group, NoLimits);
+            Apply(group, new JobCommand.JobCreated(Specs.Job()));
+            jobs.Add(new JobId(group, op));
+            Apply(group, new JobCommand.CancelRequested(jobs[^1]));
+            Apply(group, ledger.Seal(group, Each, 3)!.Entry);
+        }
+
+        var excess = tooMany * jobs.Min(job => ledger.FileOf(job)!.Value.Bytes);
+        var config = Each with { BytesMax = ledger.ArchiveBytes - excess };
+        foreach (var group in groups) Apply(group, ledger.ExpiryOf(group, config));
+
+        Assert.Equal(gone.Select(at => jobs[at]), jobs.Where(job => ledger.FileOf(job) is null));
+    }
+
     [Fact]
     public void Retention_ends_jobs_in_files_and_in_memory_but_no_open_job()
     {
