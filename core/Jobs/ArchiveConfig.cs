@@ -27,15 +27,27 @@ public sealed record ArchiveConfig(Duration Retention, long BytesMax, int JobsIn
     /// faults are added to <paramref name="faults"/>.</summary>
     public static ArchiveConfig Read(IEnumerable<GivenSetting> settings, ICollection<string> faults)
     {
-        var reader = new SettingsReader(Prefix, settings, faults);
-        var years = Duration.FromMinutes(3650 * 24 * 60);
+        List<GivenSetting> given = [.. settings];
+        var reader = new SettingsReader(Prefix, given, faults);
         var config = Default with
         {
-            Retention = reader.Time("ENDED_JOBS_RETENTION", Default.Retention, Duration.Zero, years),
+            Retention = ReadRetention(reader, given, faults),
             BytesMax = Megabyte
                 * reader.Whole("ENDED_JOBS_MAX_MB", (int)(Default.BytesMax / Megabyte), 256, 64 * 1024),
         };
         reader.Done();
         return config;
+    }
+
+    // Elsewhere a plain number means seconds. Here, a user who means days would lose all results.
+    private static Duration ReadRetention(
+        SettingsReader reader, List<GivenSetting> given, ICollection<string> faults)
+    {
+        const string name = "ENDED_JOBS_RETENTION";
+        var time = reader.Time(name, Default.Retention, Duration.Zero, Duration.FromMinutes(3650 * 24 * 60));
+        var text = given.FindLast(setting => setting.Name == name).Value;
+        if (time == Default.Retention || char.IsAsciiLetter(text[^1])) return time;
+        faults.Add($"{name}: is '{text}'; use a number with a unit, such as 30d or 12h");
+        return Default.Retention;
     }
 }

@@ -106,6 +106,20 @@ public sealed partial class JobLedger
             || state.Archive.CountExpired(limits, stamp) > 0
             || (state.Ended.TryPeek(out var id) && limits.Covers(state.Jobs[id].Ended!.Value, stamp)));
 
+    /// <summary>How many jobs the entry would delete, by cause.</summary>
+    public (int ByAge, int BySize) CountExpiring(int group, JobCommand.JobsExpired limits, WallTime stamp)
+    {
+        if (!_groups.TryGetValue(group, out var state) || !IsExpiryDue(group, limits, stamp)) return (0, 0);
+        var (byAge, bySize) = (state.Ended.Count(id => limits.Covers(state.Jobs[id].Ended!.Value, stamp)), 0);
+        foreach (var file in state.Archive?.OldestFirst.Take(state.Archive.CountExpired(limits, stamp)) ?? [])
+        {
+            if (limits.Covers(file.Ended, stamp)) byAge += file.Ops.Length;
+            else bySize += file.Ops.Length;
+        }
+
+        return (byAge, bySize);
+    }
+
     /// <summary>Makes a file of the group's oldest ended jobs; null if they do not fill one.</summary>
     /// <param name="groups">How many groups share the limits.</param>
     public SealedJobs? Seal(int group, ArchiveConfig config, int groups)

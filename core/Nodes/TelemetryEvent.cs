@@ -119,6 +119,12 @@ public abstract record TelemetryEvent
     /// <summary>This gate has all its files of ended jobs again.</summary>
     public sealed record ArchiveRepaired : TelemetryEvent;
 
+    /// <summary>Ended jobs were deleted because their retention is over.</summary>
+    public sealed record JobsExpiredByAge(int Group, int Jobs, Duration Retention) : TelemetryEvent;
+
+    /// <summary>Ended jobs were deleted because the gate's files exceed their limit.</summary>
+    public sealed record JobsExpiredBySize(int Group, int Jobs) : TelemetryEvent;
+
     /// <summary>The ledgers are too large for a snapshot, so the log grows.</summary>
     public sealed record SnapshotTooLarge(long StateBytes, long BytesMax) : TelemetryEvent;
 

@@ -212,6 +212,16 @@ internal static partial class NodeLog
     [LoggerMessage(172, LogLevel.Information, "{Node}: has all files of ended jobs again")]
     public static partial void ArchiveRepaired(ILogger logger, NodeId node);
 
+    [LoggerMessage(173, LogLevel.Information,
+        "{Node}: deleted {Jobs} ended jobs of ledger group {Group}: they are older than "
+        + "ENDED_JOBS_RETENTION, {Retention}")]
+    public static partial void JobsExpiredByAge(
+        ILogger logger, NodeId node, int jobs, int group, Duration retention);
+
+    [LoggerMessage(174, LogLevel.Information,
+        "{Node}: deleted {Jobs} ended jobs of ledger group {Group}: the files exceed ENDED_JOBS_MAX_MB")]
+    public static partial void JobsExpiredBySize(ILogger logger, NodeId node, int jobs, int group);
+
     [LoggerMessage(126, LogLevel.Error,
         "{Node}: cannot take a snapshot, so the log keeps growing: the ledgers have {StateBytes} bytes, and "
         + "a snapshot at most {BytesMax}")]

@@ -25,6 +25,7 @@ public sealed class NodeTelemetry : ITelemetrySink
     private readonly ReliabilityTelemetry _reliability;
     private readonly RoutingTelemetry _routing;
     private readonly ResourceTelemetry _resources;
+    private readonly ArchiveTelemetry _archive;
     private readonly Counter<long> _ignored;
     private readonly UpDownCounter<long> _groupsLed;
     private readonly Counter<long> _submissionsRepeated;
@@ -57,6 +58,7 @@ public sealed class NodeTelemetry : ITelemetrySink
         _reliability = new ReliabilityTelemetry(meter, logger);
         _routing = new RoutingTelemetry(meter, logger);
         _resources = new ResourceTelemetry(meter, logger);
+        _archive = new ArchiveTelemetry(meter, logger);
         _ignored = meter.CreateCounter<long>(
             "hyperscale.inputs.ignored", null, "Messages and requests that were ignored, by reason");
         _groupsLed = meter.CreateUpDownCounter<long>(
@@ -137,14 +139,10 @@ public sealed class NodeTelemetry : ITelemetrySink
                 NodeLog.SnapshotTooLarge(_logger, node, tooLarge.StateBytes, tooLarge.BytesMax);
                 _snapshotsTooLarge.Add(1, Of(node));
                 break;
-            case TelemetryEvent.ArchiveFileFailed failed:
-                NodeLog.ArchiveFileFailed(_logger, node, failed.File, failed.Fault);
-                break;
-            case TelemetryEvent.ArchiveIncomplete lack:
-                NodeLog.ArchiveIncomplete(_logger, node, lack.Files, lack.Group, lack.First);
-                break;
-            case TelemetryEvent.ArchiveRepaired:
-                NodeLog.ArchiveRepaired(_logger, node);
+            case TelemetryEvent.ArchiveFileFailed or TelemetryEvent.ArchiveIncomplete
+                or TelemetryEvent.JobsExpiredByAge or TelemetryEvent.JobsExpiredBySize
+                or TelemetryEvent.ArchiveRepaired:
+                _archive.On(node, telemetry);
                 break;
             case TelemetryEvent.Recovered recovered:
                 NodeLog.Recovered(_logger, node, recovered.SnapshotLsn, recovered.Records);

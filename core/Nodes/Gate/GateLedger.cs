@@ -52,6 +52,7 @@ internal sealed class GateLedger(
     {
         if (JobCommandCodec.Decode(entry.Command.Span, out var fault, jobs.Specs) is not { } command)
             return $"entry {entry.Op} of ledger group {entry.Group} cannot be read: {fault}";
+        if (command is JobCommand.JobsExpired limits) TellExpiry(entry, limits, turn);
         if (command is JobCommand.JobRefused or JobCommand.KeysExpired) keyed.Apply(entry, command, turn);
         else if (command is JobCommand.JobsExpired or JobCommand.JobsArchived)
             archive.Apply(entry, command, turn);
@@ -193,6 +194,15 @@ internal sealed class GateLedger(
             default:
                 throw new UnreachableException($"unhandled {command}");
         }
+    }
+
+    /// <summary>Reports the jobs that the entry is about to delete.</summary>
+    private void TellExpiry(LogEntry entry, JobCommand.JobsExpired limits, Turn turn)
+    {
+        if (!(replicas.Leads(entry.Group) || IsFirstToApply(entry))) return;
+        var (byAge, bySize) = jobs.CountExpiring(entry.Group, limits, entry.Stamp);
+        if (byAge > 0) turn.Tell(new TelemetryEvent.JobsExpiredByAge(entry.Group, byAge, limits.Retention));
+        if (bySize > 0) turn.Tell(new TelemetryEvent.JobsExpiredBySize(entry.Group, bySize));
     }
 
     /// <summary>Reports the end of a job, and results that came after it.</summary>

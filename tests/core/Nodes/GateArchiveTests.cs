@@ -8,14 +8,10 @@ namespace Hyperscale.Det.Tests.Core.Nodes;
 
 public sealed class GateArchiveTests
 {
-    private readonly GateBench _bench = new(
-        GateBench.OneGate with { LedgerGroups = 1 },
-        GateBench.WithoutRetries with
-        {
-            Archive = ArchiveConfig.Default with { JobsInMemory = 0, JobsPerFile = 1 },
-            EndedJobsMax = 1,
-            LiveJobsMax = 2,
-        });
+    private static readonly ArchiveConfig Each =
+        ArchiveConfig.Default with { JobsInMemory = 0, JobsPerFile = 1 };
+
+    private GateBench _bench = BenchWith(Each);
 
     private IEnumerable<FileEffect> Orders =>
         _bench.History.OfType<NodeEffect.UseFile>().Select(use => use.Order);
@@ -79,6 +75,41 @@ public sealed class GateArchiveTests
 
         Assert.IsType<ClientResponse.Accepted>(RepliesIn(_bench.Ask(submit)).Single());
     }
+
+    [Fact]
+    public void Old_jobs_in_files_and_in_memory_are_reported_once_when_they_expire()
+    {
+        var retention = Duration.FromSeconds(1);
+        _bench = BenchWith(Each with { Retention = retention });
+        End();
+        Disk(new FileInput.Stored(Written.File));
+        End();
+
+        _bench.Pass(Duration.FromSeconds(15));
+        _bench.Restart();
+
+        Assert.Equal([new(0, 2, retention)], _bench.Told.OfType<TelemetryEvent.JobsExpiredByAge>());
+        Assert.Empty(_bench.Told.OfType<TelemetryEvent.JobsExpiredBySize>());
+    }
+
+    [Fact]
+    public void Jobs_that_make_room_are_reported()
+    {
+        _bench = BenchWith(Each with { BytesMax = 1 });
+        for (var i = 0; i < 2; i++)
+        {
+            End();
+            Disk(new FileInput.Stored(Written.File));
+        }
+
+        _bench.Pass(Duration.FromSeconds(1));
+
+        Assert.Equal([new(0, 1)], _bench.Told.OfType<TelemetryEvent.JobsExpiredBySize>());
+    }
+
+    private static GateBench BenchWith(ArchiveConfig archive) => new(
+        GateBench.OneGate,
+        GateBench.WithoutRetries with { Archive = archive, EndedJobsMax = 1, LiveJobsMax = 2 });
 
     private static List<ClientResponse> RepliesIn(IEnumerable<NodeEffect> effects) =>
         [.. effects.OfType<NodeEffect.Reply>().Select(reply => reply.Response)];
