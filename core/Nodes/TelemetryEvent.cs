@@ -125,6 +125,10 @@ public abstract record TelemetryEvent
     /// <summary>Ended jobs were deleted because the gate's files exceed their limit.</summary>
     public sealed record JobsExpiredBySize(int Group, int Jobs) : TelemetryEvent;
 
+    /// <summary>This gate compared its files of ended jobs with its ledger.</summary>
+    /// <param name="Bytes">Of all files that it should have.</param>
+    public sealed record ArchiveMeasured(long Bytes, int FilesMissing) : TelemetryEvent;
+
     /// <summary>The ledgers are too large for a snapshot, so the log grows.</summary>
     public sealed record SnapshotTooLarge(long StateBytes, long BytesMax) : TelemetryEvent;
 

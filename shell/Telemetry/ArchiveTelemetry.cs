@@ -11,6 +11,12 @@ internal sealed class ArchiveTelemetry(Meter meter, ILogger logger)
     private readonly Counter<long> _expired = meter.CreateCounter<long>(
         "hyperscale.jobs.expired", null, "Ended jobs deleted, by cause: age or size");
 
+    private readonly Gauge<long> _bytes = meter.CreateGauge<long>(
+        "hyperscale.archive", "By", "Size of the gate's files of ended jobs, missing ones included");
+
+    private readonly Gauge<int> _missing = meter.CreateGauge<int>(
+        "hyperscale.archive.files_missing", null, "Files of ended jobs that the gate lacks or found damaged");
+
     public void On(NodeId node, TelemetryEvent telemetry)
     {
         var gate = new KeyValuePair<string, object?>("node", node.Name);
@@ -32,6 +38,10 @@ internal sealed class ArchiveTelemetry(Meter meter, ILogger logger)
             case TelemetryEvent.JobsExpiredBySize excess:
                 NodeLog.JobsExpiredBySize(logger, node, excess.Jobs, excess.Group);
                 _expired.Add(excess.Jobs, gate, new("cause", "size"));
+                break;
+            case TelemetryEvent.ArchiveMeasured measured:
+                _bytes.Record(measured.Bytes, gate);
+                _missing.Record(measured.FilesMissing, gate);
                 break;
             default:
                 throw new UnreachableException($"unhandled {telemetry}");

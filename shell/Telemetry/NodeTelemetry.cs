@@ -141,7 +141,7 @@ public sealed class NodeTelemetry : ITelemetrySink
                 break;
             case TelemetryEvent.ArchiveFileFailed or TelemetryEvent.ArchiveIncomplete
                 or TelemetryEvent.JobsExpiredByAge or TelemetryEvent.JobsExpiredBySize
-                or TelemetryEvent.ArchiveRepaired:
+                or TelemetryEvent.ArchiveRepaired or TelemetryEvent.ArchiveMeasured:
                 _archive.On(node, telemetry);
                 break;
             case TelemetryEvent.Recovered recovered:

@@ -22,6 +22,9 @@ internal sealed class ArchiveUpkeep(Topology topology, JobLedger jobs, ArchiveFi
     // A retry goes to the end, so files that nobody has cannot hold up the others.
     private readonly Queue<FileId> _inTurn = new();
     private readonly SortedKeys<int> _incomplete = [];
+
+    // By group: how many files had no good copy here at the last comparison.
+    private readonly SortedMap<int, int> _missing = [];
     private Instant _checkAt = Instant.Never;
     private long _checks;
 
@@ -56,6 +59,12 @@ internal sealed class ArchiveUpkeep(Topology topology, JobLedger jobs, ArchiveFi
         _compareAt.AddTo(ref fingerprint, group => (ulong)group);
         foreach (var file in _inTurn) file.AddTo(ref fingerprint);
         foreach (var group in _incomplete) fingerprint.Add((long)group);
+        foreach (var (group, count) in _missing)
+        {
+            fingerprint.Add((long)group);
+            fingerprint.Add((long)count);
+        }
+
         fingerprint.Add(_checkAt);
         fingerprint.Add(_checks);
     }
@@ -69,6 +78,8 @@ internal sealed class ArchiveUpkeep(Topology topology, JobLedger jobs, ArchiveFi
         if (listed.Count > 0) _checkAt = Instant.Sooner(_checkAt, turn.Now + CheckEvery);
 
         var lacking = listed.Where(file => !files.IsGood(file)).ToList();
+        _missing[group] = lacking.Count;
+        turn.Tell(new TelemetryEvent.ArchiveMeasured(jobs.ArchiveBytes, _missing.Values.Sum()));
         if (lacking.Count == 0)
         {
             if (_incomplete.Remove(group) && _incomplete.Count == 0)

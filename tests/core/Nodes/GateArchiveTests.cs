@@ -107,6 +107,24 @@ public sealed class GateArchiveTests
         Assert.Equal([new(0, 1)], _bench.Told.OfType<TelemetryEvent.JobsExpiredBySize>());
     }
 
+    [Fact]
+    public void A_file_counts_as_missing_until_it_is_on_disk_again()
+    {
+        End();
+        Disk(new FileInput.Stored(Written.File));
+        var measured = _bench.Told.OfType<TelemetryEvent.ArchiveMeasured>();
+
+        // The bench starts without files.
+        _bench.Restart();
+        _bench.Pass(Duration.FromSeconds(2));
+        Assert.Equal(new(Written.File.Bytes, FilesMissing: 1), measured.Last());
+
+        Read(Written.Piece);
+        Disk(new FileInput.Stored(Written.File));
+        _bench.Pass(Duration.FromSeconds(10));
+        Assert.Equal(new(Written.File.Bytes, FilesMissing: 0), measured.Last());
+    }
+
     private static GateBench BenchWith(ArchiveConfig archive) => new(
         GateBench.OneGate,
         GateBench.WithoutRetries with { Archive = archive, EndedJobsMax = 1, LiveJobsMax = 2 });
