@@ -11,7 +11,7 @@ public sealed record SealedJobs(JobCommand.JobsArchived Entry, ReadOnlyMemory<by
 public sealed partial class JobLedger
 {
     /// <summary>30 MiB. A larger job may not fit into a file.</summary>
-    private const long ArchivedBytesMax = FileLimits.BytesMax - (2 * 1024 * 1024);
+    public const long ArchivedBytesMax = FileLimits.BytesMax - (2 * 1024 * 1024);
 
     /// <summary>Bytes of the ended jobs in memory.</summary>
     public long EndedBytes
@@ -26,6 +26,9 @@ public sealed partial class JobLedger
 
     /// <summary>Bytes of the archive files of all groups.</summary>
     public long ArchiveBytes => _groups.Values.Sum(group => group.Archive?.Bytes ?? 0);
+
+    /// <summary>Whether the job has ended and fits into no file.</summary>
+    public static bool IsTooLarge(LedgerJob? job) => job is { IsEnded: true, Bytes: > ArchivedBytesMax };
 
     /// <summary>Null before the group's first <see cref="JobCommand.JobsExpired"/>. Until then, the group
     /// drops the ended jobs that exceed its limits.</summary>

@@ -129,6 +129,10 @@ public abstract record TelemetryEvent
     /// <param name="Bytes">Of all files that it should have.</param>
     public sealed record ArchiveMeasured(long Bytes, int FilesMissing) : TelemetryEvent;
 
+    /// <summary>An ended job fits into no file, so it is deleted when the next job of its group
+    /// ends.</summary>
+    public sealed record ResultTooLarge(JobId Job, long Bytes, long BytesMax) : TelemetryEvent;
+
     /// <summary>The ledgers are too large for a snapshot, so the log grows.</summary>
     public sealed record SnapshotTooLarge(long StateBytes, long BytesMax) : TelemetryEvent;
 

@@ -43,6 +43,9 @@ internal sealed class ArchiveTelemetry(Meter meter, ILogger logger)
                 _bytes.Record(measured.Bytes, gate);
                 _missing.Record(measured.FilesMissing, gate);
                 break;
+            case TelemetryEvent.ResultTooLarge large:
+                NodeLog.ResultTooLarge(logger, node, large.Job, large.Bytes, large.BytesMax);
+                break;
             default:
                 throw new UnreachableException($"unhandled {telemetry}");
         }

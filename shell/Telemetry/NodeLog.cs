@@ -222,6 +222,12 @@ internal static partial class NodeLog
         "{Node}: deleted {Jobs} ended jobs of ledger group {Group}: the files exceed ENDED_JOBS_MAX_MB")]
     public static partial void JobsExpiredBySize(ILogger logger, NodeId node, int jobs, int group);
 
+    [LoggerMessage(175, LogLevel.Warning,
+        "{Node}: job {Job} is too large to keep: it has {Bytes} bytes, and the limit is {BytesMax}. Save its "
+        + "result now; it is deleted when the next job of its ledger group ends")]
+    public static partial void ResultTooLarge(
+        ILogger logger, NodeId node, JobId job, long bytes, long bytesMax);
+
     [LoggerMessage(126, LogLevel.Error,
         "{Node}: cannot take a snapshot, so the log keeps growing: the ledgers have {StateBytes} bytes, and "
         + "a snapshot at most {BytesMax}")]

@@ -141,7 +141,8 @@ public sealed class NodeTelemetry : ITelemetrySink
                 break;
             case TelemetryEvent.ArchiveFileFailed or TelemetryEvent.ArchiveIncomplete
                 or TelemetryEvent.JobsExpiredByAge or TelemetryEvent.JobsExpiredBySize
-                or TelemetryEvent.ArchiveRepaired or TelemetryEvent.ArchiveMeasured:
+                or TelemetryEvent.ArchiveRepaired or TelemetryEvent.ArchiveMeasured
+                or TelemetryEvent.ResultTooLarge:
                 _archive.On(node, telemetry);
                 break;
             case TelemetryEvent.Recovered recovered:

@@ -219,6 +219,9 @@ internal sealed class GateLedger(
                     after.BestEffort.Completed, after.Slots.Count));
         }
 
+        if (JobLedger.IsTooLarge(after) && !JobLedger.IsTooLarge(before))
+            turn.Tell(new TelemetryEvent.ResultTooLarge(after!.Id, after.Bytes, JobLedger.ArchivedBytesMax));
+
         // A datacenter that confirms a cancellation is not late.
         if (command is JobCommand.SlotReported { Outcome.State: not SlotState.Cancelled } late
             && verdict == JobVerdict.Late && before is { } ended)

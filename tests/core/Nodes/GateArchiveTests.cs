@@ -125,6 +125,36 @@ public sealed class GateArchiveTests
         Assert.Equal(new(Written.File.Bytes, FilesMissing: 0), measured.Last());
     }
 
+    [Fact]
+    public void A_result_that_fits_into_no_file_is_reported_before_it_is_dropped()
+    {
+        var others = Enumerable.Range(0, 16).Select(number => $"dc-{number}").ToList();
+        var topology = GateBench.OneGate;
+        foreach (var name in others)
+            topology = topology with { Datacenters = [.. topology.Datacenters, new(name, [Manager(name)])] };
+        _bench = new GateBench(topology, _bench.Config);
+        var (spec, outcome) = (Specs.Job(others.Count, only: others), Specs.Outcome());
+        var (work, result) = (spec.Workflows[0], outcome.Workflows[0]);
+        result = result with { Outcome = result.Outcome with { Output = new byte[64 * 1024] } };
+        var numbers = Enumerable.Range(0, 31).ToList();
+        spec = spec with { Workflows = numbers.ConvertAll(at => work with { Name = $"work-{at}" }) };
+        outcome = outcome with { Workflows = numbers.ConvertAll(at => result with { Workflow = at }) };
+        var job = _bench.Submit(spec);
+        foreach (var slot in _bench.Job(job).Slots)
+            _bench.Receive(Manager(slot.Datacenter), new Message.SlotReserved(slot.KeyIn(job), default));
+        foreach (var slot in _bench.Job(job).Slots)
+            _bench.Receive(Manager(slot.Datacenter), new Message.SlotFinished(slot.KeyIn(job), outcome));
+        _bench.Pass(Duration.FromMilliseconds(100));
+        var bytes = _bench.Job(job).Bytes;
+
+        var next = End();
+
+        Assert.Equal([new(job, bytes, 30 << 20)], _bench.Told.OfType<TelemetryEvent.ResultTooLarge>());
+        Assert.Equal([next], _bench.Gate.Ledger.Newest([0], 9).Select(one => one.Id));
+
+        static NodeId Manager(string datacenter) => NodeId.Of($"{datacenter}/manager-1");
+    }
+
     private static GateBench BenchWith(ArchiveConfig archive) => new(
         GateBench.OneGate,
         GateBench.WithoutRetries with { Archive = archive, EndedJobsMax = 1, LiveJobsMax = 2 });
