@@ -1,5 +1,6 @@
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Files;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Replication;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Disk;
@@ -14,9 +15,11 @@ public static class NodeBackup
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Copies the data of a node, which may run, into a new directory.</summary>
+    /// <returns>A line for each file of ended jobs that is missing or damaged.</returns>
     /// <exception cref="DataDirectoryException">There is nothing to copy, or no place for it.</exception>
-    public static void Copy(string from, string into)
+    public static IReadOnlyList<string> Copy(NodeSettings gate, string into)
     {
+        var from = gate.DataDirectory;
         if (!Directory.Exists(from)) throw new DataDirectoryException($"{from} does not exist");
         if (Directory.Exists(into) && Directory.EnumerateFileSystemEntries(into).Any())
             throw new DataDirectoryException($"{into} is not empty; name a new directory for each copy");
@@ -24,44 +27,29 @@ public static class NodeBackup
         // Job files can have passwords.
         if (!Directory.Exists(into)) NativeDisk.MakePrivateDirectory(into);
         using var directory = DataDirectory.Open(into);
-        for (var tries = 1; ; tries++)
-        {
-            var plan = DataDirectory.ReadUnlocked(from) is { } files ? DiskCopy.Write(files) : null;
-            if (plan is { Fault: null })
-            {
-                directory.ExecuteAll(plan.Commands);
-                // Those of the jobs in the copy are all there: files are kept for a while after their job.
-                CopyJobFiles(from, into, _ => true);
-                return;
-            }
+        // A running gate deletes old files and adds new ones. So copy files both before and after the log.
+        CopyJobFiles(from, into, _ => true);
+        directory.ExecuteAll(ReadLog(from).Commands);
+        var early = JobFileDirectory.In(into).Kept().ToHashSet();
+        CopyJobFiles(from, into, file => !early.Contains(file));
 
-            if (tries == TriesMax)
-                throw new DataDirectoryException(
-                    $"{from} cannot be copied: {plan?.Fault?.Message ?? "its files change too fast"}");
-            Thread.Sleep(Pause);
-        }
+        var ledgers = new LedgerCopies();
+        AddCopy(into, ledgers);
+        return [.. FaultsIn(into, ArchiveOf(ledgers, gate.Topology, into))];
     }
 
     /// <summary>Makes the data directories of new gates from copies of an earlier cluster's gates.</summary>
+    /// <returns>A line for each file of ended jobs that is missing or damaged.</returns>
     /// <exception cref="DataDirectoryException">The copies are not enough, or a directory is in
     /// use.</exception>
-    public static void Restore(IReadOnlyList<NodeSettings> gates, IReadOnlyList<string> copies)
+    public static IReadOnlyList<string> Restore(IReadOnlyList<NodeSettings> gates, IReadOnlyList<string> copies)
     {
         var ledgers = new LedgerCopies();
         var owners = new List<WalIdentity>();
-        foreach (var copy in copies)
-        {
-            var files = Directory.Exists(copy) ? DataDirectory.ReadUnlocked(copy) : null;
-            var opened = DiskCopy.Open(files ?? [], out var fault);
-            if (opened is not var (owner, log) || fault is not null)
-                throw new DataDirectoryException(
-                    $"{copy} is not a copy of a data directory: {fault?.Message}");
-            if (!ledgers.TryAdd(log.Snapshot, log.Records.Select(record => record.Payload)))
-                throw new DataDirectoryException($"this release cannot read {copy}");
-            owners.Add(owner);
-        }
-
+        foreach (var copy in copies) owners.Add(AddCopy(copy, ledgers));
         Check(gates[0], owners, ledgers);
+        var archive = ArchiveOf(ledgers, gates[0].Topology, string.Join(", ", copies));
+        var faults = new List<string>();
         foreach (var gate in gates)
         {
             NodeDisk.Init(gate);
@@ -77,6 +65,48 @@ public static class NodeBackup
 
             foreach (var copy in copies)
                 CopyJobFiles(copy, gate.DataDirectory, one => !one.IsArchive || groups.Contains(one.Group));
+            faults.AddRange(FaultsIn(gate.DataDirectory, archive.Where(one => groups.Contains(one.Group))));
+        }
+
+        return [.. faults.Distinct()];
+    }
+
+    private static DiskPlan ReadLog(string from)
+    {
+        for (var tries = 1; ; tries++)
+        {
+            var plan = DataDirectory.ReadUnlocked(from) is { } files ? DiskCopy.Write(files) : null;
+            if (plan is { Fault: null }) return plan;
+            if (tries == TriesMax)
+                throw new DataDirectoryException(
+                    $"{from} cannot be copied: {plan?.Fault?.Message ?? "its files change too fast"}");
+            Thread.Sleep(Pause);
+        }
+    }
+
+    private static WalIdentity AddCopy(string copy, LedgerCopies ledgers)
+    {
+        var files = Directory.Exists(copy) ? DataDirectory.ReadUnlocked(copy) : null;
+        var opened = DiskCopy.Open(files ?? [], out var fault);
+        if (opened is not var (owner, log) || fault is not null)
+            throw new DataDirectoryException($"{copy} is not a copy of a data directory: {fault?.Message}");
+        return ledgers.TryAdd(log.Snapshot, log.Records.Select(record => record.Payload))
+            ? owner
+            : throw new DataDirectoryException($"this release cannot read {copy}");
+    }
+
+    private static IReadOnlyList<FileId> ArchiveOf(LedgerCopies ledgers, Topology topology, string copies) =>
+        CopiedArchive.FilesOf(ledgers, topology)
+        ?? throw new DataDirectoryException($"this release cannot read the jobs in {copies}");
+
+    private static IEnumerable<string> FaultsIn(string directory, IEnumerable<FileId> needed)
+    {
+        var files = JobFileDirectory.In(directory);
+        foreach (var file in needed)
+        {
+            var place = files.PathOf(file);
+            if (!File.Exists(place)) yield return $"files/{file.Name} is missing";
+            else if (!file.Matches(File.ReadAllBytes(place))) yield return $"files/{file.Name} is damaged";
         }
     }
 

@@ -32,7 +32,13 @@ internal static class BackupCommands
         {
             var gate = Gate(parsed.GetRequiredValue(config));
             var copy = parsed.GetRequiredValue(into);
-            NodeBackup.Copy(gate.DataDirectory, copy);
+            var faults = NodeBackup.Copy(gate, copy);
+            foreach (var fault in faults) context.Error.WriteLine(fault);
+            if (faults.Count > 0)
+                throw new CliException(
+                    ExitCode.Usage,
+                    $"{copy} is complete except for these files of ended jobs. Keep it, and back up the "
+                    + $"other gates: a restore takes each file from any copy. Check the disk of {gate.Id}");
             context.Out.WriteLine($"{gate.Id}: copied {gate.DataDirectory} to {copy}");
             return (int)ExitCode.Ok;
         });
@@ -69,8 +75,13 @@ internal static class BackupCommands
         command.SetAction(parsed =>
         {
             List<NodeSettings> gates = [.. parsed.GetRequiredValue(config).Select(Gate)];
-            NodeBackup.Restore(gates, parsed.GetRequiredValue(from));
+            var faults = NodeBackup.Restore(gates, parsed.GetRequiredValue(from));
             foreach (var gate in gates) context.Out.WriteLine($"{gate.Id}: restored {gate.DataDirectory}");
+            foreach (var fault in faults) context.Error.WriteLine(fault);
+            if (faults.Count > 0)
+                context.Error.WriteLine(
+                    "warning: no copy has these files intact. The gates work, but cannot read the ended jobs "
+                    + "in them. If another backup has the files, copy them into 'files' of every gate");
             return (int)ExitCode.Ok;
         });
         return command;

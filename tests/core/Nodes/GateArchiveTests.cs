@@ -3,6 +3,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Replication;
 
 namespace Hyperscale.Det.Tests.Core.Nodes;
 
@@ -153,6 +154,25 @@ public sealed class GateArchiveTests
         Assert.Equal([next], _bench.Gate.Ledger.Newest([0], 9).Select(one => one.Id));
 
         static NodeId Manager(string datacenter) => NodeId.Of($"{datacenter}/manager-1");
+    }
+
+    [Fact]
+    public void A_copy_needs_the_files_of_its_snapshot_and_of_its_log()
+    {
+        _bench = new GateBench(config: _bench.Config with { SnapshotEveryRecords = 8 });
+        for (var files = 1; files <= 5; files++)
+        {
+            End();
+            Disk(new FileInput.Stored(Written.File));
+            var copies = new LedgerCopies();
+
+            Assert.True(copies.TryAdd(_bench.Log.Snapshot, _bench.Log.Records.Select(one => one.Payload)));
+            Assert.Equal(
+                Orders.OfType<FileEffect.WritePiece>().Select(write => write.File),
+                CopiedArchive.FilesOf(copies, _bench.Topology));
+        }
+
+        Assert.NotEqual(0, _bench.Snapshots);
     }
 
     private static GateBench BenchWith(ArchiveConfig archive) => new(

@@ -73,6 +73,8 @@ internal sealed class GateBench
 
     public NodeVerdict Verdict { get; private set; }
 
+    public RecoveredLog Log => _snapshot with { Records = [.. _records] };
+
     public int Snapshots => _snapshots;
 
     /// <summary>Every effect since the last <see cref="Forget"/>, but talk of who is alive and

@@ -47,42 +47,68 @@ public sealed class ArchiveTests : IDisposable
     public async Task A_restored_cluster_takes_the_good_copy_and_answers_as_before()
     {
         var options = Options with { DataDirectory = Path.Combine(_folder, "data") };
-        List<NodeSettings> gates;
-        JobStatus job;
-        string[] files;
-        await using (var first = await TestCluster.StartAsync(options))
-        {
-            (job, files) = await ArchiveAsync(first);
-            gates =
-            [
-                .. first.Cluster.Topology.Gates.Select(id => new NodeSettings(
-                    id, NodeRole.Gate, "", null, null, Path.Combine(options.DataDirectory, id.Name), 0,
-                    first.Cluster.Topology, first.Cluster.Addresses, options.Settings)),
-            ];
-        }
+        var (gates, job, files) = await ArchiveAndStopAsync(options);
 
         Replace(files[0], [1]);
         // A restore needs another cluster id, and an embedded cluster always has the same.
-        Restore([.. gates.Select(gate => gate with { Topology = gate.Topology with { ClusterId = "b" } })]);
-        Restore(gates);
+        var (ofBackup, ofRestore) = Restore(Renamed(gates));
+        Assert.Empty(Restore(gates).OfBackup);
 
+        Assert.Equal([$"files/{Path.GetFileName(files[0])} is damaged"], ofBackup);
+        Assert.Empty(ofRestore);
         Assert.All(files, file => Assert.True(IsWhole(file)));
         await using var second = await TestCluster.StartAsync(options);
         await AnswersAsBeforeAsync(second, job);
     }
 
+    [Fact]
+    public async Task A_file_that_no_copy_has_is_named_and_the_restored_cluster_starts()
+    {
+        var options = Options with { DataDirectory = Path.Combine(_folder, "data") };
+        var (gates, job, files) = await ArchiveAndStopAsync(options);
+        var missing = $"files/{Path.GetFileName(files[0])} is missing";
+
+        foreach (var file in files) File.Delete(file);
+
+        Assert.Equal([missing], Restore(Renamed(gates)).OfRestore);
+        Assert.Equal([missing, missing, missing], Restore(gates).OfBackup);
+        await using var second = await TestCluster.StartAsync(options);
+        Assert.Equal(job.Id, Assert.IsType<ClientResponse.Accepted>(await second.AskAsync(Submit)).Job);
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    private void Restore(List<NodeSettings> gates)
+    private static List<NodeSettings> Renamed(List<NodeSettings> gates) =>
+        gates.ConvertAll(gate => gate with { Topology = gate.Topology with { ClusterId = "b" } });
+
+    /// <summary>Gives the faults that each step found.</summary>
+    private (List<string> OfBackup, IReadOnlyList<string> OfRestore) Restore(List<NodeSettings> gates)
     {
         var copies = gates.ConvertAll(gate => Path.Combine(_folder, gate.Topology.ClusterId, gate.Id.Name));
+        var faults = new List<string>();
         foreach (var (gate, copy) in gates.Zip(copies))
         {
-            NodeBackup.Copy(gate.DataDirectory, copy);
+            faults.AddRange(NodeBackup.Copy(gate, copy));
             Directory.Delete(gate.DataDirectory, recursive: true);
         }
 
-        NodeBackup.Restore(gates, copies);
+        return (faults, NodeBackup.Restore(gates, copies));
+    }
+
+    private static async Task<(List<NodeSettings>, JobStatus, string[])> ArchiveAndStopAsync(
+        EmbeddedClusterOptions options)
+    {
+        await using var first = await TestCluster.StartAsync(options);
+        var (job, files) = await ArchiveAsync(first);
+        // The ledger lists a file only after it is on disk.
+        var size = $" {new FileInfo(files[0]).Length}";
+        await UntilAsync(() => first.Cluster.Metrics.Write().Split('\n').Count(line =>
+            line.StartsWith("hyperscale_archive_bytes", StringComparison.Ordinal)
+            && line.EndsWith(size, StringComparison.Ordinal)) == 3);
+        var gates = first.Cluster.Topology.Gates.Select(id => new NodeSettings(
+            id, NodeRole.Gate, "", null, null, Path.Combine(options.DataDirectory!, id.Name), 0,
+            first.Cluster.Topology, first.Cluster.Addresses, options.Settings));
+        return ([.. gates], job, files);
     }
 
     /// <summary>Runs the job. Its files are in the order of the gates of its group, the leader's
