@@ -85,7 +85,8 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests:
-            storage: 2Gi
+            # For the log, FILES_STORE_MAX_MB and ENDED_JOBS_MAX_MB.
+            storage: 8Gi
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
