@@ -174,7 +174,7 @@ public sealed record Profile(
     {
         Name = "upgrade",
         About = "small clusters of an earlier release that are upgraded node by node",
-        Build = "dda7331e",
+        Variants = [Smoke with { Build = "dda7331e" }, Smoke with { Build = "91e26500" }],
         HasArchive = true,
     };
 

@@ -7,16 +7,18 @@ namespace Hyperscale.Det.Tests.Sim.Runs;
 public sealed class UpgradeTests
 {
     [Theory]
-    [InlineData("upgrade", false)]
-    [InlineData("rollback", true)]
-    public void Every_rule_holds_while_two_builds_work_together(string name, bool goesBack)
+    [InlineData("upgrade", 2, false)]
+    [InlineData("rollback", 1, true)]
+    public void Every_rule_holds_while_two_builds_work_together(string name, int builds, bool goesBack)
     {
         var profile = Profile.Named(name)!;
-        SkipWithoutHistory(profile.Build!);
+        var earlier = new HashSet<string?>();
         var (mixedJobs, returns) = (0, 0);
         for (var seed = 1UL; seed <= 8; seed++)
         {
+            SkipWithoutHistory(profile.VariantOf(seed).Build!);
             var world = new World(PlanGenerator.Generate(seed, profile));
+            earlier.Add(world.Plan.Build);
             var nodes = world.Hosts.Where(host => host.Place.HasDisk).ToList();
             var upgraded = new HashSet<SimHost>();
             while (!world.IsHealed)
@@ -33,6 +35,7 @@ public sealed class UpgradeTests
             Assert.DoesNotContain(nodes, node => node.IsOtherBuild);
         }
 
+        Assert.Equal(builds, earlier.Count);
         Assert.NotEqual(0, mixedJobs);
         Assert.Equal(goesBack, returns > 0);
     }
