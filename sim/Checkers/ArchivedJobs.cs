@@ -9,8 +9,9 @@ using Hyperscale.Det.Sim.Versions;
 namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>A job leaves a ledger only for a file that a quorum has stored, or after its retention. The file
-/// has the job as it was. No gate deletes a needed file. In a healed world, every gate has good copies of
-/// the files in its ledger and no expired ones.</summary>
+/// has the job as it was, and expires early only if a gate's files together exceed the limit. No gate deletes
+/// a needed file. In a healed world, every gate has good copies of the files in its ledger and no expired
+/// ones.</summary>
 public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps)
 {
     private const int LookEvery = 64;
@@ -23,6 +24,9 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
     private readonly SortedKeys<(FileId File, NodeId Gate)> _stored = [];
     private readonly SortedMap<FileId, ReadOnlyMemory<byte>> _contents = [];
     private readonly SortedKeys<FileId> _deleted = [];
+
+    // Files that a gate listed while its files exceeded the limit.
+    private readonly SortedKeys<FileId> _overLimit = [];
     private WallTime _latest;
 
     /// <inheritdoc/>
@@ -45,6 +49,9 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
             _stored.Add((stored.File, host.Id));
         if (input is NodeInput.Started started)
             _stored.UnionWith(started.Files.Select(file => (file, host.Id)));
+        if (gate.Ledger.ArchiveBytes > Config.BytesMax)
+            foreach (var replica in gate.Replicas)
+                _overLimit.UnionWith(gate.Ledger.ArchiveOf(replica.Group)?.Files.SkipLast(1) ?? []);
         foreach (var replica in gate.Replicas) Follow(gate.Ledger, replica.Group);
         foreach (var effect in effects)
         {
@@ -120,8 +127,10 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
     {
         // Between ticks, stamps follow the monotonic clock, which can be a little faster.
         var latest = _latest + Duration.FromSeconds(1);
-        Require(Config!.Retention > Duration.Zero && (job.Ended ?? job.Since) + Config.Retention <= latest,
-            $"{job.Id} is gone before its retention has ended");
+        var retention = Config!.Retention;
+        var isOld = retention > Duration.Zero && (job.Ended ?? job.Since) + retention <= latest;
+        Require(isOld || (_archived.TryGetValue(job.Id, out var file) && _overLimit.Contains(file)),
+            $"{job.Id} is gone before its retention has ended, and no gate had too many bytes");
         _jobs.Remove(job.Id);
         _archived.Remove(job.Id);
         _expired.Add(job.Id);

@@ -17,6 +17,10 @@ internal static class ArchivePlans
             JobsInMemory = 0,
             JobsPerFile = rng.Pick([1, 1, 2, 3]),
         };
+        // An earlier build can have another rule for the size limit.
+        var size = Rng.Stream(plan.Seed, "archive size");
+        if (plan.Build is null && size.Chance(1, 2))
+            archive = archive with { BytesMax = size.Pick([1000, 3000, 9000]) };
         var operations = plan.Operations.ToList();
         foreach (var (index, operation) in plan.Operations.Index())
         {

@@ -263,6 +263,7 @@ public sealed record Profile(
         JobsMax = 40,
         CrowdMax = 16,
         InvariantsEvery = 256,
+        HasArchive = true,
         HasShortLogs = false,
     };
 
