@@ -48,7 +48,7 @@ internal static class NightlyCommand
     {
         try
         {
-            if (profile.Build is { } commit) CoreBuild.Named(commit);
+            foreach (var commit in profile.Builds) CoreBuild.Named(commit);
             return true;
         }
         catch (MissingBuildException e)

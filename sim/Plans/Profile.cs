@@ -39,6 +39,9 @@ public sealed record Profile(
     /// upgrade.</summary>
     public string? Build { get; init; }
 
+    /// <summary>The commits that any seed starts with.</summary>
+    public IEnumerable<string> Builds => Variants.Append(this).Select(one => one.Build).OfType<string>();
+
     /// <summary>How many steps pass between two checks of a node's invariants.</summary>
     public int InvariantsEvery { get; init; } = 16;
 

@@ -32,7 +32,7 @@ public sealed class SeedRuns(Profile profile, int jobs, int twiceEvery)
 
     public SeedReport Run(ulong from, long count)
     {
-        if (profile.Build is { } commit) CoreBuild.Named(commit);
+        foreach (var commit in profile.Builds) CoreBuild.Named(commit);
         var started = Stopwatch.GetTimestamp();
         var threads = Enumerable.Range(0, jobs).Select(_ => new Thread(() => TryWork(from, count))).ToList();
         foreach (var thread in threads) thread.Start();
