@@ -42,7 +42,8 @@ public static class NodeBackup
     /// <returns>A line for each file of ended jobs that is missing or damaged.</returns>
     /// <exception cref="DataDirectoryException">The copies are not enough, or a directory is in
     /// use.</exception>
-    public static IReadOnlyList<string> Restore(IReadOnlyList<NodeSettings> gates, IReadOnlyList<string> copies)
+    public static IReadOnlyList<string> Restore(
+        IReadOnlyList<NodeSettings> gates, IReadOnlyList<string> copies)
     {
         var ledgers = new LedgerCopies();
         var owners = new List<WalIdentity>();

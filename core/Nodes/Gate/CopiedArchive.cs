@@ -13,7 +13,8 @@ public static class CopiedArchive
         var files = new List<FileId>();
         foreach (var group in copies.Groups)
         {
-            var jobs = GateNode.NewLedger(topology, GateConfig.Default);
+            // It needs a gate's limits. One ledger for each group keeps few jobs in memory.
+            var jobs = new GateNode(topology.Gates[0], topology, GateConfig.Default).Ledger;
             var replica = LedgerCopies.Read(default, copies.RecordsOf([group]))?[group];
             if (replica is null || !jobs.TryRestore(group, replica.State.Span, out _)) return null;
             // A restored group commits its whole log.

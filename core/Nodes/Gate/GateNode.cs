@@ -48,7 +48,9 @@ public sealed class GateNode : IReplicaNode
         // A step handles everything that is due, so it must set timers for later.
         Invariant.Holds(config.ResendInterval > Duration.Zero);
         (Id, _topology) = (id, topology);
-        Ledger = NewLedger(topology, config);
+        // Must be equal on every replica of a group, or their ledgers would differ.
+        Ledger = new JobLedger(
+            Math.Max(1, config.EndedJobsMax / topology.LedgerGroups), EndedBytesMax / topology.LedgerGroups);
         var replicas = new LedgerReplicas(id, GroupsOf(id, topology), config.ReplicaTimes)
         {
             LogBytesMax = config.LogBytesMax,
@@ -151,10 +153,6 @@ public sealed class GateNode : IReplicaNode
     /// <summary>A datacenter's latencies as this gate uses them, for tests and checkers; null if nothing is
     /// known.</summary>
     public SloView? SloOf(string datacenter, Instant now) => _routing.SloOf(datacenter, now);
-
-    /// <summary>The limits must be equal on every replica of a group, or the ledgers would differ.</summary>
-    internal static JobLedger NewLedger(Topology topology, GateConfig config) => new(
-        Math.Max(1, config.EndedJobsMax / topology.LedgerGroups), EndedBytesMax / topology.LedgerGroups);
 
     private static IEnumerable<(int Group, IReadOnlyList<NodeId> Members)> GroupsOf(
         NodeId id, Topology topology) =>
