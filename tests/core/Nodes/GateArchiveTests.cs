@@ -129,15 +129,16 @@ public sealed class GateArchiveTests
     [Fact]
     public void A_result_that_fits_into_no_file_is_reported_before_it_is_dropped()
     {
-        var others = Enumerable.Range(0, 16).Select(number => $"dc-{number}").ToList();
+        var others = Enumerable.Range(0, 42).Select(number => $"dc-{number}").ToList();
         var topology = GateBench.OneGate;
         foreach (var name in others)
             topology = topology with { Datacenters = [.. topology.Datacenters, new(name, [Manager(name)])] };
         _bench = new GateBench(topology, _bench.Config);
         var (spec, outcome) = (Specs.Job(others.Count, only: others), Specs.Outcome());
         var (work, result) = (spec.Workflows[0], outcome.Workflows[0]);
-        result = result with { Outcome = result.Outcome with { Output = new byte[64 * 1024] } };
-        var numbers = Enumerable.Range(0, 31).ToList();
+        // Outputs would be shortened. These characters take three bytes each.
+        result = result with { Outcome = result.Outcome with { Reason = new string('€', 1000) } };
+        var numbers = Enumerable.Range(0, JobLimits.WorkflowsMax).ToList();
         spec = spec with { Workflows = numbers.ConvertAll(at => work with { Name = $"work-{at}" }) };
         outcome = outcome with { Workflows = numbers.ConvertAll(at => result with { Workflow = at }) };
         var job = _bench.Submit(spec);
