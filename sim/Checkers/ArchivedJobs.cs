@@ -27,13 +27,20 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
 
     // Files that a gate listed while its files exceeded the limit.
     private readonly SortedKeys<FileId> _overLimit = [];
+    private WallTime _first;
     private WallTime _latest;
+
+    // A gate of another build ran when jobs could expire. This checker cannot see its ledger.
+    private bool _mayExpireUnseen;
 
     /// <inheritdoc/>
     public override bool IsAtRest =>
         Config is null || (World.Scheduler.Events % LookEvery == 0 && !Unfinished().Any());
 
     private ArchiveConfig? Config => World.Plan.Options.Gate.Archive;
+
+    // Between ticks, stamps follow the monotonic clock, which can be a little faster.
+    private WallTime Latest => _latest + Duration.FromSeconds(1);
 
     /// <summary>Whether faults have destroyed every copy of the job's file.</summary>
     public static bool IsDestroyed(World world, JobId job) => world.Hosts.Any(host =>
@@ -43,20 +50,29 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {
         if (Config is null || host.Place.Role != NodeRole.Gate) return;
-        if (host.Clock.WallAt(World.Now) > _latest) _latest = host.Clock.WallAt(World.Now);
-        if (host.Node is not GateNode gate) return;
+        var wall = host.Clock.WallAt(World.Now);
+        if (wall > _latest) _latest = wall;
+        if (_first == default || wall < _first) _first = wall;
         if (input is NodeInput.FileUsed { Told: FileInput.Stored stored })
             _stored.Add((stored.File, host.Id));
         if (input is NodeInput.Started started)
             _stored.UnionWith(started.Files.Select(file => (file, host.Id)));
+        foreach (var effect in effects)
+            if (effect is NodeEffect.UseFile { Order: FileEffect.WritePiece { File.IsArchive: true } write })
+                _contents.TryAdd(write.File, write.Piece);
+        if (host.Node is not GateNode gate)
+        {
+            _mayExpireUnseen |= Config.Retention > Duration.Zero && _first + Config.Retention <= Latest
+                && host.IsOtherBuild && CoreBuild.Named(World.Plan.Build!).SharesData;
+            return;
+        }
+
         if (gate.Ledger.ArchiveBytes > Config.BytesMax)
             foreach (var replica in gate.Replicas)
                 _overLimit.UnionWith(gate.Ledger.ArchiveOf(replica.Group)?.Files.SkipLast(1) ?? []);
         foreach (var replica in gate.Replicas) Follow(gate.Ledger, replica.Group);
         foreach (var effect in effects)
         {
-            if (effect is NodeEffect.UseFile { Order: FileEffect.WritePiece { File.IsArchive: true } write })
-                _contents.TryAdd(write.File, write.Piece);
             if (effect is not NodeEffect.UseFile { Order: FileEffect.Delete { File: var file } }) continue;
             Require(!_archived.Values.Contains(file), $"{host.Id} deletes {file.Name}, which is needed");
             _deleted.Add(file);
@@ -66,7 +82,7 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
-        if (Config is null) return;
+        if (Config is null || _mayExpireUnseen) return;
         if (response is ClientResponse.NotFound missing && World.Clients.Accepted.ContainsKey(missing.Job))
             Require(_expired.Contains(missing.Job), $"{missing.Job} has not expired and is not found");
         if (request is not ClientRequest.ListJobs { LocalOnly: false } list) return;
@@ -118,6 +134,8 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
             $"{job.Id} moves to {file.Name}, which {copies} of {gates.Count} gates have stored");
         Require(!_deleted.Contains(file), $"{job.Id} moves to {file.Name}, which a gate has deleted");
         var read = new JobLedger(1).ReadArchived(job.Id, _contents[file].Span, out var fault);
+        // Gates of another build can change a job unseen.
+        if (World.Plan.Build is not null && read?.ChangedOp > job.ChangedOp) return;
         Require(read?.ChangedOp == job.ChangedOp && read.ToSummary() == job.ToSummary()
             && read.Slots.Select(s => s.OutcomeDigest).SequenceEqual(job.Slots.Select(s => s.OutcomeDigest)),
             $"{file.Name} does not have {job.Id} as op {job.ChangedOp} left it. {fault}");
@@ -125,10 +143,8 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
 
     private void OnExpired(LedgerJob job)
     {
-        // Between ticks, stamps follow the monotonic clock, which can be a little faster.
-        var latest = _latest + Duration.FromSeconds(1);
         var retention = Config!.Retention;
-        var isOld = retention > Duration.Zero && (job.Ended ?? job.Since) + retention <= latest;
+        var isOld = retention > Duration.Zero && (job.Ended ?? job.Since) + retention <= Latest;
         Require(isOld || (_archived.TryGetValue(job.Id, out var file) && _overLimit.Contains(file)),
             $"{job.Id} is gone before its retention has ended, and no gate had too many bytes");
         _jobs.Remove(job.Id);
