@@ -99,11 +99,11 @@ public sealed class JobLedgerArchiveTests
     }
 
     [Theory]
-    [InlineData(0, new int[0])]
-    [InlineData(1, new[] { 1 })]
-    [InlineData(2, new[] { 1, 2 })]
-    [InlineData(3, new[] { 1, 2, 3 })]
-    public void Groups_share_the_size_limit_and_the_oldest_files_go_first(int tooMany, int[] gone)
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Groups_share_the_size_limit_and_the_oldest_files_go_first(int tooMany)
     {
         var (ledger, op, jobs) = (new JobLedger(1), 0L, new List<JobId>());
         void Apply(int group, JobCommand command) => ledger.Apply(group, ++op, new WallTime(op), command);
@@ -122,7 +122,7 @@ public sealed class JobLedgerArchiveTests
         var config = Each with { BytesMax = ledger.ArchiveBytes - excess };
         foreach (var group in groups) Apply(group, ledger.ExpiryOf(group, config));
 
-        Assert.Equal(gone.Select(at => jobs[at]), jobs.Where(job => ledger.FileOf(job) is null));
+        Assert.Equal(jobs.Skip(1).Take(tooMany), jobs.Where(job => ledger.FileOf(job) is null));
     }
 
     [Fact]
