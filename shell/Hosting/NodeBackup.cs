@@ -97,7 +97,8 @@ public static class NodeBackup
     }
 
     private static IReadOnlyList<FileId> ArchiveOf(LedgerCopies ledgers, Topology topology, string copies) =>
-        CopiedArchive.FilesOf(ledgers, topology)
+        CopiedArchive.FilesOf(
+            ledgers, () => new GateNode(topology.Gates[0], topology, GateConfig.Default).Ledger)
         ?? throw new DataDirectoryException($"this release cannot read the jobs in {copies}");
 
     private static IEnumerable<string> FaultsIn(string directory, IEnumerable<FileId> needed)

@@ -8,13 +8,14 @@ namespace Hyperscale.Det.Nodes;
 public static class CopiedArchive
 {
     /// <summary>The files that restored gates will need; null if a ledger cannot be read.</summary>
-    public static IReadOnlyList<FileId>? FilesOf(LedgerCopies copies, Topology topology)
+    /// <param name="newLedger">Makes an empty ledger with a gate's limits.</param>
+    public static IReadOnlyList<FileId>? FilesOf(LedgerCopies copies, Func<JobLedger> newLedger)
     {
         var files = new List<FileId>();
         foreach (var group in copies.Groups)
         {
-            // It needs a gate's limits. One ledger for each group keeps few jobs in memory.
-            var jobs = new GateNode(topology.Gates[0], topology, GateConfig.Default).Ledger;
+            // One ledger for each group keeps few jobs in memory.
+            var jobs = newLedger();
             var replica = LedgerCopies.Read(default, copies.RecordsOf([group]))?[group];
             if (replica is null || !jobs.TryRestore(group, replica.State.Span, out _)) return null;
             // A restored group commits its whole log.

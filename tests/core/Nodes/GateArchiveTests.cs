@@ -170,7 +170,7 @@ public sealed class GateArchiveTests
             Assert.True(copies.TryAdd(_bench.Log.Snapshot, _bench.Log.Records.Select(one => one.Payload)));
             Assert.Equal(
                 Orders.OfType<FileEffect.WritePiece>().Select(write => write.File),
-                CopiedArchive.FilesOf(copies, _bench.Topology));
+                CopiedArchive.FilesOf(copies, () => new JobLedger(1)));
         }
 
         Assert.NotEqual(0, _bench.Snapshots);
