@@ -11,7 +11,7 @@ public sealed record SealedJobs(JobCommand.JobsArchived Entry, ReadOnlyMemory<by
 public sealed partial class JobLedger
 {
     /// <summary>30 MiB. A larger job may not fit into a file.</summary>
-    private const long ArchivedBytesMax = FileLimits.BytesMax - (2 * 1024 * 1024);
+    public const long ArchivedBytesMax = FileLimits.BytesMax - (2 * 1024 * 1024);
 
     /// <summary>Bytes of the ended jobs in memory.</summary>
     public long EndedBytes
@@ -23,6 +23,12 @@ public sealed partial class JobLedger
             return bytes;
         }
     }
+
+    /// <summary>Bytes of the archive files of all groups.</summary>
+    public long ArchiveBytes => _groups.Values.Sum(group => group.Archive?.Bytes ?? 0);
+
+    /// <summary>Whether the job has ended and fits into no file.</summary>
+    public static bool IsTooLarge(LedgerJob? job) => job is { IsEnded: true, Bytes: > ArchivedBytesMax };
 
     /// <summary>Null before the group's first <see cref="JobCommand.JobsExpired"/>. Until then, the group
     /// drops the ended jobs that exceed its limits.</summary>
@@ -62,12 +68,60 @@ public sealed partial class JobLedger
         }
     }
 
+    /// <summary>The groups that must delete files so that all files together fit, and how many bytes each of
+    /// them may keep. The oldest files go first, but a group keeps its newest.</summary>
+    public SortedMap<int, long> CutsFor(long bytesMax)
+    {
+        var (kept, excess) = (new SortedMap<int, long>(), ArchiveBytes - bytesMax);
+        if (excess <= 0) return kept;
+        var heads = new SortedMap<(WallTime Ended, int Group), int>();
+        foreach (var group in _groups.Keys) Offer(group, 0);
+        while (excess > 0 && heads.Count > 0)
+        {
+            var (oldest, at) = heads.First();
+            heads.Remove(oldest);
+            var archive = ArchiveOf(oldest.Group)!;
+            var freed = archive.OldestFirst[at].Id.Bytes;
+            kept.TryAdd(oldest.Group, archive.Bytes);
+            kept[oldest.Group] -= freed;
+            excess -= freed;
+            Offer(oldest.Group, at + 1);
+        }
+
+        return kept;
+
+        void Offer(int group, int at)
+        {
+            if (ArchiveOf(group)?.OldestFirst is { } files && at < files.Count - 1)
+                heads.Add((files[at].Ended, group), at);
+        }
+    }
+
+    /// <summary>The entry that applies the limits to a group. It has the group's own limit, because replicas
+    /// of one group need not share the others.</summary>
+    public JobCommand.JobsExpired ExpiryOf(int group, ArchiveConfig config) => new(
+        config.Retention, CutsFor(config.BytesMax).TryGetValue(group, out var cut) ? cut : config.BytesMax);
+
     /// <summary>Whether the entry would change the group.</summary>
     public bool IsExpiryDue(int group, JobCommand.JobsExpired limits, WallTime stamp) =>
         _groups.TryGetValue(group, out var state)
         && (state.Archive is null
             || state.Archive.CountExpired(limits, stamp) > 0
             || (state.Ended.TryPeek(out var id) && limits.Covers(state.Jobs[id].Ended!.Value, stamp)));
+
+    /// <summary>How many jobs the entry would delete, by cause.</summary>
+    public (int ByAge, int BySize) CountExpiring(int group, JobCommand.JobsExpired limits, WallTime stamp)
+    {
+        if (!_groups.TryGetValue(group, out var state) || !IsExpiryDue(group, limits, stamp)) return (0, 0);
+        var (byAge, bySize) = (state.Ended.Count(id => limits.Covers(state.Jobs[id].Ended!.Value, stamp)), 0);
+        foreach (var file in state.Archive?.OldestFirst.Take(state.Archive.CountExpired(limits, stamp)) ?? [])
+        {
+            if (limits.Covers(file.Ended, stamp)) byAge += file.Ops.Length;
+            else bySize += file.Ops.Length;
+        }
+
+        return (byAge, bySize);
+    }
 
     /// <summary>Makes a file of the group's oldest ended jobs; null if they do not fill one.</summary>
     /// <param name="groups">How many groups share the limits.</param>

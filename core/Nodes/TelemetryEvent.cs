@@ -119,6 +119,20 @@ public abstract record TelemetryEvent
     /// <summary>This gate has all its files of ended jobs again.</summary>
     public sealed record ArchiveRepaired : TelemetryEvent;
 
+    /// <summary>Ended jobs were deleted because their retention is over.</summary>
+    public sealed record JobsExpiredByAge(int Group, int Jobs, Duration Retention) : TelemetryEvent;
+
+    /// <summary>Ended jobs were deleted because the gate's files exceed their limit.</summary>
+    public sealed record JobsExpiredBySize(int Group, int Jobs) : TelemetryEvent;
+
+    /// <summary>This gate compared its files of ended jobs with its ledger.</summary>
+    /// <param name="Bytes">Of all files that it should have.</param>
+    public sealed record ArchiveMeasured(long Bytes, int FilesMissing) : TelemetryEvent;
+
+    /// <summary>An ended job fits into no file, so it is deleted when the next job of its group
+    /// ends.</summary>
+    public sealed record ResultTooLarge(JobId Job, long Bytes, long BytesMax) : TelemetryEvent;
+
     /// <summary>The ledgers are too large for a snapshot, so the log grows.</summary>
     public sealed record SnapshotTooLarge(long StateBytes, long BytesMax) : TelemetryEvent;
 

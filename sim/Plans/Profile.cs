@@ -39,6 +39,9 @@ public sealed record Profile(
     /// upgrade.</summary>
     public string? Build { get; init; }
 
+    /// <summary>The commits that any seed starts with.</summary>
+    public IEnumerable<string> Builds => Variants.Append(this).Select(one => one.Build).OfType<string>();
+
     /// <summary>How many steps pass between two checks of a node's invariants.</summary>
     public int InvariantsEvery { get; init; } = 16;
 
@@ -174,7 +177,7 @@ public sealed record Profile(
     {
         Name = "upgrade",
         About = "small clusters of an earlier release that are upgraded node by node",
-        Build = "dda7331e",
+        Variants = [Smoke with { Build = "dda7331e" }, Smoke with { Build = "91e26500" }],
         HasArchive = true,
     };
 
@@ -263,6 +266,7 @@ public sealed record Profile(
         JobsMax = 40,
         CrowdMax = 16,
         InvariantsEvery = 256,
+        HasArchive = true,
         HasShortLogs = false,
     };
 

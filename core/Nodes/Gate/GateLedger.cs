@@ -52,6 +52,7 @@ internal sealed class GateLedger(
     {
         if (JobCommandCodec.Decode(entry.Command.Span, out var fault, jobs.Specs) is not { } command)
             return $"entry {entry.Op} of ledger group {entry.Group} cannot be read: {fault}";
+        if (command is JobCommand.JobsExpired limits) TellExpiry(entry, limits, turn);
         if (command is JobCommand.JobRefused or JobCommand.KeysExpired) keyed.Apply(entry, command, turn);
         else if (command is JobCommand.JobsExpired or JobCommand.JobsArchived)
             archive.Apply(entry, command, turn);
@@ -195,6 +196,15 @@ internal sealed class GateLedger(
         }
     }
 
+    /// <summary>Reports the jobs that the entry is about to delete.</summary>
+    private void TellExpiry(LogEntry entry, JobCommand.JobsExpired limits, Turn turn)
+    {
+        if (!(replicas.Leads(entry.Group) || IsFirstToApply(entry))) return;
+        var (byAge, bySize) = jobs.CountExpiring(entry.Group, limits, entry.Stamp);
+        if (byAge > 0) turn.Tell(new TelemetryEvent.JobsExpiredByAge(entry.Group, byAge, limits.Retention));
+        if (bySize > 0) turn.Tell(new TelemetryEvent.JobsExpiredBySize(entry.Group, bySize));
+    }
+
     /// <summary>Reports the end of a job, and results that came after it.</summary>
     private void TellEnd(
         JobCommand command, JobVerdict verdict, LedgerJob? before, LedgerJob? after, Turn turn)
@@ -208,6 +218,9 @@ internal sealed class GateLedger(
                     after.Id, after.Completion, after.State == JobState.Completed,
                     after.BestEffort.Completed, after.Slots.Count));
         }
+
+        if (JobLedger.IsTooLarge(after) && !JobLedger.IsTooLarge(before))
+            turn.Tell(new TelemetryEvent.ResultTooLarge(after!.Id, after.Bytes, JobLedger.ArchivedBytesMax));
 
         // A datacenter that confirms a cancellation is not late.
         if (command is JobCommand.SlotReported { Outcome.State: not SlotState.Cancelled } late
