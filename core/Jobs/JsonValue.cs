@@ -207,7 +207,7 @@ internal readonly struct JsonValue(
         IReadOnlyList<string> known, params ReadOnlySpan<(string Home, IReadOnlyList<string> Names)> homes)
     {
         shape?.Open(known);
-        var fields = AnyFields($"an object with {FoundText.Listed(known)}");
+        var fields = AnyFields(IsObject ? "" : $"an object with {FoundText.Listed(known)}");
         fields?.RefuseUnknown(known, homes);
         return fields;
     }

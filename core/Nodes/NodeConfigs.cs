@@ -41,9 +41,9 @@ public sealed record GateConfig(
     /// <inheritdoc cref="LedgerReplicas.SnapshotStepBytesDefault"/>
     public int SnapshotStepBytes { get; init; } = LedgerReplicas.SnapshotStepBytesDefault;
 
-    /// <summary>While a gate works on so many submissions, it refuses new ones at once. More would only wait
-    /// longer.</summary>
-    public int SubmissionsMax { get; init; } = 1024;
+    /// <summary>While a gate works on so many submissions, its own and those of other gates, it refuses new
+    /// ones at once. More would only wait longer.</summary>
+    public int SubmissionsMax { get; init; } = 2048;
 
     /// <summary>Settings of idempotency keys.</summary>
     public IdempotencyConfig Idempotency { get; init; } = IdempotencyConfig.Default;
@@ -96,7 +96,7 @@ public sealed record GateConfig(
         LiveJobsMax: 100_000,
         EndedJobsMax: 10_000,
         SnapshotEveryRecords: 10_000,
-        ReplicaTimes: ReplicaTimes.Default with { LeaseTermMin = Duration.FromMilliseconds(650) });
+        ReplicaTimes: ReplicaTimes.Default with { LeaseTermMin = Duration.FromMilliseconds(600) });
 }
 
 /// <summary>Settings of a manager.</summary>

@@ -31,6 +31,10 @@ public sealed record ApiOptions(IPEndPoint Endpoint)
     /// <summary>Open connections, each with one request at a time; more are closed at once.</summary>
     public int ConnectionsMax { get; init; } = 2048;
 
+    /// <summary>Submissions that may wait for the gate. Further ones are refused unread, which costs
+    /// little.</summary>
+    public int SubmissionsMax { get; init; } = 1024;
+
     /// <summary>How long a client may take for its headers, and how long it may send a body more slowly than
     /// <see cref="SendBytesPerSecondMin"/>; more than one second.</summary>
     public TimeSpan SendGrace { get; init; } = TimeSpan.FromSeconds(10);

@@ -5,6 +5,11 @@ namespace Hyperscale.Det.Shell.Http;
 /// <summary>Asks the gate, with a time limit.</summary>
 internal sealed class GateCalls(IGateApi gate, ApiOptions options)
 {
+    private int _submissions;
+
+    /// <summary>Whether one more submission may wait for the gate.</summary>
+    public bool HasRoomToSubmit => Volatile.Read(ref _submissions) < options.SubmissionsMax;
+
     /// <summary>The gate's answer, or <see cref="ClientResponse.OutcomeUnknown"/> if it does not answer in
     /// time.</summary>
     /// <exception cref="OperationCanceledException">The client has disconnected.</exception>
@@ -18,6 +23,7 @@ internal sealed class GateCalls(IGateApi gate, ApiOptions options)
         };
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(gone);
         deadline.CancelAfter(within);
+        if (request is ClientRequest.SubmitJob) Interlocked.Increment(ref _submissions);
         try
         {
             return await gate.AskAsync(request, deadline.Token);
@@ -26,6 +32,10 @@ internal sealed class GateCalls(IGateApi gate, ApiOptions options)
         {
             return new ClientResponse.OutcomeUnknown(
                 $"{gate.Id} did not answer within {within.TotalSeconds:0.#} s");
+        }
+        finally
+        {
+            if (request is ClientRequest.SubmitJob) Interlocked.Decrement(ref _submissions);
         }
     }
 }

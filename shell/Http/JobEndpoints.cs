@@ -65,8 +65,10 @@ internal sealed class JobEndpoints(
             return;
         }
 
-        var verdict = await _body.UseAsync(
-            context.Request, body => SubmitAsync(context, key, body), caller?.JobFileBytes);
+        var verdict = gate.HasRoomToSubmit
+            ? await _body.UseAsync(
+                context.Request, body => SubmitAsync(context, key, body), caller?.JobFileBytes)
+            : RequestBody.Verdict.NoRoom;
         switch (verdict)
         {
             case RequestBody.Verdict.Complete:

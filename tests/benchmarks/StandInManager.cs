@@ -58,7 +58,7 @@ internal sealed class StandInManager(NodeId id, Topology topology) : INode
             topology.Datacenters[0].Name, _boot, ++_version, IsPrimary: true, View: 1, Workers: 1, Cores,
             Cores, Cores, QueuedWorkflows: 0)
         {
-            Capacity = HeartbeatCapacity.None,
+            Capacity = HeartbeatCapacity.Of(Cores, [], [], now),
         };
         foreach (var gate in topology.Gates) Send(gate, heartbeat, outbox);
     }

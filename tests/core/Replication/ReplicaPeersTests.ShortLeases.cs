@@ -13,7 +13,7 @@ public sealed partial class ReplicaPeersTests
         var leader = StartGates();
         Disconnect(leader);
 
-        Assert.InRange(TimeToReplace(leader).Milliseconds, 780, 790);
+        Assert.InRange(TimeToReplace(leader).Milliseconds, 720, 730);
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed partial class ReplicaPeersTests
         _cut.Clear();
         Run(Times.HeartbeatInterval);
 
-        var end = _beats.Last(beat => beat.From == leader).At + Duration.FromMilliseconds(650 + 600);
+        var end = _beats.Last(beat => beat.From == leader).At + Duration.FromMilliseconds(600 + 600);
         Assert.True(_nodes[leader].HasLease(0, end - Duration.FromNanoseconds(1)));
         Assert.False(_nodes[leader].HasLease(0, end));
     }
@@ -78,7 +78,7 @@ public sealed partial class ReplicaPeersTests
         _cut.Add(leader);
         Fill(other, isFull: false);
 
-        Assert.InRange(TimeToReplace(leader).Milliseconds, 780, 2510);
+        Assert.InRange(TimeToReplace(leader).Milliseconds, 720, 2510);
     }
 
     /// <summary>Returns the leader, which has just sent a heartbeat.</summary>

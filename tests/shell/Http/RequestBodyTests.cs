@@ -63,11 +63,14 @@ public sealed class RequestBodyTests
         Assert.Equal(HttpStatusCode.Accepted, response.StatusCode);
     }
 
-    [Fact]
-    public async Task Bodies_beyond_the_bound_of_all_together_are_turned_away_until_there_is_room()
+    [Theory]
+    [InlineData(1500, 100)]
+    [InlineData(100_000, 1)]
+    public async Task Submissions_beyond_the_bounds_of_all_together_are_turned_away_until_there_is_room(
+        int bytes, int count)
     {
         await using var api = await Api.StartAsync(
-            Api.Options with { BodyBytesMax = 1000, BodyBytesTotalMax = 1500 });
+            Api.Options with { BodyBytesMax = 1000, BodyBytesTotalMax = bytes, SubmissionsMax = count });
         var (asked, answer) = (new TaskCompletionSource(), new TaskCompletionSource<ClientResponse>());
         api.Gate.Answer = (_, _) =>
         {
