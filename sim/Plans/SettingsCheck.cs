@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Hyperscale.Det.Capacity;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Resources;
@@ -49,5 +50,6 @@ internal static class SettingsCheck
     private static bool MayBeZero(object config, string name) =>
         config is RetryBudgetConfig or HysteresisConfig
         || name is nameof(CapacityConfig.MaxWait) or nameof(CapacityConfig.MaxLatencyPenaltyMs)
-            or nameof(ResourceConfig.GracePeriod);
+            or nameof(ResourceConfig.GracePeriod) or nameof(ArchiveConfig.Retention)
+            or nameof(ArchiveConfig.JobsInMemory);
 }

@@ -3,6 +3,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Tests.Sim.Pages;
 
@@ -123,7 +124,7 @@ public sealed class RunPageTests(OpenPage page) : IClassFixture<OpenPage>, IDisp
         var manager = Smoke.Options.Manager;
         var options = Smoke.Options with
         {
-            Manager = manager with { Slo = manager.Slo with { TDigestDelta = 0 } },
+            Manager = manager with { Slo = manager.Slo with { TDigestDelta = ScaleK1.DeltaMin - 1 } },
         };
 
         Assert.Equal(1, await page.ReplayAsync("--plan", page.Saved(Smoke with { Options = options })));
