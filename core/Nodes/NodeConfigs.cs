@@ -45,6 +45,9 @@ public sealed record GateConfig(
     /// ones at once. More would only wait longer.</summary>
     public int SubmissionsMax { get; init; } = 2048;
 
+    /// <summary>How many open jobs of a group its new leader resumes in one step.</summary>
+    public int ResumedAtOnce { get; init; } = 128;
+
     /// <summary>Settings of idempotency keys.</summary>
     public IdempotencyConfig Idempotency { get; init; } = IdempotencyConfig.Default;
 

@@ -172,6 +172,7 @@ internal static class PlanParts
         Gate = options.Gate with
         {
             WaitersMax = GateConfig.Default.WaitersMax,
+            ResumedAtOnce = GateConfig.Default.ResumedAtOnce,
             SubmissionsMax = GateConfig.Default.SubmissionsMax,
             LiveJobsMax = GateConfig.Default.LiveJobsMax,
             LiveBytesMax = GateConfig.Default.LiveBytesMax,

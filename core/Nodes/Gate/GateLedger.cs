@@ -64,10 +64,11 @@ internal sealed class GateLedger(
     /// <summary>This gate now leads the group. It continues all open jobs in the ledger.</summary>
     public void Lead(int group, Turn turn)
     {
+        var open = 0;
         foreach (var job in jobs.In(group))
         {
-            if (!job.IsEnded) files.Review(job.Spec, turn.Now);
-            if (!job.IsEnded || job.Slots.Any(slot => slot.IsOpen)) slots.Resume(job, turn);
+            if (!job.IsEnded && job.Stored.Files.Length > 0) files.Review(job.Spec, turn.Now);
+            if (!job.IsEnded || job.Slots.Any(slot => slot.IsOpen)) slots.Inherit(job, ++open, turn);
         }
 
         expiry.Follow(group, turn.Now);

@@ -122,7 +122,7 @@ public sealed class GateNode : IReplicaNode
                 Instant.Sooner(_replicas.NextDeadline, _membership.NextDeadline),
                 Instant.Sooner(
                     Instant.Sooner(_routing.NextDeadline, _drain.NextDeadline),
-                    Instant.Sooner(_works.Timers.NextDeadline, _archive.NextDeadline))),
+                    Instant.Sooner(_works.NextDeadline, _archive.NextDeadline))),
             Instant.Sooner(
                 Instant.Sooner(_deadlines.NextDeadline, _forwarding.NextDeadline),
                 Instant.Sooner(

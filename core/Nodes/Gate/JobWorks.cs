@@ -15,6 +15,10 @@ internal sealed class JobWorks(NodeReplicas replicas)
     /// <summary>When to look at each slot again.</summary>
     public SlotTimers Timers { get; } = new();
 
+    public InheritedJobs Inherited { get; } = new();
+
+    public Instant NextDeadline => Instant.Sooner(Timers.NextDeadline, Inherited.NextDeadline);
+
     public IEnumerable<JobId> Jobs => _works.Keys;
 
     public IEnumerable<JobWork> All => _works.Values;
@@ -102,5 +106,6 @@ internal sealed class JobWorks(NodeReplicas replicas)
         }
 
         Timers.AddTo(ref fingerprint);
+        Inherited.AddTo(ref fingerprint);
     }
 }

@@ -35,9 +35,19 @@ internal sealed class SlotDriver(
         foreach (var slot in job.Slots) Drive(new SlotPlace(job.Id, slot.Slot), turn);
     }
 
+    /// <summary>Resumes an open job of the group's earlier leader: the first ones now, the others
+    /// soon.</summary>
+    public void Inherit(LedgerJob job, int number, Turn turn)
+    {
+        if (number <= config.ResumedAtOnce) Resume(job, turn);
+        else works.Inherited.Add(job.Id, turn.Now);
+    }
+
     /// <summary>Drives the slots whose time has come.</summary>
     public void FireDue(Turn turn)
     {
+        foreach (var id in works.Inherited.TakeDue(config.ResumedAtOnce, turn.Now))
+            if (replicas.Leads(id.Group) && jobs.TryGet(id, out var job)) Resume(job, turn);
         while (works.Timers.TryPop(turn.Now, out var place)) Drive(place, turn);
     }
 
@@ -124,6 +134,7 @@ internal sealed class SlotDriver(
     /// <summary>Every open job of a group that this gate leads has a next step.</summary>
     public void CheckInvariants(LedgerJob job)
     {
+        if (works.Inherited.Contains(job.Id)) return;
         var work = works.Find(job.Id);
         Invariant.Holds(work is not null);
         deadlines.CheckInvariants(job, work);

@@ -39,9 +39,9 @@ internal sealed class SlotTimers
         places.Add(place, again);
     }
 
-    /// <summary>Whether the slot's command has to wait, because too many leave at once. A new leader asks
-    /// about all its slots. If that took longer than the time to a resend, it would do nothing
-    /// else.</summary>
+    /// <summary>Whether the slot's command has to wait, because too many leave at once. After a broken
+    /// connection, a gate asks about all its slots again. If that took longer than the time to a resend, it
+    /// would do nothing else.</summary>
     public bool PutsOff(SlotPlace place, Instant now)
     {
         if (now != _burstAt) (_burstAt, _burst) = (now, 0);

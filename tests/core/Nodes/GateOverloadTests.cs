@@ -55,17 +55,20 @@ public sealed class GateOverloadTests
         Assert.Equal(2, _bench.Gate.Ledger.Count);
     }
 
-    [Fact]
-    public void A_new_leader_asks_about_its_slots_a_few_at_a_time_and_forgets_none()
+    [Theory]
+    [InlineData(128, 128)]
+    [InlineData(3000, 2048)]
+    public void A_new_leader_asks_about_its_slots_a_few_at_a_time_and_forgets_none(int resumed, int asked)
     {
-        var bench = new GateBench(config: GateConfig.Default with { SubmissionsMax = 3000 });
+        var bench = new GateBench(
+            config: GateConfig.Default with { SubmissionsMax = 3000, ResumedAtOnce = resumed });
         bench.Flood(2060);
         bench.Persist();
         bench.Forget();
 
         bench.Restart();
-        Assert.Equal(2048, Reserved());
-        bench.Pass(Duration.FromMilliseconds(2));
+        Assert.Equal(asked, Reserved());
+        bench.Pass(Duration.FromMilliseconds(200));
         Assert.Equal(2060, Reserved());
 
         int Reserved() => bench.Sent.Count(sent => sent.Message is Message.ReserveSlot);
