@@ -116,7 +116,15 @@ public sealed class JobsStart() : Checker(
         if (left.Count == 0 || left[^1] == 0 || !HasRoom([.. left], job)) return false;
         // A datacenter takes no part of a job that has a workflow which its workers are too small or few for.
         if (!datacenter.Fits(job.Spec)) return false;
-        List<int> free = [.. left];
+        // A job that waits for other datacenters keeps the workers that it has, whichever they are.
+        return HasRoomBehind(cluster, job, datacenter, Place)
+            && HasRoomBehind(cluster, job, datacenter, PlaceOnBusiest);
+    }
+
+    private bool HasRoomBehind(
+        Cluster cluster, AcceptedJob job, PlanDatacenter datacenter, Func<List<int>, CoreNeed, bool> hold)
+    {
+        List<int> free = [.. cluster.Free[datacenter.Name]];
         var together = SubmittedAt(job) + Together;
         // What has started comes before what only waits.
         var earlierJobs = cluster.Open
@@ -125,11 +133,12 @@ public sealed class JobsStart() : Checker(
         {
             if (free.Count == 0 || free[^1] == 0) return false;
             if (earlier == job || !PlacesOf(earlier).Contains(datacenter)) continue;
+            var place = earlier.Spec.Datacenters.Count > 1 && !_started.Contains(earlier.Id) ? hold : Place;
             // A workflow that fits nowhere yet reserves the largest workers.
             foreach (var need in WaitingNeedsOf(earlier, datacenter.Name))
             {
                 var reserved = Math.Min(need.Workers, free.Count);
-                if (!Place(free, need)) free.RemoveRange(free.Count - reserved, reserved);
+                if (!place(free, need)) free.RemoveRange(free.Count - reserved, reserved);
             }
         }
 
@@ -170,6 +179,15 @@ public sealed class JobsStart() : Checker(
     {
         if (free.Count < need.Workers || free[^need.Workers] < need.Cores) return false;
         for (var i = 1; i <= need.Workers; i++) free[^i] -= need.Cores;
+        free.Sort();
+        return true;
+    }
+
+    private static bool PlaceOnBusiest(List<int> free, CoreNeed need)
+    {
+        var first = free.Count(cores => cores < need.Cores);
+        if (free.Count - first < need.Workers) return false;
+        for (var i = 0; i < need.Workers; i++) free[first + i] -= need.Cores;
         free.Sort();
         return true;
     }

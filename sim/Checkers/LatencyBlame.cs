@@ -77,9 +77,11 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
         var own = RecentOf(target, datacenter);
         if (!World.Plan.Options.Gate.Slo.IsEnabled || !IsEnough(own)) return false;
         var wanted = own.Where(seen => seen.At < World.Now - Hearing).Min(seen => WantedBy(seen.Job));
+        // High percentiles are compared with the slow answers of the others.
+        var hasMedian = own.Any(seen => _slos[seen.Job].P50Ms is not null);
         return Others(datacenter).Select(other => RecentOf(target, other)).Any(others =>
-            IsEnough(others) && own.Min(seen => seen.Quickest)
-                >= GuiltyTimes * Math.Max(wanted, others.Max(seen => seen.Quickest)));
+            IsEnough(others) && own.Min(seen => seen.Quickest) >= GuiltyTimes
+                * Math.Max(wanted, others.Max(seen => hasMedian ? seen.Quickest : seen.Slowest)));
     }
 
     /// <summary>The highest of a job's targets, in microseconds.</summary>

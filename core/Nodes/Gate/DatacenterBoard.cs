@@ -122,6 +122,11 @@ public sealed class DatacenterBoard(Topology topology, Duration staleness)
             : 0;
     }
 
+    /// <summary>Free cores of the workers that are not set aside; null if the datacenter did not
+    /// tell.</summary>
+    public long? IdleCoresOf(string name) =>
+        _heard.GetValueOrDefault(name)?.Heartbeat?.Free?.Sizes.Sum(size => (long)size.Cores * size.Workers);
+
     /// <summary>Cores that the datacenter keeps for a job which was submitted later than that.</summary>
     public int HeldForLater(string name, WallTime submitted) =>
         _heard.TryGetValue(name, out var heard) && heard.Heartbeat?.Held is { } held

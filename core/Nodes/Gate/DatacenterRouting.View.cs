@@ -54,8 +54,14 @@ public sealed partial class DatacenterRouting
             [.. RequestsOf(workflows).Select(RequestName.TargetOf).Distinct(StringComparer.Ordinal)]);
 
     /// <summary>Free cores of a datacenter that no dispatched job is known to need.</summary>
-    public int FreeCoresOf(string datacenter, Instant now) => _capacity.View(
-        _names[datacenter], cores: 1, DatacenterHealth.Healthy, now, isKept: false).AvailableCores;
+    /// <remarks>Cores that are idle beside a queue count, because nothing in it fits on them.</remarks>
+    public int FreeCoresOf(string datacenter, Instant now)
+    {
+        var name = _names[datacenter];
+        return _board.IdleCoresOf(datacenter) is { } idle
+            ? (int)Math.Clamp(idle - _capacity.DebitedIn(name, now), 0, CapacityLimits.CoresMax)
+            : _capacity.View(name, cores: 1, DatacenterHealth.Healthy, now, isKept: false).AvailableCores;
+    }
 
     /// <summary>Whether a waiting slot may move to another datacenter that has cores for it. If the job
     /// prefers only the first one, the shorter wait must be worth it.</summary>

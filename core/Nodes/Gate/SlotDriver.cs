@@ -179,7 +179,7 @@ internal sealed class SlotDriver(
             job, $"every datacenter refused the job: {Describe(slot.Refusals)}", turn))
             Await(place, work, Describe(slot.Refusals), turn.Now + PlacementRetryMax, turn);
         else if (choice is null || slot.Epoch >= JobLimits.EpochMax)
-            Await(place, work, "no other datacenter can take it", turn.Now + PlacementRetryMax, turn);
+            Await(place, work, "no other datacenter can take it", NextLookAt(job, turn.Now), turn);
         else if (choice.IsDoubtful && turn.Now < work.RetryAt)
             Await(place, work, Describe(slot.Refusals), work.RetryAt, turn);
         else if (works.Propose(
@@ -291,4 +291,9 @@ internal sealed class SlotDriver(
 
     private static string Describe(IReadOnlyList<SlotRefusal> refusals) => JobLimits.Clip(
         string.Join("; ", refusals.Select(refusal => $"{refusal.Datacenter}: {refusal.Reason}")));
+
+    /// <summary>The pause grows with the job's age, because a cluster that just starts soon has
+    /// workers.</summary>
+    private Instant NextLookAt(LedgerJob job, Instant now) => now + Duration.Shorter(
+        Duration.Longer(replicas.Clock.Since(job.Submitted, now), PlacementRetryMin), PlacementRetryMax);
 }

@@ -145,7 +145,7 @@ internal sealed class SlotMoves(
     {
         if (FindWaiting(place) is not var (job, slot, work) || slot.Datacenter == to) return 0;
         var cores = board.CoresFor(to, works.Of(job).BeginningOf(job.Spec), free, job.Submitted);
-        if (cores == 0) return 0;
+        if (cores == 0 || SlotPlacement.IsTooSmall(board.View(to, turn.Now), job.Spec)) return 0;
         // After a refusal or a lost race only news of the datacenter is worth another try.
         if (!SlotPlacement.IsEligible(job.Spec, to) || !board.IsReportedSince(to, work.MovedAt)) return 0;
         if (works.Of(job).UsedByOthers(job, slot.Slot).Contains(to)) return 0;

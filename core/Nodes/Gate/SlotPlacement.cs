@@ -13,6 +13,10 @@ public static class SlotPlacement
     public static bool IsEligible(JobSpec spec, string datacenter) =>
         spec.Datacenters.Only.Count == 0 || spec.Datacenters.Only.Contains(datacenter);
 
+    /// <summary>Whether the datacenter lacks the workers for one of the job's workflows.</summary>
+    public static bool IsTooSmall(DatacenterView datacenter, JobSpec spec) =>
+        IsTooSmall(datacenter, NeedsOf(spec));
+
     /// <summary>The best datacenter for a slot; null when none is left.</summary>
     /// <remarks>The order is the ranking, with two exceptions: datacenters without the workers for it come
     /// later, and those that refused the slot come last, the oldest refusal first.</remarks>

@@ -58,11 +58,12 @@ internal sealed class CoreClaims(DispatchContext context, WorkerPool workers)
         return free;
     }
 
-    /// <summary>How many of them each worker has that is not set aside.</summary>
+    /// <summary>How many of them each worker has that a new slot may use.</summary>
     public IEnumerable<int> FreeByWorker(SlotRecord? oldest)
     {
         var lent = LentCores(oldest).ToLookup(held => held.Worker, held => held.Cores);
-        return workers.Views.Where(worker => !workers.IsHeld(worker.Id))
+        var areWorkersLent = SetAsideFor is { } waiting && IsLent(waiting.Slot, oldest);
+        return workers.Views.Where(worker => areWorkersLent || !workers.IsHeld(worker.Id))
             .Select(worker => worker.FreeCores + lent[worker.Id].Sum());
     }
 

@@ -157,6 +157,9 @@ internal sealed class CorePlacement(
                 claims.LetGo(slot.Key);
             }
         }
+
+        // Nothing waits for a worker any more.
+        if (isFirst) claims.Release();
     }
 
     /// <summary>Reserved slots by submission time. After the oldest come those that can start at

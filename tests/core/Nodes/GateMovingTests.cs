@@ -55,6 +55,45 @@ public sealed class GateMovingTests
     }
 
     [Fact]
+    public void Idle_cores_beside_a_queue_take_as_many_slots_as_fit()
+    {
+        SlotKey[] keys = [Waiting(Specs.Job()), Waiting(Specs.Job())];
+
+        // The second report is too early to show the first move.
+        for (var report = 0; report < 2; report++)
+            _bench.Heartbeat("west", West, coresFree: 3, capacity: Free(0), free: [1]);
+
+        Assert.Equal(["west", "east"], keys.Select(key => _bench.Job(key.Job).Slots[0].Datacenter));
+    }
+
+    [Theory]
+    [InlineData(2, "west")]
+    [InlineData(1, "east")]
+    public void A_slot_moves_only_to_workers_that_fit_its_later_workflows(int largest, string expected)
+    {
+        var first = Specs.Job().Workflows[0];
+        var later = first with { Name = "later", Cores = 2, DependsOn = [0] };
+        var key = Waiting(Specs.Job() with { Workflows = [first, later] });
+
+        _bench.Heartbeat("west", West, largest: largest, capacity: Free(4));
+
+        Assert.Equal(expected, _bench.Job(key.Job).Slots[0].Datacenter);
+    }
+
+    [Fact]
+    public void A_job_that_came_just_before_the_workers_soon_gets_them()
+    {
+        var key = Waiting(Specs.Job(only: ["east"]));
+        _bench.Heartbeat("east", East, workers: 0, coresFree: 0, largest: 0);
+        _bench.Receive(East, new Message.SlotRefused(key, "no workers"));
+        Report("east", East, free: 1);
+
+        _bench.Pass(Duration.FromSeconds(2));
+
+        Assert.Equal(2, _bench.Job(key.Job).Slots[0].Epoch);
+    }
+
+    [Fact]
     public void A_datacenter_that_refused_a_slot_gets_it_once_it_has_cores()
     {
         var key = Waiting(Specs.Job());

@@ -175,6 +175,31 @@ public sealed class ManagerHoldTests
     }
 
     [Fact]
+    public void A_worker_is_offered_again_when_the_slot_that_waited_for_it_has_left()
+    {
+        _bench.Join(Worker1, cores: 3);
+        _bench.Run(Job(), job: 1);
+        _bench.Reserve(Job(cores: 3), job: 2);
+        Assert.Equal(0, LargestFree());
+
+        _bench.Receive(Gate, new Message.CancelSlot(Slot(2), 1, "it waits elsewhere"));
+
+        Assert.Equal(2, LargestFree());
+    }
+
+    [Fact]
+    public void A_worker_is_offered_while_only_a_slot_that_lends_its_cores_waits_for_it()
+    {
+        _bench.Join(Worker1, cores: 3);
+        _bench.Reserve(Spread(cores: 1), job: 1);
+        _bench.Reserve(Spread(cores: 3), job: 2);
+
+        Assert.Equal(2, LargestFree());
+        _bench.Reserve(Job(cores: 2), job: 3);
+        Assert.Equal(Duration.Zero, LastWait(3));
+    }
+
+    [Fact]
     public void Gates_hear_soon_of_cores_that_became_free()
     {
         _bench.Join(Worker1, cores: 3);
@@ -193,6 +218,12 @@ public sealed class ManagerHoldTests
 
     private void Reserve(long job, long submitted) => _bench.Receive(
         Gate, new Message.ReserveSlot(Slot(job), 1, Job()) { Submitted = new WallTime(submitted) });
+
+    private int? LargestFree()
+    {
+        _bench.Pass(ManagerConfig.Default.HeartbeatInterval, Worker1);
+        return _bench.SentTo<Message.ManagerHeartbeat>(Gate)[^1].LargestFree;
+    }
 
     private Duration LastWait(long job) =>
         _bench.SentTo<Message.SlotReserved>(Gate).Last(reserved => reserved.Slot == Slot(job)).Wait;
