@@ -45,8 +45,11 @@ public sealed record GateConfig(
     /// ones at once. More would only wait longer.</summary>
     public int SubmissionsMax { get; init; } = 2048;
 
-    /// <summary>How many open jobs of a group its new leader resumes in one step.</summary>
+    /// <summary>How many open jobs a new leader resumes together.</summary>
     public int ResumedAtOnce { get; init; } = 128;
+
+    /// <summary>How long it waits before it resumes the next ones.</summary>
+    public Duration ResumeInterval { get; init; } = Duration.FromMilliseconds(10);
 
     /// <summary>Settings of idempotency keys.</summary>
     public IdempotencyConfig Idempotency { get; init; } = IdempotencyConfig.Default;

@@ -56,7 +56,8 @@ internal sealed class JobEndpoints(
         }
 
         var caller = RequestAccess.CallerOf(context);
-        if (_rates.WaitOf(caller, key) is { } wait)
+        var hasRoom = gate.HasRoomToSubmit;
+        if (hasRoom && _rates.WaitOf(caller, key) is { } wait)
         {
             await Problems.WriteAsync(
                 context,
@@ -65,7 +66,7 @@ internal sealed class JobEndpoints(
             return;
         }
 
-        var verdict = gate.HasRoomToSubmit
+        var verdict = hasRoom
             ? await _body.UseAsync(
                 context.Request, body => SubmitAsync(context, key, body), caller?.JobFileBytes)
             : RequestBody.Verdict.NoRoom;

@@ -23,6 +23,9 @@ public sealed class NoStartAfterEnd() : Checker(
     // When a manager last accepted a start. The command was sent a while before.
     private readonly SortedMap<SlotKey, Instant> _askedAt = [];
 
+    // The newest fence that each worker got with a stop. It refuses the starts of earlier primaries.
+    private readonly SortedMap<NodeId, long> _fences = [];
+
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
@@ -39,12 +42,18 @@ public sealed class NoStartAfterEnd() : Checker(
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {
+        if (input is NodeInput.Started) _fences.Remove(host.Id);
+        if (input is NodeInput.Received { Message: Message.StopAttempt stop }
+            && verdict == NodeVerdict.Accepted)
+            _fences[host.Id] = stop.Fence;
         if (host.Place.Role != NodeRole.Manager) return;
         if (input is NodeInput.Received { Message: Message.StartSlot { Slot: var slot } }
             && verdict == NodeVerdict.Accepted)
             _askedAt[slot] = World.Now;
         foreach (var effect in effects)
-            if (effect is NodeEffect.Send { Message: Message.StartAttempt start }) Judge(host, start.Attempt);
+            if (effect is NodeEffect.Send { Message: Message.StartAttempt start } sent
+                && start.Fence >= _fences.GetValueOrDefault(sent.To))
+                Judge(host, start.Attempt);
     }
 
     private void Judge(SimHost host, AttemptKey attempt)

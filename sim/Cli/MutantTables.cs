@@ -19,6 +19,8 @@ internal static class MutantTables
             sums.AddRow(RowOf(folder.Key, [.. folder]));
         }
 
+        // A log has no width, and names are longer than the default allows.
+        if (Console.IsOutputRedirected) AnsiConsole.Profile.Width = 160;
         AnsiConsole.Write(each);
         AnsiConsole.Write(sums.AddRow(RowOf("all", verdicts)));
         foreach (var fault in verdicts.Select(verdict => verdict.Fault).OfType<string>().Distinct())

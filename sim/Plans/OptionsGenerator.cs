@@ -36,6 +36,7 @@ internal static class OptionsGenerator
                 WaitersMax = Tight(options.Gate.WaitersMax, 6, 12),
                 SubmissionsMax = Tight(options.Gate.SubmissionsMax, 2, 6),
                 ResumedAtOnce = 1,
+                ResumeInterval = Duration.FromMilliseconds(500),
                 LiveJobsMax = Tight(options.Gate.LiveJobsMax, 2, 6),
                 LiveBytesMax = Tight(options.Gate.LiveBytesMax, 4000, 20_000),
             },

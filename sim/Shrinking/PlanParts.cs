@@ -173,6 +173,7 @@ internal static class PlanParts
         {
             WaitersMax = GateConfig.Default.WaitersMax,
             ResumedAtOnce = GateConfig.Default.ResumedAtOnce,
+            ResumeInterval = GateConfig.Default.ResumeInterval,
             SubmissionsMax = GateConfig.Default.SubmissionsMax,
             LiveJobsMax = GateConfig.Default.LiveJobsMax,
             LiveBytesMax = GateConfig.Default.LiveBytesMax,

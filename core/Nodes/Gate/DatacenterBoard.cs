@@ -112,14 +112,14 @@ public sealed class DatacenterBoard(Topology topology, Duration staleness)
     {
         if (!_heard.TryGetValue(name, out var heard) || heard.Heartbeat is not { } told) return 0;
         // Workflows that never fit together begin one by one.
-        if (begins.Cores > told.CoresTotal) begins = new Beginning([begins.Needs[0]]);
+        if (told.Sizes is { } sizes ? !begins.FitsOn(sizes) : begins.Cores > told.CoresTotal)
+            begins = new Beginning([begins.Needs[0]]);
         var held = HeldForLater(name, submitted);
         var largest = held > 0 ? told.LargestWorkerCores : told.LargestFree ?? told.LargestWorkerCores;
         if (begins.Cores > free + held || begins.Largest > largest) return 0;
         var workers = held > 0 ? told.Sizes : told.Free;
-        return begins.Needs.All(need => need.Workers == 1 || workers?.CountWith(need.Cores) >= need.Workers)
-            ? begins.Cores
-            : 0;
+        var fits = workers is null ? begins.Needs.All(need => need.Workers == 1) : begins.FitsOn(workers);
+        return fits ? begins.Cores : 0;
     }
 
     /// <summary>Free cores of the workers that are not set aside; null if the datacenter did not

@@ -6,27 +6,27 @@ namespace Hyperscale.Det.Nodes;
 /// that new submissions do not wait for all of them.</summary>
 internal sealed class InheritedJobs
 {
-    private static readonly Duration Interval = Duration.FromMilliseconds(10);
-
     private readonly SortedKeys<JobId> _jobs = [];
 
     public Instant NextDeadline { get; private set; } = Instant.Never;
 
     public bool Contains(JobId job) => _jobs.Contains(job);
 
-    public void Add(JobId job, Instant now)
+    public void Add(JobId job, Instant due)
     {
         _jobs.Add(job);
-        NextDeadline = Instant.Sooner(NextDeadline, now + Interval);
+        NextDeadline = Instant.Sooner(NextDeadline, due);
     }
 
+    public void Remove(JobId job) => _jobs.Remove(job);
+
     /// <summary>Takes the next jobs, if their time has come.</summary>
-    public JobId[] TakeDue(int count, Instant now)
+    public JobId[] TakeDue(GateConfig config, Instant now)
     {
         if (NextDeadline > now) return [];
-        JobId[] taken = [.. _jobs.Take(count)];
+        JobId[] taken = [.. _jobs.Take(config.ResumedAtOnce)];
         _jobs.ExceptWith(taken);
-        NextDeadline = _jobs.Count > 0 ? now + Interval : Instant.Never;
+        NextDeadline = _jobs.Count > 0 ? now + config.ResumeInterval : Instant.Never;
         return taken;
     }
 

@@ -29,8 +29,9 @@ internal sealed class JobWorks(NodeReplicas replicas)
     /// <summary>The work on a job, begun now if there was none.</summary>
     public JobWork Of(LedgerJob job)
     {
-        if (!_works.TryGetValue(job.Id, out var work))
-            _works.Add(job.Id, work = new JobWork(job.Slots.Count));
+        if (_works.TryGetValue(job.Id, out var work)) return work;
+        _works.Add(job.Id, work = new JobWork(job.Slots.Count));
+        foreach (var slot in job.Slots) work.Slots[slot.Slot].Follow(slot.Epoch);
         return work;
     }
 

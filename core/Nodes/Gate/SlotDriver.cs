@@ -31,22 +31,24 @@ internal sealed class SlotDriver(
     /// <summary>Acts on a job whose state changed: sets its deadline, then drives each slot.</summary>
     public void Resume(LedgerJob job, Turn turn)
     {
+        works.Inherited.Remove(job.Id);
         deadlines.Follow(job, turn.Now);
         foreach (var slot in job.Slots) Drive(new SlotPlace(job.Id, slot.Slot), turn);
     }
 
-    /// <summary>Resumes an open job of the group's earlier leader: the first ones now, the others
-    /// soon.</summary>
+    /// <summary>Resumes an open job of the group's earlier leader. The first ones, and those that must
+    /// stop or that a client waits for, are resumed now; the others soon.</summary>
     public void Inherit(LedgerJob job, int number, Turn turn)
     {
-        if (number <= config.ResumedAtOnce) Resume(job, turn);
-        else works.Inherited.Add(job.Id, turn.Now);
+        var isUrgent = job.IsCancelling || job.IsEnded || deadlines.IsPending(job);
+        if (isUrgent || number <= config.ResumedAtOnce) Resume(job, turn);
+        else works.Inherited.Add(job.Id, turn.Now + config.ResumeInterval);
     }
 
     /// <summary>Drives the slots whose time has come.</summary>
     public void FireDue(Turn turn)
     {
-        foreach (var id in works.Inherited.TakeDue(config.ResumedAtOnce, turn.Now))
+        foreach (var id in works.Inherited.TakeDue(config, turn.Now))
             if (replicas.Leads(id.Group) && jobs.TryGet(id, out var job)) Resume(job, turn);
         while (works.Timers.TryPop(turn.Now, out var place)) Drive(place, turn);
     }

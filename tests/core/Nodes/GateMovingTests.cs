@@ -80,6 +80,20 @@ public sealed class GateMovingTests
         Assert.Equal(expected, _bench.Job(key.Job).Slots[0].Datacenter);
     }
 
+    [Theory]
+    [InlineData(2, 2, "west")]
+    [InlineData(4, 0, "west")]
+    [InlineData(3, 1, "east")]
+    public void A_slot_moves_only_to_where_its_first_workflows_fit_together(int one, int other, string to)
+    {
+        var first = Specs.Job(cores: 2).Workflows[0];
+        var key = Waiting(Specs.Job() with { Workflows = [first, first with { Name = "second" }] });
+
+        _bench.Heartbeat("west", West, capacity: Free(4), free: [one, other]);
+
+        Assert.Equal(to, _bench.Job(key.Job).Slots[0].Datacenter);
+    }
+
     [Fact]
     public void A_job_that_came_just_before_the_workers_soon_gets_them()
     {
