@@ -35,6 +35,25 @@ public sealed class SubmissionLimitsTests : IDisposable
     }
 
     [Fact]
+    public async Task A_submission_that_a_busy_gate_refuses_does_not_count()
+    {
+        await using var api = await StartAsync(Token with { JobsPerMinute = 2 });
+        var (asked, answer) = (new TaskCompletionSource(), new TaskCompletionSource<ClientResponse>());
+        api.Gate.Answer = (_, _) =>
+        {
+            asked.TrySetResult();
+            return answer.Task;
+        };
+        var first = SubmitAsync(api, HttpStatusCode.Accepted);
+        await asked.Task.WaitAsync(Api.Patience);
+        await SubmitAsync(api, HttpStatusCode.ServiceUnavailable);
+        answer.SetResult(new ClientResponse.Accepted(JobSamples.Id));
+        await first;
+
+        await SubmitAsync(api, HttpStatusCode.Accepted);
+    }
+
+    [Fact]
     public async Task Open_jobs_are_limited_until_one_has_ended()
     {
         await using var api = await StartAsync(Token with { OpenJobs = 2 });
@@ -80,7 +99,7 @@ public sealed class SubmissionLimitsTests : IDisposable
     {
         _samples.Write(token);
         var api = await Api.StartAsync(
-            Api.Options with { Tokens = _samples.Open(), Time = _samples.Time });
+            Api.Options with { Tokens = _samples.Open(), Time = _samples.Time, SubmissionsMax = 1 });
         api.Client.DefaultRequestHeaders.Authorization = new("Bearer", token.Name);
         api.Gate.Answer = (request, _) => Task.FromResult<ClientResponse>(request switch
         {
