@@ -47,7 +47,7 @@ public sealed class SubmissionLimitsTests : IDisposable
         var first = SubmitAsync(api, HttpStatusCode.Accepted);
         await asked.Task.WaitAsync(Api.Patience);
         await SubmitAsync(api, HttpStatusCode.ServiceUnavailable);
-        answer.SetResult(new ClientResponse.Accepted(JobSamples.Id));
+        answer.SetResult(new ClientResponse.Accepted(new JobId(1, 1)));
         await first;
 
         await SubmitAsync(api, HttpStatusCode.Accepted);
