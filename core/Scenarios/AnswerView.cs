@@ -6,7 +6,7 @@ namespace Hyperscale.Det.Scenarios;
 /// <summary>An answer as the rules of a step see it.</summary>
 /// <param name="status">Its status.</param>
 /// <param name="headers">Its header lines, each with a line feed at its end.</param>
-/// <param name="body">Its body without codings; empty if no rule needs it.</param>
+/// <param name="body">Its body, unpacked and in UTF-8; empty if no rule needs it.</param>
 public readonly ref struct AnswerView(
     int status, ReadOnlySpan<byte> headers, ReadOnlySpan<byte> body, Duration latency)
 {
@@ -22,46 +22,21 @@ public readonly ref struct AnswerView(
 
     public Duration Latency { get; } = latency;
 
+    /// <summary>The visitor's, after the answer; null for a message.</summary>
+    public CookieJar? Cookies { get; init; }
+
+    /// <summary>Where the answer came from.</summary>
+    public CookieSite Site { get; init; }
+
     /// <summary>The value of the first header of that name; null without one.</summary>
     public string? Header(string name)
     {
         var rest = _headers;
-        return TryNext(ref rest, name, out var value) ? TextOf(value) : null;
+        return HeaderLines.TryNext(ref rest, name, out var value) ? HeaderLines.TextOf(value) : null;
     }
 
-    /// <summary>The value of a cookie that the answer sets.</summary>
-    public string? Cookie(string name)
-    {
-        var rest = _headers;
-        while (TryNext(ref rest, "Set-Cookie", out var line))
-        {
-            var text = TextOf(line);
-            var equals = text.IndexOf('=', StringComparison.Ordinal);
-            if (equals < 0 || text[..equals].Trim() != name) continue;
-            var end = text.IndexOf(';', equals);
-            return text[(equals + 1)..(end < 0 ? text.Length : end)].Trim();
-        }
-
-        return null;
-    }
-
-    private static string TextOf(ReadOnlySpan<byte> value) =>
-        (System.Text.Unicode.Utf8.IsValid(value) ? Encoding.UTF8 : Encoding.Latin1).GetString(value);
-
-    private static bool TryNext(ref ReadOnlySpan<byte> lines, string name, out ReadOnlySpan<byte> value)
-    {
-        while (!lines.IsEmpty)
-        {
-            var end = lines.IndexOf((byte)'\n');
-            var line = end < 0 ? lines : lines[..end];
-            lines = end < 0 ? default : lines[(end + 1)..];
-            var colon = line.IndexOf((byte)':');
-            if (colon < 0 || !Ascii.EqualsIgnoreCase(line[..colon].TrimEnd(" \t"u8), name)) continue;
-            value = line[(colon + 1)..].Trim(" \t\r"u8);
-            return true;
-        }
-
-        value = default;
-        return false;
-    }
+    /// <summary>The value of a cookie that the visitor has; null without one.</summary>
+    /// <param name="isOfStep">Whether the answer or a redirect before it must have set it.</param>
+    public string? Cookie(string name, bool isOfStep = false) =>
+        Cookies?.Find(Encoding.UTF8.GetBytes(name), Site, isOfStep);
 }

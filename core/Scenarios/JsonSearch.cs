@@ -6,13 +6,16 @@ namespace Hyperscale.Det.Scenarios;
 /// <summary>Finds one value in a JSON document without reading more of it than needed.</summary>
 public static class JsonSearch
 {
+    // The reader does not call itself, so depth costs it no stack.
+    private static readonly JsonReaderOptions Options = new() { MaxDepth = int.MaxValue };
+
     /// <summary>A text without its quotes, and anything else as it is written. Null if there is no such
     /// value, it is null, or the document is no JSON.</summary>
     public static string? Find(ReadOnlySpan<byte> json, JsonPath path)
     {
         // Some servers send a mark of the encoding, which is no JSON.
         if (json.StartsWith("\uFEFF"u8)) json = json[3..];
-        var reader = new Utf8JsonReader(json);
+        var reader = new Utf8JsonReader(json, Options);
         try
         {
             if (!reader.Read()) return null;
@@ -30,6 +33,21 @@ public static class JsonSearch
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
             return null;
+        }
+    }
+
+    /// <summary>Whether it is the beginning of an object or a list that never ends.</summary>
+    public static bool IsCut(ReadOnlySpan<byte> json)
+    {
+        var reader = new Utf8JsonReader(json, isFinalBlock: false, new JsonReaderState(Options));
+        try
+        {
+            return reader.Read() && !reader.TrySkip();
+        }
+        // Some servers write what JSON does not have, such as NaN. Values before that place are found.
+        catch (JsonException)
+        {
+            return false;
         }
     }
 

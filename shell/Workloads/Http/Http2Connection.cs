@@ -9,6 +9,9 @@ namespace Hyperscale.Det.Shell.Workloads.Http;
 /// <remarks>The client works on other threads; they tell this one how a request ended.</remarks>
 internal sealed class Http2Connection : LoadConnection
 {
+    private static readonly UriCreationOptions AsWritten =
+        new() { DangerousDisablePathAndQueryCanonicalization = true };
+
     private readonly LoadLoop _loop;
     private readonly LoadUser _user;
     private readonly HttpMessageInvoker _client;
@@ -33,7 +36,9 @@ internal sealed class Http2Connection : LoadConnection
                 ? (_, cancellation) => AllowedConnection.OpenAsync(origin, allowed, cancellation)
                 : null,
             MaxResponseHeadersLength = 64,
-            RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
+            // Each character stands for one byte, so that headers pass as they are.
+            RequestHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
+            ResponseHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
             SslOptions = loop.Tls.OptionsFor(origin.ServerName, isHttp2: true),
         });
     }
@@ -48,7 +53,14 @@ internal sealed class Http2Connection : LoadConnection
         _loop.Await(this, request.TimeoutNanoseconds);
         _cancel = new CancellationTokenSource();
         var (message, turn, cancellation) = (MessageOf(request), ++_turn, _cancel.Token);
-        _ = Task.Run(() => ExchangeAsync(message, request, turn, cancellation), CancellationToken.None);
+        // The user's own may already be at work for its next request when this answer comes.
+        var capture = new AnswerCapture
+        {
+            WantsBody = request.Capture?.WantsBody == true,
+            WantsStart = request.Capture?.WantsStart == true,
+        };
+        _ = Task.Run(
+            () => ExchangeAsync(message, request, capture, turn, cancellation), CancellationToken.None);
     }
 
     public override void TimeOut(long now)
@@ -71,27 +83,19 @@ internal sealed class Http2Connection : LoadConnection
     }
 
     private async Task ExchangeAsync(
-        HttpRequestMessage message, OutgoingRequest request, int turn, CancellationToken cancellation)
+        HttpRequestMessage message, OutgoingRequest request, AnswerCapture capture, int turn,
+        CancellationToken cancellation)
     {
         using var sent = message;
         try
         {
             using var answer = await _client.SendAsync(sent, cancellation);
-            await using var body = await answer.Content.ReadAsStreamAsync(cancellation);
-            // The user's own may already be at work for its next request.
-            var capture = new AnswerCapture { WantsBody = request.Capture?.WantsBody == true };
-            var headers = answer.Headers.NonValidated.Concat(answer.Content.Headers.NonValidated);
-            foreach (var (name, values) in headers)
-                foreach (var value in values) capture.AddHeader(Encoding.Latin1.GetBytes($"{name}: {value}"));
-            var buffer = new byte[16 * 1024];
-            var (bytes, read) = (0L, 0);
-            while ((read = await body.ReadAsync(buffer, cancellation)) > 0)
-            {
-                capture.AddBody(buffer.AsSpan(0, read));
-                bytes += read;
-            }
-
+            var bytes = await ReadAsync(answer, capture, cancellation);
             var (status, now) = ((int)answer.StatusCode, MonotonicClock.Nanoseconds);
+            // The client does not compare them (RFC 9113, 8.1.1).
+            if (sent.Method != HttpMethod.Head && status is not (204 or 304)
+                && answer.Content.Headers.ContentLength is { } length && length != bytes)
+                throw new HttpIOException(HttpRequestError.InvalidResponse);
             Tell(turn, () =>
             {
                 request.Capture?.TakeOver(capture);
@@ -111,6 +115,26 @@ internal sealed class Http2Connection : LoadConnection
         catch (OperationCanceledException)
         {
         }
+    }
+
+    // Returns the length of the body.
+    private static async Task<long> ReadAsync(
+        HttpResponseMessage answer, AnswerCapture capture, CancellationToken cancellation)
+    {
+        var headers = answer.Headers.NonValidated.Concat(answer.Content.Headers.NonValidated);
+        foreach (var (name, values) in headers)
+            foreach (var value in values) capture.AddHeader(Encoding.Latin1.GetBytes($"{name}: {value}"));
+        capture.BeginBody((int)answer.StatusCode);
+        await using var body = await answer.Content.ReadAsStreamAsync(cancellation);
+        var buffer = new byte[16 * 1024];
+        var (bytes, read) = (0L, 0);
+        while ((read = await body.ReadAsync(buffer, cancellation)) > 0)
+        {
+            capture.AddBody(buffer.AsSpan(0, read));
+            bytes += read;
+        }
+
+        return bytes;
     }
 
     private void Tell(int turn, Action action) => _loop.Post(() =>
@@ -134,25 +158,22 @@ internal sealed class Http2Connection : LoadConnection
     {
         var bytes = request.Bytes;
         var end = bytes.Span.IndexOf("\r\n\r\n"u8);
-        var lines = Encoding.UTF8.GetString(bytes.Span[..end]).Split("\r\n");
+        var lines = Encoding.Latin1.GetString(bytes.Span[..end]).Split("\r\n");
         var start = lines[0].Split(' ');
-        var host = Array.Find(
-            lines, line => line.StartsWith("Host: ", StringComparison.OrdinalIgnoreCase))![6..];
         var address = Origin.Host.Contains(':', StringComparison.Ordinal) ? $"[{Origin.Host}]" : Origin.Host;
         var message = new HttpRequestMessage(
             new HttpMethod(start[0]),
-            new Uri($"{(Origin.IsTls ? "https" : "http")}://{address}:{Origin.Port}{start[1]}"))
+            new Uri($"{(Origin.IsTls ? "https" : "http")}://{address}:{Origin.Port}{start[1]}", AsWritten))
         {
             Version = System.Net.HttpVersion.Version20,
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
         };
-        message.Headers.Host = host;
         if (end + 4 < bytes.Length) message.Content = new ByteArrayContent(bytes[(end + 4)..].ToArray());
         foreach (var line in lines.Skip(1))
         {
             var colon = line.IndexOf(':', StringComparison.Ordinal);
             var (name, value) = (line[..colon], line[(colon + 2)..]);
-            if (name.ToLowerInvariant() is "host" or "content-length" or "connection") continue;
+            if (name.ToLowerInvariant() is "content-length" or "connection") continue;
             if (message.Headers.TryAddWithoutValidation(name, value)) continue;
             // The client has such headers, as Content-Type, only with a body.
             message.Content ??= new ByteArrayContent([]);
@@ -165,7 +186,8 @@ internal sealed class Http2Connection : LoadConnection
     private static string ErrorOf(Exception e)
     {
         if (e.InnerException is TargetNotAllowedException) return RequestErrors.NotAllowed;
-        return (e as HttpRequestException)?.HttpRequestError switch
+        var error = (e as HttpRequestException)?.HttpRequestError ?? (e as HttpIOException)?.HttpRequestError;
+        return error switch
         {
             HttpRequestError.NameResolutionError => RequestErrors.NameNotResolved,
             HttpRequestError.SecureConnectionError => RequestErrors.TlsFailed,

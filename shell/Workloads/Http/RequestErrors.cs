@@ -24,6 +24,12 @@ internal static class RequestErrors
     public const string Invalid = "invalid response";
     public const string TooLarge = "response too large";
 
+    public const string TooManyRedirects = "too many redirects";
+    public const string RedirectNotHttp = "redirect to a URL that is not http or https";
+    public const string RedirectInvalid = "redirect to an invalid URL";
+    public const string BodyTooLong = "the body is too long";
+    public const string JsonCut = "the JSON body is cut off";
+
     /// <summary>Begins the names of limits of our own: these requests are no errors.</summary>
     public const string NotSent = "not sent: ";
 
@@ -60,6 +66,10 @@ internal static class RequestErrors
 
     /// <param name="status">The reason that the server gave (RFC 6455, 7.4).</param>
     public static string ClosedByServer(int status) => $"WebSocket closed by the server: {status}";
+
+    /// <summary>A word of the server's, as the name of an error can have it.</summary>
+    public static string Shown(string word) =>
+        string.Concat(word.Take(24).Select(c => c is >= ' ' and <= '~' ? c : '?'));
 
     /// <summary>The name of the limit that <see cref="RatePlan"/> sets itself.</summary>
     public static string AllBusy(int connections) => $"{NotSent}all {connections} connections were busy";

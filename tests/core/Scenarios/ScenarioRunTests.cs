@@ -127,7 +127,8 @@ public sealed class ScenarioRunTests
     public void Headers_keep_letters_of_either_encoding()
     {
         var headers = (byte[])[.. "A: é\n"u8, .. "B: "u8, 0xE9, .. "\nSet-Cookie: c=ü; Path=/\n"u8];
-        var answer = new AnswerView(200, headers, default, Duration.Zero);
+        var answer = new AnswerView(200, headers, default, Duration.Zero) { Cookies = new() };
+        answer.Cookies.Take(headers, new CookieSite(false, "h"u8, "/"u8), default);
 
         Assert.Equal(("é", "é", "ü"), (answer.Header("a"), answer.Header("b"), answer.Cookie("c")));
     }

@@ -1,26 +1,36 @@
 using System.Buffers;
-using System.IO.Compression;
+using System.Text;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.Shell.Workloads.Http.Answers;
 
-/// <summary>Keeps the headers and, if asked, the body of an answer.</summary>
+/// <summary>Keeps the headers of an answer, and as much of its body as is needed.</summary>
 internal sealed class AnswerCapture
 {
     /// <summary>Longest body that can be looked into, also after it was unpacked.</summary>
     public const int BodyBytesMax = 16 * 1024 * 1024;
 
+    /// <summary>So much is kept of a body that may have to be shown.</summary>
+    public const int StartBytesMax = 2 * 1024;
+
     private byte[] _headers = new byte[512];
     private byte[] _body = [];
     private int _headerLength;
     private int _bodyLength;
+    private int _bodyLengthMax;
 
     public bool WantsBody { get; set; }
 
+    /// <summary>Whether the start of every body is kept. From status 300 on, it always is.</summary>
+    public bool WantsStart { get; set; }
+
     public ReadOnlySpan<byte> Headers => _headers.AsSpan(0, _headerLength);
 
-    /// <summary>As it came; empty unless it was wanted.</summary>
-    public ReadOnlySpan<byte> Body => _body.AsSpan(0, _bodyLength);
+    /// <summary>What is kept of the body, as it came.</summary>
+    public ReadOnlyMemory<byte> Body => _body.AsMemory(0, _bodyLength);
 
+    /// <summary>Whether the body is longer than what is kept of it.</summary>
     public bool IsTooLong { get; private set; }
 
     /// <summary>Forgets the answer; the memory of its body is free for others.</summary>
@@ -42,58 +52,50 @@ internal sealed class AnswerCapture
 
     public void AddHeader(ReadOnlySpan<byte> line)
     {
+        // A folded line goes on with the header above it (RFC 9112, 5.2).
+        if (_headerLength > 0 && line is [(byte)' ' or (byte)'\t', ..])
+        {
+            _headers[_headerLength - 1] = (byte)' ';
+            line = line.TrimStart(" \t"u8);
+        }
+
         Append(ref _headers, ref _headerLength, line);
         Append(ref _headers, ref _headerLength, "\n"u8);
     }
 
+    public void BeginBody(int status) =>
+        _bodyLengthMax = WantsBody ? BodyBytesMax : WantsStart || status >= 300 ? StartBytesMax : 0;
+
     public void AddBody(ReadOnlySpan<byte> bytes)
     {
-        if (!WantsBody || IsTooLong) return;
-        IsTooLong = _bodyLength + bytes.Length > BodyBytesMax;
-        if (IsTooLong) return;
+        var room = _bodyLengthMax - _bodyLength;
+        if (bytes.Length > room)
+        {
+            IsTooLong = true;
+            bytes = bytes[..room];
+        }
+
+        if (bytes.IsEmpty) return;
         if (_bodyLength + bytes.Length > _body.Length) Grow(_bodyLength + bytes.Length);
         bytes.CopyTo(_body.AsSpan(_bodyLength));
         _bodyLength += bytes.Length;
     }
 
-    /// <summary>The body without its coding; null if it is damaged, too long or in an unknown
-    /// coding.</summary>
-    /// <param name="coding">As <c>Content-Encoding</c> names it.</param>
-    public byte[]? Unpack(string coding)
+    /// <summary>The body for people: unpacked and read in its charset, as far as that is possible.</summary>
+    /// <param name="lengthMax">In characters; above zero.</param>
+    public string BodyText(int lengthMax)
     {
-        using var packed = new MemoryStream(_body, 0, _bodyLength, writable: false);
-        using Stream? unpacked = coding.Trim().ToLowerInvariant() switch
-        {
-            "gzip" or "x-gzip" => new GZipStream(packed, CompressionMode.Decompress),
-            "deflate" => new ZLibStream(packed, CompressionMode.Decompress),
-            "br" => new BrotliStream(packed, CompressionMode.Decompress),
-            "identity" => packed,
-            _ => null,
-        };
-        if (unpacked is null) return null;
-        using var plain = new MemoryStream();
-        var buffer = new byte[16 * 1024];
-        try
-        {
-            int read;
-            while ((read = unpacked.Read(buffer)) > 0)
-            {
-                if (plain.Length + read > BodyBytesMax) return null;
-                plain.Write(buffer, 0, read);
-            }
-        }
-        catch (InvalidDataException)
-        {
-            return null;
-        }
-
-        return plain.ToArray();
+        // No charset needs more than 4 bytes for a character.
+        var bytesMax = (int)Math.Clamp(4L * lengthMax, StartBytesMax, BodyBytesMax);
+        var plain = PackedBody.Unpack(Body, Headers, bytesMax, out _).Span;
+        var text = BodyCharset.ToUtf8(plain, Headers, out _);
+        return ClippedText.Of(Encoding.UTF8.GetString(text[..Math.Min(text.Length, bytesMax)]), lengthMax);
     }
 
     private void Grow(int length)
     {
         var larger = ArrayPool<byte>.Shared.Rent(Math.Max(length, 2 * _body.Length));
-        Body.CopyTo(larger);
+        Body.Span.CopyTo(larger);
         if (_body.Length > 0) ArrayPool<byte>.Shared.Return(_body);
         _body = larger;
     }

@@ -163,6 +163,7 @@ internal sealed class AnswerReader
             return;
         }
 
+        _capture?.BeginBody(_head.Status);
         _left = _head.Length ?? 0;
         if (_isToHead || _head.Status is 101 or 204 or 304) Complete();
         else if (_head.IsChunked) BeginChunks();

@@ -1,9 +1,10 @@
+using System.Buffers;
 using System.Text;
 
 namespace Hyperscale.Det.Shell.Workloads.Http.Steps;
 
 /// <summary>Bytes that grow, and are used again.</summary>
-internal sealed class ByteBuffer
+internal sealed class ByteBuffer : IBufferWriter<byte>
 {
     private byte[] _bytes = new byte[512];
 
@@ -33,6 +34,16 @@ internal sealed class ByteBuffer
         _ = number.TryFormat(
             Room(20), out var written, provider: System.Globalization.CultureInfo.InvariantCulture);
         Length += written;
+    }
+
+    public void Advance(int count) => Length += count;
+
+    public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+
+    public Memory<byte> GetMemory(int sizeHint = 0)
+    {
+        _ = Room(Math.Max(sizeHint, 1));
+        return _bytes.AsMemory(Length);
     }
 
     private Span<byte> Room(int bytes)

@@ -15,14 +15,16 @@ internal sealed class StepRequest
     private readonly bool _hasLength;
     private readonly StepBody? _body;
 
-    // Bodies are written first, as the head tells their length.
+    // Bodies are written here first, as the head tells their length; so are the step's own cookies.
     private readonly ByteBuffer _content = new();
 
     /// <param name="fileOf">The bytes of a file that came with the job.</param>
     public StepRequest(ProgramStep step, Func<string, byte[]> fileOf)
     {
         var texts = step.Request;
-        Spec = step.Step.Request;
+        (Step, Spec) = (step.Step, step.Step.Request);
+        ReadsJson = Step.Extracts.Any(extract => extract.Source is AnswerSource.Json)
+            || Step.Checks.Any(check => check.Test is AnswerTest.Value { Source: AnswerSource.Json });
         _method = Encoding.ASCII.GetBytes($"{Spec.Method} ");
         _auth = Spec.Auth is { } auth ? (auth.IsBearer, texts.Auth!.Value) : null;
         _body = Spec.Body is null ? null : new StepBody(Spec.Body, texts, fileOf);
@@ -51,7 +53,12 @@ internal sealed class StepRequest
             Is(header.Name, "Connection") && header.Value.Fixed is { } option && Is(option.Trim(), "close"));
     }
 
+    public StepSpec Step { get; }
+
     public RequestSpec Spec { get; }
+
+    /// <summary>Whether a check or an extract reads the body as JSON.</summary>
+    public bool ReadsJson { get; }
 
     /// <summary>Null for a plain request.</summary>
     public WebSocketSpec? WebSocket { get; }
@@ -66,9 +73,8 @@ internal sealed class StepRequest
     /// <summary>Writes the step's own request; false, with what is wrong, if a value makes it
     /// impossible.</summary>
     /// <param name="target">Path and query.</param>
-    /// <param name="cookies">For the Cookie header; null for none.</param>
     public bool TryWrite(
-        ByteBuffer buffer, Destination to, ReadOnlySpan<byte> target, string? cookies,
+        ByteBuffer buffer, Destination to, ReadOnlySpan<byte> target, CookieJar cookies,
         IReadOnlyList<string> values, out string fault)
     {
         buffer.Clear();
@@ -78,35 +84,36 @@ internal sealed class StepRequest
         foreach (var (name, value) in _headers)
             if (value.Fixed is null && !TryAddHeader(buffer, name, value, values, out fault)) return false;
         if (!TryAddAuth(buffer, values, out fault)) return false;
-        if (!TryAddCookies(buffer, _cookie, cookies, values, out fault)) return false;
+        var site = new CookieSite(to.Origin.IsTls, to.Host, target);
+        if (!TryAddCookies(buffer, _cookie, cookies, site, values, out fault)) return false;
         AddBody(buffer, values);
         return true;
     }
 
     /// <summary>Writes the request that a redirect asks for (RFC 9110, 15.4).</summary>
-    /// <param name="isSame">Whether method and body stay, as its status says.</param>
-    /// <param name="isSameServer">Another one must not get what identifies the user.</param>
     public void WriteRedirect(
-        ByteBuffer buffer, Destination to, ReadOnlySpan<byte> target, string? cookies,
-        IReadOnlyList<string> values, bool isSame, bool isSameServer)
+        ByteBuffer buffer, Hop hop, ReadOnlySpan<byte> target, CookieJar cookies,
+        IReadOnlyList<string> values)
     {
         buffer.Clear();
-        buffer.Add(isSame || Spec.Method == "HEAD" ? _method : "GET "u8);
-        AddTarget(buffer, to, target, withHost: true);
+        buffer.Add(hop.KeepsMethod || Spec.Method == "HEAD" ? _method : "GET "u8);
+        AddTarget(buffer, hop.To, target, withHost: !_hasHost || !hop.IsOwnServer);
+        // The step's own request had the same values, so none of them can fail.
         foreach (var (name, value) in _headers)
-        {
-            if (Is(name, "Host: ")
-                || (!isSame && name.StartsWith("Content-", StringComparison.OrdinalIgnoreCase)))
-                continue;
-            if (!isSameServer && Is(name, "Authorization: ")) continue;
-            // The first request had the same.
-            _ = TryAddHeader(buffer, name, value, values, out _);
-        }
-
-        if (isSameServer) _ = TryAddAuth(buffer, values, out _);
-        _ = TryAddCookies(buffer, isSameServer ? _cookie : null, cookies, values, out _);
-        if (isSame) AddBody(buffer, values);
+            if (GoesAlong(name, hop)) _ = TryAddHeader(buffer, name, value, values, out _);
+        if (hop.Credentials is not null) buffer.Add($"Authorization: Basic {hop.Credentials}\r\n");
+        else if (hop.IsOwnServer) _ = TryAddAuth(buffer, values, out _);
+        var site = new CookieSite(hop.To.Origin.IsTls, hop.To.Host, target);
+        _ = TryAddCookies(buffer, hop.IsOwnServer ? _cookie : null, cookies, site, values, out _);
+        if (hop.KeepsMethod) AddBody(buffer, values);
         else buffer.Add("\r\n"u8);
+    }
+
+    private static bool GoesAlong(string header, Hop hop)
+    {
+        if (Is(header, "Authorization: ")) return hop is { IsOwnServer: true, Credentials: null };
+        if (Is(header, "Host: ") || Is(header, "Proxy-Authorization: ")) return hop.IsOwnServer;
+        return hop.KeepsMethod || !header.StartsWith("Content-", StringComparison.OrdinalIgnoreCase);
     }
 
     private static bool Is(string a, string b) => a.Equals(b, StringComparison.OrdinalIgnoreCase);
@@ -140,18 +147,21 @@ internal sealed class StepRequest
         return true;
     }
 
-    private static bool TryAddCookies(
-        ByteBuffer buffer, PlacedText? own, string? cookies, IReadOnlyList<string> values, out string fault)
+    private bool TryAddCookies(
+        ByteBuffer buffer, PlacedText? own, CookieJar cookies, in CookieSite site,
+        IReadOnlyList<string> values, out string fault)
     {
         fault = "";
-        if (own is null && cookies is null) return true;
+        if (own is null && cookies.IsEmpty) return true;
+        _content.Clear();
+        own?.WriteTo(_content, values);
+        var line = buffer.Length;
         buffer.Add("Cookie: "u8);
         var start = buffer.Length;
-        own?.WriteTo(buffer, values);
-        if (own is not null && cookies is not null) buffer.Add("; "u8);
-        // The server gets the bytes that it has set.
-        if (cookies is not null) buffer.Add(Encoding.Latin1.GetBytes(cookies));
-        return TryEndLine(buffer, start, out fault);
+        cookies.Write(buffer, site, _content.Written.Span);
+        if (buffer.Length > start) return TryEndLine(buffer, start, out fault);
+        buffer.CutTo(line);
+        return true;
     }
 
     private bool TryAddAuth(ByteBuffer buffer, IReadOnlyList<string> values, out string fault)

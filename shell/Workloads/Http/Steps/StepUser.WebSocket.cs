@@ -48,8 +48,8 @@ internal sealed partial class StepUser : IMessageUser
     private void OnHandshake(int status, long bytes, long latency, long now)
     {
         var isAccepted = _webSocket!.IsWebSocket
-            && _key.IsAnsweredBy(new AnswerView(status, _capture.Headers, default, default));
-        _capture.Clear();
+            && _key.IsAnsweredBy(new AnswerView(status, _exchange.Capture.Headers, default, default));
+        _exchange.Capture.Clear();
         if (isAccepted)
         {
             Exchange(latency, now);
@@ -80,9 +80,9 @@ internal sealed partial class StepUser : IMessageUser
         if (isSending) _earlier.Clear();
         foreach (var message in step.Messages)
         {
-            _bytes.Clear();
-            message.WriteTo(_bytes, _run.Values);
-            _webSocket!.SendText(_bytes.Written);
+            _exchange.Bytes.Clear();
+            message.WriteTo(_exchange.Bytes, _run.Values);
+            _webSocket!.SendText(_exchange.Bytes.Written);
         }
 
         if (step.WebSocket!.Awaits is null)

@@ -295,7 +295,9 @@ public sealed class StepTests : IDisposable
             """);
 
         Assert.Equal(
-            $"nothing found for id (the body cannot be unpacked: zstd) {stats.Errors}", Loads.Errors(stats));
+            "nothing found for id (the body cannot be unpacked: zstd is not supported; "
+            + $"ask for gzip, deflate or br) {stats.Errors}",
+            Loads.Errors(stats));
     }
 
     [Fact]
