@@ -26,6 +26,8 @@ public static partial class JobFields
         foreach (var step in stats.Steps) writer.Nested(14, step, Write);
         foreach (var check in stats.Checks) writer.Nested(15, check, Write);
         if (!stats.Timeline.Intervals.IsEmpty) writer.Nested(16, stats.Timeline, TimelineFields.Write);
+        foreach (var note in stats.Notes) writer.Nested(17, note, Write);
+        foreach (var failure in stats.Failures) writer.Nested(18, failure, Write);
     }
 
     public static RunStats? ReadRunStats(ref FieldReader reader)
@@ -34,8 +36,8 @@ public static partial class JobFields
         var (digest, ran, timeline) = (LatencyDigest.Empty, Duration.Zero, Timeline.Empty);
         long? cpu = null, memory = null;
         LatencyHistogram succeeded = LatencyHistogram.Empty, failed = succeeded, lag = succeeded;
-        var kinds = new List<ErrorCount>();
-        var (steps, checks) = (new List<StepStats>(), new List<CheckCount>());
+        var (kinds, notes) = (new List<ErrorCount>(), new List<NoteCount>());
+        (List<StepStats> steps, List<CheckCount> checks, List<FailureSample> failures) = ([], [], []);
         while (reader.Next(out var field))
         {
             switch (field)
@@ -55,6 +57,8 @@ public static partial class JobFields
                 case 14: reader.Element("steps", steps, JobLimits.StepsMax, ReadStepStats); break;
                 case 15: reader.Element("checks", checks, JobLimits.ChecksMax, ReadCheckCount); break;
                 case 16: timeline = reader.Nested("timeline", TimelineFields.Read) ?? timeline; break;
+                case 17: reader.Element("notes", notes, NoteCount.KindsMax, ReadNoteCount); break;
+                case 18: reader.Element("failures", failures, FailureSample.CountMax, ReadFailure); break;
                 default: break;
             }
         }
@@ -62,20 +66,17 @@ public static partial class JobFields
         RequireCounts(ref reader, requests, errors, (Int128)succeeded.Count + failed.Count + digest.Count);
         RequireOrder(ref reader, kinds);
         if (reader.Fault is null) RequireTotals(ref reader, steps, checks);
-        return reader.Fault is null
-            ? new RunStats(requests, errors, dropped, bytesReceived, succeeded, kinds)
-            {
-                Failed = failed,
-                Lag = lag,
-                Ran = ran,
-                CpuMilliseconds = cpu,
-                PeakMemoryBytes = memory,
-                Digest = digest,
-                Steps = steps,
-                Checks = checks,
-                Timeline = timeline,
-            }
-            : null;
+        var stats = new RunStats(requests, errors, dropped, bytesReceived, succeeded, kinds)
+        { Failed = failed, Lag = lag, Ran = ran, CpuMilliseconds = cpu, PeakMemoryBytes = memory };
+        return reader.Fault is not null ? null : stats with
+        {
+            Digest = digest,
+            Steps = steps,
+            Checks = checks,
+            Timeline = timeline,
+            Notes = notes,
+            Failures = failures,
+        };
     }
 
     private static void RequireCounts(ref FieldReader reader, long requests, long errors, Int128 latencies)

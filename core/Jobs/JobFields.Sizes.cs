@@ -15,8 +15,9 @@ public static partial class JobFields
     private static readonly ImmutableArray<Func<RunStats, RunStats>> Whole =
     [
         stats => stats,
-        stats => stats.WithShortTimeline(),
-        stats => stats.Coarser(LatencyStep),
+        stats => stats.WithFailuresUpTo(FailureSample.OfKindMax).WithShortTimeline(),
+        stats => stats.WithFailuresUpTo(1).Coarser(LatencyStep),
+        stats => stats.WithFailuresUpTo(0).Coarser(LatencyStep),
     ];
 
     /// <summary>Also ways that leave something out.</summary>

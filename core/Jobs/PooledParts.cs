@@ -1,6 +1,7 @@
 namespace Hyperscale.Det.Jobs;
 
-/// <summary>Adds up the timelines, steps and checks of the workers that share a workflow.</summary>
+/// <summary>Adds up the timelines, steps, checks, notes and failures of the workers that share a
+/// workflow.</summary>
 /// <remarks>They are most of a result's size, and no report shows them by worker. So the first part carries
 /// their sum to the gates, and the other parts carry none. Every sum over a workflow stays exact.</remarks>
 internal static class PooledParts
@@ -58,5 +59,7 @@ internal static class PooledParts
         Steps = StepStats.Merge(sum.Steps, other.Steps),
         Checks = CheckCount.Merge(sum.Checks, other.Checks),
         Timeline = sum.Timeline.Merge(other.Timeline),
+        Notes = NoteCount.Merge(sum.Notes, other.Notes),
+        Failures = FailureSample.Merge(sum.Failures, other.Failures),
     };
 }

@@ -36,6 +36,11 @@ internal static class ReportNotes
         notes.AddRange(runs.Where(run => run.Counts).SelectMany(UsedUp).Distinct());
         notes.AddRange(
             from run in runs.Where(run => run.Counts)
+            group run.Stats.Notes by run.Workflow into told
+            from note in told.Aggregate(NoteCount.Merge)
+            select $"workflow '{told.Key}': {note.Sentence}");
+        notes.AddRange(
+            from run in runs.Where(run => run.Counts)
             from part in run.Parts.Where(part => IsLate(part.Stats))
             group (Run: run, part.Worker, part.Stats.Lag) by run.Workflow into late
             select Lag([.. late]));

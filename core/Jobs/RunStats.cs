@@ -48,6 +48,12 @@ public sealed record RunStats(
     /// <summary>What happened when; empty if it was not recorded.</summary>
     public Timeline Timeline { get; init; } = Timeline.Empty;
 
+    /// <summary>What the workload tells about its load, sorted by text.</summary>
+    public IReadOnlyList<NoteCount> Notes { get; init; } = [];
+
+    /// <summary>The first failures of each step and kind of error.</summary>
+    public IReadOnlyList<FailureSample> Failures { get; init; } = [];
+
     /// <summary>Latencies from data format 1; empty in newer data.</summary>
     public LatencyDigest Digest { get; init; } = LatencyDigest.Empty;
 
@@ -85,7 +91,12 @@ public sealed record RunStats(
     public RunStats WithShortTimeline() => this with { Timeline = Timeline.WithoutLatencies() };
 
     /// <summary>Only what concerns all steps and the whole time.</summary>
-    public RunStats WithoutParts() => this with { Steps = [], Checks = [], Timeline = Timeline.Empty };
+    public RunStats WithoutParts() =>
+        this with { Steps = [], Checks = [], Timeline = Timeline.Empty, Notes = [], Failures = [] };
+
+    /// <summary>With at most so many samples of failures.</summary>
+    public RunStats WithFailuresUpTo(int countMax) =>
+        this with { Failures = FailureSample.Earliest(Failures, countMax) };
 
     public void AddTo(ref Fingerprint fingerprint)
     {
@@ -109,6 +120,8 @@ public sealed record RunStats(
         foreach (var step in Steps) step.AddTo(ref fingerprint);
         foreach (var check in Checks) check.AddTo(ref fingerprint);
         Timeline.AddTo(ref fingerprint);
+        foreach (var note in Notes) note.AddTo(ref fingerprint);
+        foreach (var failure in Failures) failure.AddTo(ref fingerprint);
     }
 
     // Data format 1 does not say which latencies were timeouts, so all count as successes.
@@ -131,6 +144,8 @@ public sealed record RunStats(
         Steps = StepStats.Merge(Steps, other.Steps),
         Checks = CheckCount.Merge(Checks, other.Checks),
         Timeline = Timeline.Merge(other.Timeline),
+        Notes = other.Notes.Count == 0 ? Notes : NoteCount.Merge(Notes, other.Notes),
+        Failures = FailureSample.Merge(Failures, other.Failures),
     };
 
     // Beyond the limit, the first kinds by name stay and the rest is summed. So the result does not depend on

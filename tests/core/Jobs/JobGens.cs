@@ -109,6 +109,8 @@ internal static class JobGens
         from steps in Step.List[0, 3]
         from checks in Check.List[0, 3]
         from timeline in Gen.Frequency((3, Gen.Const(Det.Measurement.Timeline.Empty)), (1, Timeline))
+        from notes in SampleGens.Notes
+        from failures in SampleGens.Failures
         select new RunStats(requests, errors, dropped, bytes, succeeded, kinds)
         {
             Failed = failed,
@@ -120,6 +122,8 @@ internal static class JobGens
             Steps = steps,
             Checks = checks,
             Timeline = timeline,
+            Notes = notes,
+            Failures = failures,
         };
 
     private static readonly Gen<EarlierAttempt> Earlier = Gen.Select(
