@@ -19,12 +19,14 @@ public static class JobConclusions
 {
     /// <summary>The verdict; null while the job runs. A failed or cancelled job keeps that verdict whatever
     /// its thresholds say.</summary>
-    public static JobConclusion? Of(JobState state, IReadOnlyList<ThresholdVerdict> thresholds) =>
+    /// <param name="isAborted">Whether a threshold cancelled the job.</param>
+    public static JobConclusion? Of(
+        JobState state, IReadOnlyList<ThresholdVerdict> thresholds, bool isAborted = false) =>
         state switch
         {
             JobState.Accepted or JobState.Running or JobState.Cancelling => null,
             JobState.Failed => JobConclusion.Failed,
-            JobState.Cancelled => JobConclusion.Cancelled,
+            JobState.Cancelled => isAborted ? JobConclusion.ThresholdCrossed : JobConclusion.Cancelled,
             JobState.Completed => thresholds.Any(threshold => threshold.IsCrossed)
                 ? JobConclusion.ThresholdCrossed
                 : JobConclusion.Passed,

@@ -234,6 +234,7 @@ public static partial class JobFields
         writer.Number(3, (long)summary.State);
         writer.Text(4, JobLimits.Clip(summary.Reason));
         writer.Number(5, summary.Submitted.UnixMilliseconds);
+        if (summary.Ending is { } ending) writer.Nested(6, ending, Write);
     }
 
     public static JobSummary? ReadJobSummary(ref FieldReader reader)
@@ -242,6 +243,7 @@ public static partial class JobFields
         string name = "", reason = "";
         var state = JobState.Accepted;
         WallTime submitted = default;
+        JobEnding? ending = null;
         while (reader.Next(out var field))
         {
             switch (field)
@@ -251,6 +253,7 @@ public static partial class JobFields
                 case 3: state = reader.Choice("state", JobState.Cancelled); break;
                 case 4: reason = reader.Text("reason", JobLimits.ReasonLengthMax); break;
                 case 5: submitted = ReadWallTime(ref reader, "submitted"); break;
+                case 6: ending = reader.Nested("ending", ReadJobEnding); break;
                 default: break;
             }
         }
@@ -260,7 +263,42 @@ public static partial class JobFields
         reader.Require(3, "state");
         reader.Require(4, "reason");
         reader.Require(5, "submitted");
-        return reader.Fault is null ? new JobSummary(id, name, state, reason, submitted) : null;
+        return reader.Fault is null
+            ? new JobSummary(id, name, state, reason, submitted) { Ending = ending }
+            : null;
+    }
+
+    private static void Write(FieldWriter writer, JobEnding ending)
+    {
+        writer.Number(1, (long)ending.Conclusion);
+        writer.Number(2, ending.Requests);
+        writer.Number(3, ending.Errors);
+    }
+
+    private static JobEnding? ReadJobEnding(ref FieldReader reader)
+    {
+        var conclusion = JobConclusion.Passed;
+        long requests = 0, errors = 0;
+        while (reader.Next(out var field))
+        {
+            switch (field)
+            {
+                case 1: conclusion = (JobConclusion)reader.Integer("conclusion", 0, byte.MaxValue); break;
+                case 2: requests = reader.Number("requests", 0); break;
+                case 3: errors = reader.Number("errors", 0); break;
+                default: break;
+            }
+        }
+
+        reader.Require(1, "conclusion");
+        reader.Require(2, "requests");
+        reader.Require(3, "errors");
+        if (errors > requests)
+            reader.Fail($"errors is {errors}; at most the {requests} requests are allowed");
+        // A conclusion of a later release leaves the job in the list, without one.
+        var isKnown = conclusion is JobConclusion.Passed or JobConclusion.Failed or JobConclusion.Cancelled
+            or JobConclusion.ThresholdCrossed;
+        return reader.Fault is null && isKnown ? new JobEnding(conclusion, requests, errors) : null;
     }
 
     /// <summary>The status must match the job's workflows.</summary>

@@ -23,6 +23,11 @@ public sealed record LedgerJob(
     IdempotencyKey? Key,
     JobTerms Terms)
 {
+    // Lists are asked for again and again, and thresholds are dear to judge. A copy that has changed has
+    // another ChangedOp.
+    [NotInFingerprint("follows from the rest")]
+    private KnownEnding? _ending;
+
     /// <summary>Is decoded on demand. Do not keep it.</summary>
     public JobSpec Spec => Stored.Spec;
 
@@ -84,7 +89,11 @@ public sealed record LedgerJob(
 
     public LedgerSlot? Slot(int slot) => slot >= 0 && slot < Slots.Count ? Slots[slot] : null;
 
-    public JobSummary ToSummary() => new(Id, Spec.Name, State, Reason, Submitted);
+    public JobSummary ToSummary()
+    {
+        if (IsEnded && _ending?.Op != ChangedOp) _ending = new KnownEnding(ChangedOp, JobEnding.Of(this));
+        return new JobSummary(Id, Spec.Name, State, Reason, Submitted) { Ending = _ending?.Ending };
+    }
 
     internal LedgerJob With(LedgerSlot slot, long op)
     {
@@ -118,6 +127,8 @@ public sealed record LedgerJob(
         foreach (var retry in Retries) retry.AddTo(ref fingerprint);
         foreach (var slot in Slots) slot.AddTo(ref fingerprint);
     }
+
+    private sealed record KnownEnding(long Op, JobEnding? Ending);
 }
 
 /// <summary>The stage of a slot in the ledger.</summary>

@@ -32,15 +32,13 @@ public sealed record JobReport(
     public bool IsAborted { get; init; }
 
     /// <summary>How the job ended; null while it runs.</summary>
-    public JobConclusion? Conclusion => IsAborted && State == JobState.Cancelled
-        ? JobConclusion.ThresholdCrossed
-        : JobConclusions.Of(State, Thresholds);
+    public JobConclusion? Conclusion => JobConclusions.Of(State, Thresholds, IsAborted);
 
     public static JobReport Of(JobStatus status)
     {
         var spec = status.Spec;
         List<WorkflowRun> runs = [.. status.Slots.SelectMany(slot => RunsOf(status, slot))];
-        var totals = ReportRow.Sum(runs);
+        var thresholds = Judge(spec, status.State, runs);
         // The parts of a workflow follow its first one.
         List<(string Name, List<WorkflowRun> Runs)> workflows =
         [
@@ -53,7 +51,7 @@ public sealed record JobReport(
             status.State,
             status.Reason,
             ReportCoverage.Of(status, runs),
-            totals,
+            ReportRow.Sum(runs),
             [.. workflows.Select(workflow => ReportRow.Sum(workflow.Runs) with { Workflow = workflow.Name })],
             [.. Grouped(runs, run => run.Datacenter)
                 .Select(group => group.Row with { Datacenter = group.Name })],
@@ -61,23 +59,26 @@ public sealed record JobReport(
                 Grouped(workflow.Runs, run => run.Datacenter).Select(group =>
                     group.Row with { Workflow = workflow.Name, Datacenter = group.Name }))],
             WorkersOf(runs),
-            [
-                .. spec.Thresholds.Select(threshold => ThresholdVerdict.Of(threshold, spec, runs)),
-                .. NoSuccess(status, totals.Stats),
-            ],
+            thresholds,
             runs)
         {
-            Notes = ReportNotes.Of(status, runs),
+            Notes = ReportNotes.Of(status, runs, thresholds),
             IsAborted = status.IsAborted,
         };
     }
 
-    /// <summary>A completed job without one successful request fails this extra threshold.</summary>
-    private static IEnumerable<ThresholdVerdict> NoSuccess(JobStatus status, RunStats totals) =>
-        status.State == JobState.Completed && totals.Succeeded.Count == 0
-            && status.Spec.Workflows.Any(workflow => workflow.MakesLoad)
-            ? [ThresholdVerdict.NoSuccess]
-            : [];
+    /// <summary>The verdicts on the job's thresholds. A completed job without one successful request fails an
+    /// extra one.</summary>
+    internal static List<ThresholdVerdict> Judge(JobSpec spec, JobState state, List<WorkflowRun> runs)
+    {
+        List<ThresholdVerdict> verdicts =
+            [.. spec.Thresholds.Select(threshold => ThresholdVerdict.Of(threshold, spec, runs))];
+        // Data format 1 does not say which latencies were timeouts, so all count as successes.
+        if (state == JobState.Completed && spec.Workflows.Any(workflow => workflow.MakesLoad)
+            && !runs.Any(run => run.Counts && (run.Stats.Succeeded.Count > 0 || run.Stats.Digest.Count > 0)))
+            verdicts.Add(ThresholdVerdict.NoSuccess);
+        return verdicts;
+    }
 
     internal static IEnumerable<WorkflowRun> RunsOf(JobStatus status, SlotStatus slot)
     {
@@ -85,7 +86,8 @@ public sealed record JobReport(
         if (slot.Outcome is not { } outcome)
             return slot.Workflows.Select(progress => WorkflowRun.Of(
                 slot, workflows[progress.Workflow], progress, counts: !status.IsTerminal));
-        return outcome.Workflows.Select(result => WorkflowRun.Of(slot, workflows[result.Workflow], result));
+        return outcome.Workflows.Select(result =>
+            WorkflowRun.Of(slot.Datacenter, workflows[result.Workflow], result));
     }
 
     private static List<ReportRow> WorkersOf(IEnumerable<WorkflowRun> runs) =>

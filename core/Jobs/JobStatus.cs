@@ -127,5 +127,8 @@ public sealed record Wait(WaitReason For, WallTime Since, WallTime? Until = null
 /// <summary>A job in a list of jobs.</summary>
 public sealed record JobSummary(JobId Id, string Name, JobState State, string Reason, WallTime Submitted)
 {
+    /// <summary>Null while the job runs, and if an older release listed or archived it.</summary>
+    public JobEnding? Ending { get; init; }
+
     public bool IsTerminal => State is JobState.Completed or JobState.Failed or JobState.Cancelled;
 }

@@ -8,13 +8,8 @@ namespace Hyperscale.Det.Jobs;
 /// <summary>Notes that help to read a result correctly.</summary>
 internal static class ReportNotes
 {
-    /// <summary>A load generator that is later than this may affect the measured latencies.</summary>
-    private static readonly Duration LagMax = Duration.FromMilliseconds(1);
-
-    /// <summary>Fewer late cases are normal while a process starts.</summary>
-    private const int LateMin = 10;
-
-    public static IReadOnlyList<string> Of(JobStatus status, IReadOnlyList<WorkflowRun> runs)
+    public static IReadOnlyList<string> Of(
+        JobStatus status, IReadOnlyList<WorkflowRun> runs, IReadOnlyList<ThresholdVerdict> thresholds)
     {
         var notes = new List<string>();
         var isLoad = status.Spec.Workflows.Any(workflow => workflow.MakesLoad);
@@ -34,6 +29,9 @@ internal static class ReportNotes
         }
 
         notes.AddRange(runs.Where(run => run.Counts).SelectMany(UsedUp).Distinct());
+        if (status.IsTerminal)
+            notes.AddRange(runs.Where(run => run.Counts).GroupBy(run => run.Index - run.Part.Index)
+                .SelectMany(same => UnusedSteps.NotesOn(status.Spec.Workflows[same.Key], [.. same])));
         notes.AddRange(
             from run in runs.Where(run => run.Counts)
             group run.Stats.Notes by run.Workflow into told
@@ -41,8 +39,11 @@ internal static class ReportNotes
             select $"workflow '{told.Key}': {note.Sentence}");
         notes.AddRange(
             from run in runs.Where(run => run.Counts)
-            from part in run.Parts.Where(part => IsLate(part.Stats))
-            group (Run: run, part.Worker, part.Stats.Lag) by run.Workflow into late
+            let judging = thresholds.Where(one => (one.Threshold.Workflow ?? run.Workflow) == run.Workflow)
+            from part in run.Parts
+            let effect = GeneratorDelay.EffectOf(part.Stats, judging)
+            where effect is not null
+            group (run, part.Worker, part.Stats.Lag, effect) by run.Workflow into late
             select Lag([.. late]));
 
         notes.AddRange(status.Spec.Workflows.Where(workflow => workflow.Part.Index == 0)
@@ -75,26 +76,17 @@ internal static class ReportNotes
     private static string Loss(WorkflowRun run) =>
         $"{Place(run)} was lost with {run.Worker}: requests after its last report are missing";
 
-    private static string Lag(IReadOnlyList<(WorkflowRun Run, string Worker, LatencyHistogram Lag)> late)
+    private static string Lag(List<(WorkflowRun Run, string Worker, LatencyHistogram Lag, string Effect)> late)
     {
-        var (run, worker, _) = late[0];
+        var (run, worker, _, effect) = late[0];
         var who = late.Count == 1
             ? $"{Place(run)}: the load generator on {worker} was short of CPU. It was"
             : $"workflow '{run.Workflow}': {late.Count} load generators were short of CPU, such as the one "
                 + $"on {worker}. They were";
-        var (count, all) = (late.Sum(one => one.Lag.CountAbove(LagMax)), late.Sum(one => one.Lag.Count));
-        var longest = Milliseconds(late.Max(one => one.Lag.Max));
+        var count = late.Sum(one => one.Lag.CountAbove(GeneratorDelay.OnTime));
+        var (all, longest) = (late.Sum(one => one.Lag.Count), Milliseconds(late.Max(one => one.Lag.Max)));
         return $"{who} late in {count} of {all} cases, by up to {longest}; "
-            + "latencies can include this delay. Use a lower rate or more workers";
-    }
-
-    /// <summary>Whether the load generator was late in more than 1% of the cases, and late enough to matter
-    /// beside the target's latency.</summary>
-    private static bool IsLate(RunStats stats)
-    {
-        var late = stats.Lag.CountAbove(LagMax);
-        return late >= LateMin && late > stats.Lag.Count / 100
-            && stats.Lag.Quantile(990_000) > stats.Latency.Quantile(500_000) / 10;
+            + $"this can have changed {effect}. Use a lower rate or more workers";
     }
 
     private static string Place(WorkflowRun run) => run.Part.Count == 1

@@ -10,9 +10,11 @@ public sealed record ReportRow(string? Workflow, string? Datacenter, string? Wor
     public long Errors => Stats.Errors;
 
     /// <summary>Errors per million requests, rounded; 0 without requests.</summary>
-    public int ErrorRateMillionths => Requests == 0
-        ? 0
-        : (int)((((Int128)Errors * 1_000_000) + (Requests / 2)) / Requests);
+    public int ErrorRateMillionths => Millionths(Errors, Requests);
+
+    /// <inheritdoc cref="ErrorRateMillionths"/>
+    public static int Millionths(long errors, long requests) =>
+        requests == 0 ? 0 : (int)((((Int128)errors * 1_000_000) + (requests / 2)) / requests);
 
     /// <summary>The sum of all runs that count.</summary>
     internal static ReportRow Sum(IEnumerable<WorkflowRun> runs) => new(
@@ -68,10 +70,10 @@ public sealed record WorkflowRun(
             Parts = [(progress.Worker, progress.Stats)],
         };
 
-    internal static WorkflowRun Of(SlotStatus slot, WorkflowSpec workflow, WorkflowResult result) => new(
+    internal static WorkflowRun Of(string datacenter, WorkflowSpec workflow, WorkflowResult result) => new(
         result.Workflow,
         workflow.Name,
-        slot.Datacenter,
+        datacenter,
         result.Worker,
         result.Outcome.State,
         result.Attempts,

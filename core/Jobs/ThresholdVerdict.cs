@@ -35,6 +35,22 @@ public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMilli
         return new ThresholdVerdict(threshold, measured.Numerator / measured.Denominator, !holds);
     }
 
+    /// <summary>The threshold's metric of these latencies; null if there are none, or if it is not about
+    /// latency.</summary>
+    internal static Duration? LatencyOf(Threshold threshold, LatencyHistogram latency) => latency.Count == 0
+        ? null
+        : threshold.Metric switch
+        {
+            ThresholdMetric.P50Ms => latency.Quantile(500_000),
+            ThresholdMetric.P95Ms => latency.Quantile(950_000),
+            ThresholdMetric.P99Ms => latency.Quantile(990_000),
+            ThresholdMetric.PercentileMs => latency.Quantile(threshold.PerMillion),
+            ThresholdMetric.MaxMs => latency.Max,
+            ThresholdMetric.MinMs => latency.Min,
+            ThresholdMetric.AvgMs => latency.Mean,
+            _ => null,
+        };
+
     /// <summary>The metric in millionths of its unit, as a fraction.</summary>
     private static (Int128 Numerator, Int128 Denominator)? Measure(
         Threshold threshold, ThresholdNumbers numbers)
@@ -42,13 +58,11 @@ public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMilli
         var stats = numbers.Stats;
         return threshold.Metric switch
         {
-            ThresholdMetric.P50Ms => Percentile(stats, 500_000),
-            ThresholdMetric.P95Ms => Percentile(stats, 950_000),
-            ThresholdMetric.P99Ms => Percentile(stats, 990_000),
-            ThresholdMetric.PercentileMs => Percentile(stats, threshold.PerMillion),
-            ThresholdMetric.MaxMs => Latency(stats, latency => latency.Max),
-            ThresholdMetric.MinMs => Latency(stats, latency => latency.Min),
-            ThresholdMetric.AvgMs => Latency(stats, latency => latency.Mean),
+            // A nanosecond is a millionth of a millisecond.
+            ThresholdMetric.P50Ms or ThresholdMetric.P95Ms or ThresholdMetric.P99Ms
+                or ThresholdMetric.PercentileMs or ThresholdMetric.MaxMs or ThresholdMetric.MinMs
+                or ThresholdMetric.AvgMs =>
+                LatencyOf(threshold, stats.Latency) is { } latency ? (latency.Nanoseconds, Int128.One) : null,
             ThresholdMetric.ErrorRate => Share(stats.Errors, stats.Requests),
             ThresholdMetric.DropRate => Share(stats.Dropped, numbers.Due),
             ThresholdMetric.CheckRate => Share(
@@ -64,12 +78,4 @@ public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMilli
         all == 0 ? null : (Millionths(part), all);
 
     private static Int128 Millionths(long count) => (Int128)count * 1_000_000;
-
-    private static (Int128 Numerator, Int128 Denominator)? Percentile(RunStats stats, int perMillion) =>
-        Latency(stats, latency => latency.Quantile(perMillion));
-
-    // A nanosecond is a millionth of a millisecond.
-    private static (Int128 Numerator, Int128 Denominator)? Latency(
-        RunStats stats, Func<LatencyHistogram, Duration> of) =>
-        stats.Latency is { Count: > 0 } latency ? (of(latency).Nanoseconds, Int128.One) : null;
 }

@@ -41,7 +41,33 @@ public sealed record FileJson(string Sha256, long Bytes);
 /// <param name="Missing">Gates that did not answer in time: their jobs are not in the list.</param>
 public sealed record JobListJson(IReadOnlyList<SummaryJson> Jobs, IReadOnlyList<string> Missing);
 
-public sealed record SummaryJson(JobId Id, string Name, JobState State, string Reason, WallTime Submitted);
+public sealed record SummaryJson(JobId Id, string Name, JobState State, string Reason, WallTime Submitted)
+{
+    /// <summary>As in the job's report. This and the following are absent while the job runs, and if an older
+    /// release listed or archived it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JobConclusion? Conclusion { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Requests { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Errors { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public decimal? ErrorRate { get; init; }
+
+    public static SummaryJson Of(JobSummary job) =>
+        new(job.Id, job.Name, job.State, job.Reason, job.Submitted)
+        {
+            Conclusion = job.Ending?.Conclusion,
+            Requests = job.Ending?.Requests,
+            Errors = job.Ending?.Errors,
+            ErrorRate = job.Ending is { } ending
+                ? ReportRow.Millionths(ending.Errors, ending.Requests) / 1_000_000m
+                : null,
+        };
+}
 
 /// <summary>What one gate knows of its cluster, and what the others say of themselves.</summary>
 /// <param name="Gate">The gate that answered.</param>

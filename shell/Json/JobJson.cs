@@ -41,9 +41,8 @@ public static class JobJson
             Load = LoadJson.Of(spec),
         };
 
-    public static JobListJson List(IReadOnlyList<JobSummary> jobs, IReadOnlyList<string> missing) => new(
-        [.. jobs.Select(job => new SummaryJson(job.Id, job.Name, job.State, job.Reason, job.Submitted))],
-        missing);
+    public static JobListJson List(IReadOnlyList<JobSummary> jobs, IReadOnlyList<string> missing) =>
+        new([.. jobs.Select(SummaryJson.Of)], missing);
 
     public static string RevisionText(long revision) => revision.ToString(CultureInfo.InvariantCulture);
 

@@ -54,7 +54,7 @@ public sealed record NumbersJson(
         return new NumbersJson(
             stats.Requests,
             stats.Errors,
-            new ReportRow(null, null, null, stats).ErrorRateMillionths / 1_000_000m,
+            ReportRow.Millionths(stats.Errors, stats.Requests) / 1_000_000m,
             stats.Dropped,
             stats.BytesReceived,
             latency?.MinMs,

@@ -130,10 +130,16 @@ internal static class RunCommand
             ? new PlainProgress(plan, context)
             : ProgressViews.For(plan, order.IsJson, context);
         var ended = await follower.FollowAsync(accepted.Id, view);
-        JobFollower.ShowResult(ended, plan, order.IsJson, context);
+        var report = JobFollower.ReportOf(ended);
+        if (order.IsJson) JobFollower.ShowResult(ended, plan, isJson: true, context);
+        else ResultView.DrawDetails(ended, report, plan, context);
         foreach (var file in files) file.Write(ended);
-        foreach (var file in files)
-            if (!order.IsJson) context.Out.WriteLine($"report: {file.Path}");
+        if (!order.IsJson)
+        {
+            foreach (var file in files) context.Out.WriteLine($"report: {file.Path}");
+            ConclusionText.Draw(report, context);
+        }
+
         return (int)JobFollower.CodeOf(ended);
     }
 

@@ -11,6 +11,13 @@ internal static class ResultView
 
     public static void Draw(StatusJson status, ReportJson report, JobPlan plan, CliContext context)
     {
+        DrawDetails(status, report, plan, context);
+        ConclusionText.Draw(report, context);
+    }
+
+    /// <summary>All but the last line, which has the conclusion.</summary>
+    public static void DrawDetails(StatusJson status, ReportJson report, JobPlan plan, CliContext context)
+    {
         Screen.Draw(ResultSheet.Of(report, plan), context);
         if (StepSheets.Steps(report) is { } steps) Screen.Draw(steps, context);
         if (StepSheets.Checks(report) is { } checks) Screen.Draw(checks, context);

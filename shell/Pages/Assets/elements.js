@@ -25,7 +25,12 @@ function figureText(value) {
 }
 
 const msText = value => value === null || value === undefined ? '–' : `${figureText(value)} ms`;
-const percentText = share => `${numberText(share * 100, share === 0 ? 0 : share < 0.1 ? 2 : 1)}%`;
+
+// It is 0% only without errors, and 100% only without successes.
+function errorShareText({ errors, requests }) {
+  if (!requests) return '–';
+  return errors > 0 && errors * 1000 < requests ? '<0.1%' : `${Math.floor(errors * 1000 / requests) / 10}%`;
+}
 
 function bytesText(bytes) {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
@@ -56,7 +61,9 @@ function table(caption, columns, rows) {
       el('tbody', {}, rows.map(row => el('tr', {}, row.map((content, i) => cell('td', content, i))))))));
 }
 
-function badge(state) {
-  const kind = { passed: 'good', completed: 'good', running: 'good', failed: 'bad', thresholdCrossed: 'bad' };
+// Only a job that passed without errors is green: a job also completes if all its requests fail.
+function badge(state, errors = 0) {
+  if (state === 'passed' && errors > 0) return el('span', { class: 'badge warn' }, 'passed with errors');
+  const kind = { passed: 'good', completed: 'faint', running: 'busy', failed: 'bad', thresholdCrossed: 'bad' };
   return el('span', { class: `badge ${kind[state] ?? 'warn'}` }, wordText(state));
 }

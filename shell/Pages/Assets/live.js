@@ -119,10 +119,11 @@ function datacenterPanel({ name, managers, heard, latencies }, wait) {
 
 function jobsTable({ jobs, missing }) {
   if (jobs.length === 0) return el('p', {}, 'No jobs yet. Submit one with ', el('code', {}, 'hyperscale submit FILE'), '.');
-  const rows = jobs.map(job => [el('a', { href: `#/jobs/${job.id}` }, job.name), badge(job.state),
+  const rows = jobs.map(job => [el('a', { href: `#/jobs/${job.id}` }, job.name),
+    badge(job.conclusion ?? job.state, job.errors), errorShareText(job),
     job.reason === job.state ? '' : job.reason, timeText(job.submitted), job.id]);
   const note = missing.length > 0 ? `Without the jobs of ${missing.join(', ')}, which did not answer` : 'Newest first';
-  return table(note, ['job', 'state', '~why', 'submitted', 'id'], rows);
+  return table(note, ['job', 'conclusion', '#errors', '~why', 'submitted', 'id'], rows);
 }
 
 function gatesTable({ gate, gates, replicas, missing }) {

@@ -39,7 +39,7 @@ class ReportView {
   static #figures(totals) {
     const figure = (name, text) => el('div', {}, el('dt', {}, name), el('dd', {}, text));
     return el('dl', { class: 'figures' },
-      figure('requests', numberText(totals.requests)), figure('errors', percentText(totals.errorRate)),
+      figure('requests', numberText(totals.requests)), figure('errors', errorShareText(totals)),
       figure('p50', msText(totals.p50Ms)), figure('p95', msText(totals.p95Ms)),
       figure('p99', msText(totals.p99Ms)), figure('longest', msText(totals.maxMs)),
       totals.dropped > 0 ? figure('never sent', numberText(totals.dropped)) : null);
@@ -175,7 +175,7 @@ function reportHead(status) {
   const seconds = status.ended ? (Date.parse(status.ended) - Date.parse(status.submitted)) / 1000 : null;
   return el('header', {},
     el('h1', {}, status.name),
-    el('p', { class: 'bar' }, badge(report?.conclusion ?? status.state),
+    el('p', { class: 'bar' }, badge(report?.conclusion ?? status.state, report?.totals.errors),
       status.reason && status.reason !== status.state ? el('span', {}, status.reason) : null),
     el('p', { class: 'faint' }, [`job ${status.id}`, `submitted ${timeText(status.submitted)}`,
       seconds === null ? null : `ended after ${spanText(seconds)}`,

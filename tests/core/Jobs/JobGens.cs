@@ -286,7 +286,10 @@ internal static class JobGens
         Gen.Enum<JobState>(),
         Reason,
         WallTime,
-        (id, name, state, reason, submitted) => new JobSummary(id, name, state, reason, submitted));
+        Gen.Select(Gen.Enum<JobConclusion>(), Gen.Long[0, 1L << 60], Gen.Long[0, 1L << 60])
+            .Select((conclusion, good, bad) => new JobEnding(conclusion, good + bad, bad)).Null(),
+        (id, name, state, reason, submitted, ending) =>
+            new JobSummary(id, name, state, reason, submitted) { Ending = ending });
 
     /// <summary>A workflow that may depend on those before it.</summary>
     private static Gen<WorkflowSpec> WorkflowAt(int index) =>

@@ -164,13 +164,13 @@ public sealed class JobReportTests
     [Fact]
     public void A_generator_that_was_short_of_CPU_is_named()
     {
-        var late = Stats(1000) with { Lag = LatencyHistogram.From([(50, 980), (40_000, 20)]) };
+        var late = Stats(1000) with { Lag = LatencyHistogram.From([(50, 960), (40_000, 40)]) };
         var fine = Stats(1000) with { Lag = LatencyHistogram.From([(50, 995), (40_000, 5)]) };
         string[] NotesOf(RunStats stats) => [.. JobReport.Of(
             Job(JobState.Completed, Reported(0, "dc-a", Result(0, "a1", Completed, stats)))).Notes];
 
         Assert.Contains(
-            "short of CPU. It was late in 20 of 1000 cases, by up to 40 ms", Assert.Single(NotesOf(late)));
+            "short of CPU. It was late in 40 of 1000 cases, by up to 40 ms", Assert.Single(NotesOf(late)));
         Assert.Empty(NotesOf(fine));
     }
 
@@ -190,14 +190,14 @@ public sealed class JobReportTests
     [Fact]
     public void Generators_that_were_short_of_CPU_have_one_note_for_each_workflow()
     {
-        var late = Stats(1000) with { Lag = LatencyHistogram.From([(50, 980), (40_000, 20)]) };
+        var late = Stats(1000) with { Lag = LatencyHistogram.From([(50, 960), (40_000, 40)]) };
         var report = JobReport.Of(Job(
             JobState.Completed,
             Reported(0, "dc-a", Result(0, "a1", Completed, late)),
             Reported(1, "dc-b", Result(0, "b1", Completed, late))));
 
         Assert.Contains(
-            "2 load generators were short of CPU, such as the one on a1. They were late in 40 of 2000 cases, "
+            "2 load generators were short of CPU, such as the one on a1. They were late in 80 of 2000 cases, "
             + "by up to 40 ms", Assert.Single(report.Notes));
     }
 

@@ -74,7 +74,10 @@ public sealed class MessageSizeTests
     {
         var summary = new JobSummary(
             Slot.Job, Wide(JobLimits.NameLengthMax), JobState.Failed, Wide(JobLimits.ReasonLengthMax),
-            new WallTime(0));
+            new WallTime(0))
+        {
+            Ending = new JobEnding(JobConclusion.Failed, long.MaxValue, long.MaxValue),
+        };
         var jobs = new ClientResponse.Jobs(
             [.. Enumerable.Repeat(summary, ProtocolLimits.JobsListMax)],
             [.. Enumerable.Repeat(new string('g', NodeId.LengthMax), ProtocolLimits.GatesMax)]);

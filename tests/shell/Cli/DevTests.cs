@@ -23,7 +23,9 @@ public sealed class DevTests
                 .Select(line => line["dev: gate at ".Length..]).ToList();
             Assert.Equal(2, gates.Count);
             var jobs = await CliProcess.RunAsync("jobs", "--gate", gates[1]);
-            Assert.Equal((0, "id  state  submitted  name  reason\n", ""), (jobs.Code, jobs.Out, jobs.Error));
+            Assert.Equal(
+                (0, "id  state  conclusion  errors  submitted  name  reason\n", ""),
+                (jobs.Code, jobs.Out, jobs.Error));
             Assert.NotEmpty(Directory.GetDirectories(temporary, "hyperscale-*"));
 
             dev.Signal(signal);

@@ -96,7 +96,7 @@ internal static class JobPictures
             [new("dc-a", Numbers(1500, 15)), new("dc-b", Numbers(1500, 15))],
             [])
         {
-            Conclusion = JobConclusion.Passed,
+            Conclusion = state == JobState.Failed ? JobConclusion.Failed : JobConclusion.ThresholdCrossed,
             Cells =
             [
                 new("browse", "dc-a", browse), new("browse", "dc-b", browse),

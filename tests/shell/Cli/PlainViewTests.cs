@@ -161,6 +161,7 @@ public sealed class PlainViewTests : IDisposable
             errors: 30 (status 503 30)
             coverage: 2 of 2 datacenters completed
             job 012-0000000042 'checkout' completed: all datacenters completed
+            conclusion: threshold crossed (errorRate < 0.01); 30 of 3000 requests failed (1%)
 
             """);
     }
@@ -231,6 +232,7 @@ public sealed class PlainViewTests : IDisposable
               | no such  [31maccount
             coverage: 1 of 2 datacenters completed, 1 failed, missing dc-b
             job 012-0000000042 'checkout' failed: 1 of 2 datacenters failed
+            conclusion: failed; 30 of 3000 requests failed (1%)
 
             """, _out.ToString(), StringComparison.Ordinal);
     }
@@ -274,15 +276,20 @@ public sealed class PlainViewTests : IDisposable
         var running = JobPictures.Running(1);
         var summary = new SummaryJson(
             running.Id, running.Name, JobState.Running, "", running.Submitted);
-        var failed = summary with { State = JobState.Failed, Reason = "no core\nleft" };
+        var failed = summary with
+        {
+            State = JobState.Failed,
+            Reason = "no core\nleft",
+            Conclusion = JobConclusion.Failed,
+        };
         JobsCommand.Show(
             new JobListJson([summary, failed], ["gate-2"]),
             JobPictures.Plain(_out) with { Error = faults });
 
         Shows("""
-            id              state    submitted             name      reason
-            012-0000000042  running  2026-01-31 12:00:00Z  checkout  -
-            012-0000000042  failed   2026-01-31 12:00:00Z  checkout  no core left
+            id              state    conclusion  errors  submitted             name      reason
+            012-0000000042  running  -                -  2026-01-31 12:00:00Z  checkout  -
+            012-0000000042  failed   failed           -  2026-01-31 12:00:00Z  checkout  no core left
 
             """);
         Assert.Equal("hyperscale: the list is incomplete: no answer from gate-2\n", faults.ToString());

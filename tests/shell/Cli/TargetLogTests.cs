@@ -104,6 +104,10 @@ public sealed class TargetLogTests : IDisposable
 
         Assert.Equal((6, 10, 10), (code, report.Totals.Requests, report.Totals.Errors));
         Assert.Contains("threshold crossed: at least one request succeeds", output, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "conclusion: threshold crossed (at least one request succeeds); "
+            + "10 of 10 requests failed (100%)\n",
+            output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,0 +1,45 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Shell.Json;
+
+namespace Hyperscale.Det.Shell.Cli.Views;
+
+/// <summary>How an ended job went, in words.</summary>
+internal static class ConclusionText
+{
+    /// <summary>Without a threshold on errors, a job passes even if most requests fail. So the words say if
+    /// there were errors.</summary>
+    public static string Words(JobConclusion conclusion, long errors) => conclusion switch
+    {
+        JobConclusion.Passed => errors == 0 ? "passed" : "passed with errors",
+        JobConclusion.ThresholdCrossed => "threshold crossed",
+        JobConclusion.Failed => "failed",
+        JobConclusion.Cancelled => "cancelled",
+    };
+
+    /// <summary>The share of errors. It is 0% only without errors, and 100% only without successes.</summary>
+    public static string ErrorShare(long errors, long requests) => requests == 0 ? Figures.None
+        : errors > 0 && (Int128)errors * 1000 < requests ? "<0.1%"
+        : Figures.Percent(errors, requests);
+
+    /// <summary>The last line of a result.</summary>
+    public static void Draw(ReportJson report, CliContext context)
+    {
+        if (report.Conclusion is not { } conclusion) return;
+        var (errors, requests) = (report.Totals.Errors, report.Totals.Requests);
+        var words = Words(conclusion, errors);
+        var crossed = conclusion == JobConclusion.ThresholdCrossed ? Crossed(report) : "";
+        var share = requests == 0
+            ? ""
+            : $"; {Figures.Count(errors)} of {Figures.Count(requests)} requests failed "
+                + $"({ErrorShare(errors, requests)})";
+        Screen.Line(Figures.Clean($"conclusion: {words}{crossed}{share}"), words, context);
+    }
+
+    private static string Crossed(ReportJson report)
+    {
+        List<ThresholdJson> crossed = [.. report.Thresholds.Where(threshold => !threshold.Passed)];
+        if (crossed is not [var first, ..]) return "";
+        var more = crossed.Count > 1 ? $", and {Figures.Count(crossed.Count - 1)} more" : "";
+        return $" ({Threshold.Describe(first.Text, first.Workflow, first.Step, first.Check)}{more})";
+    }
+}
