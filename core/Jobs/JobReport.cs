@@ -28,6 +28,9 @@ public sealed record JobReport(
     /// <summary>Notes for reading the numbers correctly.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
+    /// <summary>The first failures of each step and kind of error.</summary>
+    public IReadOnlyList<WorkflowFailure> Failures { get; init; } = [];
+
     /// <summary>Whether the job ended early because a threshold could no longer hold.</summary>
     public bool IsAborted { get; init; }
 
@@ -63,6 +66,7 @@ public sealed record JobReport(
             runs)
         {
             Notes = ReportNotes.Of(status, runs, thresholds),
+            Failures = WorkflowFailure.In(spec, runs),
             IsAborted = status.IsAborted,
         };
     }

@@ -76,7 +76,8 @@ internal static class ReportNotes
     private static string Loss(WorkflowRun run) =>
         $"{Place(run)} was lost with {run.Worker}: requests after its last report are missing";
 
-    private static string Lag(List<(WorkflowRun Run, string Worker, LatencyHistogram Lag, string Effect)> late)
+    private static string Lag(
+        List<(WorkflowRun Run, string Worker, LatencyHistogram Lag, string Effect)> late)
     {
         var (run, worker, _, effect) = late[0];
         var who = late.Count == 1

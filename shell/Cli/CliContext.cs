@@ -14,6 +14,9 @@ public sealed record CliContext(
     /// <summary>What gates are asked with; null for nothing.</summary>
     public string? Token { get; init; }
 
+    /// <summary>Whether a result shows every sample of a failure, with its headers.</summary>
+    public bool IsVerbose { get; init; }
+
     /// <summary>The context of this process.</summary>
     public static CliContext OfProcess()
     {

@@ -37,7 +37,7 @@ public static class CliProgram
     {
         var verbose = new Option<bool>("--verbose")
         {
-            Description = "Log at debug level, and show the stack trace of an internal error",
+            Description = "Show more: failed requests with their headers, debug logs, and stack traces",
             Recursive = true,
         };
         // By default "@x" means "read arguments from file x". Here it is plain text: keys may begin with @.
@@ -95,11 +95,11 @@ public static class CliProgram
         var root = new RootCommand("Run load tests in several datacenters and get one merged result.")
         {
             RunCommand.Create(context, verbose),
-            SubmitCommand.Create(context),
-            StatusCommand.Create(context),
+            SubmitCommand.Create(context, verbose),
+            StatusCommand.Create(context, verbose),
             ExplainCommand.Create(context),
             RouteCommand.Create(context),
-            WatchCommand.Create(context),
+            WatchCommand.Create(context, verbose),
             JobsCommand.Create(context),
             CancelCommand.Create(context),
             ReportCommand.Create(context),

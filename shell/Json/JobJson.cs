@@ -64,6 +64,7 @@ public static class JobJson
         hasDetails ? Spec(status.Spec) : null)
     {
         Since = status.Since,
+        Failures = hasDetails && report is null ? FailureJson.Of(WorkflowFailure.In(status)) : null,
     };
 
     private static JsonElement Spec(JobSpec spec)

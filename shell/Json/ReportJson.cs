@@ -46,6 +46,10 @@ public sealed record ReportJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<KilledJson>? Killed { get; init; }
 
+    /// <summary>The first failures of each step and kind of error; absent when there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<FailureJson>? Failures { get; init; }
+
     /// <summary>What the job was to put on its target; absent without http workflows.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LoadJson? Load { get; init; }
@@ -81,6 +85,7 @@ public sealed record ReportJson(
         Notes = report.Notes,
         Repeats = [.. report.Runs.Where(run => run.Attempts > 1).Select(RepeatJson.Of)],
         Killed = KilledIn(report),
+        Failures = FailureJson.Of(report.Failures),
         Load = LoadJson.Of(status.Spec),
         Timeline = TimelineJson.Of(report.Totals.Stats.Timeline),
     };

@@ -30,6 +30,11 @@ public sealed record StatusJson(
     /// <summary>When it came to its state; a running job: when it began.</summary>
     public WallTime? Since { get; init; }
 
+    /// <summary>The first failures of a job that has no report yet; absent when there are none, and in
+    /// events.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<FailureJson>? Failures { get; init; }
+
     /// <summary>Of the answers since the event before; only in events with a report.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LatencyJson? Recent { get; init; }

@@ -6,7 +6,8 @@ namespace Hyperscale.Det.Shell.Pages;
 /// <summary>The result of an ended job as one HTML file.</summary>
 internal static class HtmlReport
 {
-    private static readonly string[] Scripts = ["elements.js", "plot.js", "report.js", "file.js"];
+    private static readonly string[] Scripts =
+        ["elements.js", "plot.js", "failures.js", "report.js", "file.js"];
 
     public static string Write(StatusJson status)
     {

@@ -15,6 +15,9 @@ internal static class JobsCommand
         var limit = OptionParsers.Whole("--limit", 1, LimitMax, 50, "Show at most this many jobs");
         var json = SharedOptions.Json("Print the list as JSON");
         var command = new DescribedCommand("jobs", "List jobs, newest first", """
+            A job is 'completed' when its load ran to the end, even if every request failed. The conclusion
+            says how it went, and 'errors' is the share of its requests that failed.
+
             Examples:
               hyperscale jobs
               hyperscale jobs --json | jq -r '.jobs[] | select(.state == "running") | .id'

@@ -18,7 +18,7 @@ internal static class ReportCommand
         var gates = SharedOptions.Gates();
         var command = new DescribedCommand("report", "Write the result of an ended job to a file", """
             An HTML report is one file that loads nothing else, to open in a browser or to send to others. It
-            has no part of the job file.
+            does not have the job file, but it has the URLs, headers and answers of some failed requests.
 
             Examples:
               hyperscale report 012-0000000042

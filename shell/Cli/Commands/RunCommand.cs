@@ -55,11 +55,10 @@ internal static class RunCommand
                 parsed.GetValue(key), parsed.GetValue(SharedOptions.Authority),
                 [Path.Combine(parsed.GetRequiredValue(outDirectory), ReportFile.Name),
                     .. parsed.GetValue(reports) ?? []],
-                parsed.GetValue(json),
-                parsed.GetValue(verbose)),
+                parsed.GetValue(json)),
             parsed.GetValue(gates) is { Length: > 0 } named ? named : null,
             job => shape.ReadFor(job, parsed),
-            context));
+            context with { IsVerbose = parsed.GetValue(verbose) }));
         return command;
     }
 
@@ -91,7 +90,7 @@ internal static class RunCommand
         }
 
         // Log lines would break the progress table on the screen.
-        using var logs = NodeLogging.Create(order.IsVerbose, LogLevel.Critical);
+        using var logs = NodeLogging.Create(context.IsVerbose, LogLevel.Critical);
         await using var cluster = await StartAsync(shape(spec), logs, interrupts, order, context);
         interrupts.AtOnce(cluster.DropData);
         using var client = new GateClient(cluster.Gates, context.Time);
@@ -126,7 +125,7 @@ internal static class RunCommand
         Order order, JobPlan plan, IReadOnlyList<ReportFile> files, JobFollower follower, CliContext context)
     {
         var accepted = await follower.SubmitAsync(order.File, order.Target, order.Key);
-        var view = order.IsVerbose && !order.IsJson
+        var view = context.IsVerbose && !order.IsJson
             ? new PlainProgress(plan, context)
             : ProgressViews.For(plan, order.IsJson, context);
         var ended = await follower.FollowAsync(accepted.Id, view);
@@ -149,6 +148,5 @@ internal static class RunCommand
         IdempotencyKey? Key,
         string? Authority,
         IReadOnlyList<string> Reports,
-        bool IsJson,
-        bool IsVerbose);
+        bool IsJson);
 }

@@ -27,7 +27,7 @@ internal static class StatusCommand
           hyperscale status 012-0000000042 --json | jq -r .state
         """;
 
-    public static Command Create(CliContext context)
+    public static Command Create(CliContext context, Option<bool> verbose)
     {
         var id = SharedOptions.JobId();
         id.Arity = ArgumentArity.ZeroOrOne;
@@ -59,7 +59,7 @@ internal static class StatusCommand
             var status = await client.GetAsync(parsed.GetValue(id), cancellation);
             if (parsed.GetValue(json))
                 context.Out.WriteLine(JsonSerializer.Serialize(status, ApiJson.Indented.StatusJson));
-            else Show(status, context);
+            else Show(status, context with { IsVerbose = parsed.GetValue(verbose) });
             return (int)ExitCode.Ok;
         });
         return command;
@@ -86,6 +86,7 @@ internal static class StatusCommand
         context.Out.WriteLine(status.State == JobState.Accepted ? elapsed : $"elapsed: {elapsed}");
         Screen.Draw(ProgressSheet.Of(status, null), context);
         foreach (var reason in ProgressSheet.Reasons(status)) context.Out.WriteLine(Figures.Clean(reason));
+        FailureLines.Draw(status.Failures, context);
         ExplanationView.DrawSlo(status.Slo, context);
     }
 }

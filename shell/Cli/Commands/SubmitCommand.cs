@@ -10,7 +10,7 @@ namespace Hyperscale.Det.Shell.Cli.Commands;
 
 internal static class SubmitCommand
 {
-    public static Command Create(CliContext context)
+    public static Command Create(CliContext context, Option<bool> verbose)
     {
         var file = SharedOptions.JobFile();
         var gates = SharedOptions.Gates();
@@ -51,7 +51,8 @@ internal static class SubmitCommand
             using var client = parsed.Client(gates, context);
             if (!parsed.GetValue(wait)) return await SubmitAsync(order, spec, client, context);
             List<ReportFile> files = [.. (parsed.GetValue(reports) ?? []).Select(ReportFile.At)];
-            return await WaitAsync(order, JobPlan.Of(spec), files, client, context);
+            var shown = context with { IsVerbose = parsed.GetValue(verbose) };
+            return await WaitAsync(order, JobPlan.Of(spec), files, client, shown);
         });
         return command;
     }

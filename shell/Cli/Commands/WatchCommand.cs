@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Shell.Cli.Commands;
 
 internal static class WatchCommand
 {
-    public static Command Create(CliContext context)
+    public static Command Create(CliContext context, Option<bool> verbose)
     {
         var id = SharedOptions.JobId();
         var gates = SharedOptions.Gates();
@@ -25,7 +25,8 @@ internal static class WatchCommand
         command.SetAction(async (parsed, _) =>
         {
             using var client = parsed.Client(gates, context);
-            return await RunAsync(parsed.GetValue(id), client, parsed.GetValue(json), context);
+            var shown = context with { IsVerbose = parsed.GetValue(verbose) };
+            return await RunAsync(parsed.GetValue(id), client, parsed.GetValue(json), shown);
         });
         return command;
     }

@@ -29,14 +29,18 @@ internal static class JUnitReport
             xml.WriteAttributeString("skipped", "0");
             xml.WriteAttributeString("timestamp", WallTimeConverter.Text(report.Submitted));
             xml.WriteAttributeString("time", Seconds(report));
-            Test(xml, report, "the job completes", Seconds(report), hasCompleted ? null : Why(report));
+            var samples = report.Failures ?? [];
+            Test(
+                xml, report, "the job completes", Seconds(report),
+                hasCompleted ? null : new Failure(Why(report), samples));
             foreach (var threshold in report.Thresholds)
             {
                 var name = Threshold.Describe(
                     threshold.Text, threshold.Workflow, threshold.Step, threshold.Check);
-                Test(
-                    xml, report, name, "0",
-                    threshold.Passed ? null : $"measured {Figures.Exact(threshold.Value)}");
+                var failure = new Failure(
+                    $"measured {Figures.Exact(threshold.Value)}",
+                    samples.Where(sample => IsAbout(threshold, sample)));
+                Test(xml, report, name, "0", threshold.Passed ? null : failure);
             }
 
             xml.WriteEndElement();
@@ -46,7 +50,7 @@ internal static class JUnitReport
         return $"<?xml version=\"1.0\" encoding=\"utf-8\"?>\n{text}\n";
     }
 
-    private static void Test(XmlWriter xml, ReportJson report, string name, string time, string? failure)
+    private static void Test(XmlWriter xml, ReportJson report, string name, string time, Failure? failure)
     {
         xml.WriteStartElement("testcase");
         xml.WriteAttributeString("classname", Figures.Clean(report.Name));
@@ -55,12 +59,18 @@ internal static class JUnitReport
         if (failure is not null)
         {
             xml.WriteStartElement("failure");
-            xml.WriteAttributeString("message", Figures.Clean(failure));
+            xml.WriteAttributeString("message", Figures.Clean(failure.Message));
+            if (failure.Samples.Any())
+                xml.WriteString(string.Join('\n', FailureLines.Short(failure.Samples)));
             xml.WriteEndElement();
         }
 
         xml.WriteEndElement();
     }
+
+    private static bool IsAbout(ThresholdJson threshold, FailureJson sample) =>
+        (threshold.Workflow ?? sample.Workflow) == sample.Workflow
+        && (threshold.Step ?? sample.Step) == sample.Step;
 
     private static string Why(ReportJson report) =>
         Figures.WithReason(Figures.Word(report.State), report.Reason);
@@ -71,4 +81,6 @@ internal static class JUnitReport
             : 0m).ToString(CultureInfo.InvariantCulture);
 
     private static string Number(int number) => number.ToString(CultureInfo.InvariantCulture);
+
+    private sealed record Failure(string Message, IEnumerable<FailureJson> Samples);
 }

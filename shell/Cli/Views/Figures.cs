@@ -47,6 +47,11 @@ internal static class Figures
     public static string Clean(string text) =>
         string.Create(text.Length, text, (span, from) =>
         {
-            for (var i = 0; i < span.Length; i++) span[i] = char.IsControl(from[i]) ? ' ' : from[i];
+            for (var i = 0; i < span.Length; i++) span[i] = IsUnsafe(from[i]) ? ' ' : from[i];
         });
+
+    /// <summary>Whether it controls a terminal, breaks a line, turns the direction of text, or is forbidden
+    /// in XML.</summary>
+    public static bool IsUnsafe(char character) => char.IsControl(character)
+        || character is (>= '\u2028' and <= '\u202e') or (>= '\u2066' and <= '\u2069') or >= '\ufffe';
 }

@@ -40,6 +40,7 @@ internal static class ResultView
                 $"dropped: {Figures.Count(dropped)} (requests that were never sent{limits})"));
         }
 
+        FailureLines.Draw(report.Failures, context);
         foreach (var slot in status.Slots) DrawFailures(slot, context);
         DrawCoverage(report.Coverage, context);
         foreach (var note in report.Notes) Screen.Line(Figures.Clean($"note: {note}"), "note", context);

@@ -2,11 +2,13 @@
 class ReportView {
   #verdict = el('section');
   #tables = el('section');
+  #samples = new FailuresView();
+  #rest = el('section');
   #plots = el('section', { class: 'plots' });
   #drawn = new Map();
 
   constructor() {
-    this.element = el('div', {}, this.#verdict, this.#plots, this.#tables);
+    this.element = el('div', {}, this.#verdict, this.#plots, this.#tables, this.#samples.element, this.#rest);
   }
 
   // status: a job's status with its report. latencies: percentiles by interval, if the report has none yet.
@@ -17,7 +19,9 @@ class ReportView {
       ...ReportView.#notes(report.notes));
     this.#drawPlots(report, latencies, status.isTerminal);
     this.#tables.replaceChildren(...ReportView.#cells(report), ...ReportView.#steps(report),
-      ...ReportView.#errors(report.totals), ...ReportView.#failures(status), ...ReportView.#generator(report),
+      ...ReportView.#errors(report.totals));
+    this.#samples.show(report.failures);
+    this.#rest.replaceChildren(...ReportView.#failures(status), ...ReportView.#generator(report),
       ...status.isTerminal ? ReportView.#coverage(report.coverage) : []);
   }
 

@@ -13,6 +13,7 @@ public sealed partial class ResultReferenceTests
         ("Numbers", typeof(NumbersJson)),
         ("steps", typeof(StepJson)),
         ("checks", typeof(CheckJson)),
+        ("failures", typeof(FailureJson)),
         ("timeline", typeof(TimelineJson)),
         ("coverage", typeof(CoverageJson)),
         ("kill", typeof(KillJson)),

@@ -34,6 +34,27 @@ public sealed class HtmlReportTests : IDisposable
     }
 
     [Fact]
+    public async Task A_report_shows_failed_requests_and_what_the_target_says_stays_text()
+    {
+        const string markup = "</script><img src=x onerror=alert(1)><!--";
+        await using var browser = await Browser.StartAsync(width: 380);
+        var sample = FailedJobs.Everywhere($"{markup}\u001b\u202e{new string('x', 60)}");
+        await File.WriteAllTextAsync(
+            _file, HtmlReport.Write(FailedJobs.Ended(sample, sample)), TestContext.Current.CancellationToken);
+        await browser.Page.GoToAsync($"file://{_file}");
+        await browser.Page.EvaluateExpressionAsync(
+            "document.querySelectorAll('details').forEach(details => details.open = true)");
+
+        // Step and kind once, and six texts in each of the two samples.
+        Assert.Equal(14, (await browser.TextAsync(".failure")).Split($"{markup}\\u001b\\u202e").Length - 1);
+        Assert.Null(await browser.Page.QuerySelectorAsync("img"));
+        Assert.Equal("threshold crossed", await browser.TextAsync(".badge.bad"));
+        Assert.True(await browser.Page.EvaluateExpressionAsync<bool>(
+            "document.documentElement.scrollWidth <= innerWidth"));
+        Assert.Empty(browser.Errors);
+    }
+
+    [Fact]
     public void A_report_has_no_part_of_the_job_file()
     {
         var status = Ended();

@@ -52,8 +52,27 @@ public sealed class LivePageTests
         Assert.Empty(browser.Errors);
     }
 
-    private static HttpContent Job(string url) => Api.Json(Encoding.UTF8.GetBytes($$"""
+    [Fact]
+    public async Task A_job_whose_requests_all_failed_is_red_in_the_list()
+    {
+        await using var browser = await Browser.StartAsync();
+        await using var cluster = await ServedCluster.StartAsync();
+        await using var target = await TargetServer.StartAsync(
+            TargetOptions.Default with { ErrorPerMille = 1000 }, Api.Cancellation);
+        using var submitted = await cluster.Gates[1].PostAsync(
+            "/v1/jobs", Job(target.Url, "2s"), Api.Cancellation);
+        submitted.EnsureSuccessStatusCode();
+        await browser.Page.GoToAsync(cluster.Gates[0].BaseAddress!.ToString());
+        await browser.WaitForTextAsync("threshold crossed");
+
+        Assert.Equal("threshold crossed", await browser.TextAsync("td .badge.bad"));
+        Assert.Matches(@"^(100|99\.\d)%$", await browser.TextAsync("td.number"));
+        Assert.Empty(browser.Errors);
+    }
+
+    private static HttpContent Job(string url, string time = "60s") => Api.Json(Encoding.UTF8.GetBytes($$"""
         { "name": "{{Name}}", "workflows": [
-          { "name": "browse", "kind": "http", "vus": 2, "duration": "60s", "http": { "url": "{{url}}/" } } ] }
+          { "name": "browse", "kind": "http", "vus": 2, "duration": "{{time}}",
+            "http": { "url": "{{url}}/" } } ] }
         """));
 }
