@@ -23,8 +23,15 @@ public sealed class AnswerParts
     {
         if (!_patterns.TryGetValue(pattern, out var regex))
             _patterns.Add(pattern, regex = new Regex(pattern, AnswerSource.Regex.Options));
-        var match = regex.Match(Encoding.UTF8.GetString(body));
+        var text = Encoding.UTF8.GetString(body);
+        var match = regex.Match(text);
         if (!match.Success) return null;
-        return match.Groups.Count > 1 ? match.Groups[1].Value : match.Value;
+        var found = match.Groups[match.Groups.Count > 1 ? 1 : 0];
+        if (found.Length == 0) return "";
+        // A dot matches half of a character such as an emoji, and no request can hold a half.
+        var (start, end) = (found.Index, found.Index + found.Length);
+        if (char.IsLowSurrogate(text[start])) start--;
+        if (char.IsHighSurrogate(text[end - 1])) end++;
+        return text[start..end];
     }
 }

@@ -35,6 +35,15 @@ public readonly ref struct AnswerView(
         return HeaderLines.TryNext(ref rest, name, out var value) ? HeaderLines.TextOf(value) : null;
     }
 
+    /// <summary>The values of all headers of that name.</summary>
+    internal List<string> Headers(string name)
+    {
+        var values = new List<string>();
+        var rest = _headers;
+        while (HeaderLines.TryNext(ref rest, name, out var value)) values.Add(HeaderLines.TextOf(value));
+        return values;
+    }
+
     /// <summary>The value of a cookie that the visitor has; null without one.</summary>
     /// <param name="isOfStep">Whether the answer or a redirect before it must have set it.</param>
     public string? Cookie(string name, bool isOfStep = false) =>

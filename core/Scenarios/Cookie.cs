@@ -97,7 +97,7 @@ internal sealed class Cookie
 
     // Browsers hold a cookie to what its name promises.
     private bool KeepsPrefix(in Attributes given) =>
-        HasPrefix("__Host-"u8) ? IsSecure && given.Domain.IsEmpty && given.Path.SequenceEqual("/"u8)
+        HasPrefix("__Host-"u8) ? IsSecure && !_isForSubdomains && given.Path.SequenceEqual("/"u8)
         : IsSecure || !HasPrefix("__Secure-"u8);
 
     private bool HasPrefix(ReadOnlySpan<byte> prefix) =>

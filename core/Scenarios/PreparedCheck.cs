@@ -33,10 +33,9 @@ internal sealed class PreparedCheck
         AnswerTest.Latency latency => answer.Latency <= latency.Most,
         AnswerTest.BodyText =>
             answer.Body.IndexOf(Encoding.UTF8.GetBytes(_contains!.Value.Fill(values))) >= 0,
-        AnswerTest.Value value => Find(value.Source, answer, parts) is { } found
-            && (_is is null || found == _is.Value.Fill(values))
-            && (_contains is null
-                || found.Contains(_contains.Value.Fill(values), StringComparison.Ordinal)),
+        AnswerTest.Value { Source: AnswerSource.Header header } =>
+            AnyFits(answer.Headers(header.Name), values),
+        AnswerTest.Value value => Find(value.Source, answer, parts) is { } found && Fits(found, values),
         _ => throw new System.Diagnostics.UnreachableException($"unhandled {_test}"),
     };
 
@@ -73,6 +72,13 @@ internal sealed class PreparedCheck
 
     private static string Text(Duration time) =>
         $"{(time.Nanoseconds / 1e6).ToString("0.###", CultureInfo.InvariantCulture)}ms";
+
+    private bool AnyFits(List<string> found, IReadOnlyList<string> values) =>
+        found.Exists(value => Fits(value, values));
+
+    private bool Fits(string found, IReadOnlyList<string> values) =>
+        (_is is null || found == _is.Value.Fill(values))
+        && (_contains is null || found.Contains(_contains.Value.Fill(values), StringComparison.Ordinal));
 
     private string Wanted(IReadOnlyList<string> values) => (_is, _contains) switch
     {

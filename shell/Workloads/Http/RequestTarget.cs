@@ -25,6 +25,24 @@ internal static class RequestTarget
         return target.StartsWith('/') ? target : $"/{target}";
     }
 
+    /// <summary>Uri accepts hosts that no name server can take, and throws when some of them are read.
+    /// </summary>
+    public static bool HasValidHost(Uri uri)
+    {
+        if (uri.Port == 0) return false;
+        if (uri.HostNameType == UriHostNameType.IPv6) return true;
+        try
+        {
+            var host = uri.IdnHost.EndsWith('.') ? uri.IdnHost[..^1] : uri.IdnHost;
+            return host.Length <= 253 && host.Split('.').All(label => label.Length is > 0 and <= 63
+                && label.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'));
+        }
+        catch (UriFormatException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>The text with what no request may have percent-encoded.</summary>
     public static string Encoded(ReadOnlySpan<char> text)
     {

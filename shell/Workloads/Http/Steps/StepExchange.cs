@@ -57,7 +57,7 @@ internal sealed class StepExchange
         (_step, _redirects) = (step, step.Spec.Redirects);
         _target.Clear();
         if (step.Url.WriteTo(_target, values, out fault) is not { } to) return false;
-        (_own, _hop) = (to, new Hop(to, IsOwnServer: true, KeepsMethod: true, Credentials: null));
+        (_own, _hop) = (to, new Hop(to, IsOwnServer: true, KeepsMethod: true));
         _cookies.BeginStep(Now);
         return step.TryWrite(Bytes, to, _target.Written.Span, _cookies, values, out fault);
     }

@@ -101,8 +101,7 @@ internal sealed class StepRequest
         // The step's own request had the same values, so none of them can fail.
         foreach (var (name, value) in _headers)
             if (GoesAlong(name, hop)) _ = TryAddHeader(buffer, name, value, values, out _);
-        if (hop.Credentials is not null) buffer.Add($"Authorization: Basic {hop.Credentials}\r\n");
-        else if (hop.IsOwnServer) _ = TryAddAuth(buffer, values, out _);
+        if (hop.IsOwnServer) _ = TryAddAuth(buffer, values, out _);
         var site = new CookieSite(hop.To.Origin.IsTls, hop.To.Host, target);
         _ = TryAddCookies(buffer, hop.IsOwnServer ? _cookie : null, cookies, site, values, out _);
         if (hop.KeepsMethod) AddBody(buffer, values);
@@ -111,8 +110,8 @@ internal sealed class StepRequest
 
     private static bool GoesAlong(string header, Hop hop)
     {
-        if (Is(header, "Authorization: ")) return hop is { IsOwnServer: true, Credentials: null };
-        if (Is(header, "Host: ") || Is(header, "Proxy-Authorization: ")) return hop.IsOwnServer;
+        if (Is(header, "Host: ") || Is(header, "Authorization: ") || Is(header, "Proxy-Authorization: "))
+            return hop.IsOwnServer;
         return hop.KeepsMethod || !header.StartsWith("Content-", StringComparison.OrdinalIgnoreCase);
     }
 
