@@ -17,9 +17,14 @@ public static class LoadTools
 {
     private const string Percentiles = "which tells only percentiles";
 
+    // The exit code of a process that a signal has ended is 128 plus the signal.
+    private const int SignalCodeMin = 129;
+    private const int SignalCodeMax = 192;
+
     private static readonly ImmutableArray<LoadToolTraits> All =
     [
-        new("wrk", "a Lua file", false, HasVus: true, HasRate: false, HasRamp: false, ""),
+        new("wrk", "a Lua file", false, HasVus: true, HasRate: false, HasRamp: false,
+            "which leaves out requests that are never answered"),
         new("hey", null, false, HasVus: true, HasRate: true, HasRamp: false, ""),
         new("ab", null, false, HasVus: true, HasRate: false, HasRamp: false, Percentiles),
         new("siege", "a file of URLs", false, HasVus: true, HasRate: false, HasRamp: false,
@@ -39,13 +44,27 @@ public static class LoadTools
 
     public static LoadToolTraits Of(LoadTool tool) => All[(int)tool];
 
-    /// <summary>What a script says about its load with this exit code: another attempt would only repeat the
-    /// load. Null for other exit codes.</summary>
+    /// <summary>What a script says about its load with this exit code; null for other exit codes.</summary>
     public static string? JudgementOf(LoadTool? tool, int? exitCode) => (tool, exitCode) switch
     {
         (LoadTool.K6, 99) => "a threshold of the script was crossed",
         (LoadTool.K6, 108) => "the script aborted the test",
         (LoadTool.K6, 110) => "the script marked the test as failed",
+        (LoadTool.Artillery, 21) => "an expectation of the script failed",
         _ => null,
     };
+
+    /// <summary>Whether a tool, or a command with results, that ended by itself has made its load. Another
+    /// attempt would only repeat the load.</summary>
+    /// <remarks>Scripts choose their exit codes, so no code but that of a signal means "try again".</remarks>
+    public static bool HasMadeLoad(WorkflowSpec workflow, int exitCode, RunStats stats) =>
+        IsMeasuredByCommand(workflow)
+        && (exitCode == 0
+            || JudgementOf(workflow.Tool?.Tool, exitCode) is not null
+            || stats.Ran >= workflow.Duration
+            || (stats.Requests > 0 && exitCode is < SignalCodeMin or > SignalCodeMax));
+
+    /// <summary>Whether a program of the user's makes the load.</summary>
+    public static bool IsMeasuredByCommand(WorkflowSpec workflow) =>
+        workflow.Tool is not null || workflow.Exec?.Results is not null;
 }

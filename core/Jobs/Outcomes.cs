@@ -40,12 +40,12 @@ public sealed record AttemptOutcome(
     /// arrive before its end.</summary>
     public bool IsUntouched { get; init; }
 
-    /// <summary>Whether it failed because its script found the load's result bad.</summary>
+    /// <summary>Whether a load tool failed after it had made its load.</summary>
     public bool IsJudged { get; init; }
 
     /// <summary>Whether this workflow may be tried again: after a failure or loss, and after a kill if the
-    /// submission wants that. Not if its script judged the load, or if it may have used rows that are used
-    /// only once.</summary>
+    /// submission wants that. Not if a load tool has made its load, or if it may have used rows that are
+    /// used only once.</summary>
     public bool MayBeRetried(WorkflowSpec workflow) =>
         IsRetriedIn(workflow) && (IsUntouched || OnceUsed(workflow) is null);
 

@@ -270,6 +270,8 @@ public sealed partial class WorkerNode
             null => (AttemptState.Failed, "ended without an exit code"),
             _ => throw new UnreachableException($"unhandled {workload.Cause}"),
         };
+        var isFinal = state == AttemptState.Failed && HasMadeLoad(workload, exited);
+        if (isFinal && judgement is null) reason += "; its load is not repeated";
         var output = exited.Output;
         if (output.Length > JobLimits.OutputBytesMax) output = output[^JobLimits.OutputBytesMax..];
         return new AttemptOutcome(
@@ -277,9 +279,16 @@ public sealed partial class WorkerNode
         {
             Kill = kill,
             IsUntouched = _awaited.ContainsKey(exited.Attempt),
-            IsJudged = workload.Cause is null && exited.Fault is null && judgement is not null,
+            IsJudged = isFinal,
         };
     }
+
+    // A tool that stops too slowly has had all of its duration.
+    private static bool HasMadeLoad(Workload workload, NodeInput.WorkloadExited exited) =>
+        workload.Cause == StopCause.Hung
+            ? LoadTools.IsMeasuredByCommand(workload.Spec)
+            : workload.Cause is null && exited.ExitCode is { } code
+                && LoadTools.HasMadeLoad(workload.Spec, code, exited.Stats);
 
     private static string WithFault(string reason, string? fault) =>
         fault is null ? reason : $"{reason}; {fault}";

@@ -34,8 +34,8 @@ internal static class CommandSupervisor
             return 1;
         }
 
-        control.Listen(OnOrder);
-        new Thread(() => EndWith(control.Lease)) { IsBackground = true, Name = "lease" }.Start();
+        control.Listen(order => OnOrder(order, results));
+        new Thread(() => EndWith(control.Lease, results)) { IsBackground = true, Name = "lease" }.Start();
         // Only this thread reaps. Once nobody is left to wait for, the whole tree is gone.
         int reaped, commandExit = 0;
         var isOutOfLease = false;
@@ -51,16 +51,18 @@ internal static class CommandSupervisor
         return 0;
     }
 
-    private static void OnOrder(byte order)
+    private static void OnOrder(byte order, CommandResults results)
     {
+        results.Interrupt();
         if (order == WorkloadControl.Terminate) Terminate();
         else KillAllSoon();
     }
 
     // The worker would stop the command, but it may stand still itself.
-    private static void EndWith(WorkloadLease lease)
+    private static void EndWith(WorkloadLease lease, CommandResults results)
     {
         while (!lease.IsOver) Thread.Sleep(LeaseLookMilliseconds);
+        results.Interrupt();
         Terminate();
         Thread.Sleep(StopGraceMilliseconds);
         KillForGood();

@@ -9,6 +9,9 @@ internal sealed class LineReader(Stream stream, int lengthMax)
 
     public int LengthMax => lengthMax;
 
+    /// <summary>Whether a line that is too long comes in pieces, and does not end the reading.</summary>
+    public bool SplitsLongLines { get; init; }
+
     /// <summary>Whether reading ended at a line that is too long.</summary>
     public bool IsBroken { get; private set; }
 
@@ -30,7 +33,14 @@ internal sealed class LineReader(Stream stream, int lengthMax)
             }
 
             searched = rest.Length;
-            if (searched > lengthMax) return Break();
+            if (searched > lengthMax)
+            {
+                if (!SplitsLongLines) return Break();
+                line = rest;
+                _start = _end;
+                return true;
+            }
+
             MakeRoom();
             var read = stream.Read(_buffer, _end, _buffer.Length - _end);
             _end += read;

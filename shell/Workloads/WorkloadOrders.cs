@@ -54,7 +54,9 @@ internal static class WorkloadOrders
                 {
                     Directory = directory,
                     User = rules.User,
-                    Results = workflow.Exec.Results is { } file ? ResultsOf(workflow, file) : null,
+                    Results = workflow.Exec.Results is { } file
+                        ? new ResultsOrder(null, file, workflow.Duration.Nanoseconds)
+                        : null,
                 });
             case WorkflowKind.Tool:
                 var run = ToolRun.Of(workflow);
@@ -65,7 +67,7 @@ internal static class WorkloadOrders
                 {
                     Directory = directory,
                     User = rules.User,
-                    Results = ResultsOf(workflow, file: null),
+                    Results = new ResultsOrder(run, null, workflow.Duration.Nanoseconds),
                 });
             default:
                 throw new System.Diagnostics.UnreachableException($"unhandled {workflow.Kind}");
@@ -74,11 +76,6 @@ internal static class WorkloadOrders
 
     private static (string Mode, byte[] Order) Supervised(CommandOrder command) =>
         (WorkloadProgram.Supervise, WorkloadControl.Encode(command, WorkloadJson.Default.CommandOrder));
-
-    // A script can have less to do than there are workers.
-    private static ResultsOrder ResultsOf(WorkflowSpec workflow, string? file) => new(
-        workflow.Tool?.Tool, file, workflow.Duration.Nanoseconds,
-        MayBeEmpty: workflow.Part.Count > 1 && workflow is { Vus: null, Rate: null });
 
     /// <summary>The environment of our own processes.</summary>
     public static IReadOnlyList<string> OwnEnvironment() =>

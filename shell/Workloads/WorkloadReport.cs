@@ -161,9 +161,7 @@ internal sealed record CommandOrder(IReadOnlyList<string> Command, IReadOnlyList
 
 /// <summary>Where the results of a command come from: a load tool, or a file that the command
 /// writes.</summary>
-/// <param name="MayBeEmpty">Whether no request is a result, too.</param>
-internal sealed record ResultsOrder(
-    LoadTool? Tool, string? File, long DurationNanoseconds, bool MayBeEmpty);
+internal sealed record ResultsOrder(Tools.ToolRun? Tool, string? File, long DurationNanoseconds);
 
 // Generated code, so that the start of a workload pays for no reflection; defaults are kept strict, so that
 // a member that is missing is an error and not a zero.

@@ -13,26 +13,34 @@ internal sealed class AbAdapter : ToolAdapter
 
     public override bool UsesOutput => true;
 
+    public override IEnumerable<string> LoadOptions => ["-c", "-t", "-n"];
+
     public override IEnumerable<string> Arguments(ToolRun run) =>
     [
-        // Lengths may vary (-l), and one lost connection does not end the run (-r).
-        "-q", "-l", "-r", "-c", ToolRun.Text(run.Vus!.Value), "-t", run.Duration,
+        // One lost connection does not end the run (-r).
+        "-q", "-r", "-c", ToolRun.Text(run.Vus!.Value), "-t", run.Duration,
         "-n", ToolRun.Text(Math.Min(RequestsMax, run.Seconds * RequestsPerSecondMax)),
         "-e", "/proc/self/fd/1",
         .. run.Spec.Arguments, WithPath(run.Spec.Url!),
     ];
 
-    public override ResultReader NewReader() => new AbReader();
+    public override ResultReader NewReader(ToolRun run) => new AbReader(run.TimeoutMilliseconds(30, "-s"));
 
     // ab refuses a URL that ends with its host.
     private static string WithPath(string url) =>
         url.IndexOf('/', url.IndexOf("://", StringComparison.Ordinal) + 3) < 0 ? $"{url}/" : url;
 }
 
-internal sealed class AbReader : ResultReader
+internal sealed class AbReader(double? timeoutMilliseconds) : ResultReader
 {
+    private const string OtherLength =
+        "an answer had another length than the first, or the connection closed without one; ab cannot tell "
+        + "which. If lengths may vary, add the argument -l";
+
     private readonly List<(double Percent, double Milliseconds)> _percentiles = [];
     private long _requests;
+    private long _broken;
+    private bool _isSilent;
 
     public override bool Read(ReadOnlySpan<byte> line, ToolResults results)
     {
@@ -48,10 +56,34 @@ internal sealed class AbReader : ResultReader
 
         if (text.Split(':') is [var name, var value]) Sum(name, value.Trim().Split(' ')[0], results);
         else if (text.StartsWith("(Connect:", StringComparison.Ordinal)) Failures(text, results);
+        else if (text.IndexOf("Total of ", StringComparison.Ordinal) is >= 0 and var at)
+            Abort(text[at..], results);
         return false;
     }
 
-    public override void End(ToolResults results) => results.AddPercentiles(_percentiles, _requests);
+    public override bool ReadMessage(ReadOnlySpan<byte> line, ToolResults results)
+    {
+        // The code of APR for a timeout.
+        if (!line.EndsWith("(70007)"u8)) return true;
+        results.Count(1);
+        results.AddTimeouts(1, timeoutMilliseconds);
+        results.Note("ab gave up at its first timeout");
+        return true;
+    }
+
+    public override void End(ToolResults results)
+    {
+        if (_isSilent) results.AddErrors("connection closed", _requests - _broken);
+        else results.AddPercentiles(_percentiles, Math.Max(0, _requests - _broken));
+    }
+
+    // Total of 7 requests completed
+    private static void Abort(string text, ToolResults results)
+    {
+        if (text.Split(' ') is not [_, _, var total, "requests", _] || !Number(total, out var count)) return;
+        results.Count((long)count);
+        results.Note("ab ended early, and did not tell the statuses and latencies of its requests");
+    }
 
     private void Sum(string name, string value, ToolResults results)
     {
@@ -67,6 +99,10 @@ internal sealed class AbReader : ResultReader
                 break;
             case "Total transferred":
                 results.AddBytes((long)number);
+                _isSilent = number == 0;
+                break;
+            case "Write errors":
+                AddBroken("write", (long)number, results);
                 break;
             default:
                 break;
@@ -74,13 +110,26 @@ internal sealed class AbReader : ResultReader
     }
 
     // (Connect: 0, Receive: 3, Length: 0, Exceptions: 1). An exception was counted before.
-    private static void Failures(string text, ToolResults results)
+    private void Failures(string text, ToolResults results)
     {
         foreach (var part in text.Trim('(', ')').Split(", "))
         {
-            if (part.Split(": ") is [("Connect" or "Receive") and var kind, var value]
-                && Number(value, out var count))
-                results.AddErrors(kind.ToLowerInvariant(), (long)count);
+            if (part.Split(": ") is not [var kind, var value] || !Number(value, out var number)) continue;
+            var count = (long)number;
+            if (kind == "Receive") AddBroken("receive", count, results);
+            else if (kind == "Length") results.Note(OtherLength, count);
+            else if (kind == "Connect")
+            {
+                // These are not among the complete requests.
+                results.Count(count);
+                results.AddErrors("connect", count);
+            }
         }
+    }
+
+    private void AddBroken(string kind, long count, ToolResults results)
+    {
+        _broken = ToolResults.Sum(_broken, count);
+        results.AddErrors(kind, count);
     }
 }

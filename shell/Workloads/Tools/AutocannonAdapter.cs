@@ -9,19 +9,34 @@ internal sealed class AutocannonAdapter : ToolAdapter
 
     public override bool UsesOutput => true;
 
+    public override IEnumerable<string> LoadOptions =>
+    [
+        "-c", "--connections", "-d", "--duration", "-a", "--amount", "-r", "--connectionRate",
+        "-R", "--overallRate",
+    ];
+
+    public override bool SkipsLateRequests => true;
+
     public override IEnumerable<string> Arguments(ToolRun run) =>
     [
-        "--json", "--no-progress", "--duration", run.Duration,
+        "--json", "--no-progress", .. Unless(run, "-d", "--duration", run.Duration),
+        .. Unless(run, "-c", "--connections", ToolRun.Text(run.Vus ?? run.Connections)),
         .. run.Rate is { } rate
-            ? ["--connections", ToolRun.Text(run.Connections), "--overallRate", ToolRun.Text(rate)]
-            : (string[])["--connections", ToolRun.Text(run.Vus!.Value)],
+            // Without the flag, it adds latencies that no request had.
+            ? [.. Unless(run, "-R", "--overallRate", ToolRun.Text(rate)), "--ignoreCoordinatedOmission"]
+            : (string[])[],
         .. run.Spec.Arguments, run.Spec.Url!,
     ];
 
-    public override ResultReader NewReader() => new AutocannonReader();
+    public override ResultReader NewReader(ToolRun run) => new AutocannonReader(run);
+
+    // It takes an option that is given twice as a list, and then makes no load.
+    private static string[] Unless(ToolRun run, string letter, string name, string value) =>
+        run.Option(letter, name) is null ? [name, value] : [];
 }
 
-internal sealed class AutocannonReader : JsonDocumentReader
+/// <param name="run">Null for the file of a command.</param>
+internal sealed class AutocannonReader(ToolRun? run) : JsonDocumentReader
 {
     private static readonly (string Name, double Percent)[] Percentiles =
     [
@@ -35,18 +50,37 @@ internal sealed class AutocannonReader : JsonDocumentReader
         // The errors include the timeouts.
         var (errors, timeouts) = ((long)Number(root, "errors"), (long)Number(root, "timeouts"));
         results.Count(answers + errors);
-        results.AddErrors("timeout", timeouts);
+        results.AddTimeouts(timeouts, run?.TimeoutMilliseconds(10, "-t", "--timeout"));
         results.AddErrors("connection failed", errors - timeouts);
-        if (root.TryGetProperty("statusCodeStats", out var statuses)
-            && statuses.ValueKind == JsonValueKind.Object)
-        {
-            foreach (var status in statuses.EnumerateObject())
-                if (HttpStatus.ErrorOf(status.Name) is { } error)
-                    results.AddErrors(error, (long)Number(status.Value, "count"));
-        }
-
+        // An answer with a bad status has an unexpected body, too.
+        results.AddErrors("unexpected body", (long)Number(root, "mismatches") - AddStatuses(root, results));
         results.AddBytes((long)Number(root, "throughput", "total"));
         results.AddPercentiles(
             Percentiles.Select(p => (p.Percent, Number(root, "latency", p.Name))), answers);
+        if (run is null) return;
+
+        // Requests are open at the end. With a rate, it also counts those of the first second twice.
+        var open = (Number(root, "connections") * Number(root, "pipelining")) + (double)(run.Rate ?? 0);
+        results.Note(
+            "the target closed a connection without an answer; autocannon does not count such a request",
+            (long)Math.Max(0, Number(root, "requests", "sent") - open - answers - errors));
+        if (run.Rate % 1 > 0) results.Note("autocannon has rounded the rate to whole requests a second");
+    }
+
+    private static long AddStatuses(JsonElement root, ToolResults results)
+    {
+        if (!root.TryGetProperty("statusCodeStats", out var statuses)
+            || statuses.ValueKind != JsonValueKind.Object)
+            return 0;
+        var all = 0L;
+        foreach (var status in statuses.EnumerateObject())
+        {
+            if (HttpStatus.ErrorOf(status.Name) is not { } error) continue;
+            var count = (long)Number(status.Value, "count");
+            results.AddErrors(error, count);
+            all = ToolResults.Sum(all, count);
+        }
+
+        return all;
     }
 }

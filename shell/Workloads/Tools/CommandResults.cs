@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Processes;
 
@@ -15,7 +14,7 @@ internal abstract class CommandResults : IDisposable
     public static CommandResults Of(CommandOrder order, Action<WorkloadReport> report) => order.Results switch
     {
         null => new None(),
-        { Tool: { } tool } results => new OfTool(tool, results, report),
+        { Tool: { } run } => new OfTool(run, report),
         { File: { } file } results =>
             new OfFile(file, results.DurationNanoseconds, order.Directory is not null),
         _ => throw new UnreachableException("results of nothing"),
@@ -23,6 +22,11 @@ internal abstract class CommandResults : IDisposable
 
     /// <summary>The command was started, or could not be.</summary>
     public virtual void Begin()
+    {
+    }
+
+    /// <summary>The worker stops the command. Any thread may call it.</summary>
+    public virtual void Interrupt()
     {
     }
 
@@ -43,21 +47,23 @@ internal abstract class CommandResults : IDisposable
         }
     }
 
-    private sealed class OfTool(LoadTool tool, ResultsOrder order, Action<WorkloadReport> report)
-        : CommandResults
+    private sealed class OfTool(ToolRun run, Action<WorkloadReport> report) : CommandResults
     {
-        private readonly string _program = LoadTools.Of(tool).Name;
-        private readonly ResultPipe _pipe = new(tool, order, report);
+        private readonly ResultPipe _pipe = new(run, report);
+        private volatile bool _isInterrupted;
 
         public override int[] Descriptors => _pipe.Descriptors;
 
         public override void Begin() => _pipe.Begin();
 
+        public override void Interrupt() => _isInterrupted = true;
+
         public override string? StartFault(int error) => error == NativeProcess.NoSuchFile
-            ? $"{_program} is not installed on this worker; install it there ({ToolAdapter.Of(tool).Install})"
+            ? $"{run.Name} is not installed on this worker; install it there "
+                + $"({ToolAdapter.Of(run.Spec.Tool).Install})"
             : null;
 
-        public override WorkloadReport End(int exitCode) => _pipe.End(_program, exitCode);
+        public override WorkloadReport End(int exitCode) => _pipe.End(exitCode, _isInterrupted);
 
         public override void Dispose() => _pipe.Dispose();
     }

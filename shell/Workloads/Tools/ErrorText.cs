@@ -1,3 +1,5 @@
+using Hyperscale.Det.Kernel;
+
 namespace Hyperscale.Det.Shell.Workloads.Tools;
 
 /// <summary>Shortens the errors of tools to what is the same for many requests.</summary>
@@ -9,4 +11,18 @@ internal static class ErrorText
         var at = error.LastIndexOf(": ", StringComparison.Ordinal);
         return at < 0 ? error.Trim() : error[(at + 2)..].Trim();
     }
+
+    /// <summary>The beginning of a message, with spaces for line breaks and other control
+    /// characters.</summary>
+    public static string OneLine(string message, int lengthMax)
+    {
+        var text = ClippedText.Of(message.Trim(), lengthMax);
+        return text.Any(char.IsControl)
+            ? string.Concat(text.Select(letter => char.IsControl(letter) ? ' ' : letter)).Trim()
+            : text;
+    }
+
+    public static bool IsTimeout(string error) =>
+        error.Contains("timeout", StringComparison.OrdinalIgnoreCase)
+        || error.Contains("timedout", StringComparison.OrdinalIgnoreCase);
 }

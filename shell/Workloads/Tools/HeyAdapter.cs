@@ -19,6 +19,10 @@ internal sealed class HeyAdapter : ToolAdapter
 
     public override bool UsesOutput => true;
 
+    public override IEnumerable<string> LoadOptions => ["-c", "-q", "-z"];
+
+    public override bool SkipsLateRequests => true;
+
     public override IEnumerable<string> Arguments(ToolRun run) =>
     [
         "-z", $"{run.Duration}s", "-o", Template,
@@ -29,13 +33,13 @@ internal sealed class HeyAdapter : ToolAdapter
         .. run.Spec.Arguments, run.Spec.Url!,
     ];
 
-    public override ResultReader NewReader() => new HeyReader();
+    public override ResultReader NewReader(ToolRun run) => new HeyReader(run.TimeoutMilliseconds(20, "-t"));
 
     private static string Each(ToolRun run, decimal rate) =>
         (rate / run.Connections).ToString("0.######", CultureInfo.InvariantCulture);
 }
 
-internal sealed class HeyReader : ResultReader
+internal sealed class HeyReader(double? timeoutMilliseconds) : ResultReader
 {
     private long _told;
 
@@ -55,6 +59,9 @@ internal sealed class HeyReader : ResultReader
             case ["all", var requests, var bytes]
                 when Number(requests, out var all) && Number(bytes, out var size):
                 results.Count((long)all - _told);
+                results.Note(
+                    "hey did not tell the status and latency of an answer, which counts as a success",
+                    (long)all - _told);
                 results.AddBytes((long)size);
                 return true;
             default:
@@ -69,9 +76,12 @@ internal sealed class HeyReader : ResultReader
             var errors = JsonSerializer.Deserialize(json, HeyJson.Default.DictionaryStringInt64);
             foreach (var (kind, count) in errors ?? [])
             {
-                _told += count;
+                _told = ToolResults.Sum(_told, count);
                 results.Count(count);
-                results.AddErrors(ErrorText.Short(kind), count);
+                var error = ErrorText.Short(kind);
+                if (error.Contains("Client.Timeout", StringComparison.Ordinal))
+                    results.AddTimeouts(count, timeoutMilliseconds);
+                else results.AddErrors(error, count);
             }
         }
         catch (JsonException e)

@@ -6,6 +6,9 @@ internal sealed class LocustAdapter : ToolAdapter
 {
     public override string Install => "pip install locust";
 
+    public override IEnumerable<string> LoadOptions =>
+        ["-u", "--users", "-r", "--spawn-rate", "-t", "--run-time"];
+
     public override IEnumerable<string> Arguments(ToolRun run) =>
     [
         "--locustfile", $"{run.Spec.Script},{OwnScripts.PathOf("locust_results.py")}",
@@ -17,10 +20,14 @@ internal sealed class LocustAdapter : ToolAdapter
         .. run.Spec.Arguments,
     ];
 
-    // The folder of our script can be read-only.
-    public override IEnumerable<string> Environment(ToolRun run) => ["PYTHONDONTWRITEBYTECODE=1"];
+    public override IEnumerable<string> Environment(ToolRun run) =>
+    [
+        // The folder of our script can be read-only.
+        "PYTHONDONTWRITEBYTECODE=1",
+        .. run.Vus is { } vus ? [$"HYPERSCALE_VUS={vus}"] : (string[])[],
+    ];
 
-    public override ResultReader NewReader() => new ResultLines();
+    public override ResultReader NewReader(ToolRun run) => new OwnScriptReader(null);
 
     private static string SpawnRate(ToolRun run, long vus) =>
         ToolRun.Text(Math.Max(0.001m, (decimal)vus / Math.Max(1, run.RampSeconds)));

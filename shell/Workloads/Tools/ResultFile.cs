@@ -24,9 +24,7 @@ internal static class ResultFile
         var load = new MeasuredLoad(results.ToStats(ran), Slo.LatencyDigest.Empty);
         var isFault = exitCode == 0 && results.Fault is not null;
         return new WorkloadReport(
-            WorkloadNumbers.Of(load),
-            isFault ? null : exitCode,
-            isFault ? $"results {path}: {results.Fault}" : null);
+            WorkloadNumbers.Of(load), exitCode, isFault ? $"results {path}: {results.Fault}" : null);
     }
 
     internal static void Read(Stream file, ToolResults results)
@@ -47,9 +45,9 @@ internal static class ResultFile
     // By the first line: the formats of tools that others can write begin with the names of their columns.
     private static ResultReader ReaderOf(ReadOnlySpan<byte> line)
     {
-        if (line.StartsWith(JMeterReader.FirstColumn)) return new JMeterReader();
-        if (line.StartsWith(K6Reader.FirstColumn)) return new K6Reader();
+        if (line.StartsWith(JMeterReader.FirstColumn)) return new JMeterReader(null);
+        if (line.StartsWith(K6Reader.FirstColumn)) return new K6Reader(null);
         if (line.TrimEnd(" \r"u8).SequenceEqual("{"u8)) return new ArtilleryReader();
-        return line.StartsWith("{\"url\":"u8) ? new AutocannonReader() : new ResultLines();
+        return line.StartsWith("{\"url\":"u8) ? new AutocannonReader(null) : new ResultLines();
     }
 }

@@ -20,13 +20,20 @@ internal abstract class ToolAdapter
     /// </summary>
     public virtual bool UsesOutput => false;
 
+    /// <summary>Its options that replace the load or the duration of the job file.</summary>
+    public abstract IEnumerable<string> LoadOptions { get; }
+
+    /// <summary>Whether it sends less than its rate when all connections are busy, and does not say
+    /// so.</summary>
+    public virtual bool SkipsLateRequests => false;
+
     /// <summary>The arguments that follow its name.</summary>
     public abstract IEnumerable<string> Arguments(ToolRun run);
 
     /// <summary>Further variables of its environment, as <c>NAME=value</c>.</summary>
     public virtual IEnumerable<string> Environment(ToolRun run) => [];
 
-    public abstract ResultReader NewReader();
+    public abstract ResultReader NewReader(ToolRun run);
 
     public static ToolAdapter Of(LoadTool tool) => All[(int)tool];
 }
@@ -39,6 +46,9 @@ internal abstract class ResultReader
 
     /// <summary>Whether the line belongs to the results. Others are shown to the user.</summary>
     public abstract bool Read(ReadOnlySpan<byte> line, ToolResults results);
+
+    /// <summary>Reads a line that the tool writes for people. Returns whether the user sees it.</summary>
+    public virtual bool ReadMessage(ReadOnlySpan<byte> line, ToolResults results) => true;
 
     /// <summary>The last line was read.</summary>
     public virtual void End(ToolResults results)

@@ -7,20 +7,38 @@ namespace Hyperscale.Det.Shell.Workloads.Tools;
 /// <summary>Adds up what a load tool tells.</summary>
 internal sealed class ToolResults
 {
+    public const string UntimedTimeouts =
+        "timeouts are not in the latencies: the tool does not tell how long it waited";
+
     private const string OtherError = "other";
+    private const string NoFreeUser = Http.RequestErrors.NotSent + "no free user";
+    private const int DetailLengthMax = 120;
+    private const double SecondsLimit = JobLimits.DurationSecondsMax;
 
     private readonly SortedDictionary<string, long> _errors = new(StringComparer.Ordinal);
     private readonly HistogramRecorder _failed = new();
 
     // Of successes. Tools that cannot tell them apart have failures here, too.
     private readonly HistogramRecorder _answered = new();
-    private long _requests;
+    private readonly ToolNotes _notes = new();
     private long _bytes;
+    private long _dropped;
+    private (double First, double Last)? _times;
 
     /// <summary>What is wrong with the results; null if nothing is.</summary>
     public string? Fault { get; private set; }
 
-    public bool IsEmpty => _requests == 0;
+    public long Requests { get; private set; }
+
+    public bool IsEmpty => Requests == 0;
+
+    public ScriptErrors Script { get; } = new();
+
+    /// <summary>The load took at least so long.</summary>
+    public double SecondsMin => _times is var (first, last) ? Math.Min(last - first, SecondsLimit) : 0;
+
+    /// <summary>The load took at most so long; null if the tool does not tell.</summary>
+    public double? SecondsMax { get; set; }
 
     public void Succeed(double milliseconds)
     {
@@ -28,7 +46,7 @@ internal sealed class ToolResults
         AddLatency(milliseconds, 1);
     }
 
-    /// <param name="milliseconds">Null if there was no answer.</param>
+    /// <param name="milliseconds">Null if there was no answer and no timeout.</param>
     public void Fail(string kind, double? milliseconds)
     {
         Count(1);
@@ -37,15 +55,56 @@ internal sealed class ToolResults
     }
 
     /// <summary>Requests that have ended, with errors.</summary>
-    public void Count(long requests) => _requests = Sum(_requests, requests, JobLimits.CountMax);
+    public void Count(long requests) => Requests = Sum(Requests, requests);
+
+    /// <summary>Requests or runs that were due and found no free user.</summary>
+    public void Drop(long count) => _dropped = Sum(_dropped, count);
+
+    /// <summary>The load was under way at this time, in seconds of any clock.</summary>
+    public void SeeTime(double seconds) => _times = _times is var (first, last)
+        ? (Math.Min(first, seconds), Math.Max(last, seconds))
+        : (seconds, seconds);
+
+    /// <summary>Tells the user a fact.</summary>
+    public void Note(string text) => _notes.Add(text, 0);
+
+    /// <summary>Tells the user how often something happened, if it did.</summary>
+    public void Note(string text, long count)
+    {
+        if (count > 0) _notes.Add(text, count);
+    }
+
+    /// <param name="detail">Any text of the tool or the script.</param>
+    public void Note(string text, string detail, long count)
+    {
+        if (count > 0) _notes.Add(text, ErrorText.OneLine(detail, DetailLengthMax), count);
+    }
+
+    public void AddScriptErrors(string message, long count)
+    {
+        if (count <= 0) return;
+        Script.Add(ErrorText.OneLine(message, DetailLengthMax), count);
+        Note("the script threw an exception", message, count);
+    }
+
+    /// <summary>Errors that count with the time that was waited.</summary>
+    /// <param name="milliseconds">Null if that is not known.</param>
+    public void AddTimeouts(long count, double? milliseconds, string kind = "timeout")
+    {
+        if (count <= 0) return;
+        AddErrors(kind, count);
+        if (milliseconds is { } waited) AddFailedLatency(waited, count);
+        else Note(UntimedTimeouts);
+    }
 
     public void AddErrors(string kind, long count)
     {
         if (count <= 0) return;
-        var name = ClippedText.Of(kind, JobLimits.NameLengthMax / 2);
-        var isFull = _errors.Count >= JobLimits.ErrorKindsMax - 1 && !_errors.ContainsKey(name);
-        if (isFull || name == "") name = OtherError;
-        _errors[name] = Sum(_errors.GetValueOrDefault(name), count, JobLimits.CountMax);
+        var name = ErrorText.OneLine(kind, JobLimits.NameLengthMax / 2);
+        // Two kinds are kept for the others and for dropped requests.
+        var isFull = _errors.Count >= JobLimits.ErrorKindsMax - 2 && !_errors.ContainsKey(name);
+        if (isFull || name is "" or NoFreeUser) name = OtherError;
+        _errors[name] = Sum(_errors.GetValueOrDefault(name), count);
     }
 
     public void AddBytes(long bytes) => _bytes = Sum(_bytes, bytes, JobLimits.BytesReceivedMax);
@@ -75,19 +134,23 @@ internal sealed class ToolResults
 
     public RunStats ToStats(Duration ran)
     {
-        var errors = Math.Min(
-            _requests, _errors.Values.Aggregate(0L, (a, b) => Sum(a, b, JobLimits.CountMax)));
-        var answered = LatencyShare.Split(_answered.ToHistogram(), _requests).Part;
-        var (succeeded, others) = LatencyShare.Split(answered, _requests - errors);
+        var errors = Math.Min(Requests, _errors.Values.Aggregate(0L, (a, b) => Sum(a, b)));
+        var answered = LatencyShare.Split(_answered.ToHistogram(), Requests).Part;
+        var (succeeded, others) = LatencyShare.Split(answered, Requests - errors);
+        var kinds = new SortedDictionary<string, long>(_errors, StringComparer.Ordinal);
+        if (_dropped > 0) kinds[NoFreeUser] = _dropped;
         return new RunStats(
-            _requests, errors, 0, _bytes, succeeded, [.. _errors.Select(e => new ErrorCount(e.Key, e.Value))])
+            Requests, errors, _dropped, _bytes, succeeded,
+            [.. kinds.Select(kind => new ErrorCount(kind.Key, kind.Value))])
         {
             Failed = LatencyShare.Split(_failed.ToHistogram().Merge(others), errors).Part,
             Ran = ran,
+            Notes = _notes.All,
         };
     }
 
-    private static long Sum(long a, long b, long max) => a + Math.Clamp(b, 0, max - a);
+    /// <summary>Adds up to a limit. A negative number counts as none.</summary>
+    public static long Sum(long a, long b, long max = JobLimits.CountMax) => a + Math.Clamp(b, 0, max - a);
 
     private static long Nanoseconds(double milliseconds) =>
         double.IsFinite(milliseconds)

@@ -5,6 +5,8 @@ internal sealed class WrkAdapter : ToolAdapter
 {
     public override string Install => "apt install wrk";
 
+    public override IEnumerable<string> LoadOptions => ["-c", "--connections", "-d", "--duration"];
+
     public override IEnumerable<string> Arguments(ToolRun run) =>
     [
         "--threads", ToolRun.Text(Math.Min(run.Cores, run.Vus!.Value)),
@@ -15,9 +17,10 @@ internal sealed class WrkAdapter : ToolAdapter
 
     public override IEnumerable<string> Environment(ToolRun run) =>
     [
-        $"HYPERSCALE_VUS={run.Vus}",
+        $"HYPERSCALE_VUS={run.Option("-c", "--connections") ?? ToolRun.Text(run.Vus!.Value)}",
         .. run.Spec.Script is { } script ? [$"HYPERSCALE_SCRIPT={script}"] : (string[])[],
     ];
 
-    public override ResultReader NewReader() => new ResultLines();
+    public override ResultReader NewReader(ToolRun run) =>
+        new OwnScriptReader(run.TimeoutMilliseconds(2, "--timeout", "-T"));
 }

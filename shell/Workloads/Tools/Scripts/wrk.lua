@@ -1,6 +1,13 @@
 -- Runs the user's script, and writes what wrk has measured to the worker.
 local script = os.getenv("HYPERSCALE_SCRIPT")
-if script then dofile(script) end
+if script then
+  -- wrk would go on without the script, and send other requests.
+  local is_loaded, fault = pcall(dofile, script)
+  if not is_loaded then
+    io.stderr:write(tostring(fault), "\n")
+    os.exit(1)
+  end
+end
 local users_done = done
 
 -- wrk adds latencies that it thinks it has missed: for each one above the expected interval, those that are
@@ -11,7 +18,7 @@ local function measured(summary, latency)
     local microseconds, times = latency(i)
     count[microseconds] = times
   end
-  local of_each = math.floor(summary.requests / tonumber(os.getenv("HYPERSCALE_VUS")))
+  local of_each = math.floor(summary.requests / (tonumber(os.getenv("HYPERSCALE_VUS")) or math.huge))
   if of_each == 0 then return count end
   local interval = math.floor(summary.duration / of_each)
   local own = {}
@@ -24,18 +31,20 @@ end
 
 function done(summary, latency, requests)
   local results = io.open("/proc/self/fd/3", "w")
-  local errors, failed = {}, 0
-  for _, kind in ipairs({ "connect", "read", "write", "timeout", "status" }) do
-    local times = summary.errors[kind]
-    if times > 0 then errors[#errors + 1] = string.format('"%s": %d', kind, times) end
-    -- A wrong status is one of the answers.
-    if kind ~= "status" then failed = failed + times end
+  local count = summary.errors
+  -- A timeout of wrk is an answer that came late. It can have a wrong status, too.
+  count.status = math.min(count.status, summary.requests - count.timeout)
+  local errors = {}
+  for _, kind in ipairs({ "connect", "read", "write", "status" }) do
+    if count[kind] > 0 then errors[#errors + 1] = string.format('"%s": %d', kind, count[kind]) end
   end
-  results:write(string.format('{ "requests": %d, "bytes": %d, "errors": { %s } }\n',
-    summary.requests + failed, summary.bytes, table.concat(errors, ", ")))
+  results:write(string.format('{ "requests": %d, "bytes": %d, "errors": { %s } }\ntimeouts %d\n',
+    summary.requests + count.connect + count.read + count.write, summary.bytes, table.concat(errors, ", "),
+    count.timeout))
   for microseconds, times in pairs(measured(summary, latency)) do
     if times > 0 then
-      results:write(string.format('{ "requests": 0, "latenciesMs": [[%.3f, %d]] }\n', microseconds / 1000, times))
+      results:write(
+        string.format('{ "requests": 0, "latenciesMs": [[%.3f, %d]] }\n', microseconds / 1000, times))
     end
   end
   results:close()

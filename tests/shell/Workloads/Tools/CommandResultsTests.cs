@@ -41,7 +41,8 @@ public sealed class CommandResultsTests
     [Fact]
     public void A_tool_that_is_not_installed_is_told_with_how_to_install_it()
     {
-        var order = new CommandOrder([], []) { Results = new ResultsOrder(LoadTool.Hey, null, 0, false) };
+        var run = ToolRuns.Of(LoadTool.Hey);
+        var order = new CommandOrder([], []) { Results = new ResultsOrder(run, null, 0) };
         using var results = CommandResults.Of(order, _ => { });
         results.Begin();
 

@@ -6,6 +6,7 @@ using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Target;
 using Hyperscale.Det.Shell.Workloads.Tools;
 using Hyperscale.Det.Tests.Shell.Cli;
+using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads.Tools;
 
@@ -81,6 +82,44 @@ public sealed class InstalledK6Tests : IAsyncLifetime
         var accounts = await CountsAsync("/stats/accounts");
         Assert.Equal(8, accounts.Count);
         Assert.All(accounts.Values, account => Assert.Equal(1, account.GetProperty("payments").GetInt32()));
+    }
+
+    [Fact]
+    public async Task The_result_of_a_job_equals_the_log_of_its_target()
+    {
+        using var target = new ScriptedTarget(request => ScriptedAnswer.Status(
+            request.Line.StartsWith("POST /pay/3", StringComparison.Ordinal) ? 503 : 200));
+        await File.WriteAllTextAsync(Path.Combine(_directory, "pay.js"), """
+            import http from 'k6/http';
+            import exec from 'k6/execution';
+            export const options = { vus: 4, iterations: 12 };
+            export default function () {
+              const run = exec.scenario.iterationInTest;
+              http.get(`${__ENV.HYPERSCALE_URL}/cart/${run}`);
+              http.post(`${__ENV.HYPERSCALE_URL}/pay/${run}`, 'card');
+            }
+            """, Cancellation);
+        var job = Path.Combine(_directory, "job.yaml");
+        await File.WriteAllTextAsync(job, """
+            name: pay
+            workflows:
+              - { name: w, kind: k6, duration: 30s, workers: 2, tool: { script: pay.js, url: "${TARGET}" } }
+            """, Cancellation);
+
+        var result = await CliProcess.RunAsync(
+            "run", job, "--target", target.Url, "--gates", "1", "--datacenters", "1", "--managers", "1",
+            "--out", _directory, "--json");
+
+        Assert.Equal(0, result.Code);
+        var totals = JsonSerializer.Deserialize(result.Out, ApiJson.Compact.ReportJson)!.Totals;
+        Assert.Equal(
+            Enumerable.Range(0, 12)
+                .SelectMany(run => (string[])[$"GET /cart/{run} HTTP/1.1", $"POST /pay/{run} HTTP/1.1"])
+                .Order(StringComparer.Ordinal),
+            target.Requests.Select(request => request.Line).Order(StringComparer.Ordinal));
+        Assert.Equal((24, 23, 1), (totals.Requests, totals.Succeeded!.Count, totals.Errors));
+        Assert.Equal([new ErrorKindJson("status 503", 1)], totals.ErrorKinds);
+        Assert.Equal(24 * ScriptedAnswer.Ok.Pieces[0].Length, totals.BytesReceived);
     }
 
     private async Task<IReadOnlyList<NodeInput.WorkloadExited>> RunAsync(

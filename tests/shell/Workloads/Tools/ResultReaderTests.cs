@@ -15,7 +15,7 @@ public sealed class ResultReaderTests
     [Fact]
     public void Hey_tells_each_answer_and_sums_of_errors()
     {
-        var stats = Read(new HeyReader(), """
+        var stats = Read(new HeyReader(null), """
             answer 0.014527483 200
             answer 0.000605613 503
 
@@ -33,7 +33,7 @@ public sealed class ResultReaderTests
     [Fact]
     public void Ab_tells_sums_and_percentiles()
     {
-        var stats = Read(new AbReader(), """
+        var stats = Read(new AbReader(null), """
             Benchmarking 127.0.0.1 (be patient)...Percentage served,Time in ms
             0,0.157
             50,0.5
@@ -48,7 +48,7 @@ public sealed class ResultReaderTests
             """, shown: 7);
 
         Assert.Equal((1680, 170, 165_816), (stats.Requests, stats.Errors, stats.BytesReceived));
-        Assert.Equal(1680, stats.Latency.Count);
+        Assert.Equal(1678, stats.Latency.Count);
         AssertNear(0.5, stats.Latency.Quantile(500_000));
         AssertNear(7.95, stats.Latency.Quantile(990_000));
         AssertNear(16.87, stats.Latency.Max);
@@ -69,7 +69,7 @@ public sealed class ResultReaderTests
     [Fact]
     public void JMeter_tells_each_sample_but_a_transaction_is_no_request()
     {
-        var stats = Read(new JMeterReader(), """
+        var stats = Read(new JMeterReader(null), """
             1000,12,200,OK,U1,true,120
             1010,7,503,"Busy, try later",U1,false,90
             1020,3,200,OK,U1,false,90
@@ -87,7 +87,7 @@ public sealed class ResultReaderTests
     [Fact]
     public void A_transaction_of_JMeter_that_is_the_only_line_of_its_samples_counts_them()
     {
-        var stats = Read(new JMeterReader(), """
+        var stats = Read(new JMeterReader(null), """
             100,5,200,OK,U1,true,20
             120,13,503,"Number of samples in transaction : 4, number of failing samples : 1",U1,false,592
             146,8,200,"Number of samples in transaction : 4, number of failing samples : 0",U1,true,939
@@ -101,7 +101,7 @@ public sealed class ResultReaderTests
     [Fact]
     public void JMeter_can_name_its_columns()
     {
-        var stats = Read(new JMeterReader(), """
+        var stats = Read(new JMeterReader(null), """
             timeStamp,elapsed,label,responseCode,success,bytes
             1797998492000,12,Items,200,true,120
             """);
@@ -112,7 +112,7 @@ public sealed class ResultReaderTests
     [Fact]
     public void K6_tells_each_request_among_other_metrics()
     {
-        var stats = Read(new K6Reader(), """
+        var stats = Read(new K6Reader(null), """
             metric_name,timestamp,metric_value,error,error_code,expected_response,method,name,status
             http_reqs,1797998492,1.000000,,1503,false,GET,http://t/a,503
             http_req_duration,1797998492,0.627685,,1503,false,GET,http://t/a,503
@@ -130,7 +130,7 @@ public sealed class ResultReaderTests
     [Fact]
     public void K6_tells_grpc_calls_and_websockets_too()
     {
-        var stats = Read(new K6Reader(), """
+        var stats = Read(new K6Reader(null), """
             metric_name,timestamp,metric_value,check,error,error_code,expected_response,method,status,url
             grpc_req_duration,1798009961,5.410347,,,,,Hello,0,127.0.0.1:18091/t.Greeter/Hello
             grpc_req_duration,1798009961,0.838078,,,,,Hello,5,127.0.0.1:18091/t.Greeter/Hello
@@ -148,7 +148,7 @@ public sealed class ResultReaderTests
     [Fact]
     public void K6_is_read_by_the_status_if_the_script_leaves_out_columns()
     {
-        var stats = Read(new K6Reader(), """
+        var stats = Read(new K6Reader(null), """
             metric_name,timestamp,metric_value,method,status,extra_tags,metadata
             http_req_duration,1798009918,8.236737,GET,200,"a=b,c",
             http_req_duration,1798009918,1.2,GET,503,,
@@ -162,7 +162,7 @@ public sealed class ResultReaderTests
     [Fact]
     public void Autocannon_tells_sums_and_percentiles()
     {
-        var stats = Read(new AutocannonReader(), """
+        var stats = Read(new AutocannonReader(null), """
             {"errors":3,"timeouts":1,"statusCodeStats":{"200":{"count":2612},"503":{"count":291}},
             "latency":{"max":27,"p50":0,"p90":1,"p97_5":5,"p99":7,"p99_9":23},
             "requests":{"total":2903},"throughput":{"total":231381}}
@@ -256,7 +256,10 @@ public sealed class ResultReaderTests
             "metric_name,metric_value,status", "Complete requests: 7\n", "100,3\n", "\"latenciesMs\":",
             "\"aggregate\":",
             "\"counters\":", "\"summaries\":", "\"http.requests\":", "timeStamp,elapsed,success\n", "é\0",
-            "Complete requests: ", "data_received,",
+            "Complete requests: ", "data_received,", "dropped_iterations,", "checks,", "timeouts ",
+            "exception ", "seconds ", "runs ", "cut ", " ", "1e15", "Total of ", " requests completed",
+            "(Connect: ", "Failed transactions:", "Transactions:", "running (1m02.5s), 1 and ",
+            " interrupted iterations", "time=\"\" level=error msg=", " executor=", "a b ERROR c ",
         ];
         var texts = Gen.Int[0, words.Length - 1].Select(i => words[i]).List[0, 30].Select(string.Concat);
         Gen.Select(Gen.Enum<LoadTool>(), texts).Sample(AssertAccepted, iter: 3000, threads: 1);
@@ -265,10 +268,18 @@ public sealed class ResultReaderTests
     private static void AssertAccepted(LoadTool tool, string text)
     {
         var results = new ToolResults();
-        var reader = ToolAdapter.Of(tool).NewReader();
-        foreach (var line in text.Split('\n')) reader.Read(Encoding.UTF8.GetBytes(line), results);
+        var run = ToolRuns.Of(tool);
+        var reader = ToolAdapter.Of(tool).NewReader(run);
+        foreach (var line in text.Split('\n').Select(Encoding.UTF8.GetBytes))
+        {
+            reader.Read(line, results);
+            reader.ReadMessage(line, results);
+        }
+
         reader.End(results);
-        var load = new MeasuredLoad(results.ToStats(Duration.Zero), LatencyDigest.Empty);
+        var review = new ToolReview(run, results, Duration.Zero);
+        review.AddNotes(isWhole: true);
+        var load = new MeasuredLoad(results.ToStats(review.Ran), LatencyDigest.Empty);
         var numbers = WorkloadNumbers.Of(load);
         Assert.True(numbers.TryRead(out _, out var error), error);
     }
