@@ -7,8 +7,6 @@ public static class Charsets
 {
     internal const int Western = 1252;
 
-    private static readonly DecoderReplacementFallback Unreadable = new("\uFFFD");
-
     /// <summary>Null if it is unknown.</summary>
     public static Encoding? Find(string name)
     {
@@ -30,7 +28,7 @@ public static class Charsets
         936 => Of(54936),
         51949 => Of(949),
         _ => CodePagesEncodingProvider.Instance.GetEncoding(
-            page, EncoderFallback.ReplacementFallback, Unreadable),
+            page, EncoderFallback.ReplacementFallback, new DecoderReplacementFallback("\uFFFD")),
     };
 
     // The names that the runtime does not have, or has for something else.
@@ -58,7 +56,7 @@ public static class Charsets
             : NumberAfter(name, "cp", "x-cp") is { } page and >= 1250 and <= 1258 ? page : null,
     };
 
-    private static int? NumberAfter(string name, params ReadOnlySpan<string> starts)
+    private static int? NumberAfter(string name, params string[] starts)
     {
         foreach (var start in starts)
         {

@@ -53,13 +53,14 @@ public sealed class CookieJar
     public void Write(IBufferWriter<byte> header, in CookieSite to, ReadOnlySpan<byte> own)
     {
         var isFirst = true;
-        foreach (var range in own.Split((byte)';'))
+        for (var rest = own; !rest.IsEmpty;)
         {
-            var pair = own[range];
-            if (Cookie.TakePair(ref pair, out var name, out _) && IsChangedByStep(name, to)) continue;
+            // As the job has written it.
+            var pair = rest.IndexOf((byte)';') is >= 0 and var end ? rest[..end] : rest;
+            if (Cookie.TakePair(ref rest, out var name, out _) && IsChangedByStep(name, to)) continue;
             if (!isFirst) Put(header, ";"u8);
-            Put(header, isFirst ? own[range].TrimStart((byte)' ') : own[range]);
-            isFirst &= own[range].Trim((byte)' ').IsEmpty;
+            Put(header, isFirst ? pair.TrimStart((byte)' ') : pair);
+            isFirst &= pair.Trim((byte)' ').IsEmpty;
         }
 
         foreach (var cookie in _cookies)

@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Scenarios;
 public static class JsonSearch
 {
     // The reader does not call itself, so depth costs it no stack.
-    private static readonly JsonReaderOptions Options = new() { MaxDepth = int.MaxValue };
+    private static JsonReaderOptions Options => new() { MaxDepth = int.MaxValue };
 
     /// <summary>A text without its quotes, and anything else as it is written. Null if there is no such
     /// value, it is null, or the document is no JSON.</summary>
