@@ -201,9 +201,7 @@ internal sealed class DiskContents
     }
 
     // Files that were set aside show that a node was here, and so do reserved blocks.
-    private static bool IsTrace(string name) =>
-        WalFiles.IsRead(name) || name is WalFiles.Spare or WalFiles.Reserve
-        || WalFiles.DamagedNumber(name) > 0;
+    private static bool IsTrace(string name) => WalFiles.IsOwn(name) && !WalFiles.IsTemporary(name);
 
     private static WalFault Missing(string name, string witness) => new(
         WalVerdict.Corrupt,

@@ -43,6 +43,12 @@ public static class DiskIdentity
         return new DiskPlan(null, life.Incarnation, null, [.. plan.Effects]);
     }
 
+    /// <summary>Whether the directory is as <see cref="Init"/> left it: its node has never started.</summary>
+    public static bool IsUnused(IReadOnlyList<DiskFile> files) =>
+        files.FirstOrDefault(file => file.Name == WalFiles.Identity) is { } file
+        && IdentityFile.OwnerOf(file) is { } owner
+        && IdentityFile.Decode(file, owner, out _) is { Incarnation: 1, HasLog: false };
+
     /// <summary>Starts a new incarnation and sets all existing files aside.</summary>
     /// <param name="asked">The incarnation to start, if the operator knows a better number than the disk and
     /// the clock.</param>
@@ -75,7 +81,7 @@ public static class DiskIdentity
         var setsAside = Replace(contents, start.Identity, life, plan);
         foreach (var file in files.OrderBy(file => file.Name, StringComparer.Ordinal))
         {
-            if (file.Name == WalFiles.Identity || !WalFiles.IsRead(file.Name)) continue;
+            if (file.Name is WalFiles.Identity or WalFiles.Layout || !WalFiles.IsRead(file.Name)) continue;
             plan.Emit(new DiskCommand.SetAside(file.Name, contents.NextDamaged));
             setsAside = true;
         }

@@ -27,6 +27,9 @@ public static class IdentityFile
     private const ushort VersionOldest = 2;
     private const uint Magic = 0x4449_5348; // "HSID"
     private const ushort LogFlag = 1;
+
+    // Set by every release that records the layout. Older ones ignore it, and clear it at their start.
+    private const ushort LayoutsFlag = 2;
     private const int FileBytes = 512;
     private const int CrcAt = FileBytes - 4;
     private const int IdentityAt = 24;
@@ -38,7 +41,8 @@ public static class IdentityFile
         var target = bytes.AsSpan();
         BinaryPrimitives.WriteUInt32LittleEndian(target, Magic);
         BinaryPrimitives.WriteUInt16LittleEndian(target[4..], Version);
-        BinaryPrimitives.WriteUInt16LittleEndian(target[6..], life.HasLog ? LogFlag : (ushort)0);
+        BinaryPrimitives.WriteUInt16LittleEndian(
+            target[6..], (ushort)(LayoutsFlag | (life.HasLog ? LogFlag : 0)));
         BinaryPrimitives.WriteUInt64LittleEndian(target[8..], life.Boot.Value);
         BinaryPrimitives.WriteInt64LittleEndian(target[16..], life.Incarnation);
         identity.Encode(target[IdentityAt..]);
@@ -78,6 +82,11 @@ public static class IdentityFile
     /// <summary>The node that the file names; null if it is damaged.</summary>
     public static WalIdentity? OwnerOf(DiskFile file) =>
         IsWhole(file.Bytes.Span) ? WalIdentity.Decode(file.Bytes.Span[IdentityAt..CrcAt]) : null;
+
+    /// <summary>Whether the file is the identity, and a release wrote it that records no layout.</summary>
+    public static bool IsOlderThanLayouts(DiskFile file) =>
+        file.Name == WalFiles.Identity && IsWhole(file.Bytes.Span)
+        && (BinaryPrimitives.ReadUInt16LittleEndian(file.Bytes.Span[6..]) & LayoutsFlag) == 0;
 
     private static bool IsWhole(ReadOnlySpan<byte> bytes) =>
         bytes.Length == FileBytes

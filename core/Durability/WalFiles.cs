@@ -7,6 +7,9 @@ public static class WalFiles
 {
     public const string Identity = "identity";
 
+    /// <summary>The members and groups that the directory was made for.</summary>
+    public const string Layout = "layout";
+
     /// <summary>An old segment that is kept to reuse its blocks.</summary>
     public const string Spare = "wal.spare";
 
@@ -16,6 +19,7 @@ public static class WalFiles
     private const string DamagedPrefix = "damaged-";
 
     internal const string IdentityTemporary = "identity.tmp";
+    internal const string LayoutTemporary = "layout.tmp";
     internal const string SegmentTemporary = "wal.tmp";
     internal const string SnapshotTemporary = "snap.tmp";
 
@@ -30,7 +34,11 @@ public static class WalFiles
 
     /// <summary>Whether opening needs the file's content; otherwise its name is enough.</summary>
     public static bool IsRead(string name) =>
-        name == Identity || TryParseSegment(name, out _) || TryParseSnapshot(name, out _);
+        name is Identity or Layout || TryParseSegment(name, out _) || TryParseSnapshot(name, out _);
+
+    /// <summary>Whether a node makes files or directories of this name.</summary>
+    public static bool IsOwn(string name) =>
+        IsRead(name) || IsTemporary(name) || name is Spare or Reserve || DamagedNumber(name) > 0;
 
     /// <summary>The directory for files that one start sets aside.</summary>
     internal static string Damaged(int number) =>
@@ -49,7 +57,7 @@ public static class WalFiles
     }
 
     internal static bool IsTemporary(string name) =>
-        name is IdentityTemporary or SegmentTemporary or SnapshotTemporary;
+        name is IdentityTemporary or LayoutTemporary or SegmentTemporary or SnapshotTemporary;
 
     private static bool TryParse(string name, string prefix, string suffix, out long number)
     {

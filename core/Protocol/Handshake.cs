@@ -11,11 +11,21 @@ public sealed record ClusterMember(NodeId Node, NodeRole Role, string Datacenter
 /// <summary>Decides whether a peer may connect to this node.</summary>
 /// <remarks>Gates connect to gates, managers and clients. Managers connect to gates, and to the managers and
 /// workers of their datacenter. Gates and managers must be in the configuration. Workers and clients can have
-/// any other id.</remarks>
+/// any other id. Gates and managers must agree on where data lives.</remarks>
 public sealed class Handshake(Hello own, IReadOnlyList<ClusterMember> members)
 {
     private readonly ImmutableSortedDictionary<NodeId, ClusterMember> _members =
         members.ToImmutableSortedDictionary(member => member.Node, member => member);
+
+    /// <summary>How this node introduces itself. A gate tells a manager which managers it knows in that
+    /// datacenter.</summary>
+    /// <param name="peer">Null if the peer is unknown.</param>
+    public Hello HelloTo(NodeId? peer)
+    {
+        if (own is not { Role: NodeRole.Gate, Layout: { } layout }) return own;
+        if (peer is not { } node || !_members.TryGetValue(node, out var member)) return own;
+        return own with { Layout = layout with { Managers = LayoutDigest.HashOf(ManagersBeside(member)) } };
+    }
 
     /// <summary>Null if the peer is accepted, else one sentence: what is wrong and what is allowed.</summary>
     /// <param name="expected">The node that was dialed; null if the peer dialed.</param>
@@ -30,7 +40,8 @@ public sealed class Handshake(Hello own, IReadOnlyList<ClusterMember> members)
             return $"{name} uses the id of this node; give each node its own id";
         if (expected is { } dialed && peer.Node != dialed)
             return $"{name} answered at the address of '{dialed}'; correct the address";
-        return RoleRefusal(peer, name) ?? MembershipRefusal(peer, name) ?? DatacenterRefusal(peer, name);
+        return RoleRefusal(peer, name) ?? MembershipRefusal(peer, name) ?? DatacenterRefusal(peer, name)
+            ?? LayoutRefusal(peer, name);
     }
 
     private string? RoleRefusal(Hello peer, string name)
@@ -62,6 +73,47 @@ public sealed class Handshake(Hello own, IReadOnlyList<ClusterMember> members)
             ? null
             : $"{name} is in datacenter '{peer.Datacenter}', not in '{own.Datacenter}'";
     }
+
+    private string? LayoutRefusal(Hello peer, string name)
+    {
+        if (HelloTo(peer.Node).Layout is not { } here || peer.Layout is not { } there) return null;
+        // A worker or client that sends a layout is not configured, and keeps no data.
+        if (!_members.TryGetValue(peer.Node, out var member)) return null;
+        var managers = ManagersBeside(own.Role == NodeRole.Gate ? member : _members[own.Node]);
+        var difference =
+            there.Gates != here.Gates ? $"other gates than this node, which has {Known(NodeRole.Gate)}"
+            : there.LedgerGroups != here.LedgerGroups
+                ? $"ledgerGroups {there.LedgerGroups}, but this node has {here.LedgerGroups}"
+            : there.ReplicasPerGroup != here.ReplicasPerGroup
+                ? $"replicasPerGroup {there.ReplicasPerGroup}, but this node has {here.ReplicasPerGroup}"
+            : there.Managers != here.Managers
+                ? $"other managers, or another order of them; this node has {string.Join(", ", managers)}"
+            : null;
+        return difference is null
+            ? OriginRefusal(own, peer) ?? OriginRefusal(peer, own)
+            : $"{name} has {difference}; give all nodes the topology that the cluster was made with";
+    }
+
+    /// <summary>An upgraded node cannot know whether its node file gained members. But the members of a
+    /// group are made together, so a new one beside it was added, or has lost its disk.</summary>
+    private static string? OriginRefusal(Hello older, Hello newer)
+    {
+        if (older.Layout?.Origin != LayoutOrigin.Inherited || newer.Layout?.Origin != LayoutOrigin.New)
+            return null;
+        // The managers of a new datacenter.
+        if (older.Role == NodeRole.Gate && newer.Role == NodeRole.Manager) return null;
+        var change = newer.Role == NodeRole.Gate
+            ? "To add gates, use 'hyperscale backup' and 'hyperscale restore'; to begin without jobs, run "
+                + "'hyperscale init' on new directories for the managers too"
+            : "To add managers, run 'hyperscale init' on new directories for all managers of the datacenter";
+        return $"'{newer.Node}' was made by 'hyperscale init' after '{older.Node}' had data, so jobs could "
+            + $"be lost. Stop '{newer.Node}'. If it only lost its disk, run 'hyperscale recover' for it. "
+            + change;
+    }
+
+    private IEnumerable<NodeId> ManagersBeside(ClusterMember member) =>
+        members.Where(other => other.Role == NodeRole.Manager && other.Datacenter == member.Datacenter)
+            .Select(other => other.Node);
 
     private string Known(NodeRole role)
     {

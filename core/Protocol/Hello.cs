@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Protocol;
 /// adds fields and messages that older nodes can ignore.</summary>
 public readonly record struct ProtocolVersion(int Major, int Minor)
 {
-    public static readonly ProtocolVersion Current = new(4, 2);
+    public static readonly ProtocolVersion Current = new(4, 3);
 
     /// <summary>Largest major or minor number.</summary>
     public const int NumberMax = 1_000_000;
@@ -33,6 +33,9 @@ public sealed record Hello(
     // "HS"; detects other protocols with similar frames.
     private const int Magic = 0x4853;
 
+    /// <summary>Null from workers and clients, and before protocol 4.3.</summary>
+    public LayoutDigest? Layout { get; init; }
+
     public byte[] Encode()
     {
         var writer = new FieldWriter();
@@ -44,6 +47,7 @@ public sealed record Hello(
         writer.Text(5, Datacenter);
         writer.Text(6, Node.Name);
         writer.Bits(7, Boot.Value);
+        if (Layout is not null) writer.Nested(8, Layout, LayoutDigest.Write);
         return writer.ToArray();
     }
 
@@ -73,6 +77,7 @@ public sealed record Hello(
         string cluster = "", datacenter = "", node = "";
         var role = NodeRole.Client;
         BootId boot = default;
+        LayoutDigest? layout = null;
         while (reader.Next(out var field))
         {
             switch (field)
@@ -84,6 +89,7 @@ public sealed record Hello(
                 case 5: datacenter = reader.Text("datacenter", JobLimits.NameLengthMax); break;
                 case 6: node = reader.Text("node id", NodeId.LengthMax); break;
                 case 7: boot = new BootId(reader.Bits("boot id")); break;
+                case 8: layout = reader.Nested("layout", LayoutDigest.Read); break;
                 default: break;
             }
         }
@@ -100,7 +106,7 @@ public sealed record Hello(
             reader.Fail(
                 $"'{node}' is not a node id; use 1 to {NodeId.LengthMax} characters of a-z 0-9 - _ . /");
         return reader.Fault is null
-            ? new Hello(version, cluster, role, datacenter, NodeId.Of(node), boot)
+            ? new Hello(version, cluster, role, datacenter, NodeId.Of(node), boot) { Layout = layout }
             : null;
     }
 

@@ -141,7 +141,7 @@ public sealed class EmbeddedCluster : IAsyncDisposable
     private void InitDisks()
     {
         foreach (var node in _plan.Nodes)
-            if (node.Settings.DataDirectory.Length > 0) NodeDisk.Init(node.Settings, mayExist: true);
+            if (node.Settings.DataDirectory.Length > 0) NodeDisk.Init(node.Settings, ExistingDisk.Keep);
     }
 
     private void Start(PlannedNode planned)

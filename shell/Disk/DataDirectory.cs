@@ -13,7 +13,7 @@ public interface IDisk
 /// <summary>A directory on the real disk, locked for this process alone.</summary>
 public sealed class DataDirectory : IDisk, IDisposable
 {
-    private const string LockFile = "lock";
+    internal const string LockFile = "lock";
 
     // Linux caches a file in units as large as its first writes, and each later sync goes over a whole unit.
     private const int ZeroBytes = 64 * 1024;
@@ -39,11 +39,11 @@ public sealed class DataDirectory : IDisk, IDisposable
     /// </exception>
     public static DataDirectory Open(string path)
     {
-        path = Path.GetFullPath(path);
+        path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
         var lockPath = Path.Combine(path, LockFile);
         try
         {
-            MakeDurably(path);
+            MakeDurably(path, isPrivate: true);
             var held = NativeDisk.OpenOrCreateFile(lockPath);
             if (NativeDisk.TryLock(held, lockPath))
                 return new DataDirectory(path, held, NativeDisk.OpenDirectory(path));
@@ -90,11 +90,13 @@ public sealed class DataDirectory : IDisk, IDisposable
     /// <summary>The files of a directory that another process may be writing; null if one disappeared
     /// meanwhile.</summary>
     /// <exception cref="DiskFailureException">A file cannot be read.</exception>
-    public static IReadOnlyList<DiskFile>? ReadUnlocked(string path)
+    /// <param name="isWanted">Chooses files by name; null for all that a start reads.</param>
+    public static IReadOnlyList<DiskFile>? ReadUnlocked(string path, Func<string, bool>? isWanted = null)
     {
         var files = new List<DiskFile>();
         foreach (var name in DiskCopy.Order(Directory.EnumerateFiles(path).Select(Path.GetFileName)!))
         {
+            if (isWanted?.Invoke(name) == false) continue;
             var file = Path.Combine(path, name);
             if (!File.Exists(file)) return null;
             try
@@ -170,12 +172,14 @@ public sealed class DataDirectory : IDisk, IDisposable
     }
 
     /// <summary>Makes the directory and those above it, each with its name on disk.</summary>
-    private static void MakeDurably(string path)
+    /// <param name="isPrivate">False for those above it: nodes of other users may have to pass them.</param>
+    private static void MakeDurably(string path, bool isPrivate)
     {
         if (Directory.Exists(path)) return;
         var parent = Path.GetDirectoryName(path);
-        if (parent is not null) MakeDurably(parent);
-        Directory.CreateDirectory(path);
+        if (parent is not null) MakeDurably(parent, isPrivate: false);
+        if (isPrivate) NativeDisk.MakeDirectory(path);
+        else Directory.CreateDirectory(path);
         if (parent is not null) NativeDisk.SyncNames(parent);
     }
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
 
 namespace Hyperscale.Det.Shell.Disk;
 
@@ -11,6 +12,10 @@ namespace Hyperscale.Det.Shell.Disk;
 public sealed record DiskOwner(
     string ClusterId, NodeId Node, int Replicas, EmptyDisk Empty = EmptyDisk.Unknown)
 {
+    /// <summary>What the node file says about where data lives; null for a log that belongs to no
+    /// cluster.</summary>
+    public DataLayout? Layout { get; init; }
+
     /// <summary>One start on the directory.</summary>
     public DiskStart NewStart() => new(
         new WalIdentity(ClusterId, Node),

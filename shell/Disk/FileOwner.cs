@@ -15,12 +15,16 @@ internal static unsafe partial class FileOwner
     /// <summary>Gives a new file the owner of the one that it will replace or, if there is none, of the
     /// directory. Who is not root keeps the file.</summary>
     /// <param name="draft">The new file, in the directory of <paramref name="path"/>.</param>
-    public static void Keep(string draft, string path)
+    public static void Keep(string draft, string path) =>
+        Copy(File.Exists(path) ? path : Path.GetDirectoryName(Path.GetFullPath(path))!, draft);
+
+    /// <summary>Gives a file the owner of another file or directory. Who is not root keeps the
+    /// file.</summary>
+    public static void Copy(string like, string file)
     {
-        var like = File.Exists(path) ? path : Path.GetDirectoryName(Path.GetFullPath(path))!;
         var stat = stackalloc byte[StatBytes];
         if (Environment.IsPrivilegedProcess && Stat(WorkingDirectory, like, 0, UserAndGroup, stat) == 0)
-            _ = ChangeOwner(draft, *(uint*)(stat + UserAt), *(uint*)(stat + GroupAt));
+            _ = ChangeOwner(file, *(uint*)(stat + UserAt), *(uint*)(stat + GroupAt));
     }
 
     [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]

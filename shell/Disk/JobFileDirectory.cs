@@ -11,6 +11,9 @@ namespace Hyperscale.Det.Shell.Disk;
 /// <param name="isTemporary">Whether it ends with the node.</param>
 public sealed class JobFileDirectory(string path, bool isTemporary)
 {
+    /// <summary>Its name in a data directory.</summary>
+    internal const string Name = "files";
+
     private const string TemporaryPrefix = "hyperscale-files-";
     private const string Partial = ".part";
     private const string LockFile = "lock";
@@ -28,7 +31,7 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
 
     /// <summary>For a node with a data directory.</summary>
     public static JobFileDirectory In(string dataDirectory) =>
-        new(Path.Combine(dataDirectory, "files"), isTemporary: false);
+        new(Path.Combine(dataDirectory, Name), isTemporary: false);
 
     public string PathOf(FileId file) => Path.Combine(path, file.Name);
 

@@ -80,10 +80,10 @@ internal static partial class NativeDisk
         }
     }
 
-    /// <summary>Makes a directory where it does not exist.</summary>
+    /// <summary>Makes a directory that no other user can read, unless it exists.</summary>
     public static void MakeDirectory(string path)
     {
-        if (MakeNewDirectory(path, Convert.ToInt32("755", 8)) == 0) return;
+        if (MakeNewDirectory(path, Convert.ToInt32("700", 8)) == 0) return;
         if (Marshal.GetLastPInvokeError() != Exists) throw Failure(path, "mkdir");
     }
 
@@ -148,7 +148,8 @@ internal static partial class NativeDisk
     private static int Open(string path, int flags)
     {
         int descriptor;
-        do descriptor = OpenDescriptor(path, flags, Convert.ToInt32("644", 8));
+        // Only the owner may read a new file, because jobs can contain passwords.
+        do descriptor = OpenDescriptor(path, flags, Convert.ToInt32("600", 8));
         while (descriptor < 0 && Marshal.GetLastPInvokeError() == Interrupted);
         return descriptor >= 0 ? descriptor : throw Failure(path, "open");
     }

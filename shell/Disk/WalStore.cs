@@ -1,5 +1,7 @@
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Shell.Disk;
 
@@ -22,7 +24,6 @@ public sealed class WalStore : IDisposable
         _onFailed = onFailed;
         Recovered = opening.Recovered;
         Boot = opening.Boot;
-        Notes = opening.Notes;
         _thread = new Thread(Work) { Name = "wal", IsBackground = true };
     }
 
@@ -33,7 +34,10 @@ public sealed class WalStore : IDisposable
     public BootId Boot { get; }
 
     /// <summary>What an operator should know about the opening, one sentence each.</summary>
-    public IReadOnlyList<string> Notes { get; }
+    public IReadOnlyList<string> Notes { get; private init; } = [];
+
+    /// <summary>How the directory came to its layout.</summary>
+    public LayoutOrigin Origin { get; private init; }
 
     /// <summary>Opens, recovers and locks a data directory; makes it where it does not exist.</summary>
     /// <param name="owner">Whose directory it is.</param>
@@ -59,18 +63,24 @@ public sealed class WalStore : IDisposable
         try
         {
             var start = owner.NewStart() with { FreeBytes = disk.FreeBytes };
-            var opening = WriteAheadLog.Open(options, start, disk.Read());
-            if (opening.Fault is { } fault)
-            {
-                throw new DataDirectoryException(
-                    $"cannot use the data directory {directory}: {fault.Message}");
-            }
+            var files = disk.Read();
+            var opening = WriteAheadLog.Open(options, start, files);
+            var layout = opening.Fault is null && owner.Layout is { } wanted
+                ? LayoutDecision.Of(owner.Node, wanted, files)
+                : null;
+            if ((opening.Fault?.Message ?? layout?.Refusal) is { } refusal)
+                throw new DataDirectoryException($"cannot use the data directory {directory}: {refusal}");
 
-            disk.ExecuteAll(opening.Plan);
+            var exposure = PrivateData.Close(directory);
+            disk.ExecuteAll([.. opening.Plan, .. layout?.Commands ?? []]);
             var writer = new WalWriter(
                 opening.Log!, disk, options.SealAfter, onDurable, onSnapshotDurable, onFailed,
                 onSpaceChanged);
-            var store = new WalStore(disk, opening, writer, onFailed);
+            var store = new WalStore(disk, opening, writer, onFailed)
+            {
+                Notes = [.. opening.Notes, .. new[] { layout?.Note, exposure }.OfType<string>()],
+                Origin = layout?.Origin ?? LayoutOrigin.Unknown,
+            };
             store._thread.Start();
             return store;
         }

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Disk;
 
 namespace Hyperscale.Det.Shell.Hosting;
@@ -14,6 +15,8 @@ public sealed class DiskLog : INodeLog
     public RecoveredLog Recovered => _store.Recovered;
 
     public BootId Boot => _store.Boot;
+
+    public LayoutOrigin Origin => _store.Origin;
 
     /// <summary>What an operator should know about the opening, one sentence each.</summary>
     public IReadOnlyList<string> Notes => _store.Notes;

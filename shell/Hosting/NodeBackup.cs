@@ -23,10 +23,9 @@ public static class NodeBackup
         if (!Directory.Exists(from)) throw new DataDirectoryException($"{from} does not exist");
         if (Directory.Exists(into) && Directory.EnumerateFileSystemEntries(into).Any())
             throw new DataDirectoryException($"{into} is not empty; name a new directory for each copy");
-        Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(into))!);
-        // Job files can have passwords.
-        if (!Directory.Exists(into)) NativeDisk.MakePrivateDirectory(into);
         using var directory = DataDirectory.Open(into);
+        // The files are private in any case, also if the directory cannot be closed.
+        PrivateData.Close(into);
         // A running gate deletes old files and adds new ones. So copy files both before and after the log.
         CopyJobFiles(from, into, _ => true);
         directory.ExecuteAll(ReadLog(from).Commands);
@@ -43,12 +42,14 @@ public static class NodeBackup
     /// <exception cref="DataDirectoryException">The copies are not enough, or a directory is in
     /// use.</exception>
     public static IReadOnlyList<string> Restore(
-        IReadOnlyList<NodeSettings> gates, IReadOnlyList<string> copies)
+        IReadOnlyList<NodeSettings> gates, IReadOnlyList<string> copies, Action<string>? warn = null)
     {
         var ledgers = new LedgerCopies();
-        var owners = new List<WalIdentity>();
-        foreach (var copy in copies) owners.Add(AddCopy(copy, ledgers));
-        Check(gates[0], owners, ledgers);
+        var layouts = new LayoutCopies();
+        foreach (var copy in copies) AddCopy(copy, ledgers, layouts);
+        if (layouts.Refusal(gates[0].Topology, ledgers) is { } refusal)
+            throw new DataDirectoryException(refusal);
+        if (layouts.Warning(gates[0].Topology, ledgers) is { } warning) warn?.Invoke(warning);
         var archive = ArchiveOf(ledgers, gates[0].Topology, string.Join(", ", copies));
         var faults = new List<string>();
         foreach (var gate in gates)
@@ -85,15 +86,15 @@ public static class NodeBackup
         }
     }
 
-    private static WalIdentity AddCopy(string copy, LedgerCopies ledgers)
+    private static void AddCopy(string copy, LedgerCopies ledgers, LayoutCopies? layouts = null)
     {
         var files = Directory.Exists(copy) ? DataDirectory.ReadUnlocked(copy) : null;
         var opened = DiskCopy.Open(files ?? [], out var fault);
         if (opened is not var (owner, log) || fault is not null)
             throw new DataDirectoryException($"{copy} is not a copy of a data directory: {fault?.Message}");
-        return ledgers.TryAdd(log.Snapshot, log.Records.Select(record => record.Payload))
-            ? owner
-            : throw new DataDirectoryException($"this release cannot read {copy}");
+        if (!ledgers.TryAdd(log.Snapshot, log.Records.Select(record => record.Payload)))
+            throw new DataDirectoryException($"this release cannot read {copy}");
+        layouts?.Add(owner, files!);
     }
 
     private static IReadOnlyList<FileId> ArchiveOf(LedgerCopies ledgers, Topology topology, string copies) =>
@@ -109,29 +110,6 @@ public static class NodeBackup
             var place = files.PathOf(file);
             if (!File.Exists(place)) yield return $"files/{file.Name} is missing";
             else if (!file.Matches(File.ReadAllBytes(place))) yield return $"files/{file.Name} is damaged";
-        }
-    }
-
-    private static void Check(NodeSettings gate, List<WalIdentity> owners, LedgerCopies ledgers)
-    {
-        var topology = gate.Topology;
-        if (owners.Select(owner => owner.ClusterId).Distinct().Count() > 1)
-            throw new DataDirectoryException("the copies are of different clusters");
-        // So nodes that still have newer data refuse to work with the restored ones.
-        if (owners[0].ClusterId == topology.ClusterId)
-            throw new DataDirectoryException(
-                $"the copies are of cluster '{topology.ClusterId}'; write another clusterId into the files "
-                + $"of all nodes, such as '{topology.ClusterId}-2'. Nodes with newer data then stay apart");
-        if (ledgers.Groups.Any(group => group >= topology.LedgerGroups))
-            throw new DataDirectoryException(
-                $"the copies have ledger group {ledgers.Groups.Max()}, but the files say \"ledgerGroups\": "
-                + $"{topology.LedgerGroups}; use the number that the cluster had");
-        for (var group = 0; group < topology.LedgerGroups; group++)
-        {
-            var keepers = topology.ReplicasOfGroup(group);
-            if (ledgers.IsLost(group) || !keepers.Any(keeper => owners.Any(owner => owner.Node == keeper)))
-                throw new DataDirectoryException(
-                    $"no copy has ledger group {group}; add a copy of {string.Join(" or ", keepers)}");
         }
     }
 
@@ -154,6 +132,8 @@ public static class NodeBackup
                 continue;
             }
 
+            // The copy has the mode of its source, which may have come from an archive or another host.
+            NativeDisk.MakeReadOnly(target.PartialPathOf(file));
             using (var copied = File.OpenHandle(target.PartialPathOf(file))) RandomAccess.FlushToDisk(copied);
             File.Move(target.PartialPathOf(file), place, overwrite: true);
             NativeDisk.SyncNames(Path.GetDirectoryName(place)!);

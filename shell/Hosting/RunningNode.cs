@@ -27,8 +27,9 @@ public sealed class RunningNode : IAsyncDisposable
         _transport = transport;
         Cluster = plan.Cluster;
         Certificates = plan.Certificates;
+        INodeLog? log = null;
         _host = NodeHost.Start(new NodeHostParts(
-            plan.Node, mailbox, transport, plan.OpenLog, plan.Workloads,
+            plan.Node, mailbox, transport, observer => log = plan.OpenLog(observer), plan.Workloads,
             new NodeTelemetry(services.Metrics.Meter, services.Logger),
             plan.Cluster is null ? null : plan.Cluster.Observe,
             services.Time, services.Host, services.Logger)
@@ -36,7 +37,7 @@ public sealed class RunningNode : IAsyncDisposable
             SampleInterval = plan.SampleInterval,
             Files = plan.Files,
         });
-        transport.Start(_host.Boot);
+        transport.Start(_host.Boot, (log as DiskLog)?.Origin);
         ShellLog.NodeStarted(_logger, Id, _host.Boot, ListenAddress?.ToString() ?? "no address");
         Completion = EndAsync();
         _ = FailWithTransportAsync();

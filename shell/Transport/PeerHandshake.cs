@@ -10,16 +10,12 @@ internal sealed class PeerHandshake
 {
     private readonly Handshake _judge;
     private readonly PeerTls? _tls;
-    private readonly byte[] _hello;
 
     /// <param name="tls">Null for connections without TLS.</param>
     public PeerHandshake(Hello own, IReadOnlyList<ClusterMember> members, PeerTls? tls)
     {
         _judge = new Handshake(own, members);
         _tls = tls;
-        var payload = own.Encode();
-        _hello = new byte[Frame.HeaderBytes + payload.Length];
-        Frame.Write(payload, _hello);
     }
 
     /// <summary>Introduces this node to a peer that it dialed; no hello, and why, when they do not belong
@@ -47,14 +43,15 @@ internal sealed class PeerHandshake
         if (await frames.NextAsync(Hello.BytesMax, cancellation) is not { } payload)
         {
             if (!frames.IsTls) return new Greeting(null, "?", frames.End);
-            await connection.TryAnswerAsync(_hello, cancellation);
+            await connection.TryAnswerAsync(HelloTo(null), cancellation);
             return new Greeting(null, "?", PeerTls.OnlyPeer);
         }
 
         var greeting = Judge(payload.Span, null);
         // One who shows the certificate of another node hears nothing of this one.
         if (CertificateRefusal(greeting, connection) is { } refused) return refused;
-        await connection.SendAsync(_hello, cancellation);
+        var peer = NodeId.IsValid(greeting.Name) ? NodeId.Of(greeting.Name) : (NodeId?)null;
+        await connection.SendAsync(HelloTo(peer), cancellation);
         return greeting;
     }
 
@@ -75,11 +72,19 @@ internal sealed class PeerHandshake
     private async Task<Greeting> GreetAsync(
         PeerConnection connection, FrameReader frames, NodeId expected, CancellationToken cancellation)
     {
-        await connection.SendAsync(_hello, cancellation);
+        await connection.SendAsync(HelloTo(expected), cancellation);
         if (await frames.NextAsync(Hello.BytesMax, cancellation) is not { } payload)
             return new Greeting(null, "?", frames.IsTls ? PeerTls.OnlyPeer : frames.End);
         var greeting = Judge(payload.Span, expected);
         return CertificateRefusal(greeting, connection) ?? greeting;
+    }
+
+    private byte[] HelloTo(NodeId? peer)
+    {
+        var payload = _judge.HelloTo(peer).Encode();
+        var frame = new byte[Frame.HeaderBytes + payload.Length];
+        Frame.Write(payload, frame);
+        return frame;
     }
 
     private Greeting Judge(ReadOnlySpan<byte> payload, NodeId? expected)

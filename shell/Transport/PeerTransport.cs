@@ -86,11 +86,15 @@ public sealed class PeerTransport : IPeerTransport, IAsyncDisposable
     public Task Failure => _context.Failure;
 
     /// <summary>Begins to accept and to dial.</summary>
-    public void Start(BootId boot)
+    /// <param name="origin">Of the node's data directory; null if it has none.</param>
+    public void Start(BootId boot, LayoutOrigin? origin = null)
     {
         var topology = _parts.Topology;
         var own = new Hello(
-            ProtocolVersion.Current, topology.ClusterId, _parts.Role, _parts.Datacenter, _parts.Self, boot);
+            ProtocolVersion.Current, topology.ClusterId, _parts.Role, _parts.Datacenter, _parts.Self, boot)
+        {
+            Layout = origin is { } known ? DataLayout.Of(topology, _parts.Self).Digest(known) : null,
+        };
         var tls = _parts.Certificates is { } certificates ? new PeerTls(certificates) : null;
         var handshake = new PeerHandshake(own, topology.Members, tls);
         foreach (var peer in _dialed.Values) Run(() => peer.RunAsync(handshake, _ending.Token));

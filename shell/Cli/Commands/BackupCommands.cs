@@ -60,8 +60,8 @@ internal static class BackupCommands
             Arity = ArgumentArity.OneOrMore,
         };
         var command = new DescribedCommand("restore", "Make the gates of a new cluster from copies", """
-            Only for a cluster that has lost its data or must go back in time. If most gates still have their
-            data, use 'hyperscale recover' instead: it loses nothing.
+            For a cluster that has lost its data, must go back in time, or gets other gates. If only a few
+            gates have lost their data, use 'hyperscale recover' instead: it loses nothing.
 
             First write a new clusterId into the files of all nodes. Restore every gate, and run 'hyperscale
             init' for the managers. Jobs that ran when the copies were made run again.
@@ -75,7 +75,8 @@ internal static class BackupCommands
         command.SetAction(parsed =>
         {
             List<NodeSettings> gates = [.. parsed.GetRequiredValue(config).Select(Gate)];
-            var faults = NodeBackup.Restore(gates, parsed.GetRequiredValue(from));
+            var faults = NodeBackup.Restore(
+                gates, parsed.GetRequiredValue(from), text => context.Error.WriteLine($"warning: {text}"));
             foreach (var gate in gates) context.Out.WriteLine($"{gate.Id}: restored {gate.DataDirectory}");
             foreach (var fault in faults) context.Error.WriteLine(fault);
             if (faults.Count > 0)

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Config;
+using Hyperscale.Det.Shell.Hosting;
 
 namespace Hyperscale.Det.Shell.Cli.Commands;
 
@@ -18,7 +19,8 @@ internal static class ConfigCommand
         var check = new DescribedCommand("check", "Check configuration files without starting a node", """
             Lists every error with its place and what is allowed there. Also compares the files: all nodes of
             a cluster need the same topology, and each its own id. What limits clients and jobs must be in the
-            files of all gates or workers. The exit code is 0 if all is well, else 2.
+            files of all gates or workers. If a node's data directory is on this host, the topology must fit
+            its data. The exit code is 0 if all is well, else 2.
 
             Examples:
               hyperscale config check gate-1.json
@@ -62,11 +64,29 @@ internal static class ConfigCommand
             nodes, "allowedTargets", [NodeRole.Gate, NodeRole.Worker],
             node => node.AllowedTargets is not null));
         faults.AddRange(LeftOut(nodes, "commands", [NodeRole.Worker], node => node.Commands is not null));
+        faults.AddRange(nodes.Select(node => Misfit(node.File, node.Node, context)).OfType<string>());
         foreach (var fault in faults) context.WriteError(fault);
         if (faults.Count > 0) return (int)ExitCode.Usage;
         context.Out.WriteLine($"ok: {Figures.Counted(nodes.Count, "node")} of cluster "
             + $"'{nodes[0].Node.Topology.ClusterId}'");
         return (int)ExitCode.Ok;
+    }
+
+    private static string? Misfit(string file, NodeSettings node, CliContext context)
+    {
+        try
+        {
+            return NodeDisk.LayoutRefusal(node) is { } refusal
+                ? $"{file}: $.topology: does not fit the data directory {node.DataDirectory}: {refusal}"
+                : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            context.WriteError(
+                $"warning: {file}: the topology was not compared with the data in {node.DataDirectory}; run "
+                + $"the check as the user of the node: {e.Message}");
+            return null;
+        }
     }
 
     /// <summary>A node without a limit that the others have is a way around it.</summary>

@@ -10,19 +10,27 @@ internal static class DiskCommands
     public static Command CreateInit(CliContext context)
     {
         var config = Configs("Configuration files of the new nodes; workers need no disk and are skipped");
+        var keep = new Option<bool>("--keep-existing")
+        {
+            Description = "Succeed also if a node has already run with its directory, and keep its data",
+        };
         var command = new DescribedCommand(
             "init", "Create the data directories of a new cluster's gates and managers", """
             Run this once, before the first start. Without it a gate or manager does not start: an empty
             directory could also mean that a disk was lost. In that case use 'hyperscale recover'.
+
+            It never changes existing data. You can repeat it until a node has started; after that it fails.
 
             Examples:
               hyperscale init --config gate-1.json --config manager-1.json
               hyperscale init --config shell/examples/cluster/{gate,manager}-*.json
             """)
         {
-            config,
+            config, keep,
         };
-        command.SetAction(parsed => Init(parsed.GetRequiredValue(config), context));
+        command.SetAction(parsed => Init(
+            parsed.GetRequiredValue(config),
+            parsed.GetValue(keep) ? ExistingDisk.Keep : ExistingDisk.KeepIfUnused, context));
         return command;
     }
 
@@ -64,7 +72,7 @@ internal static class DiskCommands
         AllowMultipleArgumentsPerToken = true,
     };
 
-    private static int Init(IReadOnlyList<string> files, CliContext context)
+    private static int Init(IReadOnlyList<string> files, ExistingDisk existing, CliContext context)
     {
         // All of them are read before any disk is touched.
         List<NodeSettings> nodes = [.. files.Select(NodeSettingsReader.Read)];
@@ -76,8 +84,9 @@ internal static class DiskCommands
                 continue;
             }
 
-            NodeDisk.Init(node);
-            context.Out.WriteLine($"{node.Id}: created {node.DataDirectory}");
+            context.Out.WriteLine(NodeDisk.Init(node, existing)
+                ? $"{node.Id}: created {node.DataDirectory}"
+                : $"{node.Id}: kept {node.DataDirectory}; it belongs to this node already");
         }
 
         return (int)ExitCode.Ok;

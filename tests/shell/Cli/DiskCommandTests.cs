@@ -33,8 +33,46 @@ public sealed class DiskCommandTests : IDisposable
         Assert.True(File.Exists(Path.Combine(_directory, "data", "manager-1", "identity")));
 
         var again = await CliProcess.RunAsync("init", "--config", configs[0]);
-        Assert.Equal(2, again.Code);
-        Assert.Contains("it already belongs to", again.Error, StringComparison.Ordinal);
+        Assert.Equal((0, ""), (again.Code, again.Error));
+        Assert.StartsWith($"gate-1: kept {Data}", again.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_directory_that_was_used_is_kept_only_on_request()
+    {
+        var config = Config("gate-1");
+        Assert.Equal(0, (await CliProcess.RunAsync("init", "--config", config)).Code);
+        Assert.Equal(0, (await CliProcess.RunAsync("recover", "--config", config)).Code);
+        var identity = Path.Combine(Data, "identity");
+        var before = await File.ReadAllBytesAsync(identity, TestContext.Current.CancellationToken);
+
+        var refused = await CliProcess.RunAsync("init", "--config", config);
+        var kept = await CliProcess.RunAsync("init", "--keep-existing", "--config", config);
+
+        Assert.Equal((2, 0), (refused.Code, kept.Code));
+        Assert.Contains("it already belongs to", refused.Error, StringComparison.Ordinal);
+        Assert.Equal(before, await File.ReadAllBytesAsync(identity, TestContext.Current.CancellationToken));
+    }
+
+    [Theory]
+    [InlineData("config check")]
+    [InlineData("init --keep-existing --config")]
+    [InlineData("recover --config")]
+    public async Task A_command_names_what_the_file_says_otherwise_than_the_directory(string command)
+    {
+        var config = Config("gate-1");
+        Assert.Equal(0, (await CliProcess.RunAsync("init", "--config", config)).Code);
+        var text = await File.ReadAllTextAsync(config, TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(
+            config, text.Replace("\"gate-3\"", "\"gate-4\"", StringComparison.Ordinal),
+            TestContext.Current.CancellationToken);
+
+        var refused = await CliProcess.RunAsync([.. command.Split(' '), config]);
+
+        Assert.Equal(2, refused.Code);
+        Assert.Contains(
+            "gates was [gate-1, gate-2, gate-3], but is [gate-1, gate-2, gate-4]", refused.Error,
+            StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,10 +1,31 @@
 # For the first start only: creates the data directories. A node with an empty disk does not start without
 # this, because an empty disk can also be a lost one.
+#
+# Every new pod runs the init container again, and would take a lost disk for a new one. So the gates accept no
+# token here: the cluster gets no jobs until ../cluster is applied, which removes the init containers.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
   - ../cluster
+configMapGenerator:
+  - name: no-tokens
+    namespace: hyperscale
+    literals:
+      # No token has this hash.
+      - |-
+        tokens.json={ "tokens": [ { "name": "nobody", "role": "read",
+          "sha256": "0000000000000000000000000000000000000000000000000000000000000000" } ] }
 patches:
+  - target:
+      kind: StatefulSet
+      name: gate
+    patch: |-
+      - op: test
+        path: /spec/template/spec/volumes/2/name
+        value: tokens
+      - op: replace
+        path: /spec/template/spec/volumes/2
+        value: { name: tokens, configMap: { name: no-tokens } }
   - target:
       kind: StatefulSet
       name: gate|manager
@@ -14,7 +35,7 @@ patches:
         value:
           - name: init
             image: hyperscale
-            args: [init, --config, /etc/hyperscale/nodes/$(POD).json]
+            args: [init, --keep-existing, --config, /etc/hyperscale/nodes/$(POD).json]
             env:
               - name: POD
                 valueFrom:

@@ -1,0 +1,63 @@
+using Hyperscale.Det.Durability;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Replication;
+
+namespace Hyperscale.Det.Nodes;
+
+/// <summary>Decides whether copies of gates' directories are enough for a new cluster, which may have other
+/// gates.</summary>
+public sealed class LayoutCopies
+{
+    private readonly List<WalIdentity> _owners = [];
+    private readonly List<DataLayout> _layouts = [];
+    private readonly List<LayoutOrigin> _origins = [];
+
+    public void Add(WalIdentity owner, IReadOnlyList<DiskFile> files)
+    {
+        _owners.Add(owner);
+        if (LayoutFile.In(files) is { } recorded) _layouts.Add(recorded.Layout);
+        _origins.Add(LayoutDecision.OriginOf(files));
+    }
+
+    /// <summary>Why the copies cannot become a cluster of this topology; null if they can.</summary>
+    public string? Refusal(Topology topology, LedgerCopies ledgers)
+    {
+        if (_owners.Any(owner => owner.ClusterId != _owners[0].ClusterId))
+            return "the copies are of different clusters";
+        // So nodes that still have newer data refuse to work with the restored ones.
+        if (_owners[0].ClusterId == topology.ClusterId)
+            return $"the copies are of cluster '{topology.ClusterId}'; write another clusterId into the "
+                + $"files of all nodes, such as '{topology.ClusterId}-2'. Nodes with newer data then stay "
+                + "apart";
+        // The empty log of an added gate can have a higher view than the log with the jobs.
+        if (_layouts.Any(layout => layout.ChangesTo(_layouts[0]).Count > 0)
+            || (_origins.Contains(LayoutOrigin.Inherited) && _origins.Contains(LayoutOrigin.New)))
+            return "the copies are of gates that never worked together; leave out the copies of gates that "
+                + "were added later";
+        var groups = GroupsOf(ledgers);
+        if (groups > topology.LedgerGroups)
+            return $"the copies have ledger group {groups - 1}, but the files say \"ledgerGroups\": "
+                + $"{topology.LedgerGroups}; use the number that the cluster had";
+
+        var earlier = _layouts.FirstOrDefault() ?? DataLayout.Of(topology, topology.Gates[0]);
+        for (var group = 0; group < earlier.LedgerGroups; group++)
+        {
+            if (ledgers.Groups.Contains(group)) continue;
+            var keepers = earlier.ReplicasOf(group);
+            if (ledgers.IsLost(group) || !_owners.Any(owner => keepers.Contains(owner.Node)))
+                return $"no copy has ledger group {group}; add a copy of {string.Join(" or ", keepers)}";
+        }
+
+        return null;
+    }
+
+    /// <summary>What the new cluster will not keep; null if it keeps everything.</summary>
+    public string? Warning(Topology topology, LedgerCopies ledgers) =>
+        GroupsOf(ledgers) is > 0 and var groups && groups < topology.LedgerGroups
+            ? $"ledgerGroups rises from {groups} to {topology.LedgerGroups}. All jobs are kept, but "
+                + "submitting again with an earlier idempotency key can make a second job"
+            : null;
+
+    private int GroupsOf(LedgerCopies ledgers) => Math.Max(
+        _layouts.FirstOrDefault()?.LedgerGroups ?? 0, ledgers.Groups.DefaultIfEmpty(-1).Max() + 1);
+}

@@ -1,0 +1,101 @@
+using Hyperscale.Det.Durability;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Replication;
+
+namespace Hyperscale.Det.Tests.Core.Nodes;
+
+/// <summary>What logs show about the topology that they were written with.</summary>
+public sealed class LayoutTracesTests
+{
+    private static readonly NodeId First = NodeId.Of("gate-1");
+
+    [Fact]
+    public void No_history_of_a_cluster_that_has_worked_contradicts_its_topology()
+    {
+        for (ulong seed = 0; seed < 300; seed++)
+        {
+            var rng = new Rng(seed);
+            var topology = Of((int)rng.Between(1, 5), (int)rng.Between(1, 24), (int)rng.Between(1, 4));
+            var disks = new Disks();
+            disks.Run(topology, topology.Gates);
+            for (var start = 0; start < 4; start++)
+            {
+                disks.Run(topology, [.. topology.Gates.Where(_ => rng.Chance(3, 4))], rng.Between(0, 200));
+                Assert.All(topology.Gates, gate => Assert.Null(disks.Contradiction(gate, topology)));
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData(1, 3, 64, 3, "gate-1 kept its jobs alone")]
+    [InlineData(3, 1, 64, 3, "gate-1 shared its ledger")]
+    [InlineData(3, 5, 64, 3, "it has ledger group")]
+    [InlineData(5, 3, 64, 3, "it lacks ledger group")]
+    [InlineData(3, 3, 63, 3, "it has ledger group 63")]
+    [InlineData(3, 3, 65, 3, "it lacks ledger group 64")]
+    [InlineData(3, 3, 64, 2, "it has ledger group")]
+    public void A_log_contradicts_another_topology(int was, int gates, int groups, int replicas, string shown)
+    {
+        var disks = new Disks();
+        disks.Run(Of(was), Of(was).Gates);
+
+        Assert.StartsWith(
+            shown, disks.Contradiction(First, Of(gates, groups, replicas)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_gate_that_only_waited_for_added_gates_may_be_alone_again()
+    {
+        var disks = new Disks();
+        disks.Run(Of(1), [First]);
+        disks.Run(Of(3), [First]);
+
+        Assert.Null(disks.Contradiction(First, Of(1)));
+    }
+
+    private static Topology Of(int gates, int groups = 64, int replicas = 3) => new(
+        "test", [.. Enumerable.Range(1, gates).Select(i => NodeId.Of($"gate-{i}"))], [], groups, replicas);
+
+    private sealed class Disks
+    {
+        private readonly Dictionary<NodeId, List<ReadOnlyMemory<byte>>> _logs = [];
+
+        /// <summary>Starts these gates, and crashes them after so many steps.</summary>
+        public void Run(Topology topology, IReadOnlyList<NodeId> gates, long steps = long.MaxValue)
+        {
+            var nodes = new Dictionary<NodeId, LedgerReplicas>();
+            var inputs = new Queue<(NodeId To, ReplicaInput Input)>();
+            foreach (var gate in gates)
+            {
+                var groups = Enumerable.Range(0, topology.LedgerGroups)
+                    .Select(group => (group, Members: topology.ReplicasOfGroup(group)))
+                    .Where(group => group.Members.Contains(gate));
+                nodes[gate] = new LedgerReplicas(gate, groups, ReplicaTimes.Default);
+                _logs.TryAdd(gate, []);
+                inputs.Enqueue((gate, new ReplicaInput.Recovered(0, default, [.. _logs[gate]], 1, null)));
+            }
+
+            while (steps-- > 0 && inputs.TryDequeue(out var next))
+            {
+                if (!nodes.TryGetValue(next.To, out var node)) continue;
+                var outbox = new Outbox<ReplicaEffect>();
+                node.Step(next.Input, Instant.Zero, outbox);
+                var appends = outbox.Effects.OfType<ReplicaEffect.Append>().ToList();
+                _logs[next.To].AddRange(appends.Select(append => append.Record));
+                if (appends.Count > 0)
+                    inputs.Enqueue((next.To, new ReplicaInput.Persisted(node.AppendedLsn)));
+                foreach (var send in outbox.Effects.OfType<ReplicaEffect.Send>())
+                    inputs.Enqueue((send.To, new ReplicaInput.Received(next.To, send.Messages)));
+            }
+        }
+
+        public string? Contradiction(NodeId gate, Topology topology)
+        {
+            var records = _logs.GetValueOrDefault(gate, [])
+                .ConvertAll(record => new WalRecord(WalRecordKind.LogEntry, record));
+            return LayoutTraces.Of(new RecoveredLog(0, default, records))
+                ?.Contradiction(gate, DataLayout.Of(topology, gate));
+        }
+    }
+}
