@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Json;
 
@@ -40,6 +41,9 @@ internal static class JobsCommand
     public static void Show(JobListJson list, CliContext context)
     {
         Screen.Draw(JobsSheet.Of(list), context);
+        if (list.Jobs.Any(job => job is { State: JobState.Completed, Conclusion: null }))
+            context.WriteError(
+                "a gate of an older release does not list conclusions; 'hyperscale status ID' shows them");
         if (list.Missing.Count == 0) return;
         var gates = string.Join(", ", list.Missing);
         context.WriteError($"the list is incomplete: no answer from {gates}");

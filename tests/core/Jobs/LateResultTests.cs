@@ -40,6 +40,17 @@ public sealed class LateResultTests
     }
 
     [Fact]
+    public void A_list_has_a_result_that_was_merged_after_the_job_was_listed()
+    {
+        var (_, west) = End(LateResultPolicy.UpdateResult);
+        Assert.Equal(10, _bench.Ledger.Newest([0], 1)[0].Ending!.Requests);
+
+        _bench.Report(west);
+
+        Assert.Equal(20, _bench.Ledger.Newest([0], 1)[0].Ending!.Requests);
+    }
+
+    [Fact]
     public void A_slot_that_was_stopped_with_the_job_adds_no_result()
     {
         var (_, west) = End(LateResultPolicy.UpdateResult);

@@ -96,6 +96,21 @@ public sealed class TargetLogTests : IDisposable
     }
 
     [Fact]
+    public async Task A_generator_that_got_no_CPU_for_a_second_is_named()
+    {
+        const int stop = 19, resume = 18;
+        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        await using var run = Start(target.Url, """ "rate": 40, "duration": "6s" """, "");
+        await WaitFor.TrueAsync(() => target.Requests.Count > 0);
+        var load = LoadOf(target.Url);
+        NativeProcess.Signal(load, stop);
+        await Task.Delay(TimeSpan.FromSeconds(1), TestContext.Current.CancellationToken);
+        NativeProcess.Signal(load, resume);
+
+        Assert.Contains("was short of CPU", (await run.EndAsync()).Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_job_whose_target_is_down_has_not_passed()
     {
         string url;
@@ -178,11 +193,12 @@ public sealed class TargetLogTests : IDisposable
 
     /// <summary>Ends the process that is connected to the target, as the kernel does when memory runs out.
     /// </summary>
-    private static void KillLoadOf(string target)
+    private static void KillLoadOf(string target) => NativeProcess.Signal(LoadOf(target), 9);
+
+    private static int LoadOf(string target)
     {
         var port = new Uri(target).Port;
-        var load = Process.GetProcessesByName("hyperscale").Single(process => IsLoad(process.Id, port));
-        NativeProcess.Signal(load.Id, 9);
+        return Process.GetProcessesByName("hyperscale").Single(process => IsLoad(process.Id, port)).Id;
     }
 
     private static bool IsLoad(int process, int port)
