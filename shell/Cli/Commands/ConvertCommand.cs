@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.Formats;
+using Hyperscale.Det.Shell.Cli.Formats.Import;
 using Hyperscale.Det.Shell.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Commands;
@@ -13,6 +14,17 @@ internal static class ConvertCommand
 {
     private const int BytesMax = 256 * 1024 * 1024;
     private const string StandardInput = "standard input";
+
+    private const string Help = """
+        A browser saves its requests as a HAR file, in the network tab of its developer tools. It also
+        copies a request as a curl command. Each request becomes a step that sends the same, and pauses
+        become think times. What cannot be kept is told, here and as a comment in the job file.
+
+        Examples:
+          hyperscale convert shop.har --no-static --out shop.yaml
+          hyperscale convert -- curl http://127.0.0.1:8080/cart -d product=3
+          xclip -o | hyperscale convert --out job.yaml
+        """;
 
     public static Command Create(CliContext context)
     {
@@ -41,76 +53,100 @@ internal static class ConvertCommand
         {
             Description = "Leave out images, styles, scripts and fonts of a HAR file",
         };
-        var command = new DescribedCommand("convert", "Make a job file from a recording or curl command", """
-            A browser saves its requests as a HAR file, in the network tab of its developer tools. It also
-            copies a request as a curl command, for cmd or for bash. Each request becomes a step, and pauses
-            become think times. What cannot be converted is told.
-
-            Examples:
-              hyperscale convert shop.har --no-static --out shop.yaml
-              hyperscale convert -- curl http://127.0.0.1:8080/cart -d product=3
-              xclip -o | hyperscale convert --out job.yaml
-            """)
+        var shell = new Option<ShellKind?>("--shell")
         {
-            source, output, target, hosts, isStaticLeftOut,
+            HelpName = "bash|cmd|powershell",
+            Description = "The shell that the curl commands are quoted for [default: told from the text]",
+        };
+        var command = new DescribedCommand(
+            "convert", "Make a job file from a recording or curl command", Help)
+        {
+            source, output, target, hosts, isStaticLeftOut, shell,
         };
         command.SetAction(parsed =>
         {
-            var choice = new RecordingChoice(
-                parsed.GetValue(target), parsed.GetRequiredValue(hosts), parsed.GetValue(isStaticLeftOut));
-            return (int)Run(parsed.GetValue(source) ?? [], choice, parsed.GetValue(output), context);
+            var folder = new JobFolder(Environment.CurrentDirectory, parsed.GetValue(output));
+            var job = new ConvertedJob(folder) { TargetHost = parsed.GetValue(target) };
+            var choice =
+                new RecordingChoice(parsed.GetRequiredValue(hosts), parsed.GetValue(isStaticLeftOut));
+            var name = Convert(parsed.GetValue(source) ?? [], choice, parsed.GetValue(shell), job);
+            return (int)Finish(job, name, parsed.GetValue(output), context);
         });
         return command;
     }
 
-    private static ExitCode Run(string[] source, RecordingChoice choice, string? output, CliContext context)
+    /// <summary>Converts a saved HAR file or text with curl commands.</summary>
+    /// <param name="shell">Null to tell it from the text.</param>
+    /// <exception cref="CliException">It is neither.</exception>
+    internal static void Convert(
+        byte[] saved, string name, RecordingChoice choice, ShellKind? shell, ConvertedJob job)
     {
-        var (job, name) = Convert(source, choice, context);
-        foreach (var note in job.Notes) context.WriteError(note);
-        if (job.IsEmpty) throw new CliException(ExitCode.Usage, $"{name}: has no request to convert");
-        var json = job.ToJson(name == StandardInput ? "converted" : Path.GetFileNameWithoutExtension(name));
-        foreach (var fault in FaultsOf(json)) context.WriteError($"correct {fault.Path}: it {fault.Message}");
-        Write(json, output, context);
-        return ExitCode.Ok;
+        if (SavedText.ToUtf8(saved, out var fault) is not { } utf8)
+            throw new CliException(ExitCode.Usage, $"{name}: {fault}");
+        if (utf8.Span.TrimStart(" \t\r\n"u8) is not [(byte)'{', ..])
+        {
+            CurlCommand.Convert(ShellWords.Split(Encoding.UTF8.GetString(utf8.Span), shell, job), job);
+            TellOfUnused(choice, job);
+            return;
+        }
+
+        using var document = JsonText.Parse(saved, out fault)
+            ?? throw new CliException(ExitCode.Usage, $"{name}: {fault}");
+        if (!HarFile.TryConvert(document.RootElement, choice, job))
+            throw new CliException(ExitCode.Usage, $"{name}: is not a HAR file; it has no log.entries");
+        if (shell is not null) job.Note("ignored --shell, which is for curl commands");
     }
 
-    private static (ConvertedJob Job, string Name) Convert(
-        string[] source, RecordingChoice choice, CliContext context)
+    /// <summary>Converts what the arguments name, and returns its name.</summary>
+    private static string Convert(string[] source, RecordingChoice choice, ShellKind? shell, ConvertedJob job)
     {
-        var job = new ConvertedJob();
         if (source is [var first, _, ..])
         {
             if (!CurlCommand.Is(first))
                 throw new CliException(
                     ExitCode.Usage, $"'{first}' is not a curl command; convert takes one, or one file");
-            CurlCommand.Convert(source[1..], choice.TargetHost, job);
-            return (job, "curl");
+            var command = new ShellCommand();
+            command.Words.AddRange(source);
+            CurlCommand.Convert([command], job);
+            TellOfUnused(choice, job);
+            return "curl";
         }
 
         var name = source is [not "-" and var file] ? file : StandardInput;
-        var saved = Read(source is [not "-"] ? name : null);
-        if (SavedText.ToUtf8(saved, out var fault) is not { } utf8)
-            throw new CliException(ExitCode.Usage, $"{name}: {fault}");
-        if (utf8.Span.TrimStart(" \t\r\n"u8) is [(byte)'{', ..])
+        Convert(Read(source is [not "-"] ? name : null), name, choice, shell, job);
+        return name;
+    }
+
+    private static void TellOfUnused(RecordingChoice choice, ConvertedJob job)
+    {
+        if (choice.Hosts.Count > 0 || choice.IsStaticLeftOut)
+            job.Note("ignored --host and --no-static, which are for HAR files");
+    }
+
+    private static ExitCode Finish(ConvertedJob job, string name, string? output, CliContext context)
+    {
+        foreach (var note in job.Notes) context.WriteError(note);
+        if (job.StepCount == 0) throw new CliException(ExitCode.Usage, $"{name}: has no request to convert");
+        var json = job.ToJson(name == StandardInput ? "converted" : Path.GetFileNameWithoutExtension(name));
+        var faults = FaultsOf(json).ConvertAll(fault => $"correct {fault.Path}: it {fault.Message}");
+        faults.ForEach(context.WriteError);
+        // JSON gets no comments, so that other programs can read it.
+        var isJson = Path.GetExtension(output ?? "").Equals(".json", StringComparison.OrdinalIgnoreCase);
+        var text = isJson
+            ? $"{json.ToJsonString(Readable)}\n"
+            : YamlWriter.Write(json, [.. job.Notes, .. faults]);
+        if (Encoding.UTF8.GetByteCount(text) > JobLimits.SpecBytesMax)
+            context.WriteError("the job file is larger than 1 MiB; move bodies into files, or remove steps");
+        if (output is null)
         {
-            using var document = JsonText.Parse(saved, out fault)
-                ?? throw new CliException(ExitCode.Usage, $"{name}: {fault}");
-            return (HarFile.Convert(document.RootElement, choice) ?? throw new CliException(
-                ExitCode.Usage, $"{name}: is not a HAR file; it has no log.entries"), name);
+            context.Out.Write(text);
+            return ExitCode.Ok;
         }
 
-        foreach (var command in ShellWords.Split(Encoding.UTF8.GetString(utf8.Span), out var variable))
-        {
-            // People copy the prompt, too.
-            var words = command is ["$" or "%" or ">", ..] ? command[1..] : command;
-            if (words is [var program, ..] && CurlCommand.Is(program))
-                CurlCommand.Convert(words[1..], choice.TargetHost, job);
-            else job.Note($"left out '{string.Join(' ', words)}', which is not a curl command");
-            if (variable is not null)
-                job.Note($"the shell would replace {variable}; write its value into the job file");
-        }
-
-        return (job, name);
+        NewFile.Write(output, text);
+        job.Folder.Write();
+        context.Out.WriteLine($"{output}: written; check it with: hyperscale validate {output}");
+        return ExitCode.Ok;
     }
 
     private static List<JobFault> FaultsOf(JsonObject job)
@@ -141,20 +177,6 @@ internal static class ConvertCommand
         {
             throw new CliException(ExitCode.Usage, $"{file}: cannot be read: {e.Message}");
         }
-    }
-
-    private static void Write(JsonObject job, string? file, CliContext context)
-    {
-        var isJson = Path.GetExtension(file ?? "").Equals(".json", StringComparison.OrdinalIgnoreCase);
-        var text = isJson ? $"{job.ToJsonString(Readable)}\n" : YamlWriter.Write(job);
-        if (file is null)
-        {
-            context.Out.Write(text);
-            return;
-        }
-
-        NewFile.Write(file, text);
-        context.Out.WriteLine($"{file}: written; check it with: hyperscale validate {file}");
     }
 
     private static JsonSerializerOptions Readable => new()

@@ -10,7 +10,8 @@ namespace Hyperscale.Det.Shell.Cli.Formats;
 /// <summary>Writes JSON as YAML that people like to read.</summary>
 internal sealed partial class YamlWriter
 {
-    private static readonly JsonSerializerOptions Readable = new()
+    /// <summary>JSON in one line, with as few escapes as a job file's reader writes.</summary>
+    public static readonly JsonSerializerOptions Readable = new()
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         TypeInfoResolver = ApiJson.Compact,
@@ -18,9 +19,12 @@ internal sealed partial class YamlWriter
 
     private readonly StringBuilder _text = new();
 
-    public static string Write(JsonObject document)
+    /// <param name="comments">One line each, above the document.</param>
+    public static string Write(JsonObject document, params IEnumerable<string> comments)
     {
         var writer = new YamlWriter();
+        foreach (var comment in comments)
+            writer._text.Append("# ").Append(NotInComments().Replace(comment, " ")).Append('\n');
         writer.Fields(document, "");
         return writer._text.ToString();
     }
@@ -95,6 +99,9 @@ internal sealed partial class YamlWriter
     [GeneratedRegex(
         @"^(([0-9]+(ms|s|m|h))+\z|[A-Za-z/$])([A-Za-z0-9 _./${}=&?%+~@*;,()-]|:(?=[^ ]))*\z(?<! )")]
     private static partial Regex Plain();
+
+    [GeneratedRegex(@"[\p{Cc}\p{Cs}\u2028\u2029\uFEFF\uFFFE\uFFFF]")]
+    private static partial Regex NotInComments();
 
     // These mean something else without quotes, at least to some readers.
     [GeneratedRegex(@"^(null|true|false|yes|no|on|off|y|n)\z", RegexOptions.IgnoreCase)]
