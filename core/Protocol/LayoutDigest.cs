@@ -12,7 +12,7 @@ public enum LayoutOrigin : byte
     /// <summary>It was made for a new node.</summary>
     New,
 
-    /// <summary>It has data of a release that recorded no layout. So the node file may have changed.</summary>
+    /// <summary>It has data of a release that recorded no layout, so its topology may have changed.</summary>
     Inherited,
 }
 
