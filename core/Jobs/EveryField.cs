@@ -29,6 +29,7 @@ public static class EveryField
           },
           "data": { "accounts": "accounts.csv", "items": { "file": "items.jsonl", "pick": "random" } },
           "seed": 7,
+          "failureSamples": true,
           "files": [
             "run.sh",
             {

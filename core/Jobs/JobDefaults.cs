@@ -15,7 +15,7 @@ public static class JobDefaults
 
     public const string Method = "GET";
 
-    /// <summary>For random values, so that the same job sends the same.</summary>
+    /// <summary>For random values other than UUIDs, so that the same job sends the same.</summary>
     public const long Seed = 1;
 
     /// <summary>A <c>bestEffort</c> block turns best effort on unless it says otherwise.</summary>

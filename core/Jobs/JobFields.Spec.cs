@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Jobs;
@@ -80,7 +81,7 @@ public static partial class JobFields
         if (workflow.Ramp is { } ramp) writer.Number(12, ramp.Nanoseconds);
         // Field 7 holds whole rates only.
         if (workflow.Rate is { IsWhole: false } decimals) writer.Number(13, decimals.Thousandths);
-        if (workflow.Scenario is { } scenario) writer.Bytes(14, ScenarioText.Of(scenario));
+        if (workflow.Scenario is { } scenario) Write(writer, scenario);
         foreach (var stage in workflow.Stages) writer.Nested(15, stage, Write);
         if (workflow.MaxVus is { } most) writer.Number(16, most);
         if (workflow.WarmUp is { } warmUp) writer.Number(17, warmUp.Nanoseconds);
@@ -88,9 +89,29 @@ public static partial class JobFields
         if (workflow.Datacenters > 1) writer.Number(21, workflow.Datacenters);
         if (workflow.Tool is { } tool) writer.Nested(30, tool, Write);
         foreach (var file in workflow.Files) writer.Nested(22, file, Write);
+        if (!workflow.KeepsFailures) writer.Flag(25, false);
+        foreach (var lane in workflow.Lanes) writer.Nested(26, lane, Write);
         if (workflow.Part.Count == 1) return;
         writer.Number(19, workflow.Part.Index);
         writer.Number(20, workflow.Part.Count);
+    }
+
+    private static void Write(FieldWriter writer, ScenarioSpec scenario)
+    {
+        var text = ScenarioText.Of(scenario);
+        var suitsOlderNodes = ScenarioText.SuitsOlderNodes(scenario, text);
+        writer.Bytes(14, suitsOlderNodes ? text : ScenarioText.ForOlderNodes);
+        if (!suitsOlderNodes) writer.Bytes(23, text);
+        // Any other seed says so by itself.
+        if (scenario is { RepeatsUuids: true, Seed: JobDefaults.Seed }) writer.Flag(24, true);
+    }
+
+    private static void Write(FieldWriter writer, ValueLane lane)
+    {
+        writer.Text(1, lane.Name);
+        writer.Number(2, lane.Offset);
+        writer.Number(3, lane.Width);
+        writer.Number(4, lane.Period);
     }
 
     private static void Write(FieldWriter writer, JobFileRef file)

@@ -10,6 +10,11 @@ internal sealed class JobFileFindings(
     private readonly int _before = faults.Count;
     private int _notes;
 
+    /// <summary>Whether a node has accepted the job before. Rules that came later do not refuse it.</summary>
+    public bool IsStored { get; init; }
+
+    public UnfilledTexts Unfilled { get; } = new();
+
     public bool HasFaults => faults.Count > _before;
 
     /// <summary>Whether further faults are dropped.</summary>

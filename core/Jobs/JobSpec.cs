@@ -92,6 +92,13 @@ public sealed record WorkflowSpec(
     /// in the job.</summary>
     public int Datacenters { get; init; } = 1;
 
+    /// <summary>Its shares of the values that other workflows use too. Only its worker gets them
+    /// (<see cref="SharedValues"/>).</summary>
+    public IReadOnlyList<ValueLane> Lanes { get; init; } = [];
+
+    /// <summary>Whether its result keeps samples of failed requests.</summary>
+    public bool KeepsFailures { get; init; } = true;
+
     /// <summary>The files that its workload finds in its directory.</summary>
     public IReadOnlyList<JobFileRef> Files { get; init; } = [];
 

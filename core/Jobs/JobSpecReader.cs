@@ -12,7 +12,7 @@ public static class JobSpecReader
     private static readonly ImmutableArray<string> Known =
     [
         "name", "datacenters", "retryBudget", "retryBudgetPerWorkflow", "bestEffort", "maxWait", "slo",
-        "thresholds", "workflows", "files", .. JobValues.Known,
+        "thresholds", "workflows", "files", "failureSamples", .. JobValues.Known,
     ];
 
     /// <summary>The job; null if faults were added to <paramref name="faults"/>.</summary>
@@ -49,22 +49,28 @@ public static class JobSpecReader
         var fields = new JsonValue(document.RootElement, "$", findings, shape)
             .Fields(Known, ("a workflow", WorkflowReader.Known));
         var thresholds = new ThresholdReader();
-        var spec = fields is null ? null : Job(fields, placeholder, thresholds);
+        if (fields is null) return null;
+        var spec = Job(fields, placeholder, thresholds, out var values);
         // Steps that could not be read would seem to be unknown.
-        if (!findings.HasFaults && spec is not null) thresholds.CheckNames(spec.Workflows);
-        if (findings.HasFaults || spec is null) return null;
+        if (!findings.HasFaults) thresholds.CheckNames(spec.Workflows);
+        if (findings.HasFaults) return null;
+        findings.Unfilled.Report(findings, values);
+        values.NoteUnused(findings, spec.Workflows);
         if (spec.BestEffort is { Enabled: true, Deadline: { } deadline }
             && JobDeadline.Warning(spec.Workflows, deadline) is { } warning)
             findings.Note("$.bestEffort.deadline", warning);
         return spec;
     }
 
-    private static JobSpec Job(JsonFields fields, TargetPlaceholder target, ThresholdReader thresholds)
+    private static JobSpec Job(
+        JsonFields fields, TargetPlaceholder target, ThresholdReader thresholds, out JobValues values)
     {
         var datacenters = fields.Find("datacenters") is { } choice
             ? Datacenters(choice)
             : new DatacenterChoice(JobDefaults.Datacenters, [], []);
         var (budget, perWorkflow) = RetryBudgets(fields);
+        values = JobValues.Read(fields, target);
+        var keepsFailures = fields.Find("failureSamples")?.Flag() ?? true;
         return new JobSpec(
             fields.Require("name", "a name for the job")?.Name() ?? "",
             datacenters,
@@ -75,8 +81,7 @@ public static class JobSpecReader
             fields.Find("thresholds") is { } conditions ? thresholds.Read(conditions) : [],
             fields.Require("workflows", "a list of 1 to 256 workflows") is { } workflows
                 ? JobFileReader.Give(
-                    new WorkflowReader(target, JobValues.Read(fields, target), datacenters.Count)
-                        .Read(workflows),
+                    new WorkflowReader(target, values, datacenters.Count, keepsFailures).Read(workflows),
                     fields.Find("files") is { } files ? JobFileReader.Read(files) : [])
                 : [])
         {

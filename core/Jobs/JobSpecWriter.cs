@@ -37,8 +37,12 @@ public static class JobSpecWriter
         writer.WriteStartArray("thresholds");
         foreach (var threshold in spec.Thresholds) Write(writer, threshold);
         writer.WriteEndArray();
-        ScenarioWriter.WriteValues(
-            writer, [.. spec.Workflows.Select(w => w.Scenario).OfType<ScenarioSpec>()]);
+        var scenarios = spec.Workflows.Select(w => w.Scenario).OfType<ScenarioSpec>().ToList();
+        ScenarioWriter.WriteValues(writer, scenarios);
+        // With the default seed written out, the job would repeat its UUIDs.
+        if (scenarios.Count > 0 && scenarios.All(scenario => scenario.RepeatsUuids == scenario.HasUuids))
+            writer.WriteNumber("seed", scenarios[0].Seed);
+        if (spec.Workflows.Any(w => !w.KeepsFailures)) writer.WriteBoolean("failureSamples", false);
         if (spec.Files.Count > 0) WriteFiles(writer, spec.Files);
         ImmutableArray<string> names = [.. spec.Workflows.Select(workflow => workflow.Name)];
         writer.WriteStartArray("workflows");

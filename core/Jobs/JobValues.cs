@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Jobs;
 /// <summary>The values of a job that its workflows can use: <c>variables</c>, <c>data</c> and
 /// <c>seed</c>.</summary>
 internal sealed record JobValues(
-    IReadOnlyList<VariableSpec> Variables, IReadOnlyList<DataSpec> Data, long Seed)
+    IReadOnlyList<VariableSpec> Variables, IReadOnlyList<DataSpec> Data, long? Seed)
 {
     public static readonly ImmutableArray<string> Known = ["variables", "data", "seed"];
 
@@ -31,7 +31,26 @@ internal sealed record JobValues(
                 ? [.. Named(data, "an object of names and their files", names, Rows)
                     .Select(found => found.Value with { Name = found.Name })]
                 : [],
-            job.Find("seed")?.Whole(0, long.MaxValue) ?? JobDefaults.Seed);
+            job.Find("seed")?.Whole(0, long.MaxValue));
+    }
+
+    /// <summary>Whether the job defines the value that a placeholder names.</summary>
+    public bool Has(string name) => BuiltIn.Contains(name)
+        || Variables.Any(variable => variable.Name == name)
+        || Data.Any(data => name.StartsWith($"{data.Name}.", StringComparison.Ordinal));
+
+    /// <summary>Notes the variables and data files that no workflow uses.</summary>
+    public void NoteUnused(JobFileFindings findings, IReadOnlyList<WorkflowSpec> workflows)
+    {
+        var scenarios = workflows.Select(workflow => workflow.Scenario).OfType<ScenarioSpec>().ToList();
+        foreach (var variable in Variables.Except(scenarios.SelectMany(scenario => scenario.Variables)))
+            findings.Note(
+                JsonFields.PathOf("$.variables", variable.Name),
+                $"has no effect: no request of kind http uses ${{{variable.Name}}}");
+        foreach (var data in Data.Except(scenarios.SelectMany(scenario => scenario.Data)))
+            findings.Note(
+                JsonFields.PathOf("$.data", data.Name),
+                $"has no effect: no request of kind http uses a column, such as ${{{data.Name}.id}}");
     }
 
     public static string NameOf(RowPick pick) => Picks[(int)pick];

@@ -24,7 +24,9 @@ internal sealed class JsonFields
                 continue;
             }
 
-            var value = new JsonValue(property.Value, PathOf(path, name), findings, shape?.Inner(name));
+            var own = PathOf(path, name);
+            findings.Unfilled.ReadName(own, name);
+            var value = new JsonValue(property.Value, own, findings, shape?.Inner(name));
             if (_fields.TryAdd(name, value)) _inOrder.Add((name, value));
             else value.Fault("appears more than once; keep one");
         }

@@ -47,6 +47,15 @@ internal readonly struct JsonValue(
     /// <summary>Notes that the job sends load to a valid URL.</summary>
     public void UseUrl(string url) => findings.UseUrl(url, path);
 
+    /// <summary>Notes what becomes of the placeholders in its text.</summary>
+    public void UseText(string text, TextUse use) => findings.Unfilled.Read(path, text, use);
+
+    /// <summary>A fault that an earlier release accepted, so a stored job can have it.</summary>
+    public void FaultUnlessStored(string message)
+    {
+        if (!findings.IsStored) Fault(message);
+    }
+
     public void Fault(string message) => findings.Fault(path, message);
 
     public void Note(string message) => findings.Note(path, message);
@@ -120,7 +129,11 @@ internal readonly struct JsonValue(
         else if (text.Length > lengthMax)
             Fault($"has {text.Length} characters; at most {lengthMax} are allowed");
         else
+        {
+            UseText(text, TextUse.Fixed);
             return text;
+        }
+
         return null;
     }
 

@@ -34,7 +34,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
                 ? HttpSpecReader.Method(method)
                 : body is null ? JobDefaults.Method : "POST",
             fields.Require("url", "an http or https URL") is { } url ? Url(url) : TextTemplate.Literal(""),
-            shared is null ? headers : Merged(shared.Headers, headers),
+            Merged(shared, headers, fields),
             body,
             fields.Find("expect") is { } expect ? HttpSpecReader.Statuses(expect) : shared?.Expect ?? [],
             Timeout(fields) ?? shared?.Timeout ?? timeout)
@@ -51,7 +51,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         return new RequestSpec(
             JobDefaults.Method,
             fields.Find("url") is { } url ? Url(url, isWebSocket: true) : TextTemplate.Literal(""),
-            shared is null ? headers : Merged(shared.Headers, headers),
+            Merged(shared, headers, fields),
             null,
             [],
             Timeout(fields) ?? shared?.Timeout ?? timeout)
@@ -85,9 +85,19 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
     private static int? Redirects(JsonFields fields) =>
         fields.Find("redirects")?.Integer(0, JobLimits.RedirectsMax);
 
-    private static List<TemplateField> Merged(
-        IReadOnlyList<TemplateField> shared, IReadOnlyList<TemplateField> own) =>
-        [.. shared.Where(header => !own.Any(o => IsSame(o.Name, header.Name))), .. own];
+    // A request's own headers and credentials replace the shared ones.
+    private static List<TemplateField> Merged(RequestSpec? shared, List<TemplateField> own, JsonFields fields)
+    {
+        var names = own.Select(header => header.Name).ToList();
+        if (fields.Find("auth") is { } auth)
+        {
+            if (names.Exists(name => IsSame(name, "Authorization")))
+                auth.Note("is sent as a second Authorization header; remove one of them");
+            names.Add("Authorization");
+        }
+
+        return [.. (shared?.Headers ?? []).Where(h => !names.Exists(name => IsSame(name, h.Name))), .. own];
+    }
 
     private static bool IsSame(string a, string b) => a.Equals(b, StringComparison.OrdinalIgnoreCase);
 
@@ -145,11 +155,15 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         .. HttpSpecReader.Headers(block, at =>
         {
             if (texts.Text(at, JobLimits.HeaderLengthMax) is not { } text) return null;
+            if (text.Names.FirstOrDefault(HasLineBreak) is { } name)
+                at.FaultUnlessStored($"uses ${{{name}}}, which has a line break; remove it from the value");
             if (text.Parts.All(part => part.IsName || HttpSpecReader.IsInHeader(part.Text))) return text;
             at.Refuse(HttpSpecReader.HeaderText);
             return null;
         }).Select(header => new TemplateField(header.Name, header.Value)),
     ];
+
+    private bool HasLineBreak(string name) => texts.ConstantOf(name).AsSpan().ContainsAny("\r\n\0");
 
     private AuthSpec? Auth(JsonFields fields, IReadOnlyList<TemplateField> headers, RequestSpec? shared) =>
         fields.Find("auth") is { } auth ? Auth(auth)

@@ -43,8 +43,10 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
             read = [new StepSpec(StepNames.Of(request), request)];
         }
 
-        return new ScenarioSpec(read, texts.UsedVariables, texts.UsedData, texts.Seed)
+        var used = texts.UsedVariables;
+        return new ScenarioSpec(read, used, texts.UsedData, values.Seed ?? JobDefaults.Seed)
         {
+            RepeatsUuids = values.Seed is not null && used.Any(one => one.Source is VariableSource.Uuid),
             Version = block?.Find("version")?.Choice(Versions) is 1 ? HttpVersion.Http2 : HttpVersion.Http11,
             Tls = block?.Find("tls") is { } tls ? Tls(tls) : null,
         };

@@ -9,11 +9,9 @@ internal static class ScenarioWriter
 {
     public static void WriteValues(Utf8JsonWriter writer, IReadOnlyList<ScenarioSpec> scenarios)
     {
-        if (scenarios.Count == 0) return;
         // Workflows that use the same variable have the same definition of it.
         Object(writer, "variables", scenarios.SelectMany(s => s.Variables).DistinctBy(v => v.Name), Write);
         Object(writer, "data", scenarios.SelectMany(s => s.Data).DistinctBy(data => data.Name), Write);
-        writer.WriteNumber("seed", scenarios[0].Seed);
     }
 
     public static void WriteSteps(Utf8JsonWriter writer, ScenarioSpec scenario)

@@ -59,9 +59,26 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
     {
         if (texts.Text(at, JobLimits.VariableLengthMax) is not { } text) return null;
         var condition = StepCondition.TryParse(text.Written, out var fault);
-        if (condition is null) at.Fault(fault);
+        if (condition is null)
+        {
+            var plain = StepCondition.TryParsePlain(text.Written);
+            if (plain is null) at.Fault(fault);
+            else at.FaultUnlessStored(fault);
+            return plain;
+        }
+
+        foreach (var side in condition.Doubtful)
+            at.Note($"takes {FoundText.Quoted(side)} as one text; put it in quotes if that is meant. "
+                + "Both sides of 'and' and 'or' need a placeholder, and only % calculates");
+        if (IsOnlyForFirstRun(condition))
+            at.Note("holds in a user's first run only, but each run begins as a new visitor: later runs "
+                + "have neither the cookies nor the values of this step");
         return condition;
     }
+
+    private static bool IsOnlyForFirstRun(StepCondition condition) =>
+        condition.Names.All(name => name == "run") && condition.Holds(_ => "1") == true
+        && Enumerable.Range(2, 100).All(run => condition.Holds(_ => $"{run}") != true);
 
     private List<ExtractSpec> Extracts(JsonValue block)
     {

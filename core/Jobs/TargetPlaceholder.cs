@@ -33,9 +33,10 @@ internal sealed class TargetPlaceholder
     }
 
     /// <summary>Fills the target in. Null, with a fault, if the text or the job becomes too long.</summary>
-    public string? Fill(JsonValue at, string text, int lengthMax)
+    public string? Fill(JsonValue at, string text, int lengthMax, TextUse use = TextUse.PlainRequest)
     {
-        var parts = text.Split(Written);
+        at.UseText(text, use);
+        var parts = use == TextUse.Filled ? SplitUnescaped(text) : text.Split(Written);
         if (parts.Length == 1) return text;
         if (_isMissing) at.Fault($"uses {Written}, but no target is given; add one (--target URL)");
         _isMissing = false;
@@ -49,6 +50,20 @@ internal sealed class TargetPlaceholder
         else
             return parts[0] + string.Concat(parts.Skip(1).Select(Continue));
         return null;
+    }
+
+    // Where other placeholders are replaced too, $${ is the text ${.
+    private static string[] SplitUnescaped(string text)
+    {
+        var (parts, from) = (new List<string>(), 0);
+        for (var at = 0; (at = text.IndexOf(Written, at, StringComparison.Ordinal)) >= 0; at++)
+        {
+            if (at > 0 && text[at - 1] == '$') continue;
+            parts.Add(text[from..at]);
+            from = at + Written.Length;
+        }
+
+        return [.. parts, text[from..]];
     }
 
     private static bool KeepsSlashes(string rest) => rest.Length == 0 || rest[0] == '?';

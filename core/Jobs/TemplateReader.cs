@@ -23,8 +23,6 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
     /// <summary>The files with rows that any text used.</summary>
     public IReadOnlyList<DataSpec> UsedData => [.. values.Data.Where(data => _used.Contains(data.Name))];
 
-    public long Seed => values.Seed;
-
     /// <summary>Later texts can use the name.</summary>
     public void Know(string name) => _known.Add(name);
 
@@ -34,7 +32,8 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
     /// <summary>A text that was found at a place.</summary>
     public TextTemplate? Of(JsonValue at, string text, int lengthMax)
     {
-        if (target.Fill(at, text, lengthMax) is not { } filled) return null;
+        var use = isTemplated ? TextUse.Filled : TextUse.PlainRequest;
+        if (target.Fill(at, text, lengthMax, use) is not { } filled) return null;
         if (!isTemplated) return TextTemplate.Literal(filled);
         if (TextTemplate.TryParse(filled, out var fault) is { } template)
         {

@@ -88,5 +88,11 @@ internal sealed class ThresholdReader
         return threshold;
     }
 
-    private static string? Name(JsonFields fields, string name) => fields.Find(name)?.Name();
+    private static string? Name(JsonFields fields, string name)
+    {
+        if (fields.Find(name) is not { } at || at.Name() is not { } found) return null;
+        // A step without a name is called like its path, placeholders included.
+        at.UseText(found, TextUse.Filled);
+        return found;
+    }
 }

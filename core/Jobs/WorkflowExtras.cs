@@ -10,7 +10,11 @@ internal sealed class WorkflowExtras
 {
     private readonly List<LoadStage> _stages = [];
     private readonly List<JobFileRef> _files = [];
+    private readonly List<ValueLane> _lanes = [];
     private ScenarioSpec? _scenario;
+    private ScenarioSpec? _newerScenario;
+    private bool _repeatsUuids;
+    private bool _keepsFailures = true;
     private int? _maxVus;
     private Duration? _warmUp;
     private Duration? _pause;
@@ -34,13 +38,21 @@ internal sealed class WorkflowExtras
             case 21: _datacenters = reader.Integer("datacenters", 1, JobLimits.DatacentersMax); break;
             case 30: _tool = reader.Nested("tool", JobFields.ReadTool); break;
             case 22: reader.Element("files", _files, FileLimits.FilesMax, ReadFile); break;
+            case 23: _newerScenario = ReadScenario(ref reader); break;
+            case 24: _repeatsUuids = reader.Flag("repeatsUuids"); break;
+            case 25: _keepsFailures = reader.Flag("failureSamples"); break;
+            case 26: reader.Element("lanes", _lanes, 2 * JobLimits.VariablesMax, ReadLane); break;
             default: break;
         }
     }
 
     public WorkflowSpec AddTo(WorkflowSpec workflow) => workflow with
     {
-        Scenario = _scenario,
+        Scenario = (_newerScenario ?? _scenario) is { } scenario
+            ? scenario with { RepeatsUuids = scenario.RepeatsUuids || (_repeatsUuids && scenario.HasUuids) }
+            : null,
+        KeepsFailures = _keepsFailures,
+        Lanes = _lanes,
         Stages = _stages,
         MaxVus = _maxVus,
         WarmUp = _warmUp,
@@ -56,6 +68,30 @@ internal sealed class WorkflowExtras
         var scenario = ScenarioText.Read(reader.Bytes("scenario", ScenarioText.BytesMax), out var fault);
         if (scenario is null) reader.Fail($"scenario: {fault}");
         return scenario;
+    }
+
+    private static ValueLane? ReadLane(ref FieldReader reader)
+    {
+        const long periodMax = (long)JobLimits.WorkflowsMax * JobLimits.RateMax;
+        var (name, offset, width, period) = ("", 0L, 0L, 0L);
+        while (reader.Next(out var field))
+        {
+            switch (field)
+            {
+                case 1: name = reader.Text("name", JobLimits.NameLengthMax); break;
+                case 2: offset = reader.Number("offset", 0, periodMax); break;
+                case 3: width = reader.Number("width", 1, periodMax); break;
+                case 4: period = reader.Number("period", 1, periodMax); break;
+                default: break;
+            }
+        }
+
+        reader.Require(1, "name");
+        reader.Require(2, "offset");
+        reader.Require(3, "width");
+        reader.Require(4, "period");
+        if (reader.Fault is null && offset + width > period) reader.Fail("the lane is wider than its period");
+        return reader.Fault is null ? new ValueLane(name, offset, width, period) : null;
     }
 
     private static JobFileRef? ReadFile(ref FieldReader reader)

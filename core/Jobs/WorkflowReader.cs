@@ -5,7 +5,8 @@ using Hyperscale.Det.Scenarios;
 namespace Hyperscale.Det.Jobs;
 
 /// <summary>Reads the <c>workflows</c> of a job.</summary>
-internal sealed class WorkflowReader(TargetPlaceholder target, JobValues values, int datacenters)
+internal sealed class WorkflowReader(
+    TargetPlaceholder target, JobValues values, int datacenters, bool keepsFailures)
 {
     public static readonly ImmutableArray<string> Known =
     [
@@ -101,6 +102,7 @@ internal sealed class WorkflowReader(TargetPlaceholder target, JobValues values,
             Pause = Pause(fields),
             Scenario = scenario,
             Datacenters = datacenters,
+            KeepsFailures = keepsFailures,
             Tool = toolBlock is { } block ? tools.Read(block) : null,
         };
     }

@@ -8,10 +8,13 @@ public sealed class ScenarioProgram
 {
     private readonly SortedMap<string, int> _slots = [];
     private readonly SortedMap<string, string> _constants = [];
+    private readonly IReadOnlyList<ValueLane> _lanes;
 
-    public ScenarioProgram(ScenarioSpec scenario)
+    /// <param name="lanes">Its shares of values that other workflows use too.</param>
+    /// <param name="uuidSalt">Another one gives other UUIDs.</param>
+    public ScenarioProgram(ScenarioSpec scenario, IReadOnlyList<ValueLane>? lanes = null, ulong uuidSalt = 0)
     {
-        Scenario = scenario;
+        (Scenario, _lanes, UuidSalt) = (scenario, lanes ?? [], uuidSalt);
         // What a step extracts replaces the variable of that name.
         var extracted = scenario.Steps.SelectMany(step => step.Extracts)
             .Select(extract => extract.Variable).ToList();
@@ -21,7 +24,7 @@ public sealed class ScenarioProgram
         User = SlotOf("vu");
         Run = SlotOf("run");
         Drawn = [.. scenario.Variables.Where(variable => !_constants.ContainsKey(variable.Name))
-            .Select(variable => (SlotOf(variable.Name), variable))];
+            .Select(variable => (SlotOf(variable.Name), variable, LaneOf(variable.Name)))];
         Steps = [.. scenario.Steps.Select(step => new ProgramStep(step, this))];
         Tables = [.. scenario.Data.Select(TableOf)];
     }
@@ -41,22 +44,36 @@ public sealed class ScenarioProgram
     internal int Run { get; }
 
     /// <summary>The variables that each run draws.</summary>
-    internal ImmutableArray<(int Slot, VariableSpec Variable)> Drawn { get; }
+    internal ImmutableArray<(int Slot, VariableSpec Variable, ValueLane? Lane)> Drawn { get; }
+
+    internal ulong UuidSalt { get; }
+
+    /// <summary>The values of a run by their names, without constants.</summary>
+    public IEnumerable<(string Name, string Value)> Named(IReadOnlyList<string> values) =>
+        _slots.Select(slot => (slot.Key, values[slot.Value]));
+
+    /// <summary>The variables that are the same in every run.</summary>
+    public IEnumerable<(string Name, string Value)> Constants =>
+        _constants.Select(constant => (constant.Key, constant.Value));
+
+    internal string ValueOf(string name, IReadOnlyList<string> values) =>
+        _constants.TryGetValue(name, out var value) ? value : values[_slots[name]];
+
+    /// <summary>Whether a run has the value only after a step has extracted it.</summary>
+    internal bool IsOnlyExtracted(string name) =>
+        Scenario.Steps.Any(step => step.Extracts.Any(extract => extract.Variable == name))
+        && Scenario.Variables.All(variable => variable.Name != name);
 
     /// <summary>The template with constants filled in and a number for each other name.</summary>
-    internal SlotText Prepare(TextTemplate template)
-    {
-        var parts = ImmutableArray.CreateBuilder<SlotPart>();
-        foreach (var part in template.Parts)
-        {
-            if (part.IsName && !_constants.ContainsKey(part.Text))
-                parts.Add(new SlotPart(null, SlotOf(part.Text), IsValue: true));
-            else
-                parts.Add(new SlotPart(part.IsName ? _constants[part.Text] : part.Text, -1, part.IsName));
-        }
+    internal SlotText Prepare(TextTemplate template) => new(
+    [
+        .. template.Parts.Select(part =>
+            part.IsName ? Prepare(part.Text) : new SlotPart(part.Text, -1, IsValue: false)),
+    ]);
 
-        return new SlotText(parts.ToImmutable());
-    }
+    internal SlotPart Prepare(string name) => _constants.TryGetValue(name, out var value)
+        ? new SlotPart(value, -1, IsValue: true)
+        : new SlotPart(null, SlotOf(name), IsValue: true);
 
     internal int SlotOf(string name)
     {
@@ -65,6 +82,8 @@ public sealed class ScenarioProgram
         return _slots.Count - 1;
     }
 
+    private ValueLane? LaneOf(string name) => _lanes.FirstOrDefault(lane => lane.Name == name);
+
     private ProgramTable TableOf(DataSpec data)
     {
         var start = $"{data.Name}.";
@@ -72,7 +91,8 @@ public sealed class ScenarioProgram
         [
             .. _slots.Where(slot => slot.Key.StartsWith(start, StringComparison.Ordinal))
                 .Select(slot => (slot.Key[start.Length..], slot.Value)),
-        ]);
+        ],
+        LaneOf(data.Name));
     }
 }
 
@@ -82,9 +102,10 @@ public sealed class ProgramStep
     internal ProgramStep(StepSpec step, ScenarioProgram program)
     {
         Step = step;
-        if (step.Condition is { } condition)
-            Condition = (
-                program.Prepare(condition.Left), program.Prepare(condition.Right), condition.IsEqual);
+        // Columns that only the condition names are read too.
+        foreach (var name in step.Condition?.Names ?? []) program.Prepare(name);
+        DependsOnAnswers = step.Condition?.Names.Any(name =>
+            program.Scenario.Steps.Any(other => other.Extracts.Any(e => e.Variable == name))) == true;
         Checks = [.. step.Checks.Select(check => new PreparedCheck(check, program))];
         Extracts = [.. step.Extracts.Select(extract => (program.SlotOf(extract.Variable), extract))];
         Request = PreparedRequest.Of(step.Request, program);
@@ -92,6 +113,9 @@ public sealed class ProgramStep
         Awaited = step.WebSocket?.Awaits is { } test
             ? new PreparedCheck(new CheckSpec("await", test), program)
             : null;
+        Needs = [.. step.Texts.SelectMany(text => text.Names).Distinct().Where(program.IsOnlyExtracted)
+            .Select(name => (program.SlotOf(name), $"step '{step.Name}' used ${{{name}}} empty, because "
+                + "that run had skipped the step that extracts it"))];
         NeedsBody = step.Extracts.Any(extract => IsInBody(extract.Source)) || step.Checks.Any(check =>
             check.Test is AnswerTest.BodyText
             || (check.Test is AnswerTest.Value value && IsInBody(value.Source)));
@@ -107,7 +131,14 @@ public sealed class ProgramStep
     /// <summary>Whether anything in the answer's body matters.</summary>
     public bool NeedsBody { get; }
 
-    internal (SlotText Left, SlotText Right, bool IsEqual)? Condition { get; }
+    /// <summary>Whether an answer with a status of 200 to 299 can fail it.</summary>
+    public bool HasRules => Checks.Length + Extracts.Length + Step.Request.Expect.Count > 0;
+
+    /// <summary>Whether its condition looks at a value that a step extracts.</summary>
+    internal bool DependsOnAnswers { get; }
+
+    /// <summary>The extracted values that it uses, each with the note for when it is missing.</summary>
+    internal ImmutableArray<(int Slot, string Note)> Needs { get; }
 
     /// <summary>Which message of a WebSocket the step waits for.</summary>
     internal PreparedCheck? Awaited { get; }
@@ -120,7 +151,9 @@ public sealed class ProgramStep
 }
 
 /// <summary>A data file, and which of its columns has which number.</summary>
-public sealed record ProgramTable(DataSpec Data, ImmutableArray<(string Column, int Slot)> Columns);
+/// <param name="Lane">Null unless other workflows draw unique rows from it too.</param>
+public sealed record ProgramTable(
+    DataSpec Data, ImmutableArray<(string Column, int Slot)> Columns, ValueLane? Lane);
 
 /// <summary>The texts of a request.</summary>
 /// <param name="Body">Of a text body.</param>

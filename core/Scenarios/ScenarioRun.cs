@@ -5,9 +5,14 @@ namespace Hyperscale.Det.Scenarios;
 
 /// <summary>One user's way through the steps: which comes next, and the values on the way.</summary>
 /// <remarks>Each run begins as a new visitor. It ends after its last step, or when a step fails.</remarks>
-public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts)
+/// <param name="note">Hears what the user should know about a run.</param>
+public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Action<string>? note = null)
 {
+    private static readonly Duration PauseMax = Duration.FromMinutes(30 * 24 * 60);
+
     private readonly string[] _values = new string[program.ValueCount];
+    private readonly bool[] _isExtracted = new bool[program.ValueCount];
+    private Func<string, string>? _valueOf;
     private Rng? _rng;
     private RunNumber _number;
     private int _next;
@@ -23,16 +28,21 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts)
     /// <summary>The number of the current step, or of the last one after the end.</summary>
     public int Index { get; private set; }
 
+    /// <summary>The think times of the steps that a failure has kept the user from; null unless the run has
+    /// failed.</summary>
+    public Duration? MissedThinking { get; private set; }
+
     /// <summary>Begins a run. Rows of data files are drawn by <paramref name="rows"/>: table and run to the
     /// row's columns in the order of <see cref="ProgramTable.Columns"/>.</summary>
     /// <returns>False if a file has no row left for it: then there is no run.</returns>
     public bool Begin(RunNumber number, Func<int, RunNumber, IReadOnlyList<string>?> rows)
     {
-        (_number, _rng, _next, _left) = (number, null, 0, 0);
+        (_number, _rng, _next, _left, MissedThinking) = (number, null, 0, 0, null);
+        Array.Clear(_isExtracted);
         Array.Fill(_values, "");
         _values[program.User] = Text(number.User + 1);
         _values[program.Run] = Text(number.OfUser + 1);
-        foreach (var (slot, variable) in program.Drawn) _values[slot] = Draw(variable);
+        foreach (var (slot, variable, lane) in program.Drawn) _values[slot] = Draw(variable, lane);
         for (var i = 0; i < program.Tables.Length; i++)
         {
             if (rows(i, number) is not { } row) return false;
@@ -46,6 +56,22 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts)
     /// <summary>Goes to the next step that is to be sent; false at the end of the run.</summary>
     public bool MoveNext()
     {
+        if (!Advance()) return false;
+        foreach (var (slot, missing) in Current.Needs)
+            if (!_isExtracted[slot]) note?.Invoke(missing);
+        return true;
+    }
+
+    /// <summary>Ends the run from outside; true if it had a further step to send.</summary>
+    public bool Cut()
+    {
+        var hadStep = Advance();
+        (_next, _left) = (program.Steps.Length, 0);
+        return hadStep;
+    }
+
+    private bool Advance()
+    {
         while (_left > 0 || _next < program.Steps.Length)
         {
             if (_left > 0)
@@ -58,9 +84,11 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts)
                 _left = Current.Step.Repeat - 1;
             }
 
-            if (Current.Condition is not { } condition) return true;
-            if (condition.Left.Fill(_values) == condition.Right.Fill(_values) == condition.IsEqual)
-                return true;
+            var holds = Holds(Current);
+            if (holds == true) return true;
+            if (holds is null)
+                note?.Invoke($"step '{Current.Step.Name}' was skipped, because its 'if' needs a number and "
+                    + "got another value");
             _left = 0;
         }
 
@@ -90,14 +118,39 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts)
         {
             if (parts.Find(extract.Source, answer) is not { } value)
                 return End(new StepVerdict($"nothing found for {extract.Variable}", failed));
-            _values[slot] = value;
+            (_values[slot], _isExtracted[slot]) = (value, true);
         }
 
         return new StepVerdict(null, failed);
     }
 
+    /// <summary>What each rule of the current step made of the answer that it has just taken.</summary>
+    public IReadOnlyList<RuleOutcome> Explain(in AnswerView answer, StepVerdict verdict)
+    {
+        var (step, rules) = (Current, new List<RuleOutcome>());
+        if (!IsExpected(step, answer.Status))
+            rules.Add(RuleOutcome.OfWrongStatus(step.Step.Request.Expect, answer.Status));
+        for (var i = 0; i < step.Checks.Length; i++)
+        {
+            var holds = (verdict.FailedChecks & (1UL << i)) == 0;
+            var (expected, actual) = holds ? ("", "") : step.Checks[i].Explain(answer, parts, _values);
+            rules.Add(new RuleOutcome($"check {step.Checks[i].Name}", holds, expected, actual)
+            {
+                Source = (step.Step.Checks[i].Test as AnswerTest.Value)?.Source,
+            });
+        }
+
+        foreach (var (_, extract) in step.Extracts)
+            if (rules.TrueForAll(rule => rule.Holds))
+                rules.Add(RuleOutcome.Of(extract, parts.Find(extract.Source, answer)));
+        return rules;
+    }
+
     /// <summary>The current step got no answer: the run is over.</summary>
-    public void Fail() => End(default);
+    public void Fail()
+    {
+        if (MissedThinking is null) End(default);
+    }
 
     /// <summary>How long the user thinks after the current step.</summary>
     public Duration Think()
@@ -118,17 +171,32 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts)
 
     private StepVerdict End(StepVerdict verdict)
     {
-        (_next, _left) = (program.Steps.Length, 0);
+        var missed = Thinking(Current, _left);
+        foreach (var step in program.Steps.AsSpan()[_next..])
+            missed = Duration.Shorter(missed + Thinking(step, step.Step.Repeat), PauseMax);
+        (_next, _left, MissedThinking) = (program.Steps.Length, 0, missed);
         return verdict;
     }
 
-    private string Draw(VariableSpec variable) => variable.Source switch
+    private bool? Holds(ProgramStep step) => step.Step.Condition is { } condition
+        ? condition.Holds(_valueOf ??= name => program.ValueOf(name, _values))
+        : true;
+
+    // Nobody knows what the answers would have been, so a step that depends on them counts once.
+    private Duration Thinking(ProgramStep step, int times)
+    {
+        if (step.Step.Think is not { } think) return Duration.Zero;
+        times = step.DependsOnAnswers ? Math.Min(times, 1) : Holds(step) == true ? times : 0;
+        return (think.From + think.To) / 2 * times;
+    }
+
+    private string Draw(VariableSpec variable, ValueLane? lane) => variable.Source switch
     {
         VariableSource.Constant(var value) => value,
         VariableSource.Random(var from, var to) => Text(Random.Between(from, to)),
         VariableSource.OneOf(var values) => Random.Pick(values),
-        VariableSource.Counter(var first) => Text(first + _number.OfAll),
-        _ => new Uuid(Random.Next(), Random.Next()).ToString(),
+        VariableSource.Counter(var first) => Text(first + (lane?.NumberOf(_number.OfAll) ?? _number.OfAll)),
+        _ => new Uuid(Random.Next() ^ program.UuidSalt, Random.Next() ^ program.UuidSalt).ToString(),
     };
 }
 

@@ -15,6 +15,16 @@ public sealed record ScenarioSpec(
 
     public TlsSpec? Tls { get; init; }
 
+    public bool HasUuids => Variables.Any(variable => variable.Source is VariableSource.Uuid);
+
+    /// <summary>Whether it has UUIDs that follow from a seed in the job file.</summary>
+    public bool RepeatsUuids { get; init; }
+
+    /// <summary>The counters and data files that never give the same value twice.</summary>
+    public IEnumerable<string> UniqueNames => Variables
+        .Where(variable => variable.Source is VariableSource.Counter).Select(variable => variable.Name)
+        .Concat(Data.Where(data => data.Pick == RowPick.Unique).Select(data => data.Name));
+
     /// <summary>Names of all files that it uses, each once.</summary>
     public IReadOnlyList<string> Files =>
     [
@@ -53,6 +63,21 @@ public sealed record StepSpec(string Name, RequestSpec Request)
 
     /// <summary>How often it runs in a row.</summary>
     public int Repeat { get; init; } = 1;
+
+    /// <summary>The texts that it sends, and those that it compares an answer with.</summary>
+    public IEnumerable<TextTemplate> Texts => ((IEnumerable<TextTemplate?>)
+    [
+        Request.Url, Request.Auth?.Value, .. Request.Headers.Select(header => header.Value),
+        .. Request.Body?.Texts ?? [], .. (WebSocket?.Sends ?? []).Select(message => message.Value),
+        .. Checks.Select(check => check.Test).Append(WebSocket?.Awaits).SelectMany(TextsOf),
+    ]).OfType<TextTemplate>();
+
+    private static IEnumerable<TextTemplate?> TextsOf(AnswerTest? test) => test switch
+    {
+        AnswerTest.BodyText body => [body.Text],
+        AnswerTest.Value value => [value.Is, value.Contains],
+        _ => [],
+    };
 }
 
 /// <param name="Expect">Statuses that count as success; empty for 200 to 399.</param>
@@ -85,6 +110,14 @@ public abstract record RequestBody
     private RequestBody() { }
 
     internal virtual IEnumerable<string> Files => [];
+
+    internal IEnumerable<TextTemplate?> Texts => this switch
+    {
+        Text text => [text.Value],
+        Form form => form.Fields.Select(one => one.Value),
+        Multipart multipart => multipart.Parts.Select(part => part.Text),
+        _ => [],
+    };
 
     /// <param name="IsJson">Whether values are escaped as parts of JSON texts.</param>
     /// <param name="IsObject">Whether the job file has it as JSON. Then it brings its content type.</param>

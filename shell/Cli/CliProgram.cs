@@ -107,6 +107,7 @@ public static class CliProgram
             NewCommand.Create(context),
             ConvertCommand.Create(context),
             ValidateCommand.Create(context),
+            TryCommand.Create(context, verbose),
             SchemaCommand.Create(context),
             DoctorCommand.Create(context),
             CompletionCommand.Create(context),

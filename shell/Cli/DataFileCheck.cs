@@ -18,16 +18,18 @@ internal static class DataFileCheck
         JobSpec spec, IReadOnlyList<LocalFile> local, List<JobFault> faults, List<JobNote> notes)
     {
         var tables = new Dictionary<string, DataTable>();
-        foreach (var workflow in spec.Workflows.Where(workflow => workflow.Part.Index == 0))
+        foreach (var (index, workflow) in spec.Workflows.Index().Where(one => one.Item.Part.Index == 0))
         {
-            if (workflow.Scenario is not { Data.Count: > 0 } scenario) continue;
-            foreach (var used in new ScenarioProgram(scenario).Tables)
+            if (workflow.Scenario is not { } scenario) continue;
+            foreach (var note in BodyNotes(scenario, local)) Add(notes, note);
+            var lanes = SharedValues.WorkflowOf(spec, index).Lanes;
+            foreach (var used in new ScenarioProgram(scenario, lanes).Tables)
             {
                 var file = local.FirstOrDefault(file => file.Description.Name == used.Data.File);
                 if (file is null) continue;
                 var path = $"$.data.{used.Data.Name}";
                 if (Fault(file, used, tables) is { } fault) Add(faults, new JobFault(path, fault));
-                else if (Shortage(workflow, used.Data, tables[file.Path]) is { } note)
+                else if (Shortage(workflow, used, tables[file.Path]) is { } note)
                     Add(notes, new JobNote(path, note));
             }
         }
@@ -48,14 +50,28 @@ internal static class DataFileCheck
         }
     }
 
-    private static string? Shortage(WorkflowSpec workflow, DataSpec data, DataTable table)
+    private static string? Shortage(WorkflowSpec workflow, ProgramTable used, DataTable table)
     {
         var users = (long)(workflow.Vus ?? 0) * workflow.Datacenters;
-        return data.Pick == RowPick.Unique && table.Rows.Count < users
-            ? $"has {Figures.Counted(table.Rows.Count, "row")} for {users} users of workflow "
-                + $"'{workflow.Name}'; users without a row send nothing"
+        var rows = (int)(used.Lane?.Of(table.Rows.Count) ?? table.Rows.Count);
+        return used.Data.Pick == RowPick.Unique && rows < users
+            ? $"has {Figures.Counted(rows, "row")} for {users} users of workflow '{workflow.Name}'"
+                + (used.Lane is null ? "" : ", which shares the file with others")
+                + "; users without a row send nothing"
             : null;
     }
+
+    private static IEnumerable<JobNote> BodyNotes(ScenarioSpec scenario, IReadOnlyList<LocalFile> local) =>
+        from name in scenario.Steps.Select(step => step.Request.Body).OfType<RequestBody.File>()
+            .Select(body => body.Name).Distinct()
+        from file in local.Where(file => file.Description.Name == name)
+        let found = UnfilledTexts.NamesIn(File.ReadAllText(file.Path))
+            .FirstOrDefault(text => text.Length <= JobLimits.NameLengthMax && text.All(IsInName))
+        where found is not null
+        select new JobNote(
+            "$", $"sends {name} as it is, with ${{{found}}} as plain text; use body for placeholders");
+
+    private static bool IsInName(char c) => char.IsAsciiLetterOrDigit(c) || c is '_' or '-' or '.';
 
     private static void Add<T>(List<T> findings, T one)
     {

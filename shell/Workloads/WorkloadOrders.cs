@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using System.Text;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
@@ -41,7 +42,7 @@ internal static class WorkloadOrders
         {
             case WorkflowKind.Http:
                 Invariant.Holds(workflow.Http is not null);
-                var http = HttpOrderOf(attempt, workflow, workflow.Http!) with
+                var http = HttpOrderOf(workflow, attempt.Workflow, attempt.Slot.Slot) with
                 {
                     FilesDirectory = directory,
                     AllowedTargets = rules.Targets?.Written,
@@ -89,13 +90,15 @@ internal static class WorkloadOrders
         _ => $"command could not be started: {program}: {Marshal.GetPInvokeErrorMessage(error)}",
     };
 
-    private static HttpOrder HttpOrderOf(AttemptKey attempt, WorkflowSpec workflow, HttpSpec http) => new(
-        http.Method,
-        http.Url,
-        [.. http.Headers.SelectMany(h => new[] { h.Name, h.Value })],
-        http.Body,
-        http.Expect,
-        http.Timeout.Nanoseconds,
+    /// <param name="index">Of the workflow in its job.</param>
+    /// <param name="datacenter">Which of the job's datacenters this is.</param>
+    public static HttpOrder HttpOrderOf(WorkflowSpec workflow, int index, int datacenter) => new(
+        workflow.Http!.Method,
+        workflow.Http.Url,
+        [.. workflow.Http.Headers.SelectMany(h => new[] { h.Name, h.Value })],
+        workflow.Http.Body,
+        workflow.Http.Expect,
+        workflow.Http.Timeout.Nanoseconds,
         workflow.Duration.Nanoseconds,
         workflow.Vus,
         workflow.Ramp?.Nanoseconds,
@@ -107,8 +110,11 @@ internal static class WorkloadOrders
         Stages = [.. workflow.Stages.SelectMany(stage => new[] { stage.Duration.Nanoseconds, stage.Level })],
         MaxVus = workflow.MaxVus,
         WarmUpNanoseconds = workflow.WarmUp?.Nanoseconds ?? 0,
-        Place = new RunPlace(
-            attempt.Slot.Slot, workflow.Datacenters, workflow.Part.Index, workflow.Part.Count),
+        Place = new RunPlace(datacenter, workflow.Datacenters, workflow.Part.Index, workflow.Part.Count),
+        Lanes = workflow.Lanes,
+        UuidSalt = SharedValues.UuidSalt(
+            workflow, index, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))),
+        KeepsFailures = workflow.KeepsFailures,
     };
 
     /// <summary>What a command has of the worker's environment if its operator limits commands.</summary>

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Processes;
 using Hyperscale.Det.Shell.Workloads.Http;
 using Hyperscale.Det.Slo;
@@ -138,6 +139,13 @@ internal sealed record HttpOrder(
     public long WarmUpNanoseconds { get; init; }
 
     public RunPlace Place { get; init; } = RunPlace.Only;
+
+    /// <summary>Its shares of values that other workflows use too.</summary>
+    public IReadOnlyList<ValueLane> Lanes { get; init; } = [];
+
+    public ulong UuidSalt { get; init; }
+
+    public bool KeepsFailures { get; init; } = true;
 
     [JsonIgnore]
     public LoadCurve? Curve => Stages.Count == 0

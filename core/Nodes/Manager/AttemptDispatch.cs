@@ -217,7 +217,7 @@ internal sealed class AttemptDispatch(
         context.Send(workflow.Worker, slot.CancelReason is { } reason
             ? new Message.StopAttempt(attempt, context.Fence, reason)
             : new Message.StartAttempt(
-                attempt, context.Fence, workflow.Boot, slot.Spec.Workflows[attempt.Workflow]));
+                attempt, context.Fence, workflow.Boot, SharedValues.WorkflowOf(slot.Spec, attempt.Workflow)));
     }
 
     /// <summary>Every live attempt is followed, and has a deadline until its end is proposed.</summary>

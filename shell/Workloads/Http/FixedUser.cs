@@ -1,9 +1,15 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Shell.Workloads.Http.Answers;
+
 namespace Hyperscale.Det.Shell.Workloads.Http;
 
 /// <summary>Sends the same request each time.</summary>
 internal sealed class FixedUser : LoadUser
 {
     private readonly HttpTarget _target;
+    private readonly OutgoingRequest _request;
     private readonly LoadConnection _connection;
     private LoadMeter _meter;
 
@@ -11,6 +17,10 @@ internal sealed class FixedUser : LoadUser
         : base(loop, number)
     {
         (_target, _meter) = (target, loop.Meter);
+        _request = _meter.Watch is not { } watch ? target.Request : target.Request with
+        {
+            Capture = new AnswerCapture { WantsStart = watch.WantsAll || target.Expect.Count > 0 },
+        };
         // One host is never too many.
         _connection = loop.AddConnection(target.Origin, this)!;
     }
@@ -20,26 +30,38 @@ internal sealed class FixedUser : LoadUser
     public override void Begin(long now, LoadMeter meter)
     {
         _meter = meter;
-        _connection.Send(_target.Request, now, now);
+        _connection.Send(_request, now, now);
     }
 
     public override void OnAnswer(int status, long bytes, long latency, long now)
     {
-        if (_target.IsExpected(status)) _meter.Answer(0, latency, bytes, now);
-        else _meter.Fail(0, HttpTarget.StatusError(status), latency, bytes, now);
-        Loop.Plan.Free(this);
+        var error = _target.IsExpected(status) ? null : HttpTarget.StatusError(status);
+        if (error is null) _meter.Answer(0, latency, bytes, now);
+        else _meter.Fail(0, error, latency, bytes, now);
+        if (_meter.WatchFor(0, error) is { } watch)
+        {
+            var seen = Seen(error) with
+            {
+                Latency = new Duration(latency),
+                Rules = error is null ? [] : [RuleOutcome.OfWrongStatus(_target.Expect, status)],
+            };
+            _meter.Show(watch.WithAnswer(seen, status, bytes, _request.Capture!), now);
+        }
+
+        if (error is null) Loop.Plan.Free(this);
+        else Loop.Plan.Delay(this, 0);
     }
 
     public override void OnFailed(string error, long now)
     {
         _meter.Fail(0, error, now);
-        Loop.Plan.Free(this);
+        EndUnanswered(error, now);
     }
 
     public override void OnTimedOut(long waited, long now)
     {
         _meter.TimeOut(0, waited, now);
-        Loop.Plan.Free(this);
+        EndUnanswered(RequestErrors.TimedOut, now);
     }
 
     public override void OnRefused(string limit) => Loop.Plan.Refuse(this, limit);
@@ -50,4 +72,13 @@ internal sealed class FixedUser : LoadUser
         else _meter.Drop(1);
         Loop.Plan.Free(this);
     }
+
+    private void EndUnanswered(string error, long now)
+    {
+        if (_meter.WatchFor(0, error) is not null) _meter.Show(Seen(error), now);
+        Loop.Plan.Delay(this, 0);
+    }
+
+    private SeenRequest Seen(string? error) =>
+        RequestWatch.WithRequest(new SeenRequest(0, error), _target.Origin, _request.Bytes.Span);
 }

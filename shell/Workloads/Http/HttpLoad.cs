@@ -20,6 +20,7 @@ internal sealed class HttpLoad : IDisposable
 
     private readonly HttpOrder _order;
     private readonly VuRamp _ramp;
+    private readonly bool _isOnce;
     private readonly Origins _origins;
     private readonly LoadRecorder _recorder;
     private readonly LoadLoop[] _loops;
@@ -28,34 +29,39 @@ internal sealed class HttpLoad : IDisposable
     private HttpLoad(
         HttpOrder order,
         VuRamp ramp,
+        Action<SeenRequest>? onEach,
         TlsSettings tls,
         IReadOnlyList<StepSpec> steps,
         Func<int, int, Func<LoadLoop, int, LoadUser>> makeUsers)
     {
-        (_order, _ramp) = (order, ramp);
+        (_order, _ramp, _isOnce) = (order, ramp, onEach is not null);
         _origins = new Origins(
             tls, () => Array.ForEach(_loops ?? [], loop => loop.Queue.Wake()), null, AllowedFor(order));
         var wanted = (order.RateMillis is { } rate
             ? rate / RateMillisOfOneLoop
             : order.Vus!.Value / UsersOfOneLoop) / order.Place.Parts;
         _loops = new LoadLoop[Math.Clamp(wanted, 1, Environment.ProcessorCount)];
-        _recorder = new LoadRecorder(_loops.Length, steps);
+        var isWatched = order.KeepsFailures || _isOnce;
+        _recorder = new LoadRecorder(
+            _loops.Length, steps, isWatched ? () => new RequestWatch(steps, onEach) : null);
         for (var i = 0; i < _loops.Length; i++)
             _loops[i] = new LoadLoop(
                 _origins, _recorder[i], _recorder.Ignored, makeUsers(i, _loops.Length));
     }
 
+    /// <param name="onEach">Makes it one run of one user, and gets each of its requests.</param>
     public static bool TryCreate(
         HttpOrder order,
         VuRamp ramp,
         [NotNullWhen(true)] out HttpLoad? load,
-        [NotNullWhen(false)] out string? fault)
+        [NotNullWhen(false)] out string? fault,
+        Action<SeenRequest>? onEach = null)
     {
         (load, fault) = (null, null);
         if (order.Vus is null == order.RateMillis is null) fault = "exactly one of vus and rate must be set";
-        else if (order.Scenario is { } scenario) load = OfSteps(order, ramp, scenario, out fault);
+        else if (order.Scenario is { } scenario) load = OfSteps(order, ramp, onEach, scenario, out fault);
         else if (HttpTarget.TryCreate(order, out var target, out fault))
-            load = new HttpLoad(order, ramp, TlsSettings.Default, [], (_, _) =>
+            load = new HttpLoad(order, ramp, onEach, TlsSettings.Default, [], (_, _) =>
                 (loop, number) => new FixedUser(loop, number, target));
         return load is not null;
     }
@@ -105,18 +111,20 @@ internal sealed class HttpLoad : IDisposable
         ? AllowedTargets.TryParse(entries, out var wrong) ?? throw new InvalidDataException(wrong)
         : null;
 
-    private static HttpLoad? OfSteps(HttpOrder order, VuRamp ramp, string text, out string? fault)
+    private static HttpLoad? OfSteps(
+        HttpOrder order, VuRamp ramp, Action<SeenRequest>? onEach, string text, out string? fault)
     {
         if (ScenarioText.Read(Encoding.UTF8.GetBytes(text), out fault) is not { } scenario) return null;
         try
         {
             var files = new WorkloadFiles(order.FilesDirectory);
-            var load = new StepLoad(scenario, order.Place, files);
+            var program = new ScenarioProgram(scenario, order.Lanes, order.UuidSalt);
+            var load = new StepLoad(program, order.Place, files);
             var tls = scenario.Tls is null
                 ? TlsSettings.Default
                 : new TlsSettings(scenario.Tls, files.PathOf);
             fault = null;
-            return new HttpLoad(order, ramp, tls, scenario.Steps, (index, loops) =>
+            return new HttpLoad(order, ramp, onEach, tls, scenario.Steps, (index, loops) =>
             {
                 var share = load.ShareOf(index, loops);
                 return (loop, number) => new StepUser(loop, number, share);
@@ -132,6 +140,7 @@ internal sealed class HttpLoad : IDisposable
 
     private ILoadPlan PlanOf(LoadLoop loop, int index, long start)
     {
+        if (_isOnce) return new OncePlan(loop);
         var share = _order.Place.ShareOf(index, _loops.Length);
         var end = start + _order.DurationNanoseconds;
         loop.CountsFrom = start + _order.WarmUpNanoseconds;

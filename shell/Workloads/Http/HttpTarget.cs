@@ -30,10 +30,13 @@ internal sealed class HttpTarget
                     .Any(o => o.Trim().Equals("close", StringComparison.OrdinalIgnoreCase)),
             TimeoutNanoseconds = order.TimeoutNanoseconds,
         };
-        _expect = order.Expect.ToFrozenSet();
+        (Expect, _expect) = (order.Expect, order.Expect.ToFrozenSet());
     }
 
     public Origin Origin { get; }
+
+    /// <summary>Statuses that are no error; empty for 200 to 399.</summary>
+    public IReadOnlyList<int> Expect { get; }
 
     /// <summary>The request, as it is sent each time.</summary>
     public OutgoingRequest Request { get; }

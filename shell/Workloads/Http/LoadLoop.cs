@@ -65,9 +65,12 @@ internal sealed class LoadLoop(
             while (_waiting.First is { } oldest && oldest.Deadline <= now) oldest.TimeOut(now);
             while (_connecting.First is { } slow && slow.ConnectDeadline <= now) slow.MoveOn(now);
             // To handle the events took time, which is no latency of what is sent next.
-            var next = Math.Min(plan.Start(MonotonicClock.Nanoseconds), WakeThinking());
+            WakeThinking();
+            // The plan comes after the users who woke, as it begins their next runs.
+            var next = plan.Start(MonotonicClock.Nanoseconds);
+            if (_thinking.TryPeek(out _, out var awake)) next = Math.Min(next, awake);
             var waiting = _waiting.First;
-            if (plan.IsOver && waiting is null) return;
+            if (plan.IsOver && waiting is null) break;
             var until = Math.Min(next, waiting?.Deadline ?? long.MaxValue);
             var count = Queue.Wait(until, MonotonicClock.Nanoseconds);
             // Whatever the events tell of had happened by now, however long it takes to read it all.
@@ -77,6 +80,8 @@ internal sealed class LoadLoop(
             for (var i = 0; i < count; i++) Handle(Queue[i], now);
             while (_posted.TryDequeue(out var action)) action();
         }
+
+        while (_thinking.TryDequeue(out var user, out _)) user.Abandon();
     }
 
     /// <summary>Cuts off what is under way and ends the run; from any thread.</summary>
@@ -164,20 +169,14 @@ internal sealed class LoadLoop(
         while (_waiting.First is { } first) first.Stop();
     }
 
-    // The instant when the next one is to be woken.
-    private long WakeThinking()
+    // Before more are sent, the answers that came meanwhile are read.
+    private void WakeThinking()
     {
-        var now = MonotonicClock.Nanoseconds;
-        for (var wakes = 0; _thinking.TryPeek(out var user, out var until); wakes++)
+        for (var wakes = 0; wakes < WakesPerTurnMax && _thinking.TryPeek(out _, out var until); wakes++)
         {
-            if (until > now) return until;
-            // Before more are sent, the answers that came meanwhile are read.
-            if (wakes == WakesPerTurnMax) return now;
-            _thinking.Dequeue();
-            user.Wake(now);
-            now = MonotonicClock.Nanoseconds;
+            var now = MonotonicClock.Nanoseconds;
+            if (until > now) return;
+            _thinking.Dequeue().Wake(now);
         }
-
-        return long.MaxValue;
     }
 }

@@ -10,7 +10,8 @@ namespace Hyperscale.Det.Shell.Workloads.Http;
 /// has what was waited. A request that failed without an answer, or was cut off, has none. The loop writes,
 /// and the thread that reports reads.</remarks>
 /// <param name="steps">The steps that requests belong to; none for a load of one request.</param>
-internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps)
+/// <param name="watch">Null if nobody looks at single requests.</param>
+internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? watch = null)
 {
     // Finer than this, nobody asks how late the generator was: it keeps results small.
     private const int LagBits = 3;
@@ -20,6 +21,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps)
     private readonly HistogramRecorder _failed = new();
     private readonly HistogramRecorder _lag = new();
     private readonly SortedDictionary<string, long> _errorKinds = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, long> _notes = [];
     private TimelineRecorder? _timeline;
     private long _began;
 
@@ -29,6 +31,9 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps)
     private long _errors;
     private long _dropped;
     private long _bytes;
+
+    /// <summary>Null if nobody looks at single requests.</summary>
+    public RequestWatch? Watch => watch;
 
     /// <summary>The load begins now.</summary>
     /// <param name="now">By <see cref="MonotonicClock"/>.</param>
@@ -126,6 +131,20 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps)
         lock (_lock) CountKind(reason, 1);
     }
 
+    /// <summary>Counts something for the notes of the result.</summary>
+    public void Tell(string note)
+    {
+        lock (_lock) _notes[note] = _notes.GetValueOrDefault(note) + 1;
+    }
+
+    /// <summary>Null unless such a request is to be shown.</summary>
+    /// <param name="error">Null for a request that succeeded.</param>
+    public RequestWatch? WatchFor(int step, string? error) =>
+        watch?.Wants(step, error) == true ? watch : null;
+
+    public void Show(SeenRequest seen, long now) =>
+        watch?.Take(seen, new Duration(Math.Max(0, now - _began)));
+
     /// <summary>What the checks of a step said of an answer.</summary>
     /// <param name="failed">One bit for each check.</param>
     public void Check(int step, ulong failed)
@@ -163,6 +182,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps)
             counts = new RunStats(_requests, _errors, _dropped, _bytes, LatencyHistogram.Empty, kinds)
             {
                 Timeline = _timeline?.ToTimeline(MonotonicClock.Nanoseconds - _began) ?? Timeline.Empty,
+                Notes = [.. _notes.Select(note => new NoteCount(note.Key, note.Value))],
             };
         }
 
@@ -174,6 +194,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps)
             Lag = latencies.Lag.ToHistogram(),
             Steps = [.. copies.Select(step => step.ToStats())],
             Checks = [.. copies.SelectMany(step => step.ToChecks())],
+            Failures = watch?.Samples() ?? [],
         };
     }
 
@@ -186,9 +207,10 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps)
         CountKind(error, 1);
     }
 
-    // Values of the user's can be in the names, so there can be many.
+    // Names of the user's can be in the kinds, so there can be many and long ones.
     private void CountKind(string kind, long count)
     {
+        kind = ClippedText.Of(kind, JobLimits.NameLengthMax);
         if (_errorKinds.Count >= JobLimits.ErrorKindsMax && !_errorKinds.ContainsKey(kind)) kind = "other";
         _errorKinds[kind] = _errorKinds.GetValueOrDefault(kind) + count;
     }

@@ -7,13 +7,17 @@ namespace Hyperscale.Det.Shell.Workloads.Http;
 
 /// <summary>Adds up what the loops of a load count.</summary>
 /// <param name="steps">None for a load of one request.</param>
-internal sealed class LoadRecorder(int loops, IReadOnlyList<StepSpec> steps)
+/// <param name="makeWatch">For each loop; null if nobody looks at single requests.</param>
+internal sealed class LoadRecorder(
+    int loops, IReadOnlyList<StepSpec> steps, Func<RequestWatch>? makeWatch = null)
 {
-    private readonly LoadMeter[] _meters = [.. Enumerable.Range(0, loops).Select(_ => MeterOf(steps))];
+    private readonly LoadMeter[] _meters =
+        [.. Enumerable.Range(0, loops).Select(_ => MeterOf(steps, makeWatch?.Invoke()))];
+
     private long _began = long.MaxValue;
 
     /// <summary>Takes what does not count.</summary>
-    public LoadMeter Ignored { get; } = MeterOf(steps);
+    public LoadMeter Ignored { get; } = MeterOf(steps, null);
 
     public LoadMeter this[int loop] => _meters[loop];
 
@@ -37,6 +41,6 @@ internal sealed class LoadRecorder(int loops, IReadOnlyList<StepSpec> steps)
         return new MeasuredLoad(sum, LatencyDigest.Of(recent));
     }
 
-    private static LoadMeter MeterOf(IReadOnlyList<StepSpec> steps) =>
-        new([.. steps.Select(step => new StepMeter(step))]);
+    private static LoadMeter MeterOf(IReadOnlyList<StepSpec> steps, RequestWatch? watch) =>
+        new([.. steps.Select(step => new StepMeter(step))], watch);
 }

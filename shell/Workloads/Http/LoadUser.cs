@@ -10,6 +10,9 @@ internal abstract class LoadUser(LoadLoop loop, int number)
     /// <summary>Whether it can begin without a new connection.</summary>
     public abstract bool IsOpen { get; }
 
+    /// <summary>When its run began, if its plan wants to know how long it takes; else 0.</summary>
+    public long Began { get; set; }
+
     protected LoadLoop Loop { get; } = loop;
 
     /// <param name="meter">Takes what it measures.</param>
@@ -32,6 +35,9 @@ internal abstract class LoadUser(LoadLoop loop, int number)
     /// <summary>The load was stopped in the middle of a request.</summary>
     /// <param name="wasSent">Whether any of it may have left.</param>
     public abstract void OnStopped(bool wasSent);
+
+    /// <summary>The load has ended while it slept.</summary>
+    public virtual void Abandon() => throw new InvalidOperationException("it does not sleep");
 
     /// <summary>The time that it wanted to wait is over.</summary>
     public virtual void Wake(long now) => throw new InvalidOperationException("it does not sleep");

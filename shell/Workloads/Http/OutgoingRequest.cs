@@ -3,7 +3,7 @@ using Hyperscale.Det.Shell.Workloads.Http.Answers;
 namespace Hyperscale.Det.Shell.Workloads.Http;
 
 /// <summary>A request as a connection sends it. Its bytes stay as they are until it has ended.</summary>
-internal sealed class OutgoingRequest
+internal sealed record OutgoingRequest
 {
     // Time for a second try of the system's, which comes after one.
     private const long ConnectNanosecondsMax = 2_000_000_000;

@@ -77,6 +77,8 @@ internal sealed class RatePlan(
 
     public void Free(LoadUser user) => (user.IsOpen ? _open : _closed).Push(user);
 
+    public void Delay(LoadUser user, long pause) => Free(user);
+
     public void Refuse(LoadUser user, string limit)
     {
         loop.MeterAt(MonotonicClock.Nanoseconds).Refuse(limit, 1);

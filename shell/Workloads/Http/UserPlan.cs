@@ -1,3 +1,6 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
+
 namespace Hyperscale.Det.Shell.Workloads.Http;
 
 /// <summary>The closed model: each virtual user begins again when it is done.</summary>
@@ -15,9 +18,9 @@ internal sealed class UserPlan(LoadLoop loop, VuRamp ramp, LoopShare share, long
     // Those that are too many just now, by number.
     private readonly PriorityQueue<LoadUser, int> _resting = new();
 
-    // Those that may have no connection, and when all of them try again.
-    private readonly Queue<LoadUser> _refused = new();
-    private long _retryAt = long.MaxValue;
+    // Those that begin again later, by that instant.
+    private readonly PriorityQueue<LoadUser, long> _delayed = new();
+    private readonly RunPace _pace = new();
 
     // A user counts once, however long it is refused.
     private readonly HashSet<LoadUser> _everRefused = [];
@@ -33,28 +36,37 @@ internal sealed class UserPlan(LoadLoop loop, VuRamp ramp, LoopShare share, long
         IsOver |= now >= end || (_dismissed > 0 && _dismissed + _resting.Count == _started);
         if (IsOver) return long.MaxValue;
         Follow(now);
-        if (now >= _retryAt) Retry();
+        while (_delayed.TryPeek(out _, out var until) && until <= now) _ready.Enqueue(_delayed.Dequeue());
         for (var sends = Math.Min(_ready.Count, SendsPerTurnMax); sends > 0 && now < end; sends--)
         {
             var user = _ready.Dequeue();
-            if (user.Number < _wanted) user.Begin(now, loop.MeterAt(now));
+            if (user.Began > 0) _pace.Succeeded(new Duration(now - user.Began));
+            user.Began = user.Number < _wanted ? now : 0;
+            if (user.Began > 0) user.Begin(now, loop.MeterAt(now));
             else _resting.Enqueue(user, user.Number);
             now = MonotonicClock.Nanoseconds;
         }
 
         if (_ready.Count > 0) return now;
-        return Math.Min(ramp.IsSteadyAt(now) ? _retryAt : now + RampStepNanoseconds, end);
+        var next = _delayed.TryPeek(out _, out var first) ? Math.Min(first, end) : end;
+        return ramp.IsSteadyAt(now) ? next : Math.Min(next, now + RampStepNanoseconds);
     }
 
     public bool MaySend(long now) => !IsOver && now < end;
 
     public void Free(LoadUser user) => _ready.Enqueue(user);
 
+    public void Delay(LoadUser user, long pause)
+    {
+        var until = Math.Max(MonotonicClock.Nanoseconds + pause, user.Began + _pace.Usual.Nanoseconds);
+        user.Began = 0;
+        _delayed.Enqueue(user, until);
+    }
+
     public void Refuse(LoadUser user, string limit)
     {
         if (_everRefused.Add(user)) loop.Meter.Refuse(limit, 1);
-        if (_refused.Count == 0) _retryAt = MonotonicClock.Nanoseconds + RefusedPauseNanoseconds;
-        _refused.Enqueue(user);
+        Delay(user, RefusedPauseNanoseconds);
     }
 
     public void Dismiss(LoadUser user, string reason)
@@ -77,11 +89,5 @@ internal sealed class UserPlan(LoadLoop loop, VuRamp ramp, LoopShare share, long
             _resting.Dequeue();
             _ready.Enqueue(user);
         }
-    }
-
-    private void Retry()
-    {
-        _retryAt = long.MaxValue;
-        while (_refused.TryDequeue(out var user)) _ready.Enqueue(user);
     }
 }

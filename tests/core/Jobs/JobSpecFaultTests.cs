@@ -172,8 +172,8 @@ public sealed class JobSpecFaultTests
     [InlineData("$.thresholds", "['p95Ms < 1', 7]", "$.thresholds[1]", "is 7; use a text")]
     [InlineData("$.nmae", "1", "$.nmae",
         "is an unknown field; use one of name, datacenters, retryBudget, "
-        + "retryBudgetPerWorkflow, bestEffort, maxWait, slo, thresholds, workflows, files, variables, data "
-        + "and seed; did you mean name?")]
+        + "retryBudgetPerWorkflow, bestEffort, maxWait, slo, thresholds, workflows, files, failureSamples, "
+        + "variables, data and seed; did you mean name?")]
     [InlineData("$.workflows[1].dependson", "[]", "$.workflows[1].dependson",
         "is an unknown field; use one of name, kind, cores, workers, duration, timeout, vus, ramp, rate, "
         + "stages, maxVus, warmUp, dependsOn, pause, http, steps, exec, tool and budget; "
@@ -210,7 +210,7 @@ public sealed class JobSpecFaultTests
 
     [Theory]
     [InlineData("[]", "is a list; use an object with name, datacenters, retryBudget, retryBudgetPerWorkflow, "
-        + "bestEffort, maxWait, slo, thresholds, workflows, files, variables, data and seed")]
+        + "bestEffort, maxWait, slo, thresholds, workflows, files, failureSamples, variables, data and seed")]
     public void What_is_no_job_file_at_all_is_told(string json, string message) =>
         AssertFault(json, "$", message);
 

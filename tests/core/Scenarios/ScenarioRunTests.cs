@@ -88,24 +88,40 @@ public sealed class ScenarioRunTests
         Assert.Equal("http://h/none", run.Current.Request.Url.Fill(run.Values));
     }
 
-    [Theory]
-    [InlineData("${a} == b", true)]
-    [InlineData("${a} === 'b'", true)]
-    [InlineData("${a} !== b", false)]
-    [InlineData("'${a}'", true)]
-    public void A_condition_compares_two_texts(string written, bool holds) =>
-        Assert.Equal(holds, StepCondition.TryParse(written, out _)?.Holds(_ => "b"));
-
-    [Theory]
-    [InlineData("${a} > 5", "is no comparison")]
-    [InlineData("!${a}", "is no comparison")]
-    [InlineData("${a} == b && ${c} == d", "has two comparisons")]
-    [InlineData("${a} == b != c", "has two comparisons")]
-    [InlineData("a == b", "compares no variable")]
-    public void Other_conditions_are_refused(string written, string fault)
+    [Fact]
+    public void A_failed_run_owes_the_think_times_of_the_steps_that_it_would_have_sent()
     {
-        Assert.Null(StepCondition.TryParse(written, out var found));
-        Assert.StartsWith(fault, found, StringComparison.Ordinal);
+        var run = Begin("""
+            { "steps": [
+              { "url": "http://h/", "think": "1s", "repeat": 3, "extract": { "state": "$.state" } },
+              { "url": "http://h/", "think": ["10s", "30s"] },
+              { "url": "http://h/", "think": "1h", "if": "${vu} == 2" },
+              { "url": "http://h/", "think": "100s", "if": "${state} == open", "repeat": 1000 }] }
+            """);
+
+        Assert.True(run.MoveNext());
+        Take(run, 500, "");
+
+        Assert.Equal((Duration.FromSeconds(1), Duration.FromSeconds(122)), (run.Think(), run.MissedThinking));
+    }
+
+    [Fact]
+    public void A_skipped_extract_and_a_missing_number_are_noted()
+    {
+        var notes = new List<string>();
+        var run = Begin("""
+            { "steps": [{ "name": "a", "url": "http://h/", "extract": { "n": "$.n" }, "if": "${vu} == 2" },
+                        { "name": "b", "url": "http://h/${n}" },
+                        { "name": "c", "url": "http://h/", "if": "${n} > 1" }] }
+            """, note: notes.Add);
+
+        Assert.Equal(["b"], Names(run));
+        Assert.Equal(
+            [
+                "step 'b' used ${n} empty, because that run had skipped the step that extracts it",
+                "step 'c' was skipped, because its 'if' needs a number and got another value",
+            ],
+            notes);
     }
 
     [Theory]
@@ -147,11 +163,11 @@ public sealed class ScenarioRunTests
         return run.Current.Request.Url.Fill(run.Values);
     }
 
-    private static ScenarioRun Begin(string scenario, long number = 0)
+    private static ScenarioRun Begin(string scenario, long number = 0, Action<string>? note = null)
     {
         var spec = ScenarioText.Read(Encoding.UTF8.GetBytes(scenario), out var fault);
         Assert.True(spec is not null, fault);
-        var run = new ScenarioRun(new ScenarioProgram(spec), new AnswerParts());
+        var run = new ScenarioRun(new ScenarioProgram(spec), new AnswerParts(), note);
         Assert.True(run.Begin(new RunNumber(0, 0, number), (_, _) => []));
         return run;
     }

@@ -53,6 +53,7 @@ public sealed class ArgumentTests
     [InlineData("new")]
     [InlineData("convert")]
     [InlineData("validate")]
+    [InlineData("try")]
     [InlineData("schema")]
     [InlineData("completion")]
     [InlineData("target")]

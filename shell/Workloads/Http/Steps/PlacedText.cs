@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Net;
+using System.Security;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -8,7 +9,19 @@ using Hyperscale.Det.Scenarios;
 namespace Hyperscale.Det.Shell.Workloads.Http.Steps;
 
 /// <summary>Where a text stands, which says how values in it are escaped.</summary>
-internal enum TextPlace : byte { Plain, Url, Form, Json }
+internal enum TextPlace : byte
+{
+    Plain,
+    Url,
+
+    /// <summary>The value of one field.</summary>
+    Form,
+
+    /// <summary>A whole form that its user has encoded.</summary>
+    WrittenForm,
+    Json,
+    Xml,
+}
 
 /// <summary>A text of a request in bytes, with values escaped for their place.</summary>
 internal sealed class PlacedText
@@ -21,16 +34,16 @@ internal sealed class PlacedText
     public PlacedText(SlotText text, TextPlace place)
     {
         _parts = new (byte[]?, int, TextPlace)[text.Parts.Length];
-        var isQuoted = false;
+        // Whether a value here is a text. Elsewhere it is a piece of the document, such as a JSON number.
+        var isInText = place is TextPlace.Url or TextPlace.Form;
         for (var i = 0; i < _parts.Length; i++)
         {
             var part = text.Parts[i];
-            // Outside the quotes a value is a number, or JSON itself.
-            var at = place == TextPlace.Json && !isQuoted ? TextPlace.Plain : place;
+            var at = isInText ? place : TextPlace.Plain;
             var known = part.Text is null ? null
                 : part.IsValue ? Escaped(part.Text, at) : AsWritten(part.Text, place);
             _parts[i] = (known is null ? null : Encoding.UTF8.GetBytes(known), part.Slot, at);
-            if (!part.IsValue) isQuoted = IsQuotedAfter(part.Text!, isQuoted);
+            if (!part.IsValue) isInText = IsInTextAfter(part.Text!, place, isInText);
         }
 
         if (_parts.All(part => part.Text is not null)) Fixed = [.. _parts.SelectMany(part => part.Text!)];
@@ -63,9 +76,26 @@ internal sealed class PlacedText
     {
         TextPlace.Url => RequestTarget.Encoded(text),
         TextPlace.Form => WebUtility.UrlEncode(text),
-        TextPlace.Json or TextPlace.Plain => text,
+        TextPlace.Json or TextPlace.Plain or TextPlace.WrittenForm or TextPlace.Xml => text,
         _ => throw new System.Diagnostics.UnreachableException($"unhandled {place}"),
     };
+
+    private static bool IsInTextAfter(string written, TextPlace place, bool isInText) => place switch
+    {
+        TextPlace.Json => IsQuotedAfter(written, isInText),
+        TextPlace.WrittenForm => IsBetween(written, ["="], ["&"], isInText),
+        TextPlace.Xml => IsBetween(written, ["<", "]]>"], ["<![CDATA["], isInText),
+        TextPlace.Plain or TextPlace.Url or TextPlace.Form => isInText,
+        _ => throw new System.Diagnostics.UnreachableException($"unhandled {place}"),
+    };
+
+    // Whether the last of these marks begins a text.
+    private static bool IsBetween(string written, string[] begins, string[] ends, bool wasBetween)
+    {
+        var begin = begins.Max(mark => written.LastIndexOf(mark, StringComparison.Ordinal));
+        var end = ends.Max(mark => written.LastIndexOf(mark, StringComparison.Ordinal));
+        return begin < 0 && end < 0 ? wasBetween : begin > end;
+    }
 
     // Whether a JSON text goes on after this part of the document.
     private static bool IsQuotedAfter(string json, bool isQuoted)
@@ -83,7 +113,9 @@ internal sealed class PlacedText
     public static string Escaped(string value, TextPlace place) => place switch
     {
         TextPlace.Url => value.AsSpan().ContainsAnyExcept(Unreserved) ? Uri.EscapeDataString(value) : value,
-        TextPlace.Form => WebUtility.UrlEncode(value),
+        TextPlace.Form or TextPlace.WrittenForm => WebUtility.UrlEncode(value),
+        // A value that is an element itself stays one.
+        TextPlace.Xml => value.AsSpan().Trim() is ['<', .., '>'] ? value : SecurityElement.Escape(value),
         TextPlace.Json =>
             JsonEncodedText.Encode(value, JavaScriptEncoder.UnsafeRelaxedJsonEscaping).ToString(),
         TextPlace.Plain => value,

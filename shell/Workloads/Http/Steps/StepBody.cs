@@ -17,8 +17,7 @@ internal sealed class StepBody
         {
             case RequestBody.Text text:
                 ContentType = text.IsObject ? "application/json" : null;
-                _pieces.Add(
-                    new PlacedText(texts.Body!.Value, text.IsJson ? TextPlace.Json : TextPlace.Plain));
+                _pieces.Add(new PlacedText(texts.Body!.Value, PlaceOf(text, texts)));
                 break;
             case RequestBody.File file:
                 _pieces.Add(new PlacedText(fileOf(file.Name)));
@@ -50,6 +49,21 @@ internal sealed class StepBody
     public void WriteTo(ByteBuffer buffer, IReadOnlyList<string> values)
     {
         foreach (var piece in _pieces) piece.WriteTo(buffer, values);
+    }
+
+    // As the content type says, or as it looks.
+    private static TextPlace PlaceOf(RequestBody.Text body, PreparedRequest texts)
+    {
+        var type = texts.Headers
+            .Where(header => header.Name.Equals("Content-Type", StringComparison.OrdinalIgnoreCase))
+            .Select(header => header.Value.Fixed).FirstOrDefault();
+        if (body.IsJson || Says("json")) return TextPlace.Json;
+        if (Says("x-www-form-urlencoded")) return TextPlace.WrittenForm;
+        var isXml = type is null ? body.Value.Written.TrimStart().StartsWith('<') : Says("xml");
+        return isXml ? TextPlace.Xml : TextPlace.Plain;
+
+        bool Says(string word) =>
+            type?.Split(';')[0].Contains(word, StringComparison.OrdinalIgnoreCase) == true;
     }
 
     // RFC 7578, with names as browsers write them.

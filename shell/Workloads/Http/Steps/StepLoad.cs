@@ -10,12 +10,12 @@ internal sealed class StepLoad
     private readonly RunPlace _place;
 
     /// <exception cref="InvalidDataException">A file cannot be used; the message says why.</exception>
-    public StepLoad(ScenarioSpec scenario, RunPlace place, WorkloadFiles files)
+    public StepLoad(ScenarioProgram program, RunPlace place, WorkloadFiles files)
     {
-        (_place, _files) = (place, files);
-        Program = new ScenarioProgram(scenario);
+        (Program, _place, _files) = (program, place, files);
+        var seed = program.Scenario.Seed;
         _tables = [.. Program.Tables.Select(table =>
-            DataRows.Of(table, scenario.Seed, DataTable.Read(table.Data.File, files.Read(table.Data.File))))];
+            DataRows.Of(table, seed, DataTable.Read(table.Data.File, files.Read(table.Data.File))))];
     }
 
     public ScenarioProgram Program { get; }

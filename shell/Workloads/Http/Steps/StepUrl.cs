@@ -56,7 +56,8 @@ internal sealed class StepUrl
             url += isEscaped ? PlacedText.Escaped(text, TextPlace.Url) : text;
         }
 
-        if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || !IsKnown(uri.Scheme))
+        if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || !IsKnown(uri.Scheme)
+            || !RequestTarget.HasValidHost(uri))
         {
             var schemes = _isWebSocket ? "ws:// nor wss://" : "http:// nor https://";
             fault = $"its URL is not valid or begins with neither {schemes}";
@@ -74,7 +75,8 @@ internal sealed class StepUrl
     private Destination DestinationOf(Uri uri)
     {
         var named = _hostHeader is not null
-            && Uri.TryCreate($"{uri.Scheme}://{_hostHeader}", UriKind.Absolute, out var host) ? host : uri;
+            && Uri.TryCreate($"{uri.Scheme}://{_hostHeader}", UriKind.Absolute, out var host)
+            && RequestTarget.HasValidHost(host) ? host : uri;
         return new(Origin.Of(uri, _hostHeader), Encoding.ASCII.GetBytes(Origin.HostHeader(named)));
     }
 }

@@ -11,6 +11,7 @@ internal sealed partial class StepUser : IMessageUser
     private readonly WebSocketKey _key = new();
     private readonly EarlierMessages _earlier = new();
     private SocketConnection? _webSocket;
+    private ByteBuffer? _message;
 
     // Whether the current step waits for a message, and since when its latency counts.
     private bool _isListening;
@@ -18,6 +19,9 @@ internal sealed partial class StepUser : IMessageUser
 
     // How long the current step took to open the WebSocket; null if an earlier one has done so.
     private long? _handshake;
+
+    // Whether the current step has sent its messages.
+    private bool _hasExchanged;
 
     public void OnMessage(ReadOnlySpan<byte> message, long now)
     {
@@ -34,7 +38,7 @@ internal sealed partial class StepUser : IMessageUser
 
     public void OnSent(long now) => EndWithoutMessage(now);
 
-    public void OnClosed() => Loop.Plan.Free(this);
+    public void OnClosed() => EndRun();
 
     private SocketConnection? NewWebSocket(Origin origin)
     {
@@ -49,15 +53,17 @@ internal sealed partial class StepUser : IMessageUser
     {
         var isAccepted = _webSocket!.IsWebSocket
             && _key.IsAnsweredBy(new AnswerView(status, _exchange.Capture.Headers, default, default));
-        _exchange.Capture.Clear();
         if (isAccepted)
         {
+            _exchange.Capture.Clear();
             Exchange(latency, now);
             return;
         }
 
         var error = _webSocket.IsWebSocket ? RequestErrors.Invalid : RequestErrors.WebSocketRefused(status);
         _meter.Fail(_run.Index, error, latency, bytes, now);
+        ShowAnswer(error, status, bytes, latency, now, []);
+        _exchange.Capture.Clear();
         _run.Fail();
         Think(now);
     }
@@ -72,19 +78,13 @@ internal sealed partial class StepUser : IMessageUser
     // Sends the messages of the step, and waits for the one that it wants.
     private void Exchange(long? handshake, long now)
     {
-        _handshake = handshake;
+        (_handshake, _hasExchanged) = (handshake, true);
         var step = _share.Requests[_run.Index];
         var isSending = step.Messages.Length > 0;
         _listensFrom = isSending || handshake is null ? MonotonicClock.Nanoseconds : now - handshake.Value;
         // What came before is no answer to what is sent now.
         if (isSending) _earlier.Clear();
-        foreach (var message in step.Messages)
-        {
-            _exchange.Bytes.Clear();
-            message.WriteTo(_exchange.Bytes, _run.Values);
-            _webSocket!.SendText(_exchange.Bytes.Written);
-        }
-
+        foreach (var message in step.Messages) _webSocket!.SendText(BytesOf(message));
         if (step.WebSocket!.Awaits is null)
         {
             // A server that reads too slowly must not fill the memory.
@@ -104,9 +104,25 @@ internal sealed partial class StepUser : IMessageUser
         _webSocket!.AwaitMessage(_listensFrom, step.Spec.Timeout.Nanoseconds);
     }
 
+    private ReadOnlyMemory<byte> BytesOf(PlacedText message)
+    {
+        (_message ??= new ByteBuffer()).Clear();
+        message.WriteTo(_message, _run.Values);
+        return _message.Written;
+    }
+
+    private StepVerdict Judge(in AnswerView message, long now)
+    {
+        // An extract can replace a value that the messages were made of.
+        var sent = _meter.Watch?.WantsAll == true ? Seen(null) : null;
+        var verdict = _run.Take(message);
+        ShowMessage(sent, verdict, message, now);
+        return verdict;
+    }
+
     private void EndWithoutMessage(long now)
     {
-        var verdict = _run.Take(AnswerView.OfMessage(default, new Duration(_handshake ?? 0)));
+        var verdict = Judge(AnswerView.OfMessage(default, new Duration(_handshake ?? 0)), now);
         if (_handshake is { } latency) Tell(verdict, latency, 0, now);
         else _meter.Unanswered(_run.Index);
         Think(now);
@@ -116,7 +132,8 @@ internal sealed partial class StepUser : IMessageUser
     {
         _isListening = false;
         var latency = Math.Max(0, now - _listensFrom);
-        Tell(_run.Take(AnswerView.OfMessage(message, new Duration(latency))), latency, message.Length, now);
+        var verdict = Judge(AnswerView.OfMessage(message, new Duration(latency)), now);
+        Tell(verdict, latency, message.Length, now);
         Think(now);
     }
 }

@@ -12,6 +12,8 @@ internal sealed partial class StepUser : LoadUser
     // A step that can never be sent must not keep a processor busy.
     private const long UnsentPauseNanoseconds = 100_000_000;
 
+    private const string CutNote = "the load ended in the middle of a run, whose later steps were not sent";
+
     private readonly StepShare _share;
     private readonly ScenarioRun _run;
     private readonly StepExchange _exchange = new();
@@ -19,11 +21,14 @@ internal sealed partial class StepUser : LoadUser
     private LoadMeter _meter;
     private long _runs;
 
+    // Runs in a row that had no step to send, the current one included.
+    private long _emptyRuns;
+
     public StepUser(LoadLoop loop, int number, StepShare share)
         : base(loop, number)
     {
         (_share, _meter) = (share, loop.Meter);
-        _run = new ScenarioRun(share.Load.Program, share.Parts);
+        _run = new ScenarioRun(share.Load.Program, share.Parts, note => _meter.Tell(note));
     }
 
     public override bool IsOpen => _connections.Exists(connection => connection.IsOpen);
@@ -33,6 +38,8 @@ internal sealed partial class StepUser : LoadUser
         _meter = meter;
         _exchange.BeginVisit();
         var number = _share.Next(Number, _runs++);
+        _emptyRuns++;
+        // The plan has just allowed the run, so its first step does not ask again.
         if (_run.Begin(number, _share.Load.RowOf)) GoOn(now);
         else Loop.Plan.Dismiss(this, $"{DataSpec.NoRowLeftIn}{_share.Load.UsedUp(number)}");
     }
@@ -40,7 +47,13 @@ internal sealed partial class StepUser : LoadUser
     public override void Wake(long now)
     {
         _meter = Loop.MeterAt(now);
+        if (!Loop.Plan.MaySend(now)) Abandon();
         GoOn(now);
+    }
+
+    public override void Abandon()
+    {
+        if (_run.Cut()) Loop.Meter.Tell(CutNote);
     }
 
     public override void OnAnswer(int status, long bytes, long latency, long now)
@@ -55,13 +68,13 @@ internal sealed partial class StepUser : LoadUser
         if (isRedirect)
         {
             _meter.Answer(_run.Index, latency, bytes, now);
+            ShowAnswer(null, status, bytes, latency, now, []);
             _meter = Loop.MeterAt(now);
-            if (Loop.Plan.MaySend(now)) Follow(now);
-            else Loop.Plan.Free(this);
+            Follow(now);
             return;
         }
 
-        var verdict = Judge(status, latency);
+        var verdict = Judge(status, bytes, latency, now);
         // While the user thinks, others need the memory.
         _exchange.Capture.Clear();
         Tell(verdict, latency, bytes, now);
@@ -72,14 +85,16 @@ internal sealed partial class StepUser : LoadUser
     {
         _isListening = false;
         _meter.Fail(_run.Index, error, now);
+        ShowUnanswered(error, now);
         _run.Fail();
         Think(now);
     }
 
     public override void OnTimedOut(long waited, long now)
     {
-        _meter.TimeOut(
-            _run.Index, waited, now, _isListening ? RequestErrors.NoMessage : RequestErrors.TimedOut);
+        var error = _isListening ? RequestErrors.NoMessage : RequestErrors.TimedOut;
+        _meter.TimeOut(_run.Index, waited, now, error);
+        ShowUnanswered(error, now);
         _isListening = false;
         _run.Fail();
         Think(now);
@@ -92,17 +107,19 @@ internal sealed partial class StepUser : LoadUser
         _isListening = false;
         if (wasSent) _meter.Unanswered(_run.Index);
         else _meter.Drop(1);
+        Abandon();
         Loop.Plan.Free(this);
     }
 
     private void GoOn(long now)
     {
-        if (!Loop.Plan.MaySend(now) || !_run.MoveNext())
+        if (!_run.MoveNext())
         {
-            if (_webSocket?.TryCloseInOrder() != true) Loop.Plan.Free(this);
+            if (_webSocket?.TryCloseInOrder() != true) EndRun();
             return;
         }
 
+        (_emptyRuns, _hasExchanged) = (0, false);
         var step = _share.Requests[_run.Index];
         if (step.WebSocket is { Opens: false })
         {
@@ -120,6 +137,13 @@ internal sealed partial class StepUser : LoadUser
         Send(step, now);
     }
 
+    private void EndRun()
+    {
+        if ((_run.MissedThinking ?? RunPace.AfterEmptyRuns(_emptyRuns)) is { } pause)
+            Loop.Plan.Delay(this, pause.Nanoseconds);
+        else Loop.Plan.Free(this);
+    }
+
     private void Send(StepRequest step, long now)
     {
         var (request, origin) = (_exchange.Request, _exchange.To.Origin);
@@ -128,7 +152,8 @@ internal sealed partial class StepUser : LoadUser
         request.ClosesConnection = step.ClosesConnection;
         request.IsHandshake = step.WebSocket is not null;
         request.TimeoutNanoseconds = step.Spec.Timeout.Nanoseconds;
-        _exchange.Capture.WantsBody = _share.Load.Program.Steps[_run.Index].NeedsBody;
+        _exchange.Capture.WantsBody = _run.Current.NeedsBody;
+        _exchange.Capture.WantsStart = _meter.Watch is { } watch && (watch.WantsAll || _run.Current.HasRules);
         var connection = request.IsHandshake ? NewWebSocket(origin) : ConnectionTo(origin);
         if (connection is null)
         {
@@ -144,16 +169,21 @@ internal sealed partial class StepUser : LoadUser
     // What was not sent is no request, and the target's log does not have it.
     private void Give(string fault, long now)
     {
-        _meter.Refuse($"{RequestErrors.NotSent}{_run.Current.Step.Name}: {fault}", 1);
+        var error = $"{RequestErrors.NotSent}{_run.Current.Step.Name}: {fault}";
+        _meter.Refuse(error, 1);
+        ShowUnsent(error, now);
         _run.Fail();
         Loop.Sleep(this, now + Math.Max(_run.Think().Nanoseconds, UnsentPauseNanoseconds));
     }
 
-    private StepVerdict Judge(int status, long latency)
+    private StepVerdict Judge(int status, long bytes, long latency, long now)
     {
-        var verdict = _run.Take(_exchange.View(status, new Duration(latency)));
+        var answer = _exchange.View(status, new Duration(latency));
+        var verdict = _run.Take(answer);
         var error = _exchange.ErrorOf(verdict.Error);
-        if (error is not null && verdict.Error is null) _run.Fail();
+        if (error is not null) _run.Fail();
+        if (WatchFor(error) is not null)
+            ShowAnswer(error, status, bytes, latency, now, _run.Explain(answer, verdict));
         return verdict with { Error = error };
     }
 
@@ -173,6 +203,13 @@ internal sealed partial class StepUser : LoadUser
 
     private void Follow(long now)
     {
+        if (!Loop.Plan.MaySend(now))
+        {
+            Loop.Meter.Tell(CutNote);
+            Loop.Plan.Free(this);
+            return;
+        }
+
         _exchange.Follow(_run.Values);
         Send(_share.Requests[_run.Index], now);
     }

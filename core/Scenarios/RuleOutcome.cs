@@ -1,0 +1,33 @@
+namespace Hyperscale.Det.Scenarios;
+
+/// <summary>What one rule of a step made of an answer, in words for people.</summary>
+/// <param name="Name">Such as <c>status</c>, <c>check is paid</c> or <c>extract token</c>.</param>
+/// <param name="Expected">Empty if it holds.</param>
+/// <param name="Actual">What was extracted, or what the answer has in place of the expected.</param>
+public sealed record RuleOutcome(string Name, bool Holds, string Expected = "", string Actual = "")
+{
+    /// <summary>Where it looked; null for the status, the latency and the whole body.</summary>
+    public AnswerSource? Source { get; init; }
+
+    /// <param name="expected">Empty for 200 to 399.</param>
+    public static RuleOutcome OfWrongStatus(IReadOnlyList<int> expected, int status) => new(
+        "status",
+        Holds: false,
+        $"status {(expected.Count == 0 ? "200 to 399" : string.Join(" or ", expected))}",
+        FormattableString.Invariant($"status {status}"));
+
+    internal static RuleOutcome Of(ExtractSpec extract, string? value)
+    {
+        var wanted = extract.Source switch
+        {
+            AnswerSource.Json json => $"a value at {json.Path.Written}",
+            AnswerSource.Header header => $"a header {header.Name}",
+            AnswerSource.Cookie cookie => $"a cookie {cookie.Name}",
+            AnswerSource.Regex regex => $"a match of {regex.Pattern}",
+            _ => throw new System.Diagnostics.UnreachableException($"unhandled {extract.Source}"),
+        };
+        return value is null
+            ? new($"extract {extract.Variable}", Holds: false, wanted, "nothing found")
+            : new($"extract {extract.Variable}", Holds: true, Actual: value);
+    }
+}

@@ -1,0 +1,116 @@
+using System.Text;
+using System.Text.Unicode;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Shell.Workloads.Http;
+
+namespace Hyperscale.Det.Shell.Cli.Views;
+
+/// <summary>Prints the requests of one run through a workflow as they end.</summary>
+/// <param name="folder">Of the job file.</param>
+internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbose, CliContext context)
+{
+    private const int BodyLengthMax = 1000;
+
+    private readonly IReadOnlyList<StepSpec> _steps = workflow.Scenario?.Steps ?? [];
+    private int _last = -1;
+    private bool _hasFailed;
+
+    public void Begin() => Line($"workflow '{workflow.Name}'");
+
+    public void Show(SeenRequest seen)
+    {
+        Pass(seen.Step);
+        var name = _steps.Count == 0 ? "request" : $"step '{_steps[seen.Step].Name}'";
+        Line("");
+        Line(seen.Step == _last ? $"{name}, next request" : name);
+        _last = seen.Step;
+        ShowRequest(seen);
+        ShowAnswer(seen);
+        foreach (var rule in seen.Rules) Line($"  {rule.Name}: {Words(rule)}");
+        if (seen.Error is not null) ShowError(seen);
+        else if (_steps.Count > 0 && _steps[seen.Step].Think is { } think && !IsRedirect(seen))
+            Line(think.From == think.To ? $"  think: {think.From}" : $"  think: {think.From} to {think.To}");
+    }
+
+    /// <summary>False if a step has failed.</summary>
+    public bool End(RunStats stats)
+    {
+        var unsent = stats.ErrorKinds.Where(kind => !_hasFailed && IsUnsent(kind.Kind)).ToList();
+        foreach (var kind in unsent) Line($"  failed: {kind.Kind}");
+        _hasFailed |= unsent.Count > 0;
+        Pass(_steps.Count);
+        foreach (var note in stats.Notes) Line($"note: {note.Sentence}");
+        Line("");
+        return !_hasFailed;
+    }
+
+    private static bool IsUnsent(string kind) =>
+        kind.StartsWith(RequestErrors.NotSent, StringComparison.Ordinal);
+
+    private bool IsRedirect(SeenRequest seen) =>
+        _steps[seen.Step].Request.Redirects > 0 && Redirect.IsStatus(seen.Status ?? 0);
+
+    private static string Words(RuleOutcome rule) =>
+        !rule.Holds ? $"expected {rule.Expected}, got {rule.Actual}"
+        : rule.Name.StartsWith("extract ", StringComparison.Ordinal) ? $"\"{rule.Actual}\""
+        : "ok";
+
+    // Names the steps before this one that sent nothing.
+    private void Pass(int step)
+    {
+        foreach (var passed in _steps.Take(step).Skip(_last + 1))
+        {
+            Line("");
+            Line(_hasFailed
+                ? $"step '{passed.Name}' was not reached"
+                : $"step '{passed.Name}' was skipped: if {passed.Condition?.Written}");
+        }
+    }
+
+    private void ShowRequest(SeenRequest seen)
+    {
+        if (seen.Method != "") Line($"  > {seen.Method} {seen.Url}");
+        foreach (var header in seen.RequestHeaders) Line($"  > {header}");
+        var body = seen.RequestBody.Span;
+        if (!body.IsEmpty) Line("  >");
+        if (Utf8.IsValid(body)) Body("  > ", Encoding.UTF8.GetString(body), body.Length);
+        else Line($"  > ({body.Length} bytes that are no text)");
+        foreach (var message in seen.Messages) Body("  > message: ", message, message.Length);
+    }
+
+    private void ShowAnswer(SeenRequest seen)
+    {
+        if (seen.Latency is not { } latency) return;
+        var time = $"after {Figures.Milliseconds(latency.Nanoseconds / 1_000_000m)} ms";
+        var what = seen.Status is { } status ? $"status {status}" : seen.BodyBytes > 0 ? "message" : "done";
+        Line($"  < {what} {time}");
+        foreach (var header in seen.Headers) Line($"  < {header}");
+        if (seen.Body != "" && seen.Status is not null) Line("  <");
+        if (seen.Body.Contains('\0', StringComparison.Ordinal))
+            Line($"  < ({seen.BodyBytes} bytes that are no text)");
+        else Body("  < ", seen.Body, seen.BodyBytes);
+    }
+
+    private void ShowError(SeenRequest seen)
+    {
+        _hasFailed = true;
+        Line($"  failed: {seen.Error}");
+        if (seen.Method == "") return;
+        Line("  send this request again with:");
+        context.Out.WriteLine($"    {CurlLine.Of(seen, workflow.Scenario, folder)}");
+    }
+
+    private void Body(string mark, string text, long bytes)
+    {
+        if (text == "") return;
+        var shown = isVerbose ? text : ClippedText.Of(text, BodyLengthMax);
+        foreach (var line in shown.TrimEnd('\r', '\n').Split('\n')) Line($"{mark}{line.TrimEnd('\r')}");
+        // A charset such as UTF-16 has more bytes for the same text.
+        if (shown.Length < text.Length || (bytes > 2000 && Encoding.UTF8.GetByteCount(text) < bytes))
+            Line($"{mark}... ({bytes} bytes in all)");
+    }
+
+    private void Line(string text) => context.Out.WriteLine(Figures.Clean(text));
+}

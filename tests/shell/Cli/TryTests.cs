@@ -1,0 +1,100 @@
+using System.Diagnostics;
+using Hyperscale.Det.Shell.Cli;
+using Hyperscale.Det.Tests.Shell.Targets;
+using Hyperscale.Det.Tests.Shell.Workloads.Http.Client;
+
+namespace Hyperscale.Det.Tests.Shell.Cli;
+
+public sealed class TryTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("try-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task A_broken_login_shows_the_answer_and_what_was_not_found()
+    {
+        using var target = new ScriptedTarget(_ => ScriptedAnswer.Status(200, "{\"error\":\"\u001b[2J\"}"));
+
+        var (code, lines) = await TryAsync(target, """
+            steps:
+              - { name: never, url: "${TARGET}/", if: "${vu} == 2" }
+              - { name: log in, url: "${TARGET}/login", form: { user: a }, extract: { token: $.token } }
+              - { name: pay, url: "${TARGET}/pay" }
+            """);
+
+        Assert.Equal(6, code);
+        Assert.Equal("POST /login HTTP/1.1", Assert.Single(target.Requests).Line);
+        Assert.Subset(lines.ToHashSet(), new HashSet<string>
+        {
+            "step 'never' was skipped: if ${vu} == 2",
+            $"  > POST {target.Url}/login",
+            "  > user=a",
+            "  < {\"error\":\" [2J\"}",
+            "  extract token: expected a value at $.token, got nothing found",
+            "step 'pay' was not reached",
+        });
+        Assert.Equal("failed: 1 step failed", lines[^1]);
+    }
+
+    [Theory]
+    [InlineData("""http: { url: "${TARGET}/a" }""", 1)]
+    [InlineData("""steps: [{ url: "${TARGET}/a", think: 1h }, { url: "${TARGET}/b", repeat: 2 }]""", 3)]
+    public async Task One_user_makes_one_run_whatever_the_load_of_the_job_is(string requests, int count)
+    {
+        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+
+        var (code, lines) = await TryAsync(target, requests, "--no-think");
+
+        Assert.Equal((0, count), (code, target.Requests.Count));
+        Assert.Equal(count, lines.Count(line => line == "  < ok"));
+    }
+
+    [Theory]
+    [InlineData("""{ url: "${TARGET}/a/../b?x=[1]" }""")]
+    [InlineData("""{ url: "${TARGET}/", method: HEAD, headers: { Host: shop.example, X-Empty: "" } }""")]
+    [InlineData("""{ url: "${TARGET}/", method: GET, body: "@it's `id` $HOME\r\n\\n\u001bé" }""")]
+    [InlineData("""{ url: "${TARGET}/", method: PUT, auth: { basic: "a:b" } }""")]
+    [InlineData("""{ url: "${TARGET}/", multipart: [{ name: a, text: b }], headers: { Accept: a/b } }""")]
+    public async Task The_curl_command_sends_the_same_request(string step)
+    {
+        await Cases.CurlAsync("--version");
+        using var target = new ScriptedTarget(_ => ScriptedAnswer.Status(500, ""));
+        var (code, lines) = await TryAsync(target, $"steps: [{step}]");
+        Assert.True(code == 6, string.Join('\n', lines));
+
+        var start = new ProcessStartInfo("bash", ["-c", lines.Single(line => line.Contains("curl -i"))])
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            Environment = { ["no_proxy"] = "*" },
+        };
+        using var curl = Process.Start(start)!;
+        await curl.WaitForExitAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal(2, target.Requests.Count);
+        Assert.Equal(Sorted(target.Requests.First()), Sorted(target.Requests.Last()));
+    }
+
+    private static IEnumerable<string> Sorted(ScriptedRequest request) =>
+        request.Text.Split("\r\n").Select(line => line.TrimEnd(' ')).Order(StringComparer.Ordinal);
+
+    private async Task<(int Code, string[] Lines)> TryAsync(
+        ScriptedTarget target, string requests, params string[] options)
+    {
+        var file = Path.Combine(_folder, "job.yaml");
+        await File.WriteAllTextAsync(file, $"""
+            name: job
+            workflows:
+              - name: main
+                kind: http
+                duration: 1h
+                rate: 1000
+                {requests.Replace("\n", "\n    ", StringComparison.Ordinal)}
+            """);
+        using var output = new StringWriter();
+        var context = new CliContext(output, output, false, false, 120, TimeProvider.System);
+        var code = await CliProgram.RunAsync(["try", file, "--target", target.Url, .. options], context);
+        return (code, output.ToString().TrimEnd().Split('\n'));
+    }
+}
