@@ -22,7 +22,8 @@ internal static class WarmUp
         var own = new HttpOrder(
             "GET", $"http://{listener.LocalEndpoint}/", [], null, [], 1_000_000_000, DurationNanoseconds,
             order.Vus is null ? null : Vus, null, order.RateMillis is null ? null : RateMillis);
-        var accepting = AcceptAsync(listener);
+        using var done = new CancellationTokenSource();
+        var accepting = AcceptAsync(listener, done.Token);
         await LoadAsync(own);
         if (order.Scenario?.Contains("\"webSocket\"", StringComparison.Ordinal) == true)
         {
@@ -35,7 +36,7 @@ internal static class WarmUp
             });
         }
 
-        listener.Stop();
+        await done.CancelAsync();
         await accepting;
     }
 
@@ -50,15 +51,15 @@ internal static class WarmUp
         }
     }
 
-    private static async Task AcceptAsync(TcpListener listener)
+    private static async Task AcceptAsync(TcpListener listener, CancellationToken done)
     {
         var connections = new List<Task>();
         try
         {
-            while (true) connections.Add(ServeAsync(await listener.AcceptSocketAsync()));
+            while (true) connections.Add(ServeAsync(await listener.AcceptSocketAsync(done)));
         }
-        // The listener was stopped; the client's ends of the connections are closed too.
-        catch (SocketException)
+        // The client's ends of the connections are closed by now.
+        catch (OperationCanceledException)
         {
             await Task.WhenAll(connections);
         }
