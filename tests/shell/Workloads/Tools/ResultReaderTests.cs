@@ -55,6 +55,15 @@ public sealed class ResultReaderTests
     }
 
     [Fact]
+    public void Ab_tells_only_a_sum_when_it_gives_up()
+    {
+        var stats = Read(new AbReader(null), "(be patient)...Total of 7 requests completed", shown: 1);
+
+        Assert.Equal(7, stats.Requests);
+        Assert.StartsWith("ab ended early", Assert.Single(stats.Notes).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Siege_tells_each_request()
     {
         var stats = Read(new SiegeReader(), """

@@ -18,6 +18,7 @@ internal static class ToolSituations
     private static readonly ToolSituation Closed = new("closed without an answer", TargetMood.Closing);
     private static readonly ToolSituation Redirects = new("redirects", TargetMood.Redirecting);
     private static readonly ToolSituation OwnLoad = new("a load of its own");
+    private static readonly ToolSituation OwnUrl = new("a URL of its own") { Says = "no request went to" };
     private static readonly ToolSituation OwnVerdict = new("its own verdict fails") { Fails = true };
     private static readonly ToolSituation LineBreaks = new("messages with line breaks");
 
@@ -144,6 +145,7 @@ internal static class ToolSituations
             Says = "took longer than the duration",
             Holds = (numbers, _) => numbers.LoadSeconds >= 3,
         },
+        OwnUrl with { Script = K6("http.get(url.replace('127.0.0.1', 'localhost'));") },
         new("a shorter load of its own")
         {
             Script = K6(options: "iterations: 2"), Load = "", Seconds = 60, Says = "before the duration",
@@ -171,6 +173,7 @@ internal static class ToolSituations
         Timeouts with { Name = "timeouts of FastHttpUser", Script = Locust(user: "FastHttpUser") },
         Throws with { Script = Locust($"{LocustGet}; raise KeyError('broken')") },
         ThrowsOnce with { Script = Locust("once and once.pop()['broken']; " + LocustGet, "once = [{}]") },
+        OwnUrl with { Script = Locust("self.client.get(self.host.replace('127.0.0.1', 'localhost'))") },
         OwnVerdict with { Script = Locust(beside: OnQuitting("environment.process_exit_code = 3")) },
         LineBreaks with
         {
