@@ -18,9 +18,6 @@ internal static class GeneratorDelay
     /// job.</summary>
     private const int LateMin = 30;
 
-    private static readonly (string Name, int PerMillion, Duration Harmless)[] Percentiles =
-        [("p50", 500_000, OnTime), ("p95", 950_000, Rare), ("p99", 990_000, Rare)];
-
     /// <summary>What the delays can have changed, as text; null for nothing.</summary>
     /// <param name="stats">Of one generator.</param>
     /// <param name="thresholds">Those that judge its workflow.</param>
@@ -31,14 +28,14 @@ internal static class GeneratorDelay
         if (thresholds.FirstOrDefault(verdict => CanExplain(lag, verdict)) is { } crossed)
             return $"the verdict on {crossed.Threshold.Described}";
         var latency = stats.Latency;
-        foreach (var (name, perMillion, harmless) in Percentiles)
-        {
-            var delay = lag.Quantile(perMillion);
-            if (delay > harmless && delay > latency.Quantile(perMillion) / 10
-                && lag.CountAbove(harmless) >= LateMin) return name;
-        }
+        return Changes(500_000, OnTime) ? "p50"
+            : Changes(950_000, Rare) ? "p95"
+            : Changes(990_000, Rare) ? "p99"
+            : null;
 
-        return null;
+        bool Changes(int perMillion, Duration harmless) =>
+            lag.Quantile(perMillion) > Duration.Longer(harmless, latency.Quantile(perMillion) / 10)
+            && lag.CountAbove(harmless) >= LateMin;
     }
 
     /// <summary>Whether a crossed threshold would hold without the delay.</summary>
