@@ -212,11 +212,11 @@ public static partial class JobFields
         WriteWithin(writer, JobLimits.SlotOutcomeBytesMax, Any, change => Write(
             writer,
             outcome.WithStats(change),
-            change == Least ? JobLimits.SlotOutputBytesMax / 2 : JobLimits.SlotOutputBytesMax));
+            SlotOutcome.OutputShare([outcome], JobLimits.SlotOutputBytesMax / (change == Least ? 2 : 1))));
 
-    private static void Write(FieldWriter writer, SlotOutcome outcome, int outputsBytesMax)
+    /// <param name="outputBytesMax">For each workflow.</param>
+    private static void Write(FieldWriter writer, SlotOutcome outcome, int outputBytesMax)
     {
-        var outputBytesMax = SlotOutcome.OutputShare([outcome], outputsBytesMax);
         writer.Number(1, (long)outcome.State);
         writer.Text(2, JobLimits.Clip(outcome.Reason));
         foreach (var result in outcome.Workflows)

@@ -105,6 +105,20 @@ public sealed class MessageSizeTests
             Assert.IsType<ClientResponse.OutcomeUnknown>(cancelled).Reason);
     }
 
+    [Fact]
+    public void A_status_keeps_all_outputs_that_fit_into_it_together()
+    {
+        var outcome = new AttemptOutcome(AttemptState.Completed, "", 0, RunStats.None, new byte[60_000]);
+        var results = Enumerable.Range(0, 10).Select(i => new WorkflowResult(i, 1, "w", outcome));
+        var ended = new SlotOutcome(SlotState.Completed, "", [.. results]);
+        var slot = new SlotStatus(0, "dc-a", SlotPhase.Running, "", ended, []);
+        var answer = new Message.ClientAnswer(1, new ClientResponse.Status(Huge() with { Slots = [slot] }));
+
+        var read = Assert.IsType<ClientResponse.Status>(ResponseIn(Encoded.Of(answer))).Job;
+
+        Assert.All(read.Slots[0].Outcome!.Workflows, one => Assert.Equal(60_000, one.Outcome.Output.Length));
+    }
+
     private static ClientResponse ResponseIn(byte[] bytes) =>
         Assert.IsType<Message.ClientAnswer>(Encoded.Read(bytes)).Response;
 
