@@ -1,3 +1,4 @@
+using System.Globalization;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs;
@@ -18,7 +19,7 @@ public sealed record NoteCount(string Text, long Count)
     public string Sentence => Text == Surplus ? "there were more notes than a result keeps"
         : Count == 0 ? Text
         : Count == 1 ? $"{Text} (once)"
-        : FormattableString.Invariant($"{Text} ({Count} times)");
+        : string.Create(CultureInfo.InvariantCulture, $"{Text} ({Count} times)");
 
     /// <summary>Adds the counts of equal notes and sorts them. The order of merges does not matter.</summary>
     public static IReadOnlyList<NoteCount> Merge(IEnumerable<NoteCount> a, IEnumerable<NoteCount> b)

@@ -52,12 +52,13 @@ internal sealed class Secrets
     public void Learn(string value)
     {
         if (value.Length < LengthMin) return;
-        var decoded = Uri.UnescapeDataString(value.Replace('+', ' '));
-        foreach (var form in (string[])[value, decoded])
+        foreach (var form in (string[])[value, PercentDecoded(value.Replace('+', ' '))])
         {
             if (form.Length < LengthMin) continue;
-            var escaped = Uri.EscapeDataString(form);
-            _values.UnionWith([form, escaped, escaped.Replace("%20", "+", StringComparison.Ordinal)]);
+            // As it is, and as a URL, a form and JSON have it.
+            _values.Add(form);
+            _values.Add(PercentEncoded(form, "[^A-Za-z0-9._~-]+"));
+            _values.Add(PercentEncoded(form, "[^A-Za-z0-9._!*() -]+").Replace(' ', '+'));
             _values.Add(JavaScriptEncoder.UnsafeRelaxedJsonEscaping.Encode(form));
         }
     }
@@ -111,6 +112,12 @@ internal sealed class Secrets
 
         return masked.ToString();
     }
+
+    private static string PercentEncoded(string text, string pattern) => Regex.Replace(
+        text, pattern, run => string.Concat(Encoding.UTF8.GetBytes(run.Value).Select(b => $"%{b:X2}")));
+
+    private static string PercentDecoded(string text) => Regex.Replace(text, "(%[0-9A-Fa-f]{2})+", run =>
+        Encoding.UTF8.GetString(Convert.FromHexString(string.Concat(run.Value.Split('%')))));
 
     private static IEnumerable<Group> NamedIn(string text) =>
         from match in Regex.Matches(text, Pair, RegexOptions.IgnorePatternWhitespace)

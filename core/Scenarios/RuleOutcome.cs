@@ -14,7 +14,7 @@ public sealed record RuleOutcome(string Name, bool Holds, string Expected = "", 
         "status",
         Holds: false,
         $"status {(expected.Count == 0 ? "200 to 399" : string.Join(" or ", expected))}",
-        FormattableString.Invariant($"status {status}"));
+        $"status {status}");
 
     internal static RuleOutcome Of(ExtractSpec extract, string? value)
     {

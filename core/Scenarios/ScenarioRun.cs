@@ -172,7 +172,7 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
     private StepVerdict End(StepVerdict verdict)
     {
         var missed = Thinking(Current, _left);
-        foreach (var step in program.Steps.AsSpan()[_next..])
+        foreach (var step in program.Steps.Skip(_next))
             missed = Duration.Shorter(missed + Thinking(step, step.Step.Repeat), PauseMax);
         (_next, _left, MissedThinking) = (program.Steps.Length, 0, missed);
         return verdict;
