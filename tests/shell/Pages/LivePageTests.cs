@@ -53,7 +53,7 @@ public sealed class LivePageTests
     }
 
     [Fact]
-    public async Task A_job_whose_requests_all_failed_is_red_in_the_list()
+    public async Task A_job_whose_requests_all_failed_is_red_in_the_list_and_its_page_shows_them()
     {
         await using var browser = await Browser.StartAsync();
         await using var cluster = await ServedCluster.StartAsync();
@@ -67,6 +67,10 @@ public sealed class LivePageTests
 
         Assert.Equal("threshold crossed", await browser.TextAsync("td .badge.bad"));
         Assert.Matches(@"^(100|99\.\d)%$", await browser.TextAsync("td.number"));
+        await browser.Page.FocusAsync("td a");
+        await browser.Page.Keyboard.PressAsync("Enter");
+        await browser.WaitForTextAsync("Failed requests");
+        Assert.Contains($"GET {target.Url}/", await browser.TextAsync(".failure"), StringComparison.Ordinal);
         Assert.Empty(browser.Errors);
     }
 
