@@ -135,7 +135,7 @@ internal sealed class ConditionParser
             && (Text(inner.Written[..at]), Text(inner.Written[(at + 1)..])) is ({ } number, { } divisor)
             && IsValue(number) && IsValue(divisor))
             return new ConditionSide(number, divisor);
-        var looksCalculated = text.HasName && text.Mask.AsSpan().ContainsAny("+-*/%()")
+        var looksCalculated = text.HasName && text.Mask.Any(c => c is '+' or '-' or '*' or '/' or '%' or '(')
             && ConditionSide.NumberOf(other.Written) is not null;
         var isDoubtful = !IsQuoted(text.Written)
             && (looksCalculated || text.Mask.Any(char.IsWhiteSpace) || text.InBrackets() is not null);
