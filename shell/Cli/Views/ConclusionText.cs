@@ -28,8 +28,8 @@ internal static class ConclusionText
         var (errors, requests) = (report.Totals.Errors, report.Totals.Requests);
         var words = Words(conclusion, errors);
         var crossed = conclusion == JobConclusion.ThresholdCrossed ? Crossed(report) : "";
-        var share = requests == 0
-            ? ""
+        var share = requests == 0 ? ""
+            : errors == 0 ? $"; no errors in {Figures.Count(requests)} requests"
             : $"; {Figures.Count(errors)} of {Figures.Count(requests)} requests failed "
                 + $"({ErrorShare(errors, requests)})";
         Screen.Line(Figures.Clean($"conclusion: {words}{crossed}{share}"), words, context);
