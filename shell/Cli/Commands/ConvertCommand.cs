@@ -86,6 +86,9 @@ internal static class ConvertCommand
         if (utf8.Span.TrimStart(" \t\r\n"u8) is not [(byte)'{', ..])
         {
             CurlCommand.Convert(ShellWords.Split(Encoding.UTF8.GetString(utf8.Span), shell, job), job);
+            if (job.StepCount == 0 && utf8.Span.IndexOf("\"entries\""u8) >= 0)
+                throw new CliException(
+                    ExitCode.Usage, $"{name}: is not a HAR file; remove what is before {{");
             TellOfUnused(choice, job);
             return;
         }

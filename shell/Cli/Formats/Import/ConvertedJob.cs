@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.Views;
@@ -34,8 +33,7 @@ internal sealed class ConvertedJob(JobFolder folder)
 
     public void Note(string note)
     {
-        // Half a character becomes a replacement character.
-        note = Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(note));
+        note = RawText.Mended(note);
         if (_notes.Contains(note)) return;
         if (_notes.Count < NotesMax) _notes.Add(note);
         else _furtherNotes++;

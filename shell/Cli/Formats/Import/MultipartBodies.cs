@@ -31,7 +31,7 @@ internal static partial class MultipartBodies
         foreach (var part in parts.Where(part => !Fits(part)))
             job.Note($"{request}: the file name or the headers of the part '{RawText.Shown(part.Name)}' "
                 + "differ; to keep them, convert again in the folder that has the files");
-        return [.. parts.Select(part => FieldsOf(part, job))];
+        return new JsonArray(parts.Select(JsonNode? (part) => FieldsOf(part, job)).ToArray());
     }
 
     /// <summary>The parts of a body; none if it is not multipart. A file without content becomes a path,
@@ -69,9 +69,9 @@ internal static partial class MultipartBodies
         name.Length is > 0 and <= JobLimits.NameLengthMax && name == name.Trim() && RawText.IsText(name)
         && !name.Any(char.IsControl) && RequestParts.Literal(name) == name;
 
-    private static JsonNode FieldsOf(RecordedPart part, ConvertedJob job)
+    private static JsonObject FieldsOf(RecordedPart part, ConvertedJob job)
     {
-        static string Text(string raw) => RequestParts.Literal(Encoding.UTF8.GetString(RawText.Bytes(raw)));
+        static string Text(string raw) => RequestParts.Literal(RawText.Mended(raw));
 
         var fields = new JsonObject { ["name"] = Text(part.Name) };
         if (part.Path is { } path) fields["file"] = job.Use(path);

@@ -43,7 +43,10 @@ internal static class RawText
     }
 
     /// <summary>Whether it has only whole characters, so that a job file can hold it.</summary>
-    public static bool IsText(string text) => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) == text;
+    public static bool IsText(string text) => Mended(text) == text;
+
+    /// <summary>The text with a replacement character for each half.</summary>
+    public static string Mended(string text) => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text));
 
     /// <summary>Percent-encodes each byte that is not kept.</summary>
     public static string Encoded(string text, Func<char, bool> isKept)

@@ -16,11 +16,11 @@ internal static class RequestParts
     public static JsonObject StepOf(RecordedRequest request, ConvertedJob job)
     {
         var step = new JsonObject();
-        if (request.Method != "GET" || request.HasBody) step["method"] = Encoded(request.Method);
-        if (Array.Find(UsualMethods, usual => RecordedRequest.Is(usual, request.Method)) is { } sent
-            && sent != request.Method)
+        var method = Literal(RawText.Mended(request.Method.Trim()));
+        if (method != "GET" || request.HasBody) step["method"] = method;
+        if (Array.Find(UsualMethods, usual => RecordedRequest.Is(usual, method)) is { } sent && sent != method)
             job.Note($"{request}: the job sends the method as {sent}");
-        var target = Encoded(request.Url.Target);
+        var target = RequestTarget.Encoded(RawText.Encoded(request.Url.Target, _ => true));
         if (target != request.Url.Target)
             job.Note($"{request}: the job percent-encodes the characters that a URL may not have");
         step["url"] = job.StartOf(request.Url) + target;
@@ -29,9 +29,6 @@ internal static class RequestParts
         if (body is var (name, value)) step[name] = value;
         return step;
     }
-
-    private static string Encoded(string text) =>
-        RequestTarget.Encoded(RawText.Encoded(text, _ => true));
 
     private static JsonObject HeadersOf(RecordedRequest request, ConvertedJob job)
     {

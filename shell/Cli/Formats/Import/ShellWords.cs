@@ -44,6 +44,7 @@ internal abstract partial class ShellWords(string text, ConvertedJob job)
     {
         // Where only some lines end so, the carriage returns belong to a body.
         if (!BareLineFeed().IsMatch(text)) text = text.Replace("\r\n", "\n", StringComparison.Ordinal);
+        if (!text.Contains('\n', StringComparison.Ordinal)) text = text.Replace('\r', '\n');
         kind ??= KindOf(text, job);
         text = Prompt().Replace(text, "");
         ShellWords words = kind switch

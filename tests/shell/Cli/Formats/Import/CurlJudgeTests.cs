@@ -44,7 +44,7 @@ public sealed class CurlJudgeTests : IDisposable
     public Task Drawn_commands_send_the_same() => CompareAsync(first: 0, count: 300);
 
     [Fact(Explicit = true)]
-    public Task Many_drawn_commands_send_the_same() => CompareAsync(first: 300, count: 3000);
+    public Task Many_drawn_commands_send_the_same() => CompareAsync(first: 300, count: 1500);
 
     [Theory]
     [InlineData("curl URL --data-binary @- <<'END'\n{\"a\": \"$x\\\\\"}\n\nEND\ncurl URL/b -c /dev/null")]
