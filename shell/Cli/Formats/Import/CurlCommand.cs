@@ -198,7 +198,7 @@ internal sealed class CurlCommand
             if (_options.Has("request") && (request.HasBody || request.Method is not ("GET" or "HEAD")))
                 _job.Note("after a redirect, curl keeps the method of -X; the job chooses method and body as "
                     + "a browser does");
-            if (_headers.Names("Content-Type"))
+            if (_headers.Names("Content-Type") || _options.Has("json"))
                 _job.Note("if a redirect drops the body, the job drops Content-Type too; curl keeps it");
         }
 

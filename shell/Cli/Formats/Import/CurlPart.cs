@@ -89,8 +89,7 @@ internal sealed partial class CurlPart
 
     private string Word()
     {
-        if (Quoted().Match(_text, _at) is not { Success: true } quoted)
-            return Unquoted().Trim(' ', '\t', '\n', '\v', '\f', '\r');
+        if (Quoted().Match(_text, _at) is not { Success: true } quoted) return Unquoted().Trim(' ', '\t');
         _at += quoted.Length;
         // Curl skips what follows the closing quote.
         Unquoted();

@@ -18,7 +18,8 @@ internal static class RequestParts
         var step = new JsonObject();
         var method = Literal(RawText.Mended(request.Method.Trim()));
         if (method != "GET" || request.HasBody) step["method"] = method;
-        if (Array.Find(UsualMethods, usual => RecordedRequest.Is(usual, method)) is { } sent && sent != method)
+        if (Array.Find(UsualMethods, usual => RecordedRequest.Is(usual, method)) is { } sent
+            && sent != method)
             job.Note($"{request}: the job sends the method as {sent}");
         var target = RequestTarget.Encoded(RawText.Encoded(request.Url.Target, _ => true));
         if (target != request.Url.Target)

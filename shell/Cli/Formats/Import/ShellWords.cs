@@ -23,6 +23,7 @@ internal abstract partial class ShellWords(string text, ConvertedJob job)
     private readonly List<ShellCommand> _commands = [new()];
     private readonly StringBuilder _word = new();
     private Action<string>? _takeWord;
+    private bool _hasWindowsLines;
 
     protected string Text { get; } = text;
 
@@ -43,7 +44,8 @@ internal abstract partial class ShellWords(string text, ConvertedJob job)
     public static List<ShellCommand> Split(string text, ShellKind? kind, ConvertedJob job)
     {
         // Where only some lines end so, the carriage returns belong to a body.
-        if (!BareLineFeed().IsMatch(text)) text = text.Replace("\r\n", "\n", StringComparison.Ordinal);
+        var hasWindowsLines = !BareLineFeed().IsMatch(text);
+        if (hasWindowsLines) text = text.Replace("\r\n", "\n", StringComparison.Ordinal);
         if (!text.Contains('\n', StringComparison.Ordinal)) text = text.Replace('\r', '\n');
         kind ??= KindOf(text, job);
         text = Prompt().Replace(text, "");
@@ -53,6 +55,7 @@ internal abstract partial class ShellWords(string text, ConvertedJob job)
             ShellKind.PowerShell => new PowerShellWords(text, job),
             _ => new BashWords(text, job),
         };
+        words._hasWindowsLines = hasWindowsLines;
         while (!words.IsAtEnd) words.Read();
         words.EndCommand();
         return words._commands.FindAll(command => command.Words.Count > 0);
@@ -114,6 +117,8 @@ internal abstract partial class ShellWords(string text, ConvertedJob job)
                 return;
             }
 
+            if (Next == '\n' && _hasWindowsLines)
+                Note("the lines of the text end with CR LF; the job sends line breaks within quotes as LF");
             readOne();
         }
     }

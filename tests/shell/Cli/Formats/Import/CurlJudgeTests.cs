@@ -18,6 +18,7 @@ public sealed class CurlJudgeTests : IDisposable
         ("percent-encodes", @"(?<=^\S+ \S*)([""|{}\\\x80-\xFF]|%(22|7[BCD]|5C|[89A-F].))"),
         ("sends the method as", "^(delete|DELETE)"),
         ("printable ASCII", @"x-\d+: .*[\x80-\xFF]\n"),
+        ("end with CR LF", @"\r|%0D|authorization: Basic .*"),
         ("is repeated", @"x-twice: .*\n"),
         ("first file", @"name=""f""[\s\S]*"),
     ];

@@ -83,9 +83,9 @@ internal sealed class CurlSamples(int seed, string server)
             path = $"/moved/{One("301", "302", "303", "307", "308")}";
         }
 
-        if (Chance(20)) Add("--path-as-is");
         // An upload is named after its file only if the URL has no query, since curl 8.
         if (_options.Exists(option => option[0] == "-T")) query = "";
+        else if (Chance(20)) Add("--path-as-is");
         if (Chance(5)) Add("--url", start + path + query);
         else Add(start + path + query);
     }
@@ -132,7 +132,7 @@ internal sealed class CurlSamples(int seed, string server)
                 ";type=a/b;filename=\"x, y;.bin\"", ";headers=X-Part: 1");
             Add(One<string[]>(
                 ["--form", $"{name}={quoted}{more}"], ["-F", $"{name}= plain text {more}"],
-                ["-F", $"{name}=x{Text()}"], ["--form-string", $"{name}={Text()}"],
+                ["-F", $"{name}=é{AsciiText()}"], ["--form-string", $"{name}={Text()}"],
                 ["-F", $"{name}=@{File()}{more}"], ["--form", $"{name}=@\"{File()}\""],
                 ["-F", $"{name}=<{File()}"], ["-F", $"{name}="]));
         }
