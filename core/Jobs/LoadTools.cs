@@ -44,10 +44,11 @@ public static class LoadTools
 
     public static LoadToolTraits Of(LoadTool tool) => All[(int)tool];
 
-    /// <summary>What a script says about its load with this exit code; null for other exit codes.</summary>
+    /// <summary>What an exit code says about a script or its load; null if it says nothing certain.</summary>
     public static string? JudgementOf(LoadTool? tool, int? exitCode) => (tool, exitCode) switch
     {
         (LoadTool.K6, 99) => "a threshold of the script was crossed",
+        (LoadTool.K6, 104) => "the options of the script or the arguments are not valid",
         (LoadTool.K6, 108) => "the script aborted the test",
         (LoadTool.K6, 110) => "the script marked the test as failed",
         (LoadTool.Artillery, 21) => "an expectation of the script failed",

@@ -33,10 +33,21 @@ internal sealed class ThresholdReader
                 continue;
             }
 
+            NoteUnmeasured(condition, threshold, named);
             // The steps of other kinds show only when they run.
             if (named.Any(workflow => workflow.Kind != WorkflowKind.Http)) continue;
             CheckSteps(condition, fields, threshold, [.. named.SelectMany(w => w.Scenario?.Steps ?? [])]);
         }
+    }
+
+    // Not a fault, because such jobs have been accepted.
+    private static void NoteUnmeasured(JsonValue condition, Threshold threshold, List<WorkflowSpec> named)
+    {
+        if (named.Any(workflow => workflow.Tool is null)) return;
+        if (threshold.Step is not null)
+            condition.Note("measures nothing, because load tools have no steps; remove step");
+        else if (threshold.Metric == ThresholdMetric.CheckRate && named.All(w => w.Tool!.Tool != LoadTool.K6))
+            condition.Note("will fail, because k6 is the only load tool with checks; use errorRate");
     }
 
     private static void CheckSteps(

@@ -33,6 +33,10 @@ internal sealed class HeyAdapter : ToolAdapter
         .. run.Spec.Arguments, run.Spec.Url!,
     ];
 
+    public override IEnumerable<string> Notes(ToolRun run) => run.Option("-n") is null
+        ? []
+        : ["the argument -n has no effect: hey sends requests until the duration is over"];
+
     public override ResultReader NewReader(ToolRun run) => new HeyReader(run.TimeoutMilliseconds(20, "-t"));
 
     private static string Each(ToolRun run, decimal rate) =>

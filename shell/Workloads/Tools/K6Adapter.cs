@@ -15,7 +15,21 @@ internal sealed class K6Adapter : ToolAdapter
         .. Load(run), .. Segment(run), .. run.Spec.Arguments, run.Spec.Script!,
     ];
 
-    public override ResultReader NewReader(ToolRun run) => new K6Reader(run.Spec.Url);
+    public override IEnumerable<string> Notes(ToolRun run)
+    {
+        if (run.Option("--log-output") is not (null or "stderr" or "stdout"))
+            yield return NoLog("--log-output");
+        if (run.Option("--log-format") == "raw") yield return NoLog("--log-format");
+        if (run.Part.Count > 1)
+            yield return "each worker runs a k6 of its own: rps, setup(), teardown() and __VU are for each "
+                + "worker, not for all together";
+    }
+
+    public override ResultReader NewReader(ToolRun run) => new K6Reader(run.Spec.Url, run.HasLoad);
+
+    private static string NoLog(string option) =>
+        "the result cannot tell whether the script threw exceptions or made invalid requests, because the "
+        + $"argument {option} hides them; remove it";
 
     private static IEnumerable<string> Load(ToolRun run)
     {

@@ -2,9 +2,10 @@ namespace Hyperscale.Det.Shell.Workloads.Tools;
 
 /// <summary>Reads the metrics of k6: a row for each value.</summary>
 /// <param name="url">That of the job file; null if it has none.</param>
-internal sealed class K6Reader(string? url) : CsvReader
+/// <param name="hasVus">Whether the job file sets the load.</param>
+internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
 {
-    private readonly K6Messages _messages = new();
+    private readonly K6Messages _messages = new(hasVus);
     private readonly string? _origin = OriginOf(url);
     private CsvTable _points = new([]);
     private bool _hasOtherTarget;
@@ -36,10 +37,22 @@ internal sealed class K6Reader(string? url) : CsvReader
             Decide(Value(row) == 0, results);
         else if (row.StartsWith("grpc_req_duration,"u8)) AddCall(Value(row), results);
         else if (row.StartsWith("ws_connecting,"u8)) AddConnection(Value(row), results);
-        else if (row.StartsWith("dropped_iterations,"u8)) results.Drop((long)Value(row));
+        else if (row.StartsWith("dropped_iterations,"u8)) Drop((long)Value(row), results);
         else if (row.StartsWith("iterations,"u8)) results.Script.AddRuns(1);
-        else if (row.StartsWith("checks,"u8) && Value(row) == 0)
-            results.Note("a check of the script failed", _points["check"], 1);
+        else if (row.StartsWith("checks,"u8)) AddCheck(Value(row) != 0, results);
+    }
+
+    // An arrival rate drops its iterations one by one.
+    private void Drop(long count, ToolResults results) => results.Drop(
+        count,
+        count > 1 || _messages.HasMaxDuration(_points["scenario"])
+            ? DropReason.OutOfTime
+            : DropReason.NoFreeUser);
+
+    private void AddCheck(bool isPassed, ToolResults results)
+    {
+        results.AddCheck(_points["check"], isPassed);
+        if (!isPassed) results.Note("a check of the script failed", _points["check"], 1);
     }
 
     private void AddRequest(double milliseconds, ToolResults results)

@@ -5,8 +5,15 @@ namespace Hyperscale.Det.Shell.Workloads.Tools;
 /// <summary>Reads what our scripts in wrk and Locust write: <see cref="ResultLines"/>, and lines of a word, a
 /// number and a text for what that format lacks.</summary>
 /// <param name="timeoutMilliseconds">How long wrk waits.</param>
-internal sealed class OwnScriptReader(double? timeoutMilliseconds) : ResultReader
+/// <param name="isShared">Whether several workers share the users.</param>
+internal sealed class OwnScriptReader(double? timeoutMilliseconds, bool isShared = false) : ResultReader
 {
+    private const string MixNote = "each worker chooses its user classes by itself: weight and fixed_count "
+        + "hold for each worker, not for all together";
+
+    private const string UnreportedNote =
+        "a request with catch_response had no with block, and is not in the result";
+
     private readonly ResultLines _lines = new();
 
     public override bool Read(ReadOnlySpan<byte> line, ToolResults results)
@@ -23,6 +30,12 @@ internal sealed class OwnScriptReader(double? timeoutMilliseconds) : ResultReade
             case "unfinished": results.Script.AddUnfinished(count); break;
             case "exception": results.AddScriptErrors(text, count); break;
             case "cut": results.Note("a request was open at the end, and is not in the result", count); break;
+            case "unreported": results.Note(UnreportedNote, count); break;
+            case "failure": results.Note("the script called a request failed", text, count); break;
+            case "stopped": results.Note("the script ended a user early with StopUser", count); break;
+            case "mix":
+                if (isShared) results.Note(MixNote);
+                break;
             case "seconds":
                 results.SecondsMax = number;
                 results.SeeTime(0);

@@ -69,7 +69,10 @@ internal sealed class ResultPipe : IDisposable
         var review = new ToolReview(_run, _results, Elapsed);
         review.AddNotes(isWhole: exitCode == 0 && !isInterrupted);
         // A tool that failed has often written half of its results.
-        return new WorkloadReport(Numbers(review.Ran), exitCode, exitCode == 0 ? review.Fault : null);
+        var fault = exitCode == 0 ? review.Fault
+            : _results.ExitCause is { } cause ? $"exit code {exitCode}: {cause}"
+            : null;
+        return new WorkloadReport(Numbers(review.Ran), exitCode, fault);
     }
 
     /// <summary>Once the threads read the pipes, the threads close them.</summary>

@@ -33,6 +33,9 @@ internal abstract class ToolAdapter
     /// <summary>Further variables of its environment, as <c>NAME=value</c>.</summary>
     public virtual IEnumerable<string> Environment(ToolRun run) => [];
 
+    /// <summary>Notes for the result that follow from the job file alone.</summary>
+    public virtual IEnumerable<string> Notes(ToolRun run) => [];
+
     public abstract ResultReader NewReader(ToolRun run);
 
     public static ToolAdapter Of(LoadTool tool) => All[(int)tool];

@@ -4,6 +4,8 @@ using Hyperscale.Det.Measurement;
 
 namespace Hyperscale.Det.Shell.Workloads.Tools;
 
+internal enum DropReason { NoFreeUser, InvalidRequest, OutOfTime }
+
 /// <summary>Adds up what a load tool tells.</summary>
 internal sealed class ToolResults
 {
@@ -11,10 +13,17 @@ internal sealed class ToolResults
         "timeouts are not in the latencies: the tool does not tell how long it waited";
 
     private const string OtherError = "other";
-    private const string NoFreeUser = Http.RequestErrors.NotSent + "no free user";
+    private const string NotSent = Http.RequestErrors.NotSent;
+    private const int ChecksMax = 256;
     private const int DetailLengthMax = 120;
     private const double SecondsLimit = JobLimits.DurationSecondsMax;
 
+    // In the order of DropReason.
+    private static readonly string[] DropKinds =
+        [$"{NotSent}no free user", $"{NotSent}invalid request", $"{NotSent}maxDuration was over"];
+
+    private readonly long[] _dropped = new long[DropKinds.Length];
+    private readonly OrderedDictionary<string, (long Passed, long Failed)> _checks = [];
     private readonly SortedDictionary<string, long> _errors = new(StringComparer.Ordinal);
     private readonly HistogramRecorder _failed = new();
 
@@ -22,11 +31,13 @@ internal sealed class ToolResults
     private readonly HistogramRecorder _answered = new();
     private readonly ToolNotes _notes = new();
     private long _bytes;
-    private long _dropped;
     private (double First, double Last)? _times;
 
     /// <summary>What is wrong with the results; null if nothing is.</summary>
     public string? Fault { get; private set; }
+
+    /// <summary>Why the tool gave up, if its messages say more than its exit code.</summary>
+    public string? ExitCause { get; set; }
 
     public long Requests { get; private set; }
 
@@ -57,8 +68,17 @@ internal sealed class ToolResults
     /// <summary>Requests that have ended, with errors.</summary>
     public void Count(long requests) => Requests = Sum(Requests, requests);
 
-    /// <summary>Requests or runs that were due and found no free user.</summary>
-    public void Drop(long count) => _dropped = Sum(_dropped, count);
+    /// <summary>Requests or runs that were due and not sent.</summary>
+    public void Drop(long count, DropReason reason = DropReason.NoFreeUser) =>
+        _dropped[(int)reason] += Math.Clamp(count, 0, JobLimits.CountMax - _dropped.Sum());
+
+    public void AddCheck(string name, bool isPassed)
+    {
+        name = ErrorText.OneLine(name, JobLimits.NameLengthMax);
+        if (name == "" || (_checks.Count >= ChecksMax && !_checks.ContainsKey(name))) name = OtherError;
+        var (passed, failed) = _checks.GetValueOrDefault(name);
+        _checks[name] = isPassed ? (passed + 1, failed) : (passed, failed + 1);
+    }
 
     /// <summary>The load was under way at this time, in seconds of any clock.</summary>
     public void SeeTime(double seconds) => _times = _times is var (first, last)
@@ -101,9 +121,10 @@ internal sealed class ToolResults
     {
         if (count <= 0) return;
         var name = ErrorText.OneLine(kind, JobLimits.NameLengthMax / 2);
-        // Two kinds are kept for the others and for dropped requests.
-        var isFull = _errors.Count >= JobLimits.ErrorKindsMax - 2 && !_errors.ContainsKey(name);
-        if (isFull || name is "" or NoFreeUser) name = OtherError;
+        // Some kinds are kept for the others and for dropped requests.
+        var isFull = _errors.Count >= JobLimits.ErrorKindsMax - 1 - DropKinds.Length;
+        if ((isFull && !_errors.ContainsKey(name)) || name == "" || DropKinds.Contains(name))
+            name = OtherError;
         _errors[name] = Sum(_errors.GetValueOrDefault(name), count);
     }
 
@@ -138,13 +159,16 @@ internal sealed class ToolResults
         var answered = LatencyShare.Split(_answered.ToHistogram(), Requests).Part;
         var (succeeded, others) = LatencyShare.Split(answered, Requests - errors);
         var kinds = new SortedDictionary<string, long>(_errors, StringComparer.Ordinal);
-        if (_dropped > 0) kinds[NoFreeUser] = _dropped;
+        foreach (var (kind, count) in DropKinds.Zip(_dropped))
+            if (count > 0) kinds[kind] = count;
         return new RunStats(
-            Requests, errors, _dropped, _bytes, succeeded,
+            Requests, errors, _dropped.Sum(), _bytes, succeeded,
             [.. kinds.Select(kind => new ErrorCount(kind.Key, kind.Value))])
         {
             Failed = LatencyShare.Split(_failed.ToHistogram().Merge(others), errors).Part,
             Ran = ran,
+            Checks =
+                [.. _checks.Select(one => new CheckCount("", one.Key, one.Value.Passed, one.Value.Failed))],
             Notes = _notes.All,
         };
     }

@@ -51,6 +51,7 @@ internal sealed class ToolReview(ToolRun run, ToolResults results, Duration elap
     /// <param name="isWhole">Whether the tool ended well, and by itself.</param>
     public void AddNotes(bool isWhole)
     {
+        foreach (var note in _tool.Notes(run)) results.Note(note);
         foreach (var option in Overrides)
             results.Note($"the argument {option} of {run.Name} overrides the load of the job file");
         if (IsTooLong)

@@ -60,5 +60,18 @@ public sealed class ThresholdReaderTests
         Assert.Equal(spec.Thresholds, again.Thresholds);
     }
 
+    [Theory]
+    [InlineData("k6", "'checkRate > 0.9'", 0)]
+    [InlineData("locust", "'checkRate > 0.9'", 1)]
+    [InlineData("k6", "{ 'condition': 'p95Ms < 5', 'step': 'pay' }", 1)]
+    public void A_threshold_that_a_tool_cannot_measure_gets_a_note(string kind, string threshold, int notes)
+    {
+        var json = JobFile.With(
+            With(threshold), "$.workflows",
+            $"[{{ 'name': 'w', 'kind': '{kind}', 'duration': 5, 'tool': {{ 'script': 's' }} }}]");
+
+        Assert.Equal(notes, JobFile.NotesOf(json).Count);
+    }
+
     private static string With(string threshold) => JobFile.With(File, "$.thresholds", $"[{threshold}]");
 }

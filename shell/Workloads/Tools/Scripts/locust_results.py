@@ -2,18 +2,19 @@
 import functools
 import json
 import os
+import sys
 import time
 from collections import Counter
 from urllib.parse import urlsplit
 
 import gevent
-from locust import events
-from locust.clients import HttpSession
-from locust.contrib.fasthttp import FastHttpSession
-from locust.exception import InterruptTaskSet, RescheduleTask, RescheduleTaskImmediately, StopUser
+from locust import clients, events
+from locust.contrib import fasthttp
+from locust.exception import (
+    CatchResponseError, InterruptTaskSet, RescheduleTask, RescheduleTaskImmediately, ResponseError, StopUser)
 from locust.runners import WorkerRunner
 from locust.user import users
-from locust.user.task import TaskSet
+from locust.user.task import LOCUST_STATE_STOPPING, TaskSet
 
 INTERVAL_SECONDS = 0.5
 LATENCIES_PER_LINE = 100
@@ -21,6 +22,9 @@ MESSAGE_LENGTH = 200
 VUS = int(os.environ.get("HYPERSCALE_VUS", 0))
 TARGET = urlsplit(os.environ.get("HYPERSCALE_URL", "")).netloc.lower()
 PIPE = os.open("/proc/self/fd/3", os.O_WRONLY)
+
+# With these, a script leaves a task on purpose.
+JUMPS = (InterruptTaskSet, RescheduleTask, RescheduleTaskImmediately, StopUser)
 
 
 # Lines of several processes do not mix, as each is shorter than what a pipe takes at once.
@@ -72,9 +76,15 @@ class Load:
     began = None
     has_target = False
     has_other_target = False
+    # Requests with catch_response that have not reached the end of a with block.
+    unreported = 0
 
 
 results = Results()
+
+
+def one_line(text):
+    return " ".join(text.split())[:MESSAGE_LENGTH]
 
 
 def is_timeout(exception):
@@ -89,6 +99,8 @@ def on_request(response_time=0, response_length=0, exception=None, response=None
     error = None
     if exception:
         error = f"status {status}" if status >= 400 else type(exception).__name__
+    if isinstance(exception, CatchResponseError):
+        results.count("failure", one_line(str(exception)))
     is_timed = not exception or status > 0 or is_timeout(exception)
     results.add(max(0.0, float(response_time or 0)), max(0, int(response_length or 0)), error, is_timed)
     if TARGET and not Load.has_target and isinstance(url, str) and "://" in url:
@@ -97,7 +109,7 @@ def on_request(response_time=0, response_length=0, exception=None, response=None
 
 
 def add_exception(exception):
-    results.count("exception", " ".join(f"{type(exception).__name__}: {exception}".split())[:MESSAGE_LENGTH])
+    results.count("exception", one_line(f"{type(exception).__name__}: {exception}"))
     results.count("runs")
 
 
@@ -119,14 +131,14 @@ def watch(owner, name, on_return=None, on_raise=None):
             on_raise(exception)
             raise
         if on_return:
-            on_return()
+            on_return(named)
         return value
 
     setattr(owner, name, watched)
 
 
 def on_task_left(exception):
-    if isinstance(exception, (InterruptTaskSet, RescheduleTask, RescheduleTaskImmediately, StopUser)):
+    if isinstance(exception, JUMPS):
         results.count("runs")
     elif isinstance(exception, gevent.GreenletExit):
         results.count("unfinished")
@@ -142,10 +154,53 @@ def on_request_left(exception):
         results.count("cut")
 
 
-watch(TaskSet, "execute_next_task", lambda: results.count("runs"), on_task_left)
+def on_request_made(named):
+    if named.get("catch_response"):
+        Load.unreported += 1
+
+
+# Locust forgets a request if an exception leaves its with block before success() or failure().
+def report_left_blocks(response_class):
+    leave = response_class.__exit__
+
+    def reporting_leave(response, kind, exception, traceback):
+        Load.unreported -= 1
+        is_judged = getattr(response, "_manual_result", None) is not None
+        if kind is None or is_judged or isinstance(exception, ResponseError):
+            return leave(response, kind, exception, traceback)
+        if isinstance(exception, Exception) and not isinstance(exception, JUMPS):
+            response.failure(getattr(response, "error", None) or exception)
+        leave(response, None, None, None)
+        return False
+
+    response_class.__exit__ = reporting_leave
+
+
+# User.run swallows StopUser, and calls on_stop while it does so. Locust raises it too, for a stopping user.
+def count_stopped_users():
+    run = users.User.run
+
+    def counting_run(user):
+        on_stop = user.on_stop
+
+        def counting_on_stop():
+            if isinstance(sys.exc_info()[1], StopUser) and user._state != LOCUST_STATE_STOPPING:
+                results.count("stopped")
+            on_stop()
+
+        user.on_stop = counting_on_stop
+        run(user)
+
+    users.User.run = counting_run
+
+
+count_stopped_users()
+watch(TaskSet, "execute_next_task", lambda _: results.count("runs"), on_task_left)
 watch(users.User, "run", on_raise=on_user_left)
-watch(HttpSession, "request", on_raise=on_request_left)
-watch(FastHttpSession, "request", on_raise=on_request_left)
+watch(clients.HttpSession, "request", on_request_made, on_request_left)
+watch(fasthttp.FastHttpSession, "request", on_request_made, on_request_left)
+report_left_blocks(clients.ResponseContextManager)
+report_left_blocks(fasthttp.ResponseContextManager)
 
 
 def write_regularly():
@@ -165,6 +220,8 @@ def on_init(environment, **_):
     gevent.spawn(write_regularly)
     if isinstance(environment.runner, WorkerRunner):
         return
+    if len(environment.user_classes) > 1 or any(user.fixed_count for user in environment.user_classes):
+        tell("mix 0")
     shape = environment.shape_class
     if shape and VUS and not getattr(shape, "use_common_options", False):
         environment.shape_class = None
@@ -192,5 +249,7 @@ def on_init(environment, **_):
 @events.quit.add_listener
 def on_quit(**_):
     results.write()
+    tell(f"unreported {Load.unreported}")
+    Load.unreported = 0
     if Load.has_other_target and not Load.has_target:
         tell("other-target 0")

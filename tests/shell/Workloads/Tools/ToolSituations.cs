@@ -173,6 +173,14 @@ internal static class ToolSituations
         Timeouts with { Name = "timeouts of FastHttpUser", Script = Locust(user: "FastHttpUser") },
         Throws with { Script = Locust($"{LocustGet}; raise KeyError('broken')") },
         ThrowsOnce with { Script = Locust("once and once.pop()['broken']; " + LocustGet, "once = [{}]") },
+        Status500 with
+        {
+            Name = "an assert ends a with block",
+            Script =
+                Locust("with self.client.get('/', catch_response=True) as r: assert r.status_code == 200"),
+            Says = "AssertionError",
+            OpenMax = 2,
+        },
         OwnUrl with { Script = Locust("self.client.get(self.host.replace('127.0.0.1', 'localhost'))") },
         OwnVerdict with { Script = Locust(beside: OnQuitting("environment.process_exit_code = 3")) },
         LineBreaks with
@@ -207,6 +215,14 @@ internal static class ToolSituations
         new("fewer users of its own")
         {
             Script = Locust(beside: "    fixed_count = 1"), Seconds = 60, Says = "overrides vus",
+        },
+        new("a user stops early")
+        {
+            Script = Locust(
+                beside: "    def on_start(self):\n        if once and once.pop(): raise StopUser()\n"
+                + "from locust.exception import StopUser\nonce = [True]"),
+            Seconds = 60,
+            Says = "with StopUser (once)",
         },
         new("requests are open at the end", TargetMood.Silent) { Fails = true, Says = "open at the end" },
         Throws with
