@@ -39,7 +39,27 @@ public sealed class LayoutCopies
             return $"the copies have ledger group {groups - 1}, but the files say \"ledgerGroups\": "
                 + $"{topology.LedgerGroups}; use the number that the cluster had";
 
-        var earlier = _layouts.FirstOrDefault() ?? DataLayout.Of(topology, topology.Gates[0]);
+        return _layouts.Count > 0 ? MissingGroup(_layouts[0], ledgers) : MissingGroup(ledgers);
+    }
+
+    /// <summary>What the new cluster will not keep; null if it keeps everything.</summary>
+    public string? Warning(Topology topology, LedgerCopies ledgers)
+    {
+        var groups = GroupsOf(ledgers);
+        if (groups >= topology.LedgerGroups) return null;
+        if (groups == 0)
+            return "the copies have no jobs; if the cluster had some, restore copies of its other gates";
+        // Without a record, missing last groups look like groups that never existed.
+        var kept = _layouts.Count > 0
+            ? "All jobs are kept, but submitting"
+            : $"The copies do not record this number. If the cluster had more than {groups} groups, jobs are "
+                + "missing: restore again with copies of all its gates. Submitting";
+        return $"ledgerGroups rises from {groups} to {topology.LedgerGroups}. {kept} again with an earlier "
+            + "idempotency key can make a second job";
+    }
+
+    private string? MissingGroup(DataLayout earlier, LedgerCopies ledgers)
+    {
         for (var group = 0; group < earlier.LedgerGroups; group++)
         {
             if (ledgers.Groups.Contains(group)) continue;
@@ -51,12 +71,19 @@ public sealed class LayoutCopies
         return null;
     }
 
-    /// <summary>What the new cluster will not keep; null if it keeps everything.</summary>
-    public string? Warning(Topology topology, LedgerCopies ledgers) =>
-        GroupsOf(ledgers) is > 0 and var groups && groups < topology.LedgerGroups
-            ? $"ledgerGroups rises from {groups} to {topology.LedgerGroups}. All jobs are kept, but "
-                + "submitting again with an earlier idempotency key can make a second job"
-            : null;
+    // Without a record, the earlier gates are unknown. The new topology says nothing about them.
+    private string? MissingGroup(LedgerCopies ledgers)
+    {
+        var shown = GroupsOf(ledgers);
+        for (var group = 0; group < ProtocolLimits.GroupsMax; group++)
+        {
+            if (ledgers.IsLost(group) || (group < shown && !ledgers.Groups.Contains(group)))
+                return $"no copy has ledger group {group}; add copies of the other gates that the cluster "
+                    + "had. If none is missing, start all of them once and back them up again";
+        }
+
+        return null;
+    }
 
     private int GroupsOf(LedgerCopies ledgers) => Math.Max(
         _layouts.FirstOrDefault()?.LedgerGroups ?? 0, ledgers.Groups.DefaultIfEmpty(-1).Max() + 1);

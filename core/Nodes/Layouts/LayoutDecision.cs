@@ -38,7 +38,9 @@ public sealed record LayoutDecision(
             var change = wanted.Managers.Count == 0 ? ChangeGates : ChangeManagers;
             return new LayoutDecision(
                 $"its data was written with another topology: {shown}. Put the earlier gates, managers, "
-                + $"ledgerGroups and replicasPerGroup back into the node files. {change}",
+                + $"ledgerGroups and replicasPerGroup back into the node files. Managers and earlier gates "
+                + "that started with the changed files have recorded the wrong topology: delete the file "
+                + $"'{WalFiles.Layout}' in their data directories. {change}",
                 LayoutOrigin.Inherited, []);
         }
 
@@ -74,11 +76,12 @@ public sealed record LayoutDecision(
             : wanted.LedgerGroups < was.LedgerGroups
                 ? "ledgerGroups can never be lowered, because the id of each job names its group"
                 : ChangeGates;
-        var doubt = recorded.Origin == LayoutOrigin.Inherited
-            ? ". The directory took its topology from the node file when the node was upgraded. Only if the "
-                + $"node file was wrong at that time, delete the file '{WalFiles.Layout}' in the directory"
-            : "";
-        return $"it was made for another topology: {string.Join("; ", told)}. Undo this change, because it "
-            + $"can lose jobs. {change}{doubt}";
+        if (recorded.Origin == LayoutOrigin.New)
+            return $"it was made for another topology: {string.Join("; ", told)}. Undo this change, because "
+                + $"it can lose jobs. {change}";
+        return "either the node file is wrong now, or it was wrong when the directory took its topology from "
+            + $"it, usually at the upgrade: {string.Join("; ", told)}. If the node file has the topology "
+            + $"that the cluster has always had, delete the file '{WalFiles.Layout}' in the directory and "
+            + $"start again. Otherwise undo the change, because it can lose jobs. {change}";
     }
 }

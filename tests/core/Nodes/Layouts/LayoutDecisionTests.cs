@@ -91,6 +91,18 @@ public sealed class LayoutDecisionTests
         Assert.NotNull(copies.Warning(Topology with { LedgerGroups = 65 }, ledgers));
     }
 
+    [Theory]
+    [InlineData(LayoutOrigin.Inherited)]
+    [InlineData(LayoutOrigin.Unknown)]
+    public void A_record_from_the_node_file_may_itself_be_wrong(LayoutOrigin origin)
+    {
+        var wanted = DataLayout.Of(Topology with { Gates = [Gates[0]] }, Managers[0]);
+
+        var refusal = LayoutDecision.Of(Managers[0], wanted, Recorded(Managers[0], origin).Read()).Refusal;
+
+        Assert.Matches("^either the node file.*delete the file 'layout'.*Otherwise undo", refusal);
+    }
+
     private static CrashableDisk Recorded(NodeId node, LayoutOrigin origin = LayoutOrigin.New)
     {
         var disk = new CrashableDisk();

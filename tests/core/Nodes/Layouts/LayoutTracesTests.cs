@@ -54,6 +54,35 @@ public sealed class LayoutTracesTests
         Assert.Null(disks.Contradiction(First, Of(1)));
     }
 
+    [Fact]
+    public void Groups_above_those_of_copies_without_a_record_are_new()
+    {
+        var (copies, ledgers) = CopyOfFirst(Of(1));
+
+        Assert.Null(copies.Refusal(Of(2, 100, 1), ledgers));
+        Assert.Contains("rises from 64 to 100", copies.Warning(Of(2, 100, 1), ledgers));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Copies_without_a_record_may_not_lack_a_lower_group(int gates)
+    {
+        var (copies, ledgers) = CopyOfFirst(Of(2, 64, 1));
+
+        Assert.Matches(
+            @"^no copy has ledger group \d+; add copies of the other", copies.Refusal(Of(gates), ledgers));
+    }
+
+    private static (LayoutCopies, LedgerCopies) CopyOfFirst(Topology topology)
+    {
+        var (disks, copies, ledgers) = (new Disks(), new LayoutCopies(), new LedgerCopies());
+        disks.Run(topology, topology.Gates);
+        copies.Add(new WalIdentity("old", First), []);
+        Assert.True(ledgers.TryAdd(default, disks.LogOf(First)));
+        return (copies, ledgers);
+    }
+
     private static Topology Of(int gates, int groups = 64, int replicas = 3) => new(
         "test", [.. Enumerable.Range(1, gates).Select(i => NodeId.Of($"gate-{i}"))], [], groups, replicas);
 
@@ -89,6 +118,8 @@ public sealed class LayoutTracesTests
                     inputs.Enqueue((send.To, new ReplicaInput.Received(next.To, send.Messages)));
             }
         }
+
+        public List<ReadOnlyMemory<byte>> LogOf(NodeId gate) => _logs[gate];
 
         public string? Contradiction(NodeId gate, Topology topology)
         {
