@@ -137,7 +137,8 @@ internal static class ConvertCommand
         var isJson = Path.GetExtension(output ?? "").Equals(".json", StringComparison.OrdinalIgnoreCase);
         var text = isJson
             ? $"{json.ToJsonString(Readable)}\n"
-            : YamlWriter.Write(json, [.. job.Notes, .. faults]);
+            : YamlWriter.Write(json, [.. job.Notes, .. job.Remarks, .. faults]);
+        foreach (var remark in isJson ? job.Remarks : []) context.WriteError(remark);
         if (Encoding.UTF8.GetByteCount(text) > JobLimits.SpecBytesMax)
             context.WriteError("the job file is larger than 1 MiB; move bodies into files, or remove steps");
         if (output is null)

@@ -65,8 +65,7 @@ internal sealed partial class CmdWords(string text, ConvertedJob job) : ShellWor
     [GeneratedRegex(@"\G\^[ \t]*\r?\n")]
     private static partial Regex Continuation();
 
-    // Not the escapes of a URL, such as %C3%A9.
-    [GeneratedRegex(@"\G%(?![0-9A-Fa-f]{2})[A-Za-z_]\w+%")]
+    [GeneratedRegex(@"\G" + CmdVariable)]
     private static partial Regex Variable();
 
     [GeneratedRegex(@"\G\\+")]

@@ -29,6 +29,15 @@ internal sealed class ConvertedJob(JobFolder folder)
     /// <summary>What could not be converted, and what to look at.</summary>
     public IReadOnlyList<string> Notes => [.. _notes, .. LastNotes()];
 
+    /// <summary>Whether a step has the usual timeout, although its command had no time limit.</summary>
+    public bool HasNewTimeout { get; set; }
+
+    /// <summary>What holds for nearly every job, so that it is told only in the job file.</summary>
+    public IReadOnlyList<string> Remarks => HasNewTimeout
+        ? ["curl has no time limit without -m, but a request of the job fails after "
+            + $"{JobDefaults.RequestTimeout}; for a slower server, set timeout in the step"]
+        : [];
+
     public int StepCount => _steps.Count;
 
     public void Note(string note)

@@ -205,6 +205,7 @@ internal sealed class CurlCommand
         if (Number("max-time") is > 0 and var seconds)
             step["timeout"] = Duration.FromMilliseconds(
                 (long)Math.Ceiling(Math.Min(seconds, JobLimits.RequestTimeoutSecondsMax) * 1000)).ToString();
+        else _job.HasNewTimeout = true;
     }
 
     private bool FollowsRedirects() =>

@@ -29,9 +29,33 @@ internal static partial class HarBody
                 + "bodyFile");
         }
 
+        // Some recorders count their own text for bodySize. So it can show a loss, but not the encoding.
+        Check(request, length ?? recorded["bodySize"].Number, job);
+    }
+
+    private static void Check(RecordedRequest request, double? length, ConvertedJob job)
+    {
         if (request.Body is { } body && RawText.Bytes(body).Length is var has && length > 0 && has != length)
             job.Note($"{request}: the browser sent a body of {length} bytes, and the recording has {has}; "
                 + "check the body of the step");
+        if (request.HasBody && RawText.IsText(request.Body ?? "") && !IsBinary(request.Body ?? "")
+            && request.Header("Content-Encoding") is { Length: > 0 } coding
+            && !RecordedRequest.Is(coding, "identity"))
+            job.Note($"{request}: the body is not compressed, but Content-Encoding is {RawText.Shown(coding)}"
+                + "; remove the header, or name a compressed file in bodyFile");
+    }
+
+    private static bool IsBinary(string text) => text.Any(c => char.IsControl(c) && !"\t\r\n".Contains(c));
+
+    // Without a length, a character such as U+0089 can stand for one byte or for its two bytes in UTF-8.
+    private static string Guessed(RecordedRequest request, string text, string? type, ConvertedJob job)
+    {
+        var isBinary = IsBinary(text);
+        if (Ascii.IsValid(text) || (!isBinary && Utf8Type().IsMatch(type ?? "text/plain"))) return text;
+        var isBytes = isBinary && text.All(c => c <= '\u00FF');
+        job.Note($"{request}: the recording does not show how the body was encoded; the job sends "
+            + $"{(isBytes ? "one byte for each character" : "UTF-8")}; check the body of the step");
+        return isBytes ? RawText.Of(Encoding.Latin1.GetBytes(text)) : text;
     }
 
     private static void AddText(
@@ -52,8 +76,9 @@ internal static partial class HarBody
             request.Body = RawText.Of(Encoding.Latin1.GetBytes(text));
         else if (text.Contains('\uFFFD', StringComparison.Ordinal))
             job.Note($"{request}: the recording has lost bytes of the body; check the body of the step");
+        else if (length is null) request.Body = Guessed(request, text, request.Header("Content-Type"), job);
         if (RawText.Bytes(request.Body).Length == length) return;
-        var parts = MultipartBodies.Read(text, request.Header("Content-Type"));
+        var parts = MultipartBodies.Read(request.Body, request.Header("Content-Type"));
         if (parts.Exists(part => part.Path is not null)) AddParts(request, parts, job);
     }
 
@@ -63,7 +88,7 @@ internal static partial class HarBody
         if (request.Header("Content-Type")?.StartsWith("multipart/", StringComparison.OrdinalIgnoreCase)
             ?? parameters.Exists(parameter => parameter["fileName"].Text is not null))
         {
-            AddParts(request, parameters.ConvertAll(PartOf), job);
+            AddParts(request, parameters.ConvertAll(parameter => PartOf(request, parameter, job)), job);
             return;
         }
 
@@ -77,13 +102,18 @@ internal static partial class HarBody
             : encoded;
         if (length is null && Escape().IsMatch(asWritten))
             job.Note($"{request}: the fields of the form may be percent-encoded twice; check them");
-        if (request.Header("Content-Type") is null) request.Headers.Add(("Content-Type", RequestBodies.Form));
+        if (request.Header("Content-Type") is not { } type)
+            request.Headers.Add(("Content-Type", RequestBodies.Form));
+        else if (!type.StartsWith(RequestBodies.Form, StringComparison.OrdinalIgnoreCase))
+            job.Note($"{request}: the recording has only fields of a form for a body of the type "
+                + $"{RawText.Shown(type)}; check the body of the step");
     }
 
-    private static RecordedPart PartOf(HarValue parameter)
+    private static RecordedPart PartOf(RecordedRequest request, HarValue parameter, ConvertedJob job)
     {
         var (file, value) = (parameter["fileName"].Text, parameter["value"].Text ?? "");
         var isMissing = file is not (null or "") && value is "" or "(binary)";
+        if (file is not null) value = Guessed(request, value, parameter["contentType"].Text, job);
         var path = isMissing ? JobFolder.BaseName(file!) : null;
         return new RecordedPart(parameter["name"].Text ?? "", isMissing ? null : value, path)
         {
@@ -109,6 +139,11 @@ internal static partial class HarBody
         }
     }
 
-    [GeneratedRegex("%[0-9A-Fa-f]{2}")]
+    [GeneratedRegex(
+        "^(?!.*charset=(?!\"?utf-?8))(text/|multipart/|.*(json|xml|urlencoded|graphql|script|charset))",
+        RegexOptions.IgnoreCase)]
+    private static partial Regex Utf8Type();
+
+    [GeneratedRegex(@"%[0-9A-Fa-f]{2}|\+")]
     private static partial Regex Escape();
 }

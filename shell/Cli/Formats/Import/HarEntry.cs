@@ -55,6 +55,9 @@ internal sealed class HarEntry
         ? TimeSpan.Zero
         : TimeSpan.FromMilliseconds(Math.Clamp(_entry["time"].Number ?? 0, 0, TimeSpan.MillisecondsPerHour));
 
+    /// <summary>Whether it took more than half of a request's usual timeout.</summary>
+    public bool IsSlow => Time > TimeSpan.FromSeconds(5);
+
     /// <summary>Whether the browser answered it by itself, so that no server got it.</summary>
     public bool IsCached => Status != 304 && (
         _entry["_fromCache"].Text is not (null or "" or "false")

@@ -1,6 +1,6 @@
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Cli.Views;
 
 namespace Hyperscale.Det.Shell.Cli.Formats.Import;
@@ -15,21 +15,17 @@ internal sealed class HarFile
     private const string ToOtherHosts = "to other hosts";
     private const int ShownMax = 5;
 
-    // Half of a request's usual timeout.
-    private static readonly TimeSpan Slow = TimeSpan.FromSeconds(5);
-
     private readonly ConvertedJob _job;
     private readonly RecordingChoice _choice;
     private readonly HarCookies _cookies;
+    private readonly HarPauses _pauses;
 
     // What is left out, by reason.
     private readonly OrderedDictionary<string, List<string>> _leftOut = [];
     private JsonObject? _last;
-    private TimeSpan? _idleSince;
-    private TimeSpan _idle;
 
     private HarFile(RecordingChoice choice, ConvertedJob job) =>
-        (_choice, _job, _cookies) = (choice, job, new HarCookies(job));
+        (_choice, _job, _cookies, _pauses) = (choice, job, new HarCookies(job), new HarPauses(job));
 
     /// <summary>False if the document is no HAR file.</summary>
     public static bool TryConvert(JsonElement document, RecordingChoice choice, ConvertedJob job)
@@ -52,9 +48,9 @@ internal sealed class HarFile
 
     private void Add(HarEntry entry)
     {
-        Rest(entry);
         if (ReasonToLeaveOut(entry) is { } reason)
         {
+            _pauses.Add(entry, isStep: false, _last);
             _leftOut.TryAdd(reason, []);
             _leftOut[reason].Add(
                 entry.Url is not { } url ? $"{entry.Request["url"].Text?.Split(':')[0]}:"
@@ -63,7 +59,7 @@ internal sealed class HarFile
         }
 
         if (_job.Add(() => StepOf(entry)) is not { } step) return;
-        Think();
+        _pauses.Add(entry, isStep: true, _last);
         _job.RunTime += entry.Time;
         _last = step;
         if (!entry.IsWebSocket) return;
@@ -90,6 +86,7 @@ internal sealed class HarFile
         // Names with a colon are the request line of HTTP/2.
         request.Headers.AddRange(entry.Request["headers"].Pairs.Where(pair => pair.Name is not [':', ..]));
         _cookies.Take(request, entry);
+        TellOfQuery(request, entry);
         if (request.Header("Authorization") is not null)
             _job.Note("the job has the header Authorization of the recording; if it expires, log in with a "
                 + "step and extract the token");
@@ -104,29 +101,23 @@ internal sealed class HarFile
         HarBody.AddTo(request, entry.Request, _job);
         var step = RequestParts.StepOf(request, _job);
         if (entry.Status >= 400) step["expect"] = new JsonArray(entry.Status);
-        if (entry.Time > Slow) step["timeout"] = $"{(int)(2 * entry.Time.TotalSeconds) + 1}s";
+        if (entry.IsSlow) step["timeout"] = $"{(int)(2 * entry.Time.TotalSeconds) + 1}s";
         return step;
     }
 
-    // Between two requests the user did something, unless another one was still open.
-    private void Rest(HarEntry entry)
+    // The URL is what the browser sent. The list should only repeat its query.
+    private void TellOfQuery(RecordedRequest request, HarEntry entry)
     {
-        if (entry.Start == default) return;
-        var start = entry.Start - DateTimeOffset.UnixEpoch;
-        if (start > _idleSince) _idle += start - _idleSince.Value;
-        if (_idleSince is null || start + entry.Time > _idleSince) _idleSince = start + entry.Time;
-    }
+        // Recorders differ in whether they decode the list.
+        static string Plain(string text) =>
+            WebUtility.UrlDecode(WebUtility.UrlDecode(text)).Replace('+', ' ').TrimEnd('=');
 
-    private void Think()
-    {
-        const long TenthsMax = 10 * 3600;
-        var tenths = (long)(_idle.TotalSeconds * 10);
-        _idle = TimeSpan.Zero;
-        if (_last is null || tenths == 0) return;
-        if (tenths > TenthsMax) _job.Note("shortened a pause of the recording to 1h");
-        var milliseconds = 100 * Math.Min(tenths, TenthsMax);
-        _last["think"] = Duration.FromMilliseconds(milliseconds).ToString();
-        _job.RunTime += TimeSpan.FromMilliseconds(milliseconds);
+        var sent = (request.Url.Query ?? "").Split('&').Select(Plain).ToHashSet();
+        var missing = entry.Request["queryString"].Pairs.Select(pair => $"{pair.Name}={pair.Value}")
+            .Where(field => !sent.Contains(Plain(field))).ToList();
+        if (missing.Count > 0)
+            _job.Note($"{request}: left out {RawText.Shown(string.Join('&', missing))}, which the recording "
+                + "has in queryString but not in url; if the server needs it, add it to the URL of the step");
     }
 
     private void Tell(bool isOfChrome)

@@ -20,6 +20,9 @@ internal sealed class ShellCommand
 /// <summary>Splits a text into commands and their words, as the shell does that it was written for.</summary>
 internal abstract partial class ShellWords(string text, ConvertedJob job)
 {
+    // Not the escapes of a URL, such as %C3%A9.
+    protected const string CmdVariable = @"%(?![0-9A-Fa-f]{2}\w*%[0-9A-Fa-f]{2})[A-Za-z_]\w*%";
+
     private readonly List<ShellCommand> _commands = [new()];
     private readonly StringBuilder _word = new();
     private Action<string>? _takeWord;
@@ -48,7 +51,7 @@ internal abstract partial class ShellWords(string text, ConvertedJob job)
         if (hasWindowsLines) text = text.Replace("\r\n", "\n", StringComparison.Ordinal);
         if (!text.Contains('\n', StringComparison.Ordinal)) text = text.Replace('\r', '\n');
         kind ??= KindOf(text, job);
-        text = Prompt().Replace(text, "");
+        text = TerminalPrompts.Remove(text, job);
         ShellWords words = kind switch
         {
             ShellKind.Cmd => new CmdWords(text, job),
@@ -119,6 +122,8 @@ internal abstract partial class ShellWords(string text, ConvertedJob job)
 
             if (Next == '\n' && _hasWindowsLines)
                 Note("the lines of the text end with CR LF; the job sends line breaks within quotes as LF");
+            if (Text.AsSpan(At).StartsWith("\n> ", StringComparison.Ordinal))
+                Note("the job sends the '> ' that begins a line within quotes; if it is a prompt, remove it");
             readOne();
         }
     }
@@ -193,12 +198,17 @@ internal abstract partial class ShellWords(string text, ConvertedJob job)
             hasSingleQuotes |= sign.Value[0] == '\'';
         }
 
-        if (isWindows)
-            return hasSingleQuotes || text.Contains('`') ? ShellKind.PowerShell : ShellKind.Cmd;
-        if (isDoubled)
+        var kind = !isWindows ? ShellKind.Bash
+            : hasSingleQuotes || text.Contains('`') ? ShellKind.PowerShell : ShellKind.Cmd;
+        if (isDoubled && !isWindows)
             job.Note("read the text as bash does, which drops doubled quotes; if it is for another shell, "
                 + "add --shell cmd or --shell powershell");
-        return ShellKind.Bash;
+        // The kind is a guess, so the variables of the other shells count too.
+        var (other, variables) =
+            kind == ShellKind.Cmd ? ("PowerShell or bash", VariableOfOthers()) : ("cmd", VariableOfCmd());
+        foreach (var variable in variables.Matches(text).Select(match => RawText.Shown(match.Value)))
+            job.Note($"{other} would replace {variable}; if it is a variable, write its value into the job");
+        return kind;
     }
 
     [GeneratedRegex("""
@@ -210,10 +220,11 @@ internal abstract partial class ShellWords(string text, ConvertedJob job)
         """, RegexOptions.IgnorePatternWhitespace | RegexOptions.Multiline)]
     private static partial Regex Sign();
 
-    // People copy the prompt, too.
-    [GeneratedRegex(
-        @"^[ \t]*([$%>] |PS [^>\n]*>|[A-Z]:\\[^>\n]*>|[\w.-]+@\S+[$#] )(?= *curl)", RegexOptions.Multiline)]
-    private static partial Regex Prompt();
+    [GeneratedRegex(CmdVariable)]
+    private static partial Regex VariableOfCmd();
+
+    [GeneratedRegex(@"\$(env:)?[A-Za-z_]\w*|\$\{\w+\}")]
+    private static partial Regex VariableOfOthers();
 
     [GeneratedRegex(@"(?<!\r)\n")]
     private static partial Regex BareLineFeed();

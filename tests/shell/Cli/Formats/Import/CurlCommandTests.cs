@@ -31,6 +31,12 @@ public sealed class CurlCommandTests
     [InlineData(
         "curl -sSLu anna:x http://a.test -m 2",
         "{'url':'http://a.test/','auth':{'basic':'anna:x'},'redirects':20,'timeout':'2s'}")]
+    [InlineData(
+        "curl http://a.test \\\n>   -s \\\n> --json '[1,\n> 2]'",
+        "{'method':'POST','url':'http://a.test/','headers':{'Content-Type':'application/json'},'body':"
+            + "'[1,\\n2]'}")]
+    [InlineData("$ curl -X PUT \\\n> a.test", "{'method':'PUT','url':'http://a.test/'}")]
+    [InlineData("curl a.test \\\n> out.json", "{'url':'http://a.test/'}")]
     [InlineData("curl -G http://a.test/?a=1 -d b=2", "{'url':'http://a.test/?a=1&b=2'}")]
     [InlineData(
         "curl -F 'p=@x/a.png;type=image/png' -F n=b http://a.test",
@@ -58,6 +64,8 @@ public sealed class CurlCommandTests
     [InlineData(
         "curl.exe bücher.test -d @\"\na=$([char]233)`u{41}\n\"@ -H 'Content-Type:'",
         "{'method':'POST','url':'http://xn--bcher-kva.test/','body':'a=éA'}")]
+    [InlineData("curl a.test ^\r\nMore? -X PUT", "{'method':'PUT','url':'http://a.test/'}")]
+    [InlineData("curl.exe a.test `\n>> -X PUT", "{'method':'PUT','url':'http://a.test/'}")]
     public void A_command_for_windows_becomes_a_step(string command, string step) =>
         AssertStep(command, step);
 
@@ -89,6 +97,10 @@ public sealed class CurlCommandTests
     [InlineData("^\n -H \"A: %TOKEN%\"", "would replace %TOKEN%")]
     [InlineData("`\n -H \"A: $env:TOKEN\"", "would replace $env:TOKEN")]
     [InlineData("`\n -d '{\\\"a\\\":1}'", "PowerShell 7.3")]
+    [InlineData("-H \"A: %TOKEN%\"", "would replace %TOKEN%")]
+    [InlineData("-H \"A: %ACCESS_TOKEN%\"", "would replace %ACCESS_TOKEN%")]
+    [InlineData("\ncurl.exe a.test -H \"A: $env:TOKEN\"", "would replace $env:TOKEN")]
+    [InlineData("-d 'a\n> b'", "if it is a prompt")]
     [InlineData("-d 'it''s'", "add --shell")]
     [InlineData("-d 'cut off", "never closed")]
     [InlineData("http://a.test/<id>/x", "left out <id")]
@@ -107,6 +119,7 @@ public sealed class CurlCommandTests
     [Theory]
     [InlineData("curl -sSf -o out --no-progress-meter -w '%{http_code}' http://a.test -d a=1 > log 2>&1")]
     [InlineData("curl -c jar a.test/login -d a=1\n# then\ncurl -Lb jar a.test")]
+    [InlineData("curl a.test/%C3%BCber%20a?b=%E2%82%AC")]
     public void What_cannot_change_a_request_is_not_told(string text) => Assert.Empty(Of(text).Notes);
 
     [Fact]
@@ -132,6 +145,7 @@ public sealed class CurlCommandTests
 
         Assert.Equal(0, converted.Code);
         Assert.Contains("# left out --retry, which a job file does not have", File.ReadLines(output));
+        Assert.Contains(File.ReadLines(output), line => line.Contains("# curl has no time limit"));
         Assert.Equal([0xFF], File.ReadAllBytes(Path.Combine(replays.Folder, "a-body-1.bin")));
         Assert.Equal(0, (await CliProcess.RunAsync("validate", output)).Code);
     }

@@ -37,6 +37,35 @@ public sealed class HarFileTests
             job.Notes);
     }
 
+    [Theory]
+    [InlineData("a.test", "1s,,10s,20s,")]
+    [InlineData("other.test", "10s,10s,20s,")]
+    public void A_long_poll_leaves_the_pauses_of_the_requests_beside_it(string host, string pauses)
+    {
+        var job = Of(
+            Entry("http://a.test/a", 0, 0), Entry($"http://{host}/poll", 1000, 25_000),
+            Entry("http://a.test/b", 10_000, 0), Entry("http://a.test/c", 20_000, 0),
+            Entry("http://a.test/d", 40_000, 0));
+
+        Assert.Equal(pauses, string.Join(',', ConvertedJobs.StepsOf(job).Select(step => step!["think"])));
+        Assert.Equal(host == "a.test", job.Notes.Any(note => note.Contains("long poll")));
+    }
+
+    [Fact]
+    public void A_binary_body_without_a_length_has_a_byte_for_each_character()
+    {
+        var job = Of(Entry("http://a.test/", request: "'postData':{'text':'\\u0089PNG'}"));
+
+        Assert.Contains("one byte for each character", job.Notes[0]);
+        Assert.Contains("is not UTF-8", job.Notes[1]);
+    }
+
+    [Fact]
+    public void A_request_that_agrees_with_itself_gets_no_note() => Assert.Single(Of(Entry(
+        "http://a.test/?a=%C3%A9+b&c&d=%2B",
+        request: "'bodySize':2,'postData':{'mimeType':'text/plain','text':'é'},'queryString':["
+            + "{'name':'a','value':'é b'},{'name':'c','value':''},{'name':'d','value':'%2B'}]")).Notes);
+
     [Fact]
     public void A_first_redirect_stays_unless_it_is_from_another_server()
     {
@@ -95,6 +124,14 @@ public sealed class HarFileTests
         "'headers':[{'name':'Content-Length','value':'9'}],'postData':{'text':'cut'}", "", "body of 9 bytes")]
     [InlineData("'cookies':[{'name':'sid','value':'1'}]", "", "recorded values of the cookies sid")]
     [InlineData("'httpVersion':'HTTP/2.0'", "", "used HTTP/2")]
+    [InlineData("'bodySize':500,'postData':{'text':'cut'}", "", "body of 500 bytes")]
+    [InlineData(
+        "'headers':[{'name':'Content-Encoding','value':'gzip'}],'postData':{'text':'a'}", "",
+        "not compressed")]
+    [InlineData("'postData':{'mimeType':'text/xml; charset=latin1','text':'é'}", "", "sends UTF-8")]
+    [InlineData("'postData':{'params':[{'name':'f','fileName':'a','value':'\\u0089'}]}", "", "one byte")]
+    [InlineData("'postData':{'mimeType':'text/xml','params':[{'name':'a'}]}", "", "only fields of a form")]
+    [InlineData("'queryString':[{'name':'a','value':'1'}]", "", "left out a=1")]
     [InlineData("'method':'CONNECT'", "", "tunnel")]
     [InlineData("'url':'data:,x'", "", "without the URL of a server (data:)")]
     [InlineData("", "'_fromCache':'disk'", "from its cache")]
