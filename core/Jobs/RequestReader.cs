@@ -34,7 +34,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
                 ? HttpSpecReader.Method(method)
                 : body is null ? JobDefaults.Method : "POST",
             fields.Require("url", "an http or https URL") is { } url ? Url(url) : TextTemplate.Literal(""),
-            Merged(shared, headers, fields),
+            Typed(Merged(shared, headers, fields), headers, body, fields),
             body,
             fields.Find("expect") is { } expect ? HttpSpecReader.Statuses(expect) : shared?.Expect ?? [],
             Timeout(fields) ?? shared?.Timeout ?? timeout)
@@ -97,6 +97,24 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         }
 
         return [.. (shared?.Headers ?? []).Where(h => !names.Exists(name => IsSame(name, h.Name))), .. own];
+    }
+
+    // Only its own type makes a form readable, so a type that all steps share gives way.
+    private static List<TemplateField> Typed(
+        List<TemplateField> all, List<TemplateField> own, RequestBody? body, JsonFields fields)
+    {
+        var (word, what) = body switch
+        {
+            RequestBody.Form => ("x-www-form-urlencoded", "a form"),
+            RequestBody.Multipart => ("multipart/", "a multipart form"),
+            RequestBody.Text { IsObject: true } => ("json", "JSON"),
+            _ => ("", ""),
+        };
+        if (all.Find(header => IsSame(header.Name, "Content-Type")) is not { Value.HasNames: false } type
+            || type.Value.Written.Contains(word, StringComparison.OrdinalIgnoreCase)) return all;
+        if (body is not RequestBody.Text && !own.Contains(type)) all.Remove(type);
+        else fields.Note($"sends {what} with the Content-Type {FoundText.Quoted(type.Value.Written)}");
+        return all;
     }
 
     private static bool IsSame(string a, string b) => a.Equals(b, StringComparison.OrdinalIgnoreCase);
@@ -225,7 +243,8 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
             ? headers.AnyFields("")?.InOrder.FirstOrDefault(h => IsSame(h.Name, "Content-Type")) : null;
         if (type is { Name: not null } given && given.Value.IsText(out var found))
             return found.Contains("json", StringComparison.OrdinalIgnoreCase);
-        return text.Written.AsSpan().TrimStart() is ['{' or '[', ..];
+        // A message of Socket.IO has a number before its JSON.
+        return text.Written.AsSpan().TrimStart().TrimStart("0123456789") is ['{' or '[', ..];
     }
 
     private RequestBody.Form Form(JsonValue at)

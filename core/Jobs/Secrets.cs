@@ -19,28 +19,32 @@ internal sealed class Secrets
     // A text can be cut in the middle of a secret, so its beginning is enough to find it.
     private const int StartLength = 12;
 
-    // A name, and its value as JSON, a URL, a form, XML, a tag of HTML and a multipart form have it.
+    // A name, and its value as JSON, a URL, a form, XML, a tag of HTML and a multipart form have it. The
+    // password of a URL and the code of OAuth have no name that tells.
     private const string Pair = """
         (?<![\w-])(?<name>[\w-]{1,64})(?=
             \]?["']?\s{0,8}[:=]\s{0,8}(?:"(?<value>(?:[^"\\]|\\.)+)|'(?<value>[^']+))
           | \\"\s{0,8}:\s{0,8}\\"(?<value>[^\\]+)
-          | "\s{0,8}:\s{0,8}(?<value>[0-9]+)
+          | "\s{0,8}:\s{0,8}(?:(?<value>[0-9]+)|\{(?<value>[^}]+)|\[(?<value>[^\]]+))
+          | "\s{0,8},\s{0,8}"value"\s{0,8}:\s{0,8}"(?<value>(?:[^"\\]|\\.)+)
           | (?:\]|%5D)?=(?<value>[^&;\s"'<>]+)
-          | >(?<value>[^<>]+)</
+          | (?<=<[\w:-]{1,80})(?:\s[^<>]{0,400})?>(?<value>[^<>]+)</
           | ["'][^<>]{0,200}?\s(?:value|content)=["'](?<value>[^"']+)
+          | (?<=\svalue=["'](?<value>[^"'<>]{1,999})["'][^<>]{0,200}\sname=["'][\w-]{1,64})
           | "\r\n\r\n(?<value>[^\r\n]+))
-        | ://[^/\s:@]*:(?<password>[^/\s@]+)@
+        | ://[^/\s:@]*:(?<always>[^/\s@]+)@
+        | [?&]code=(?<always>[^&\s"'<>]+)
         """;
 
     private static readonly ImmutableArray<string> Parts =
     [
         "authoriz", "authoris", "cookie", "token", "secret", "passw", "passphrase", "sess", "credential",
-        "signature", "apikey", "csrf", "xsrf", "jwt", "bearer",
+        "signature", "apikey", "csrf", "xsrf", "jwt", "bearer", "saml",
     ];
 
     // Within longer words these are harmless: author, keyword, passenger, shipping.
     private static readonly ImmutableArray<string> Words =
-        ["auth", "key", "pass", "pwd", "pw", "pin", "otp", "sid", "sig"];
+        ["auth", "key", "pass", "pwd", "pw", "pin", "otp", "sid", "sig", "ticket"];
 
     private readonly SortedKeys<string> _values = [];
 
@@ -121,8 +125,8 @@ internal sealed class Secrets
 
     private static IEnumerable<Group> NamedIn(string text) =>
         from match in Regex.Matches(text, Pair, RegexOptions.IgnorePatternWhitespace)
-        where match.Groups["password"].Success || IsSecret(match.Groups["name"].Value)
-        select match.Groups[match.Groups["password"].Success ? "password" : "value"];
+        where match.Groups["always"].Success || IsSecret(match.Groups["name"].Value)
+        select match.Groups[match.Groups["always"].Success ? "always" : "value"];
 
     private string Cookie(string pair)
     {

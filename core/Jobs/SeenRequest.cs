@@ -48,12 +48,17 @@ public sealed record SeenRequest(int Step, string? Error)
     /// <summary>The values of its run, by name.</summary>
     public IReadOnlyList<(string Name, string Value)> Values { get; init; } = [];
 
+    /// <summary>Those of its values that are parts of earlier answers.</summary>
+    public IReadOnlyList<(AnswerSource Source, string Value)> Extracted { get; init; } = [];
+
     /// <summary>What a result keeps of a request that failed.</summary>
     public FailureSample ToSample(string step, Duration after)
     {
         var secrets = new Secrets();
         foreach (var (name, value) in Values)
             if (Secrets.IsSecret(name)) secrets.Learn(value);
+        foreach (var (source, value) in Extracted)
+            if (IsSecret(source)) secrets.Learn(value);
         var body = RequestBody.Span[..Math.Min(RequestBody.Length, SearchedBytesMax)];
         foreach (var text in (string[])[Url, Encoding.UTF8.GetString(body), .. Messages])
             secrets.LearnFrom(ClippedText.Of(text, SearchedBytesMax));
@@ -80,14 +85,15 @@ public sealed record SeenRequest(int Step, string? Error)
     private static string Masked(RuleOutcome rule, string text, Secrets secrets)
     {
         var (from, to) = (text.IndexOf('"', StringComparison.Ordinal), text.LastIndexOf('"'));
-        var isSecret = rule.Source switch
-        {
-            AnswerSource.Cookie => true,
-            AnswerSource.Header header => Secrets.IsSecret(header.Name),
-            AnswerSource.Json json => Secrets.IsSecret(json.Path.Written),
-            AnswerSource.Regex regex => Secrets.IsSecret(regex.Pattern),
-            _ => false,
-        };
-        return Masked(isSecret && from < to ? $"{text[..from]}{Secrets.Mask}" : text, secrets);
+        return Masked(IsSecret(rule.Source) && from < to ? $"{text[..from]}{Secrets.Mask}" : text, secrets);
     }
+
+    private static bool IsSecret(AnswerSource? source) => source switch
+    {
+        AnswerSource.Cookie => true,
+        AnswerSource.Header header => Secrets.IsSecret(header.Name),
+        AnswerSource.Json json => Secrets.IsSecret(json.Path.Written),
+        AnswerSource.Regex regex => Secrets.IsSecret(regex.Pattern),
+        _ => false,
+    };
 }

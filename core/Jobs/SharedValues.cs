@@ -15,11 +15,11 @@ public static class SharedValues
         var workflow = job.Workflows[index];
         if (workflow.Scenario is not { } scenario) return workflow;
         var lanes = new List<ValueLane>();
-        foreach (var name in scenario.UniqueNames)
+        foreach (var (name, source) in scenario.UniqueValues)
         {
             var users = job.Workflows.Index()
                 .Where(other => other.Item.Part.Index == 0)
-                .Where(other => other.Item.Scenario?.UniqueNames.Contains(name) == true)
+                .Where(other => other.Item.Scenario?.UniqueValues.Any(one => one.Source == source) == true)
                 .Select(other => (other.Index, Weight: WeightOf(other.Item))).ToList();
             if (users.Count < 2) continue;
             var unit = (long)users.Aggregate(

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs;
@@ -12,6 +13,9 @@ public sealed class UnfilledTexts
     private readonly SortedMap<string, (string Text, TextUse Use)> _texts = [];
     private readonly SortedMap<string, string> _names = [];
 
+    // Postman and Artillery write placeholders as {{name}}.
+    private readonly SortedMap<string, string> _foreign = [];
+
     /// <summary>The different names that stand in <c>${...}</c>.</summary>
     public static IEnumerable<string> NamesIn(string text) => text.Split("${").Skip(1)
         .Select(rest => rest.IndexOf('}', StringComparison.Ordinal) is > 0 and var end ? rest[..end] : "")
@@ -22,6 +26,9 @@ public sealed class UnfilledTexts
         if (use != TextUse.Filled && text.Contains("${", StringComparison.Ordinal))
             _texts[path] = (text, use);
         else _texts.Remove(path);
+        if (use is TextUse.Filled or TextUse.PlainRequest && text.Contains("{{", StringComparison.Ordinal)
+            && Regex.Match(text, @"\{\{ ?([\w.$-]{1,64}) ?\}\}") is { Success: true } found)
+            _foreign[path] = found.Groups[1].Value;
     }
 
     internal void ReadName(string path, string name)
@@ -31,6 +38,8 @@ public sealed class UnfilledTexts
 
     internal void Report(JobFileFindings findings, JobValues values)
     {
+        foreach (var (path, name) in _foreign)
+            findings.Note(path, "keeps {{" + name + "}} as plain text: write a placeholder as ${name}");
         foreach (var (path, name) in _names)
             Tell(path, NamesIn(name), "in its name", "names of fields have no placeholders");
         foreach (var (path, (text, use)) in _texts)

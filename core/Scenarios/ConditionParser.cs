@@ -137,8 +137,10 @@ internal sealed class ConditionParser
             return new ConditionSide(number, divisor);
         var looksCalculated = text.HasName && text.Mask.Any(c => c is '+' or '-' or '*' or '/' or '%' or '(')
             && ConditionSide.NumberOf(other.Written) is not null;
-        var isDoubtful = !IsQuoted(text.Written)
-            && (looksCalculated || text.Mask.Any(char.IsWhiteSpace) || text.InBrackets() is not null);
+        var looksLikeCode = text.Mask is "null" or "undefined" || text.Mask is [ConditionText.Name, .., ')']
+            || text.Mask.EndsWith($"{ConditionText.Name}.length", StringComparison.Ordinal);
+        var isDoubtful = !IsQuoted(text.Written) && (looksCalculated || looksLikeCode
+            || text.Mask.Any(char.IsWhiteSpace) || text.InBrackets() is not null);
         return Text(text.Written) is { } own ? new ConditionSide(own) { IsDoubtful = isDoubtful } : null;
     }
 

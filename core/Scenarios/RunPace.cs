@@ -11,13 +11,18 @@ public sealed class RunPace
     private const int EmptyRunsMax = 100;
 
     private static readonly Duration IdleMax = Duration.FromSeconds(1);
+    private static readonly Duration Unknown = Duration.FromSeconds(1);
 
     private Int128 _nanoseconds;
     private long _runs;
 
-    /// <summary>The average time of the runs that succeeded. A run that fails takes at least as long, so a
-    /// target that fails fast gets no more load.</summary>
-    public Duration Usual => _runs == 0 ? Duration.Zero : new Duration((long)(_nanoseconds / _runs));
+    /// <summary>The least time of a run that has failed, so that a target that fails fast gets no more load:
+    /// the average of the runs that succeeded.</summary>
+    /// <param name="hasMissedSteps">Until a run has succeeded, nobody knows how long they take.</param>
+    public Duration LeastOfFailed(bool hasMissedSteps) =>
+        _runs > 0 ? new Duration((long)(_nanoseconds / _runs))
+        : hasMissedSteps ? Unknown
+        : Duration.Zero;
 
     /// <summary>The pause after so many runs in a row whose steps were all skipped; null for none.</summary>
     public static Duration? AfterEmptyRuns(long count) => count == 0 || count % EmptyRunsMax != 0

@@ -52,6 +52,10 @@ public sealed class ScenarioProgram
     public IEnumerable<(string Name, string Value)> Named(IReadOnlyList<string> values) =>
         _slots.Select(slot => (slot.Key, values[slot.Value]));
 
+    /// <summary>What a run has extracted, and from where.</summary>
+    public IEnumerable<(AnswerSource Source, string Value)> Extracted(IReadOnlyList<string> values) =>
+        Steps.SelectMany(step => step.Extracts).Select(one => (one.Extract.Source, values[one.Slot]));
+
     /// <summary>The variables that are the same in every run.</summary>
     public IEnumerable<(string Name, string Value)> Constants =>
         _constants.Select(constant => (constant.Key, constant.Value));

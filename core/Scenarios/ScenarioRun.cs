@@ -32,6 +32,9 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
     /// failed.</summary>
     public Duration? MissedThinking { get; private set; }
 
+    /// <summary>Whether the run has failed before its last step.</summary>
+    public bool HasMissedSteps => MissedThinking is not null && Index < program.Steps.Length - 1;
+
     /// <summary>Begins a run. Rows of data files are drawn by <paramref name="rows"/>: table and run to the
     /// row's columns in the order of <see cref="ProgramTable.Columns"/>.</summary>
     /// <returns>False if a file has no row left for it: then there is no run.</returns>

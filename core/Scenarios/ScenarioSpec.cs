@@ -20,10 +20,11 @@ public sealed record ScenarioSpec(
     /// <summary>Whether it has UUIDs that follow from a seed in the job file.</summary>
     public bool RepeatsUuids { get; init; }
 
-    /// <summary>The counters and data files that never give the same value twice.</summary>
-    public IEnumerable<string> UniqueNames => Variables
-        .Where(variable => variable.Source is VariableSource.Counter).Select(variable => variable.Name)
-        .Concat(Data.Where(data => data.Pick == RowPick.Unique).Select(data => data.Name));
+    /// <summary>The counters and data files that never give the same value twice. One file can have several
+    /// names, so each comes with what it draws from.</summary>
+    public IEnumerable<(string Name, string Source)> UniqueValues =>
+        Variables.Where(one => one.Source is VariableSource.Counter).Select(one => (one.Name, one.Name))
+            .Concat(Data.Where(one => one.Pick == RowPick.Unique).Select(one => (one.Name, $"/{one.File}")));
 
     /// <summary>Names of all files that it uses, each once.</summary>
     public IReadOnlyList<string> Files =>

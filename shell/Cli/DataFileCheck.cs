@@ -29,8 +29,8 @@ internal static class DataFileCheck
                 if (file is null) continue;
                 var path = $"$.data.{used.Data.Name}";
                 if (Fault(file, used, tables) is { } fault) Add(faults, new JobFault(path, fault));
-                else if (Shortage(workflow, used, tables[file.Path]) is { } note)
-                    Add(notes, new JobNote(path, note));
+                else if ((Shortage(workflow, used, tables[file.Path]) ?? Gaps(used, tables[file.Path]))
+                    is { } note) Add(notes, new JobNote(path, note));
             }
         }
     }
@@ -60,6 +60,15 @@ internal static class DataFileCheck
                 + "; users without a row send nothing"
             : null;
     }
+
+    // In JSON Lines, a value that is null or missing is empty too.
+    private static string? Gaps(ProgramTable used, DataTable table) =>
+        (from column in used.Columns
+         let index = table.IndexOf(column.Column)
+         let rows = table.Rows.Count(row => row[index] == "")
+         where rows > 0
+         select $"has no value for {column.Column} in {Figures.Counted(rows, "row")}; such a run uses an "
+             + "empty text").FirstOrDefault();
 
     private static IEnumerable<JobNote> BodyNotes(ScenarioSpec scenario, IReadOnlyList<LocalFile> local) =>
         from name in scenario.Steps.Select(step => step.Request.Body).OfType<RequestBody.File>()

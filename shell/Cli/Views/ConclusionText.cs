@@ -32,7 +32,11 @@ internal static class ConclusionText
             : errors == 0 ? $"; no errors in {Figures.Count(requests)} requests"
             : $"; {Figures.Count(errors)} of {Figures.Count(requests)} requests failed "
                 + $"({ErrorShare(errors, requests)})";
-        Screen.Line(Figures.Clean($"conclusion: {words}{crossed}{share}"), words, context);
+        var dropped = report.Totals.Dropped;
+        var unsent = dropped == 0 ? "" : $"; {Figures.Count(dropped)} more were due and not sent";
+        // Load that was not sent is no error of the target, but the result is not clean either.
+        var tint = Words(conclusion, errors + dropped);
+        Screen.Line(Figures.Clean($"conclusion: {words}{crossed}{share}{unsent}"), tint, context);
     }
 
     private static string Crossed(ReportJson report)

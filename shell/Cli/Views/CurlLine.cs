@@ -1,7 +1,9 @@
 using System.Text;
 using System.Text.Unicode;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Shell.Workloads.Http;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
 
@@ -13,9 +15,11 @@ internal static class CurlLine
 
     /// <param name="scenario">Null for a workflow of one fixed request.</param>
     /// <param name="folder">Of the job file.</param>
-    public static string Of(SeenRequest seen, ScenarioSpec? scenario, string folder)
+    public static string Of(SeenRequest seen, ScenarioSpec? scenario, string folder, Duration timeout)
     {
         List<string> words = ["curl", "-i", .. Connection(seen, scenario, folder)];
+        if (seen.Error == RequestErrors.TimedOut)
+            words.AddRange("--max-time", FormattableString.Invariant($"{timeout.Milliseconds / 1000m}"));
         var hasBody = Has(seen, "Content-Length");
         if (seen.Method == "HEAD") words.Add("--head");
         else if (seen.Method != (hasBody ? "POST" : "GET")) words.AddRange("-X", seen.Method);

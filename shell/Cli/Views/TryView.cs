@@ -97,9 +97,12 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
     {
         _hasFailed = true;
         Line($"  failed: {seen.Error}");
+        if (seen.Error == RequestErrors.TlsFailed)
+            Line("  curl says why. For a certificate of your own, set tls.ca or tls.unchecked in the job");
         if (seen.Method == "") return;
+        var timeout = _steps.Count == 0 ? workflow.Http!.Timeout : _steps[seen.Step].Request.Timeout;
         Line("  send this request again with:");
-        context.Out.WriteLine($"    {CurlLine.Of(seen, workflow.Scenario, folder)}");
+        context.Out.WriteLine($"    {CurlLine.Of(seen, workflow.Scenario, folder, timeout)}");
     }
 
     private void Body(string mark, string text, long bytes)

@@ -19,7 +19,8 @@ internal interface ILoadPlan
     /// <summary>The user's run has failed or was empty. Where the end of a run begins the next one, the user
     /// waits, so that it makes no more load than one whose runs succeed.</summary>
     /// <param name="pause">The least that it waits, in nanoseconds.</param>
-    void Delay(LoadUser user, long pause);
+    /// <param name="hasMissedSteps">Whether it has failed before its last step.</param>
+    void Delay(LoadUser user, long pause, bool hasMissedSteps = false);
 
     /// <summary>A request was never sent, because this process may have no further connection; it is for the
     /// plan to record the limit.</summary>

@@ -19,7 +19,7 @@ internal sealed class OncePlan(LoadLoop loop) : ILoadPlan
 
     public void Free(LoadUser user) => Stop();
 
-    public void Delay(LoadUser user, long pause) => Stop();
+    public void Delay(LoadUser user, long pause, bool hasMissedSteps = false) => Stop();
 
     public void Refuse(LoadUser user, string limit)
     {

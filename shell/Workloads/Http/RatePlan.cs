@@ -77,7 +77,7 @@ internal sealed class RatePlan(
 
     public void Free(LoadUser user) => (user.IsOpen ? _open : _closed).Push(user);
 
-    public void Delay(LoadUser user, long pause) => Free(user);
+    public void Delay(LoadUser user, long pause, bool hasMissedSteps = false) => Free(user);
 
     public void Refuse(LoadUser user, string limit)
     {

@@ -56,9 +56,10 @@ internal sealed class UserPlan(LoadLoop loop, VuRamp ramp, LoopShare share, long
 
     public void Free(LoadUser user) => _ready.Enqueue(user);
 
-    public void Delay(LoadUser user, long pause)
+    public void Delay(LoadUser user, long pause, bool hasMissedSteps = false)
     {
-        var until = Math.Max(MonotonicClock.Nanoseconds + pause, user.Began + _pace.Usual.Nanoseconds);
+        var least = _pace.LeastOfFailed(hasMissedSteps);
+        var until = Math.Max(MonotonicClock.Nanoseconds + pause, user.Began + least.Nanoseconds);
         user.Began = 0;
         _delayed.Enqueue(user, until);
     }

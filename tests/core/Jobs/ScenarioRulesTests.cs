@@ -1,6 +1,5 @@
 using System.Text;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Tests.Core.Wire;
 using Hyperscale.Det.Wire;
 
@@ -21,6 +20,10 @@ public sealed class ScenarioRulesTests
     [InlineData(""" "steps": [{ "url": "http://h/", "if": "${vu} == 1 or 2" }] """, "takes \"1 or 2\" as")]
     [InlineData(""" "steps": [{ "url": "http://h/", "if": "${vu}+1 == 2" }] """, "takes \"${vu}+1\" as")]
     [InlineData(""" "steps": [{ "url": "http://h/", "if": "${run} < 2" }] """, "first run only")]
+    [InlineData(""" "steps": [{ "url": "http://h/", "if": "${vu}.length != 0" }] """, "as one text")]
+    [InlineData(""" "steps": [{ "url": "http://h/", "body": "{{token}}" }] """, "keeps {{token}}")]
+    [InlineData(""" "http": { "url": "http://h/", "headers": { "Content-Type": "a/b" }, "form": {} } """,
+        "sends a form with the Content-Type \"a/b\"")]
     public void What_is_accepted_and_may_not_work_as_meant_gets_a_note(string requests, string note)
     {
         Read(requests, notes: out var notes);
@@ -55,6 +58,39 @@ public sealed class ScenarioRulesTests
             """, out _);
 
         Assert.Empty(spec.Workflows[0].Scenario!.Steps[0].Request.Headers);
+    }
+
+    [Fact]
+    public void A_form_keeps_its_own_type_beside_a_shared_one()
+    {
+        var steps = Read("""
+            "http": { "headers": { "Content-Type": "application/vnd.api+json" } },
+            "steps": [{ "url": "http://h/", "form": { "a": "b" } }, { "url": "http://h/", "body": [1] }]
+            """, out _).Workflows[0].Scenario!.Steps;
+
+        Assert.Equal([0, 1], steps.Select(step => step.Request.Headers.Count));
+    }
+
+    [Fact]
+    public void Workflows_share_a_file_that_has_two_names()
+    {
+        const string Data = """
+            "data": { "a": { "file": "f.csv", "pick": "unique" },
+                      "b": { "file": "f.csv", "pick": "unique" } },
+            """;
+        var first = Read(""" "steps": [{ "url": "http://h/${a.x}" }] """, out _, Data);
+        var second = Read(""" "steps": [{ "url": "http://h/${b.x}" }] """, out _, Data);
+        var spec = first with { Workflows = [first.Workflows[0], second.Workflows[0]] };
+
+        Assert.Equal([new("b", 1, 1, 2)], SharedValues.WorkflowOf(spec, 1).Lanes);
+    }
+
+    [Fact]
+    public void A_data_file_that_nothing_uses_need_not_come_with_the_job()
+    {
+        var spec = Read(""" "steps": [{ "url": "http://h/" }] """, out _, """ "data": { "a": "a.csv" }, """);
+
+        Assert.Empty(JobFileUse.Unlisted([new("a.csv", "$.data.a")], spec));
     }
 
     [Theory]

@@ -27,6 +27,11 @@ public sealed class SeenRequestTests
     [InlineData("""{"secret": "cut o""", """{"secret": "***""")]
     [InlineData("<Password>a</Password>", "<Password>***</Password>")]
     [InlineData("""<input name="_csrf" value="a">""", """<input name="_csrf" value="***">""")]
+    [InlineData("""<input value="a" name="form_token">""", """<input value="***" name="form_token">""")]
+    [InlineData("""<s:Password Type="x">a</s:Password>""", """<s:Password Type="x">***</s:Password>""")]
+    [InlineData("""{"token":{"v":"a"},"tokens":["b"],"n":1}""", """{"token":{***},"tokens":[***],"n":1}""")]
+    [InlineData("""{"name":"password","value":"a"}""", """{"name":"password","value":"***"}""")]
+    [InlineData("""{"code":"E1","to":"/cb?code=a"}""", """{"code":"E1","to":"/cb?code=***"}""")]
     [InlineData("the token is missing", "the token is missing")]
     public void A_body_loses_the_values_that_have_secret_names(string body, string masked) =>
         Assert.Equal(masked, (Failed with { Body = body }).ToSample("", default).Body);
@@ -42,6 +47,15 @@ public sealed class SeenRequestTests
         };
 
         Assert.Equal("neither *** nor *** fits anna; ***", seen.ToSample("", default).Body);
+    }
+
+    [Fact]
+    public void A_value_from_a_secret_place_is_masked_whatever_its_name_is()
+    {
+        var source = new AnswerSource.Json(JsonPath.TryParse("$.access_token")!);
+        var seen = Failed with { Url = "http://h/me?t=abcdef", Extracted = [(source, "abcdef")] };
+
+        Assert.Equal("GET http://h/me?t=***", seen.ToSample("", default).Request);
     }
 
     [Fact]

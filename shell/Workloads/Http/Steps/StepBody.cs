@@ -33,7 +33,7 @@ internal sealed class StepBody
 
                 break;
             case RequestBody.Multipart multipart:
-                ContentType = $"multipart/form-data; boundary={Boundary}";
+                ContentType = WithBoundary("multipart/form-data");
                 var fields = new Queue<SlotText>(texts.Fields.Select(field => field.Value));
                 foreach (var part in multipart.Parts) AddPart(part, fields, fileOf);
                 Add($"--{Boundary}--\r\n");
@@ -45,6 +45,12 @@ internal sealed class StepBody
 
     /// <summary>What the body is, unless the step has the header; null if that is up to the step.</summary>
     public string? ContentType { get; }
+
+    /// <summary>The content type with the boundary that the parts really have.</summary>
+    public static string WithBoundary(string type) => string.Join("; ", type
+        .Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+        .Where(part => !part.StartsWith("boundary=", StringComparison.OrdinalIgnoreCase))
+        .Append($"boundary={Boundary}"));
 
     public void WriteTo(ByteBuffer buffer, IReadOnlyList<string> values)
     {

@@ -30,8 +30,10 @@ internal sealed class StepRequest
         _body = Spec.Body is null ? null : new StepBody(Spec.Body, texts, fileOf);
         _hasLength = _body is not null || HttpTarget.HasBody(Spec.Method);
         var headers = texts.Headers.Select(header => (header.Name, Value: header.Value)).ToList();
-        if (_body?.ContentType is { } type && !headers.Exists(header => Is(header.Name, "Content-Type")))
-            headers.Add(("Content-Type", SlotText.Of(type)));
+        var typed = headers.FindIndex(header => Is(header.Name, "Content-Type"));
+        if (typed < 0 && _body?.ContentType is { } type) headers.Add(("Content-Type", SlotText.Of(type)));
+        else if (Spec.Body is RequestBody.Multipart && headers[typed].Value.Fixed is { } own)
+            headers[typed] = (headers[typed].Name, SlotText.Of(StepBody.WithBoundary(own)));
         // A request has one line of cookies, so the visitor's follow the step's own.
         if (headers.Find(header => Is(header.Name, "Cookie")) is { Name: not null } cookie)
         {

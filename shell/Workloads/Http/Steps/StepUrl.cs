@@ -60,7 +60,8 @@ internal sealed class StepUrl
             || !RequestTarget.HasValidHost(uri))
         {
             var schemes = _isWebSocket ? "ws:// nor wss://" : "http:// nor https://";
-            fault = $"its URL is not valid or begins with neither {schemes}";
+            fault = $"its URL is not valid or begins with neither {schemes}"
+                + (url.StartsWith('/') ? "; put ${TARGET} before it" : "");
             return null;
         }
 

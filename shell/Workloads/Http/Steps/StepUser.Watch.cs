@@ -51,6 +51,7 @@ internal sealed partial class StepUser
         var seen = new SeenRequest(_run.Index, error)
         {
             Values = [.. program.Constants, .. program.Named(_run.Values)],
+            Extracted = [.. program.Extracted(_run.Values)],
             Messages = _hasExchanged ? [.. step.Messages.Select(TextOf)] : [],
         };
         return step.WebSocket is { Opens: false }

@@ -139,8 +139,10 @@ internal sealed partial class StepUser : LoadUser
 
     private void EndRun()
     {
+        // An empty run says nothing about how long the target takes.
+        if (_emptyRuns > 0) Began = 0;
         if ((_run.MissedThinking ?? RunPace.AfterEmptyRuns(_emptyRuns)) is { } pause)
-            Loop.Plan.Delay(this, pause.Nanoseconds);
+            Loop.Plan.Delay(this, pause.Nanoseconds, _run.HasMissedSteps);
         else Loop.Plan.Free(this);
     }
 

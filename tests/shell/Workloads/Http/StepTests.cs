@@ -91,7 +91,8 @@ public sealed class StepTests : IDisposable
                 new CheckCount("GET /a", "fine", stats.Errors, 0),
             ],
             stats.Checks);
-        Assert.InRange(stats.Requests, 2, 35);
+        // No run has succeeded, so this one takes a second.
+        Assert.Equal(1, stats.Requests);
     }
 
     [Fact]

@@ -51,6 +51,21 @@ public sealed class PaceTests
         Assert.InRange(target.Requests.Count, 1, 15);
     }
 
+    [Theory]
+    [InlineData(0, "${run}")]
+    [InlineData(2, "${run} % 20 == 0")]
+    public async Task A_failed_run_stands_in_for_a_slow_step_that_it_misses(int healthy, string condition)
+    {
+        using var target = new ScriptedTarget(request => request.Number > healthy
+            ? ScriptedAnswer.Status(500)
+            : ScriptedAnswer.Ok with { Delay = TimeSpan.FromMilliseconds(160) });
+        var step = new { url = "${TARGET}/", @if = condition };
+
+        await WholeJobs.RunAsync(Job("2s", [step, step]), target.Url);
+
+        Assert.InRange(target.Requests.Count, 1, 9);
+    }
+
     [Fact]
     public async Task A_user_whose_steps_are_all_skipped_does_not_spin()
     {

@@ -54,6 +54,23 @@ public sealed class ValueJudgeTests
                 request.Line.Split(' ')[1], BodyOf(request)) ?? "nothing")]);
     }
 
+    [Theory]
+    [InlineData("multipart/form-data")]
+    [InlineData("multipart/related; boundary=other")]
+    public async Task The_type_of_a_multipart_form_names_the_boundary_of_its_parts(string type)
+    {
+        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        var headers = new JsonObject { ["Content-Type"] = type };
+        var multipart = new[] { new { name = "v", text = Value } };
+        var step = new { url = "${TARGET}/", headers, multipart };
+
+        await WholeJobs.RunAsync(WholeJobs.OncePerRow([step]), target.Url, [new { value = "a" }]);
+
+        var request = Assert.Single(target.Requests);
+        var boundary = BodyOf(request).Split("\r\n")[0][2..];
+        Assert.Equal($"{type.Split(';')[0]}; boundary={boundary}", request.Header("Content-Type"));
+    }
+
     [Fact]
     public async Task No_row_counter_or_uuid_comes_twice_in_a_job_and_no_uuid_in_two_jobs()
     {
