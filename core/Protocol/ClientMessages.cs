@@ -32,7 +32,11 @@ public abstract record ClientRequest
 
     /// <summary>Asks where a job would be sent. Submits nothing.</summary>
     /// <param name="CoresRequired">Needed at once, in each datacenter.</param>
-    public sealed record PreviewRoute(DatacenterChoice Datacenters, int CoresRequired) : ClientRequest;
+    public sealed record PreviewRoute(DatacenterChoice Datacenters, int CoresRequired) : ClientRequest
+    {
+        /// <summary>Whether the job has latency targets.</summary>
+        public bool HasSlo { get; init; }
+    }
 
     /// <summary>Asks for the replicas of every gate, or with <paramref name="LocalOnly"/> only of the asked
     /// one.</summary>

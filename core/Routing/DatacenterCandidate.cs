@@ -4,7 +4,7 @@ using Hyperscale.Det.Slo;
 namespace Hyperscale.Det.Routing;
 
 /// <summary>A datacenter as a gate sees it when routing a job.</summary>
-/// <param name="Capacity">Its health combines all signals. Its estimated wait is for the cores that the job
+/// <param name="Capacity">Its health leaves latencies out. Its estimated wait is for the cores that the job
 /// needs.</param>
 /// <param name="HealthReason">Why its health is not better.</param>
 /// <param name="IsHealthStale">Whether the health was not confirmed lately.</param>
@@ -28,6 +28,8 @@ public sealed record DatacenterCandidate(
 
     /// <summary>How fast the job's targets answer it.</summary>
     public TargetStanding Targets { get; init; }
+
+    public HealthSignals Signals { get; init; } = HealthSignals.Healthy;
 }
 
 /// <summary>All datacenters as a gate sees them.</summary>

@@ -1,6 +1,5 @@
 using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Routing;
 
@@ -65,36 +64,6 @@ public sealed partial class GateJobRouter
         foreach (ref readonly var one in ranked)
             if (IsFull(one)) return true;
         return false;
-    }
-
-    /// <summary>Replaces each primary that the job's targets answer slowly with the next datacenter that is
-    /// faster, as healthy and has free cores. So latency never makes a job wait.</summary>
-    /// <remarks>If a datacenter cannot be compared with others, one job goes elsewhere to make the
-    /// comparison. A job in several datacenters makes it by itself.</remarks>
-    private List<LatencyDetour> AvoidSlow(
-        RoutingRequest request, RoutingView view, int eligible, int primaries, bool isKept)
-    {
-        var detours = new List<LatencyDetour>();
-        for (var i = 0; i < primaries; i++)
-        {
-            var why = view.Datacenters[_ranked[i].Index].Targets;
-            var isCompared = why == TargetStanding.Uncompared && isKept && request.Count == 1;
-            if (why != TargetStanding.Slow && !isCompared) continue;
-            var other = primaries;
-            while (other < eligible && !Relieves(_ranked[other], _ranked[i], request, view)) other++;
-            if (other == eligible) continue;
-            detours.Add(new(_ranked[i].Name, _ranked[other].Name, why));
-            (_ranked[i], _ranked[other]) = (_ranked[other], _ranked[i]);
-        }
-
-        return detours;
-    }
-
-    private static bool Relieves(in Ranked other, in Ranked slow, RoutingRequest request, RoutingView view)
-    {
-        var candidate = view.Datacenters[other.Index];
-        return other.Bucket <= slow.Bucket && candidate.Targets != TargetStanding.Slow
-            && candidate.Capacity.IsFresh && candidate.Capacity.AvailableCores >= request.CoresRequired;
     }
 
     /// <summary>Replaces each primary that has no cores soon with a datacenter that has. Replaced ones become

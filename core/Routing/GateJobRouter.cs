@@ -1,11 +1,10 @@
 using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Routing;
 
-/// <summary>Chooses the datacenters of jobs, in this order: filter, health, score, hysteresis, spillover,
-/// latencies, fallback.</summary>
+/// <summary>Chooses the datacenters of jobs, in this order: filter, health, score, hysteresis,
+/// preference, spillover, latencies, fallback.</summary>
 /// <remarks>Equal inputs give equal decisions. A decision takes O(n log n) for n datacenters. The router
 /// remembers only classes of jobs, not single jobs.</remarks>
 public sealed partial class GateJobRouter(
@@ -88,14 +87,11 @@ public sealed partial class GateJobRouter(
         var isDetour = GoesAround(eligible, primaries);
         if (isDetour && reason is RoutingReason.HoldDownRetained or RoutingReason.BelowThresholdRetained)
             reason = RoutingReason.FullDetour;
+        if (TakePreferred(request, view, eligible, primaries)) reason = RoutingReason.Preferred;
         var toBeat = primaries == 0 ? (PlaceToBeat?)null : PlaceOf(_ranked[primaries - 1]);
         var spillovers = Spill(request, view, eligible, primaries);
         var detours = AvoidSlow(request, view, eligible, primaries, isKept);
-        foreach (var detour in detours)
-        {
-            reason = detour.Why == TargetStanding.Slow ? RoutingReason.SloForced : RoutingReason.Probe;
-        }
-
+        if (detours.Count > 0) reason = RoutingReasons.Of(detours[^1].Why);
         var ranking = new DatacenterRoutingScore[eligible];
         for (var i = 0; i < eligible; i++) ranking[i] = _scores[_ranked[i].Index];
         return new RoutingDecision(

@@ -1,6 +1,5 @@
 using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Routing;
 
@@ -32,8 +31,22 @@ public sealed record RoutingDecision(
 }
 
 /// <summary>A job uses another datacenter that has free cores.</summary>
-/// <param name="Why">Whether the target is slow for the first one, or must be compared.</param>
-public readonly record struct LatencyDetour(string Left, string For, TargetStanding Why);
+public readonly record struct LatencyDetour(string Left, string For, DetourReason Why);
+
+public enum DetourReason : byte
+{
+    /// <summary>The job's target answers the first one slower than others.</summary>
+    Slow,
+
+    /// <summary>Its latencies must be compared with others.</summary>
+    Uncompared,
+
+    /// <summary>It has been slow for all targets for a while.</summary>
+    LatencyHealth,
+
+    /// <summary>Its workers are under more pressure.</summary>
+    Predicted,
+}
 
 /// <summary>The last primary before exceptions for this job.</summary>
 /// <param name="Score">Another datacenter needs a lower score. Includes the bonus for incumbents.</param>

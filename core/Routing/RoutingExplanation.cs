@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Routing;
 
@@ -25,6 +24,12 @@ public enum AlternativeKind : byte
 
     /// <summary>Its latencies must be compared first.</summary>
     Compared,
+
+    /// <summary>Its workers must be under less pressure.</summary>
+    LessPressure,
+
+    /// <summary>The job must prefer it.</summary>
+    Preferred,
 
     /// <summary>It cannot run the job.</summary>
     NotExcluded,
@@ -51,6 +56,8 @@ public readonly record struct RoutingAlternative(
             $"{Wanted} with {Needed:F0} free cores; its wait for them: {Detail}"),
         AlternativeKind.NotSlow => $"{Wanted} if the target answered it as fast as others",
         AlternativeKind.Compared => $"{Wanted} if its latencies were compared with others already",
+        AlternativeKind.LessPressure => $"{Wanted} if its workers were under less pressure",
+        AlternativeKind.Preferred => $"{Wanted} if the job preferred it",
         AlternativeKind.NotExcluded => $"{Datacenter} cannot run the job: {Detail}",
         _ => throw new UnreachableException($"unhandled {Kind}"),
     };
@@ -93,8 +100,12 @@ public static class RoutingExplanation
         foreach (var spillover in decision.Spillovers)
             lines.Add($"{spillover.PrimaryDatacenter}: {Describe(spillover)}");
         foreach (var alternative in Alternatives(decision)) lines.Add(alternative.Text);
-        return lines;
+        return [.. lines, .. Signals(decision)];
     }
+
+    /// <summary>The health signals and the prediction of each datacenter.</summary>
+    public static IEnumerable<string> Signals(RoutingDecision decision) =>
+        decision.View.Datacenters.Select(candidate => $"{candidate.Name.Text}: {candidate.Signals.Text}");
 
     /// <summary>Why no datacenter can run the job, for each datacenter.</summary>
     public static string Failure(RoutingDecision decision) => string.Join(
@@ -115,6 +126,8 @@ public static class RoutingExplanation
 
         foreach (var detour in decision.Detours)
             if (detour.Left == name) return new(name, KindOf(detour.Why), 0, 0, "");
+        if (decision.Reason == RoutingReason.Preferred && !decision.Request.Preferred.Contains(name))
+            return new(name, AlternativeKind.Preferred, 0, 0, "");
         if (score.Bucket > toBeat.Bucket)
         {
             return new(
@@ -128,8 +141,12 @@ public static class RoutingExplanation
             : new(name, AlternativeKind.ScoreBelow, toBeat.Score, score.Score, "");
     }
 
-    private static AlternativeKind KindOf(TargetStanding why) =>
-        why == TargetStanding.Slow ? AlternativeKind.NotSlow : AlternativeKind.Compared;
+    private static AlternativeKind KindOf(DetourReason why) => why switch
+    {
+        DetourReason.Slow or DetourReason.LatencyHealth => AlternativeKind.NotSlow,
+        DetourReason.Uncompared => AlternativeKind.Compared,
+        DetourReason.Predicted => AlternativeKind.LessPressure,
+    };
 
     private static string Describe(in DatacenterRoutingScore score)
     {

@@ -26,6 +26,7 @@ public static class RoutingFields
         foreach (var spillover in report.Spillovers) writer.Nested(6, spillover, Write);
         foreach (var alternative in report.Alternatives) writer.Text(7, alternative);
         foreach (var wait in report.Waits) writer.Number(8, wait?.Nanoseconds ?? -1);
+        foreach (var signals in report.Signals) writer.Text(9, signals);
     }
 
     public static RoutingReport? Read(ref FieldReader reader)
@@ -34,14 +35,14 @@ public static class RoutingFields
         var ranking = new List<DatacenterRoutingScore>();
         var excluded = new List<Exclusion>();
         var spillovers = new List<SpilloverDecision>();
-        var alternatives = new List<string>();
+        List<string> alternatives = [], signals = [];
         var waits = new List<Duration?>();
         while (reader.Next(out var field))
         {
             switch (field)
             {
                 case 1: outcome = reader.Choice("outcome", RoutingOutcome.Failed); break;
-                case 2: reason = reader.Choice("reason", RoutingReason.SloForced); break;
+                case 2: reason = reader.Choice("reason", RoutingReason.Preferred); break;
                 case 3: primaries = reader.Integer("primaries", 0, RoutingReport.DatacentersMax); break;
                 case 4: reader.Element("ranking", ranking, RoutingReport.DatacentersMax, ReadScore); break;
                 case 5:
@@ -57,6 +58,9 @@ public static class RoutingFields
                     var wait = reader.Number("wait", -1);
                     waits.Add(wait < 0 ? null : new Duration(wait));
                     break;
+                case 9 when reader.HasRoom("signals", signals.Count, RoutingReport.DatacentersMax):
+                    signals.Add(reader.Text("signals", RoutingReport.TextLengthMax));
+                    break;
                 default: break;
             }
         }
@@ -67,6 +71,7 @@ public static class RoutingFields
             ? new RoutingReport(outcome, reason, ranking, primaries, excluded, spillovers, alternatives)
             {
                 Waits = waits,
+                Signals = signals,
             }
             : null;
     }

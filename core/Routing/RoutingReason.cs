@@ -38,10 +38,24 @@ public enum RoutingReason : byte
     /// <summary>The job's target answers an incumbent slower than others. Only this job goes
     /// elsewhere.</summary>
     SloForced,
+
+    /// <summary>The job has latency targets, and another datacenter's workers are under less pressure. Only
+    /// this job goes there.</summary>
+    SloPredicted,
+
+    /// <summary>The job prefers a datacenter that has free cores.</summary>
+    Preferred,
 }
 
 public static class RoutingReasons
 {
+    public static RoutingReason Of(DetourReason detour) => detour switch
+    {
+        DetourReason.Slow or DetourReason.LatencyHealth => RoutingReason.SloForced,
+        DetourReason.Uncompared => RoutingReason.Probe,
+        DetourReason.Predicted => RoutingReason.SloPredicted,
+    };
+
     /// <summary>Whether the decision changed the incumbents.</summary>
     public static bool IsSwitch(RoutingReason reason) => reason is RoutingReason.ImprovementThresholdMet
         or RoutingReason.BucketDropForced or RoutingReason.ExclusionForced or RoutingReason.DegradationForced
@@ -79,6 +93,8 @@ public static class RoutingNames
         RoutingReason.Probe => "probe",
         RoutingReason.NoneEligible => "none_eligible",
         RoutingReason.SloForced => "slo_forced",
+        RoutingReason.SloPredicted => "slo_predicted",
+        RoutingReason.Preferred => "preferred",
         _ => throw new UnreachableException($"unhandled {reason}"),
     };
 }

@@ -18,6 +18,9 @@ public sealed record RoutingReport(
     /// <summary>The wait for cores in each datacenter of the ranking; null if unknown.</summary>
     public IReadOnlyList<Duration?> Waits { get; init; } = [];
 
+    /// <summary>The health signals and the prediction of each datacenter, in words.</summary>
+    public IReadOnlyList<string> Signals { get; init; } = [];
+
     public const int DatacentersMax = 1024;
 
     public const int TextLengthMax = 1024;
@@ -38,6 +41,7 @@ public sealed record RoutingReport(
         [
             .. decision.Ranking.Take(DatacentersMax).Select(score => WaitIn(decision, score.Datacenter)),
         ],
+        Signals = [.. RoutingExplanation.Signals(decision).Take(DatacentersMax)],
     };
 
     private static Duration? WaitIn(RoutingDecision decision, string datacenter)

@@ -51,7 +51,7 @@ public sealed class RoutingRequest
 
     /// <param name="count">How many datacenters; at least 1.</param>
     /// <param name="coresRequired">Cores that the job needs at once in each datacenter.</param>
-    /// <param name="preferred">Datacenters that get a bonus.</param>
+    /// <param name="preferred">Datacenters that come first if they have free cores.</param>
     /// <param name="only">If not empty, only these are used.</param>
     /// <param name="targets">Scheme, host and port of each target.</param>
     public RoutingRequest(
@@ -78,6 +78,9 @@ public sealed class RoutingRequest
     public IReadOnlyList<string> Only { get; }
 
     public IReadOnlyList<string> Targets { get; }
+
+    /// <summary>Whether the job has latency targets.</summary>
+    public bool HasSlo { get; init; }
 
     public JobClass Class { get; }
 

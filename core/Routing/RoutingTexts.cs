@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Hyperscale.Det.Capacity;
+using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Routing;
 
@@ -20,6 +21,8 @@ public static class RoutingTexts
         RoutingReason.NoneEligible => "no datacenter can run the job",
         RoutingReason.FullDetour => "another datacenter this time; the usual one has no free cores",
         RoutingReason.SloForced => "another datacenter this time; the target answers the usual one slowly",
+        RoutingReason.SloPredicted => "another datacenter this time; its workers are under less pressure",
+        RoutingReason.Preferred => "the job prefers this datacenter, and it has free cores",
         _ => throw new UnreachableException($"unhandled {reason}"),
     };
 
@@ -47,6 +50,16 @@ public static class RoutingTexts
         HealthReason.NoFreeCore => "it has no free cores",
         HealthReason.Resources => "its workers are short of CPU or memory",
         _ => throw new UnreachableException($"unhandled {reason}"),
+    };
+
+    /// <summary>Why latencies make a datacenter less healthy.</summary>
+    public static string Of(SloRule broken) => broken switch
+    {
+        SloRule.None => "",
+        SloRule.P50Busy => "all targets answer it slower than others, at p50",
+        SloRule.P95Degraded => "all targets answer it slower than others, at p95",
+        SloRule.P99Degraded => "all targets answer it slower than others, at p99",
+        SloRule.P99Unhealthy => "all targets answer it much slower than others, at p99",
     };
 
     /// <summary>Why a job leaves its primary datacenter, or stays.</summary>

@@ -44,10 +44,11 @@ public sealed class LatencyComparisons(SloConfig config)
     /// recovered.</summary>
     public IReadOnlyList<TargetFinding> OnHeartbeat(string datacenter, DatacenterSlo slo, Instant now)
     {
-        if (!_known.TryGetValue(datacenter, out var known)) _known.Add(datacenter, known = new Known());
+        if (!_known.TryGetValue(datacenter, out var known)) _known.Add(datacenter, known = new Known(config));
         (known.Slo, known.HeardAt) = (slo, now);
         Judge(datacenter, known, now);
         known.Forget(now);
+        known.Health.Observe(BlameOf(known, now) ?? default, now);
         var (before, after) = (known.ToldSlow, SlowTargets(known, now));
         known.ToldSlow = after;
         return
@@ -62,12 +63,19 @@ public sealed class LatencyComparisons(SloConfig config)
     public TargetStanding StandingOf(string datacenter, IReadOnlyList<string> targets, Instant now)
     {
         if (!_known.TryGetValue(datacenter, out var known)) return TargetStanding.Unknown;
-        if (IsSlowEverywhere(known, now)) return TargetStanding.Slow;
+        if (BlameOf(known, now) is not null) return TargetStanding.Slow;
         var worst = TargetStanding.Unknown;
         foreach (var target in targets)
             if (StandingOf(known, target, now) is var standing && standing > worst) worst = standing;
         return worst;
     }
+
+    /// <summary>How many times slower a datacenter is for all jobs, and the worst rule that this has
+    /// broken.</summary>
+    public (SlowRatios Blamed, SloRule Broken) HealthOf(string datacenter, Instant now) =>
+        _known.TryGetValue(datacenter, out var known)
+            ? (BlameOf(known, now) ?? default, known.Health.Broken)
+            : default;
 
     /// <summary>A job was sent elsewhere to compare these targets, so no second one is needed.</summary>
     public void OnSentElsewhere(string datacenter, IReadOnlyList<string> targets, Instant now)
@@ -112,12 +120,16 @@ public sealed class LatencyComparisons(SloConfig config)
             fingerprint.Add(datacenter);
             fingerprint.Add(known.HeardAt);
             known.Slo?.Summary.AddTo(ref fingerprint);
+            known.Health.AddTo(ref fingerprint);
             foreach (var target in known.ToldSlow) fingerprint.Add(target);
             foreach (var (target, judged) in known.Targets)
             {
                 fingerprint.Add(target);
                 fingerprint.Add((long)judged.Standing);
                 fingerprint.Add(judged.At);
+                fingerprint.Add(judged.Ratios.P50);
+                fingerprint.Add(judged.Ratios.P95);
+                fingerprint.Add(judged.Ratios.P99);
                 fingerprint.Add(judged.AskedAt ?? Instant.Never);
             }
 
@@ -134,21 +146,27 @@ public sealed class LatencyComparisons(SloConfig config)
 
     private void Judge(string datacenter, Known known, Instant now)
     {
-        var found = new SortedMap<string, TargetStanding>();
+        var found = new SortedMap<string, (TargetStanding Standing, SlowRatios Ratios)>();
         foreach (var latency in known.Slo!.Requests)
         {
             var target = RequestName.TargetOf(latency.Request);
-            var standing = Compare(datacenter, latency with { Target = known.Want(latency, now) }, now);
-            if (standing > found.GetValueOrDefault(target)) found[target] = standing;
+            var judged = latency with { Target = known.Want(latency, now) };
+            var standing = Compare(datacenter, judged, now, out var ratios);
+            if (standing == TargetStanding.Unknown) continue;
+            var (worst, highest) = found.GetValueOrDefault(target);
+            found[target] = (standing > worst ? standing : worst, SlowRatios.Higher(highest, ratios));
         }
 
-        foreach (var (target, standing) in found) known.Note(target, standing, now);
+        foreach (var (target, (standing, ratios)) in found) known.Note(target, standing, ratios, now);
     }
 
-    private TargetStanding Compare(string datacenter, RequestLatency latency, Instant now)
+    /// <param name="ratios">All 0 without a comparison.</param>
+    private TargetStanding Compare(
+        string datacenter, RequestLatency latency, Instant now, out SlowRatios ratios)
     {
+        ratios = default;
         if (latency.Samples < config.MinSampleCount) return TargetStanding.Unknown;
-        if (!IsSlow(latency, null)) return TargetStanding.Met;
+        if (!IsSlow(RatiosOf(latency, null))) return TargetStanding.Met;
         RequestLatency? best = null;
         foreach (var (name, other) in _known)
         {
@@ -159,21 +177,22 @@ public sealed class LatencyComparisons(SloConfig config)
         }
 
         if (best is null) return TargetStanding.Uncompared;
-        return IsSlow(latency, best) ? TargetStanding.Slow : TargetStanding.Alike;
+        ratios = RatiosOf(latency, best);
+        return IsSlow(ratios) ? TargetStanding.Slow : TargetStanding.Alike;
     }
 
-    /// <summary>Whether a percentile is too far above its target, or above the best latency of the others if
-    /// that is higher.</summary>
-    private bool IsSlow(RequestLatency latency, RequestLatency? best)
-    {
-        var (target, slow) = (latency.Target, config.Slow);
-        return Exceeds(latency.P50Ms, target.P50Ms, best?.P50Ms, slow.P50)
-            || Exceeds(latency.P95Ms, target.P95Ms, best?.P95Ms, slow.P95)
-            || Exceeds(latency.P99Ms, target.P99Ms, best?.P99Ms, slow.P99);
-    }
+    private bool IsSlow(SlowRatios ratios) =>
+        ratios.P50 >= config.Slow.P50 || ratios.P95 >= config.Slow.P95 || ratios.P99 >= config.Slow.P99;
 
-    private static bool Exceeds(float observedMs, int? targetMs, float? bestMs, double ratio) =>
-        targetMs is { } target && observedMs >= ratio * Math.Max(target, bestMs ?? 0);
+    /// <summary>Each percentile by its target, or by the best latency of the others if that is higher; 0
+    /// without a target.</summary>
+    private static SlowRatios RatiosOf(RequestLatency latency, RequestLatency? best) => new(
+        RatioOf(latency.P50Ms, latency.Target.P50Ms, best?.P50Ms),
+        RatioOf(latency.P95Ms, latency.Target.P95Ms, best?.P95Ms),
+        RatioOf(latency.P99Ms, latency.Target.P99Ms, best?.P99Ms));
+
+    private static double RatioOf(float observedMs, int? targetMs, float? bestMs) =>
+        targetMs is { } target ? observedMs / (double)Math.Max(target, bestMs ?? 0) : 0;
 
     /// <summary>If the two were measured at different times, the target may have become slower in
     /// between.</summary>
@@ -187,17 +206,19 @@ public sealed class LatencyComparisons(SloConfig config)
         P99Ms = Math.Min(a.P99Ms, b.P99Ms),
     };
 
-    private bool IsSlowEverywhere(Known known, Instant now)
+    /// <summary>The ratios that all its targets reach; null unless it is slow for all of them.</summary>
+    private SlowRatios? BlameOf(Known known, Instant now)
     {
-        var slow = 0;
-        foreach (var target in known.Targets.Keys)
+        var (slow, least) = (0, default(SlowRatios));
+        foreach (var (target, judged) in known.Targets)
         {
             var standing = StandingOf(known, target, now);
-            if (standing is TargetStanding.Met or TargetStanding.Alike) return false;
-            if (standing == TargetStanding.Slow) slow++;
+            if (standing is TargetStanding.Met or TargetStanding.Alike) return null;
+            if (standing == TargetStanding.Slow)
+                least = slow++ == 0 ? judged.Ratios : SlowRatios.Lower(least, judged.Ratios);
         }
 
-        return slow >= SlowEverywhereMin;
+        return slow >= SlowEverywhereMin ? least : null;
     }
 
     private IReadOnlyList<string> SlowTargets(Known known, Instant now) =>
@@ -219,11 +240,14 @@ public sealed class LatencyComparisons(SloConfig config)
 
     /// <param name="At">When it was last judged.</param>
     /// <param name="AskedAt">When a job last went elsewhere to compare it; null if never.</param>
-    private readonly record struct Judged(TargetStanding Standing, Instant At, Instant? AskedAt);
+    private readonly record struct Judged(
+        TargetStanding Standing, SlowRatios Ratios, Instant At, Instant? AskedAt);
 
     /// <summary>The state of a datacenter.</summary>
-    private sealed class Known
+    private sealed class Known(SloConfig config)
     {
+        public SloHealthClassifier Health { get; } = new(config);
+
         public DatacenterSlo? Slo { get; set; }
 
         public Instant HeardAt { get; set; }
@@ -237,12 +261,12 @@ public sealed class LatencyComparisons(SloConfig config)
         public IReadOnlyList<string> ToldSlow { get; set; } = [];
 
         /// <summary>Stores a result. A missing comparison does not replace an earlier one.</summary>
-        public void Note(string target, TargetStanding standing, Instant now)
+        public void Note(string target, TargetStanding standing, SlowRatios ratios, Instant now)
         {
             var before = Targets.GetValueOrDefault(target);
             var isCompared = before.Standing is TargetStanding.Alike or TargetStanding.Slow;
             if (standing == TargetStanding.Uncompared && isCompared && now - before.At < HoldsFor) return;
-            Targets[target] = new Judged(standing, now, before.AskedAt);
+            Targets[target] = new Judged(standing, ratios, now, before.AskedAt);
             if (Targets.Count > TargetsMax) Targets.Remove(Targets.MinBy(one => one.Value.At).Key);
         }
 

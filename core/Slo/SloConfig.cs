@@ -35,13 +35,7 @@ public sealed record SloConfig(
 
     /// <summary>Released settings that have no effect.</summary>
     public static readonly IReadOnlyList<string> Unused =
-    [
-        "SLO_BUSY_WINDOW_SECONDS", "SLO_CPU_LATENCY_CORRELATION", "SLO_DEGRADED_WINDOW_SECONDS",
-        "SLO_ENABLE_RESOURCE_PREDICTION", "SLO_FACTOR_MAX", "SLO_FACTOR_MIN",
-        "SLO_GOSSIP_MAX_JOBS_PER_HEARTBEAT", "SLO_MEMORY_LATENCY_CORRELATION",
-        "SLO_PREDICTION_BLEND_WEIGHT", "SLO_SCORE_WEIGHT", "SLO_UNHEALTHY_P99_RATIO",
-        "SLO_UNHEALTHY_WINDOW_SECONDS",
-    ];
+        ["SLO_FACTOR_MAX", "SLO_FACTOR_MIN", "SLO_GOSSIP_MAX_JOBS_PER_HEARTBEAT", "SLO_SCORE_WEIGHT"];
 
     public static readonly SloConfig Default = new(
         IsEnabled: true,
@@ -60,9 +54,17 @@ public sealed record SloConfig(
 
     private static readonly Duration Second = Duration.FromSeconds(1);
     private static readonly Duration Hour = Duration.FromMinutes(60);
+    private static readonly Duration Day = Hour * 24;
 
     /// <summary>Where the levels exceeding, meeting, warning and violating end.</summary>
     public SloLevelBounds Levels { get; init; } = SloLevelBounds.Default;
+
+    /// <summary>From this ratio at p99 on, a datacenter becomes unhealthy.</summary>
+    public double UnhealthyP99Ratio { get; init; } = 5;
+
+    public SustainedTimes Sustained { get; init; } = SustainedTimes.Default;
+
+    public PredictionConfig Prediction { get; init; } = PredictionConfig.Default;
 
     /// <summary>How many windows the evaluation covers, including the current one.</summary>
     public int WindowsJudged =>
@@ -86,6 +88,7 @@ public sealed record SloConfig(
         var config = ReadWindows(reader, Default);
         config = ReadScore(reader, config);
         config = ReadRules(reader, config, heartbeatInterval * 2);
+        config = ReadHealth(reader, config);
         foreach (var name in Unused) reader.Unused(name);
         reader.Done();
         foreach (var warning in reader.Warnings) warnings.Add(warning);
@@ -144,6 +147,21 @@ public sealed record SloConfig(
             reader.Real(name, Math.Max(bound, min), min, SloLimits.RatioMax);
     }
 
+    private static SloConfig ReadHealth(SettingsReader reader, SloConfig absent) => absent with
+    {
+        UnhealthyP99Ratio =
+            reader.Real("SLO_UNHEALTHY_P99_RATIO", absent.UnhealthyP99Ratio, 1, SloLimits.RatioMax),
+        Sustained = new SustainedTimes(
+            reader.Time("SLO_BUSY_WINDOW_SECONDS", absent.Sustained.Busy, Duration.Zero, Day),
+            reader.Time("SLO_DEGRADED_WINDOW_SECONDS", absent.Sustained.Degraded, Duration.Zero, Day),
+            reader.Time("SLO_UNHEALTHY_WINDOW_SECONDS", absent.Sustained.Unhealthy, Duration.Zero, Day)),
+        Prediction = new PredictionConfig(
+            reader.Flag("SLO_ENABLE_RESOURCE_PREDICTION", absent.Prediction.IsEnabled),
+            reader.Real("SLO_CPU_LATENCY_CORRELATION", absent.Prediction.CpuCorrelation, 0, 10),
+            reader.Real("SLO_MEMORY_LATENCY_CORRELATION", absent.Prediction.MemoryCorrelation, 0, 10),
+            reader.Real("SLO_PREDICTION_BLEND_WEIGHT", absent.Prediction.BlendWeight, 0, 1)),
+    };
+
     private static SloConfig ReadRules(SettingsReader reader, SloConfig absent, Duration ttlMin) =>
         absent with
         {
@@ -158,8 +176,32 @@ public sealed record SloConfig(
         };
 }
 
-/// <summary>How far above the expected latency a percentile must be for its datacenter to be slow.</summary>
-public readonly record struct SlowRatios(double P50, double P95, double P99);
+/// <summary>How many times the expected latency each percentile is.</summary>
+public readonly record struct SlowRatios(double P50, double P95, double P99)
+{
+    public static SlowRatios Higher(SlowRatios a, SlowRatios b) =>
+        new(Math.Max(a.P50, b.P50), Math.Max(a.P95, b.P95), Math.Max(a.P99, b.P99));
+
+    public static SlowRatios Lower(SlowRatios a, SlowRatios b) =>
+        new(Math.Min(a.P50, b.P50), Math.Min(a.P95, b.P95), Math.Min(a.P99, b.P99));
+}
+
+/// <summary>How long a ratio must last until a datacenter has this health, and be gone until it has
+/// recovered.</summary>
+public sealed record SustainedTimes(Duration Busy, Duration Degraded, Duration Unhealthy)
+{
+    public static readonly SustainedTimes Default =
+        new(Duration.FromSeconds(60), Duration.FromSeconds(180), Duration.FromSeconds(300));
+}
+
+/// <param name="CpuCorrelation">The risk that full cores add.</param>
+/// <param name="MemoryCorrelation">The risk that full memory adds.</param>
+/// <param name="BlendWeight">The share of the risk in the predicted score.</param>
+public sealed record PredictionConfig(
+    bool IsEnabled, double CpuCorrelation, double MemoryCorrelation, double BlendWeight)
+{
+    public static readonly PredictionConfig Default = new(IsEnabled: true, 0.7, 0.4, 0.4);
+}
 
 /// <summary>Scores where the levels end.</summary>
 public readonly record struct SloLevelBounds(

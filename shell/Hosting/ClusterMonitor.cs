@@ -1,6 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Routing;
 using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Shell.Hosting;
@@ -18,7 +19,11 @@ public sealed class ClusterMonitor(
     private readonly Dictionary<string, (Message.ManagerHeartbeat Heartbeat, long At)> _newest =
         new(StringComparer.Ordinal);
 
+    private readonly Dictionary<string, HealthSignals> _signals = new(StringComparer.Ordinal);
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The health signals of a datacenter; asked on the gate's own thread.</summary>
+    public Func<string, Instant, HealthSignals>? SignalsOf { get; init; }
 
     /// <summary>Takes note of what the gate has heard of datacenters; other inputs are of no
     /// interest.</summary>
@@ -28,8 +33,12 @@ public sealed class ClusterMonitor(
         if (input is not NodeInput.Received { Message: var message }) return;
         if (message is Message.ManagerHeartbeat) NoteLatencies(now);
         if (message is not Message.ManagerHeartbeat { IsPrimary: true } heartbeat) return;
+        var signals = topology.Datacenter(heartbeat.Datacenter) is null
+            ? null
+            : SignalsOf?.Invoke(heartbeat.Datacenter, now);
         lock (_gate)
         {
+            if (signals is not null) _signals[heartbeat.Datacenter] = signals;
             _newest[heartbeat.Datacenter] = (heartbeat, time.GetTimestamp());
             _changed.TrySetResult();
             _changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -67,9 +76,11 @@ public sealed class ClusterMonitor(
         if (!_newest.TryGetValue(datacenter, out var seen))
             return new DatacenterStatus(datacenter, null, TimeSpan.Zero, latencies);
         var age = time.GetElapsedTime(seen.At);
+        var isSilent = age > TimeSpan.FromMilliseconds(silentAfter.Milliseconds);
         return new DatacenterStatus(datacenter, seen.Heartbeat, age, latencies)
         {
-            IsSilent = age > TimeSpan.FromMilliseconds(silentAfter.Milliseconds),
+            IsSilent = isSilent,
+            Signals = isSilent ? null : _signals.GetValueOrDefault(datacenter),
         };
     }
 
@@ -107,4 +118,7 @@ public sealed record DatacenterStatus(
 {
     /// <summary>Nothing was heard for so long that the heartbeat says nothing of how it is.</summary>
     public bool IsSilent { get; init; }
+
+    /// <summary>As of its last heartbeat; null without one, and while it is silent.</summary>
+    public HealthSignals? Signals { get; init; }
 }

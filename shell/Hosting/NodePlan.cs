@@ -63,6 +63,7 @@ internal sealed record NodePlan(
             node is GateNode gate
                 ? new ClusterMonitor(
                     topology, services.Time, gate.SloOf, settings.Settings.Capacity.StalenessThreshold)
+                { SignalsOf = gate.SignalsOf }
                 : null)
         {
             Files = files,

@@ -32,6 +32,7 @@ internal sealed class ApiMetrics : IDisposable
             "1 if the gate takes requests, else 0");
         AddDatacenters(meter);
         AddPressure(meter);
+        AddHealth(meter);
         AddLatencies(meter);
         AddProcess(meter);
     }
@@ -87,6 +88,23 @@ internal sealed class ApiMetrics : IDisposable
               select new Measurement<double>(
                   used.Share, Node, new("datacenter", dc.Name), new("resource", used.Resource)),
         null, "Share of the cores or memory of a datacenter's workers that is in use, 0 to 1");
+
+    private void AddHealth(Meter meter)
+    {
+        meter.CreateObservableGauge(
+            "hyperscale.datacenter.health",
+            () => from dc in _gate.Cluster.Datacenters
+                  from signal in dc.Signals?.All ?? []
+                  select new Measurement<double>(
+                      (int)signal.Health, Node, new("datacenter", dc.Name), new("signal", signal.Name)),
+            null, "Health by managers, resources and latency: 0 healthy, 1 busy, 2 degraded, 3 unhealthy");
+        meter.CreateObservableGauge(
+            "slo_predicted_score",
+            () => from dc in _gate.Cluster.Datacenters
+                  where dc.Signals?.Prediction is not null
+                  select Of(dc, dc.Signals!.Prediction!.Score),
+            null, "The score that the pressure on a datacenter's workers predicts; 1 is the best");
+    }
 
     private void AddLatencies(Meter meter)
     {

@@ -85,9 +85,15 @@ internal sealed class OperatorEndpoints(
             return;
         }
 
-        var answer = await calls.AskAsync(
-            new ClientRequest.PreviewRoute(new DatacenterChoice(count, preferred, only), cores),
-            context.RequestAborted);
+        var hasSlo = false;
+        if (query.TryGetValue("slo", out var slo) && !bool.TryParse(slo, out hasSlo))
+        {
+            await Problems.WriteAsync(context, Problems.BadQuery("slo", $"is '{slo}'; use true or false"));
+            return;
+        }
+
+        var preview = new ClientRequest.PreviewRoute(new DatacenterChoice(count, preferred, only), cores);
+        var answer = await calls.AskAsync(preview with { HasSlo = hasSlo }, context.RequestAborted);
         if (answer is ClientResponse.Routed { Report: var report })
             await _json.WriteAsync(context, RoutingJson.Of(report), ApiJson.Compact.RoutingJson);
         else
@@ -131,7 +137,10 @@ internal sealed class OperatorEndpoints(
                 heartbeat.CoresFree,
                 heartbeat.LargestWorkerCores,
                 heartbeat.QueuedWorkflows),
-        seen.Latencies is { } latencies ? LatenciesJson.Of(latencies) : null);
+        seen.Latencies is { } latencies ? LatenciesJson.Of(latencies) : null)
+    {
+        Health = seen.Signals is { } signals ? HealthJson.Of(signals) : null,
+    };
 
     private Task LivezAsync(HttpContext context) => TextAnswer.WriteAsync(context, "alive\n");
 

@@ -100,7 +100,11 @@ public sealed record DrainingJson(string Node, string Rest);
 /// <param name="Latencies">How its jobs keep to their latency targets, as the gate routes by it; null where
 /// that is nothing.</param>
 public sealed record DatacenterJson(
-    string Name, IReadOnlyList<string> Managers, CapacityJson? Heard, LatenciesJson? Latencies);
+    string Name, IReadOnlyList<string> Managers, CapacityJson? Heard, LatenciesJson? Latencies)
+{
+    /// <summary>Null until its primary manager is heard, and while it is silent.</summary>
+    public HealthJson? Health { get; init; }
+}
 
 /// <summary>How the jobs of a datacenter keep to their latency targets (AD-42).</summary>
 /// <param name="Health">Degraded while targets answer it slower than other datacenters;

@@ -22,6 +22,9 @@ public sealed record RoutingJson(
     IReadOnlyList<SpilloverJson> Spillovers,
     IReadOnlyList<string> Instead)
 {
+    /// <summary>The health signals and the prediction of each datacenter, in words.</summary>
+    public IReadOnlyList<string>? Signals { get; init; }
+
     public static RoutingJson Of(RoutingReport report) => new(
         report.Outcome,
         RoutingNames.Of(report.Reason),
@@ -33,11 +36,17 @@ public sealed record RoutingJson(
         ],
         [.. report.Excluded.Select(excluded => new ExclusionJson(excluded.Datacenter, excluded.Text))],
         [.. report.Spillovers.Select(SpilloverJson.Of)],
-        report.Alternatives);
+        report.Alternatives)
+    {
+        Signals = report.Signals,
+    };
 
     /// <summary>What to ask a gate about a job.</summary>
     public static ClientRequest.PreviewRoute RequestOf(JobSpec spec) =>
-        new(spec.Datacenters, DatacenterRouting.RequestOf(spec).CoresRequired);
+        new(spec.Datacenters, DatacenterRouting.RequestOf(spec).CoresRequired)
+        {
+            HasSlo = spec.Slo is not null,
+        };
 }
 
 /// <summary>A datacenter that the job can go to, with every component of its score; lower is

@@ -5,12 +5,14 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Routing;
 using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>Jobs go only to datacenters that they allow, and never to a less healthy one if a healthier one
 /// is left. Spillover never goes to a less healthy one either. To avoid a slow datacenter, a job needs
-/// another one that is as healthy and has free cores. Every decision mentions all datacenters.</summary>
+/// another one that is as healthy and has free cores. A job starts in a preferred datacenter that has free
+/// cores and is not degraded. Every decision mentions all datacenters.</summary>
 public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | CheckerViews.Sent)
 {
     public override void OnSent(SimHost host, NodeId to, Message message)
@@ -93,7 +95,7 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         Require(there.IsFresh && there.AvailableCores >= decision.Request.CoresRequired,
             $"{job} leaves {detour.Left} for its latencies; {detour.For} has {there.AvailableCores} cores, "
             + $"and {decision.Request.CoresRequired} are needed");
-        Require(BucketOf(decision, detour.For) <= BucketOf(decision, detour.Left),
+        Require(MayPrecede(decision, detour.For, detour.Left),
             $"{job} leaves {detour.Left} for its latencies, and {detour.For} is "
             + $"{BucketOf(decision, detour.For)}");
     }
@@ -107,7 +109,9 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         foreach (var score in decision.Ranking)
         {
             if (places.Contains(score.Datacenter) || !IsLargeEnough(score.Datacenter, spec)) continue;
-            Require(BucketOf(decision, place) <= BucketOf(decision, score.Datacenter),
+            Require(IsWanted(decision, place) || !IsWanted(decision, score.Datacenter),
+                $"{job} goes to {place}; it prefers {score.Datacenter}, which has free cores");
+            Require(IsWanted(decision, place) || MayPrecede(decision, place, score.Datacenter),
                 $"{job} goes to {place}, which is {BucketOf(decision, place)}; {score.Datacenter}, which is "
                 + $"{BucketOf(decision, score.Datacenter)}, is not used");
         }
@@ -141,6 +145,22 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         World.Plan.Topology.Datacenters.First(one => one.Name == datacenter).WorkerCores.Min()
         >= spec.Workflows.Max(workflow => workflow.Cores)
         && spec.Workflows.All(workflow => workflow.Part.Count == 1);
+
+    private static bool HasCores(RoutingDecision decision, string datacenter) =>
+        CandidateOf(decision, datacenter).Capacity is { IsFresh: true } capacity
+        && capacity.AvailableCores >= decision.Request.CoresRequired;
+
+    private static bool IsWanted(RoutingDecision decision, string datacenter) =>
+        decision.Request.Preferred.Contains(datacenter) && HasCores(decision, datacenter)
+        && BucketOf(decision, datacenter) < DatacenterHealth.Degraded
+        && CandidateOf(decision, datacenter).Signals.Latency < SloRule.P95Degraded;
+
+    /// <summary>A busy datacenter with free cores may go before one that latencies have made busy or
+    /// worse.</summary>
+    private static bool MayPrecede(RoutingDecision decision, string first, string second) =>
+        BucketOf(decision, first) <= BucketOf(decision, second)
+        || (BucketOf(decision, first) == DatacenterHealth.Busy && HasCores(decision, first)
+            && CandidateOf(decision, second).Signals.Latency != SloRule.None);
 
     private static DatacenterCandidate CandidateOf(RoutingDecision decision, string datacenter) =>
         decision.View.Datacenters.First(candidate => candidate.Name.Text == datacenter);

@@ -28,11 +28,17 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
 
     private Duration Window => World.Plan.Options.Gate.Slo.EvaluationWindow;
 
+    private bool IsTelling => World.Plan.Options.Gate.Slo.MinSampleCount >= TellingSamples;
+
     public override void OnEffect(SimHost host, NodeEffect effect)
     {
         if (effect is not NodeEffect.Emit { Event: TelemetryEvent.JobAccepted accepted }) return;
         if (host.Node is not GateNode gate || gate.RoutingOf(accepted.Job) is not { } decision) return;
         var blamed = decision.View.Datacenters.Where(candidate => candidate.Targets == TargetStanding.Slow);
+        // Health by latency needs two slow targets, whatever the job is.
+        foreach (var candidate in decision.View.Datacenters.Where(one => one.Signals.Latency != SloRule.None))
+            Require(!IsCalm || !IsTelling || SlowTargetsOf(candidate.Name.Text) >= 2,
+                $"latencies cost {candidate.Name.Text} its health; fewer than 2 targets were slow for it");
         if (gate.Ledger.TryGet(accepted.Job, out var job))
             Judge(job.Id, job.Spec, [.. blamed.Select(candidate => candidate.Name.Text)]);
     }
@@ -53,15 +59,16 @@ public sealed class LatencyBlame() : Checker("latency-blame", CheckerViews.Effec
     private void Judge(JobId job, SystemUnderTest target, string datacenter, bool isBlamed)
     {
         // A datacenter that is slow on several targets may count as slow for all.
-        var isInnocent = World.Plan.Options.Gate.Slo.MinSampleCount >= TellingSamples
-            && IsInnocent(target, datacenter)
-            && World.Targets.All.Count(other => !IsInnocent(other, datacenter)) < 2;
+        var isInnocent = IsTelling && IsInnocent(target, datacenter) && SlowTargetsOf(datacenter) < 2;
         Require(!isInnocent || !isBlamed,
             $"{job} finds {datacenter} slow; {target.Plan.Host} never answered it slower than the others");
         Require(isBlamed || !IsGuilty(target, datacenter),
             $"{job} does not find {datacenter} slow; for {Window + Hearing} {target.Plan.Host} answered it "
             + $"{GuiltyTimes} times slower than another one");
     }
+
+    private int SlowTargetsOf(string datacenter) =>
+        World.Targets.All.Count(target => !IsInnocent(target, datacenter));
 
     private bool IsInnocent(SystemUnderTest target, string datacenter)
     {

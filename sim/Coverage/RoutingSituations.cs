@@ -84,8 +84,8 @@ public sealed class RoutingSituations() : Checker(
         RoutingReason.Probe => Probe.LatenciesCompared,
         RoutingReason.FullDetour => Probe.FullIncumbentGoneAround,
         RoutingReason.HoldDownRetained or RoutingReason.BelowThresholdRetained => Probe.IncumbentRetained,
-        RoutingReason.InitialSelection or RoutingReason.NoneEligible => null,
-        RoutingReason.SloForced => Probe.IncumbentLeftForItsLatencies,
+        RoutingReason.InitialSelection or RoutingReason.NoneEligible or RoutingReason.Preferred => null,
+        RoutingReason.SloForced or RoutingReason.SloPredicted => Probe.IncumbentLeftForItsLatencies,
         _ when RoutingReasons.IsSwitch(reason) => Probe.IncumbentLeft,
         _ => throw new System.Diagnostics.UnreachableException($"unhandled {reason}"),
     };

@@ -35,7 +35,7 @@ internal static class FolderArrows
             ? type.Namespace[(root.Length + 1)..].Split('.')[0]
             : null;
 
-    private static IEnumerable<Type> TypesUsedBy(Type type)
+    public static IEnumerable<Type> TypesUsedBy(Type type)
     {
         if (type.BaseType is { } parent) yield return parent;
         foreach (var contract in type.GetInterfaces()) yield return contract;

@@ -68,7 +68,11 @@ internal sealed class ClusterRequests(
 
     public NodeVerdict OnPreviewRoute(Caller caller, ClientRequest.PreviewRoute preview, Turn turn)
     {
-        var request = DatacenterRouting.RequestOf(preview.Datacenters, preview.CoresRequired, []);
+        var (count, preferred, only) = preview.Datacenters;
+        var request = new RoutingRequest(count, preview.CoresRequired, preferred, only)
+        {
+            HasSlo = preview.HasSlo,
+        };
         turn.Answer(
             caller, new ClientResponse.Routed(RoutingReport.Of(routing.Preview(request, turn.Now))));
         return NodeVerdict.Accepted;

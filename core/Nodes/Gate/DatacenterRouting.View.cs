@@ -42,16 +42,23 @@ public sealed partial class DatacenterRouting
 
     /// <summary>What the router must know of a job.</summary>
     public static RoutingRequest RequestOf(JobSpec spec) =>
-        RequestOf(spec.Datacenters, JobShape.Of(spec.Workflows).CoresAtOnce, spec.Workflows);
+        RequestOf(spec, JobShape.Of(spec.Workflows).CoresAtOnce);
 
     /// <inheritdoc cref="RequestOf(JobSpec)"/>
     /// <param name="cores">Needed at once, in each of the job's datacenters.</param>
-    /// <param name="workflows">Their targets are compared for latency.</param>
-    public static RoutingRequest RequestOf(
-        DatacenterChoice datacenters, int cores, IReadOnlyList<WorkflowSpec> workflows) =>
-        new(
-            datacenters.Count, cores, datacenters.Preferred, datacenters.Only,
-            [.. RequestsOf(workflows).Select(RequestName.TargetOf).Distinct(StringComparer.Ordinal)]);
+    private static RoutingRequest RequestOf(JobSpec spec, int cores) => new(
+        spec.Datacenters.Count, cores, spec.Datacenters.Preferred, spec.Datacenters.Only,
+        [.. RequestsOf(spec.Workflows).Select(RequestName.TargetOf).Distinct(StringComparer.Ordinal)])
+    {
+        HasSlo = spec.Slo is not null,
+    };
+
+    /// <summary>The health signals of a datacenter now. Changes nothing.</summary>
+    public HealthSignals SignalsOf(string datacenter, Instant now)
+    {
+        var anyJob = new RoutingRequest(1, 1, [], []);
+        return CandidateOf(_topology.Datacenter(datacenter)!, anyJob, isPreview: true, now).Signals;
+    }
 
     /// <summary>Free cores of a datacenter that no dispatched job is known to need.</summary>
     /// <remarks>Cores that are idle beside a queue count, because nothing in it fits on them.</remarks>
@@ -98,7 +105,14 @@ public sealed partial class DatacenterRouting
         var capacity = _capacity.View(
             name, request.CoresRequired, DatacenterHealth.Healthy, now, isKept: !isPreview);
         var resources = ResourcesOf(datacenter.Name, now);
-        var verdict = HealthOf(datacenter, heard, capacity.AvailableCores, resources, now);
+        var isPressed = resources is not null && _pressures[datacenter.Name].IsPressed;
+        var (blamed, broken) = _slo.HealthOf(datacenter.Name, now);
+        var signals = new HealthSignals(
+            HealthOf(datacenter, heard, capacity.AvailableCores, resources, now),
+            isPressed ? new HealthVerdict(DatacenterHealth.Busy, HealthReason.Resources) : default,
+            broken,
+            resources is null ? null : PredictionOf(resources, blamed));
+        var verdict = signals.Hard;
         return new DatacenterCandidate(
             name,
             capacity with { Health = verdict.Health },
@@ -110,7 +124,19 @@ public sealed partial class DatacenterRouting
         {
             SloLevel = _slo.ViewOf(datacenter.Name, now)?.Level,
             Targets = _slo.StandingOf(datacenter.Name, request.Targets, now),
+            Signals = signals,
         };
+    }
+
+    private SloPrediction? PredictionOf(ClusterResources resources, SlowRatios blamed)
+    {
+        var (cpu, memory, used) = (resources.CpuPressure, resources.MemoryPressure, resources.Used);
+        var score = ResourceAwareSloPredictor.Predict(
+            _config.Slo,
+            blamed,
+            new ResourcePressure(cpu, Pressure.Of(used.CpuDeviation, 100.0 * resources.Cores)),
+            new ResourcePressure(memory, Pressure.Of(used.MemoryDeviation, resources.MemoryTotalBytes)));
+        return score is { } predicted ? new SloPrediction(predicted, cpu, memory) : null;
     }
 
     /// <summary>Whether a manager gets no new jobs. With a half-open circuit it gets some only if it was
@@ -152,12 +178,8 @@ public sealed partial class DatacenterRouting
 
         if (heard.IsGathering) return new HealthVerdict(DatacenterHealth.Degraded, HealthReason.Gathering);
         var overBudget = Math.Min(resources?.OverBudget ?? 0, heard.Workers);
-        var verdict = DatacenterHealthClassifier.Classify(
+        return DatacenterHealthClassifier.Classify(
             datacenter.Managers.Count, alive, heard.Workers, heard.Workers - overBudget, availableCores);
-        var isPressed = resources is not null && _pressures[datacenter.Name].IsPressed;
-        return isPressed
-            ? HealthVerdict.Worse(verdict, new HealthVerdict(DatacenterHealth.Busy, HealthReason.Resources))
-            : verdict;
     }
 
     /// <summary>Takes the resources of a heartbeat. Returns an event if the datacenter came under high

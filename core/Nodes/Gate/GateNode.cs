@@ -154,6 +154,8 @@ public sealed class GateNode : IReplicaNode
     /// known.</summary>
     public SloView? SloOf(string datacenter, Instant now) => _routing.SloOf(datacenter, now);
 
+    public HealthSignals SignalsOf(string datacenter, Instant now) => _routing.SignalsOf(datacenter, now);
+
     private static IEnumerable<(int Group, IReadOnlyList<NodeId> Members)> GroupsOf(
         NodeId id, Topology topology) =>
         Enumerable.Range(0, topology.LedgerGroups).Select(group => (group, topology.ReplicasOfGroup(group)))

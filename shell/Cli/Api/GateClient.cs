@@ -113,7 +113,8 @@ internal sealed partial class GateClient : IDisposable
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"v1/routing?count={job.Datacenters.Count}&cores={job.CoresRequired}")
-                + Named("prefer", job.Datacenters.Preferred) + Named("only", job.Datacenters.Only)),
+                + Named("prefer", job.Datacenters.Preferred) + Named("only", job.Datacenters.Only)
+                + (job.HasSlo ? "&slo=true" : "")),
             ApiJson.Compact.RoutingJson, cancellation);
 
     /// <summary>The cluster as a gate knows it, with every gate's ledger groups.</summary>

@@ -2,7 +2,7 @@ using Hyperscale.Det.Shell.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
 
-/// <summary>The gates and the ledger groups they keep.</summary>
+/// <summary>The health of the datacenters, and the gates with the ledger groups that they keep.</summary>
 internal static class ClusterView
 {
     public static void Draw(ClusterJson cluster, CliContext context)
@@ -16,6 +16,8 @@ internal static class ClusterView
             $"cluster {cluster.ClusterId}: {Figures.Counted(cluster.Gates.Count, "gate")}, "
             + $"{Figures.Counted(groups, "ledger group")}, {Figures.Count(led)} led, "
             + $"lag at most {Figures.Count(lag)}");
+        foreach (var line in cluster.Datacenters.SelectMany(LinesOf))
+            context.Out.WriteLine(Figures.Clean(line));
         foreach (var node in cluster.Draining) context.Out.WriteLine(Of(node));
         Screen.Draw(SheetOf(cluster), context);
         if (cluster.Missing.Count == 0) return;
@@ -26,6 +28,22 @@ internal static class ClusterView
     public static string Of(DrainingJson node) => node.Rest.Length == 0
         ? $"{node.Node} drains: it may stop now"
         : $"{node.Node} drains: {node.Rest}";
+
+    private static IEnumerable<string> LinesOf(DatacenterJson datacenter)
+    {
+        // A gate of an older release tells no health, so only a missing heartbeat is news.
+        if (datacenter.Health is not { } health)
+            return datacenter.Heard is null ? [$"datacenter {datacenter.Name}: not heard"] : [];
+        return
+        [
+            $"datacenter {datacenter.Name}: {Figures.Word(health.State)}",
+            .. health.Signals.Select(signal =>
+                $"  {signal.Name}: {Figures.WithReason(Figures.Word(signal.State), signal.Reason)}"),
+            .. health.Prediction is var (score, reason)
+                ? [FormattableString.Invariant($"  predicted score: {score:F2}: {reason}")]
+                : (string[])[],
+        ];
+    }
 
     private static Sheet SheetOf(ClusterJson cluster) => new(
         [

@@ -14,7 +14,8 @@ internal static class RoutingDecisionView
         foreach (var spillover in routing.Spillovers) context.Out.WriteLine(Figures.Clean(Of(spillover)));
         foreach (var excluded in routing.Excluded)
             context.Out.WriteLine(Figures.Clean($"{excluded.Datacenter} is excluded: {excluded.Reason}"));
-        foreach (var instead in routing.Instead) context.Out.WriteLine(Figures.Clean(instead));
+        foreach (var line in routing.Instead.Concat(routing.Signals ?? []))
+            context.Out.WriteLine(Figures.Clean(line));
     }
 
     private static Sheet Candidates(IReadOnlyList<CandidateJson> candidates) => new(

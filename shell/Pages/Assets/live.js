@@ -104,7 +104,7 @@ async function showCluster(main, signal) {
   }
 }
 
-function datacenterPanel({ name, managers, heard, latencies }, wait) {
+function datacenterPanel({ name, managers, heard, latencies, health }, wait) {
   if (!heard) return el('section', { class: 'panel' }, el('h3', {}, name),
     el('p', { class: 'warn' }, `No manager has answered yet: ${managers.join(', ')}`));
   const busy = heard.coresTotal - heard.coresFree;
@@ -114,6 +114,9 @@ function datacenterPanel({ name, managers, heard, latencies }, wait) {
     el('p', { class: 'faint' }, [
       heard.queuedWorkflows > 0 ? `${numberText(heard.queuedWorkflows)} workflows wait` : 'nothing waits',
       wait ? wait === '0s' ? 'a new job starts at once' : `a new job would wait ${wait}` : null].filter(Boolean).join('; ')),
+    (health?.signals ?? []).map(signal => el('p', { class: signal.state === 'healthy' ? 'faint' : 'warn' },
+      `${signal.name}: ${signal.state}${signal.reason && `; ${signal.reason}`}`)),
+    health?.prediction ? el('p', { class: 'faint' }, `predicted score ${health.prediction.score.toFixed(2)}; ${health.prediction.reason}`) : '',
     (latencies?.slowTargets ?? []).map(target => el('p', { class: 'warn' }, `${target} answers slower here than elsewhere`)));
 }
 

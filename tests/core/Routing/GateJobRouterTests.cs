@@ -29,13 +29,6 @@ public sealed class GateJobRouterTests
     }
 
     [Fact]
-    public void Preferring_is_a_bonus_and_nothing_more()
-    {
-        Assert.Equal(["b"], Route(Request(preferred: ["b"]), Dc("a", 20), Dc("b", 22)).Primaries);
-        Assert.Equal(["a"], Route(Request(preferred: ["c"]), Dc("a", 20), Dc("c", 23)).Primaries);
-    }
-
-    [Fact]
     public void An_explicit_list_is_kept_to_even_when_it_leaves_nothing()
     {
         var decision = Route(

@@ -178,6 +178,22 @@ public sealed class LatencyComparisonsTests
         Assert.Equal(TargetStanding.Met, StandingOf("east", 1001, "http://t1:80"));
     }
 
+    [Theory]
+    [InlineData(900, 20, SloRule.P95Degraded)]
+    [InlineData(20, 20, SloRule.None)]
+    [InlineData(900, 900, SloRule.None)]
+    public void Only_a_datacenter_that_is_slow_for_all_targets_loses_health(
+        float mail, float elsewhere, SloRule broken)
+    {
+        foreach (var at in (int[])[0, 180])
+        {
+            Hear("west", at, Met(Mail, elsewhere), Met(Shop, elsewhere));
+            Hear("east", at, Met(Mail, mail), Met(Shop, p95: 900));
+        }
+
+        Assert.Equal(broken, _slo.HealthOf("east", At(180)).Broken);
+    }
+
     private TargetStanding StandingOf(string datacenter, int at, string target = Shop) =>
         _slo.StandingOf(datacenter, [target], At(at));
 

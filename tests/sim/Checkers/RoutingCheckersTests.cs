@@ -132,7 +132,7 @@ public sealed class RoutingCheckersTests
             decision with
             {
                 Request = new RoutingRequest(1, cores, [], []),
-                Detours = [new LatencyDetour("dc-a", "dc-b", TargetStanding.Slow)],
+                Detours = [new LatencyDetour("dc-a", "dc-b", DetourReason.Slow)],
             },
             []);
     }

@@ -1,0 +1,70 @@
+using Hyperscale.Det.Nodes;
+
+namespace Hyperscale.Det.Tests.Architecture;
+
+/// <summary>The six architecture decisions name their parts. None of them may be deleted or left
+/// unused.</summary>
+public sealed class DecisionPartsTests
+{
+    private static readonly Dictionary<string, string> Parts = new()
+    {
+        ["AD-40"] = "IdempotencyKey IdempotencyKeyGenerator IdempotencyStatus IdempotencyEntry "
+            + "IdempotencyConfig GateIdempotencyCache IdempotencyLedgerEntry ManagerIdempotencyLedger "
+            + "IdempotencyReservedEvent IdempotencyCommittedEvent SubmitJob Accepted",
+        ["AD-41"] = "ScalarKalmanFilter AdaptiveKalmanFilter ResourceMetrics ProcessResourceMonitor "
+            + "ManagerLocalView ManagerClusterResourceView ManagerResourceGossip WorkerResourceReport "
+            + "NodeHealthTracker HealthPiggyback ResourceGuard",
+        ["AD-42"] = "TDigest LatencySlo LatencyObservation SloComplianceScore SloSummary SloHealthClassifier "
+            + "ResourceAwareSloPredictor SloConfig",
+        ["AD-43"] = "ActiveDispatch ExecutionTimeEstimator DatacenterCapacity ManagerHeartbeat "
+            + "SpilloverDecision SpilloverEvaluator GateJobRouter DatacenterCapacityAggregator "
+            + "CapacityConfig",
+        ["AD-44"] = "RetryBudgetState BestEffortState RetryBudgetManager BestEffortManager RetryBudgetConfig "
+            + "BestEffortConfig",
+        ["AD-45"] = "ObservedLatencyState ObservedLatencyTracker DatacenterRoutingScore RoutingScorer "
+            + "GateJobManager AdaptiveRoutingConfig",
+    };
+
+    public static TheoryData<string> Decisions => [.. Parts.Keys];
+
+    [Theory]
+    [MemberData(nameof(Decisions))]
+    public void A_node_uses_every_part(string decision)
+    {
+        // The command line is the client that makes keys.
+        var client = typeof(Shell.Cli.CliProgram).Assembly.GetTypes().Single(t => t.Name == "ClientKeys");
+        var used = UsedBy(typeof(GateNode), typeof(ManagerNode), typeof(WorkerNode), client);
+
+        Rule.IsKept(Parts[decision].Split(' ').Where(part => !used.Contains(part))
+            .Select(part => $"{decision} needs {part}; it is missing, or no node uses it"));
+    }
+
+    [Theory]
+    [MemberData(nameof(Decisions))]
+    public void The_map_of_core_names_every_part_under_its_decision(string decision)
+    {
+        var row = File.ReadLines(Path.Combine(Repository.Root, "core", "README.md"))
+            .Single(line => line.StartsWith($"| {decision} ", StringComparison.Ordinal));
+
+        Rule.IsKept(Parts[decision].Split(' ')
+            .Where(part => !row.Contains($"{part}`", StringComparison.Ordinal))
+            .Select(part => $"core/README.md does not name {part} under {decision}"));
+    }
+
+    [Fact]
+    public void A_type_that_exists_and_is_not_reached_does_not_count() =>
+        Assert.DoesNotContain("SloHealthClassifier", UsedBy(typeof(Slo.TDigest)));
+
+    /// <summary>The names of all types of core that these use, directly or through others.</summary>
+    private static HashSet<string> UsedBy(params Type[] nodes)
+    {
+        var (found, open) = (nodes.ToHashSet(), new Stack<Type>(nodes));
+        while (open.TryPop(out var type))
+        {
+            foreach (var used in FolderArrows.TypesUsedBy(type).SelectMany(FolderArrows.Parts))
+                if (used.Assembly == typeof(GateNode).Assembly && found.Add(used)) open.Push(used);
+        }
+
+        return [.. found.Select(type => type.Name.Split('`')[0])];
+    }
+}
