@@ -99,7 +99,7 @@ internal sealed class ApiMetrics : IDisposable
                       (int)signal.Health, Node, new("datacenter", dc.Name), new("signal", signal.Name)),
             null, "Health by managers, resources and latency: 0 healthy, 1 busy, 2 degraded, 3 unhealthy");
         meter.CreateObservableGauge(
-            "slo_predicted_score",
+            "hyperscale.slo.predicted.score",
             () => from dc in _gate.Cluster.Datacenters
                   where dc.Signals?.Prediction is not null
                   select Of(dc, dc.Signals!.Prediction!.Score),

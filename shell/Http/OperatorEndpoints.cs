@@ -28,7 +28,7 @@ internal sealed class OperatorEndpoints(
         },
         new("GET", "/v1/routing",
             "which datacenters would run a job, and why; ?count=1&cores=1&prefer=a,b&only=c",
-            ["count", "cores", "prefer", "only"], RoutingAsync),
+            ["count", "cores", "prefer", "only", "slo"], RoutingAsync),
         new("GET", "/livez", "200 if the process is alive", [], LivezAsync) { Needs = null },
         new("GET", "/readyz", "200 if this gate takes requests, else 503 and the reason", [], ReadyzAsync)
         {

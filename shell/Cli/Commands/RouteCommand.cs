@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Shell.Cli.Api;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Json;
 
@@ -34,12 +36,26 @@ internal static class RouteCommand
             var job = JobFile.Open(parsed.GetRequiredValue(file));
             var spec = job.CheckOrThrow(parsed.GetValue(target));
             using var client = parsed.Client(gates, context);
-            var routing = await client.RouteAsync(RoutingJson.RequestOf(spec), cancellation);
+            var routing = await AskAsync(client, RoutingJson.RequestOf(spec), cancellation);
             if (parsed.GetValue(json))
                 context.Out.WriteLine(JsonSerializer.Serialize(routing, ApiJson.Indented.RoutingJson));
             else RoutingDecisionView.Draw(routing, context);
             return (int)ExitCode.Ok;
         });
         return command;
+    }
+
+    private static async Task<RoutingJson> AskAsync(
+        GateClient client, ClientRequest.PreviewRoute job, CancellationToken cancellation)
+    {
+        try
+        {
+            return await client.RouteAsync(job, cancellation);
+        }
+        // A gate of protocol 4.2 refuses the parameter. It routes jobs with and without an slo alike.
+        catch (CliException e) when (job.HasSlo && e.Message.Contains("?slo:", StringComparison.Ordinal))
+        {
+            return await client.RouteAsync(job with { HasSlo = false }, cancellation);
+        }
     }
 }

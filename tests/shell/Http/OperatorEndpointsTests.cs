@@ -69,10 +69,11 @@ public sealed class OperatorEndpointsTests
             [score, score with { Datacenter = "dc-b" }], 1,
             [new Exclusion("dc-c", ExclusionReason.Unhealthy, HealthReason.NoWorker)], [spill],
             ["dc-b: if it had cores"])));
-        using var response = await api.SendAsync("GET", "/v1/routing?count=2&cores=4&only=dc-a");
+        using var response = await api.SendAsync("GET", "/v1/routing?count=2&cores=4&only=dc-a&slo=true");
         var routing = await Api.ReadAsync(response, ApiJson.Compact.RoutingJson);
 
         var asked = Assert.IsType<ClientRequest.PreviewRoute>(Assert.Single(api.Gate.Asked));
+        Assert.True(asked.HasSlo);
         Assert.Equal((2, 4, "dc-a", 0), (
             asked.Datacenters.Count, asked.CoresRequired, Assert.Single(asked.Datacenters.Only),
             asked.Datacenters.Preferred.Count));

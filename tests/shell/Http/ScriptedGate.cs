@@ -5,6 +5,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Resources;
+using Hyperscale.Det.Routing;
 using Hyperscale.Det.Shell.Hosting;
 using Hyperscale.Det.Shell.Http;
 using Hyperscale.Det.Shell.Telemetry;
@@ -29,7 +30,14 @@ internal sealed class ScriptedGate : IGateApi, IDisposable
         SlowTargets: ["http://shop.test:80"], Left: Duration.FromSeconds(30));
 
     public ScriptedGate() => Cluster = new ClusterMonitor(
-        Cluster1, Time, (datacenter, _) => datacenter == "dc-a" ? Slo : null, Duration.FromSeconds(30));
+        Cluster1, Time, (datacenter, _) => datacenter == "dc-a" ? Slo : null, Duration.FromSeconds(30))
+    {
+        SignalsOf = (_, _) => HealthSignals.Healthy with
+        {
+            Latency = SloRule.P95Degraded,
+            Prediction = new SloPrediction(1.2, Cpu: 0.5, Memory: 0.25),
+        },
+    };
 
     /// <summary>By which what it hears grows old.</summary>
     public ManualTime Time { get; } = new(DateTimeOffset.UnixEpoch);
