@@ -5,7 +5,6 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Routing;
 using Hyperscale.Det.Sim.Checkers;
-using Hyperscale.Det.Slo;
 using Barrier = Hyperscale.Det.Nodes.Barrier;
 
 namespace Hyperscale.Det.Tests.Sim.Checkers;
