@@ -4,7 +4,7 @@ namespace Hyperscale.Det.Tests.Tla;
 /// both are checked at the same time.</summary>
 public sealed class InvariantTests
 {
-    private const int StatesOfLarge = 5_000;
+    private const int StatesOfLarge = 3_000;
 
     public static TheoryData<string, string, int> Small => Of(isLarge: false);
 

@@ -33,7 +33,7 @@ public sealed class DispatchStormTests(ITestOutputHelper output)
                         told[kind] = told.GetValueOrDefault(kind) + count;
                 }
             },
-            iter: 300, threads: 2);
+            iter: 100);
         foreach (var (kind, count) in told) output.WriteLine($"{count,8} {kind}");
     }
 

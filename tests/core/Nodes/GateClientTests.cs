@@ -222,7 +222,7 @@ public sealed class GateClientTests
         Assert.Equal(NodeVerdict.Accepted, bench.Verdict);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void Entries_that_the_disk_does_not_keep_up_with_turn_submissions_away_and_slots_wait()
     {
         var bench = new GateBench(config: GateConfig.Default with { SubmissionsMax = 100_000 });

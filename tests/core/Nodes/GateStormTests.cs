@@ -14,6 +14,14 @@ public sealed class GateStormTests
         });
 
     [Fact]
+    public void A_storm_that_needs_renewed_reservations_ends()
+    {
+        var storm = new GateStorm(1683);
+        storm.Run(beats: 120);
+        storm.Heal();
+    }
+
+    [Fact]
     public void The_same_seed_gives_the_same_gate() => Gen.ULong.Sample(
         seed =>
         {

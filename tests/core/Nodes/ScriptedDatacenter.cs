@@ -11,6 +11,9 @@ internal sealed class ScriptedDatacenter(Rng rng, int refusals)
     /// <summary>Ticks that a reservation waits for its start.</summary>
     private const int ReservationTicks = 60;
 
+    /// <summary>Ticks between two questions whether a reserved slot is still wanted.</summary>
+    private const int QuestionTicks = 10;
+
     private readonly SortedDictionary<SlotKey, Held> _held = [];
     private readonly SortedSet<SlotKey> _closed = [];
 
@@ -26,6 +29,7 @@ internal sealed class ScriptedDatacenter(Rng rng, int refusals)
     {
         Message.ReserveSlot reserve => OnReserve(reserve.Slot),
         Message.StartSlot start => OnStart(start.Slot),
+        Message.SlotWanted wanted => OnWanted(wanted.Slot),
         Message.CancelSlot cancel => OnCancel(cancel.Slot),
         Message.SlotResultCommitted committed => OnCommitted(committed.Slot),
         Message.HeartbeatEchoed => null,
@@ -47,6 +51,9 @@ internal sealed class ScriptedDatacenter(Rng rng, int refusals)
         return
         [
             .. expired.Select(key => Close(key, "the reservation has expired")),
+            .. _held.Where(slot => slot.Value is { IsStarted: false, Outcome: null })
+                .Where(slot => slot.Value.Ticks % QuestionTicks == 0)
+                .Select(slot => new Message.SlotHeld(slot.Key, new BootId(1), slot.Value.Ticks)),
             .. _held.Where(slot => slot.Value.IsStarted && slot.Value.Outcome is null).Select(slot =>
                 (Message)new Message.SlotProgressed(slot.Key, new BootId(1), ++slot.Value.Revision, [])),
             .. _held.Where(slot => slot.Value.Outcome is not null).Select(slot =>
@@ -62,6 +69,12 @@ internal sealed class ScriptedDatacenter(Rng rng, int refusals)
 
         _held.Add(key, new Held());
         return new Message.SlotReserved(key, Duration.Zero);
+    }
+
+    private Message? OnWanted(SlotKey key)
+    {
+        if (_held.TryGetValue(key, out var held)) held.Ticks = 0;
+        return null;
     }
 
     private Message OnStart(SlotKey key)

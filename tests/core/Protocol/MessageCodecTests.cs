@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using CsCheck;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Tests.Core.Wire;
 using Hyperscale.Det.Wire;

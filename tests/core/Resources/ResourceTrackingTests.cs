@@ -1,4 +1,3 @@
-using CsCheck;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Wire;

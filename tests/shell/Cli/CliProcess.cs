@@ -43,7 +43,8 @@ internal sealed class CliProcess : IAsyncDisposable
 
     private static CliProcess Start((string Name, string Value)? variable, string[] command)
     {
-        var start = new ProcessStartInfo(command[0], command[1..])
+        // A shell starts background jobs with SIGINT ignored, and their children inherit that.
+        var start = new ProcessStartInfo("env", ["--default-signal=INT,QUIT", .. command])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

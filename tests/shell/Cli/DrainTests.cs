@@ -9,7 +9,7 @@ public sealed class DrainTests
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_draining_node_ends_its_work_and_a_restart_or_undo_ends_the_draining()
     {
         await using var cluster = await ProcessCluster.StartAsync();

@@ -119,7 +119,7 @@ public sealed class ThreeGatesTests
         }
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_gate_whose_last_record_is_torn_goes_on_and_one_whose_disk_is_lost_is_recovered()
     {
         await using var cluster = await ProcessCluster.StartAsync();

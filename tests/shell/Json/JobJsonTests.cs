@@ -8,8 +8,10 @@ namespace Hyperscale.Det.Tests.Shell.Json;
 
 public sealed class JobJsonTests
 {
+    private static readonly Gen<JobStatus> Statuses = JobSamples.AnyStatus;
+
     [Fact]
-    public void A_status_that_is_written_and_read_is_the_same() => JobSamples.AnyStatus.Sample(status =>
+    public void A_status_that_is_written_and_read_is_the_same() => Statuses.Sample(status =>
     {
         foreach (var written in new[] { JobJson.Full(status), JobJson.Changes(status) })
         {
@@ -22,7 +24,7 @@ public sealed class JobJsonTests
     }, iter: 500);
 
     [Fact]
-    public void A_status_names_every_workflow_of_the_job_in_every_slot() => JobSamples.AnyStatus.Sample(
+    public void A_status_names_every_workflow_of_the_job_in_every_slot() => Statuses.Sample(
         status => Assert.All(JobJson.Full(status).Slots, slot => Assert.Equal(
             status.Spec.Workflows.Select(w => w.Name), slot.Workflows.Select(w => w.Name))),
         iter: 200);

@@ -104,7 +104,7 @@ public sealed class TreeMemoryTests : IDisposable
                         Assert.InRange(bytes, 0, ProcessScan.MemoryOf(process, _proc.FullName).Total);
                 }
             },
-            iter: 50, threads: 1);
+            iter: 50);
 
     private static List<ProcessStat> Processes(int count) =>
         [.. Enumerable.Range(1, count).Select(id => new ProcessStat(id, 0, 1, 1, false, id, 0, 0))];

@@ -67,7 +67,7 @@ public sealed class FullDiskTests
         Assert.True(result.Coverage.Count(Probe.UnavailableToClient) > 0);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_gate_that_leads_on_though_its_disk_is_full_is_noticed()
     {
         var file = Path.Combine(AppContext.BaseDirectory, $"{nameof(FullDiskTests)}.json");

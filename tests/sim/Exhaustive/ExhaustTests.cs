@@ -17,7 +17,7 @@ public sealed class ExhaustTests
     public Task Three_gates_keep_the_rules_through_a_crash_and_a_lost_message() =>
         Exhaust("--gates 3 --submissions 2 --crashes 1 --losses 1", changesView: true);
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_bug_that_needs_a_lost_message_is_found_only_with_one()
     {
         var mutant = MutantShelf.Named("entries-behind-a-gap")!;

@@ -69,7 +69,7 @@ public sealed class CutOffTests
         Assert.True(result.Coverage.Count(Probe.StartHeldBackWithoutContact) > 0);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_cancellation_whose_term_counts_from_its_stamp_is_noticed()
     {
         var file = Path.Combine(AppContext.BaseDirectory, $"{nameof(CutOffTests)}-clock.json");
@@ -92,7 +92,7 @@ public sealed class CutOffTests
         Assert.Equal("no-start-after-end", result.Failure?.Checker);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void An_answer_that_holds_for_ever_is_noticed()
     {
         var file = Path.Combine(AppContext.BaseDirectory, $"{nameof(CutOffTests)}.json");

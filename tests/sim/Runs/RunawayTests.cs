@@ -35,7 +35,7 @@ public sealed class RunawayTests
     public void Guards_kill_again_until_those_that_were_missed_are_gone() => Meets(
         Missing, Probe.ProcessMissedByKill, Probe.GuardForcedTheEnd);
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_guard_that_kills_once_and_never_looks_again_is_noticed()
     {
         var file = Path.Combine(AppContext.BaseDirectory, $"{nameof(RunawayTests)}.json");

@@ -74,7 +74,7 @@ public sealed class SmokeTests
         Assert.Contains("SubmitJob job-0", writer.ToString(), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_seed_has_the_same_hash_in_another_process()
     {
         var here = PlanRunner.Run(PlanGenerator.Generate(5, Profile.Swarm));

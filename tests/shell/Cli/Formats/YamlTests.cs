@@ -148,7 +148,7 @@ public sealed class YamlTests
                 var read = JobText.Of("job.yaml", Encoding.UTF8.GetBytes($"#\n{text}"));
                 return read.Fault is null == JsonText.Parse(read.Json, out _) is not null;
             },
-            iter: 4000, seed: "0000000000001");
+            iter: 4000);
     }
 
     private static string? FaultOf(string yaml) => JobText.Of("job.yaml", Encoding.UTF8.GetBytes(yaml)).Fault;

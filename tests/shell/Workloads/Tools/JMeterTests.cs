@@ -33,7 +33,7 @@ public sealed class JMeterTests
                     (all.Count, all.Count(sample => sample.Status != 200), all.Sum(sample => sample.Bytes)),
                     (stats.Requests, stats.Errors, stats.BytesReceived));
             },
-            iter: 2000, threads: 1);
+            iter: 2000);
 
     [Fact]
     public void A_timeout_counts_with_what_was_waited()

@@ -271,7 +271,7 @@ public sealed class ResultReaderTests
             " interrupted iterations", "time=\"\" level=error msg=", " executor=", "a b ERROR c ",
         ];
         var texts = Gen.Int[0, words.Length - 1].Select(i => words[i]).List[0, 30].Select(string.Concat);
-        Gen.Select(Gen.Enum<LoadTool>(), texts).Sample(AssertAccepted, iter: 3000, threads: 1);
+        Gen.Select(Gen.Enum<LoadTool>(), texts).Sample(AssertAccepted, iter: 3000);
     }
 
     private static void AssertAccepted(LoadTool tool, string text)

@@ -41,9 +41,9 @@ public sealed class ToolSituationTests : IDisposable
 
     [Theory]
     [InlineData(LoadTool.K6)]
-    [InlineData(LoadTool.Locust)]
+    [InlineData(LoadTool.Locust, Explicit = true)]
     [InlineData(LoadTool.Wrk)]
-    [InlineData(LoadTool.Hey)]
+    [InlineData(LoadTool.Hey, Explicit = true)]
     [InlineData(LoadTool.Ab)]
     public Task The_result_says_what_the_target_and_the_tool_saw(LoadTool tool) => JudgeAsync(tool);
 

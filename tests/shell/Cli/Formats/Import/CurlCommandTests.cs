@@ -170,7 +170,7 @@ public sealed class CurlCommandTests
                 var job = Of($"curl http://a.test/ {text}", shell);
                 if (job.StepCount > 0) ConvertedJobs.AssertSameInYaml(job);
             },
-            iter: 2000, seed: "0000000000001", threads: 1);
+            iter: 2000);
     }
 
     // Without the headers that curl always sends.

@@ -180,7 +180,7 @@ public sealed class HarFileTests
                 more: $"'response':{{'status':{drawn[^1]}}}"));
         entries.Array[1, 3].Sample(
             drawn => ConvertedJobs.AssertSameInYaml(Of(drawn)),
-            iter: 500, seed: "0000000000001", threads: 1);
+            iter: 500);
     }
 
     private static void AssertSteps(string steps, ConvertedJob job)

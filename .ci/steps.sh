@@ -1,0 +1,52 @@
+# What run and nightly share: the load tools, and the sum of all results.
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en
+
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+PATH="$PWD/.artifacts/bin/Hyperscale.Det.Sim/release:$PATH"
+
+passed=0 failed=0 skipped=0
+
+# A step can fail without a failed test, by not building or by dying: that counts as one failure.
+broken() {
+    echo "$1" >&2
+    failed=$((failed + 1))
+}
+
+# Runs a command that counts as one test.
+check() {
+    echo "\$ $*"
+    if "$@" </dev/null; then passed=$((passed + 1)); else broken "failed with exit code $?: $*"; fi
+}
+
+# Adds the tests of a .trx file to the sum. It fails if no test ran.
+add_results() {
+    local counters total executed ok
+    counters=$(grep -o '<Counters [^>]*>' "$1" 2>/dev/null)
+    count() { sed -n "s/.* $1=\"\([0-9]*\)\".*/\1/p" <<<"$counters"; }
+    total=$(count total) executed=$(count executed) ok=$(count passed)
+    [ "${executed:-0}" -gt 0 ] || return 1
+    passed=$((passed + ok))
+    failed=$((failed + executed - ok))
+    skipped=$((skipped + total - executed))
+}
+
+finish() {
+    echo "$passed passed, $failed failed, $skipped skipped"
+    [ "$failed" -eq 0 ]
+}
+
+# Small load tools. The tests of those that are missing are skipped.
+install_tools() {
+    if [ "$(id -u)" -eq 0 ] && command -v apt-get >/dev/null; then
+        timeout 60 apt-get install -qq --no-install-recommends wrk hey apache2-utils >/dev/null 2>&1 ||
+            echo "the load tools could not be installed" >&2
+        # The tests of pages come late, so a browser is there by then.
+        timeout 300 apt-get install -qq --no-install-recommends chromium >/dev/null 2>&1 &
+    fi
+    if ! { command -v k6 && command -v locust; } >/dev/null && command -v micromamba >/dev/null; then
+        timeout 120 micromamba create -qy -p "$scratch/conda" --override-channels -c conda-forge k6 locust \
+            >/dev/null 2>&1 || echo "k6 and Locust could not be installed" >&2
+        PATH="$PATH:$scratch/conda/bin"
+    fi
+}
