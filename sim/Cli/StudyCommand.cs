@@ -1,29 +1,21 @@
 using System.CommandLine;
+using System.Diagnostics;
 using Hyperscale.Det.Sim.Studies;
 
 namespace Hyperscale.Det.Sim.Cli;
 
 internal static class StudyCommand
 {
-    public static Command Create() => new("study", "Compares policies on models.") { Routing() };
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
+
+    public static Command Create() =>
+        new("study", "Compares policies and rules on simulated clusters.") { Routing(), Rules() };
 
     private static Command Routing()
     {
-        var seed = new Option<ulong>("--seed")
-        {
-            Description = "Of the jobs and the network.",
-            DefaultValueFactory = _ => 1,
-        };
-        var standard = new StudyOptions(Seed: 1);
-        var jobs = SimCommands.NumberOption(
-            "--jobs", standard.Jobs, "Jobs of each of the twenty runs.", StudyOptions.JobsMin,
-            StudyOptions.JobsMax);
-        var scale = SimCommands.NumberOption(
-            "--scale", standard.Scale, "Datacenters and arrivals that are so many times as large.", 1,
-            StudyOptions.ScaleMax);
-        var load = SimCommands.NumberOption(
-            "--load", standard.LoadPercent, "Percent of all cores that jobs are to use.",
-            StudyOptions.LoadPercentMin, StudyOptions.LoadPercentMax);
+        var command = new Command(
+            "routing", "Compares the router with random, nearest and least loaded datacenters.");
+        var read = AddOptions(command);
         var output = new Option<DirectoryInfo?>("--out")
         {
             Description = "Also writes routing.md and routing.svg to this folder.",
@@ -33,28 +25,70 @@ internal static class StudyCommand
             Description = "Leaves these rules out, and compares with runs that have them.",
         };
         without.AcceptOnlyFromAmong([.. RankingRules.All.Select(rule => rule.Name)]);
-        var seeds = SimCommands.NumberOption(
-            "--seeds", 100, "Runs of each scenario without a rule.", 1, 10_000);
-        var command = new Command(
-            "routing", "Compares the router with random, nearest and least loaded datacenters.")
-        {
-            seed, jobs, scale, load, output, without, seeds,
-        };
+        command.Add(output);
+        command.Add(without);
         command.SetAction(parsed =>
         {
-            var options = new StudyOptions(
-                parsed.GetValue(seed), parsed.GetValue(jobs), parsed.GetValue(scale),
-                parsed.GetValue(load));
-            if (parsed.GetValue(without) is { Length: > 0 } names)
-            {
-                var rules = RankingRules.All.Where(rule => names.Contains(rule.Name)).ToList();
-                Console.Write(RuleTrial.Run(options, rules, parsed.GetValue(seeds)));
-                return SimCommands.Ok;
-            }
-
-            return Write(RoutingStudy.Run(options), parsed.GetValue(output));
+            var (options, seeds) = read(parsed);
+            if (parsed.GetValue(without) is not { Length: > 0 } names)
+                return Write(RoutingStudy.Run(options, Progress()), parsed.GetValue(output));
+            var rules = RankingRules.All.Where(rule => names.Contains(rule.Name)).ToList();
+            Console.Write(new RuleTrial(options, seeds, Progress()).Without(rules));
+            return SimCommands.Ok;
         });
         return command;
+    }
+
+    private static Command Rules()
+    {
+        var command = new Command("rules", "Runs the scenario of each ranking rule with it and without it.");
+        var read = AddOptions(command);
+        command.SetAction(parsed =>
+        {
+            var (options, seeds) = read(parsed);
+            Console.Write(new RuleTrial(options, seeds, Progress()).Table(RankingRules.All));
+            return SimCommands.Ok;
+        });
+        return command;
+    }
+
+    /// <summary>Adds the options that all studies have. Returns how to read them.</summary>
+    private static Func<ParseResult, (StudyOptions Options, int Seeds)> AddOptions(Command command)
+    {
+        var seed = new Option<ulong>("--seed")
+        {
+            Description = "Of the jobs and the network.",
+            DefaultValueFactory = _ => 1,
+        };
+        var standard = new StudyOptions(Seed: 1);
+        var jobs = SimCommands.NumberOption(
+            "--jobs", standard.Jobs, "Jobs of each run.", StudyOptions.JobsMin, StudyOptions.JobsMax);
+        var scale = SimCommands.NumberOption(
+            "--scale", standard.Scale, "Datacenters and arrivals that are so many times as large.", 1,
+            StudyOptions.ScaleMax);
+        var load = SimCommands.NumberOption(
+            "--load", standard.LoadPercent, "Percent of all cores that jobs are to use.",
+            StudyOptions.LoadPercentMin, StudyOptions.LoadPercentMax);
+        var seeds = SimCommands.NumberOption(
+            "--seeds", 10, "Runs of each scenario without a rule.", 1, 10_000);
+        foreach (var option in (Option[])[seed, jobs, scale, load, seeds]) command.Add(option);
+        return parsed => (
+            new(parsed.GetValue(seed), parsed.GetValue(jobs), parsed.GetValue(scale), parsed.GetValue(load)),
+            parsed.GetValue(seeds));
+    }
+
+    private static Action<long, long> Progress()
+    {
+        var (clock, due, oneThread) = (Stopwatch.StartNew(), TimeSpan.Zero, new Lock());
+        return (ended, all) =>
+        {
+            lock (oneThread)
+            {
+                if (clock.Elapsed < due) return;
+                due = clock.Elapsed + ProgressInterval;
+                Console.Error.WriteLine($"{ended * 100 / all}%: {ended} of {all} jobs have ended");
+            }
+        };
     }
 
     private static int Write(RoutingStudy study, DirectoryInfo? output)

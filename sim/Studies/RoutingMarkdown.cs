@@ -18,6 +18,7 @@ public static class RoutingMarkdown
         ("switches, %", run => run.SwitchRate * 100, "F2"),
         ("detours, %", run => run.DetourRate * 100, "F2"),
         ("lost jobs", run => run.Lost, "F0"),
+        ("stuck jobs", run => run.Stuck, "F0"),
         ("us-1, first third, %", run => run.AffectedShares[0] * 100, "F1"),
         ("us-1, second third, %", run => run.AffectedShares[1] * 100, "F1"),
         ("us-1, last third, %", run => run.AffectedShares[2] * 100, "F1"),
@@ -38,16 +39,17 @@ public static class RoutingMarkdown
         Three regions with a gate and two datacenters each
         ({Places(options)}),
         jobs of 1 to 16 cores and 4 to 144 s that use {options.LoadPercent}% of all cores, in a surge half as
-        many more, heartbeats every 5 s, gates that tell each other what they dispatched. All policies see the
-        same: what the router excludes is excluded for all of them, and jobs that wait go where cores become
-        free. The datacenter that is slow, dies or heals is us-1, the largest.
+        many more. Gates, managers and workers are the real ones. With the other policies, a user picks a
+        datacenter from a dry run and names it as preferred; the gates take another one if it is full or
+        degraded. The datacenter that is slow, dies or heals is us-1, the largest. Gates try a slow datacenter
+        again after 5 min, so its return shows only in runs of at least {5000 * options.Scale} jobs.
 
         Overhead: from submission to result, less the declared duration; waiting for cores is part of it. RTT:
         to the datacenter that a job ran in. Load variation: of the mean utilization of the datacenters that
         live. Failover: from the death to the last job that was routed there. Moves: decisions for another
         datacenter than the one before of the same gate and class of jobs. Switches: decisions that gave the
         class another incumbent; detours: decisions around one that had no free core, for one job; both the
-        router's alone. Lost: without a result 5 min after the declared duration, counted from the start.
+        router's alone. Lost: ended without completing. Stuck: still open 10 min after all other jobs.
 
         """.ReplaceLineEndings("\n");
 
@@ -88,7 +90,7 @@ public static class RoutingMarkdown
         }
 
         var reasons = ours.Switches.Select(one => $"{one.Count} {RoutingNames.Of(one.Reason)}");
-        Say(text, $"\nSwitches: {string.Join(", ", reasons)}. ");
+        Say(text, $"\nSwitches: {string.Join(", ", reasons.DefaultIfEmpty("none"))}. ");
         Say(text, $"{ours.SpillRate * 100:F2}% of our decisions spilled over.\n\n");
         var missed = GoalsOf(study, scenario).Where(goal => !goal.IsMet).ToList();
         text.Append(missed.Count == 0 ? "All goals are met.\n" : "");

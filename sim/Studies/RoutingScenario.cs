@@ -18,7 +18,7 @@ public enum RoutingScenario : byte
     /// <summary>One datacenter is slow in the second third, then recovers.</summary>
     Heal,
 
-    /// <summary>Jobs are rare, so observations are old when the next one arrives.</summary>
+    /// <summary>Only a twentieth of the jobs come, so observations are rare.</summary>
     Quiet,
 
     /// <summary>In the second third, more jobs arrive than there are cores.</summary>
@@ -41,8 +41,8 @@ public enum RoutingScenario : byte
     Overloaded,
 }
 
-/// <summary>How a gate chooses a datacenter. All policies get the same view, with the same excluded
-/// datacenters and the same debits.</summary>
+/// <summary>Who chooses the datacenter of a job: the gate, or a user who picks one from the gate's dry run
+/// and names it as preferred.</summary>
 public enum RoutingPolicy : byte
 {
     Random,

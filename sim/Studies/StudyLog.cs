@@ -18,7 +18,7 @@ namespace Hyperscale.Det.Sim.Studies;
 /// <param name="DetourRate">Share of decisions that avoided a full incumbent for one job; null without
 /// incumbents.</param>
 /// <param name="SpillRate">Share of decisions that left a full datacenter for one job.</param>
-/// <param name="Lost">Jobs without a result at their deadline.</param>
+/// <param name="Lost">Jobs that ended without completing.</param>
 /// <param name="AffectedShares">Share of jobs that were sent to the affected datacenter, in each third of the
 /// run.</param>
 public sealed record StudyMeasures(
@@ -37,6 +37,9 @@ public sealed record StudyMeasures(
     /// <summary>Mean time from submission to result, without the job's own duration.</summary>
     public double OverheadMeanMs { get; init; }
 
+    /// <summary>Jobs that were still open long after all others had ended.</summary>
+    public int Stuck { get; init; }
+
     /// <summary>Number of switches by reason.</summary>
     public IReadOnlyList<(RoutingReason Reason, int Count)> Switches { get; init; } = [];
 }
@@ -47,7 +50,7 @@ internal sealed class StudyLog(StudyModel model)
     private readonly List<double> _overheadsMs = [];
     private readonly List<int> _rttsMs = [];
     private readonly double[] _coreSeconds = new double[StudyModel.Places.Count];
-    private readonly SortedDictionary<string, int> _last = new(StringComparer.Ordinal);
+    private readonly Dictionary<(int Gate, int Cores), int> _last = [];
     private readonly SortedDictionary<RoutingReason, int> _switches = [];
     private readonly int[] _routedIn = new int[3];
     private readonly int[] _affectedIn = new int[3];
@@ -60,27 +63,21 @@ internal sealed class StudyLog(StudyModel model)
 
     private bool Dies => model.Scenario == RoutingScenario.Failing;
 
-    /// <summary>A job was routed for the first time.</summary>
-    public void Routed(StudyWork work, int place, Instant now)
+    /// <summary>A gate chose the first datacenter of a job.</summary>
+    public void Routed(StudyJob job, int place, TelemetryEvent.JobRouted decision)
     {
         _decisions++;
-        var jobClass = $"{work.Job.Gate} {DatacenterRouting.RequestOf(work.Spec).Class}";
-        if (_last.TryGetValue(jobClass, out var last) && last != place) _moves++;
-        _last[jobClass] = place;
-        var third = now < model.ChangeAt ? 0 : now < model.HealAt ? 1 : 2;
-        _routedIn[third]++;
-        if (place != StudyModel.Affected) return;
-        _affectedIn[third]++;
-        if (Dies && now >= model.ChangeAt) _lastToDead = now;
-    }
-
-    /// <summary>The decision of the gates' router.</summary>
-    public void Decided(RoutingDecision decision)
-    {
-        if (decision.Spillovers.Any(spillover => spillover.ShouldSpill)) _spills++;
+        if (_last.TryGetValue((job.Gate, job.Cores), out var last) && last != place) _moves++;
+        _last[(job.Gate, job.Cores)] = place;
+        if (decision.Spilled.Count > 0) _spills++;
         if (decision.Reason == RoutingReason.FullDetour) _detours++;
         if (RoutingReasons.IsSwitch(decision.Reason))
             _switches[decision.Reason] = _switches.GetValueOrDefault(decision.Reason) + 1;
+        var third = job.At < model.ChangeAt ? 0 : job.At < model.HealAt ? 1 : 2;
+        _routedIn[third]++;
+        if (place != StudyModel.Affected) return;
+        _affectedIn[third]++;
+        if (Dies && third > 0) _lastToDead = job.At;
     }
 
     /// <summary>Cores of a datacenter were in use during this time.</summary>
@@ -91,11 +88,10 @@ internal sealed class StudyLog(StudyModel model)
         if (held > Duration.Zero) _coreSeconds[place] += cores * (held.Nanoseconds / 1e9);
     }
 
-    public void Completed(StudyAttempt attempt, Instant now)
+    public void Completed(StudyJob job, int place, Instant now)
     {
-        var job = attempt.Job;
         _overheadsMs.Add((now - job.At - job.Duration).Nanoseconds / 1e6);
-        _rttsMs.Add(StudyModel.RttMs(job.Gate, attempt.Place));
+        _rttsMs.Add(StudyModel.RttMs(job.Gate, place));
     }
 
     public void Lost() => _lost++;

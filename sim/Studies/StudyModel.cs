@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Sim.Studies;
 /// <param name="Scale">Multiplies the cores of all datacenters and the number of arriving jobs.</param>
 /// <param name="LoadPercent">Share of all cores that the jobs should use while nothing happens.</param>
 public sealed record StudyOptions(
-    ulong Seed, int Jobs = 30_000, int Scale = 4, int LoadPercent = 60)
+    ulong Seed, int Jobs = 1000, int Scale = 1, int LoadPercent = 60)
 {
     /// <summary>Settings of the gates.</summary>
     public GateConfig Gate { get; init; } = GateConfig.Default;
@@ -31,7 +31,9 @@ public sealed record StudyOptions(
 /// <summary>A datacenter of the study.</summary>
 /// <param name="AccessMs">Round trip from the gate of its region. From elsewhere, the distance of the regions
 /// is added.</param>
-public sealed record StudyPlace(string Name, int Region, int Cores, int AccessMs);
+/// <param name="Managers">Backups take much time to simulate, and matter only where something goes
+/// wrong.</param>
+public sealed record StudyPlace(string Name, int Region, int Cores, int AccessMs, int Managers = 1);
 
 /// <summary>A job of the study: one workflow in one datacenter.</summary>
 /// <param name="Number">From 1, in the order of arrival.</param>
@@ -43,8 +45,8 @@ public sealed record StudyJob(long Number, int Gate, Instant At, int Cores, Dura
 /// <remarks>Every policy gets the same jobs at the same times.</remarks>
 public sealed record StudyModel(StudyOptions Options, RoutingScenario Scenario)
 {
-    /// <summary>How many managers each datacenter has.</summary>
-    public const int Managers = 3;
+    /// <summary>How many workers share the cores of each datacenter.</summary>
+    public const int Workers = 4;
 
     /// <summary>By how much a message may exceed half the round trip.</summary>
     public const int JitterPercent = 15;
@@ -52,7 +54,7 @@ public sealed record StudyModel(StudyOptions Options, RoutingScenario Scenario)
     /// <summary>Arrivals in the middle of a surge, in percent of normal.</summary>
     public const int SurgePercent = 150;
 
-    // The same for a flood, and how much longer a quiet run takes.
+    // The same for a flood, and how many times fewer jobs a quiet run has.
     private const int FloodPercent = 250;
     private const int QuietFactor = 20;
 
@@ -64,6 +66,9 @@ public sealed record StudyModel(StudyOptions Options, RoutingScenario Scenario)
 
     // A burst takes a thirtieth of this.
     private static readonly Duration BurstInterval = Duration.FromSeconds(30);
+
+    private static readonly Duration BadFor = Duration.FromSeconds(40);
+    private static readonly Duration BadEvery = Duration.FromMinutes(2);
 
     /// <summary>The usual overhead of a datacenter, for starting a workload and merging its result, plus or
     /// minus a fifth.</summary>
@@ -81,7 +86,7 @@ public sealed record StudyModel(StudyOptions Options, RoutingScenario Scenario)
 
     public static IReadOnlyList<StudyPlace> Places { get; } =
     [
-        new("us-1", 0, 256, 2), new("us-2", 0, 128, 12),
+        new("us-1", 0, 256, 2, Managers: 3), new("us-2", 0, 128, 12),
         new("eu-1", 1, 192, 3), new("eu-2", 1, 96, 18),
         new("ap-1", 2, 128, 4), new("ap-2", 2, 64, 30),
     ];
@@ -95,10 +100,14 @@ public sealed record StudyModel(StudyOptions Options, RoutingScenario Scenario)
         [
             .. Places.Select(place => new DatacenterTopology(
                 place.Name,
-                [.. Enumerable.Range(1, Managers).Select(n => NodeId.Of($"{place.Name}/manager-{n}"))])),
-        ]);
+                [.. Enumerable.Range(1, place.Managers).Select(n => NodeId.Of($"{place.Name}/m-{n}"))])),
+        ],
+        // Each gate leads at least one of these, so it routes its own jobs.
+        LedgerGroups: 8);
 
     public ulong Seed => Options.Seed;
+
+    public int Jobs => Options.Jobs / (Scenario == RoutingScenario.Quiet ? QuietFactor : 1);
 
     // Arrivals in the middle third, in percent of normal.
     private int MiddlePercent => Scenario switch
@@ -114,14 +123,20 @@ public sealed record StudyModel(StudyOptions Options, RoutingScenario Scenario)
     /// <summary>A third of the time in which jobs arrive.</summary>
     private Duration Third => new((long)(
         (Int128)Duration.FromSeconds(100).Nanoseconds * 100 * Options.Jobs
-        / (JobsPer100Seconds * (200 + MiddlePercent))
-        * (Scenario == RoutingScenario.Quiet ? QuietFactor : 1)));
+        / (JobsPer100Seconds * (200 + MiddlePercent))));
 
     public Instant ChangeAt => FirstArrival + Third;
 
     public Instant HealAt => FirstArrival + (Third * 2);
 
     public Instant LastArrival => FirstArrival + (Third * 3);
+
+    /// <summary>Whether a problem that comes and goes is there now.</summary>
+    public bool IsBadSpell(Instant now) => now >= FirstArrival + BadFor && now < LastArrival
+        && (now - FirstArrival - BadFor).Nanoseconds % BadEvery.Nanoseconds < BadFor.Nanoseconds;
+
+    public static int PlaceOf(string datacenter) =>
+        Places.Index().First(place => place.Item.Name == datacenter).Index;
 
     /// <summary>Cores of a datacenter.</summary>
     public int CoresOf(int place) => Places[place].Cores * Options.Scale;
@@ -137,7 +152,7 @@ public sealed record StudyModel(StudyOptions Options, RoutingScenario Scenario)
     /// process.</summary>
     public IReadOnlyList<StudyJob> Arrivals()
     {
-        var drawn = Enumerable.Range(0, Options.Jobs).Select(n =>
+        var drawn = Enumerable.Range(0, Jobs).Select(n =>
         {
             var rng = Rng.Stream(Seed, "study-job", n: (ulong)n);
             return (At: ArrivalOf(rng), Gate: Draw(rng, GatesMix), Cores: Draw(rng, CoresMix),

@@ -1,134 +1,91 @@
-using System.Diagnostics;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Studies;
 
-/// <summary>One run of the study.</summary>
+/// <summary>One run of the study: real gates, managers and workers.</summary>
+/// <remarks><see cref="World"/> also encodes messages, writes logs and runs checkers. A study needs many
+/// times as many jobs, so it leaves these out.</remarks>
 internal sealed class StudyWorld
 {
-    // For round trips.
-    private const int SlowMs = 200;
-    private const int UnsteadyMs = 2000;
-    private const int JitteryMs = 400;
-
-    private const int OverloadedDropsPercent = 50;
-
-    private static readonly Duration BadFor = Duration.FromSeconds(40);
-    private static readonly Duration GoodFor = Duration.FromSeconds(80);
+    // Longer than any job with its deadline. A job may wait for a day, and the run must end before that.
+    private static readonly Duration StuckAfter = Duration.FromMinutes(10);
 
     private readonly EventHeap _events = new();
-    private readonly Rng _network;
-    private readonly StudyGate[] _gates;
-    private readonly StudyDatacenter[] _datacenters;
+    private readonly Dictionary<NodeId, StudyHost> _hosts = [];
+    private readonly RoutingPolicy _policy;
     private long _sequence;
-    private int _open;
 
-    public StudyWorld(StudyModel model, RoutingPolicy policy)
+    /// <param name="onEnded">Called for each job that ends.</param>
+    public StudyWorld(StudyModel model, RoutingPolicy policy, Action onEnded)
     {
-        Model = model;
+        (Model, _policy) = (model, policy);
         Log = new StudyLog(model);
-        _network = Rng.Stream(model.Seed, "study-network");
-        _datacenters = [.. StudyModel.Places.Select((_, place) => new StudyDatacenter(this, place))];
-        _gates = [.. StudyModel.Cluster.Gates.Select((_, gate) => new StudyGate(this, gate, policy))];
+        Network = new StudyNetwork(this);
+        Users = new StudyUsers(this, policy, onEnded);
+        foreach (var (region, gate) in StudyModel.Cluster.Gates.Index())
+            Add(new GateNode(gate, StudyModel.Cluster, model.Options.Gate), region, Instant.Zero);
+        for (var place = 0; place < StudyModel.Places.Count; place++) AddDatacenter(place);
     }
 
     public StudyModel Model { get; }
 
     public StudyLog Log { get; }
 
+    public StudyNetwork Network { get; }
+
+    public StudyUsers Users { get; }
+
     public Instant Now { get; private set; } = Instant.Zero;
 
-    public IReadOnlyList<StudyGate> Gates => _gates;
-
-    public IReadOnlyList<StudyDatacenter> Datacenters => _datacenters;
-
-    /// <summary>Runs until every job has ended.</summary>
-    public void Run()
+    /// <summary>Runs until every job has ended or is stuck.</summary>
+    public StudyMeasures Run()
     {
-        foreach (var datacenter in _datacenters) datacenter.Start();
-        foreach (var job in Model.Arrivals())
-        {
-            _open++;
-            At(job.At, "job comes", () => _gates[job.Gate].Submit(new StudyWork(job)));
-        }
-
-        PlanChanges();
-        while (_open > 0)
+        Users.Start();
+        var lastArrival = Model.LastArrival;
+        while (Users.Open > 0 && Now < Instant.Later(lastArrival, Users.LastEnd) + StuckAfter)
         {
             var next = _events.Take(out var at);
             Now = at;
             next.Fire();
         }
 
-        foreach (var gate in _gates) gate.CheckInvariants();
+        foreach (var host in _hosts.Values) host.Node.CheckInvariants();
+        return Log.Measures(_policy) with { Stuck = Users.Open };
     }
 
-    public void OnEnded() => _open--;
+    public StudyHost HostOf(NodeId node) => _hosts[node];
 
-    public void At(Instant at, string name, Action fire) =>
-        _events.Add(at, 0, ++_sequence, new PlainEvent(SimEvent.World, 0, name, fire));
+    public void At(Instant at, Action fire) =>
+        _events.Add(at, 0, ++_sequence, new PlainEvent(SimEvent.World, 0, "study", fire));
 
-    /// <summary>Delivers something after half a round trip plus jitter.</summary>
-    public void Send(int rttMs, string name, Action arrive)
+    private void AddDatacenter(int place)
     {
-        var percent = 100 + _network.Below(StudyModel.JitterPercent + 1);
-        At(Now + (Duration.FromMicroseconds(rttMs * 5) * percent), name, arrive);
-    }
-
-    /// <summary>Delivers something between a gate and a datacenter.</summary>
-    public void SendBetween(int gate, int place, string name, Action arrive)
-    {
-        var way = _datacenters[place];
-        var jitterMs = way.JitterMs == 0 ? 0 : _network.Below(way.JitterMs);
-        Send(StudyModel.RttMs(gate, place) + way.DetourMs + (int)jitterMs, name, arrive);
-    }
-
-    private void PlanChanges()
-    {
-        var affected = _datacenters[StudyModel.Affected];
-        switch (Model.Scenario)
+        var (cluster, config) = (StudyModel.Cluster, ManagerConfig.Default);
+        var (name, managers) = cluster.Datacenters[place];
+        // So that datacenters do not send their heartbeats together.
+        var phase = Rng.Stream(Model.Seed, "study-start", name).Below(config.HeartbeatInterval.Nanoseconds);
+        var worker = WorkerConfig.Default(Model.CoresOf(place) / StudyModel.Workers);
+        IEnumerable<INode> nodes =
+        [
+            .. managers.Select(manager => new ManagerNode(manager, name, cluster, config)),
+            .. Enumerable.Range(1, StudyModel.Workers)
+                .Select(n => new WorkerNode(NodeId.Of($"{name}/w-{n}"), name, cluster, worker)),
+        ];
+        foreach (var node in nodes)
         {
-            case RoutingScenario.Slow:
-                At(Model.ChangeAt, "slow", () => affected.DetourMs = SlowMs);
-                break;
-            case RoutingScenario.Heal:
-                At(Model.ChangeAt, "slow", () => affected.DetourMs = SlowMs);
-                At(Model.HealAt, "heal", () => affected.DetourMs = 0);
-                break;
-            case RoutingScenario.Failing:
-                At(Model.ChangeAt, "die", affected.Die);
-                break;
-            case RoutingScenario.Unsteady:
-                ByTurns(() => affected.DetourMs = UnsteadyMs, () => affected.DetourMs = 0);
-                break;
-            case RoutingScenario.Flapping:
-                ByTurns(affected.CutOff, affected.Reconnect);
-                break;
-            case RoutingScenario.Jittery:
-                affected.JitterMs = JitteryMs;
-                break;
-            case RoutingScenario.Overloaded:
-                affected.DropsPercent = OverloadedDropsPercent;
-                break;
-            case RoutingScenario.Steady:
-            case RoutingScenario.Surge:
-            case RoutingScenario.Quiet:
-            case RoutingScenario.Flood:
-            case RoutingScenario.Bursts:
-                break;
-            default:
-                throw new UnreachableException($"unhandled {Model.Scenario}");
+            var host = Add(node, place, new Instant(phase));
+            if (Model.Scenario == RoutingScenario.Failing && place == StudyModel.Affected)
+                At(Model.ChangeAt, () => host.IsUp = false);
         }
     }
 
-    /// <summary>Repeats a temporary problem until no more jobs arrive.</summary>
-    private void ByTurns(Action begin, Action end)
+    private StudyHost Add(INode node, int site, Instant startAt)
     {
-        for (var at = StudyModel.FirstArrival + BadFor; at < Model.LastArrival; at += BadFor + GoodFor)
-        {
-            At(at, "begins", begin);
-            At(at + BadFor, "ends", end);
-        }
+        var host = new StudyHost(this, node, site);
+        _hosts.Add(node.Id, host);
+        At(startAt, host.Start);
+        return host;
     }
 }

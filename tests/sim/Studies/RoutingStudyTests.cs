@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Sim.Studies;
 
 namespace Hyperscale.Det.Tests.Sim.Studies;
@@ -9,27 +10,35 @@ public sealed class RoutingStudyTests
     private static readonly XNamespace Svg = "http://www.w3.org/2000/svg";
 
     [Fact]
-    public void One_seed_makes_one_text_and_one_picture()
+    public void One_seed_gives_one_result()
     {
-        var (one, other) = (RoutingStudy.Run(Few(7)), RoutingStudy.Run(Few(7)));
+        Assert.Equivalent(Measure(7), Measure(7), strict: true);
+        Assert.NotEqual(Measure(7).OverheadMeanMs, Measure(8).OverheadMeanMs);
 
-        Assert.Equal(RoutingMarkdown.Of(one), RoutingMarkdown.Of(other));
-        Assert.Equal(RoutingChart.Of(one), RoutingChart.Of(other));
-        Assert.NotEqual(RoutingMarkdown.Of(one), RoutingMarkdown.Of(RoutingStudy.Run(Few(8))));
+        static StudyMeasures Measure(ulong seed) =>
+            new StudyRun(Few(seed), RoutingScenario.Jittery, RoutingPolicy.Random).Measure();
+    }
+
+    [Fact]
+    public void Each_gate_leads_a_ledger_group_and_so_routes_its_own_jobs()
+    {
+        var cluster = StudyModel.Cluster;
+        var leaders = Enumerable.Range(0, cluster.LedgerGroups).Select(n => cluster.ReplicasOfGroup(n)[0]);
+
+        Assert.Empty(cluster.Gates.Except(leaders));
     }
 
     [Fact]
     public void Where_nothing_happens_jobs_run_near_and_start_at_once()
     {
-        var ours = RoutingStudy.RunOne(new(1, 10_000), RoutingScenario.Steady, RoutingPolicy.Ours);
-        var random = RoutingStudy.RunOne(new(1, 10_000), RoutingScenario.Steady, RoutingPolicy.Random);
+        var run = new StudyRun(new(1, 500), RoutingScenario.Steady);
+        var (ours, random) = (run.Measure(), (run with { Policy = RoutingPolicy.Random }).Measure());
 
         var goals = RoutingGoals.Of(ours, random).Where(goal => !goal.Name.StartsWith("load"));
         Assert.All(goals, goal => Assert.True(goal.IsMet, $"{goal}"));
-        Assert.True(ours.OverheadP95Ms < random.OverheadP95Ms / 3, $"{ours.OverheadP95Ms}");
+        Assert.True(ours.OverheadP95Ms < Math.Min(1000, random.OverheadP95Ms), $"{ours.OverheadP95Ms}");
         Assert.True(ours.MoveRate < random.MoveRate / 4);
-        Assert.InRange(ours.MoveRate, ours.DetourRate!.Value / 2, ours.DetourRate.Value * 3);
-        Assert.Equal(0, ours.Lost);
+        Assert.Equal((0, 0), (ours.Lost, ours.Stuck));
     }
 
     [Theory]
@@ -38,20 +47,42 @@ public sealed class RoutingStudyTests
     [InlineData(3)]
     public void A_dead_datacenter_is_avoided_in_less_than_ten_seconds(ulong seed)
     {
-        var ours = RoutingStudy.RunOne(new(seed, 6000), RoutingScenario.Failing, RoutingPolicy.Ours);
+        var ours = new StudyRun(new(seed, 300), RoutingScenario.Failing).Measure();
 
         Assert.True(ours.Failover < Duration.FromSeconds(10), $"{ours.Failover}");
         Assert.True(ours.AffectedShares[0] > 0.1);
+        Assert.True(ours.Lost > 0);
     }
 
     [Fact]
     public void A_slow_datacenter_loses_jobs_and_gets_them_again_when_it_is_well()
     {
-        var ours = RoutingStudy.RunOne(new(1, 20_000), RoutingScenario.Heal, RoutingPolicy.Ours);
-        var shares = ours.AffectedShares;
+        var options = new StudyOptions(1, 1000, LoadPercent: 10);
+        var shares = new StudyRun(options, RoutingScenario.Heal).Measure().AffectedShares;
 
-        Assert.True(shares[1] < shares[0] * 0.75);
-        Assert.True(shares[2] > shares[1] * 1.2);
+        Assert.True(shares[1] < shares[0] * 0.75, string.Join(' ', shares));
+        Assert.True(shares[2] > shares[1] * 1.2, string.Join(' ', shares));
+    }
+
+    [Fact]
+    public void A_run_ends_and_counts_its_stuck_jobs()
+    {
+        var gate = GateConfig.Default with { DefaultDeadlineAllowance = Duration.FromMinutes(24 * 60) };
+        var ours = new StudyRun(Few(1) with { Gate = gate }, RoutingScenario.Failing).Measure();
+
+        Assert.True(ours.Stuck > 0);
+        Assert.Equal(0, ours.Lost);
+    }
+
+    [Fact]
+    public void Progress_counts_the_jobs_of_each_different_run()
+    {
+        var run = new StudyRun(Few(1), RoutingScenario.Quiet);
+        var told = new List<(long Ended, long All)>();
+
+        StudyRun.MeasureAll([run, run], (ended, all) => told.Add((ended, all)));
+
+        Assert.Equal([(0, 5), (1, 5), (2, 5), (3, 5), (4, 5), (5, 5)], told);
     }
 
     [Fact]
@@ -77,10 +108,13 @@ public sealed class RoutingStudyTests
     }
 
     [Fact]
-    public void The_picture_is_well_formed_and_shows_every_policy_in_every_scenario()
+    public void Text_and_picture_show_every_policy_in_every_scenario()
     {
-        var picture = XDocument.Parse(RoutingChart.Of(RoutingStudy.Run(Few(2))));
+        var study = RoutingStudy.Run(Few(2));
+        var (markdown, picture) = (RoutingMarkdown.Of(study), XDocument.Parse(RoutingChart.Of(study)));
 
+        Assert.All(RoutingStudy.Scenarios, scenario => Assert.Contains(
+            $"## {scenario}\n\n| | random | nearest RTT | least loaded | ours |", markdown));
         Assert.Equal(Svg + "svg", picture.Root!.Name);
         var texts = picture.Descendants(Svg + "text").Select(text => text.Value).ToList();
         Assert.All(RoutingPolicies.All, policy => Assert.Contains(RoutingPolicies.NameOf(policy), texts));
@@ -97,7 +131,7 @@ public sealed class RoutingStudyTests
         Assert.Equal("a < b & c", XDocument.Parse(picture).Root!.Element(Svg + "title")!.Value);
     }
 
-    private static StudyOptions Few(ulong seed) => new(seed, Jobs: 200);
+    private static StudyOptions Few(ulong seed) => new(seed, StudyOptions.JobsMin);
 
     private static int InSecondThird(StudyModel model) =>
         model.Arrivals().Count(job => job.At >= model.ChangeAt && job.At < model.HealAt);

@@ -17,10 +17,21 @@ public sealed class RuleTrialTests
     public void A_trial_tells_of_every_scenario_with_the_rules_and_without_them()
     {
         var rules = RankingRules.All.Where(rule => rule.Name is "circuits" or "spillover").ToList();
-        var text = RuleTrial.Run(new StudyOptions(Seed: 1, Jobs: 200), rules, seeds: 2).ToString();
+        var text = new RuleTrial(new StudyOptions(Seed: 1, Jobs: 100), seeds: 1).Without(rules);
 
         Assert.StartsWith("# Without spillover, circuits\n", text, StringComparison.Ordinal);
         Assert.All(Enum.GetValues<RoutingScenario>(), scenario => Assert.Contains(
             $"| {$"{scenario}".ToLowerInvariant()} | median overhead, ms |", text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_table_shows_a_gain_only_for_a_rule_that_changes_something()
+    {
+        var learning = RankingRules.All.Single(rule => rule.Name == "learning");
+        var idle = learning with { Name = "idle", Without = gate => gate };
+
+        var table = new RuleTrial(new StudyOptions(Seed: 1, Jobs: 500), seeds: 1).Table([learning, idle]);
+
+        Assert.Matches(@"\| learning \| overloaded .* yes \|\n\| idle \| overloaded .* no \|\n$", table);
     }
 }
