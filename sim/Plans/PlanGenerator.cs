@@ -48,6 +48,7 @@ public static class PlanGenerator
             Targets = TargetGenerator.Generate(seed, profile, topology),
         };
         if (profile.StreamEvery is { } every) plan = JobStream.AddTo(plan, every, profile.DemandsGoodput);
+        if (profile.HasMixedCrowd) plan = MixedCrowd.AddTo(plan);
         plan = ClientPatterns.AddTo(FaultPatterns.AddTo(plan, families));
         return profile.HasArchive ? ArchivePlans.AddTo(plan) : plan;
     }
@@ -70,11 +71,9 @@ public static class PlanGenerator
             var managers = profile.Name == Profile.Performance.Name
                 ? profile.ManagersMax
                 : (int)one.Between(1, profile.ManagersMax);
-            var workers = one.Between(profile.WorkersMin, profile.WorkersMax);
-            datacenters.Add(new PlanDatacenter(
-                $"dc-{(char)('a' + i)}",
-                managers,
-                [.. Enumerable.Range(0, (int)workers).Select(_ => (int)one.Between(1, 4))]));
+            var workers = Enumerable.Range(0, (int)one.Between(profile.WorkersMin, profile.WorkersMax))
+                .Select(_ => (int)one.Between(1, profile.WorkerCoresMax));
+            datacenters.Add(new PlanDatacenter($"dc-{(char)('a' + i)}", managers, [.. workers]));
         }
 
         var groups = rng.Pick([1, 4, 64]);

@@ -29,6 +29,12 @@ public sealed record Profile(
     /// <summary>Limit for the targets in a world.</summary>
     public int TargetsMax { get; init; } = 3;
 
+    /// <summary>Limit for the cores of a worker.</summary>
+    public int WorkerCoresMax { get; init; } = 4;
+
+    /// <summary>Whether hundreds of short jobs arrive beside the others.</summary>
+    public bool HasMixedCrowd { get; init; }
+
     /// <summary>Whether jobs bring files.</summary>
     public bool HasFiles { get; init; }
 
@@ -148,7 +154,7 @@ public sealed record Profile(
         HasMoodyTargets = false,
     };
 
-    public static readonly Profile Users = new(
+    private static readonly Profile FewUsers = new(
         "users",
         "healthy clusters whose users wait for cores; only targets misbehave",
         GatesMin: 1,
@@ -165,6 +171,23 @@ public sealed record Profile(
         Duration.FromSeconds(90),
         [.. Enum.GetValues<FaultFamily>().Where(family => family != FaultFamily.SlowTarget)],
         IntensityMax: 2);
+
+    private static readonly Profile ManyUsers = FewUsers with
+    {
+        GatesMin = 2,
+        DatacentersMin = 2,
+        WorkersMin = 2,
+        WorkersMax = 4,
+        WorkerCoresMax = 8,
+        HasMixedCrowd = true,
+        InvariantsEvery = 256,
+        HasShortLogs = false,
+    };
+
+    public static readonly Profile Users = FewUsers with
+    {
+        Variants = [.. Enumerable.Repeat(FewUsers, 7), ManyUsers],
+    };
 
     public static readonly Profile Files = Smoke with
     {
