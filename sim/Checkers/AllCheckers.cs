@@ -42,8 +42,7 @@ public static class AllCheckers
         new MembersAgree(),
         new ViewsAgree(),
         new HealthAgrees(),
-        new JobsStart(),
-        new SlotsTogether(),
+        .. OfTurns(),
         new LatencyBlame(),
         new DetectedStop(),
         new Liveness(),
@@ -58,6 +57,9 @@ public static class AllCheckers
         new LogSurvives(), new AcknowledgedJobs(), new ArchivedJobs(), new OneHistory(),
         new CommittedSurvives(),
     ];
+
+    private static Checker[] OfTurns() =>
+        [new JobsStart(), new SlotsTogether(), new FewMoves(), new OldestFirst(), new PromisedWait()];
 
     private static Checker[] OfCoverage() =>
         [new Situations(), new ReplicaSituations(), new ReliabilitySituations(), new RoutingSituations()];

@@ -1,0 +1,36 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Processes;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>In a cluster without faults, a waiting slot moves only to where it can start. So it moves seldom
+/// in vain, and does not go back and forth between two full datacenters.</summary>
+public sealed class FewMoves() : TurnChecker("few-moves")
+{
+    /// <summary>Limit for a slot's moves that do not lead to its start. Reports take time, so a slot can lose
+    /// the cores to the datacenter's own queue or to a slot of another gate.</summary>
+    public const int InVainMax = 3;
+
+    private readonly SortedMap<string, Instant> _freedAt = [];
+
+    public override void OnProcessEnded(SimProcess process) =>
+        _freedAt[process.Host.Place.Datacenter] = World.Now;
+
+    private protected override void OnArrived(SlotStay stay)
+    {
+        // A job that fits nowhere is offered again and again, because a larger worker may come.
+        if (!stay.IsMove || !IsCalm || stay.Job.Places.Count < stay.Job.Slots.Length) return;
+        var from = stay.Before!;
+        var earlier = new List<SlotStay>();
+        for (var one = from; one is not null; one = one.Before) earlier.Insert(0, one);
+        var inVain = earlier.Where(one => one.IsMove && one.ArrivedAt >= HealthyFrom).ToList();
+        var way = string.Join(", ", earlier.Append(stay).Select(one => $"{one.Datacenter} at {one.ArrivedAt}"));
+        Require(inVain.Count <= InVainMax,
+            $"slot {stay.Key.Slot} of {stay.Job} moved {inVain.Count} times without starting: {way}");
+        var same = inVain.FindLast(
+            one => one.Datacenter == stay.Datacenter && one.Before!.Datacenter == from.Datacenter);
+        Require(same is null || _freedAt.GetValueOrDefault(stay.Datacenter) >= same.ArrivedAt,
+            $"slot {stay.Key.Slot} of {stay.Job} goes back and forth, although nothing has ended in "
+            + $"{stay.Datacenter} since it last came there: {way}");
+    }
+}

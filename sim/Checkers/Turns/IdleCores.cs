@@ -1,0 +1,90 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>Work that waits for cores: a ready workflow of a started slot, or a job that has not
+/// started.</summary>
+/// <param name="Workflow">Index of the ready workflow; null for a job that has not started.</param>
+internal sealed record Waiter(QueuedJob Job, IReadOnlyList<Need> Needs, int? Workflow = null)
+{
+    /// <summary>The scheduler expects its cores at this time or later.</summary>
+    public Instant ExpectedAt { get; init; }
+
+    public bool IsReady => Workflow is not null;
+}
+
+/// <summary>The idle cores of one datacenter, and who must get them.</summary>
+/// <remarks>Only the first waiter keeps cores, and no more than it needs. Messages do not show which of
+/// several ready workflows is first, nor which workers the manager chose. So cores count as free only if they
+/// are free whatever it chose.</remarks>
+/// <param name="sizes">All cores of each worker.</param>
+/// <param name="idle">The idle cores of each worker.</param>
+/// <param name="firsts">Those that may be the first waiter.</param>
+/// <param name="shared">The waiting jobs with several datacenters, oldest first.</param>
+internal sealed class IdleCores(
+    int[] sizes, int[] idle, IReadOnlyList<Waiter> firsts, IReadOnlyList<QueuedJob> shared, Instant now)
+{
+    // The manager counts a job's length from a little later, and others' from a little earlier.
+    private static readonly Duration Margin = Duration.FromSeconds(1);
+
+    // Limit for the choices of workers that are tried for one question.
+    private const int ChoicesMax = 500;
+
+    private readonly int _total = idle.Sum();
+
+    /// <summary>Whether the waiter would start here at once.</summary>
+    /// <param name="isHere">Whether it is in this datacenter's queue. That queue may get the cores before
+    /// older slots of other datacenters.</param>
+    public bool HasRoomFor(Waiter waiter, bool isHere)
+    {
+        if (waiter.Needs[0].Cores > _total || !Need.Fit(waiter.Needs, idle)) return false;
+        var job = waiter.Job;
+        // Jobs with several datacenters go by age among themselves.
+        List<QueuedJob> older = waiter.IsReady || !job.HasSeveralSlots ? [] :
+        [
+            .. shared.TakeWhile(one => one.Submitted <= job.Submitted)
+                .Where(one => one != job && one.Needs.Any(need => need.FitsOn(idle))).Take(_total + 1),
+        ];
+        var ahead = firsts.Where(first => IsAhead(first, waiter, isHere)).ToList();
+        if (ahead.Count == 0) return FitsBeside([.. older.SelectMany(one => one.Needs)], waiter.Needs);
+        return ahead.All(first => FitsBeside(
+            [
+                .. now + job.Length + Margin < first.ExpectedAt ? [] : first.Needs,
+                .. older.Where(one => one != first.Job).SelectMany(one => one.Needs),
+            ],
+            waiter.Needs));
+    }
+
+    private static bool IsAhead(Waiter first, Waiter waiter, bool isHere) =>
+        (first.Job != waiter.Job || first.Workflow != waiter.Workflow)
+        && (first.IsReady || (!waiter.IsReady && (!isHere || first.Job.Submitted <= waiter.Job.Submitted)));
+
+    /// <summary>Whether the needs fit, on whichever workers the kept cores are.</summary>
+    private bool FitsBeside(List<Need> kept, IReadOnlyList<Need> needs)
+    {
+        var untouched = idle.OrderDescending().Skip(kept.Sum(need => need.Workers));
+        if (Need.Fit(needs, [.. untouched])) return true;
+        List<int[]> left = [idle];
+        foreach (var need in kept)
+        {
+            left = [.. left.SelectMany(free => Without(need, free, from: 0)).Take(ChoicesMax)];
+            if (left.Count == ChoicesMax || !left.TrueForAll(free => Need.Fit(needs, free))) return false;
+            left = [.. left.DistinctBy(free => string.Join(',', free))];
+        }
+
+        return true;
+    }
+
+    /// <summary>What stays free, for each choice of workers that are large enough.</summary>
+    private IEnumerable<int[]> Without(Need need, int[] free, int from)
+    {
+        if (need.Workers == 0) return [free];
+        var large = Enumerable.Range(from, sizes.Length - from).Where(worker => sizes[worker] >= need.Cores);
+        return large.SkipLast(need.Workers - 1).SelectMany(worker =>
+        {
+            int[] rest = [.. free];
+            rest[worker] = Math.Max(0, rest[worker] - need.Cores);
+            return Without(need with { Workers = need.Workers - 1 }, rest, worker + 1);
+        });
+    }
+}

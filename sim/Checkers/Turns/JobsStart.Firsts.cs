@@ -1,0 +1,126 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Processes;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+// Who may keep cores, and from when they need them.
+public sealed partial class JobsStart
+{
+    // A slot that came so long ago is in the manager's queue, and would have started if it could.
+    private static readonly Duration Settled = Duration.FromSeconds(2);
+
+    // Time for a manager to learn when a job's other datacenters expect cores.
+    private static readonly Duration Learning = Duration.FromSeconds(6);
+
+    private readonly SortedMap<string, (SlotStay Slot, Instant Since)> _oldestIn = [];
+
+    /// <summary>The workflows of a started slot that wait for nothing but cores, or for a retry.</summary>
+    private IEnumerable<Waiter> ReadyOf(SlotStay stay)
+    {
+        var processes = World.Processes.Of(stay.Job.Id, stay.Datacenter);
+        foreach (var (index, workflow) in stay.Job.Spec.Workflows.Index())
+        {
+            var attempts = processes.Where(one => one.Attempt.Workflow == index).ToList();
+            if (attempts.Exists(one => one.IsRunning || IsComplete(one))) continue;
+            // The first part stands for the others, until they have run.
+            if (attempts.Count == 0 && workflow.Part.Index > 0) continue;
+            var readyAt = workflow.DependsOn.Select(EndOf).Append(stay.LeftAt).Max()
+                + (workflow.Pause ?? Duration.Zero);
+            if (readyAt > World.Now) continue;
+            Need[] needs = [Need.Of(workflow)];
+            if (!needs[0].FitsOn(SizesOf(WorkersOf(stay.Datacenter)))) continue;
+            yield return new Waiter(stay.Job, needs, index)
+            {
+                ExpectedAt = attempts.Count > 0
+                    ? World.Now
+                    : ExpectedAt(stay.Datacenter, needs, one => one.StartedAt <= readyAt),
+            };
+        }
+
+        Instant EndOf(int workflow) =>
+            processes.FirstOrDefault(one => one.Attempt.Workflow == workflow && IsComplete(one))?.EndedAt
+            ?? Instant.Never;
+    }
+
+    private static bool IsComplete(SimProcess process) => process is { ExitCode: 0, IsStopped: false };
+
+    /// <summary>The oldest waiting slot. While slots come and go, the next ones may be first too.</summary>
+    private List<Waiter> FirstSlotsOf(string datacenter)
+    {
+        var sizes = SizesOf(WorkersOf(datacenter));
+        var firsts = new List<Waiter>();
+        SlotStay? last = null;
+        foreach (var stay in QueueOf(datacenter))
+        {
+            if (last is not null && stay.Job.Submitted > last.Job.Submitted) break;
+            // The manager keeps nothing for a slot that its workers are too small for.
+            if (!stay.Job.Needs.All(need => need.FitsOn(sizes))) continue;
+            if (firsts.Count == 0 && _oldestIn.GetValueOrDefault(datacenter).Slot != stay)
+                _oldestIn[datacenter] = (stay, World.Now);
+            firsts.Add(new Waiter(stay.Job, stay.Job.Needs) { ExpectedAt = ExpectedAt(stay) });
+            if (World.Now - stay.ArrivedAt >= Settled && !IsStuck(stay.Job)) last ??= stay;
+        }
+
+        return firsts;
+    }
+
+    /// <summary>Whether the job waits for a datacenter that has no workers for it. It may give up its
+    /// turn.</summary>
+    private bool IsStuck(QueuedJob job) => job.Slots.Any(stay => stay is null
+        || !job.Places.Contains(stay.Datacenter)
+        || !job.Needs.All(need => need.FitsOn(SizesOf(WorkersOf(stay.Datacenter)))));
+
+    private Instant ExpectedAt(SlotStay stay)
+    {
+        var job = stay.Job;
+        if (!job.HasSeveralSlots) return ExpectedAt(stay.Datacenter, job.Needs, one => IsPlanned(one, stay));
+        var (oldest, since) = _oldestIn[stay.Datacenter];
+        // After a move, the manager may still go by the time of the earlier datacenter.
+        if (oldest != stay || World.Now - since < Learning || job.IsStarted
+            || job.Slots.Any(slot => slot is not { Before: null }))
+            return ExpectedIn(stay);
+        var gate = World.Plan.Options.Gate;
+        var needed = JobTerms.Of(job.Spec, gate.RetryBudget, gate.BestEffort).MinDcs;
+        var together = job.Slots.Select(slot => ExpectedIn(slot!)).Order().ElementAt(needed - 1);
+        return Instant.Later(ExpectedIn(stay), together);
+
+        Instant ExpectedIn(SlotStay slot) =>
+            ExpectedAt(slot.Datacenter, job.Needs, one => one.StartedAt <= job.SeenAt);
+    }
+
+    /// <summary>Whether the manager knew of the process, or kept it out of the way, when it set the first
+    /// slot's time. That time never moves later, not even if a ready workflow or an older slot from elsewhere
+    /// takes the cores.</summary>
+    private bool IsPlanned(SimProcess process, SlotStay first) => process.StartedAt <= first.ArrivedAt
+        || (BeginsSlot(process) && StayOf(process) is { } its && (its.Job.Submitted > first.Job.Submitted
+            || its.ArrivedAt + Settled <= Instant.Later(first.ArrivedAt, its.LeftAt)));
+
+    /// <summary>The earliest time at which the needs can fit, by the planned ends of some processes. It is in
+    /// the past after an overrun.</summary>
+    private Instant ExpectedAt(string datacenter, IReadOnlyList<Need> needs, Func<SimProcess, bool> counts)
+    {
+        var workers = WorkersOf(datacenter);
+        var free = SizesOf(workers);
+        // A slot whose first workflows never fit together begins with one of them.
+        var areTogether = Need.Fit(needs, free);
+        var ends = workers.SelectMany((host, worker) => World.Processes.RunningOn(host.Place.Index)
+                .Where(counts)
+                .Select(one => (At: one.StartedAt + one.Workflow.Duration, worker, one.Workflow.Cores)))
+            .Order().ToList();
+        foreach (var (_, worker, cores) in ends) free[worker] -= cores;
+        var at = World.Now;
+        foreach (var (end, worker, cores) in ends)
+        {
+            if (MayFit()) break;
+            free[worker] += cores;
+            at = end;
+        }
+
+        return at;
+
+        bool MayFit() => areTogether
+            ? needs.All(need => need.FitsOn(free)) && needs.Sum(need => need.Cores * need.Workers) <= free.Sum()
+            : needs.Any(need => need.FitsOn(free));
+    }
+}

@@ -1,0 +1,136 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Processes;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>In a healthy cluster, no job and no ready workflow waits for 5 seconds beside idle cores that it
+/// may use. Only the first waiter of a datacenter keeps cores, and a job that ends before they are needed may
+/// use those too.</summary>
+/// <remarks>Counts the cores that machines really use, whatever managers and gates assume. The same cores
+/// must stay idle for the whole time, so it does not matter who else could have had them.</remarks>
+public sealed partial class JobsStart() : TurnChecker("jobs-start")
+{
+    /// <summary>How long a job may wait although cores are free.</summary>
+    public static readonly Duration StartWithin = Duration.FromSeconds(5);
+
+    private static readonly Duration LookEvery = Duration.FromMilliseconds(500);
+
+    // By worker: the cores that were in use just before each recent end of a process.
+    private readonly SortedMap<int, List<(Instant At, int Cores)>> _peaks = [];
+    private readonly List<SlotStay> _started = [];
+    private SortedMap<(JobId Job, string Datacenter, int Workflow), Instant> _hasRoomSince = [];
+    private Instant _lookedAt = Instant.Zero;
+
+    public override void OnProcessEnded(SimProcess process)
+    {
+        _peaks.TryAdd(process.Host.Place.Index, []);
+        var peaks = _peaks[process.Host.Place.Index];
+        peaks.RemoveAll(peak => World.Now - peak.At > StartWithin);
+        peaks.Add((World.Now, UsedOn(process.Host)));
+    }
+
+    public override void OnSent(SimHost host, NodeId to, Message message)
+    {
+        base.OnSent(host, to, message);
+        // A quiet world has too few samples.
+        OnSample();
+    }
+
+    public override void OnSample()
+    {
+        if (World.Now < _lookedAt + LookEvery || World.Now < HealthyFrom) return;
+        _lookedAt = World.Now;
+        // An earlier release has other rules.
+        if (!World.Hosts.Any(host => host.IsOtherBuild)) Look();
+    }
+
+    private protected override void OnSlotStarted(SlotStay stay) => _started.Add(stay);
+
+    private void Look()
+    {
+        _started.RemoveAll(stay => stay.Job.IsEnded);
+        var ready = _started.SelectMany(stay => ReadyOf(stay).Select(one => (stay.Datacenter, one))).ToList();
+        var (before, waiting) = (_hasRoomSince, Unstarted.ToList());
+        _hasRoomSince = [];
+        if (ready.Count + waiting.Count == 0) return;
+        var cores = World.Plan.Topology.Datacenters.Select(datacenter => datacenter.Name).ToDictionary(
+            name => name, name => CoresOf(name, ready.Where(one => one.Datacenter == name).Select(r => r.one)));
+        foreach (var job in waiting)
+        {
+            var waiter = new Waiter(job, job.Needs);
+            if (RoomFor(waiter, name => cores[name].Now) is null || !IsDue((job.Id, "", 0))) continue;
+            if (RoomFor(waiter, name => cores[name].Lasting) is not { } places) continue;
+            throw Broken($"{job}, submitted at {job.SeenAt}, has not started; since {before[(job.Id, "", 0)]} "
+                + $"its first workflows fit on free cores in {string.Join(", ", places)}");
+        }
+
+        // After a fault, a workflow may also wait for its retry or for a gate.
+        foreach (var (datacenter, waiter) in IsCalm ? ready : [])
+        {
+            var key = (waiter.Job.Id, datacenter, waiter.Workflow!.Value);
+            if (!cores[datacenter].Now.HasRoomFor(waiter, isHere: true) || !IsDue(key)) continue;
+            Require(!cores[datacenter].Lasting.HasRoomFor(waiter, isHere: true),
+                $"workflow {waiter.Workflow} of {waiter.Job} is ready and has not started; since "
+                + $"{before[key]} it fits on free cores in {datacenter}");
+        }
+
+        bool IsDue((JobId Job, string, int) key)
+        {
+            _hasRoomSince.Add(key, before.GetValueOrDefault(key, World.Now));
+            return World.Now - _hasRoomSince[key] > StartWithin && !IsOver(key.Job);
+        }
+    }
+
+    /// <summary>The datacenters in which the whole job would start at once; null if there are too
+    /// few.</summary>
+    private static List<string>? RoomFor(Waiter waiter, Func<string, IdleCores> coresOf)
+    {
+        var job = waiter.Job;
+        var homes = job.Slots.Select(stay => stay?.Datacenter).ToList();
+        var room = job.Places.Where(name => coresOf(name).HasRoomFor(waiter, homes.Contains(name))).ToList();
+        if (room.Count < homes.Count) return null;
+        var others = room.Where(name => !homes.Contains(name)).ToList();
+        foreach (var home in homes.Where(home => home is null || !room.Contains(home)))
+        {
+            // A slot that no datacenter has taken goes anywhere.
+            var isPlaced = home is not null && job.Places.Contains(home);
+            if (others.Find(to => !isPlaced || job.MustMove(home!, to)) is not { } other) return null;
+            others.Remove(other);
+        }
+
+        return room;
+    }
+
+    /// <summary>The cores that are idle now, and those that were idle for all of
+    /// <see cref="StartWithin"/>.</summary>
+    private (IdleCores Now, IdleCores Lasting) CoresOf(string datacenter, IEnumerable<Waiter> ready)
+    {
+        var workers = WorkersOf(datacenter);
+        List<Waiter> firsts = [.. ready, .. FirstSlotsOf(datacenter)];
+        List<QueuedJob> shared =
+            [.. QueueOf(datacenter).Select(stay => stay.Job).Where(job => job.HasSeveralSlots)];
+        return (Beside(UsedOn), Beside(PeakOn));
+
+        IdleCores Beside(Func<SimHost, int> used) => new(
+            SizesOf(workers), [.. workers.Select(host => host.Place.Cores - used(host))], firsts, shared,
+            World.Now);
+    }
+
+    private List<SimHost> WorkersOf(string datacenter) =>
+    [
+        .. World.Hosts.Where(host => host.Place.Role == NodeRole.Worker && host.Place.Datacenter == datacenter
+            && host.IsRunning && host.Node is not WorkerNode { OverBudget: not null }),
+    ];
+
+    private static int[] SizesOf(List<SimHost> workers) => [.. workers.Select(host => host.Place.Cores)];
+
+    private int UsedOn(SimHost worker) =>
+        World.Processes.RunningOn(worker.Place.Index).Sum(one => one.Workflow.Cores);
+
+    private int PeakOn(SimHost worker) => (_peaks.GetValueOrDefault(worker.Place.Index) ?? [])
+        .Where(peak => World.Now - peak.At <= StartWithin).Select(peak => peak.Cores)
+        .Append(UsedOn(worker)).Max();
+}

@@ -1,0 +1,51 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>In a cluster without faults, waiting slots move to free cores oldest first, whichever gates lead
+/// their jobs.</summary>
+/// <remarks>A datacenter's own queue may get its cores before older slots that wait elsewhere. A smaller or
+/// shorter job may pass too.</remarks>
+public sealed class OldestFirst() : TurnChecker("oldest-first")
+{
+    // Time for all gates to learn that a slot waits.
+    private static readonly Duration Known = Duration.FromSeconds(5);
+
+    // Jobs that were submitted within this time may move in any order.
+    private static readonly Duration Together = Duration.FromSeconds(1);
+
+    // A slot that moves to free cores starts within this time.
+    private static readonly Duration AtOnce = Duration.FromSeconds(2);
+
+    // Judged a little after their starts, because the older slot may be on its way too.
+    private readonly Queue<SlotStay> _moved = [];
+
+    public override void OnSample()
+    {
+        while (_moved.TryPeek(out var moved) && World.Now >= moved.LeftAt + AtOnce) Judge(_moved.Dequeue());
+    }
+
+    private protected override void OnSlotStarted(SlotStay stay)
+    {
+        OnSample();
+        if (stay.CameForCores && World.Now - stay.ArrivedAt <= AtOnce && World.Now >= HealthyFrom && IsCalm)
+            _moved.Enqueue(stay);
+    }
+
+    private void Judge(SlotStay moved)
+    {
+        var older = World.Plan.Topology.Datacenters.Where(place => place.Name != moved.Datacenter)
+            .SelectMany(place => QueueOf(place.Name)
+                .TakeWhile(stay => stay.Job.Submitted + Together < moved.Job.Submitted));
+        foreach (var stay in older)
+        {
+            // A job with several datacenters moves only if all its slots can start.
+            if (stay.Job.HasSeveralSlots || moved.ArrivedAt - stay.ArrivedAt < Known) continue;
+            if (!stay.Job.MustMove(stay.Datacenter, moved.Datacenter)) continue;
+            Require(!CouldReplace(stay.Job, moved) || IsOver(stay.Job.Id),
+                $"{moved.Job}, submitted at {moved.Job.SeenAt}, moved to free cores in {moved.Datacenter} at "
+                + $"{moved.ArrivedAt}; {stay.Job}, submitted at {stay.Job.SeenAt}, fits on them and still "
+                + $"waits in {stay.Datacenter}");
+        }
+    }
+}

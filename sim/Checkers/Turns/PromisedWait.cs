@@ -1,0 +1,119 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Processes;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>In a cluster without faults, a waiting job starts at about the time that its user was told,
+/// unless something happened that its datacenter could not know.</summary>
+/// <remarks>Judges jobs with one datacenter, by the times in their status. The answer to a submission tells
+/// the same time as text.</remarks>
+public sealed class PromisedWait() : TurnChecker("promised-wait")
+{
+    private static readonly Duration Slack = Duration.FromSeconds(3);
+
+    // What each job before it on the same cores adds: round trips to its gate, and a small overrun.
+    private static readonly Duration Handover = Duration.FromMilliseconds(700);
+
+    // How old the manager's estimate in a status may be.
+    private static readonly Duration EstimateAge = Duration.FromSeconds(7);
+
+    // Time for a reservation to reach its manager, and for cores to be used once they are held.
+    private static readonly Duration UnderWay = Duration.FromSeconds(1);
+
+    private readonly SortedMap<SlotKey, List<Promise>> _promises = [];
+    private readonly SortedMap<string, List<SlotStay>> _stays = [];
+    private readonly SortedMap<string, List<SimProcess>> _processes = [];
+
+    public override void OnAnswer(
+        SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
+    {
+        base.OnAnswer(host, request, response, askedAt);
+        if (response is not ClientResponse.Status { Job: { Slots: [var slot] } status }) return;
+        if (slot.Wait is not { For: WaitReason.Cores, Until: { } until } || World.Now < HealthyFrom) return;
+        if (StayOf(status.Id, 0) is not { IsWaiting: true } stay || stay.Datacenter != slot.Datacenter) return;
+        _promises.TryAdd(stay.Key, []);
+        var at = World.Now + (until - host.Clock.WallAt(World.Now));
+        _promises[stay.Key].Add(new Promise(stay, World.Now, Instant.Later(at, World.Now)));
+    }
+
+    public override void OnProcessStarted(SimProcess process)
+    {
+        base.OnProcessStarted(process);
+        _processes.TryAdd(process.Host.Place.Datacenter, []);
+        _processes[process.Host.Place.Datacenter].Add(process);
+    }
+
+    // Only the end of the run shows when the jobs started that a job has passed.
+    public override void OnEnd()
+    {
+        if (!IsCalm) return;
+        foreach (var promise in _promises.Values.SelectMany(promises => promises))
+            if (promise.Slot.IsStarted) Judge(promise);
+    }
+
+    private protected override void OnArrived(SlotStay stay)
+    {
+        _stays.TryAdd(stay.Datacenter, []);
+        _stays[stay.Datacenter].Add(stay);
+    }
+
+    private void Judge(Promise promise)
+    {
+        var (slot, start) = (promise.Slot, promise.Slot.LeftAt);
+        var isLate = start > promise.At;
+        var error = isLate ? start - promise.At : promise.At - start;
+        if (error <= Slack) return;
+        var from = Instant.Later(slot.ArrivedAt, promise.ToldAt + (Duration.Zero - EstimateAge));
+        var others = _stays[slot.Datacenter]
+            .Where(one => one != slot && one.ArrivedAt <= start && one.LeftAt + UnderWay >= from).ToList();
+        var processes = _processes[slot.Datacenter]
+            .Where(one => one.StartedAt < start && one.EndedAt >= from).ToList();
+        var older = others.Where(one => one.Job.Submitted <= slot.Job.Submitted).ToList();
+        // Younger jobs never delay the first in the queue.
+        if ((older.Count == 0 ? [] : others).Exists(one => IsSurprise(one, slot, from))) return;
+        if (processes.Exists(one => IsSurprise(one, from))) return;
+        if (error <= Slack + Drift(processes.Where(one => one.StartedAt + UnderWay >= from))) return;
+        Require(older.Exists(one => isLate ? MayHaveMissedGap(promise, one) : MayHaveCaughtGap(slot, one)),
+            $"{slot.Job} was told at {promise.ToldAt} that it gets cores in {slot.Datacenter} at "
+            + $"{promise.At}; it started {error} {(isLate ? "later" : "earlier")}, behind {older.Count} older "
+            + $"jobs, and nothing unforeseen happened");
+    }
+
+    /// <summary>Whether another slot changed the plan after the estimate: it came, it left without a start,
+    /// or it waited for other datacenters.</summary>
+    private static bool IsSurprise(SlotStay other, SlotStay slot, Instant from)
+    {
+        var isGone = other.LeftAt <= slot.LeftAt;
+        if (!isGone && other.Job.Submitted > slot.Job.Submitted) return false;
+        return other.ArrivedAt + UnderWay >= from || (isGone && !other.IsStarted) || other.Job.HasSeveralSlots;
+    }
+
+    /// <summary>Whether a process was stopped early, or took cores as a later workflow of its slot.</summary>
+    private bool IsSurprise(SimProcess process, Instant from) =>
+        process.IsStopped || (process.StartedAt + UnderWay >= from && !BeginsSlot(process));
+
+    /// <summary>How far real times may be from planned ones after these starts. A small delay decides whether
+    /// a job fits into a gap, so with several starts the order can change too.</summary>
+    private static Duration Drift(IEnumerable<SimProcess> started)
+    {
+        var slots = started.GroupBy(one => one.Attempt.Slot).Select(one => one.First()).ToList();
+        if (slots.Count <= 1) return Handover * slots.Count;
+        var chain = started.CountBy(one => one.Host).Max(worker => worker.Value);
+        return (Handover * chain) + slots.Max(one => one.Workflow.Duration);
+    }
+
+    /// <summary>Whether the plan may have let the job pass an older one, in a gap that was then too
+    /// short.</summary>
+    private bool MayHaveMissedGap(Promise promise, SlotStay older) =>
+        older.LeftAt > promise.At && !CouldReplace(older.Job, promise.Slot);
+
+    /// <summary>Whether the job passed an older one in a gap so short that the plan may not have had
+    /// it.</summary>
+    private static bool MayHaveCaughtGap(SlotStay slot, SlotStay older) =>
+        older.LeftAt > slot.LeftAt && older.LeftAt < slot.LeftAt + slot.Job.Length + Slack;
+
+    private sealed record Promise(SlotStay Slot, Instant ToldAt, Instant At);
+}

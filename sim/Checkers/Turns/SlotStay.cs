@@ -1,0 +1,36 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>A slot's time in the queue of one datacenter.</summary>
+/// <param name="before">Its stay in the datacenter that it came from; null for the first.</param>
+internal sealed class SlotStay(
+    QueuedJob job, SlotKey key, string datacenter, Instant arrivedAt, SlotStay? before)
+{
+    public QueuedJob Job { get; } = job;
+
+    public SlotKey Key { get; } = key;
+
+    public string Datacenter { get; } = datacenter;
+
+    /// <summary>When a gate first asked the datacenter to reserve it.</summary>
+    public Instant ArrivedAt { get; } = arrivedAt;
+
+    public SlotStay? Before { get; } = before;
+
+    /// <summary>When it started, moved on, or ended with its job.</summary>
+    public Instant LeftAt { get; set; } = Instant.Never;
+
+    /// <summary>Whether it left the queue by starting.</summary>
+    public bool IsStarted { get; set; }
+
+    public bool IsWaiting => LeftAt == Instant.Never;
+
+    /// <summary>Whether it came from another datacenter. A gate may also ask the same one again.</summary>
+    public bool IsMove => Before is not null && Before.Datacenter != Datacenter;
+
+    /// <summary>Whether it came from a datacenter that could have run it. A slot that was refused has to go
+    /// somewhere, free cores or not.</summary>
+    public bool CameForCores => IsMove && Job.Places.Contains(Before!.Datacenter);
+}

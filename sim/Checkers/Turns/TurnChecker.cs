@@ -1,0 +1,136 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Processes;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>A rule about who gets cores when. It follows the queues of all datacenters from outside: by the
+/// reservations that gates send, and the processes that start.</summary>
+public abstract class TurnChecker(string name)
+    : Checker(name, CheckerViews.Sent | CheckerViews.Effects | CheckerViews.Samples)
+{
+    // Time for nodes to find each other after the faults.
+    private static readonly Duration Recovery = Duration.FromSeconds(90);
+
+    // Time for the cluster to form.
+    private static readonly Duration Forming = Duration.FromSeconds(10);
+
+    private readonly SortedMap<JobId, QueuedJob> _jobs = [];
+    private readonly SortedMap<JobId, QueuedJob> _unstarted = [];
+    private readonly SortedKeys<JobId> _ended = [];
+    private readonly SortedMap<string, SortedMap<(WallTime, SlotKey), SlotStay>> _queues = [];
+
+    /// <summary>From when the cluster is healthy.</summary>
+    protected Instant HealthyFrom
+    {
+        get
+        {
+            if (field == Instant.Zero) field += IsCalm ? Forming : World.Plan.FaultsEnd + Recovery;
+            return field;
+        }
+    }
+
+    /// <summary>Open jobs of which nothing has started.</summary>
+    private protected IEnumerable<QueuedJob> Unstarted => _unstarted.Values;
+
+    public override void OnAnswer(
+        SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
+    {
+        if (request is ClientRequest.SubmitJob submit && response is ClientResponse.Accepted accepted)
+            Learn(accepted.Job, submit.Spec, host);
+        // A gate may crash before it tells that a job has ended.
+        if (response is ClientResponse.Status { Job: { IsTerminal: true } status }) End(status.Id);
+    }
+
+    public override void OnSent(SimHost host, NodeId to, Message message)
+    {
+        if (message is not Message.ReserveSlot reserve) return;
+        var job = Learn(reserve.Slot.Job, reserve.Spec, host);
+        var before = job.Slots[reserve.Slot.Slot];
+        if (job.IsEnded || before?.Key.Epoch >= reserve.Slot.Epoch) return;
+        if (job.Slots.All(slot => slot is null)) job.Submitted = reserve.Submitted ?? job.Submitted;
+        if (before is not null) Leave(before);
+        var stay = new SlotStay(job, reserve.Slot, World.HostOf(to.Name).Place.Datacenter, World.Now, before);
+        job.Slots[stay.Key.Slot] = stay;
+        _queues.TryAdd(stay.Datacenter, []);
+        _queues[stay.Datacenter].Add((job.Submitted, stay.Key), stay);
+        OnArrived(stay);
+    }
+
+    public override void OnEffect(SimHost host, NodeEffect effect)
+    {
+        if (effect is NodeEffect.Emit { Event: TelemetryEvent.JobEnded ended }) End(ended.Job);
+    }
+
+    public override void OnProcessStarted(SimProcess process)
+    {
+        if (!_jobs.TryGetValue(process.Attempt.Slot.Job, out var job)) return;
+        job.IsStarted = true;
+        _unstarted.Remove(job.Id);
+        if (StayOf(process) is not { IsWaiting: true } stay) return;
+        stay.IsStarted = true;
+        Leave(stay);
+        OnSlotStarted(stay);
+    }
+
+    /// <summary>A slot came to a datacenter.</summary>
+    private protected virtual void OnArrived(SlotStay stay)
+    {
+    }
+
+    /// <summary>The first process of a slot started.</summary>
+    private protected virtual void OnSlotStarted(SlotStay stay)
+    {
+    }
+
+    /// <summary>The slots that wait in a datacenter, oldest first.</summary>
+    private protected IEnumerable<SlotStay> QueueOf(string datacenter) =>
+        _queues.TryGetValue(datacenter, out var queue) ? queue.Values : [];
+
+    private protected SlotStay? StayOf(JobId job, int slot) => _jobs.GetValueOrDefault(job)?.Slots[slot];
+
+    private protected SlotStay? StayOf(SimProcess process) =>
+        StayOf(process.Attempt.Slot.Job, process.Attempt.Slot.Slot);
+
+    /// <summary>Whether the process started with its slot, on the cores that the slot waited for.</summary>
+    private protected bool BeginsSlot(SimProcess process) =>
+        process is { Workflow.IsFirst: true, Attempt.Attempt: 1 } && StayOf(process) is { } stay
+        && process.StartedAt <= stay.LeftAt + Duration.FromMilliseconds(40);
+
+    /// <summary>Whether a job could have run in place of a started slot: on its cores, and no
+    /// longer.</summary>
+    private protected bool CouldReplace(QueuedJob job, SlotStay started) => job.Length <= started.Job.Length
+        && Need.Fit(job.Needs,
+        [
+            .. World.Processes.Of(started.Job.Id, started.Datacenter).Where(BeginsSlot)
+                .GroupBy(process => process.Host).Select(worker => worker.Sum(one => one.Workflow.Cores)),
+        ]);
+
+    private QueuedJob Learn(JobId id, JobSpec spec, SimHost host)
+    {
+        if (_jobs.TryGetValue(id, out var job)) return job;
+        job = new QueuedJob(id, spec, host.Clock.WallAt(World.Now), World.Now, World.Plan)
+        {
+            IsEnded = _ended.Contains(id),
+        };
+        _jobs.Add(id, job);
+        if (!job.IsEnded) _unstarted.Add(id, job);
+        return job;
+    }
+
+    private void End(JobId id)
+    {
+        if (!_ended.Add(id) || !_jobs.TryGetValue(id, out var job)) return;
+        job.IsEnded = true;
+        _unstarted.Remove(id);
+        foreach (var stay in job.Slots.OfType<SlotStay>()) Leave(stay);
+    }
+
+    private void Leave(SlotStay stay)
+    {
+        if (_queues[stay.Datacenter].Remove((stay.Job.Submitted, stay.Key))) stay.LeftAt = World.Now;
+    }
+}
