@@ -31,6 +31,7 @@ public static class SimCommands
             ExhaustCommand.Create(active),
             StudyCommand.Create(),
             CostsCommand.Create(),
+            CrowdCommand.Create(),
         };
         foreach (var version in root.Options.OfType<VersionOption>()) version.Action = new ShowVersion();
         var parsed = root.Parse(args);

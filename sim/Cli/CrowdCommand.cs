@@ -1,0 +1,66 @@
+using System.CommandLine;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Checkers;
+using Hyperscale.Det.Sim.Crowds;
+using Hyperscale.Det.Sim.Plans;
+
+namespace Hyperscale.Det.Sim.Cli;
+
+internal static class CrowdCommand
+{
+    public static Command Create()
+    {
+        var count = SimCommands.NumberOption("--count", 2000, "How many jobs.", 1, 10_000);
+        var seed = new Option<ulong>("--seed") { Description = "Decides the jobs.", DefaultValueFactory = _ => 1 };
+        var seconds = SimCommands.NumberOption(
+            "--seconds", 5, "Typical length of a job. Jobs take a fifth of it to ten times as long.", 1, 600);
+        var command = new Command(
+            "crowd", "Compares core utilisation and waits of the real nodes with an ideal scheduler.")
+        {
+            count, seed, seconds,
+        };
+        command.SetAction(parsed =>
+        {
+            try
+            {
+                var unit = Duration.FromSeconds(parsed.GetValue(seconds));
+                Print(CrowdPlan.Of(parsed.GetValue(seed), parsed.GetValue(count), unit));
+                return SimCommands.Ok;
+            }
+            catch (CheckFailedException e)
+            {
+                Console.Error.WriteLine(e.Message);
+                return SimCommands.Failed;
+            }
+        });
+        return command;
+    }
+
+    private static void Print(Plan plan)
+    {
+        var datacenters = plan.Topology.Datacenters;
+        var cores = datacenters.Sum(datacenter => datacenter.WorkerCores.Sum());
+        Console.WriteLine(
+            $"{plan.Operations.Count} jobs on {cores} cores in {datacenters.Count} datacenters, seed {plan.Seed}");
+        var run = CrowdRun.Of(plan);
+        var real = new CrowdFigures(run.Turns, cores);
+        var ideal = new CrowdFigures(
+            IdealScheduler.Run(datacenters, [.. run.Turns.Select(turn => turn.Job)]), cores);
+        Console.WriteLine($"{"",16}{"all done",10}{"utilisation",13}{"wait: median",14}{"p95",10}{"max",10}");
+        PrintRow("real nodes", real);
+        PrintRow("ideal scheduler", ideal);
+        Console.WriteLine($"{"no idle core",-16}{Seconds(real.SpanMin),10}");
+        Console.WriteLine(
+            $"The real nodes reach {100 * real.Utilisation / ideal.Utilisation:F1}% of the ideal utilisation.");
+        var slots = run.Moves.CountBy(moves => moves).OrderBy(one => one.Key)
+            .Select(one => $"{one.Key}: {one.Value}");
+        Console.WriteLine($"Moves for each slot: {run.Moves.Average():F2}. Slots by moves: "
+            + string.Join(", ", slots));
+    }
+
+    private static void PrintRow(string name, CrowdFigures figures) => Console.WriteLine(
+        $"{name,-16}{Seconds(figures.Span),10}{100 * figures.Utilisation,12:F1}%"
+        + $"{Seconds(figures.WaitOf(50)),14}{Seconds(figures.WaitOf(95)),10}{Seconds(figures.WaitOf(100)),10}");
+
+    private static string Seconds(Duration time) => $"{time.Milliseconds / 1000.0:F1} s";
+}
