@@ -39,7 +39,9 @@ public static class MixedCrowd
         var names = plan.Topology.Datacenters.Select(datacenter => datacenter.Name).ToList();
         while (true)
         {
-            var length = rng.Chance(1, 10) ? rng.Between(unit * 4, unit * 10) : rng.Between(unit / 5, unit * 2);
+            var length = rng.Chance(1, 10)
+                ? rng.Between(unit * 4, unit * 10)
+                : rng.Between(unit / 5, unit * 2);
             var cores = rng.Pick([1, 1, 1, 1, 1, 2, 2, 2, 3, 4, 4, 6]);
             var work = new PlannedWorkflow(WorkflowKind.Exec, cores, length, Second, [])
             {

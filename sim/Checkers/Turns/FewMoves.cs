@@ -24,7 +24,8 @@ public sealed class FewMoves() : TurnChecker("few-moves")
         var earlier = new List<SlotStay>();
         for (var one = from; one is not null; one = one.Before) earlier.Insert(0, one);
         var inVain = earlier.Where(one => one.IsMove && one.ArrivedAt >= HealthyFrom).ToList();
-        var way = string.Join(", ", earlier.Append(stay).Select(one => $"{one.Datacenter} at {one.ArrivedAt}"));
+        var way = string.Join(
+            ", ", earlier.Append(stay).Select(one => $"{one.Datacenter} at {one.ArrivedAt}"));
         Require(inVain.Count <= InVainMax,
             $"slot {stay.Key.Slot} of {stay.Job} moved {inVain.Count} times without starting: {way}");
         var same = inVain.FindLast(

@@ -120,7 +120,8 @@ public sealed partial class JobsStart
         return at;
 
         bool MayFit() => areTogether
-            ? needs.All(need => need.FitsOn(free)) && needs.Sum(need => need.Cores * need.Workers) <= free.Sum()
+            ? needs.All(need => need.FitsOn(free))
+                && needs.Sum(need => need.Cores * need.Workers) <= free.Sum()
             : needs.Any(need => need.FitsOn(free));
     }
 }

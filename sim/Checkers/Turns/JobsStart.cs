@@ -57,14 +57,16 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
         _hasRoomSince = [];
         if (ready.Count + waiting.Count == 0) return;
         var cores = World.Plan.Topology.Datacenters.Select(datacenter => datacenter.Name).ToDictionary(
-            name => name, name => CoresOf(name, ready.Where(one => one.Datacenter == name).Select(r => r.one)));
+            name => name,
+            name => CoresOf(name, ready.Where(one => one.Datacenter == name).Select(r => r.one)));
         foreach (var job in waiting)
         {
             var waiter = new Waiter(job, job.Needs);
             if (RoomFor(waiter, name => cores[name].Now) is null || !IsDue((job.Id, "", 0))) continue;
             if (RoomFor(waiter, name => cores[name].Lasting) is not { } places) continue;
-            throw Broken($"{job}, submitted at {job.SeenAt}, has not started; since {before[(job.Id, "", 0)]} "
-                + $"its first workflows fit on free cores in {string.Join(", ", places)}");
+            throw Broken($"{job}, submitted at {job.SeenAt}, has not started; since "
+                + $"{before[(job.Id, "", 0)]} its first workflows fit on free cores in "
+                + string.Join(", ", places));
         }
 
         // After a fault, a workflow may also wait for its retry or for a gate.

@@ -33,7 +33,8 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
         base.OnAnswer(host, request, response, askedAt);
         if (response is not ClientResponse.Status { Job: { Slots: [var slot] } status }) return;
         if (slot.Wait is not { For: WaitReason.Cores, Until: { } until } || World.Now < HealthyFrom) return;
-        if (StayOf(status.Id, 0) is not { IsWaiting: true } stay || stay.Datacenter != slot.Datacenter) return;
+        if (StayOf(status.Id, 0) is not { IsWaiting: true } stay) return;
+        if (stay.Datacenter != slot.Datacenter) return;
         _promises.TryAdd(stay.Key, []);
         var at = World.Now + (until - host.Clock.WallAt(World.Now));
         _promises[stay.Key].Add(new Promise(stay, World.Now, Instant.Later(at, World.Now)));
@@ -78,8 +79,8 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
         if (error <= Slack + Drift(processes.Where(one => one.StartedAt + UnderWay >= from))) return;
         Require(older.Exists(one => isLate ? MayHaveMissedGap(promise, one) : MayHaveCaughtGap(slot, one)),
             $"{slot.Job} was told at {promise.ToldAt} that it gets cores in {slot.Datacenter} at "
-            + $"{promise.At}; it started {error} {(isLate ? "later" : "earlier")}, behind {older.Count} older "
-            + $"jobs, and nothing unforeseen happened");
+            + $"{promise.At}; it started {error} {(isLate ? "later" : "earlier")}, although "
+            + $"nothing unforeseen happened");
     }
 
     /// <summary>Whether another slot changed the plan after the estimate: it came, it left without a start,
@@ -88,7 +89,8 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
     {
         var isGone = other.LeftAt <= slot.LeftAt;
         if (!isGone && other.Job.Submitted > slot.Job.Submitted) return false;
-        return other.ArrivedAt + UnderWay >= from || (isGone && !other.IsStarted) || other.Job.HasSeveralSlots;
+        return other.ArrivedAt + UnderWay >= from || (isGone && !other.IsStarted)
+            || other.Job.HasSeveralSlots;
     }
 
     /// <summary>Whether a process was stopped early, or took cores as a later workflow of its slot.</summary>
