@@ -11,7 +11,11 @@ internal static class CrowdCommand
     public static Command Create()
     {
         var count = SimCommands.NumberOption("--count", 2000, "How many jobs.", 1, 10_000);
-        var seed = new Option<ulong>("--seed") { Description = "Decides the jobs.", DefaultValueFactory = _ => 1 };
+        var seed = new Option<ulong>("--seed")
+        {
+            Description = "Decides the jobs.",
+            DefaultValueFactory = _ => 1,
+        };
         var seconds = SimCommands.NumberOption(
             "--seconds", 5, "Typical length of a job. Jobs take a fifth of it to ten times as long.", 1, 600);
         var command = new Command(
@@ -40,8 +44,7 @@ internal static class CrowdCommand
     {
         var datacenters = plan.Topology.Datacenters;
         var cores = datacenters.Sum(datacenter => datacenter.WorkerCores.Sum());
-        Console.WriteLine(
-            $"{plan.Operations.Count} jobs on {cores} cores in {datacenters.Count} datacenters, seed {plan.Seed}");
+        Console.WriteLine($"seed {plan.Seed}: {plan.Operations.Count} jobs on {cores} cores");
         var run = CrowdRun.Of(plan);
         var real = new CrowdFigures(run.Turns, cores);
         var ideal = new CrowdFigures(
@@ -50,8 +53,8 @@ internal static class CrowdCommand
         PrintRow("real nodes", real);
         PrintRow("ideal scheduler", ideal);
         Console.WriteLine($"{"no idle core",-16}{Seconds(real.SpanMin),10}");
-        Console.WriteLine(
-            $"The real nodes reach {100 * real.Utilisation / ideal.Utilisation:F1}% of the ideal utilisation.");
+        var percent = 100 * real.Utilisation / ideal.Utilisation;
+        Console.WriteLine($"The real nodes reach {percent:F1}% of the ideal utilisation.");
         var slots = run.Moves.CountBy(moves => moves).OrderBy(one => one.Key)
             .Select(one => $"{one.Key}: {one.Value}");
         Console.WriteLine($"Moves for each slot: {run.Moves.Average():F2}. Slots by moves: "
@@ -60,7 +63,8 @@ internal static class CrowdCommand
 
     private static void PrintRow(string name, CrowdFigures figures) => Console.WriteLine(
         $"{name,-16}{Seconds(figures.Span),10}{100 * figures.Utilisation,12:F1}%"
-        + $"{Seconds(figures.WaitOf(50)),14}{Seconds(figures.WaitOf(95)),10}{Seconds(figures.WaitOf(100)),10}");
+        + $"{Seconds(figures.WaitOf(50)),14}{Seconds(figures.WaitOf(95)),10}"
+        + $"{Seconds(figures.WaitOf(100)),10}");
 
     private static string Seconds(Duration time) => $"{time.Milliseconds / 1000.0:F1} s";
 }

@@ -8,7 +8,10 @@ namespace Hyperscale.Det.Sim.Crowds;
 /// <param name="Lengths">For each slot, the run time of each part. Each part needs a worker of its
 /// own.</param>
 public sealed record CrowdJob(
-    Instant SubmittedAt, IReadOnlyList<string> Only, int Cores, IReadOnlyList<IReadOnlyList<Duration>> Lengths)
+    Instant SubmittedAt,
+    IReadOnlyList<string> Only,
+    int Cores,
+    IReadOnlyList<IReadOnlyList<Duration>> Lengths)
 {
     public Duration Length { get; } = Lengths.SelectMany(parts => parts).Max();
 

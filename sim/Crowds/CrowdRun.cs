@@ -23,7 +23,8 @@ public sealed record CrowdRun(IReadOnlyList<CrowdTurn> Turns, IReadOnlyList<int>
         {
             if (world.Now > Instant.Zero + plan.FaultsEnd)
                 throw new CheckFailedException(
-                    "liveness", $"at {world.Now}: {world.Processes.StartedCount} of {parts} workloads started");
+                    "liveness",
+                    $"at {world.Now}: {world.Processes.StartedCount} of {parts} workloads started");
             world.RunUntil(world.Now + Duration.FromSeconds(1));
         }
 

@@ -6,9 +6,16 @@ namespace Hyperscale.Det.Sim.Crowds;
 /// <summary>A central scheduler that sees every core, knows every real run time and has no delays.</summary>
 /// <remarks>It has one queue by age for all datacenters. The oldest job that cannot start gets the cores that
 /// are free first. Every later job starts as soon as it does not delay that job. Work goes to the workers
-/// that it fills best, in any datacenter that the job allows.</remarks>
+/// that it fills best, in any datacenter that the job allows. No rule for that is always best, so it tries
+/// three and keeps the schedule that ends first.</remarks>
 public sealed class IdealScheduler
 {
+    // By a worker's free cores and size. Work goes to the lowest.
+    private static readonly Func<int, int, int>[] Ranks =
+        [(free, _) => free, (free, size) => (free * 1000) + size, (free, size) => (size * 1000) + free];
+
+    private readonly Func<int, int, int> _rank;
+    private readonly int[] _sizes;
     private readonly (string Name, int[] Workers)[] _datacenters;
     private readonly int[] _free;
     private readonly List<CrowdJob> _queue = [];
@@ -17,12 +24,14 @@ public sealed class IdealScheduler
     // Soonest end first.
     private readonly List<(Instant End, int Worker, int Cores)> _running = [];
 
-    private IdealScheduler(IReadOnlyList<PlanDatacenter> datacenters)
+    private IdealScheduler(IReadOnlyList<PlanDatacenter> datacenters, Func<int, int, int> rank)
     {
         var workers = datacenters
             .SelectMany(datacenter => datacenter.WorkerCores.Select(cores => (datacenter.Name, Cores: cores)))
             .ToList();
-        _free = [.. workers.Select(worker => worker.Cores)];
+        _rank = rank;
+        _sizes = [.. workers.Select(worker => worker.Cores)];
+        _free = [.. _sizes];
         _datacenters =
         [
             .. workers.Index().GroupBy(one => one.Item.Name, one => one.Index)
@@ -33,20 +42,23 @@ public sealed class IdealScheduler
     /// <summary>Runs all jobs, and returns them in the order of their starts.</summary>
     /// <param name="jobs">Oldest first. Each must fit the empty cluster.</param>
     public static IReadOnlyList<CrowdTurn> Run(
-        IReadOnlyList<PlanDatacenter> datacenters, IReadOnlyList<CrowdJob> jobs)
+        IReadOnlyList<PlanDatacenter> datacenters, IReadOnlyList<CrowdJob> jobs) => Ranks
+        .Select(rank => new IdealScheduler(datacenters, rank).Run(jobs))
+        .MinBy(turns => turns.Max(turn => turn.EndedAt))!;
+
+    private List<CrowdTurn> Run(IReadOnlyList<CrowdJob> jobs)
     {
-        var ideal = new IdealScheduler(datacenters);
         var coming = new Queue<CrowdJob>(jobs);
-        while (coming.Count + ideal._running.Count > 0)
+        while (coming.Count + _running.Count > 0)
         {
             var now = Instant.Sooner(
                 coming.Count > 0 ? coming.Peek().SubmittedAt : Instant.Never,
-                ideal._running.Count > 0 ? ideal._running[0].End : Instant.Never);
-            while (coming.Count > 0 && coming.Peek().SubmittedAt <= now) ideal._queue.Add(coming.Dequeue());
-            ideal.Schedule(now);
+                _running.Count > 0 ? _running[0].End : Instant.Never);
+            while (coming.Count > 0 && coming.Peek().SubmittedAt <= now) _queue.Add(coming.Dequeue());
+            Schedule(now);
         }
 
-        return ideal._turns;
+        return _turns;
     }
 
     private void Schedule(Instant now)
@@ -89,7 +101,7 @@ public sealed class IdealScheduler
         _turns.Add(new CrowdTurn(job, now, now + job.Length));
     }
 
-    /// <summary>When the job can start, and how many of today's free cores it does not need then.</summary>
+    /// <summary>When the job can start, and the free cores that it does not need then.</summary>
     private (Instant At, int[] Spare) Keep(CrowdJob job)
     {
         int[] free = [.. _free];
@@ -101,7 +113,7 @@ public sealed class IdealScheduler
             return (end, [.. free.Zip(_free, Math.Min)]);
         }
 
-        throw new ArgumentException($"a job of {job.Cores} cores does not fit the empty cluster", nameof(job));
+        throw new ArgumentException("the job does not fit the empty cluster", nameof(job));
     }
 
     /// <summary>A worker for each part of each slot; null if the job does not fit.</summary>
@@ -111,9 +123,11 @@ public sealed class IdealScheduler
         var (slots, parts) = (job.Lengths.Count, job.Lengths[0].Count);
         var places = _datacenters.Where(place => job.Only.Count == 0 || job.Only.Contains(place.Name))
             .Select(place => place.Workers.Where(worker => free[worker] >= job.Cores)
-                .OrderBy(worker => free[worker]).Take(parts).ToList())
+                .OrderBy(RankOf).Take(parts).ToList())
             .Where(seats => seats.Count == parts)
-            .OrderBy(seats => seats.Sum(worker => free[worker])).Take(slots).ToList();
+            .OrderBy(seats => seats.Sum(RankOf)).Take(slots).ToList();
         return places.Count == slots ? [.. places.SelectMany(seats => seats)] : null;
+
+        int RankOf(int worker) => _rank(free[worker], _sizes[worker]);
     }
 }
