@@ -139,6 +139,9 @@ public sealed class SlotRecord
     [field: NotInFingerprint("_specDigest replaces it")]
     public JobSpec Spec { get; }
 
+    [field: NotInFingerprint("follows from Spec")]
+    public JobNeeds Needs => field ??= new JobNeeds(Spec.Workflows);
+
     /// <summary>In the job's order.</summary>
     public IReadOnlyList<WorkflowRecord> Workflows { get; }
 

@@ -22,6 +22,10 @@ public sealed record CoresByWorker(IReadOnlyList<CoresByWorker.Size> Sizes)
         return new CoresByWorker([.. sizes[..(SizesMax - 1)], last]);
     }
 
+    /// <summary>One number for each worker, largest first.</summary>
+    public IEnumerable<int> Each() =>
+        Sizes.SelectMany(size => Enumerable.Repeat(size.Cores, size.Workers)).Take(ProtocolLimits.WorkersMax);
+
     /// <summary>How many workers have at least this many cores.</summary>
     public int CountWith(int cores) => Sizes.Where(size => size.Cores >= cores).Sum(size => size.Workers);
 

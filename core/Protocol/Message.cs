@@ -58,6 +58,9 @@ public abstract record Message
         /// <summary>Whether the job waits for other datacenters that have no workers: free cores are better
         /// used by others meanwhile.</summary>
         public bool IsStuck { get; init; }
+
+        /// <summary>How long until the job's other datacenters expect cores.</summary>
+        public Duration OthersIn { get; init; }
     }
 
     /// <summary>Answers a heartbeat at once, so that the manager can measure the round trip.</summary>
@@ -67,7 +70,11 @@ public abstract record Message
     // Gate to gate.
 
     /// <summary>Cores that a gate has dispatched and no heartbeat shows yet.</summary>
-    public sealed record DebitsTold(DebitReport Debits) : Message;
+    public sealed record DebitsTold(DebitReport Debits) : Message
+    {
+        /// <summary>Cores that it is about to dispatch, unless older jobs want them.</summary>
+        public IReadOnlyList<CoreBid> Bids { get; init; } = [];
+    }
 
     // Manager to gate.
 
@@ -137,11 +144,14 @@ public abstract record Message
         /// <summary>All cores of each worker; null where they are not told.</summary>
         public CoresByWorker? Sizes { get; init; }
 
-        /// <summary>Free cores of each worker that is not set aside; null where they are not told.</summary>
+        /// <summary>Free cores of each worker, without the held ones; null where they are not told.</summary>
         public CoresByWorker? Free { get; init; }
 
-        /// <summary>Free cores that only earlier jobs may have; null where there are none.</summary>
+        /// <summary>Free cores that only earlier or short jobs may have; null where there are none.</summary>
         public CoresHeld? Held { get; init; }
+
+        /// <summary>Free cores that later jobs with several datacenters may not have.</summary>
+        public IReadOnlyList<CoreBid> Offered { get; init; } = [];
 
         /// <summary>What runs and waits, and when cores become free (AD-43); null from one that does not
         /// lead, or leads too newly to know all its workers.</summary>

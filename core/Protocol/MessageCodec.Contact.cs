@@ -53,6 +53,7 @@ public static partial class MessageCodec
         writer.Bits(3, wanted.Boot.Value);
         writer.Number(4, wanted.Question);
         if (wanted.IsStuck) writer.Flag(5, true);
+        if (wanted.OthersIn > Duration.Zero) WriteDuration(writer, 6, wanted.OthersIn);
     }
 
     private static Message.SlotWanted? ReadSlotWanted(ref FieldReader reader)
@@ -60,7 +61,7 @@ public static partial class MessageCodec
         SlotKey slot = default;
         BootId boot = default;
         long fence = 0, question = 0;
-        var isStuck = false;
+        var (isStuck, othersIn) = (false, Duration.Zero);
         while (reader.Next(out var field))
         {
             switch (field)
@@ -70,6 +71,7 @@ public static partial class MessageCodec
                 case 3: boot = new BootId(reader.Bits("boot")); break;
                 case 4: question = reader.Number("question", 0); break;
                 case 5: isStuck = reader.Flag("isStuck"); break;
+                case 6: othersIn = ReadDuration(ref reader, "othersIn"); break;
                 default: break;
             }
         }
@@ -79,7 +81,7 @@ public static partial class MessageCodec
         reader.Require(3, "boot");
         reader.Require(4, "question");
         return reader.Fault is null
-            ? new Message.SlotWanted(slot, fence, boot, question) { IsStuck = isStuck }
+            ? new Message.SlotWanted(slot, fence, boot, question) { IsStuck = isStuck, OthersIn = othersIn }
             : null;
     }
 }

@@ -40,20 +40,18 @@ public static partial class MessageCodec
         if (heartbeat.Free is { } free) writer.Nested(19, free, CoresByWorker.Write);
         foreach (var node in heartbeat.Draining.Take(DrainingNode.CountMax)) writer.Nested(20, node, Write);
         if (heartbeat.Minor > 0) writer.Number(21, heartbeat.Minor);
+        foreach (var bid in heartbeat.Offered) writer.Nested(22, bid, CoreBid.Write);
     }
 
     private static Message.ManagerHeartbeat? ReadManagerHeartbeat(ref FieldReader reader)
     {
         var told = new Message.ManagerHeartbeat("", default, 0, IsPrimary: false, 0, 0, 0, 0, 0, 0);
         var draining = new List<DrainingNode>();
+        var offered = new List<CoreBid>();
         while (reader.Next(out var field))
         {
-            if (field == 20)
-            {
-                reader.Element("draining", draining, DrainingNode.CountMax, ReadDrainingNode);
-                continue;
-            }
-
+            if (field == 20) reader.Element("draining", draining, DrainingNode.CountMax, ReadDrainingNode);
+            if (field == 22) reader.Element("offered", offered, CoreBid.CountMax, CoreBid.Read);
             told = field switch
             {
                 1 => told with { Datacenter = reader.Text("datacenter", JobLimits.NameLengthMax) },
@@ -82,7 +80,7 @@ public static partial class MessageCodec
 
         for (var field = 1; field <= HeartbeatFields.Length; field++)
             reader.Require(field, HeartbeatFields[field - 1]);
-        return reader.Fault is null ? told with { Draining = draining } : null;
+        return reader.Fault is null ? told with { Draining = draining, Offered = offered } : null;
     }
 
     private static void Write(FieldWriter writer, Message.HeartbeatEchoed echoed)
@@ -114,13 +112,25 @@ public static partial class MessageCodec
         return reader.Fault is null ? new Message.HeartbeatEchoed(boot, version, place!) : null;
     }
 
-    private static void Write(FieldWriter writer, Message.DebitsTold told) =>
+    private static void Write(FieldWriter writer, Message.DebitsTold told)
+    {
         writer.Nested(1, told.Debits, DebitReport.Write);
+        foreach (var bid in told.Bids) writer.Nested(2, bid, CoreBid.Write);
+    }
 
-    private static Message.DebitsTold? ReadDebitsTold(ref FieldReader reader) =>
-        ReadSoleField(ref reader, "debits", DebitReport.Read) is { } debits
-            ? new Message.DebitsTold(debits)
-            : null;
+    private static Message.DebitsTold? ReadDebitsTold(ref FieldReader reader)
+    {
+        DebitReport? debits = null;
+        var bids = new List<CoreBid>();
+        while (reader.Next(out var field))
+        {
+            if (field == 1) debits = reader.Nested("debits", DebitReport.Read);
+            if (field == 2) reader.Element("bids", bids, CoreBid.CountMax, CoreBid.Read);
+        }
+
+        reader.Require(1, "debits");
+        return reader.Fault is null ? new Message.DebitsTold(debits!) { Bids = bids } : null;
+    }
 
     private static int ReadCores(ref FieldReader reader, string name) =>
         reader.Integer(name, 0, ProtocolLimits.DatacenterCoresMax);

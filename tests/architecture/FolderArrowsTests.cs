@@ -31,6 +31,7 @@ public sealed partial class FolderArrowsTests
         ["Capacity"] = ["Kernel", "Wire"],
         ["Slo"] = ["Kernel", "Wire", "Capacity"],
         ["Routing"] = ["Kernel", "Wire", "Capacity", "Slo"],
+        ["Scheduling"] = ["Kernel", "Jobs", "Capacity"],
         ["Protocol"] =
         [
             "Kernel", "Wire", "Files", "Idempotency", "Reliability", "Resources", "Jobs", "Replication",
@@ -39,7 +40,7 @@ public sealed partial class FolderArrowsTests
         ["Nodes"] =
         [
             "Kernel", "Wire", "Files", "Idempotency", "Reliability", "Resources", "Jobs", "Protocol",
-            "Durability", "Replication", "Membership", "Capacity", "Slo", "Routing",
+            "Durability", "Replication", "Membership", "Capacity", "Slo", "Routing", "Scheduling",
         ],
         ["Journals"] =
             ["Kernel", "Wire", "Files", "Resources", "Jobs", "Protocol", "Durability", "Slo", "Nodes"],

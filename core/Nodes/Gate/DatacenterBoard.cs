@@ -48,11 +48,6 @@ public sealed class DatacenterBoard(Topology topology, Duration staleness)
     public bool IsAnyHeardSince(DatacenterTopology datacenter, Instant since) =>
         datacenter.Managers.Any(manager => IsHeardSince(manager, since));
 
-    /// <summary>Whether the primary sent a heartbeat after <paramref name="since"/>; true for null.</summary>
-    public bool IsReportedSince(string datacenter, Instant? since) =>
-        _heard.TryGetValue(datacenter, out var heard) && heard.Heartbeat is not null
-        && (since is null || heard.At > since);
-
     /// <summary>A manager answered, so it is alive.</summary>
     public void OnAlive(NodeId manager, Instant now) => _aliveAt[manager] = now;
 
@@ -70,8 +65,7 @@ public sealed class DatacenterBoard(Topology topology, Duration staleness)
         heard.Follow(from, heartbeat.View);
         if (!heard.Order.Accept(heartbeat.Boot, heartbeat.Version)) return NodeVerdict.Stale;
 
-        heard.At = now;
-        heard.Heartbeat = heartbeat;
+        (heard.At, heard.Heartbeat, heard.Room) = (now, heartbeat, null);
         return NodeVerdict.Accepted;
     }
 
@@ -104,35 +98,11 @@ public sealed class DatacenterBoard(Topology topology, Duration staleness)
             }
             : new(name, false, false, 0, 0);
 
-    /// <summary>Cores that a slot takes of a datacenter where its first workflows fit now; zero where they do
-    /// not.</summary>
-    /// <param name="free">What is left of the free cores that the datacenter told.</param>
-    /// <param name="submitted">When its job was submitted.</param>
-    public int CoresFor(string name, Beginning begins, int free, WallTime submitted)
-    {
-        if (!_heard.TryGetValue(name, out var heard) || heard.Heartbeat is not { } told) return 0;
-        // Workflows that never fit together begin one by one.
-        if (told.Sizes is { } sizes ? !begins.FitsOn(sizes) : begins.Cores > told.CoresTotal)
-            begins = new Beginning([begins.Needs[0]]);
-        var held = HeldForLater(name, submitted);
-        var largest = held > 0 ? told.LargestWorkerCores : told.LargestFree ?? told.LargestWorkerCores;
-        if (begins.Cores > free + held || begins.Largest > largest) return 0;
-        var workers = held > 0 ? told.Sizes : told.Free;
-        var fits = workers is null ? begins.Needs.All(need => need.Workers == 1) : begins.FitsOn(workers);
-        return fits ? begins.Cores : 0;
-    }
-
-    /// <summary>Free cores of the workers that are not set aside; null if the datacenter did not
-    /// tell.</summary>
-    public long? IdleCoresOf(string name) =>
-        _heard.GetValueOrDefault(name)?.Heartbeat?.Free?.Sizes.Sum(size => (long)size.Cores * size.Workers);
-
-    /// <summary>Cores that the datacenter keeps for a job which was submitted later than that.</summary>
-    public int HeldForLater(string name, WallTime submitted) =>
-        _heard.TryGetValue(name, out var heard) && heard.Heartbeat?.Held is { } held
-        && submitted < held.Submitted
-            ? held.Cores
-            : 0;
+    /// <summary>The datacenters that have told of idle cores.</summary>
+    internal IEnumerable<DatacenterRoom> Rooms(Instant now) => _heard.Values
+        .Where(heard => heard.Heartbeat is { Capacity: not null } && now - heard.At <= staleness)
+        .Select(heard => heard.Room ??= new DatacenterRoom(heard.Heartbeat!, heard.At))
+        .Where(room => room.Idle > 0);
 
     public IReadOnlyList<DatacenterView> Views(Instant now) =>
         [.. topology.Datacenters.Select(datacenter => View(datacenter.Name, now))];
@@ -166,7 +136,10 @@ public sealed class DatacenterBoard(Topology topology, Duration staleness)
             fingerprint.Add((long)(told.LargestFree ?? -1));
             told.Sizes?.AddTo(ref fingerprint);
             told.Free?.AddTo(ref fingerprint);
-            fingerprint.Add((long)(told.Held?.Cores ?? 0));
+            told.Held?.Idle?.AddTo(ref fingerprint);
+            fingerprint.Add((long)told.Offered.Count);
+            heard.Room?.AddTo(ref fingerprint);
+            fingerprint.Add(told.Held?.NeededIn.Nanoseconds ?? -1);
             fingerprint.Add(told.Held?.Submitted.UnixMilliseconds ?? 0);
         }
     }
@@ -193,6 +166,9 @@ public sealed class DatacenterBoard(Topology topology, Duration staleness)
         public Instant At { get; set; }
 
         public Message.ManagerHeartbeat? Heartbeat { get; set; }
+
+        /// <summary>Made from the heartbeat when a job waits.</summary>
+        public DatacenterRoom? Room { get; set; }
 
         public void Follow(NodeId primary, long view)
         {

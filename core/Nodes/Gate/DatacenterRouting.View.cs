@@ -60,15 +60,8 @@ public sealed partial class DatacenterRouting
         return CandidateOf(_topology.Datacenter(datacenter)!, anyJob, isPreview: true, now).Signals;
     }
 
-    /// <summary>Free cores of a datacenter that no dispatched job is known to need.</summary>
-    /// <remarks>Cores that are idle beside a queue count, because nothing in it fits on them.</remarks>
-    public int FreeCoresOf(string datacenter, Instant now)
-    {
-        var name = _names[datacenter];
-        return _board.IdleCoresOf(datacenter) is { } idle
-            ? (int)Math.Clamp(idle - _capacity.DebitedIn(name, now), 0, CapacityLimits.CoresMax)
-            : _capacity.View(name, cores: 1, DatacenterHealth.Healthy, now, isKept: false).AvailableCores;
-    }
+    /// <summary>Cores that gates have dispatched there, and that no heartbeat shows yet.</summary>
+    public long DebitedIn(string datacenter, Instant now) => _capacity.DebitedIn(_names[datacenter], now);
 
     /// <summary>Whether a waiting slot may move to another datacenter that has cores for it. If the job
     /// prefers only the first one, the shorter wait must be worth it.</summary>
@@ -111,7 +104,7 @@ public sealed partial class DatacenterRouting
             HealthOf(datacenter, heard, capacity.AvailableCores, resources, now),
             isPressed ? new HealthVerdict(DatacenterHealth.Busy, HealthReason.Resources) : default,
             broken,
-            resources is null ? null : PredictionOf(resources, blamed));
+            resources is null || heard.Workers == 0 ? null : PredictionOf(resources, blamed));
         var verdict = signals.Hard;
         return new DatacenterCandidate(
             name,

@@ -190,9 +190,11 @@ public sealed partial class DatacenterRouting
     public bool Merge(DebitReport debits, Instant now) => _capacity.Merge(debits, now);
 
     /// <summary>What to tell the other gates now; null if nothing is new.</summary>
-    public Message.DebitsTold? TakeDebits(Instant now)
+    public Message.DebitsTold? TakeDebits(Instant now) => _tellAt > now ? null : Debits(now);
+
+    /// <summary>This gate's debits, which count as told from now on.</summary>
+    public Message.DebitsTold Debits(Instant now)
     {
-        if (_tellAt > now) return null;
         _tellAt = Instant.Never;
         var debits = _capacity.Debits(_self, _incarnation, now);
         _toldRevision = debits.Revision;

@@ -64,11 +64,10 @@ internal sealed class GateLedger(
     /// <summary>This gate now leads the group. It continues all open jobs in the ledger.</summary>
     public void Lead(int group, Turn turn)
     {
-        var open = 0;
         foreach (var job in jobs.In(group))
         {
             if (!job.IsEnded && job.Stored.Files.Length > 0) files.Review(job.Spec, turn.Now);
-            if (!job.IsEnded || job.Slots.Any(slot => slot.IsOpen)) slots.Inherit(job, ++open, turn);
+            if (!job.IsEnded || job.Slots.Any(slot => slot.IsOpen)) slots.Inherit(job, turn.Now);
         }
 
         expiry.Follow(group, turn.Now);
@@ -101,7 +100,7 @@ internal sealed class GateLedger(
 
         Conclude(id, command, verdict, before, turn);
         TellEnd(command, verdict, before, after, turn);
-        if (!ReferenceEquals(before, after)) works.NoteEntry(id);
+        if (!ReferenceEquals(before, after)) works.NoteEntry(id, after);
         if ((before ?? after)?.Key is { } key) keyed.Follow(key, after, command, verdict, turn);
         if (after is { IsEnded: true } || jobs.ArchiveOf(id.Group) is null)
             archive.Moves.Follow(id.Group, turn.Now);

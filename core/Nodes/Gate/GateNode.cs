@@ -60,13 +60,14 @@ public sealed class GateNode : IReplicaNode
         _membership = new NodeMembership(id, topology.Gates, _replicas);
         _board = new DatacenterBoard(topology, config.ManagerStaleness);
         _routing = new DatacenterRouting(topology, config, _board);
-        _works = new JobWorks(_replicas);
+        _works = new JobWorks(config, _replicas);
         _deadlines = new JobDeadlines(config, Ledger, _replicas, _works);
-        _moves = new SlotMoves(topology, config, Ledger, _replicas, _works, _deadlines, _board, _routing);
+        _moves = new SlotMoves(id, topology, Ledger, _replicas, _works, _board, _routing);
+        var starts = new SlotStarts(config, _works, _routing);
         _slots = new SlotDriver(
-            topology, config, Ledger, _replicas, _works, _deadlines, _moves, _board, _routing);
+            topology, config, Ledger, _replicas, _works, _deadlines, _moves, starts, _board, _routing);
         _reports = new ManagerReports(
-            topology, config, Ledger, _replicas, _works, _deadlines, _moves, _slots, _board, _routing,
+            topology, config, Ledger, _replicas, _works, _deadlines, _moves, starts, _slots, _board, _routing,
             new ThresholdWatch(_replicas, _works));
         var statuses = new JobStatuses(Ledger, _replicas, _works, _deadlines, _board, _routing);
         var placement = new JobPlacement(config, _board, _routing);
@@ -122,7 +123,7 @@ public sealed class GateNode : IReplicaNode
                 Instant.Sooner(_replicas.NextDeadline, _membership.NextDeadline),
                 Instant.Sooner(
                     Instant.Sooner(_routing.NextDeadline, _drain.NextDeadline),
-                    Instant.Sooner(_works.NextDeadline, _archive.NextDeadline))),
+                    Instant.Sooner(_slots.NextDeadline, _archive.NextDeadline))),
             Instant.Sooner(
                 Instant.Sooner(_deadlines.NextDeadline, _forwarding.NextDeadline),
                 Instant.Sooner(
@@ -269,6 +270,7 @@ public sealed class GateNode : IReplicaNode
     {
         if (from != told.Debits.Gate || !_topology.Gates.Contains(from))
             return turn.Ignore(from, told, NodeVerdict.Unknown);
+        if (told.Bids.Count > 0) _moves.OnBids(from, told.Bids, turn.Now);
         return _routing.Merge(told.Debits, turn.Now) ? NodeVerdict.Accepted : NodeVerdict.Stale;
     }
 
@@ -295,8 +297,8 @@ public sealed class GateNode : IReplicaNode
     private void Settle(Turn turn)
     {
         _replicas.Settle(_ledger, turn);
-        _deadlines.FireDeadlines(turn);
         _slots.FireDue(turn);
+        _deadlines.FireDeadlines(turn);
         _deadlines.FireWithdrawals(turn);
         _expiry.FireDue(turn);
         _keys.FireDue(turn);

@@ -27,6 +27,16 @@ internal sealed class JobDeadlines(GateConfig config, JobLedger jobs, NodeReplic
         if (job.Key is not null) FollowWithdrawal(job, now);
     }
 
+    /// <summary>Whether the job's timers were set since this gate leads its group.</summary>
+    public bool Knows(LedgerJob job) =>
+        _deadlines.TryGet(job.Id, out _) || works.Find(job.Id) is { IsDeadlineProposed: true };
+
+    /// <summary>Sets the timers of a job of an earlier leader, when the gate first comes to it.</summary>
+    public void Adopt(LedgerJob job, Instant now)
+    {
+        if (!Knows(job)) Follow(job, now);
+    }
+
     /// <summary>Sets the timer for the job's deadline, as known now.</summary>
     public void FollowDeadline(LedgerJob job, Instant now)
     {
@@ -47,9 +57,7 @@ internal sealed class JobDeadlines(GateConfig config, JobLedger jobs, NodeReplic
         foreach (var slot in job.Slots)
         {
             if (slot.Stage is not (SlotStage.Starting or SlotStage.Reported)) continue;
-            var slotWork = work.Slots[slot.Slot];
-            slotWork.Follow(slot.Epoch);
-            slotWork.Run ??= new RunClock(now, now - replicas.Clock.Since(slot.Since, now));
+            work.Slots[slot.Slot].Run ??= new RunClock(now, now - replicas.Clock.Since(slot.Since, now));
         }
 
         return job.Terms.Deadline is { } deadline

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scheduling;
 
 namespace Hyperscale.Det.Nodes;
 
@@ -86,9 +87,9 @@ internal sealed class JobStatuses(
         if (job.IsEnded || slot.Outcome is not null) return null;
         if (job.IsCancelling && slot.IsOpen)
             return new Wait(WaitReason.Stop, job.Since, deadlines.At(job, now));
-        if (work?.IsSilent(now) == true)
+        if (work is { Phase: Phase.Running } && work.IsSilent(now))
         {
-            var silence = Duration.Zero - (now - work.HeardAt!.Value);
+            var silence = Duration.Zero - (now - work.HeardAt);
             return new Wait(WaitReason.Contact, replicas.Clock.At(now) + silence, deadlines.At(job, now));
         }
 
@@ -105,7 +106,10 @@ internal sealed class JobStatuses(
     }
 
     private WallTime? CoresAt(SlotWork work, Instant now) =>
-        work.CoresAt is { } at ? replicas.Clock.At(now) + (at - now) : null;
+        ExpectedAt(work) is { } at ? replicas.Clock.At(now) + (at - now) : null;
+
+    private static Instant? ExpectedAt(SlotWork work) =>
+        work.Phase is Phase.Queued queued && queued.CoresAt != Instant.Never ? queued.CoresAt : null;
 
     private static WorkflowProgress FinalOf(WorkflowResult result) =>
         new(result.Workflow, WorkflowPhase.Ended, result.Worker, result.Outcome.Stats);
@@ -114,11 +118,13 @@ internal sealed class JobStatuses(
         slot.Stage switch
         {
             SlotStage.Unassigned => SlotPhase.Unassigned,
-            SlotStage.Assigned when work?.Wait is null => SlotPhase.Reserving,
-            SlotStage.Assigned when work.Wait == Duration.Zero && !OthersOf(job, slot).Any() =>
-                SlotPhase.Starting,
-            SlotStage.Assigned => SlotPhase.Queued,
-            SlotStage.Starting when work?.IsStarted != true => SlotPhase.Starting,
+            SlotStage.Assigned => work?.Phase switch
+            {
+                Phase.Holding when !OthersOf(job, slot).Any() => SlotPhase.Starting,
+                Phase.Holding or Phase.Queued => SlotPhase.Queued,
+                _ => SlotPhase.Reserving,
+            },
+            SlotStage.Starting when work?.Phase is not Phase.Running => SlotPhase.Starting,
             SlotStage.Starting => IsQueued(work) ? SlotPhase.Queued : SlotPhase.Running,
             SlotStage.Reported or SlotStage.Closed => SlotPhase.Reported,
             _ => throw new UnreachableException($"unhandled {slot.Stage}"),
@@ -131,19 +137,20 @@ internal sealed class JobStatuses(
         if (slot.Outcome is { } outcome) return (phase, outcome.Reason);
         if (job.IsEnded) return (phase, "the job ended before a result came");
         if (job.IsCancelling && slot.IsOpen) return (phase, $"waiting for {slot.Datacenter} to stop");
-        if (work?.IsSilent(now) == true)
+        if (work is { Phase: Phase.Running } && work.IsSilent(now))
             return (phase,
                 $"{slot.Datacenter} does not answer; it starts no new work until a gate reaches it");
         return (phase, phase switch
         {
-            SlotPhase.Unassigned => $"waiting for a datacenter{Detail(work?.Waiting)}",
+            SlotPhase.Unassigned =>
+                $"waiting for a datacenter{Detail((work?.Phase as Phase.Unplaced)?.Reason)}",
             SlotPhase.Reserving => $"waiting for {slot.Datacenter} to reserve cores{Silence(slot, now)}",
             SlotPhase.Starting => $"waiting for {slot.Datacenter} to start{Silence(slot, now)}",
             SlotPhase.Queued when IsHeldBack(work!) =>
                 $"{slot.Datacenter} waits for a gate to confirm that the job continues",
             SlotPhase.Queued when board.View(slot.Datacenter, now) is { IsFresh: true, Workers: 0 } =>
                 $"{slot.Datacenter} has no workers",
-            SlotPhase.Queued when slot.Stage == SlotStage.Assigned && work!.Wait == Duration.Zero =>
+            SlotPhase.Queued when work!.Phase is Phase.Holding =>
                 $"has its cores; waits to start together with {string.Join(" and ", OthersOf(job, slot))}",
             SlotPhase.Queued => WaitingFor(job, slot, work!, now),
             SlotPhase.Running => RunningFor(work!),
@@ -155,13 +162,11 @@ internal sealed class JobStatuses(
     /// <summary>The slots that have no cores yet.</summary>
     private IEnumerable<string> OthersOf(LedgerJob job, LedgerSlot slot) => job.Slots
         .Where(other => other != slot && other.Stage <= SlotStage.Assigned)
-        .Where(other => works.Of(job, other).Wait != Duration.Zero)
+        .Where(other => works.Of(job, other).Phase is not Phase.Holding)
         .Select(other => other.Datacenter.Length > 0 ? other.Datacenter : "a datacenter not yet chosen");
 
-    // Before the first report, use the datacenter's estimate.
     private static bool IsQueued(SlotWork work) => work.Workflows.Count > 0
-        ? work.Workflows.All(workflow => workflow.Phase is WorkflowPhase.Waiting or WorkflowPhase.Queued)
-        : work.Wait > Duration.Zero;
+        && work.Workflows.All(workflow => workflow.Phase is WorkflowPhase.Waiting or WorkflowPhase.Queued);
 
     private static bool IsHeldBack(SlotWork work) =>
         work.Workflows.Any(workflow => workflow.Wait?.For == WaitReason.Contact);
@@ -178,15 +183,15 @@ internal sealed class JobStatuses(
     /// <summary>What a reserved slot waits for: cores, workflows ahead, expected time.</summary>
     private string WaitingFor(LedgerJob job, LedgerSlot slot, SlotWork work, Instant now)
     {
-        if (work.Wait is null) return $"waiting for free cores in {slot.Datacenter}";
-        var cores = works.Of(job).BeginningOf(job.Spec).Cores;
-        var ahead = work.Ahead switch
+        if (work.Phase is not Phase.Queued queued) return $"waiting for free cores in {slot.Datacenter}";
+        var cores = CoreAsk.CoresOf(works.Of(job).NeedsOf(job.Spec).First);
+        var ahead = queued.Ahead switch
         {
             0 => "",
             1 => ", 1 workflow is ahead",
-            _ => $", {work.Ahead} workflows are ahead",
+            _ => $", {queued.Ahead} workflows are ahead",
         };
-        var wait = work.CoresAt is not { } at ? ""
+        var wait = ExpectedAt(work) is not { } at ? ""
             : at <= now ? ", expected soon"
             : $", expected in {Duration.FromSeconds(((at - now).Milliseconds + 999) / 1000)}";
         var needed = cores == 1 ? "1 free core" : $"{cores} free cores";

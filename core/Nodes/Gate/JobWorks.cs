@@ -5,7 +5,7 @@ namespace Hyperscale.Det.Nodes;
 
 /// <summary>What a gate is doing about the jobs of the groups that it leads. It can be lost and rebuilt from
 /// the ledger.</summary>
-internal sealed class JobWorks(NodeReplicas replicas)
+internal sealed class JobWorks(GateConfig config, NodeReplicas replicas)
 {
     private readonly ArrivalTable<JobId, JobWork> _works = new();
 
@@ -13,11 +13,7 @@ internal sealed class JobWorks(NodeReplicas replicas)
     private readonly SortedKeys<JobId> _changed = [];
 
     /// <summary>When to look at each slot again.</summary>
-    public SlotTimers Timers { get; } = new();
-
-    public InheritedJobs Inherited { get; } = new();
-
-    public Instant NextDeadline => Instant.Sooner(Timers.NextDeadline, Inherited.NextDeadline);
+    public SlotTimers Timers { get; } = new(config);
 
     public IEnumerable<JobId> Jobs => _works.Keys;
 
@@ -31,7 +27,7 @@ internal sealed class JobWorks(NodeReplicas replicas)
     {
         if (_works.TryGetValue(job.Id, out var work)) return work;
         _works.Add(job.Id, work = new JobWork(job.Slots.Count));
-        foreach (var slot in job.Slots) work.Slots[slot.Slot].Follow(slot.Epoch);
+        foreach (var slot in job.Slots) work.Slots[slot.Slot].Follow(slot);
         return work;
     }
 
@@ -79,7 +75,12 @@ internal sealed class JobWorks(NodeReplicas replicas)
     }
 
     /// <summary>The ledger's state of the job changed.</summary>
-    public void NoteEntry(JobId job) => _changed.Add(job);
+    /// <param name="after">Null if the job is gone.</param>
+    public void NoteEntry(JobId job, LedgerJob? after)
+    {
+        _changed.Add(job);
+        foreach (var slot in after?.Slots ?? []) Find(job)?.Slots[slot.Slot].Follow(slot);
+    }
 
     /// <summary>Something visible changed that is not in the ledger.</summary>
     public NodeVerdict NoteChange(JobId job)
@@ -107,6 +108,5 @@ internal sealed class JobWorks(NodeReplicas replicas)
         }
 
         Timers.AddTo(ref fingerprint);
-        Inherited.AddTo(ref fingerprint);
     }
 }

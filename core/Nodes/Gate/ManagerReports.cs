@@ -14,6 +14,7 @@ internal sealed class ManagerReports(
     JobWorks works,
     JobDeadlines deadlines,
     SlotMoves moves,
+    SlotStarts starts,
     SlotDriver slots,
     DatacenterBoard board,
     DatacenterRouting routing,
@@ -40,14 +41,12 @@ internal sealed class ManagerReports(
             return verdict;
         if (slot.Stage != SlotStage.Assigned) return NodeVerdict.Duplicate;
         var work = works.Of(job, slot);
-        (work.HeardAt, work.AskedAt) = (turn.Now, null);
-        work.Queue(new CoreWait(reserved.Wait, reserved.Ahead), turn.Now);
-        if (work.Proposed != SlotProposal.None) return NodeVerdict.Duplicate;
-
-        routing.OnReserved(job.Id, slot.Slot, hasCores: reserved.Wait == Duration.Zero, turn.Now);
-        return reserved.Wait > Duration.Zero
-            ? moves.OnMustWait(job, slot, turn)
-            : moves.OnCoresHeld(job, slot, turn);
+        work.HeardAt = turn.Now;
+        work.Phase = Phase.Of(new CoreWait(reserved.Wait, reserved.Ahead), turn.Now);
+        var isNews = work.Proposed == SlotProposal.None;
+        if (isNews) routing.OnReserved(job.Id, slot.Slot, hasCores: work.Phase is Phase.Holding, turn.Now);
+        slots.OnReserved(job, slot, turn);
+        return isNews ? NodeVerdict.Accepted : NodeVerdict.Duplicate;
     }
 
     public NodeVerdict OnSlotDeferred(NodeId from, Message.SlotDeferred deferred, Turn turn)
@@ -76,10 +75,11 @@ internal sealed class ManagerReports(
         if (progressed.Workflows.Any(workflow => workflow.Workflow >= job.Spec.Workflows.Count))
             return turn.Ignore(from, progressed, NodeVerdict.Refused);
         var work = works.Of(job, slot);
-        if (!work.Reports.Accept(progressed.Boot, progressed.Revision)) return NodeVerdict.Stale;
+        var reports = (work.Phase as Phase.Running)?.Reports ?? new ReportOrder();
+        if (!reports.Accept(progressed.Boot, progressed.Revision)) return NodeVerdict.Stale;
 
-        work.Workflows = progressed.Workflows;
         NoteStart(job, slot, turn.Now);
+        work.Phase = new Phase.Running(progressed.Workflows, reports);
         // Cores for what is ready are all that may be waited for without an end.
         work.Run?.Hear(
             turn.Now,
@@ -98,7 +98,7 @@ internal sealed class ManagerReports(
         var work = works.Of(job, slot);
         if (work.Proposed != SlotProposal.None) return NodeVerdict.Duplicate;
         // The slot did start, so the refusal is outdated, or the manager contradicts itself.
-        if (work.IsStarted && !job.IsEnded && !job.IsCancelling)
+        if (work.Phase is Phase.Running && !job.IsEnded && !job.IsCancelling)
             return turn.Ignore(from, refused, NodeVerdict.Stale);
 
         var isProposed = works.Propose(
@@ -166,20 +166,21 @@ internal sealed class ManagerReports(
         work.Run?.Hear(turn.Now);
         // Another gate may lead the group by now, and may have ended the job.
         if (!replicas.HasLease(group, turn.Now)) return NodeVerdict.Stale;
+        var others = slot.Stage == SlotStage.Assigned ? starts.OthersAt(job, slot, turn.Now) : turn.Now;
         turn.Send(from, new Message.SlotWanted(
             held.Slot, replicas.FenceOf(group), held.Boot, held.Question)
         {
-            IsStuck = moves.IsStuck(job, turn.Now),
+            IsStuck = others == Instant.Never,
+            OthersIn = others == Instant.Never ? Duration.Zero : others - turn.Now,
         });
         // That cores are held is told by itself.
-        if (slot.Stage != SlotStage.Assigned || held.Cores is not { } cores || cores.Wait == Duration.Zero)
-            return NodeVerdict.Accepted;
-        if (work.Wait is not { } known) return NodeVerdict.Accepted;
-        work.Queue(cores, turn.Now);
+        if (held.Cores is not { Wait.Nanoseconds: > 0 } cores) return NodeVerdict.Accepted;
+        if (work.Phase is not (Phase.Queued or Phase.Holding)) return NodeVerdict.Accepted;
+        var hadCores = work.Phase is Phase.Holding;
+        work.Phase = Phase.Of(cores, turn.Now);
         // Another manager leads the datacenter since, and has given the cores to others.
-        return known == Duration.Zero && work.Proposed == SlotProposal.None
-            ? moves.OnMustWait(job, slot, turn)
-            : NodeVerdict.Accepted;
+        if (hadCores) slots.OnReserved(job, slot, turn);
+        return NodeVerdict.Accepted;
     }
 
     public NodeVerdict OnNotPrimary(NodeId from, Message.NotPrimary notPrimary, Turn turn)
@@ -272,6 +273,7 @@ internal sealed class ManagerReports(
         if (job.Slot(key.Slot) is not { } found || key.Epoch > found.Epoch)
             return turn.Ignore(from, message, NodeVerdict.Unknown);
         slot = found;
+        deadlines.Adopt(job, turn.Now);
         if (key.Epoch < slot.Epoch || slot.Stage == SlotStage.Unassigned)
             return turn.Ignore(from, message, NodeVerdict.Stale);
         if (topology.Datacenter(slot.Datacenter)?.Managers.Contains(from) != true)
@@ -289,8 +291,8 @@ internal sealed class ManagerReports(
     {
         var work = works.Of(job, slot);
         work.HeardAt = now;
-        if (work.IsStarted) return NodeVerdict.Duplicate;
-        work.IsStarted = true;
+        if (work.Phase is Phase.Running) return NodeVerdict.Duplicate;
+        work.Phase = new Phase.Running([], new ReportOrder());
         works.Timers.Remove(new SlotPlace(job.Id, slot.Slot));
         return works.NoteChange(job.Id);
     }

@@ -15,6 +15,7 @@ internal sealed class SlotDriver(
     JobWorks works,
     JobDeadlines deadlines,
     SlotMoves moves,
+    SlotStarts starts,
     DatacenterBoard board,
     DatacenterRouting routing)
 {
@@ -28,29 +29,36 @@ internal sealed class SlotDriver(
     /// slot.</summary>
     private static readonly Duration ReservationPatience = Duration.FromSeconds(2);
 
+    public Instant NextDeadline => Instant.Sooner(works.Timers.NextDeadline, moves.NextDeadline);
+
     /// <summary>Acts on a job whose state changed: sets its deadline, then drives each slot.</summary>
     public void Resume(LedgerJob job, Turn turn)
     {
-        works.Inherited.Remove(job.Id);
         deadlines.Follow(job, turn.Now);
         foreach (var slot in job.Slots) Drive(new SlotPlace(job.Id, slot.Slot), turn);
     }
 
-    /// <summary>Resumes an open job of the group's earlier leader. The first ones, and those that must
-    /// stop or that a client waits for, are resumed now; the others soon.</summary>
-    public void Inherit(LedgerJob job, int number, Turn turn)
+    /// <summary>Goes on with an open job of the group's earlier leader. Jobs that must stop, or that a client
+    /// waits for, come first.</summary>
+    public void Inherit(LedgerJob job, Instant now)
     {
         var isUrgent = job.IsCancelling || job.IsEnded || deadlines.IsPending(job);
-        if (isUrgent || number <= config.ResumedAtOnce) Resume(job, turn);
-        else works.Inherited.Add(job.Id, turn.Now + config.ResumeInterval);
+        foreach (var slot in job.Slots)
+            works.Timers.Wait(new SlotPlace(job.Id, slot.Slot), isUrgent ? now - config.ResumeInterval : now);
     }
 
     /// <summary>Drives the slots whose time has come.</summary>
     public void FireDue(Turn turn)
     {
-        foreach (var id in works.Inherited.TakeDue(config, turn.Now))
-            if (replicas.Leads(id.Group) && jobs.TryGet(id, out var job)) Resume(job, turn);
-        while (works.Timers.TryPop(turn.Now, out var place)) Drive(place, turn);
+        foreach (var place in works.Timers.TakeDue(turn.Now))
+        {
+            // An inherited slot may still have its timer after the lead has passed on.
+            if (!replicas.Leads(place.Job.Group)) continue;
+            if (jobs.TryGet(place.Job, out var job)) deadlines.Adopt(job, turn.Now);
+            Drive(place, turn);
+        }
+
+        moves.FireDue(turn);
     }
 
     /// <summary>The connection to a manager broke: send again what it did not answer.</summary>
@@ -79,18 +87,26 @@ internal sealed class SlotDriver(
 
         var slot = job.Slots[place.Slot];
         var work = works.Of(job, slot);
-        work.Follow(slot.Epoch);
-        if (slot.Stage != SlotStage.Assigned || job.IsEnded || job.IsCancelling) moves.Forget(place);
+        var isOver = job.IsEnded || job.IsCancelling;
+        if (isOver || job.Slots.All(one => one.Stage != SlotStage.Assigned)) moves.Forget(job.Id);
         if (work.Proposed == SlotProposal.None)
         {
-            if (job.IsEnded || job.IsCancelling) Withdraw(job, slot, work, turn);
-            else if (slot.Stage == SlotStage.Unassigned) Place(job, slot, work, turn);
-            else if (slot.Stage == SlotStage.Assigned) Reserve(job, slot, work, turn);
-            else if (slot.Stage == SlotStage.Starting && !work.IsStarted)
-                Start(job, slot, work, turn);
+            if (isOver) Withdraw(job, slot, work, turn);
+            else if (slot.Outcome is null) Advance(job, slot, work, turn);
         }
 
         if (job.IsEnded) Forget(job.Id);
+    }
+
+    /// <summary>The datacenter told whether the reserved slot has its cores.</summary>
+    public void OnReserved(LedgerJob job, LedgerSlot slot, Turn turn)
+    {
+        var (place, work) = (new SlotPlace(job.Id, slot.Slot), works.Of(job, slot));
+        works.NoteChange(job.Id);
+        // A submission is not answered with a wait that a move is about to end.
+        if (work.Phase is not Phase.Queued || !moves.OnMustWait(job, turn)) Drive(place, turn);
+        else if (work.Proposed == SlotProposal.None)
+            works.Timers.Wait(place, turn.Now + (SlotMoves.BidTime * 2));
     }
 
     /// <summary>Drops the work of a finished job once none of its entries is in flight.</summary>
@@ -101,7 +117,7 @@ internal sealed class SlotDriver(
         if (!jobs.TryGet(id, out _)) places.ForEach(works.Timers.Remove);
         if (work.Proposed > 0 || places.Exists(works.Timers.Has)) return;
         deadlines.Forget(id);
-        places.ForEach(moves.Forget);
+        moves.Forget(id);
         works.Remove(id);
     }
 
@@ -110,7 +126,7 @@ internal sealed class SlotDriver(
     {
         var work = works.Release(id);
         deadlines.Forget(id);
-        for (var slot = 0; slot < work.Slots.Count; slot++) moves.Forget(new SlotPlace(id, slot));
+        moves.Forget(id);
         return work;
     }
 
@@ -121,10 +137,10 @@ internal sealed class SlotDriver(
         if (works.EndProposal(released.Slot) is not { } work || verdict != JobVerdict.Applied) return;
         var datacenter = before!.Slots[released.Slot.Slot].Datacenter;
         turn.Tell(new TelemetryEvent.SlotRefused(released.Slot, datacenter, released.Reason));
-        var isFailure = work.AskedAt is { } asked && turn.Now - asked >= config.ManagerStaleness
-            && !board.View(datacenter, turn.Now).IsFresh;
+        var isFailure = work.Phase is Phase.Asking { Since: { } asked }
+            && turn.Now - asked >= config.ManagerStaleness && !board.View(datacenter, turn.Now).IsFresh;
         routing.OnReleased(before.Id, released.Slot.Slot, datacenter, isFailure, turn.Now);
-        work.RetryAt = turn.Now + RetryIntervalAfter(released.Slot.Epoch);
+        work.Phase = new Phase.Unplaced("", turn.Now + RetryIntervalAfter(released.Slot.Epoch));
         work.MovedAt = turn.Now;
     }
 
@@ -136,8 +152,10 @@ internal sealed class SlotDriver(
     /// <summary>Every open job of a group that this gate leads has a next step.</summary>
     public void CheckInvariants(LedgerJob job)
     {
-        if (works.Inherited.Contains(job.Id)) return;
         var work = works.Find(job.Id);
+        // An inherited job has no deadline until its first timer is due.
+        var hasTimers = job.Slots.All(slot => works.Timers.Has(new SlotPlace(job.Id, slot.Slot)));
+        if (hasTimers && !deadlines.Knows(job)) return;
         Invariant.Holds(work is not null);
         deadlines.CheckInvariants(job, work);
         foreach (var slot in job.Slots)
@@ -146,7 +164,7 @@ internal sealed class SlotDriver(
                 && work.Slots[slot.Slot].Proposed == SlotProposal.None;
             if (!isIdle) continue;
             // A slot without a timer runs, has ended, or is no longer wanted.
-            Invariant.Holds(!slot.IsOpen || work.Slots[slot.Slot].IsStarted);
+            Invariant.Holds(!slot.IsOpen || work.Slots[slot.Slot].Phase is Phase.Running);
             Invariant.Holds(slot.IsOpen || slot.Outcome is not null || job.IsCancelling);
         }
     }
@@ -156,11 +174,29 @@ internal sealed class SlotDriver(
     private void AskAgain(SlotPlace place, Turn turn)
     {
         WorkAt(place).ForgetSendings();
-        Drive(place, turn);
+        works.Timers.Wait(place, turn.Now);
     }
 
-    private void Place(LedgerJob job, LedgerSlot slot, SlotWork work, Turn turn)
+    private void Advance(LedgerJob job, LedgerSlot slot, SlotWork work, Turn turn)
     {
+        switch (work.Phase)
+        {
+            case Phase.Unplaced unplaced: Place(job, slot, unplaced, turn); break;
+            case Phase.Asking asking: Reserve(job, slot, asking.Since ?? turn.Now, turn); break;
+            case Phase.Queued or Phase.Holding when work.IsSilent(turn.Now):
+                Reserve(job, slot, turn.Now, turn);
+                break;
+            case Phase.Holding when starts.StartTogether(job, turn): break;
+            case Phase.Queued or Phase.Holding: KeepWaiting(job, slot, work, turn); break;
+            case Phase.Starting: Start(job, slot, work, turn); break;
+            case Phase.Running: break;
+            default: throw new UnreachableException($"unhandled {work.Phase}");
+        }
+    }
+
+    private void Place(LedgerJob job, LedgerSlot slot, Phase.Unplaced unplaced, Turn turn)
+    {
+        var work = works.Of(job, slot);
         var place = new SlotPlace(job.Id, slot.Slot);
         var views = board.Views(turn.Now);
         if (deadlines.IsPending(job)
@@ -182,8 +218,8 @@ internal sealed class SlotDriver(
             Await(place, work, Describe(slot.Refusals), turn.Now + PlacementRetryMax, turn);
         else if (choice is null || slot.Epoch >= JobLimits.EpochMax)
             Await(place, work, "no other datacenter can take it", NextLookAt(job, turn.Now), turn);
-        else if (choice.IsDoubtful && turn.Now < work.RetryAt)
-            Await(place, work, Describe(slot.Refusals), work.RetryAt, turn);
+        else if (choice.IsDoubtful && turn.Now < unplaced.RetryAt)
+            Await(place, work, Describe(slot.Refusals), unplaced.RetryAt, turn);
         else if (works.Propose(
             job.Id,
             new JobCommand.SlotAssigned(
@@ -198,27 +234,30 @@ internal sealed class SlotDriver(
     private void Await(SlotPlace place, SlotWork work, string reason, Instant until, Turn turn)
     {
         works.Timers.Wait(place, Instant.Later(until, turn.Now + config.ResendInterval));
-        if (work.Waiting == reason) return;
-        work.Waiting = reason;
+        if (work.Phase is not Phase.Unplaced before || before.Reason == reason) return;
+        work.Phase = before with { Reason = reason };
         works.NoteChange(place.Job);
     }
 
-    private void Reserve(LedgerJob job, LedgerSlot slot, SlotWork work, Turn turn)
+    private void Reserve(LedgerJob job, LedgerSlot slot, Instant since, Turn turn)
     {
-        if (work.Wait == Duration.Zero && moves.StartTogether(job, turn)) return;
-        if (work.Wait is not null && !work.IsReservationSilent(turn.Now))
-        {
-            works.Timers.Wait(
-                new SlotPlace(job.Id, slot.Slot), work.HeardAt!.Value + SlotContact.SilentAfter);
-            return;
-        }
-
-        work.AskedAt ??= turn.Now;
-        // Nothing was started there, so a silent datacenter does not keep the slot.
-        var isSilent = turn.Now - work.AskedAt >= ReservationPatience
-            && !board.IsAnyHeardSince(topology.Datacenter(slot.Datacenter)!, work.AskedAt.Value);
+        var work = works.Of(job, slot);
+        work.Phase = new Phase.Asking(since);
+        // Nothing was started there, so a silent datacenter does not keep the slot. Its last heartbeat may
+        // have crossed the question, so that one counts only until two more are missing.
+        var lately = Instant.Later(since, turn.Now - (config.Capacity.HeartbeatInterval * 2));
+        var isSilent = turn.Now - since >= ReservationPatience
+            && !board.IsAnyHeardSince(topology.Datacenter(slot.Datacenter)!, lately);
         if (isSilent && moves.TryLeave(job, slot, turn)) return;
         Ask(job, slot, work, SlotCommand.Reserve, turn);
+    }
+
+    /// <summary>The job has its place in a queue: whoever submitted it need not wait for its start.</summary>
+    private void KeepWaiting(LedgerJob job, LedgerSlot slot, SlotWork work, Turn turn)
+    {
+        works.Timers.Wait(new SlotPlace(job.Id, slot.Slot), work.HeardAt + SlotContact.SilentAfter);
+        if (deadlines.IsPending(job) && !works.Of(job).IsWithdrawProposed)
+            works.Propose(SlotProposal.Wait, job, slot, new JobCommand.SlotWaiting(slot.KeyIn(job.Id)), turn);
     }
 
     /// <summary>Starts the slot only with the lease: another gate may lead the group and have ended the
@@ -234,12 +273,8 @@ internal sealed class SlotDriver(
     private void Withdraw(LedgerJob job, LedgerSlot slot, SlotWork work, Turn turn)
     {
         if (!slot.IsOpen) return;
-        if (job.IsEnded)
-        {
-            work.WithdrawUntil ??= turn.Now + JobDeadlines.CancelTerm;
-            if (turn.Now >= work.WithdrawUntil) return;
-        }
-
+        if (job.IsEnded && turn.Now >= (works.Of(job).WithdrawUntil ??= turn.Now + JobDeadlines.CancelTerm))
+            return;
         Ask(job, slot, work, SlotCommand.Cancel, turn);
     }
 
@@ -254,7 +289,6 @@ internal sealed class SlotDriver(
             return;
         }
 
-        if (works.Timers.PutsOff(place, turn.Now)) return;
         var fence = replicas.FenceOf(job.Id.Group);
         work.CountSending(command);
         var manager = board.ManagerFor(datacenter, work.Sent - 1);

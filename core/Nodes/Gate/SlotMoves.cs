@@ -1,95 +1,71 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Scheduling;
 
 namespace Hyperscale.Det.Nodes;
 
-/// <summary>Slots that wait for cores. Nothing of them has started, so they can move to a datacenter with
-/// free cores. Those of a job start together.</summary>
+/// <summary>Moves slots that wait for cores to datacenters where they start at once, oldest first.</summary>
+/// <remarks>All gates hear of the same free cores. So a gate first tells the others which ones it wants, and
+/// then takes only those that no older job bid for.</remarks>
 internal sealed class SlotMoves(
+    NodeId self,
     Topology topology,
-    GateConfig config,
     JobLedger jobs,
     NodeReplicas replicas,
     JobWorks works,
-    JobDeadlines deadlines,
     DatacenterBoard board,
     DatacenterRouting routing)
 {
-    /// <summary>Waiting slots that are looked at for one report of a datacenter.</summary>
-    private const int LookedAtMax = 4096;
+    /// <summary>How long a gate waits for the bids of the others.</summary>
+    public static readonly Duration BidTime = Duration.FromMilliseconds(200);
 
-    private readonly WaitingSlots _waiting = new();
+    /// <summary>How long a bid counts. After that, its gate tells the cores as dispatched.</summary>
+    private static readonly Duration BidTerm = BidTime * 3;
 
-    /// <summary>The datacenter has reserved the slot and has no cores for it yet.</summary>
-    public NodeVerdict OnMustWait(LedgerJob job, LedgerSlot slot, Turn turn)
+    /// <summary>Between two looks while jobs wait beside idle cores.</summary>
+    private static readonly Duration LookInterval = Duration.FromMilliseconds(500);
+
+    private readonly WaitingJobs _waiting = new();
+    private readonly SortedMap<NodeId, (IReadOnlyList<CoreBid> Bids, Instant Until)> _bids = [];
+
+    // The datacenter of each slot that this gate has bid for and not moved yet.
+    private readonly SortedMap<SlotPlace, string> _own = [];
+
+    public Instant NextDeadline { get; private set; } = Instant.Never;
+
+    /// <summary>A slot of the job waits for cores. True if it moves, or may after a short wait for
+    /// bids.</summary>
+    public bool OnMustWait(LedgerJob job, Turn turn)
     {
-        var place = new SlotPlace(job.Id, slot.Slot);
-        works.Timers.Wait(place, turn.Now + SlotContact.SilentAfter);
-        _waiting.Add(place, job.Submitted);
-        works.NoteChange(job.Id);
-        foreach (var datacenter in topology.Datacenters)
-            if (TryMove(place, datacenter.Name, FreeCoresOf(datacenter.Name, turn), turn) > 0)
-                return NodeVerdict.Accepted;
-        AnswerReservation(job, slot, turn);
-        return NodeVerdict.Accepted;
-    }
-
-    /// <summary>The datacenter holds the slot's cores.</summary>
-    public NodeVerdict OnCoresHeld(LedgerJob job, LedgerSlot slot, Turn turn)
-    {
-        var place = new SlotPlace(job.Id, slot.Slot);
-        _waiting.Remove(place);
-        if (StartTogether(job, turn))
-            return works.Of(job, slot).Proposed == SlotProposal.Start
-                ? NodeVerdict.Accepted
-                : NodeVerdict.Overloaded;
-        works.Timers.Wait(place, turn.Now + SlotContact.SilentAfter);
-        works.NoteChange(job.Id);
-        AnswerReservation(job, slot, turn);
-        return NodeVerdict.Accepted;
-    }
-
-    /// <summary>Starts the slots once enough of them hold their cores. The load of all datacenters must hit
-    /// the target together.</summary>
-    public bool StartTogether(LedgerJob job, Turn turn)
-    {
-        if (job.Slots.Count(slot => slot.Stage > SlotStage.Assigned || HasCores(slot)) < job.Terms.MinDcs)
-            return false;
-        foreach (var slot in job.Slots)
-        {
-            if (!HasCores(slot) || works.Of(job, slot).Proposed != SlotProposal.None) continue;
-            var command = new JobCommand.SlotStarting(slot.KeyIn(job.Id));
-            if (!works.Propose(SlotProposal.Start, job, slot, command, turn))
-                works.Timers.Wait(new SlotPlace(job.Id, slot.Slot), turn.Now + config.ResendInterval);
-        }
-
+        var waiting = new WaitingJob(job.Id, job.Submitted, job.Spec, works.Of(job).NeedsOf(job.Spec));
+        _waiting.Add(waiting);
+        NextDeadline = Instant.Sooner(NextDeadline, turn.Now + LookInterval);
+        if (Choose([waiting], turn.Now).Count == 0) return false;
+        if (_own.Count == 0) Look(turn);
         return true;
-
-        bool HasCores(LedgerSlot slot) => slot.Stage == SlotStage.Assigned
-            && works.Of(job, slot) is { Proposed: not (SlotProposal.Move or SlotProposal.Release) } its
-            && its.Wait == Duration.Zero && !its.IsReservationSilent(turn.Now);
     }
 
-    /// <summary>Whether fewer datacenters than the job needs have workers for it.</summary>
-    public bool IsStuck(LedgerJob job, Instant now) => job.Terms.MinDcs > job.Slots.Count(slot =>
-        slot.Stage > SlotStage.Assigned
-        || (slot.Stage == SlotStage.Assigned && !routing.IsGone(slot.Datacenter, now)));
-
-    /// <summary>A datacenter reported its cores. The oldest fitting slots move there. If it has no workers,
-    /// its own slots leave.</summary>
+    /// <summary>A datacenter reported its cores. If it has no workers, its slots leave.</summary>
     public void FollowReport(string datacenter, Turn turn)
     {
-        if (_waiting.Count == 0) return;
-        var view = board.View(datacenter, turn.Now);
-        if (!view.IsFresh || view.IsGathering) return;
-        var free = FreeCoresOf(datacenter, turn);
-        if (free + board.HeldForLater(datacenter, default) == 0 && view.Workers > 0) return;
-        foreach (var place in _waiting.InOrder.Take(LookedAtMax).ToList())
+        if (board.View(datacenter, turn.Now) is { IsGathering: false, Workers: 0 })
         {
-            if (view.Workers == 0) Leave(place, datacenter, turn);
-            else free -= TryMove(place, datacenter, free, turn);
+            foreach (var waiting in _waiting.InOrder.ToList())
+                foreach (var (job, slot, _) in Movable(waiting))
+                    if (slot.Datacenter == datacenter) TryLeave(job, slot, turn);
         }
+
+        if (_own.Count == 0) Look(turn);
+    }
+
+    /// <summary>Takes the bids of another gate, in place of its earlier ones.</summary>
+    public void OnBids(NodeId gate, IReadOnlyList<CoreBid> bids, Instant now) =>
+        _bids[gate] = (bids, now + BidTerm);
+
+    public void FireDue(Turn turn)
+    {
+        if (NextDeadline <= turn.Now) Look(turn);
     }
 
     /// <summary>Moves the slot to the best other datacenter that answers, has workers and did not refuse it.
@@ -103,7 +79,7 @@ internal sealed class SlotMoves(
         var choice = SlotPlacement.Choose(
             job.Spec, slot.Refusals, others, board.Views(turn.Now), ranking);
         return choice is { IsDoubtful: false, Datacenter: { IsFresh: true, Workers: > 0 } there }
-            && Move(job, slot, there.Name, turn);
+            && Propose(job, slot, there.Name, turn);
     }
 
     public void ConcludeMove(JobCommand.SlotMoved moved, JobVerdict verdict, LedgerJob? before, Turn turn)
@@ -112,66 +88,122 @@ internal sealed class SlotMoves(
         var from = before!.Slots[moved.Slot.Slot].Datacenter;
         var next = moved.Slot with { Epoch = moved.Slot.Epoch + 1 };
         turn.Tell(new TelemetryEvent.SlotAssigned(next, moved.Datacenter));
-        // It did not answer the reservation, or has not reported on the slot for too long.
-        var isSilent = work.Wait is null || work.IsReservationSilent(turn.Now);
         work.MovedAt = turn.Now;
-        routing.OnReleased(moved.Slot.Job, moved.Slot.Slot, from, isSilent, turn.Now);
+        routing.OnReleased(moved.Slot.Job, moved.Slot.Slot, from, work.Phase is Phase.Asking, turn.Now);
         if (topology.Datacenter(from) is { } left)
             turn.Send(board.ManagerFor(left, silences: 0), new Message.CancelSlot(
                 moved.Slot, replicas.FenceOf(moved.Slot.Job.Group), $"the slot waits in {moved.Datacenter}"));
     }
 
-    /// <summary>The slot no longer waits for cores.</summary>
-    public void Forget(SlotPlace place) => _waiting.Remove(place);
+    /// <summary>No slot of the job waits for cores any more.</summary>
+    public void Forget(JobId job) => _waiting.Remove(job);
 
-    public void CheckInvariants()
+    public void CheckInvariants() =>
+        Invariant.Holds(_waiting.InOrder.All(job => works.Find(job.Id) is not null));
+
+    public void AddTo(ref Fingerprint fingerprint)
     {
-        _waiting.CheckInvariants();
-        Invariant.Holds(_waiting.InOrder.All(place => works.Find(place.Job) is not null));
+        _waiting.AddTo(ref fingerprint);
+        fingerprint.Add(NextDeadline);
+        foreach (var place in _own.Keys) place.AddTo(ref fingerprint);
+        foreach (var (gate, (bids, until)) in _bids)
+        {
+            fingerprint.Add(gate);
+            fingerprint.Add(until);
+            foreach (var bid in bids) fingerprint.Add(bid.Submitted.UnixMilliseconds);
+        }
     }
 
-    public void AddTo(ref Fingerprint fingerprint) => _waiting.AddTo(ref fingerprint);
-
-    /// <summary>The job has its place in a queue: whoever submitted it need not wait for its start.</summary>
-    private void AnswerReservation(LedgerJob job, LedgerSlot slot, Turn turn)
+    private void Look(Turn turn)
     {
-        if (deadlines.IsPending(job))
-            works.Propose(SlotProposal.Wait, job, slot, new JobCommand.SlotWaiting(slot.KeyIn(job.Id)), turn);
+        var moves = Choose(_waiting.InOrder, turn.Now);
+        var leadsAll = replicas.Led.Count == topology.LedgerGroups;
+        var isWon = moves.ToLookup(move => leadsAll || _own.GetValueOrDefault(move.Place) == move.To);
+        foreach (var move in isWon[true]) Make(move, turn);
+        _own.Clear();
+        foreach (var move in isWon[false]) _own.Add(move.Place, move.To);
+        if (_own.Count > 0) Bid(moves, turn);
+        var isIdle = _waiting.InOrder.Count > 0 && board.Rooms(turn.Now).Any();
+        NextDeadline = _own.Count > 0 ? turn.Now + BidTime : isIdle ? turn.Now + LookInterval : Instant.Never;
     }
 
-    /// <summary>Moves a waiting slot to a datacenter with free cores. Returns how many cores it
-    /// needs.</summary>
-    private int TryMove(SlotPlace place, string to, int free, Turn turn)
+    private void Bid(List<Move> moves, Turn turn)
     {
-        if (FindWaiting(place) is not var (job, slot, work) || slot.Datacenter == to) return 0;
-        var cores = board.CoresFor(to, works.Of(job).BeginningOf(job.Spec), free, job.Submitted);
-        if (cores == 0 || SlotPlacement.IsTooSmall(board.View(to, turn.Now), job.Spec)) return 0;
-        // After a refusal or a lost race only news of the datacenter is worth another try.
-        if (!SlotPlacement.IsEligible(job.Spec, to) || !board.IsReportedSince(to, work.MovedAt)) return 0;
-        if (works.Of(job).UsedByOthers(job, slot.Slot).Contains(to)) return 0;
-        var waited = replicas.Clock.Since(job.Submitted, turn.Now) + work.Wait!.Value;
-        if (!routing.MayLeave(job.Spec, slot.Datacenter, to, cores, waited, turn.Now)) return 0;
-        return Move(job, slot, to, turn) ? cores : 0;
+        var bids = moves.SelectMany(move => CoreBid.For(move.To, move.Job.Submitted, move.Needs));
+        var told = routing.Debits(turn.Now) with { Bids = [.. bids.Take(CoreBid.CountMax)] };
+        foreach (var gate in topology.Gates.Where(gate => gate != self)) turn.Send(gate, told);
     }
 
-    /// <summary>Moves a slot away from a datacenter without workers.</summary>
-    private void Leave(SlotPlace place, string datacenter, Turn turn)
+    private void Make(Move move, Turn turn)
     {
-        if (FindWaiting(place) is var (job, slot, _) && slot.Datacenter == datacenter)
-            TryLeave(job, slot, turn);
+        if (!Propose(move.Job, move.Slot, move.To, turn)) return;
+        board.Rooms(turn.Now).FirstOrDefault(room => room.Name == move.To)
+            ?.Take(move.Needs, move.Job.Submitted, turn.Now);
     }
 
-    private (LedgerJob Job, LedgerSlot Slot, SlotWork Work)? FindWaiting(SlotPlace place)
+    /// <summary>Gives the idle cores to the jobs in order, after the older bids of other gates. Changes
+    /// nothing.</summary>
+    private List<Move> Choose(IReadOnlyCollection<WaitingJob> queue, Instant now)
     {
-        if (!jobs.TryGet(place.Job, out var job) || works.Find(place.Job) is not { } jobWork) return null;
-        var (slot, work) = (job.Slots[place.Slot], jobWork.Slots[place.Slot]);
-        var isWaiting = slot.Stage == SlotStage.Assigned && work.Wait > Duration.Zero
-            && work.Proposed == SlotProposal.None && !job.IsEnded && !job.IsCancelling
-            && !jobWork.IsWithdrawProposed;
-        return isWaiting ? (job, slot, work) : null;
+        if (queue.Count == 0) return [];
+        List<Move> moves = [];
+        var rooms = board.Rooms(now).Select(room => room.Draft(routing.DebitedIn(room.Name, now))).ToList();
+        var bids = _bids.Values.Where(gate => now < gate.Until).SelectMany(gate => gate.Bids)
+            .OrderBy(bid => bid.Submitted).ToList();
+        var next = 0;
+        foreach (var waiting in queue)
+        {
+            for (; next < bids.Count && bids[next].Submitted < waiting.Submitted; next++)
+                rooms.Find(room => room.Name == bids[next].Datacenter)
+                    ?.Take([bids[next].Need], bids[next].Submitted, now);
+            rooms.RemoveAll(room => room.Left <= 0);
+            if (rooms.Count == 0) break;
+            var fitting = rooms.FindAll(room => SlotPlacement.IsEligible(waiting.Spec, room.Name)
+                && room.Fits(waiting, now));
+            if (fitting.Count > 0) moves.AddRange(MovesOf(waiting, fitting, now));
+        }
+
+        return moves;
     }
 
-    private bool Move(LedgerJob job, LedgerSlot slot, string to, Turn turn)
+    /// <summary>The slot that waits longest moves first, to the best datacenter. If the job needs it and it
+    /// stays, no move of another slot lets the job start sooner.</summary>
+    private IEnumerable<Move> MovesOf(WaitingJob waiting, List<DatacenterRoom> rooms, Instant now)
+    {
+        var staying = 0;
+        foreach (var (job, slot, queued) in Movable(waiting).OrderByDescending(one => one.Queued.CoresAt))
+        {
+            var work = works.Of(job);
+            var wait = replicas.Clock.Since(job.Submitted, now)
+                + Duration.Shorter(Instant.Later(queued.CoresAt, now) - now, CoreWait.Unknown);
+            var used = work.UsedByOthers(job, slot.Slot);
+            // After a refusal or a lost race only news of the datacenter is worth another try.
+            var open = rooms.FindAll(room => room.Name != slot.Datacenter && !used.Contains(room.Name)
+                && !(room.At <= work.Slots[slot.Slot].MovedAt)
+                && !SlotPlacement.IsTooSmall(board.View(room.Name, now), job.Spec)
+                && routing.MayLeave(job.Spec, slot.Datacenter, room.Name, CoresIn(room), wait, now));
+            if (open.Count == 0 && ++staying > job.Slots.Count - job.Terms.MinDcs) break;
+            if (open.Count == 0) continue;
+            var ranking = open.Count == 1 ? [] : routing.RankingFor(job.Spec, work.ShapeOf(job.Spec), now);
+            var best = open.MinBy(room => ranking.TakeWhile(name => name != room.Name).Count())!;
+            var needs = best.BeginningOf(waiting.Needs);
+            best.Take(needs, job.Submitted, now);
+            rooms.Remove(best);
+            yield return new Move(job, slot, best.Name, needs);
+        }
+
+        int CoresIn(DatacenterRoom room) => (int)CoreAsk.CoresOf(room.BeginningOf(waiting.Needs));
+    }
+
+    private IEnumerable<(LedgerJob Job, LedgerSlot Slot, Phase.Queued Queued)> Movable(WaitingJob waiting)
+    {
+        if (!jobs.TryGet(waiting.Id, out var job) || works.Of(job).IsWithdrawProposed) yield break;
+        foreach (var slot in job.Slots)
+            if (works.Of(job, slot) is { Phase: Phase.Queued queued, Proposed: SlotProposal.None })
+                yield return (job, slot, queued);
+    }
+
+    private bool Propose(LedgerJob job, LedgerSlot slot, string to, Turn turn)
     {
         if (slot.Epoch >= JobLimits.EpochMax) return false;
         var command = new JobCommand.SlotMoved(slot.KeyIn(job.Id), to);
@@ -180,6 +212,8 @@ internal sealed class SlotMoves(
         return true;
     }
 
-    private int FreeCoresOf(string datacenter, Turn turn) =>
-        board.View(datacenter, turn.Now).IsFresh ? routing.FreeCoresOf(datacenter, turn.Now) : 0;
+    private sealed record Move(LedgerJob Job, LedgerSlot Slot, string To, IReadOnlyList<CoreNeed> Needs)
+    {
+        public SlotPlace Place => new(Job.Id, Slot.Slot);
+    }
 }

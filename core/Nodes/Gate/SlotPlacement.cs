@@ -18,8 +18,8 @@ public static class SlotPlacement
         IsTooSmall(datacenter, NeedsOf(spec));
 
     /// <summary>The best datacenter for a slot; null when none is left.</summary>
-    /// <remarks>The order is the ranking, with two exceptions: datacenters without the workers for it come
-    /// later, and those that refused the slot come last, the oldest refusal first.</remarks>
+    /// <remarks>The order is the ranking, with two exceptions: datacenters that refused the slot come later,
+    /// the oldest refusal first, and those without the workers for it come last.</remarks>
     /// <param name="used">Datacenters that other slots of the job have or are about to have.</param>
     /// <param name="ranking">Datacenters that the job can use, best first.</param>
     public static Placement? Choose(
@@ -31,14 +31,14 @@ public static class SlotPlacement
     {
         var needs = NeedsOf(spec);
         Placement? best = null;
-        (int Refusal, bool IsTooSmall) bestStands = default;
+        (bool IsTooSmall, int Refusal) bestStands = default;
         foreach (var name in ranking)
         {
             if (used.Contains(name) || datacenters.FirstOrDefault(dc => dc.Name == name) is not { } there)
                 continue;
-            var stands = (RefusalOf(refusals, name), IsTooSmall(there, needs));
+            var stands = (IsTooSmall: IsTooSmall(there, needs), Refusal: RefusalOf(refusals, name));
             if (best is not null && stands.CompareTo(bestStands) >= 0) continue;
-            best = new Placement(there, stands.Item1 >= 0 || stands.Item2);
+            best = new Placement(there, stands.IsTooSmall || stands.Refusal >= 0);
             bestStands = stands;
         }
 

@@ -3,22 +3,18 @@ using Hyperscale.Det.Kernel;
 namespace Hyperscale.Det.Nodes;
 
 /// <summary>When a gate looks at each slot again, and which manager should answer until then.</summary>
-/// <remarks>Each slot has at most one timer, so at most one command in flight.</remarks>
-internal sealed class SlotTimers
+/// <remarks>Each slot has at most one timer, so at most one command in flight. A new leader or a broken
+/// connection makes many slots due at once. A step takes only a few, so that new submissions do not wait for
+/// all of them.</remarks>
+internal sealed class SlotTimers(GateConfig config)
 {
-    private const int BurstMax = 2048;
-
-    private static readonly Duration Pace = Duration.FromMicroseconds(100);
-
     private readonly DeadlineQueue<SlotPlace> _due = new();
     private readonly ArrivalTable<SlotPlace, NodeId> _askedOf = new();
     [NotInFingerprint("follows from _askedOf and _due")]
     private readonly SortedMap<NodeId, ArrivalTable<SlotPlace, Instant>> _asked = [];
-    private Instant _burstAt;
-    private Instant _pacedUntil;
-    private int _burst;
+    private Instant _pausedUntil;
 
-    public Instant NextDeadline => _due.NextDeadline;
+    public Instant NextDeadline => Instant.Later(_due.NextDeadline, _pausedUntil);
 
     public bool Has(SlotPlace place) => _due.TryGet(place, out _);
 
@@ -39,18 +35,6 @@ internal sealed class SlotTimers
         places.Add(place, again);
     }
 
-    /// <summary>Whether the slot's command has to wait, because too many leave at once. After a broken
-    /// connection, a gate asks about all its slots again. If that took longer than the time to a resend, it
-    /// would do nothing else.</summary>
-    public bool PutsOff(SlotPlace place, Instant now)
-    {
-        if (now != _burstAt) (_burstAt, _burst) = (now, 0);
-        if (++_burst <= BurstMax) return false;
-        _pacedUntil = Instant.Later(_pacedUntil, now) + Pace;
-        Wait(place, _pacedUntil);
-        return true;
-    }
-
     public void Remove(SlotPlace place)
     {
         _due.Remove(place);
@@ -59,11 +43,17 @@ internal sealed class SlotTimers
         if (_asked[manager].Count == 0) _asked.Remove(manager);
     }
 
-    public bool TryPop(Instant now, out SlotPlace place)
+    /// <summary>Takes the next slots whose time has come.</summary>
+    public IEnumerable<SlotPlace> TakeDue(Instant now)
     {
-        if (!_due.TryPop(now, out place)) return false;
-        Remove(place);
-        return true;
+        if (now < NextDeadline) yield break;
+        for (var taken = 0; taken < config.ResumedAtOnce && _due.TryPop(now, out var place); taken++)
+        {
+            Remove(place);
+            yield return place;
+        }
+
+        if (_due.NextDeadline <= now) _pausedUntil = now + config.ResumeInterval;
     }
 
     /// <summary>The slots whose command to this manager is unanswered.</summary>
@@ -82,9 +72,7 @@ internal sealed class SlotTimers
 
     public void AddTo(ref Fingerprint fingerprint)
     {
-        fingerprint.Add(_burstAt);
-        fingerprint.Add(_pacedUntil);
-        fingerprint.Add((long)_burst);
+        fingerprint.Add(_pausedUntil);
         _due.AddTo(ref fingerprint, place =>
         {
             var hash = default(Fingerprint);

@@ -15,7 +15,7 @@ internal sealed class AttemptDispatch(
     DispatchContext context,
     WorkerPool workers,
     WorkerWatch watch,
-    CoreClaims claims,
+    ProposedStarts starts,
     SlotContacts contacts,
     SlotOutcomes outcomes,
     RetryGrants retries,
@@ -146,7 +146,7 @@ internal sealed class AttemptDispatch(
 
     public void OnAttemptStarted(DispatchCommand.AttemptStarted started, DispatchVerdict verdict)
     {
-        claims.OnPlaced(started, isStarted: verdict == DispatchVerdict.Accepted);
+        starts.OnPlaced(started, isStarted: verdict == DispatchVerdict.Accepted);
         if (verdict != DispatchVerdict.Accepted) return;
         foreach (var one in started.Split())
         {

@@ -1,33 +1,37 @@
+using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Scheduling;
 
 namespace Hyperscale.Det.Nodes;
 
-/// <summary>Decides what gets free cores: started slots first, then reserved ones by the submission of their
-/// jobs.</summary>
-/// <remarks>
-/// Workflows of started slots are placed in the order in which they became ready. If one fits nowhere, later
-/// ones may pass it, so that no cores stay idle. To keep it from starving, a worker is set aside for it, and
-/// nothing else is placed there. The work on that worker ends within its duration and timeout. The parts of a
-/// workflow are placed together, each on a worker of its own.
-/// <para>When a reserved slot's first workflows all have cores, these are held and the gate is told, which
-/// starts the slot. If only some cores are free, the first slot in the queue keeps them; others may pass it
-/// elsewhere. A restart loses all holds; a started slot then waits for cores, ahead of reserved ones.</para>
-/// </remarks>
+/// <summary>Makes a <see cref="CorePlan"/> whenever something changed, and carries it out: ready workflows
+/// start, and reserved slots get their cores held.</summary>
+/// <remarks>A restart loses all holds. A started slot then waits for cores, ahead of reserved ones.</remarks>
 internal sealed class CorePlacement(
-    DispatchContext context,
-    WorkerPool workers,
-    CoreClaims claims,
-    CoreForecast forecast,
-    ReservationAnswers answers,
-    Pauses pauses)
+    DispatchContext context, WorkerPool workers, ProposedStarts starts, Pauses pauses)
 {
-    /// <summary>How many workflows that do not fit are tried in one round.</summary>
-    private const int PassedMax = 64;
-
     // Ready workflows that may be placed now.
     private readonly PlaceableWork _placeable = new();
+
+    // Cores of reserved slots. Those in _offered stay free for work that can start at once.
+    private readonly SortedMap<SlotKey, IReadOnlyList<Seat>> _held = [];
+    private readonly SortedMap<SlotKey, IReadOnlyList<Seat>> _offered = [];
+
+    // When the other datacenters of a reserved slot's job expect cores, if a gate has told.
+    private readonly SortedMap<SlotKey, Instant> _othersAt = [];
     private bool _isDue = true;
+
+    /// <summary>What the last plan left.</summary>
+    public FreeCores Left { get; private set; } = new([]);
+
+    public KeptCores? Kept { get; private set; }
+
+    /// <summary>The slots that have cores for what they begin with.</summary>
+    public IEnumerable<SlotKey> WithCores => _held.Keys.Concat(_offered.Keys);
+
+    public bool HasCores(SlotKey slot) => _held.ContainsKey(slot) || _offered.ContainsKey(slot);
 
     /// <summary>Something changed that may let waiting work begin.</summary>
     public void SetDue() => _isDue = true;
@@ -38,6 +42,7 @@ internal sealed class CorePlacement(
     {
         var slot = context.Ledger.Find(key);
         if (slot is not null) pauses.Follow(slot);
+        if (slot is not { IsReserved: true }) _othersAt.Remove(key);
         if (wantedUntil is { } until && slot is not null)
             _placeable.Set(
                 key, [.. DispatchLedger.ReadyOf(slot).Where(ready => !pauses.IsPaused(ready.Key))], until);
@@ -47,17 +52,100 @@ internal sealed class CorePlacement(
     /// <summary>The gates want the slot for longer.</summary>
     public void Prolong(SlotKey slot, Instant until) => _placeable.Prolong(slot, until);
 
-    /// <summary>Places ready workflows and holds cores for reserved slots. Does nothing if nothing relevant
-    /// changed.</summary>
-    public void Place()
+    /// <summary>A gate told when the job's other datacenters expect cores.</summary>
+    public void ExpectOthers(SlotRecord slot, Instant at)
     {
-        if (!_isDue) return;
-        _placeable.LetGo(context.Now);
-        claims.LetGoOfUnneeded();
-        _isDue = !(PlaceHeld() && PlaceStarted());
-        if (!_isDue) HoldForReserved();
-        answers.OnPlaced();
+        if (OthersAt(slot) is not { } known) return;
+        _othersAt[slot.Key] = at;
+        // The time only matters to the slot that keeps cores, and to one that may keep them again.
+        if (Kept?.For.Slot == slot.Key || (known == Instant.Never && at != known)) SetDue();
     }
+
+    /// <summary>Makes and carries out a new plan. False if nothing changed since the last one.</summary>
+    public bool Place()
+    {
+        if (!_isDue) return false;
+        _isDue = false;
+        _placeable.LetGo(context.Now);
+        Left = workers.Free();
+        RenewHolds();
+        var plan = CorePlan.Schedule(Left, Busy(), Queue(), Kept, context.Now);
+        Kept = plan.Kept;
+        foreach (var (ask, seats) in plan.Offers) _offered.Add(ask.Key.Slot, seats);
+        foreach (var (ask, seats) in plan.Grants)
+        {
+            if (ask.IsBeginning) _held.Add(ask.Key.Slot, seats);
+            else Start(ask.Key.Slot, ask.Key.Attempt, seats);
+        }
+
+        return true;
+    }
+
+    /// <summary>Ready workflows in the order in which they became ready, then reserved slots by the
+    /// submission of their jobs.</summary>
+    public IEnumerable<CoreAsk> Queue()
+    {
+        foreach (var ready in _placeable.InOrder)
+        {
+            if (starts.Placings.ContainsKey(ready.Key)) continue;
+            // The first part of a workflow starts the others with it.
+            if (ready.Attempt == 1 && context.Ledger.SpecOf(ready.Key).Part.Index > 0) continue;
+            yield return new CoreAsk(ready.Key, [starts.NeedOf(ready)]);
+        }
+
+        foreach (var slot in context.Ledger.Reserved)
+            if (!_held.ContainsKey(slot.Key)) yield return AskOf(slot);
+    }
+
+    public CoreAsk AskOf(SlotRecord slot) =>
+        new(new AttemptKey(slot.Key, 0, 0), FreeCores.BeginningOf(slot.Needs, workers.Sizes), OthersAt(slot));
+
+    public BusyCores Busy() => new(Active().Select(one => CoreUse.Of(one.Work, one.Length, context.Now)));
+
+    /// <summary>Work that uses cores: placed, held and running, each with its <see cref="CoreNeed.Length"/>.
+    /// Work on lost workers uses none.</summary>
+    public IEnumerable<(ActiveDispatch Work, Duration Length)> Active()
+    {
+        var (ledger, now, stamp) = (context.Ledger, context.Now, context.Stamp());
+        foreach (var (attempt, placing) in starts.Placings)
+            if (workers.Contains(placing.Worker))
+                yield return Of(attempt.Slot, attempt.Workflow, placing.Worker, now);
+        foreach (var (slot, seats) in _held.Where(hold => ledger.Find(hold.Key) is not null))
+            foreach (var seat in seats) yield return Of(slot, seat.Need.Workflow, seat.Worker, now);
+        foreach (var worker in ledger.LoadedWorkers.Where(workers.Contains))
+            foreach (var attempt in ledger.LiveOn(worker))
+                yield return Of(
+                    attempt.Slot, attempt.Workflow, worker, now - (stamp - ledger.Find(attempt)!.StartedAt));
+
+        (ActiveDispatch, Duration) Of(SlotKey key, int workflow, NodeId worker, Instant at)
+        {
+            var slot = ledger.Find(key)!;
+            var spec = slot.Spec.Workflows[workflow];
+            return (
+                new ActiveDispatch(key.Job, workflow, worker, spec.Cores, at, spec.Duration, spec.Timeout),
+                slot.Needs.All[workflow].Length);
+        }
+    }
+
+    /// <summary>The free cores that only earlier or short jobs may have; null if there are none.</summary>
+    public CoresHeld? CoresKept()
+    {
+        var cores = Left.Total - Left.Workers.Sum(worker => worker.Unkept);
+        if (Kept is null || cores == 0) return null;
+        // What has started comes before every job that only waits.
+        var slot = context.Ledger.Find(Kept.For.Slot);
+        return new CoresHeld(cores, slot is { IsReserved: true } ? slot.Turn.Submitted : default)
+        {
+            Idle = CoresByWorker.Of(Left.Workers.Select(worker => worker.Free)),
+            NeededIn = Duration.Shorter(Instant.Later(Kept.At, context.Now) - context.Now, CoreWait.Unknown),
+        };
+    }
+
+    /// <summary>The free cores that are offered to slots which wait for other datacenters.</summary>
+    public IEnumerable<CoreBid> Offered() => _offered.SelectMany(offer =>
+        context.Ledger.Find(offer.Key) is { } slot
+            ? CoreBid.For(context.Datacenter, slot.Turn.Submitted, AskOf(slot).Needs)
+            : []);
 
     /// <summary>Every ready workflow of a slot that is wanted can be placed.</summary>
     public void CheckInvariants(Func<SlotKey, bool> isWanted)
@@ -68,130 +156,60 @@ internal sealed class CorePlacement(
         foreach (var ready in context.Ledger.Ready)
             if (isWanted(ready.Slot))
                 Invariant.Holds(_placeable.Contains(ready) != pauses.IsPaused(ready.Key));
+        // No core is held twice, or held while work runs on it.
+        List<Seat> seats = [.. _held.Values.Concat(_offered.Values).SelectMany(hold => hold)];
+        Invariant.Holds(_isDue || workers.Free().TryTake(seats));
     }
 
     public void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(_isDue);
         _placeable.AddTo(ref fingerprint);
-    }
-
-    /// <summary>Places the workflows of started slots on their held cores. False if the log has no
-    /// room.</summary>
-    private bool PlaceHeld()
-    {
-        foreach (var key in claims.Holds.Keys.ToList())
+        Left.AddTo(ref fingerprint);
+        fingerprint.Add((long)_held.Count);
+        foreach (var (slot, seats) in _held.Concat(_offered))
         {
-            if (context.Ledger.Find(key) is not { IsStarted: true } || !_placeable.Contains(key)) continue;
-            if (!claims.PlaceHeld(key)) return false;
+            slot.AddTo(ref fingerprint);
+            foreach (var seat in seats) fingerprint.Add(seat.Worker);
         }
 
-        return true;
-    }
-
-    /// <summary>Places other workflows of started slots. False if the log has no room.</summary>
-    private bool PlaceStarted()
-    {
-        var passed = 0;
-        AttemptKey? first = null;
-        foreach (var ready in _placeable.InOrder)
+        foreach (var (slot, at) in _othersAt)
         {
-            if (claims.Placings.ContainsKey(ready.Key)) continue;
-            // The first part of a workflow starts the others with it.
-            if (ready.Attempt == 1 && context.Ledger.SpecOf(ready.Key).Part.Index > 0) continue;
-            var need = claims.NeedOf(ready);
-            // No worker is large enough, so nothing can be held.
-            if (!workers.IsLargeEnoughFor(need)) continue;
-            first ??= ready.Key;
-            var isFirst = first == ready.Key;
-            if (isFirst && claims.SetAsideFor != ready.Key) claims.Release();
-            if (workers.CoresFree == 0 || passed == PassedMax) return true;
-            if (workers.MostFree(need, mayUseHeld: isFirst) is not { } free)
-            {
-                if (isFirst) SetAside(ready.Key, need);
-                passed++;
-                continue;
-            }
-
-            if (!claims.Place(ready.Key, free, need.Cores)) return false;
-            if (!isFirst) continue;
-            first = null;
-            claims.Release();
+            slot.AddTo(ref fingerprint);
+            fingerprint.Add(at);
         }
 
-        return true;
+        Kept?.For.AddTo(ref fingerprint);
+        fingerprint.Add(Kept?.At ?? Instant.Never);
+        foreach (var seat in Kept?.Seats ?? []) fingerprint.Add(seat.Worker);
     }
 
-    private void HoldForReserved()
+    private Instant? OthersAt(SlotRecord slot) =>
+        slot.Spec.Datacenters.Count > 1 ? _othersAt.GetValueOrDefault(slot.Key) : null;
+
+    /// <summary>Holds stay while their slots and workers do. A started slot begins on its cores.</summary>
+    private void RenewHolds()
     {
-        var isFirst = claims.SetAsideFor is not { } waiting
-            || context.Ledger.Find(waiting.Slot) is not { IsStarted: true }
-            || !_placeable.InOrder.Any(ready => ready.Key == waiting);
-        var passed = 0;
-        foreach (var slot in InTurn())
+        foreach (var (key, seats) in _offered)
+            if (context.Ledger.Find(key) is { IsStarted: true }) _held.Add(key, seats);
+        _offered.Clear();
+        foreach (var (key, seats) in _held.ToList())
         {
-            if (claims.Holds.ContainsKey(slot.Key)) continue;
-            if (workers.CoresFree == 0) return;
-            var begins = BeginningOf(slot.Spec);
-            var needs = begins.Select(workflow => CoreNeed.Of(slot.Spec.Workflows[workflow])).ToList();
-            if (!isFirst && needs.Any(need => workers.MostFree(need, mayUseHeld: false) is null)) continue;
-            if (passed++ == PassedMax) return;
-            // It waits for more or larger workers to come; nothing can be held for it.
-            if (!needs.All(workers.IsLargeEnoughFor)) continue;
-            if (isFirst && claims.SetAsideFor?.Slot != slot.Key) claims.Release();
-            var hold = claims.Hold(slot, begins, isFirst);
-            if (hold.IsWhole)
-            {
-                if (isFirst) claims.Release();
-                passed--;
-                answers.OnHeld(slot.Key);
-            }
-            else if (isFirst)
-            {
-                var next = begins[hold.Cores.Count];
-                SetAside(new AttemptKey(slot.Key, next, 1), CoreNeed.Of(slot.Spec.Workflows[next]));
-                isFirst = false;
-            }
-            else
-            {
-                claims.LetGo(slot.Key);
-            }
+            var isOpen = context.Ledger.Find(key) is { Outcome: null, CancelReason: null };
+            var isHeld = isOpen && Left.TryTake(seats);
+            if (isHeld && !_placeable.Contains(key)) continue;
+            _held.Remove(key);
+            if (isHeld) Start(key, attempt: 1, seats);
         }
-
-        // Nothing waits for a worker any more.
-        if (isFirst) claims.Release();
     }
 
-    /// <summary>Reserved slots by submission time. After the oldest come those that can start at
-    /// once.</summary>
-    private IEnumerable<SlotRecord> InTurn()
+    /// <summary>If the log has no room, the workflows stay in the queue for the next plan.</summary>
+    private void Start(SlotKey slot, int attempt, IReadOnlyList<Seat> seats)
     {
-        var oldest = claims.Oldest;
-        var others = context.Ledger.Reserved.Where(slot => slot != oldest);
-        return (oldest is null ? [] : Enumerable.Repeat(oldest, 1))
-            .Concat(others.Where(slot => !CoreClaims.StartsWithOthers(slot)))
-            .Concat(others.Where(CoreClaims.StartsWithOthers));
-    }
-
-    /// <summary>The workflows that start first, largest first: a small one could take cores of the only
-    /// worker that is large enough for another. If they never fit together, only the first of them. Each
-    /// stands for all its parts.</summary>
-    private List<int> BeginningOf(JobSpec spec)
-    {
-        List<int> begins = [.. Enumerable.Range(0, spec.Workflows.Count)
-            .Where(workflow => spec.Workflows[workflow] is { IsFirst: true, Part.Index: 0 })];
-        if (begins.Count == 1) return begins;
-        List<int> largestFirst = [.. begins.OrderByDescending(i => spec.Workflows[i].Cores)];
-        return workers.FitTogether(largestFirst.Select(i => CoreNeed.Of(spec.Workflows[i])))
-            ? largestFirst
-            : begins[..1];
-    }
-
-    // Keep the same workers until the workflow is placed. Switching to one that looks better would lose the
-    // cores that are already free.
-    private void SetAside(AttemptKey attempt, CoreNeed need)
-    {
-        if (claims.SetAsideFor == attempt && workers.Held.Count == need.Workers) return;
-        claims.SetAside(attempt, forecast.FirstFor(need));
+        foreach (var parts in seats.GroupBy(seat => seat.Need.Workflow))
+        {
+            if (_isDue) return;
+            _isDue = !starts.Place(new AttemptKey(slot, parts.Key, attempt), parts.Select(p => p.Worker));
+        }
     }
 }

@@ -15,9 +15,9 @@ namespace Hyperscale.Det.Nodes;
 internal sealed class DispatchPrimary
 {
     private readonly WorkerPool _workers = new();
-    private readonly CoreClaims _claims;
+    private readonly ProposedStarts _starts;
     private readonly Pauses _pauses;
-    private readonly CoreForecast _forecast;
+    private readonly ExpectedWaits _waits;
     private readonly ReservationAnswers _answers;
     private readonly CorePlacement _placement;
     private readonly WorkerWatch _watch;
@@ -38,19 +38,19 @@ internal sealed class DispatchPrimary
         DispatchContext context, ManagerHeartbeat heartbeats, Rng rng, Func<long> nextRevision)
     {
         Context = context;
-        _claims = new CoreClaims(context, _workers);
+        _starts = new ProposedStarts(context, _workers);
         _pauses = new Pauses(context);
-        _forecast = new CoreForecast(context, _workers, _claims, _pauses);
-        _answers = new ReservationAnswers(context, _claims, _forecast);
-        _placement = new CorePlacement(context, _workers, _claims, _forecast, _answers, _pauses);
-        _watch = new WorkerWatch(context, _workers, _claims, _placement, heartbeats);
+        _placement = new CorePlacement(context, _workers, _starts, _pauses);
+        _waits = new ExpectedWaits(context, _workers, _starts, _placement, _pauses);
+        _answers = new ReservationAnswers(context, _placement, _waits);
+        _watch = new WorkerWatch(context, _workers, _starts, _placement, heartbeats);
         _progress = new ProgressTimes(context);
-        _contacts = new SlotContacts(context, _claims, _forecast, _answers, _placement, _progress);
+        _contacts = new SlotContacts(context, _waits, _answers, _placement, _progress);
         _outcomes = new SlotOutcomes(context, _contacts, _progress);
         _retries = new RetryGrants(context, _outcomes, _progress, rng);
         _latencies = new AttemptLatencies(context);
         _attempts = new AttemptDispatch(
-            context, _workers, _watch, _claims, _contacts, _outcomes, _retries, _progress, _latencies);
+            context, _workers, _watch, _starts, _contacts, _outcomes, _retries, _progress, _latencies);
         _reports = new ProgressReports(context, _workers, _contacts, _attempts, _pauses, nextRevision);
         _slots = new SlotCommands(context, _workers, _answers, _contacts, _outcomes, _attempts, _progress);
         _keys = new DispatchKeyExpiry(context);
@@ -160,41 +160,39 @@ internal sealed class DispatchPrimary
     }
 
     /// <summary>Gives free cores to waiting work.</summary>
-    public void Place() => _placement.Place();
+    public void Place()
+    {
+        if (_placement.Place()) _answers.OnPlanned();
+    }
 
     /// <summary>Tells gates of their reservations, when the step is otherwise done.</summary>
     public void AnswerReservations() => _answers.Send();
 
     /// <summary>Free cores, including those that are kept for the oldest slot.</summary>
-    public int CoresFree()
-    {
-        // Only holds make a difference, and most steps find none.
-        var oldest = _claims.Holds.Count > 0 ? _claims.Oldest : null;
-        return _claims.CoresFree(oldest) + (_claims.HeldBy(oldest)?.Cores ?? 0);
-    }
+    public int CoresFree() => _placement.Left.Total;
 
     /// <summary>What the gates are told about the datacenter.</summary>
     public Message.ManagerHeartbeat Heartbeat()
     {
-        var oldest = _claims.Oldest;
-        var free = _claims.FreeByWorker(oldest).ToList();
+        var kept = _placement.CoresKept();
+        var free = _placement.Left.Workers.Select(worker => worker.Unkept).ToList();
         return new Message.ManagerHeartbeat(
             Context.Datacenter, Context.Boot, Version: 0, IsPrimary: true, Context.Fence,
-            _workers.Count, _workers.CoresTotal, _claims.CoresFree(oldest), _workers.LargestCores,
-            _forecast.Queued)
+            _workers.Count, _workers.CoresTotal, free.Sum(), _workers.LargestCores, _waits.Queued)
         {
-            Held = _claims.HeldBy(oldest),
+            Held = kept,
+            Offered = [.. _placement.Offered().Take(CoreBid.CountMax)],
             LargestFree = free.DefaultIfEmpty(0).Max(),
-            Sizes = CoresByWorker.Of(_workers.Views.Select(worker => worker.Cores)),
+            Sizes = CoresByWorker.Of(_workers.Sizes),
             Free = CoresByWorker.Of(free),
-            Capacity = Context.IsGathering ? null : _forecast.Capacity(),
+            Capacity = Context.IsGathering ? null : _waits.Capacity(kept),
             Slo = Context.IsGathering ? null : _latencies.Report(),
         };
     }
 
     public void CheckInvariants()
     {
-        _claims.CheckInvariants();
+        _starts.CheckInvariants();
         _placement.CheckInvariants(_contacts.IsWanted);
         _pauses.CheckInvariants();
         _watch.CheckInvariants();
@@ -210,9 +208,9 @@ internal sealed class DispatchPrimary
     {
         Context.AddTo(ref fingerprint);
         _workers.AddTo(ref fingerprint);
-        _claims.AddTo(ref fingerprint);
+        _starts.AddTo(ref fingerprint);
         _pauses.AddTo(ref fingerprint);
-        _forecast.AddTo(ref fingerprint);
+        _waits.AddTo(ref fingerprint);
         _answers.AddTo(ref fingerprint);
         _placement.AddTo(ref fingerprint);
         _watch.AddTo(ref fingerprint);

@@ -14,7 +14,7 @@ internal sealed class ManagerHeartbeat(NodeId self, IReadOnlyList<NodeId> gates,
     private static readonly Duration Soon = Duration.FromMilliseconds(100);
 
     /// <summary>How often the gates are told about newly free cores if there were some already.</summary>
-    private static readonly Duration FreeCoresInterval = Duration.FromSeconds(1);
+    private static readonly Duration FreeCoresInterval = Duration.FromMilliseconds(250);
 
     private readonly SortedMap<NodeId, Duration> _rtts = [];
     private Vivaldi _vivaldi = new(default, seed: 0);
@@ -57,6 +57,8 @@ internal sealed class ManagerHeartbeat(NodeId self, IReadOnlyList<NodeId> gates,
     {
         if (free == 0 != (_toldFree == 0)) SendSoon(now);
         else if (free > _toldFree) SendBy(Instant.Later(now + Soon, _tellFreeFrom));
+        // Gates count what they send here as taken, so cores that come back are news to them.
+        _toldFree = Math.Min(_toldFree, free);
     }
 
     /// <summary>A gate answered a heartbeat.</summary>

@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Nodes;
 /// <summary>Tells gates whether their reserved slots have cores, or how long they wait for some.</summary>
 /// <remarks>The answer depends on the cores that are free at the end of a step, so it is sent then.</remarks>
 internal sealed class ReservationAnswers(
-    DispatchContext context, CoreClaims claims, CoreForecast forecast)
+    DispatchContext context, CorePlacement placement, ExpectedWaits waits)
 {
     // Gates that get the state of a reservation at the end of the step.
     private readonly SortedMap<SlotKey, NodeId> _unanswered = [];
@@ -17,22 +17,15 @@ internal sealed class ReservationAnswers(
 
     public void Owe(SlotKey slot, NodeId gate) => _unanswered[slot] = gate;
 
-    /// <summary>The slot has its cores.</summary>
-    public void OnHeld(SlotKey slot)
+    /// <summary>There is a new plan. Gates must know which slots have got or lost their cores.</summary>
+    public void OnPlanned()
     {
-        if (!_toldHeld.Contains(slot)) Owe(slot, context.Ledger.GateOf(slot.Job)!.Value);
-    }
-
-    /// <summary>Cores were placed, held and released. Gates must know of those that went to other
-    /// work.</summary>
-    public void OnPlaced()
-    {
-        foreach (var key in _toldHeld.Where(key => !claims.IsHeldFor(key)).ToList())
-        {
-            _toldHeld.Remove(key);
+        var lost = _toldHeld.Where(key => !placement.HasCores(key)).ToList();
+        foreach (var key in lost.Concat(placement.WithCores.Where(key => !_toldHeld.Contains(key))))
             if (context.Ledger.Find(key) is { IsReserved: true })
                 Owe(key, context.Ledger.GateOf(key.Job)!.Value);
-        }
+        _toldHeld.ExceptWith(lost);
+        lost.ForEach(waits.Forget);
     }
 
     /// <summary>Sends all answers of the step.</summary>
@@ -41,7 +34,7 @@ internal sealed class ReservationAnswers(
         foreach (var (key, gate) in _unanswered)
         {
             if (context.Ledger.Find(key) is not { } slot) continue;
-            var (wait, ahead) = forecast.WaitOf(slot, age: Duration.Zero);
+            var (wait, ahead) = waits.WaitOf(slot);
             if (wait == Duration.Zero) _toldHeld.Add(key);
             else _toldHeld.Remove(key);
             context.Send(gate, new Message.SlotReserved(key, wait) { Ahead = ahead });

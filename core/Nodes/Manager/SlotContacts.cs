@@ -10,8 +10,7 @@ namespace Hyperscale.Det.Nodes;
 /// then all gates of the group. The answer confirms the slot or cancels it.</remarks>
 internal sealed class SlotContacts(
     DispatchContext context,
-    CoreClaims claims,
-    CoreForecast forecast,
+    ExpectedWaits waits,
     ReservationAnswers answers,
     CorePlacement placement,
     ProgressTimes progress)
@@ -22,8 +21,8 @@ internal sealed class SlotContacts(
 
     private static readonly Duration AskPause = Duration.FromMilliseconds(10);
 
-    /// <summary>How old an estimated wait may be.</summary>
-    private static readonly Duration EstimatesAge = Duration.FromSeconds(2);
+    /// <summary>By then a gate has the waits of a job's other datacenters. Its answer tells them.</summary>
+    private static readonly Duration OthersKnownAfter = Duration.FromMilliseconds(300);
 
     // One for each slot that has no outcome and is not cancelled. After a newer epoch, the old entry is
     // dropped when its next question is due.
@@ -71,6 +70,8 @@ internal sealed class SlotContacts(
     {
         _contacts[slot] = askedAt is { } at ? SlotContact.Started(at) : SlotContact.Unheard();
         if (askedAt is null) Ask(slot);
+        else if (context.Ledger.Find(slot) is { IsReserved: true, Spec.Datacenters.Count: > 1 })
+            _askAt.Set(slot, context.Now + OthersKnownAfter);
         else AskLater(slot);
     }
 
@@ -80,7 +81,6 @@ internal sealed class SlotContacts(
         _contacts.Remove(slot);
         _askAt.Remove(slot);
         placement.Follow(slot, wantedUntil: null);
-        claims.SetStuck(slot, false);
     }
 
     /// <summary>Asks about the slots whose questions are due.</summary>
@@ -99,9 +99,9 @@ internal sealed class SlotContacts(
         var wasWanted = contact.IsWanted(context.Now);
         if (wanted.Boot != context.Boot || !contact.Answer(new Instant(wanted.Question)))
             return NodeVerdict.Stale;
-        if (context.Ledger.Find(wanted.Slot) is { IsReserved: true })
+        if (context.Ledger.Find(wanted.Slot) is { IsReserved: true } reserved)
         {
-            if (claims.SetStuck(wanted.Slot, wanted.IsStuck)) placement.SetDue();
+            placement.ExpectOthers(reserved, wanted.IsStuck ? Instant.Never : context.Now + wanted.OthersIn);
         }
         else if (wasWanted)
         {
@@ -157,13 +157,13 @@ internal sealed class SlotContacts(
         contact.Ask(context.Now);
         var question = new Message.SlotHeld(slot, context.Boot, context.Now.Nanoseconds)
         {
-            Cores = held.IsReserved ? forecast.WaitOf(held, EstimatesAge) : null,
+            Cores = held.IsReserved ? waits.WaitOf(held) : null,
         };
         foreach (var gate in gates) context.Send(gate, question);
         AskLater(slot);
         if (!contact.IsWanted(context.Now)) progress.Mark(slot);
         // The gate may have missed that the cores are held.
-        if (held.IsReserved && claims.IsHeldFor(slot))
+        if (held.IsReserved && placement.HasCores(slot))
             answers.Owe(slot, context.Ledger.GateOf(slot.Job)!.Value);
     }
 

@@ -1,4 +1,6 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scheduling;
 
 namespace Hyperscale.Det.Nodes;
 
@@ -28,26 +30,17 @@ public enum WorkerStanding : byte
 }
 
 /// <summary>The workers of a primary manager and their free cores.</summary>
-/// <remarks>Work goes to the worker with the most free cores, then by name. This spreads load generators over
-/// hosts, because they disturb each other's measurements. Workers under high pressure come last. Those
-/// that drain or are over their budget get nothing. <see cref="Held"/> reserves workers for one workflow that
-/// does not fit yet, so that it does not starve.</remarks>
+/// <remarks>Workers that drain or are over their budget get no work.</remarks>
 internal sealed class WorkerPool
 {
     private readonly SortedMap<NodeId, Member> _members = [];
     [NotInFingerprint("follows from _members")]
-    private readonly SortedKeys<FreeEntry> _byFree = [];
-    [NotInFingerprint("follows from _members")]
     private readonly SortedMap<int, int> _bySize = [];
-    private readonly SortedKeys<NodeId> _held = [];
 
     public int Count => _members.Count;
 
     [field: NotInFingerprint("follows from _members")]
     public int CoresTotal { get; private set; }
-
-    [field: NotInFingerprint("follows from _members")]
-    public int CoresFree { get; private set; }
 
     /// <summary>All cores of the workers that take work.</summary>
     public int CoresOffered =>
@@ -56,13 +49,9 @@ internal sealed class WorkerPool
     /// <summary>Cores of the largest worker; 0 without one.</summary>
     public int LargestCores => _bySize.KeyMax;
 
-    /// <summary>The workers that are reserved for the workflow that has waited longest.</summary>
-    public IReadOnlyCollection<NodeId> Held => _held;
-
-    public bool IsHeld(NodeId worker) => _held.Contains(worker);
-
-    /// <summary>Free cores that nobody else gets, as their workers are set aside.</summary>
-    public int CoresSetAside => _held.Sum(worker => _members[worker].Free);
+    /// <summary>The cores of each worker, largest first.</summary>
+    public IEnumerable<int> Sizes =>
+        _bySize.Reverse().SelectMany(size => Enumerable.Repeat(size.Key, size.Value));
 
     public IEnumerable<WorkerView> Views =>
         _members.Select(m => new WorkerView(
@@ -89,22 +78,16 @@ internal sealed class WorkerPool
     {
         Invariant.Holds(cores > 0);
         Remove(worker);
-        var member = new Member(boot, cores) { Used = used };
-        _members.Add(worker, member);
-        _byFree.Add(member.EntryOf(worker));
+        _members.Add(worker, new Member(boot, cores) { Used = used });
         _bySize[cores] = _bySize.GetValueOrDefault(cores) + 1;
         CoresTotal += cores;
-        CoresFree += member.Free;
     }
 
     public void Remove(NodeId worker)
     {
         if (!_members.Remove(worker, out var member)) return;
-        _held.Remove(worker);
-        _byFree.Remove(member.EntryOf(worker));
         if (--_bySize[member.Cores] == 0) _bySize.Remove(member.Cores);
         CoresTotal -= member.Cores;
-        CoresFree -= member.Free;
     }
 
     /// <summary>Marks cores as used, or as free with a negative number. Ignores unregistered
@@ -112,7 +95,7 @@ internal sealed class WorkerPool
     public void Use(NodeId worker, int cores)
     {
         if (!_members.TryGetValue(worker, out var member)) return;
-        Change(worker, member, () => member.Used += cores);
+        member.Used += cores;
         Invariant.Holds(member.Used >= 0);
     }
 
@@ -120,37 +103,16 @@ internal sealed class WorkerPool
     public bool Judge(NodeId worker, WorkerStanding standing)
     {
         if (!_members.TryGetValue(worker, out var member) || member.Standing == standing) return false;
-        Change(worker, member, () => member.Standing = standing);
+        member.Standing = standing;
         return true;
     }
 
     /// <summary>The boot of the worker that new attempts are for.</summary>
     public BootId BootOf(NodeId worker) => _members[worker].Boot;
 
-    /// <summary>Reserves these workers instead of the earlier ones.</summary>
-    public void Hold(IReadOnlyCollection<NodeId> workers)
-    {
-        _held.Clear();
-        _held.UnionWith(workers);
-    }
-
-    /// <summary>The workers with the most free cores, if they are enough; else null. Held workers count only
-    /// for their own workflow.</summary>
-    public IReadOnlyList<NodeId>? MostFree(CoreNeed need, bool mayUseHeld)
-    {
-        var found = new List<NodeId>(need.Workers);
-        foreach (var entry in _byFree)
-        {
-            // Workers under pressure come later in this order, and may have more free cores.
-            if (entry.Free < need.Cores && entry.IsPressed) return null;
-            if (entry.Free < need.Cores || need.Except.Contains(entry.Worker)) continue;
-            if (!mayUseHeld && _held.Contains(entry.Worker)) continue;
-            found.Add(entry.Worker);
-            if (found.Count == need.Workers) return found;
-        }
-
-        return null;
-    }
+    /// <summary>The cores that nothing runs on, of the workers that take work.</summary>
+    public FreeCores Free() => new(_members.Where(m => m.Value.TakesWork).Select(m =>
+        new WorkerCores(m.Key, m.Value.Cores, m.Value.Free, m.Value.Standing == WorkerStanding.Pressed)));
 
     /// <summary>Whether there are enough workers that are large enough, however busy they are.</summary>
     public bool IsLargeEnoughFor(CoreNeed need)
@@ -158,46 +120,19 @@ internal sealed class WorkerPool
         var large = 0;
         foreach (var (cores, count) in _bySize)
             if (cores >= need.Cores) large += count;
-        foreach (var worker in need.Except)
-            if (_members.TryGetValue(worker, out var one) && one.Cores >= need.Cores) large--;
         return large >= need.Workers;
-    }
-
-    /// <summary>Whether the workflows fit at the same time if all workers are idle.</summary>
-    public bool FitTogether(IEnumerable<CoreNeed> workflows)
-    {
-        var free = new SortedKeys<(int Cores, int Worker)>(_members.Values.Select((m, i) => (m.Cores, i)));
-        foreach (var need in workflows)
-        {
-            var most = free.Reverse().Take(need.Workers).ToList();
-            if (most.Count < need.Workers || most[^1].Cores < need.Cores) return false;
-            free.ExceptWith(most);
-            free.UnionWith(most.Select(one => (one.Cores - need.Cores, one.Worker)));
-        }
-
-        return true;
     }
 
     public void CheckInvariants()
     {
-        Invariant.Holds(_byFree.Count == _members.Count);
         Invariant.Holds(CoresTotal == _members.Values.Sum(m => m.Cores));
-        Invariant.Holds(CoresFree == _members.Values.Sum(m => m.Free));
         Invariant.Holds(LargestCores == _members.Values.Select(m => m.Cores).DefaultIfEmpty(0).Max());
-        Invariant.Holds(_held.All(_members.ContainsKey));
-        foreach (var (id, member) in _members)
-        {
-            Invariant.Holds(member.Used >= 0);
-            Invariant.Holds(member.Free <= member.Cores);
-            Invariant.Holds(_byFree.Contains(member.EntryOf(id)));
-        }
+        Invariant.Holds(_members.Values.All(member => member.Used >= 0));
     }
 
     public void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add((long)_members.Count);
-        fingerprint.Add((long)_held.Count);
-        foreach (var worker in _held) fingerprint.Add(worker);
         foreach (var (id, member) in _members)
         {
             fingerprint.Add(id);
@@ -206,15 +141,6 @@ internal sealed class WorkerPool
             fingerprint.Add((long)member.Used);
             fingerprint.Add((ulong)member.Standing);
         }
-    }
-
-    private void Change(NodeId worker, Member member, Action change)
-    {
-        _byFree.Remove(member.EntryOf(worker));
-        CoresFree -= member.Free;
-        change();
-        CoresFree += member.Free;
-        _byFree.Add(member.EntryOf(worker));
     }
 
     private sealed class Member(BootId boot, int cores)
@@ -231,16 +157,5 @@ internal sealed class WorkerPool
         public int Free => TakesWork ? Math.Max(0, Cores - Used) : 0;
 
         public bool TakesWork => Standing < WorkerStanding.OverBudget;
-
-        public FreeEntry EntryOf(NodeId id) => new(Standing == WorkerStanding.Pressed, Free, id);
-    }
-
-    private readonly record struct FreeEntry(bool IsPressed, int Free, NodeId Worker) : IComparable<FreeEntry>
-    {
-        public int CompareTo(FreeEntry other)
-        {
-            if (IsPressed != other.IsPressed) return IsPressed ? 1 : -1;
-            return Free != other.Free ? other.Free.CompareTo(Free) : Worker.CompareTo(other.Worker);
-        }
     }
 }

@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Nodes;
 internal sealed class WorkerWatch(
     DispatchContext context,
     WorkerPool workers,
-    CoreClaims claims,
+    ProposedStarts starts,
     CorePlacement placement,
     ManagerHeartbeat heartbeats)
 {
@@ -53,7 +53,7 @@ internal sealed class WorkerWatch(
         if (!workers.Contains(from, heartbeat.Boot))
         {
             // This boot of the worker already has more work than the cores it reports.
-            if (claims.CoresGiven(from, heartbeat.Boot) > heartbeat.Cores) return NodeVerdict.Refused;
+            if (starts.CoresGiven(from, heartbeat.Boot) > heartbeat.Cores) return NodeVerdict.Refused;
             Register(from, heartbeat);
         }
 
@@ -69,7 +69,6 @@ internal sealed class WorkerWatch(
     {
         if (!_deadAt.TryPop(context.Now, out worker)) return false;
         if (!_heard.Remove(worker)) return true;
-        claims.LetGoOn(worker);
         workers.Remove(worker);
         _draining.Remove(worker);
         placement.SetDue();
@@ -114,9 +113,8 @@ internal sealed class WorkerWatch(
 
     private void Register(NodeId worker, Message.WorkerHeartbeat heartbeat)
     {
-        claims.LetGoOn(worker);
         if (workers.Contains(worker)) context.Tell(new TelemetryEvent.WorkerLost(worker, "it restarted"));
-        workers.Register(worker, heartbeat.Boot, heartbeat.Cores, claims.CoresGiven(worker));
+        workers.Register(worker, heartbeat.Boot, heartbeat.Cores, starts.CoresGiven(worker));
         placement.SetDue();
         context.Tell(new TelemetryEvent.WorkerJoined(worker, heartbeat.Boot, heartbeat.Cores));
         heartbeats.SendSoon(context.Now);
@@ -141,11 +139,7 @@ internal sealed class WorkerWatch(
                 WorkerStanding.Pressed,
             _ => WorkerStanding.Well,
         };
-        if (!workers.Judge(worker, standing)) return;
-        if (!workers.TakesWork(worker)) claims.LetGoOn(worker);
-        // The workflow needs another worker, because this one takes no work.
-        if (workers.IsHeld(worker) && !workers.TakesWork(worker)) claims.Release();
-        placement.SetDue();
+        if (workers.Judge(worker, standing)) placement.SetDue();
     }
 
     private void RenewLease(NodeId worker, Message.WorkerHeartbeat heartbeat)

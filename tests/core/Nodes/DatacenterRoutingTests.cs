@@ -118,20 +118,20 @@ public sealed class DatacenterRoutingTests
     }
 
     [Theory]
-    [InlineData(true, 13)]
-    [InlineData(false, 16)]
+    [InlineData(true, 3)]
+    [InlineData(false, 0)]
     public void A_slot_takes_cores_from_others_until_its_datacenter_says_that_it_waits(
-        bool hasCores, int free)
+        bool hasCores, int debited)
     {
         var job = new JobId(0, 1);
         var shape = new JobShape(Duration.FromSeconds(9), CoresAtOnce: 3);
         var dispatch = new SlotDispatch(job, 0, shape, At(60));
 
         _routing.OnSending(dispatch, Cluster.Datacenters[1], isReservation: true, sent: 1, At(1));
-        Assert.Equal(13, _routing.FreeCoresOf("west", At(1)));
+        Assert.Equal(3, _routing.DebitedIn("west", At(1)));
         _routing.OnReserved(job, 0, hasCores, At(1));
 
-        Assert.Equal(free, _routing.FreeCoresOf("west", At(1)));
+        Assert.Equal(debited, _routing.DebitedIn("west", At(1)));
     }
 
     [Fact]

@@ -48,8 +48,9 @@ public sealed class GateMovingTests
     {
         var key = Waiting(Specs.Job());
         var submitted = _bench.Job(key.Job).Submitted.UnixMilliseconds;
+        var held = new CoresHeld(1, new WallTime(submitted + later)) { Idle = CoresByWorker.Of([1]) };
 
-        _bench.Heartbeat("west", West, coresFree: 0, held: new CoresHeld(1, new WallTime(submitted + later)));
+        _bench.Heartbeat("west", West, coresFree: 0, held: held);
 
         Assert.Equal(expected, _bench.Job(key.Job).Slots[0].Datacenter);
     }

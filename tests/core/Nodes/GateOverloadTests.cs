@@ -57,7 +57,7 @@ public sealed class GateOverloadTests
 
     [Theory]
     [InlineData(128, 128)]
-    [InlineData(3000, 2048)]
+    [InlineData(3000, 2060)]
     public void A_new_leader_asks_about_its_slots_a_few_at_a_time_and_forgets_none(int resumed, int asked)
     {
         var bench = new GateBench(

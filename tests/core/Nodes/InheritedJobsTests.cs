@@ -33,6 +33,16 @@ public sealed class InheritedJobsTests
     }
 
     [Fact]
+    public void A_job_whose_start_is_confirmed_before_the_resume_has_its_deadline()
+    {
+        _bench.Receive(GateBench.East, new Message.SlotStarted(_second));
+
+        _bench.Pass(Duration.FromMinutes(30));
+
+        Assert.True(_bench.Job(_second.Job).IsEnded);
+    }
+
+    [Fact]
     public void A_cancellation_before_the_resume_is_sent_once()
     {
         _bench.Ask(new ClientRequest.CancelJob(_second.Job));

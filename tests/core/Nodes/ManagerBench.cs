@@ -239,12 +239,16 @@ internal sealed class ManagerBench
     /// <summary>The slot whose job waits for other datacenters that have no workers.</summary>
     public SlotKey? Stuck { get; set; }
 
+    /// <summary>What gates say of the other datacenters of each job.</summary>
+    public Duration OthersIn { get; set; }
+
     private Message? AnswerTo(Message question) => question switch
     {
         Message.SlotHeld held => new Message.SlotWanted(
             held.Slot, Node.Ledger.FenceOf(held.Slot.Job), held.Boot, held.Question)
         {
             IsStuck = held.Slot == Stuck,
+            OthersIn = OthersIn,
         },
         Message.RetryAsked(var next) when RetryAnswer is { } decision => new Message.RetryAnswered(
             next, Node.Ledger.FenceOf(next.Slot.Job), decision, Left: 4),

@@ -23,7 +23,7 @@ public sealed class ManagerHoldTests
         _bench.Finish(Worker1, Attempt(1));
 
         Assert.Equal(Duration.Zero, LastWait(2));
-        Assert.Equal(0, Assert.Single(_bench.Node.Workers).FreeCores);
+        Assert.Equal(0, LargestFree());
     }
 
     [Fact]
@@ -172,6 +172,21 @@ public sealed class ManagerHoldTests
         _bench.Pass(Duration.FromSeconds(6), Worker1);
 
         Assert.Equal(Duration.Zero, LastWait(2));
+    }
+
+    [Theory]
+    [InlineData(60, true)]
+    [InlineData(9, false)]
+    public void Cores_are_used_until_the_first_job_has_cores_elsewhere(int seconds, bool isUsed)
+    {
+        _bench.Join(Worker1, cores: 2);
+        _bench.Reserve(Spread(cores: 2), job: 1);
+        _bench.Reserve(Job(), job: 2);
+
+        _bench.OthersIn = Duration.FromSeconds(seconds);
+        _bench.Pass(Duration.FromMilliseconds(500), Worker1);
+
+        Assert.Equal(isUsed, LastWait(2) == Duration.Zero);
     }
 
     [Fact]

@@ -339,8 +339,8 @@ public sealed class ManagerSlotTests
             Minor = ProtocolVersion.Current.Minor,
             LargestFree = 2,
             Sizes = CoresByWorker.Of([4, 2]),
-            // The other one is held for the workflow that waits.
-            Free = CoresByWorker.Of([2]),
+            // The workflow that waits keeps no core that it does not need.
+            Free = CoresByWorker.Of([2, 1]),
         };
         foreach (var gate in (NodeId[])[Gate, OtherGate])
         {

@@ -20,6 +20,10 @@ namespace Hyperscale.Det.Tests.Core.Protocol;
 /// <summary>Arbitrary messages, all within their bounds: every kind, every request, every response.</summary>
 internal static class MessageGens
 {
+    private static readonly Gen<List<CoreBid>> Bids = Gen.Select(
+        Gen.Long[0, 1L << 40], Gen.Int[1, 64], Gen.Int[1, 9],
+        (at, cores, workers) => new CoreBid("east", new WallTime(at), cores, workers)).List[0, 3];
+
     private static readonly Gen<BootId> Boot = Gen.ULong.Select(value => new BootId(value));
 
     private static readonly Gen<long> Counter = Gen.Long[0, long.MaxValue];
@@ -128,7 +132,7 @@ internal static class MessageGens
             Gen.Int[0, JobLimits.RetryBudgetMax],
             (attempt, fence, decision, left) => new Message.RetryAnswered(attempt, fence, decision, left)),
         Gen.Select(JobGens.SlotKey, Counter, Boot, Counter, (slot, fence, boot, question) =>
-            new Message.SlotWanted(slot, fence, boot, question)),
+            new Message.SlotWanted(slot, fence, boot, question) { OthersIn = new Duration(question % 1000) }),
         Gen.Select(JobGens.SlotKey, Counter, (slot, fence) => new Message.StartSlot(slot, fence)),
         Gen.Select(
             JobGens.SlotKey,
@@ -175,7 +179,12 @@ internal static class MessageGens
         from resources in ResourceGens.Cluster.Null()
         from slo in SloGens.Datacenter.Null()
         from held in Gen.Select(Gen.Int[1, 100], Gen.Long[0, 1L << 40], (cores, at) =>
-            new CoresHeld(cores, new WallTime(at))).Null()
+            new CoresHeld(cores, new WallTime(at))
+            {
+                Idle = cores % 2 == 0 ? CoresByWorker.Of([cores, 1]) : null,
+                NeededIn = Duration.FromMilliseconds(at % 100_000),
+            }).Null()
+        from offered in Bids
         from largestFree in Gen.Int[0, 100].Nullable()
         from sizes in Gen.Int[0, 60].List[0, 80].Select(CoresByWorker.Of).Null()
         from freeSizes in Gen.Int[0, 3].List[0, 3].Select(CoresByWorker.Of).Null()
@@ -189,6 +198,7 @@ internal static class MessageGens
             Resources = resources,
             Slo = slo,
             Held = held,
+            Offered = offered,
             LargestFree = largestFree,
             Sizes = sizes,
             Free = freeSizes,
@@ -200,7 +210,8 @@ internal static class MessageGens
         Gen.Select(
             Boot, Counter, NetworkCoordinateTests.Any,
             (boot, version, place) => new Message.HeartbeatEchoed(boot, version, place)),
-        CapacityGens.Debits.Select(debits => new Message.DebitsTold(debits)),
+        Gen.Select(CapacityGens.Debits, Bids, (debits, bids) =>
+            new Message.DebitsTold(debits) { Bids = bids }),
         ResourceGens.AnyView.List[0, 4].Select(views => new Message.ResourcesGossiped(
             [.. views.DistinctBy(view => view.Manager).OrderBy(view => view.Manager)])));
 

@@ -1,12 +1,17 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Jobs;
 
 /// <summary>What a workflow needs to start: cores on one worker, or on several different ones for its
 /// parts.</summary>
 public readonly record struct CoreNeed(int Cores, int Workers = 1)
 {
+    /// <summary>The workflow's index in its job.</summary>
+    public int Workflow { get; init; }
+
+    /// <summary>How long the cores should stay in use.</summary>
+    public Duration Length { get; init; }
+
     /// <summary>Workers that do not count, because other parts run there.</summary>
     public IReadOnlyCollection<NodeId> Except { get; init; } = [];
 

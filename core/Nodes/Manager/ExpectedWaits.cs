@@ -1,0 +1,111 @@
+using Hyperscale.Det.Capacity;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Scheduling;
+
+namespace Hyperscale.Det.Nodes;
+
+/// <summary>How long reserved slots wait for cores, and how much work waits in all.</summary>
+internal sealed class ExpectedWaits(
+    DispatchContext context,
+    WorkerPool workers,
+    ProposedStarts starts,
+    CorePlacement placement,
+    Pauses pauses)
+{
+    /// <summary>How many items of the queue are played forward. Each further one adds its share of all
+    /// cores.</summary>
+    private const int PlayedMax = 256;
+
+    /// <summary>How old a forecast may be.</summary>
+    private static readonly Duration AgeMax = Duration.FromSeconds(2);
+
+    private readonly SortedMap<SlotKey, (Instant At, int Ahead)> _expected = [];
+    private Instant _madeAt;
+
+    // The end of the queue: when its cores are free, and how many workflows it has.
+    private Instant _end;
+    private int _workflows;
+    private int _items;
+
+    /// <summary>Workflows of started slots that wait for cores, without those being placed.</summary>
+    public int Queued => context.Ledger.Ready.Count - pauses.Count - starts.Placings.Keys.Count(attempt =>
+        context.Ledger.Find(attempt.Slot)!.Workflows[attempt.Workflow].State == WorkflowState.Ready);
+
+    /// <summary>What the gates are told about running and waiting work.</summary>
+    /// <param name="kept">Idle cores that a new job would not get.</param>
+    public HeartbeatCapacity Capacity(CoresHeld? kept)
+    {
+        List<ActiveDispatch> active = [.. placement.Active().Select(one => one.Work)];
+        if (kept is not null)
+            active.Add(new(default, 0, default, kept.Cores, context.Now, kept.NeededIn, default));
+        var pending = placement.Queue()
+            .ToLookup(ask => ask.OthersAt is null || placement.Kept?.For == ask.Key);
+        return HeartbeatCapacity.Of(
+            workers.CoresOffered, active,
+            [.. pending[true].SelectMany(WorkOf)], context.Now, [.. pending[false].SelectMany(WorkOf)]);
+    }
+
+    /// <summary>When the slot gets cores for its first workflows. Zero if it has them.</summary>
+    public CoreWait WaitOf(SlotRecord slot)
+    {
+        if (!slot.IsReserved || placement.HasCores(slot.Key)) return default;
+        var isKnown = _expected.ContainsKey(slot.Key);
+        if (context.Now - _madeAt > AgeMax || (!isKnown && _items < PlayedMax)) Forecast();
+        else if (!isKnown) Append(placement.AskOf(slot), at: null);
+        var (at, ahead) = _expected[slot.Key];
+        // Kept cores keep their time. Other datacenters let work pass until then, so it must not slip.
+        if (placement.Kept is { } kept && kept.For.Slot == slot.Key) at = Instant.Sooner(at, kept.At);
+        if (at == Instant.Never) return new CoreWait(CoreWait.Unknown, ahead);
+        // Zero would mean that the cores are held.
+        var wait = Duration.Longer(at - context.Now, Duration.FromMilliseconds(1));
+        return new CoreWait(Duration.Shorter(wait, CapacityLimits.WaitMax), ahead);
+    }
+
+    /// <summary>The slot lost its cores, so the last forecast no longer holds for it.</summary>
+    public void Forget(SlotKey slot) => _expected.Remove(slot);
+
+    public void AddTo(ref Fingerprint fingerprint)
+    {
+        fingerprint.Add(_madeAt);
+        fingerprint.Add(_end);
+        fingerprint.Add((long)_workflows);
+        fingerprint.Add((long)_items);
+        foreach (var (slot, (at, ahead)) in _expected)
+        {
+            slot.AddTo(ref fingerprint);
+            fingerprint.Add(at);
+            fingerprint.Add((long)ahead);
+        }
+    }
+
+    private void Forecast()
+    {
+        _expected.Clear();
+        (_madeAt, _end, _workflows, _items) = (context.Now, context.Now, 0, 0);
+        List<CoreAsk> queue = [.. placement.Queue()];
+        var played = CoreForecast.Of(
+            placement.Left.Copy(), placement.Busy(), queue.Take(PlayedMax), placement.Kept, context.Now);
+        foreach (var ask in queue.Take(PlayedMax))
+            Append(ask, played.TryGetValue(ask.Key, out var at) ? at : Instant.Never);
+        foreach (var ask in queue.Skip(PlayedMax)) Append(ask, at: null);
+    }
+
+    private void Append(CoreAsk ask, Instant? at)
+    {
+        if (at is null && ask.Needs.All(workers.IsLargeEnoughFor))
+        {
+            var cores = Math.Max(1, workers.CoresTotal);
+            at = _end;
+            foreach (var need in ask.Needs) _end += need.Length / cores * (need.Cores * need.Workers);
+        }
+
+        if (at < Instant.Never) _end = Instant.Later(_end, at.Value);
+        if (ask.IsBeginning) _expected.Add(ask.Key.Slot, (at ?? Instant.Never, _workflows));
+        (_workflows, _items) = (_workflows + ask.Workflows, _items + 1);
+    }
+
+    private static IEnumerable<PendingWorkflow> WorkOf(CoreAsk ask) => ask.Needs.SelectMany(
+        need => Enumerable.Repeat(new PendingWorkflow(need.Cores, need.Length), need.Workers));
+}

@@ -1,0 +1,105 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Nodes;
+
+/// <summary>Attempts whose start is proposed and not yet committed. Their cores count as used.</summary>
+internal sealed class ProposedStarts(DispatchContext context, WorkerPool workers)
+{
+    private readonly SortedMap<AttemptKey, Placing> _placing = [];
+
+    public IReadOnlyDictionary<AttemptKey, Placing> Placings => _placing;
+
+    /// <summary>Cores of the attempts that one boot of a worker has or is about to get.</summary>
+    public int CoresGiven(NodeId worker, BootId boot) =>
+        context.Ledger.LiveOn(worker).Where(a => context.Ledger.Find(a)!.Boot == boot)
+            .Sum(a => context.Ledger.SpecOf(a).Cores)
+        + _placing.Values.Where(p => p.Worker == worker && p.Boot == boot).Sum(p => p.Cores);
+
+    /// <summary>Cores of all attempts that the worker has or is about to get, from any boot.</summary>
+    public int CoresGiven(NodeId worker) => context.Ledger.CoresOn(worker)
+        + _placing.Values.Where(p => p.Worker == worker).Sum(p => p.Cores);
+
+    /// <summary>Proposes to start a workflow, and the parts after it, on workers that have its cores free.
+    /// False if the log has no room.</summary>
+    public bool Place(AttemptKey attempt, IEnumerable<NodeId> on)
+    {
+        var bound = on.Select(worker => new BoundWorker(worker, workers.BootOf(worker))).ToList();
+        var command = new DispatchCommand.AttemptStarted(attempt, bound[0].Worker, bound[0].Boot)
+        {
+            Others = bound[1..],
+        };
+        if (!context.Propose(command)) return false;
+        var cores = context.Ledger.SpecOf(attempt).Cores;
+        foreach (var one in command.Split())
+        {
+            _placing.Add(one.Attempt, new Placing(one.Worker, one.Boot, cores));
+            workers.Use(one.Worker, cores);
+        }
+
+        return true;
+    }
+
+    /// <summary>The entry is committed. If the attempt does not start, its cores are free again.</summary>
+    public void OnPlaced(DispatchCommand.AttemptStarted started, bool isStarted)
+    {
+        foreach (var one in started.Split())
+        {
+            _placing.Remove(one.Attempt, out var placing);
+            if (!isStarted) workers.Use(one.Worker, -placing.Cores);
+        }
+    }
+
+    /// <summary>What a ready workflow needs. All its parts start together; a part that is tried again needs a
+    /// worker that runs no other part.</summary>
+    public CoreNeed NeedOf(ReadyWorkflow ready)
+    {
+        var slot = context.Ledger.Find(ready.Slot)!;
+        var need = slot.Needs.All[ready.Workflow];
+        if (need.Workers == 1 || ready.Attempt == 1) return need;
+        return need with { Workers = 1, Except = [.. WorkersOf(slot, ready.Workflow)] };
+    }
+
+    /// <summary>No worker gets more work than it has cores, and the pool counts all that is taken.</summary>
+    public void CheckInvariants()
+    {
+        workers.CheckInvariants();
+        foreach (var (attempt, placing) in _placing)
+        {
+            Invariant.Holds(!context.Ledger.IsLive(attempt));
+            Invariant.Holds(placing.Cores == context.Ledger.SpecOf(attempt).Cores);
+        }
+
+        foreach (var worker in workers.Views)
+        {
+            Invariant.Holds(CoresGiven(worker.Id, worker.Boot) <= worker.Cores);
+            Invariant.Holds(workers.UsedOn(worker.Id) == CoresGiven(worker.Id));
+        }
+    }
+
+    public void AddTo(ref Fingerprint fingerprint)
+    {
+        fingerprint.Add((long)_placing.Count);
+        foreach (var (attempt, placing) in _placing)
+        {
+            attempt.AddTo(ref fingerprint);
+            fingerprint.Add(placing.Worker);
+            fingerprint.Add(placing.Boot.Value);
+        }
+    }
+
+    /// <summary>The workers that run other parts of the workflow, or are about to.</summary>
+    private IEnumerable<NodeId> WorkersOf(SlotRecord slot, int workflow)
+    {
+        foreach (var part in WorkflowParts.Of(slot.Spec.Workflows, workflow))
+        {
+            var record = slot.Workflows[part];
+            if (part != workflow && record.State == WorkflowState.Running) yield return record.Worker;
+            if (_placing.TryGetValue(new AttemptKey(slot.Key, part, record.Attempts + 1), out var placing))
+                yield return placing.Worker;
+        }
+    }
+}
+
+/// <summary>An attempt that is about to start, with its worker and cores.</summary>
+internal readonly record struct Placing(NodeId Worker, BootId Boot, int Cores);
