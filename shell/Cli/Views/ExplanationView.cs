@@ -32,7 +32,7 @@ internal static class ExplanationView
         }
 
         if (job.RetryBudget.Grants.Count > 0) Screen.Draw(Grants(job.RetryBudget.Grants), context);
-        if (job.Routing.Count > 0) context.Out.WriteLine("datacenters:");
+        if (job.Routing.Count > 0) context.Out.WriteLine("datacenters: as they were at the submission");
         foreach (var line in job.Routing) context.Out.WriteLine(Figures.Clean($"  {line}"));
         DrawSlo(job.Slo, context);
         foreach (var slot in job.Slots)

@@ -73,7 +73,7 @@ public sealed class PlainViewTests : IDisposable
             dc-a  browse           2        1     2  retrying  backing off
             retry granted to  workflow  attempt  cause
             dc-a              browse          2  exit code 3
-            datacenters:
+            datacenters: as they were at the submission
               Routed: initial_selection
               primary dc-a
             dc-c refused slot 1: no worker
