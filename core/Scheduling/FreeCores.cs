@@ -62,7 +62,7 @@ public sealed class FreeCores(IEnumerable<WorkerCores> workers)
 
     /// <summary>Takes cores for all the needs. Takes nothing and returns null if they do not fit.</summary>
     public IReadOnlyList<Seat>? TryTake(IReadOnlyList<CoreNeed> needs, bool mayUseKept = true) =>
-        Take(needs, mayUseKept)?.ConvertAll(one => new Seat(_workers[one.At].Id, one.Need));
+        Take(needs, mayUseKept)?.Select(one => new Seat(_workers[one.At].Id, one.Need)).ToList();
 
     public bool Fits(IReadOnlyList<CoreNeed> needs, bool mayUseKept = true)
     {

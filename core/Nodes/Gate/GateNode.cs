@@ -51,12 +51,7 @@ public sealed class GateNode : IReplicaNode
         // Must be equal on every replica of a group, or their ledgers would differ.
         Ledger = new JobLedger(
             Math.Max(1, config.EndedJobsMax / topology.LedgerGroups), EndedBytesMax / topology.LedgerGroups);
-        var replicas = new LedgerReplicas(id, GroupsOf(id, topology), config.ReplicaTimes)
-        {
-            LogBytesMax = config.LogBytesMax,
-            SnapshotStepBytes = config.SnapshotStepBytes,
-        };
-        _replicas = new NodeReplicas(replicas, config.SnapshotEveryRecords);
+        _replicas = new NodeReplicas(ReplicasOf(id, topology, config), config.SnapshotEveryRecords);
         _membership = new NodeMembership(id, topology.Gates, _replicas);
         _board = new DatacenterBoard(topology, config.ManagerStaleness);
         _routing = new DatacenterRouting(topology, config, _board);
@@ -156,6 +151,13 @@ public sealed class GateNode : IReplicaNode
     public SloView? SloOf(string datacenter, Instant now) => _routing.SloOf(datacenter, now);
 
     public HealthSignals SignalsOf(string datacenter, Instant now) => _routing.SignalsOf(datacenter, now);
+
+    private static LedgerReplicas ReplicasOf(NodeId id, Topology topology, GateConfig config) =>
+        new(id, GroupsOf(id, topology), config.ReplicaTimes)
+        {
+            LogBytesMax = config.LogBytesMax,
+            SnapshotStepBytes = config.SnapshotStepBytes,
+        };
 
     private static IEnumerable<(int Group, IReadOnlyList<NodeId> Members)> GroupsOf(
         NodeId id, Topology topology) =>

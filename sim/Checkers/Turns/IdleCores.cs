@@ -10,6 +10,10 @@ internal sealed record Waiter(QueuedJob Job, IReadOnlyList<Need> Needs, int? Wor
     /// <summary>The scheduler expects its cores at this time or later.</summary>
     public Instant ExpectedAt { get; init; }
 
+    /// <summary>Whether an attempt of it has failed. It may wait for a backoff or a grant, or never run
+    /// again.</summary>
+    public bool HasFailed { get; init; }
+
     public bool IsReady => Workflow is not null;
 }
 

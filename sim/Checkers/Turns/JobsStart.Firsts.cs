@@ -32,6 +32,7 @@ public sealed partial class JobsStart
             if (!needs[0].FitsOn(SizesOf(WorkersOf(stay.Datacenter)))) continue;
             yield return new Waiter(stay.Job, needs, index)
             {
+                HasFailed = attempts.Count > 0,
                 ExpectedAt = attempts.Count > 0
                     ? World.Now
                     : ExpectedAt(stay.Datacenter, needs, one => one.StartedAt <= readyAt),

@@ -69,8 +69,8 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
                 + string.Join(", ", places));
         }
 
-        // After a fault, a workflow may also wait for its retry or for a gate.
-        foreach (var (datacenter, waiter) in IsCalm ? ready : [])
+        // After a fault, a workflow may also wait for a gate.
+        foreach (var (datacenter, waiter) in ready.Where(its => IsCalm && !its.one.HasFailed))
         {
             var key = (waiter.Job.Id, datacenter, waiter.Workflow!.Value);
             if (!cores[datacenter].Now.HasRoomFor(waiter, isHere: true) || !IsDue(key)) continue;

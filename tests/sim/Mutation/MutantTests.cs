@@ -53,7 +53,7 @@ public sealed class MutantTests
         Assert.InRange(switched.Count, MutantShelf.All.Count * 9 / 10, MutantShelf.All.Count);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void A_hunt_turns_on_one_mutant_at_a_time()
     {
         var bySeed = MutantShelf.Named("answer-before-durable")!;

@@ -38,11 +38,11 @@ internal static class JobScenarios
                 Submit(0, Job("checkout", 2, cores: 2) with { Preferred = ["dc-a"] }))),
         new("large-job-is-not-passed", """
             One core is free, but the next job needs two. The manager keeps the worker for it.
-            So a small job that comes later waits too, or else the large one might wait for ever.
+            A later job that would not end in time waits too, or else the large one might wait for ever.
             """, Seconds(3.3), One.Does(
                 Submit(-1, Job("other", 3)),
                 Submit(0, Job("large", 1, cores: 2)),
-                Submit(0.5, Job("small", 1)))),
+                Submit(0.5, Job("small", 2)))),
         new("wait-too-long", """
             A job may wait 3 s for cores. None become free in that time, so the job fails.
             """, Seconds(5), One
