@@ -75,6 +75,8 @@ internal sealed class CorePlacement(
         foreach (var (ask, seats) in plan.Grants)
         {
             if (ask.IsBeginning) _held.Add(ask.Key.Slot, seats);
+            // This plan gave the worker to another retried part of the workflow. The next plan knows that.
+            else if (starts.NeedOf(ask.Key).Except.Contains(seats[0].Worker)) _isDue = true;
             else Start(ask.Key.Slot, ask.Key.Attempt, seats);
         }
 
@@ -90,7 +92,7 @@ internal sealed class CorePlacement(
             if (starts.Placings.ContainsKey(ready.Key)) continue;
             // The first part of a workflow starts the others with it.
             if (ready.Attempt == 1 && context.Ledger.SpecOf(ready.Key).Part.Index > 0) continue;
-            yield return new CoreAsk(ready.Key, [starts.NeedOf(ready)]);
+            yield return new CoreAsk(ready.Key, [starts.NeedOf(ready.Key)]);
         }
 
         foreach (var slot in context.Ledger.Reserved)

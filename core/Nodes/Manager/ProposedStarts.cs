@@ -52,7 +52,7 @@ internal sealed class ProposedStarts(DispatchContext context, WorkerPool workers
 
     /// <summary>What a ready workflow needs. All its parts start together; a part that is tried again needs a
     /// worker that runs no other part.</summary>
-    public CoreNeed NeedOf(ReadyWorkflow ready)
+    public CoreNeed NeedOf(AttemptKey ready)
     {
         var slot = context.Ledger.Find(ready.Slot)!;
         var need = slot.Needs.All[ready.Workflow];

@@ -112,6 +112,23 @@ public sealed class ManagerPartsTests
     }
 
     [Fact]
+    public void Two_parts_that_are_tried_again_at_once_do_not_share_a_worker()
+    {
+        _bench.Join(Worker1);
+        _bench.Join(Worker2);
+        Reserve(Spread(2, Workflow()), retries: 3);
+        _bench.Start();
+        _bench.Run(Job(Workflow(), Workflow()), job: 2);
+        _bench.Finish(Worker1, Attempt(1, 0), Failed);
+        _bench.Finish(Worker2, Attempt(1, 1), Failed);
+        _bench.Pass(Seconds(4), Worker1, Worker2);
+
+        _bench.Join(Worker3, cores: 4);
+
+        Assert.Single(PartsOn(Worker3));
+    }
+
+    [Fact]
     public void A_datacenter_with_too_few_workers_refuses_the_job_and_names_both_numbers()
     {
         _bench.Join(Worker1, cores: 8);
