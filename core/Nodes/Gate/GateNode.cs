@@ -51,7 +51,12 @@ public sealed class GateNode : IReplicaNode
         // Must be equal on every replica of a group, or their ledgers would differ.
         Ledger = new JobLedger(
             Math.Max(1, config.EndedJobsMax / topology.LedgerGroups), EndedBytesMax / topology.LedgerGroups);
-        _replicas = new NodeReplicas(ReplicasOf(id, topology, config), config.SnapshotEveryRecords);
+        var replicas = new LedgerReplicas(id, GroupsOf(id, topology), config.ReplicaTimes)
+        {
+            LogBytesMax = config.LogBytesMax,
+            SnapshotStepBytes = config.SnapshotStepBytes,
+        };
+        _replicas = new NodeReplicas(replicas, config.SnapshotEveryRecords);
         _membership = new NodeMembership(id, topology.Gates, _replicas);
         _board = new DatacenterBoard(topology, config.ManagerStaleness);
         _routing = new DatacenterRouting(topology, config, _board);
@@ -66,17 +71,16 @@ public sealed class GateNode : IReplicaNode
             new ThresholdWatch(_replicas, _works));
         var statuses = new JobStatuses(Ledger, _replicas, _works, _deadlines, _board, _routing);
         var placement = new JobPlacement(config, _board, _routing);
+        (_keys, _archive) = (new(config, statuses), new(id, topology, config, Ledger, _replicas));
         _load = new GateLoad(config, Ledger, _replicas, () => Waiters, () => ProposedJobs);
         _forwarding = new RequestForwarding(id, topology, config, _replicas, _load);
         _files = new GateFiles(id, topology, config, Ledger, _load);
         _submissions = new JobSubmissions(
             id, topology, config, _replicas, _load, _forwarding, placement, statuses, _files.OfJobs);
-        _keys = new KeyAnswers(config, statuses);
         _expiry = new KeyExpiry(topology, config.Idempotency, Ledger, _replicas);
         _keyed = new KeyedSubmissions(
             id, topology, Ledger, _replicas, _load, _forwarding, _deadlines, placement, _keys, _expiry,
             _files.OfJobs);
-        _archive = new GateArchive(id, topology, config, Ledger, _replicas);
         _ofJobs = new JobRequests(
             topology, config, Ledger, _replicas, _load, _forwarding, _works, statuses,
             new JobExplanations(_works, _deadlines, statuses, _board, _routing), _archive);
@@ -151,13 +155,6 @@ public sealed class GateNode : IReplicaNode
     public SloView? SloOf(string datacenter, Instant now) => _routing.SloOf(datacenter, now);
 
     public HealthSignals SignalsOf(string datacenter, Instant now) => _routing.SignalsOf(datacenter, now);
-
-    private static LedgerReplicas ReplicasOf(NodeId id, Topology topology, GateConfig config) =>
-        new(id, GroupsOf(id, topology), config.ReplicaTimes)
-        {
-            LogBytesMax = config.LogBytesMax,
-            SnapshotStepBytes = config.SnapshotStepBytes,
-        };
 
     private static IEnumerable<(int Group, IReadOnlyList<NodeId> Members)> GroupsOf(
         NodeId id, Topology topology) =>
