@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using Hyperscale.Det.Sim.Exhaustive;
 
 namespace Hyperscale.Det.Sim.Cli;
@@ -29,10 +28,10 @@ internal static class ExploreCommand
         foreach (var option in ofReplicas.Concat([mutant, coyote, .. ofCoyote])) command.Add(option);
         command.Validators.Add(result =>
         {
-            if (!result.GetValue(coyote)) Forbid(result, ofCoyote, "needs --coyote");
-            else Forbid(result, ofReplicas, "has no effect with --coyote; leave it out");
+            if (!result.GetValue(coyote)) SimCommands.Forbid(result, ofCoyote, "needs --coyote");
+            else SimCommands.Forbid(result, ofReplicas, "has no effect with --coyote; leave it out");
             if (result.GetResult(suites.Replay) is not null)
-                Forbid(result, suites.OfSearch, "has no effect with --replay; leave it out");
+                SimCommands.Forbid(result, suites.OfSearch, "has no effect with --replay; leave it out");
         });
         command.SetAction(parsed =>
         {
@@ -48,11 +47,5 @@ internal static class ExploreCommand
                 () => $"{model.Committing} of them with a client's entry committed");
         });
         return command;
-    }
-
-    private static void Forbid(CommandResult result, Option[] options, string reason)
-    {
-        foreach (var option in options)
-            if (result.GetResult(option) is { Implicit: false }) result.AddError($"{option.Name} {reason}");
     }
 }

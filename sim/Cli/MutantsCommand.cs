@@ -7,53 +7,76 @@ using Hyperscale.Det.Sim.Runs;
 namespace Hyperscale.Det.Sim.Cli;
 
 /// <summary>Lists the mutants, or runs them and shows which checker detects each.</summary>
-internal static class MutantsCommand
+internal sealed class MutantsCommand
 {
+    private readonly Option<bool> _list = new("--list") { Description = "Only lists them." };
+
+    private readonly Option<string[]> _names = new("--only")
+    {
+        Description = "Runs these alone.",
+        AllowMultipleArgumentsPerToken = true,
+    };
+
+    private readonly Option<long> _seeds = new("--seeds")
+    {
+        Description = "Most seeds for each.",
+        DefaultValueFactory = _ => 500,
+    };
+
+    private readonly Option<ulong> _from = new("--from")
+    {
+        Description = "The first seed.",
+        DefaultValueFactory = _ => 1,
+    };
+
+    private readonly Option<FileInfo?> _tests = new("--tests")
+    {
+        Description = "The assembly of core's tests, for the mutants that only they notice.",
+        DefaultValueFactory = _ => BuiltTests(),
+    };
+
+    private readonly Option<int> _shrink =
+        SimCommands.NumberOption("--shrink", 0, "Seconds to shrink each failure.", 0, 3600);
+
+    private readonly Option<int> _jobs = SimCommands.JobsOption();
+    private readonly Option<string> _profile = SimCommands.ProfileOption();
+    private readonly ScoreOptions _score = new();
+
+    private Option[] OfHunt => [_seeds, _from, _profile, _shrink];
+
     public static Command Create()
     {
-        var list = new Option<bool>("--list") { Description = "Only lists them." };
-        var names = new Option<string[]>("--only")
-        {
-            Description = "Runs these alone.",
-            AllowMultipleArgumentsPerToken = true,
-        };
-        var seeds = new Option<long>("--seeds")
-        {
-            Description = "Most seeds for each.",
-            DefaultValueFactory = _ => 500,
-        };
-        var from = new Option<ulong>("--from")
-        {
-            Description = "The first seed.",
-            DefaultValueFactory = _ => 1,
-        };
-        var tests = new Option<FileInfo?>("--tests")
-        {
-            Description = "The assembly of core's tests, for the mutants that only they notice.",
-            DefaultValueFactory = _ => BuiltTests(),
-        };
-        var jobs = SimCommands.JobsOption();
-        var profile = SimCommands.ProfileOption();
-        profile.DefaultValueFactory = _ => Profile.Swarm.Name;
-        var shrink = SimCommands.NumberOption("--shrink", 0, "Seconds to shrink each failure.", 0, 3600);
+        var options = new MutantsCommand();
+        options._profile.DefaultValueFactory = _ => Profile.Swarm.Name;
+        RunCommand.AtLeast(options._jobs, 1);
         var command = new Command("mutants", "Runs known-bad versions of core: each has to be noticed.")
         {
-            list, names, seeds, from, profile, tests, jobs, shrink,
+            options._list, options._names, options._tests, options._jobs, options._score.Count,
         };
-        command.SetAction(parsed =>
-        {
-            var only = parsed.GetValue(names) ?? [];
-            var unknown = only.FirstOrDefault(name => MutantShelf.Named(name) is null);
-            if (unknown is not null) return SimCommands.NoMutant(unknown);
-            var chosen = MutantShelf.All.Where(one => only.Length == 0 || only.Contains(one.Name)).ToList();
-            if (parsed.GetValue(list)) return List(chosen);
-            var hunt = new MutantHunt(
-                parsed.GetRequiredValue(profile), parsed.GetValue(from), parsed.GetValue(seeds),
-                parsed.GetValue(tests)?.FullName);
-            var within = TimeSpan.FromSeconds(parsed.GetValue(shrink));
-            return Run(hunt with { ShrinkWithin = within }, chosen, parsed.GetValue(jobs));
-        });
+        foreach (var option in options.OfHunt.Concat(options._score.Others)) command.Add(option);
+        command.SetAction(options.Run);
         return command;
+    }
+
+    private int Run(ParseResult parsed)
+    {
+        var only = parsed.GetValue(_names) ?? [];
+        var unknown = only.FirstOrDefault(name => MutantShelf.Named(name) is null);
+        if (unknown is not null) return SimCommands.NoMutant(unknown);
+        List<Mutant> named = [.. only.Distinct().Select(name => MutantShelf.Named(name)!)];
+        var isScored = parsed.GetValue(_score.Count) > 0 || named.Exists(mutant => mutant.At is not null);
+        Option[] unused = !isScored ? _score.Others : named.Count > 0 ? [.. OfHunt, _score.Count] : OfHunt;
+        if (Array.Find(unused, one => parsed.GetResult(one) is { Implicit: false }) is { } option)
+            return RunCommand.Refuse(isScored
+                ? $"{option.Name} has no effect with these mutants; leave it out"
+                : $"{option.Name} needs --generate");
+        var (tests, jobs) = (parsed.GetValue(_tests), parsed.GetValue(_jobs));
+        var chosen = named.Count > 0 ? named : MutantShelf.All;
+        if (parsed.GetValue(_list)) return List(isScored ? _score.Sample(parsed, named) : chosen);
+        if (isScored) return _score.Run(parsed, named, tests, jobs);
+        var hunt = new MutantHunt(
+            parsed.GetRequiredValue(_profile), parsed.GetValue(_from), parsed.GetValue(_seeds), tests?.FullName);
+        return Run(hunt with { ShrinkWithin = TimeSpan.FromSeconds(parsed.GetValue(_shrink)) }, chosen, jobs);
     }
 
     // In a checkout, they are built beside the simulator.
@@ -65,7 +88,7 @@ internal static class MutantsCommand
         return tests.Exists ? tests : null;
     }
 
-    private static int List(List<Mutant> mutants)
+    private static int List(IReadOnlyList<Mutant> mutants)
     {
         var width = mutants.Max(mutant => mutant.Name.Length);
         foreach (var folder in mutants.GroupBy(mutant => mutant.Folder))
@@ -76,15 +99,15 @@ internal static class MutantsCommand
                 var profile = mutant.Profile ?? "swarm";
                 var seeds = mutant.Seeds is { } count ? $" after {count} seeds of {profile}" : "";
                 var by = mutant.Test ?? string.Join(" or ", mutant.Checkers) + seeds;
-                Console.WriteLine($"  {mutant.Name.PadRight(width)}  {by}");
-                Console.WriteLine($"  {new string(' ', width)}  {mutant.About}");
+                if (by.Length > 0) by += $"\n  {new string(' ', width)}  ";
+                Console.WriteLine($"  {mutant.Name.PadRight(width)}  {by}{mutant.About}");
             }
         }
 
         return SimCommands.Ok;
     }
 
-    private static int Run(MutantHunt hunt, List<Mutant> mutants, int jobs)
+    private static int Run(MutantHunt hunt, IReadOnlyList<Mutant> mutants, int jobs)
     {
         var started = Stopwatch.GetTimestamp();
         var verdicts = hunt.Run(

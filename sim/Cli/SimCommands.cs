@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using System.CommandLine.Parsing;
 using System.Globalization;
 using Hyperscale.Det.Sim.Mutation;
 using Hyperscale.Det.Sim.Plans;
@@ -27,6 +28,7 @@ public static class SimCommands
             ShrinkCommand.Create(active),
             PlanCommand.Create(),
             MutantsCommand.Create(),
+            CoverageCommand.Create(),
             ExploreCommand.Create(active),
             ExhaustCommand.Create(active),
             StudyCommand.Create(),
@@ -65,10 +67,15 @@ public static class SimCommands
 
     internal static int NoMutant(string name)
     {
-        Console.Error.WriteLine(
-            $"there is no mutant '{name}'; there are "
-            + string.Join(", ", MutantShelf.All.Select(mutant => mutant.Name)));
+        Console.Error.WriteLine($"there is no mutant '{name}'; 'hyperscale-sim mutants --list' shows them");
         return Usage;
+    }
+
+    /// <summary>Refuses the options that the user gave.</summary>
+    internal static void Forbid(CommandResult result, Option[] options, string reason)
+    {
+        foreach (var option in options)
+            if (result.GetResult(option) is { Implicit: false }) result.AddError($"{option.Name} {reason}");
     }
 
     internal static Option<string?> MutantOption() => new("--mutant")

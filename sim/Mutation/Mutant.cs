@@ -32,6 +32,9 @@ public sealed record Mutant(
     /// <summary>How many seeds were needed in the last hunt; null if there was none.</summary>
     public long? Seeds { get; init; }
 
+    /// <summary>Where <see cref="Find"/> begins in the file; null if it has to be there once.</summary>
+    public int? At { get; init; }
+
     /// <summary>Reads a mutant: the lines <c>about:</c>, <c>file:</c> and <c>checker:</c> (with optional
     /// <c>seeds:</c> and <c>profile:</c>) or <c>test:</c>, then the text to find and its replacement, each
     /// after its mark.</summary>
@@ -70,6 +73,8 @@ public sealed record Mutant(
     /// exactly once.</summary>
     public string? Apply(string source, out string fault)
     {
+        fault = "";
+        if (At is { } start) return source.Remove(start, Find.Length).Insert(start, Replace);
         var count = 0;
         for (var at = source.IndexOf(Find, StringComparison.Ordinal); at >= 0;
             at = source.IndexOf(Find, at + 1, StringComparison.Ordinal))

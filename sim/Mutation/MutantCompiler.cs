@@ -1,5 +1,8 @@
 using Hyperscale.Det.Sim.Versions;
+using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Text;
 
 namespace Hyperscale.Det.Sim.Mutation;
 
@@ -8,6 +11,39 @@ public static class MutantCompiler
 {
     private static readonly Lazy<CSharpCompilation> Unchanged =
         new(() => CoreCompiler.Prepare(MutantShelf.Sources));
+
+    /// <summary>Core's files as they are written.</summary>
+    internal static IEnumerable<SyntaxTree> Files => Unchanged.Value.SyntaxTrees
+        .Where(file => file.FilePath.StartsWith("core/", StringComparison.Ordinal));
+
+    /// <summary>Whether a generated mutant compiles. Only its file is checked, which is quick.</summary>
+    internal static bool Compiles(Mutant mutant)
+    {
+        var original = Files.First(file => file.FilePath == mutant.File);
+        var body = MutantSwitches.BodyAround(original.GetRoot().FindToken(mutant.At!.Value).Parent!)!;
+        var mutated = original.WithChangedText(original.GetText()
+            .Replace(mutant.At.Value, mutant.Find.Length, mutant.Replace));
+        var member = body.Ancestors().OfType<MemberDeclarationSyntax>().First().Span;
+        var span = new TextSpan(member.Start, member.Length + mutant.Replace.Length - mutant.Find.Length);
+        return Unchanged.Value.ReplaceSyntaxTree(original, mutated).GetSemanticModel(mutated)
+            .GetDiagnostics(span).All(one => one.Severity != DiagnosticSeverity.Error);
+    }
+
+    /// <summary>Compiles core with other texts, which may use the switches.</summary>
+    /// <param name="count">Tells the highest number of a switch, after all texts are written.</param>
+    internal static byte[]? Rewritten(Func<SyntaxTree, string> textOf, Func<int> count, out string fault)
+    {
+        var core = Unchanged.Value;
+        foreach (var file in Files)
+        {
+            var text = textOf(file);
+            if (text == file.ToString()) continue;
+            core = core.ReplaceSyntaxTree(file, CoreCompiler.Parse(file.FilePath, text));
+        }
+
+        var switches = CoreCompiler.Parse("", MutantSwitches.Declaration(count()));
+        return CoreCompiler.Emit(core.AddSyntaxTrees(switches), out fault);
+    }
 
     /// <summary>The assembly. Null, with a fault, if the change cannot be made or does not compile.</summary>
     public static byte[]? Compile(Mutant mutant, out string fault)
@@ -44,13 +80,11 @@ public static class MutantCompiler
     private static byte[]? WithSwitches(IEnumerable<Mutant> mutants, List<string> switched, out string fault)
     {
         var byFile = mutants.ToLookup(mutant => mutant.File);
-        var core = Unchanged.Value.AddSyntaxTrees(CoreCompiler.Parse("", MutantSwitches.Declaration));
-        foreach (var file in Unchanged.Value.SyntaxTrees.Where(file => byFile.Contains(file.FilePath)))
-        {
-            var text = MutantSwitches.Write(file, byFile[file.FilePath], switched);
-            core = core.ReplaceSyntaxTree(file, CoreCompiler.Parse(file.FilePath, text));
-        }
-
-        return CoreCompiler.Emit(core, out fault);
+        return Rewritten(
+            file => MutantSwitches.WithEndingLoops(byFile.Contains(file.FilePath)
+                ? CoreCompiler.Parse("", MutantSwitches.Write(file, byFile[file.FilePath], switched))
+                : file),
+            () => switched.Count,
+            out fault);
     }
 }

@@ -21,7 +21,12 @@ public static class MutantShelf
     ];
 
     /// <summary>Null if there is no such mutant.</summary>
-    public static Mutant? Named(string name) => All.FirstOrDefault(mutant => mutant.Name == name);
+    public static Mutant? Named(string name) =>
+        All.FirstOrDefault(mutant => mutant.Name == name) ?? MutantSample.Named(name);
+
+    /// <summary>The names of generated mutants that change no behaviour.</summary>
+    internal static IEnumerable<string> Harmless => Text("harmless").Split('\n')
+        .Where(line => line.Length > 0 && line[0] is not ('#' or ' ')).Select(line => line.Split(':')[0]);
 
     /// <summary>Core's source files by path.</summary>
     public static IReadOnlyDictionary<string, string> Sources =>

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
@@ -12,7 +14,7 @@ public sealed class MutatedSimulator
 {
     private readonly MutatedContext _context;
     private readonly Assembly _simulator;
-    private readonly FieldInfo? _switch;
+    private readonly Type? _switches;
 
     /// <param name="tests">Path of core's test assembly; null if no test is to run.</param>
     internal MutatedSimulator(byte[] core, string? tests = null)
@@ -21,12 +23,15 @@ public sealed class MutatedSimulator
         using var image = new MemoryStream(core);
         var loaded = _context.LoadFromStream(image);
         _simulator = _context.LoadFromAssemblyPath(typeof(MutatedSimulator).Assembly.Location);
-        _switch = loaded.GetType(MutantSwitches.Type)?.GetField(MutantSwitches.Field);
-        if (_switch is null) return;
+        _switches = loaded.GetType(MutantSwitches.Type);
+        if (_switches is null) return;
         // A mutant that computed a static value would leave it to all later ones.
         foreach (var type in loaded.GetTypes().Where(type => !type.ContainsGenericParameters))
             RuntimeHelpers.RunClassConstructor(type.TypeHandle);
     }
+
+    /// <summary>The tests of core that run in every test run.</summary>
+    internal IEnumerable<string> TestNames => MutatedTest.NamesIn(_context.Tests);
 
     /// <summary>Null, with a fault, if the change cannot be made or does not compile.</summary>
     public static MutatedSimulator? Load(Mutant mutant, out string fault) =>
@@ -44,6 +49,39 @@ public sealed class MutatedSimulator
         return death is null ? null : MutantDeath.Of(death);
     }
 
+    /// <summary>Gives each item to the next free simulator. Each simulator has a thread.</summary>
+    internal static void Share<T>(
+        IReadOnlyList<MutatedSimulator> simulators, IEnumerable<T> items, Action<MutatedSimulator, T> run)
+    {
+        var left = new ConcurrentQueue<T>(items);
+        Parallel.ForEach(simulators, simulator =>
+        {
+            while (left.TryDequeue(out var item)) run(simulator, item);
+        });
+    }
+
+    /// <param name="limit">After this time, core's loops throw.</param>
+    internal TrialResult Run(Trial trial, TimeSpan limit)
+    {
+        var isOver = _switches!.GetField(MutantSwitches.IsOver)!;
+        isOver.SetValue(null, false);
+        using var timer = new CancellationTokenSource(limit);
+        using var ending = timer.Token.Register(() => isOver.SetValue(null, true));
+        var started = Stopwatch.GetTimestamp();
+        var (broken, hash) = Judge(trial);
+        if (broken is not null && timer.IsCancellationRequested) broken = "it does not end";
+        return new TrialResult(broken, hash, Stopwatch.GetElapsedTime(started));
+    }
+
+    /// <summary>How often each switch or branch was reached since the last call.</summary>
+    internal long[] TakeHits()
+    {
+        var hits = (long[])_switches!.GetField(MutantSwitches.Hits)!.GetValue(null)!;
+        long[] taken = [.. hits];
+        Array.Clear(hits);
+        return taken;
+    }
+
     /// <summary>The small plan of a failing seed.</summary>
     internal Plan Shrink(string profile, ulong seed, TimeSpan within)
     {
@@ -57,8 +95,28 @@ public sealed class MutatedSimulator
     /// <summary>Turns one mutant of a core with switches on, and the others off; 0 for none.</summary>
     internal MutatedSimulator SwitchTo(int number)
     {
-        _switch!.SetValue(null, number);
+        _switches!.GetField(MutantSwitches.Field)!.SetValue(null, number);
         return this;
+    }
+
+    private (string? Broken, ulong Hash) Judge(Trial trial)
+    {
+        try
+        {
+            return trial.Kind switch
+            {
+                TrialKind.Seeds =>
+                    ((string?, ulong))Call(typeof(Trial), nameof(Trial.RunSeed), trial.Name, trial.Seed)!,
+                TrialKind.Coyote =>
+                    ((string?)Call(typeof(Trial), nameof(Trial.RunSchedules), trial.Name, trial.Seed), 0),
+                TrialKind.Tests => (FailureOf(trial.Name), 0),
+            };
+        }
+        catch (Exception e)
+        {
+            // A mutant can throw anywhere, also while a world is built or judged. That ends a real run too.
+            return ($"{e.GetType().Name}: {e.Message}", 0);
+        }
     }
 
     // The two copies have different types, so only common types can be passed.

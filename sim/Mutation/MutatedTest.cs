@@ -1,4 +1,4 @@
-using System.Collections.ObjectModel;
+using System.Collections;
 using System.Reflection;
 
 namespace Hyperscale.Det.Sim.Mutation;
@@ -7,6 +7,16 @@ namespace Hyperscale.Det.Sim.Mutation;
 internal static class MutatedTest
 {
     private const string Namespace = "Hyperscale.Det.Tests.Core.";
+
+    /// <summary>The tests that are neither explicit nor asynchronous.</summary>
+    public static IEnumerable<string> NamesIn(Assembly tests) =>
+        from type in tests.GetExportedTypes()
+        where !type.IsAbstract
+        from method in type.GetMethods()
+        where method.ReturnType == typeof(void) && method.GetCustomAttributesData().Any(attribute =>
+            attribute.AttributeType.Name is "FactAttribute" or "TheoryAttribute"
+            && attribute.NamedArguments.Count == 0)
+        select $"{type.FullName![Namespace.Length..]}.{method.Name}";
 
     /// <summary>Why the test fails; null when it passes.</summary>
     /// <param name="test">Type and method, without the common namespace.</param>
@@ -46,15 +56,32 @@ internal static class MutatedTest
         if (method.ReturnType != typeof(void))
             throw new ArgumentException($"{method.Name} is not a test that runs to its end at once");
         if (method.GetParameters().Length == 0) return [[]];
+        var types = method.GetParameters().Select(parameter => parameter.ParameterType).ToList();
         return
         [
-            .. from attribute in method.GetCustomAttributesData()
-               where attribute.AttributeType.Name == "InlineDataAttribute"
-               let given = (ReadOnlyCollection<CustomAttributeTypedArgument>)
-                   attribute.ConstructorArguments[0].Value!
-               select given.Select(one => one.ArgumentType.IsEnum
-                   ? Enum.ToObject(one.ArgumentType, one.Value!)
-                   : one.Value).ToArray(),
+            .. method.GetCustomAttributes().SelectMany(attribute => RowsOf(method, attribute))
+                .Select(row => row.Select((value, i) => Widened(value, types.ElementAtOrDefault(i))).ToArray()),
         ];
     }
+
+    // The simulator does not know xunit's types.
+    private static IEnumerable<object?[]> RowsOf(MethodInfo method, Attribute attribute)
+    {
+        var type = attribute.GetType();
+        if (type.Name == "InlineDataAttribute") return [(object?[])Get("Data")];
+        if (type.Name != "MemberDataAttribute") return [];
+        const BindingFlags any = BindingFlags.Public | BindingFlags.Static | BindingFlags.FlattenHierarchy
+            | BindingFlags.GetProperty | BindingFlags.GetField | BindingFlags.InvokeMethod;
+        var rows = (IEnumerable)method.ReflectedType!.InvokeMember(
+            (string)Get("MemberName"), any, null, null, [], null)!;
+        return rows.Cast<object>().Select(row => row as object?[]
+            ?? (object?[])row.GetType().GetInterface("ITheoryDataRow")!.GetMethod("GetData")!.Invoke(row, [])!);
+
+        object Get(string property) => type.GetProperty(property)!.GetValue(attribute)!;
+    }
+
+    private static object? Widened(object? value, Type? type) =>
+        value is int && (Nullable.GetUnderlyingType(type ?? typeof(int)) ?? type) is { IsPrimitive: true } number
+            ? Convert.ChangeType(value, number, null)
+            : value;
 }

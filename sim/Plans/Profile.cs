@@ -299,6 +299,10 @@ public sealed record Profile(
         Large, Archive,
     ];
 
+    /// <summary>The seeds that CI runs, each from 1.</summary>
+    public static IReadOnlyList<(Profile Profile, int Seeds)> InCi =>
+        [(Smoke, 200), (Swarm, 50), (Users, 50), (Harsh, 50)];
+
     /// <summary>The variant of a seed, with this profile's name and families.</summary>
     internal Profile VariantOf(ulong seed) => Variants.Count == 0
         ? this

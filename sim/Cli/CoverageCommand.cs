@@ -1,0 +1,47 @@
+using System.CommandLine;
+using Hyperscale.Det.Sim.Mutation;
+using Spectre.Console;
+
+namespace Hyperscale.Det.Sim.Cli;
+
+/// <summary>Shows which branches of core the seeds of CI take.</summary>
+internal static class CoverageCommand
+{
+    public static Command Create()
+    {
+        var folders = new Option<string[]>("--missed")
+        {
+            Description = "Lists the branches of these folders that no seed takes.",
+            AllowMultipleArgumentsPerToken = true,
+        }.AcceptOnlyFromAmong([.. MutantSample.Folders]);
+        var jobs = SimCommands.JobsOption();
+        RunCommand.AtLeast(jobs, 1);
+        var command = new Command("coverage", "Shows which branches of core the seeds of CI take.")
+        {
+            folders, jobs,
+        };
+        command.SetAction(parsed =>
+        {
+            Console.WriteLine($"running {Trial.OfCi.Count()} seeds");
+            Print(BranchCoverage.Of(Trial.OfCi, parsed.GetValue(jobs)), parsed.GetValue(folders) ?? []);
+            return SimCommands.Ok;
+        });
+        return command;
+    }
+
+    private static void Print(IReadOnlyList<Branch> branches, string[] listed)
+    {
+        var folders = branches.OrderBy(one => one.File, StringComparer.Ordinal).ThenBy(one => one.Line)
+            .ToLookup(branch => MutantSample.FolderOf(branch.File));
+        foreach (var branch in listed.SelectMany(folder => folders[folder]).Where(one => !one.IsTaken))
+            Console.WriteLine($"{branch.File}:{branch.Line}: {branch.Way}");
+        var table = new Table().Border(TableBorder.Simple).AddColumns("folder", "branches", "taken");
+        foreach (var folder in folders) Add(folder.Key, [.. folder]);
+        Add("the folders of mutant samples", [.. MutantSample.Usual.SelectMany(folder => folders[folder])]);
+        Add("all", branches);
+        AnsiConsole.Write(table);
+
+        void Add(string name, IReadOnlyList<Branch> some) =>
+            table.AddRow(name, $"{some.Count}", $"{100.0 * some.Count(one => one.IsTaken) / some.Count:F0}%");
+    }
+}

@@ -1,0 +1,96 @@
+using System.CommandLine;
+using System.Diagnostics;
+using Hyperscale.Det.Sim.Mutation;
+using Spectre.Console;
+
+namespace Hyperscale.Det.Sim.Cli;
+
+/// <summary>The options of <c>mutants --generate</c>, and the score that it prints.</summary>
+internal sealed class ScoreOptions
+{
+    private readonly Option<int> _seed =
+        SimCommands.NumberOption("--seed", 1, "Generated: chooses the sample.", 0, int.MaxValue);
+
+    private readonly Option<int> _seconds = SimCommands.NumberOption(
+        "--seconds", 10, "Generated: how long each kind of checks may try a mutant.", 1, 86_400);
+
+    private readonly Option<string[]> _folders = new Option<string[]>("--in")
+    {
+        Description = "Generated: the folders of core to draw from.",
+        AllowMultipleArgumentsPerToken = true,
+        DefaultValueFactory = _ => MutantSample.Usual,
+    }.AcceptOnlyFromAmong([.. MutantSample.Folders]);
+
+    private readonly Option<TrialKind[]> _kinds = new("--by")
+    {
+        Description = "Generated: the kinds of checks to try.",
+        AllowMultipleArgumentsPerToken = true,
+        DefaultValueFactory = _ => Enum.GetValues<TrialKind>(),
+    };
+
+    public Option<int> Count { get; } = SimCommands.NumberOption(
+        "--generate", 0, "Makes so many mutants, and shows which checks catch them.", 1, 100_000);
+
+    /// <summary>The options that need <see cref="Count"/>.</summary>
+    public Option[] Others => [_seed, _seconds, _folders, _kinds];
+
+    /// <param name="named">Generated mutants to score in place of a sample.</param>
+    public IReadOnlyList<Mutant> Sample(ParseResult parsed, IReadOnlyList<Mutant> named) => named.Count > 0
+        ? named
+        : MutantSample.Draw(
+            parsed.GetValue(Count), (ulong)parsed.GetValue(_seed), parsed.GetRequiredValue(_folders));
+
+    /// <summary>Returns the exit code. Survivors are a result, and no failure.</summary>
+    public int Run(ParseResult parsed, IReadOnlyList<Mutant> named, FileInfo? tests, int jobs)
+    {
+        TrialKind[] kinds = [.. parsed.GetRequiredValue(_kinds).Distinct().Order()];
+        if (kinds.Contains(TrialKind.Tests) && tests is not { Exists: true })
+            return RunCommand.Refuse("core's tests are missing; build tests/core, or use --tests or --by");
+        var started = Stopwatch.GetTimestamp();
+        var sample = Sample(parsed, named);
+        Console.WriteLine($"{sample.Count} mutants; every check first runs once without them");
+        var scoring = new MutantScoring(
+            kinds, TimeSpan.FromSeconds(parsed.GetValue(_seconds)), tests?.FullName, jobs);
+        var scores = scoring.Run(sample, score => Console.WriteLine(LinesOf(score)));
+        var table = new Table().Border(TableBorder.Simple)
+            .AddColumns(["folder", "mutants", .. kinds.Select(NameOf), "any"]);
+        foreach (var folder in scores.GroupBy(score => MutantSample.FolderOf(score.Mutant.File)))
+            table.AddRow(RowOf(folder.Key, [.. folder], kinds));
+        AnsiConsole.Write(table.AddRow(RowOf("all", scores, kinds)));
+        foreach (var kind in kinds) PrintTimes(scores, kind);
+        foreach (var broken in scoring.Broken) Console.WriteLine($"fails without a mutant: {broken}");
+        Console.WriteLine($"{Stopwatch.GetElapsedTime(started).TotalSeconds:F0} s on {jobs} threads");
+        return scoring.Broken.Any() ? SimCommands.Failed : SimCommands.Ok;
+    }
+
+    private static void PrintTimes(IReadOnlyList<MutantScore> scores, TrialKind kind)
+    {
+        var caught = scores.Where(score => score.IsCaughtBy(kind))
+            .Select(score => score.Catches[kind].Spent.TotalSeconds).Order().ToList();
+        if (caught.Count == 0) return;
+        Console.WriteLine($"{NameOf(kind)}: a catch takes {caught[caught.Count / 2]:F3} s in the median");
+    }
+
+    private static string[] RowOf(string folder, IReadOnlyList<MutantScore> scores, TrialKind[] kinds) =>
+    [
+        folder,
+        $"{scores.Count}",
+        .. kinds.Select(kind => Share(
+            scores.Count(score => score.IsCaughtBy(kind)), scores.Count(one => one.Catches.ContainsKey(kind)))),
+        Share(scores.Count(score => score.IsCaught), scores.Count),
+    ];
+
+    private static string Share(int caught, int tried) => tried == 0 ? "" : $"{100.0 * caught / tried:F0}%";
+
+    private static string NameOf(TrialKind kind) => kind.ToString().ToLowerInvariant();
+
+    private static string LinesOf(MutantScore score) =>
+        $"{score.Mutant.Name} {(score.IsCaught ? "caught" : "SURVIVED")}: {score.Mutant.About}"
+        + string.Concat(score.Catches.Select(one => $"\n    {NameOf(one.Key)}: " + one.Value.Outcome switch
+        {
+            Outcome.Caught => one.Value.By,
+            Outcome.NotReached => "not reached",
+            Outcome.SameRuns => one.Key == TrialKind.Seeds ? "missed; the runs are the same" : "missed",
+            Outcome.OtherRuns => "missed; the runs differ",
+        }));
+}

@@ -1,0 +1,56 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Sim.Mutation;
+
+/// <summary>Draws generated mutants, equally many from each folder.</summary>
+internal static class MutantSample
+{
+    /// <summary>The folders that a sample comes from, unless the user names others.</summary>
+    public static readonly string[] Usual =
+    [
+        "Durability", "Idempotency", "Ledgers", "Membership", "Reliability", "Replication", "Resources",
+        "Scheduling",
+    ];
+
+    private static readonly string[] LedgerFiles = ["JobLedger", "JobCommand", "Dispatch", "Archive"];
+
+    /// <summary>The folders of core.</summary>
+    public static IReadOnlyList<string> Folders =>
+        [.. MutantShelf.Sources.Keys.Select(FolderOf).Distinct().Order(StringComparer.Ordinal)];
+
+    /// <summary>The folder of core that has the file, at any depth.</summary>
+    public static string FolderOf(string file) => file.Split('/') is [_, "Jobs", var name]
+        && LedgerFiles.Any(start => name.StartsWith(start, StringComparison.Ordinal))
+            ? "Ledgers"
+            : file.Split('/')[1];
+
+    /// <summary>Null if no generated mutant has the name.</summary>
+    public static Mutant? Named(string name) => MutantCompiler.Files
+        .Where(file => name.StartsWith(Path.GetFileNameWithoutExtension(file.FilePath), StringComparison.Ordinal))
+        .SelectMany(MutantSites.In).FirstOrDefault(mutant => mutant.Name == name);
+
+    /// <summary>Fewer than <paramref name="count"/> only if the folders have no more.</summary>
+    public static IReadOnlyList<Mutant> Draw(int count, ulong seed, IReadOnlyCollection<string> folders)
+    {
+        var harmless = MutantShelf.Harmless.ToHashSet();
+        var queues = MutantCompiler.Files.Where(file => folders.Contains(FolderOf(file.FilePath)))
+            .SelectMany(MutantSites.In).Where(mutant => !harmless.Contains(mutant.Name))
+            .OrderBy(mutant => Rng.Draw(seed, "mutant", mutant.Name))
+            .GroupBy(mutant => FolderOf(mutant.File)).OrderBy(folder => folder.Key, StringComparer.Ordinal)
+            .Select(folder => new Queue<Mutant>(folder));
+        var turns = new Queue<Queue<Mutant>>(queues);
+        var sample = new List<Mutant>();
+        while (sample.Count < count && turns.TryDequeue(out var folder))
+        {
+            while (folder.TryDequeue(out var mutant))
+            {
+                if (!MutantCompiler.Compiles(mutant)) continue;
+                sample.Add(mutant);
+                turns.Enqueue(folder);
+                break;
+            }
+        }
+
+        return sample;
+    }
+}

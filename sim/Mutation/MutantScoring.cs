@@ -1,0 +1,122 @@
+using System.Collections.Concurrent;
+
+namespace Hyperscale.Det.Sim.Mutation;
+
+/// <summary>Finds out which kinds of checks catch each mutant.</summary>
+/// <remarks>Every trial first runs without a mutant and counts the statements that it comes to. A mutant then
+/// gets only the trials that reach it, those with the most hits a second first.</remarks>
+/// <param name="budget">How long each kind may try to catch a mutant.</param>
+/// <param name="tests">Path of core's test assembly; null if no test is to run.</param>
+internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan budget, string? tests, int jobs)
+{
+    // Enough to tell which suites reach a mutant.
+    private const int CoyoteRounds = 2;
+
+    // A run that takes so many times longer than without the mutant does not end.
+    private const int HangsTimes = 10;
+
+    private static readonly TimeSpan HangsAfterMin = TimeSpan.FromSeconds(3);
+
+    private readonly ConcurrentDictionary<Trial, (TrialResult Result, long[] Hits)> _unmutated = [];
+
+    /// <summary>The trials that fail without a mutant. They do not count.</summary>
+    public IEnumerable<string> Broken => _unmutated.Where(one => one.Value.Result.Broken is not null)
+        .Select(one => $"{one.Key}: {one.Value.Result.Broken}").Order(StringComparer.Ordinal);
+
+    /// <param name="onDone">Called for each mutant, from any thread.</param>
+    public IReadOnlyList<MutantScore> Run(IReadOnlyList<Mutant> mutants, Action<MutantScore> onDone)
+    {
+        var switched = new List<string>();
+        var core = MutantCompiler.Compile(mutants, switched, out var fault);
+        if (mutants.FirstOrDefault(mutant => !switched.Contains(mutant.Name)) is { } left)
+            throw new InvalidDataException($"mutant {left.Name} cannot have a switch. {fault}");
+        var simulators = Enumerable.Range(0, jobs).Select(_ => new MutatedSimulator(core, tests)).ToList();
+        MutatedSimulator.Share(simulators, kinds.SelectMany(kind => TrialsOf(kind, simulators[0])), Measure);
+        var scores = new ConcurrentDictionary<Mutant, MutantScore>();
+        MutatedSimulator.Share(simulators, mutants, (simulator, mutant) =>
+        {
+            var number = switched.IndexOf(mutant.Name) + 1;
+            var catches = kinds.Where(kind => kind != TrialKind.Coyote || IsForCoyote(mutant))
+                .ToDictionary(kind => kind, kind => Try(simulator, number, kind));
+            onDone(scores[mutant] = new MutantScore(mutant, catches));
+        });
+        return [.. mutants.Select(mutant => scores[mutant])];
+    }
+
+    /// <summary>Coyote's suites are about keys, budgets and view changes.</summary>
+    private static bool IsForCoyote(Mutant mutant) =>
+        MutantSample.FolderOf(mutant.File) is "Idempotency" or "Reliability" or "Replication";
+
+    private static IEnumerable<Trial> TrialsOf(TrialKind kind, MutatedSimulator simulator) => kind switch
+    {
+        TrialKind.Seeds => Trial.OfCi,
+        TrialKind.Coyote => Enumerable.Range(0, CoyoteRounds).SelectMany(Trial.OfCoyote),
+        TrialKind.Tests => simulator.TestNames.Select(test => new Trial(kind, test)),
+    };
+
+    private void Measure(MutatedSimulator simulator, Trial trial)
+    {
+        simulator.TakeHits();
+        var result = simulator.SwitchTo(0).Run(trial, Timeout.InfiniteTimeSpan);
+        _unmutated[trial] = (result, simulator.TakeHits());
+    }
+
+    private Catch Try(MutatedSimulator simulator, int number, TrialKind kind)
+    {
+        var (outcome, spent) = (Outcome.NotReached, TimeSpan.Zero);
+        foreach (var (trial, usual) in Reaching(number, kind))
+        {
+            if (spent >= budget) break;
+            var result = simulator.SwitchTo(number).Run(trial, HangsAfterMin + (usual.Took * HangsTimes));
+            spent += result.Took;
+            if (result.Broken is { } rule && IsToBlame(simulator, trial))
+                return new Catch(Outcome.Caught, spent, $"{trial}: {rule.Split('\n')[0]}");
+            if (result.Hash != usual.Hash) outcome = Outcome.OtherRuns;
+            else if (outcome == Outcome.NotReached) outcome = Outcome.SameRuns;
+        }
+
+        return new Catch(outcome, spent, "");
+    }
+
+    /// <summary>Later rounds of Coyote were not measured, and a mutant can damage a test's static
+    /// data.</summary>
+    private static bool IsToBlame(MutatedSimulator simulator, Trial trial) => trial.Kind == TrialKind.Seeds
+        || simulator.SwitchTo(0).Run(trial, Timeout.InfiniteTimeSpan).Broken is null;
+
+    private IEnumerable<(Trial Trial, TrialResult Usual)> Reaching(int number, TrialKind kind)
+    {
+        var reaching = _unmutated
+            .Where(one => one.Key.Kind == kind && one.Value.Result.Broken is null && one.Value.Hits[number] > 0)
+            .OrderByDescending(one => one.Value.Hits[number] / one.Value.Result.Took.TotalSeconds)
+            .Select(one => (Trial: one.Key, Usual: one.Value.Result)).ToList();
+        if (kind != TrialKind.Coyote || reaching.Count == 0) return reaching;
+        var suites = reaching.DistinctBy(one => one.Trial.Name).ToDictionary(one => one.Trial.Name);
+        return Enumerable.Range(0, short.MaxValue).SelectMany(Trial.OfCoyote)
+            .Where(trial => suites.ContainsKey(trial.Name)).Select(trial => (trial, suites[trial.Name].Usual));
+    }
+}
+
+/// <summary>What one kind of checks made of a mutant.</summary>
+internal enum Outcome : byte
+{
+    /// <summary>No trial comes to its statement.</summary>
+    NotReached,
+
+    /// <summary>The trials come to it and pass. Seeds also have their usual hashes.</summary>
+    SameRuns,
+
+    /// <summary>Seeds run differently, but break no rule.</summary>
+    OtherRuns,
+
+    Caught,
+}
+
+/// <param name="By">The trial and the rule that caught it; empty if none did.</param>
+internal sealed record Catch(Outcome Outcome, TimeSpan Spent, string By);
+
+internal sealed record MutantScore(Mutant Mutant, IReadOnlyDictionary<TrialKind, Catch> Catches)
+{
+    public bool IsCaught => Catches.Values.Any(one => one.Outcome == Outcome.Caught);
+
+    public bool IsCaughtBy(TrialKind kind) => Catches.GetValueOrDefault(kind)?.Outcome == Outcome.Caught;
+}

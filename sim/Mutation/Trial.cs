@@ -1,0 +1,43 @@
+using System.Globalization;
+using Hyperscale.Det.Sim.Coyote;
+using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Runs;
+
+namespace Hyperscale.Det.Sim.Mutation;
+
+/// <summary>The kinds of checks that can catch a mutant.</summary>
+internal enum TrialKind : byte { Seeds, Coyote, Tests }
+
+/// <summary>One check that can catch a mutant: a seed, some schedules of a Coyote suite, or a test.</summary>
+/// <param name="Name">The profile, suite or test.</param>
+internal sealed record Trial(TrialKind Kind, string Name, int Seed = 0)
+{
+    private const int SchedulesAtOnce = 12;
+
+    /// <summary>The seeds that CI runs.</summary>
+    public static IEnumerable<Trial> OfCi => Profile.InCi.SelectMany(set =>
+        Enumerable.Range(1, set.Seeds).Select(seed => new Trial(TrialKind.Seeds, set.Profile.Name, seed)));
+
+    /// <summary>The schedules of a round of Coyote's suites.</summary>
+    public static IEnumerable<Trial> OfCoyote(int round) =>
+        Suite.All.Select(suite => new Trial(TrialKind.Coyote, suite.Name, 1 + (round * SchedulesAtOnce)));
+
+    /// <summary>The broken rule and the run's hash. It has only common types, because the caller is another
+    /// copy of the simulator.</summary>
+    public static (string? Broken, ulong Hash) RunSeed(string profile, int seed)
+    {
+        var result = PlanRunner.Run(PlanGenerator.Generate((ulong)seed, Profile.Named(profile)!));
+        return (result.Failure?.Checker, result.Hash);
+    }
+
+    /// <summary>The broken rule; null if there is none.</summary>
+    public static string? RunSchedules(string suite, int seed) => SuiteRunner.Explore(
+        Suite.All.Single(one => one.Name == suite), null, Strategy.Portfolio, SchedulesAtOnce, seed).Violation;
+
+    public override string ToString() =>
+        Kind == TrialKind.Tests ? Name : string.Create(CultureInfo.InvariantCulture, $"{Name} {Seed}");
+}
+
+/// <param name="Broken">The rule or assertion that failed; null if none did.</param>
+/// <param name="Hash">Of a seed's run; 0 for other trials.</param>
+internal sealed record TrialResult(string? Broken, ulong Hash, TimeSpan Took);
