@@ -6,7 +6,7 @@ using Hyperscale.Det.Wire;
 namespace Hyperscale.Det.Protocol;
 
 /// <summary>Version of the protocol. Nodes with the same major version can talk. A higher minor version only
-/// adds fields and messages that older nodes can ignore.</summary>
+/// adds fields, which older nodes skip, and things that are held back from older nodes.</summary>
 public readonly record struct ProtocolVersion(int Major, int Minor)
 {
     public static readonly ProtocolVersion Current = new(4, 3);

@@ -6,7 +6,7 @@ namespace Hyperscale.Det.Routing;
 /// <param name="EwmaAlpha">Weight of a new sample.</param>
 /// <param name="MinSamples">With this many samples, the observations get their full weight.</param>
 /// <param name="MaxStaleness">After this time without a sample, the observations get no weight.</param>
-/// <param name="LatencyCapMs">The highest overhead that counts. A failure counts as this much.</param>
+/// <param name="LatencyCapMs">The highest overhead that counts. No answer counts as this much.</param>
 public sealed record AdaptiveRoutingConfig(
     bool IsEnabled, double EwmaAlpha, int MinSamples, Duration MaxStaleness, int LatencyCapMs)
 {
