@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Hyperscale.Det.Jobs;
 
 /// <summary>A job that has every field, each in all its forms.</summary>
@@ -124,4 +126,14 @@ public static class EveryField
           ]
         }
         """;
+
+    /// <summary>The shape of a whole job file.</summary>
+    public static JobFileShape Shape()
+    {
+        var shape = new JobFileShape();
+        JobSpecReader.Read(
+            Encoding.UTF8.GetBytes(Job), "http://target.example",
+            new JobFileFindings([], []), shape);
+        return shape;
+    }
 }

@@ -1,10 +1,9 @@
-using System.Text;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs;
 
 /// <summary>What may stand at a place in a job file.</summary>
-/// <remarks>The reader itself tells it while it reads <see cref="EveryField"/>. So a schema for editors
+/// <remarks>The reader itself tells it while it reads <c>EveryField</c>. So a schema for editors
 /// allows what the reader allows.</remarks>
 public sealed class JobFileShape
 {
@@ -25,16 +24,6 @@ public sealed class JobFileShape
 
     /// <summary>What each item of a list is, or each field of an object that allows any name.</summary>
     public JobFileShape? Each { get; private set; }
-
-    /// <summary>The shape of a whole job file.</summary>
-    public static JobFileShape OfJob()
-    {
-        var shape = new JobFileShape();
-        JobSpecReader.Read(
-            Encoding.UTF8.GetBytes(EveryField.Job), "http://target.example",
-            new JobFileFindings([], []), shape);
-        return shape;
-    }
 
     /// <summary>What may stand in a field; null if the object has no such field.</summary>
     public JobFileShape? Field(string name) =>

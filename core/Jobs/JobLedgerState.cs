@@ -91,7 +91,7 @@ public sealed record LedgerJob(
 
     public JobSummary ToSummary()
     {
-        if (IsEnded && _ending?.Op != ChangedOp) _ending = new KnownEnding(ChangedOp, JobEnding.Of(this));
+        if (IsEnded && _ending?.Op != ChangedOp) _ending = new KnownEnding(ChangedOp, LedgerJobEnding.Of(this));
         return new JobSummary(Id, Spec.Name, State, Reason, Submitted) { Ending = _ending?.Ending };
     }
 
@@ -206,6 +206,3 @@ public sealed record LedgerSlot(
         }
     }
 }
-
-/// <summary>A datacenter's refusal of a slot.</summary>
-public sealed record SlotRefusal(string Datacenter, string Reason);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs;
 
@@ -58,12 +59,12 @@ public static class LoadTools
     /// <summary>Whether a tool, or a command with results, that ended by itself has made its load. Another
     /// attempt would only repeat the load.</summary>
     /// <remarks>Scripts choose their exit codes, so no code but that of a signal means "try again".</remarks>
-    public static bool HasMadeLoad(WorkflowSpec workflow, int exitCode, RunStats stats) =>
+    public static bool HasMadeLoad(WorkflowSpec workflow, int exitCode, Duration ran, long requests) =>
         IsMeasuredByCommand(workflow)
         && (exitCode == 0
             || JudgementOf(workflow.Tool?.Tool, exitCode) is not null
-            || stats.Ran >= workflow.Duration
-            || (stats.Requests > 0 && exitCode is < SignalCodeMin or > SignalCodeMax));
+            || ran >= workflow.Duration
+            || (requests > 0 && exitCode is < SignalCodeMin or > SignalCodeMax));
 
     /// <summary>Whether a program of the user's makes the load.</summary>
     public static bool IsMeasuredByCommand(WorkflowSpec workflow) =>

@@ -288,7 +288,7 @@ public sealed partial class WorkerNode
         workload.Cause == StopCause.Hung
             ? LoadTools.IsMeasuredByCommand(workload.Spec)
             : workload.Cause is null && exited.ExitCode is { } code
-                && LoadTools.HasMadeLoad(workload.Spec, code, exited.Stats);
+                && LoadTools.HasMadeLoad(workload.Spec, code, exited.Stats.Ran, exited.Stats.Requests);
 
     private static string WithFault(string reason, string? fault) =>
         fault is null ? reason : $"{reason}; {fault}";

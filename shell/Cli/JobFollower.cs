@@ -15,7 +15,7 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
     private static readonly TimeSpan CancelMax = TimeSpan.FromSeconds(30);
 
     /// <param name="key">Null for a new key.</param>
-    public async Task<AcceptedJson> SubmitAsync(JobFile file, string? target, IdempotencyKey? key)
+    public async Task<AcceptedJson> SubmitAsync(LocalJob file, string? target, IdempotencyKey? key)
     {
         try
         {

@@ -9,6 +9,9 @@ namespace Hyperscale.Det.Nodes;
 internal sealed class GateLoad(
     GateConfig config, JobLedger jobs, NodeReplicas replicas, Func<int> waiters, Func<int> proposedJobs)
 {
+    /// <summary>256 MiB for all ended jobs together.</summary>
+    public const long EndedBytesMax = 256 * 1024 * 1024;
+
     /// <summary>Whether one more caller may wait.</summary>
     public bool HasRoom => waiters() < config.WaitersMax;
 
@@ -25,7 +28,7 @@ internal sealed class GateLoad(
         if (jobs.LiveBytes >= config.LiveBytesMax)
             return $"open jobs take {jobs.LiveBytes} bytes; at most {config.LiveBytesMax} are allowed";
         if (jobs.IsArchiveBehind(group)
-            && (jobs.Count - jobs.LiveCount > config.LiveJobsMax || jobs.EndedBytes > GateNode.EndedBytesMax))
+            && (jobs.Count - jobs.LiveCount > config.LiveJobsMax || jobs.EndedBytes > EndedBytesMax))
             return "too many ended jobs wait to be written to files; check the disks and logs of the gates";
         return replicas.WhyFull(group);
     }

@@ -16,9 +16,6 @@ namespace Hyperscale.Det.Nodes;
 /// ledger.</remarks>
 public sealed class GateNode : IReplicaNode
 {
-    /// <summary>256 MiB for all ended jobs together.</summary>
-    internal const long EndedBytesMax = 256 * 1024 * 1024;
-
     private readonly Topology _topology;
     private readonly NodeReplicas _replicas;
     private readonly NodeMembership _membership;
@@ -50,7 +47,8 @@ public sealed class GateNode : IReplicaNode
         (Id, _topology) = (id, topology);
         // Must be equal on every replica of a group, or their ledgers would differ.
         Ledger = new JobLedger(
-            Math.Max(1, config.EndedJobsMax / topology.LedgerGroups), EndedBytesMax / topology.LedgerGroups);
+            Math.Max(1, config.EndedJobsMax / topology.LedgerGroups),
+            GateLoad.EndedBytesMax / topology.LedgerGroups);
         var replicas = new LedgerReplicas(id, GroupsOf(id, topology), config.ReplicaTimes)
         {
             LogBytesMax = config.LogBytesMax,

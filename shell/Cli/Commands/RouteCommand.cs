@@ -33,7 +33,7 @@ internal static class RouteCommand
         };
         command.SetAction(async (parsed, cancellation) =>
         {
-            var job = JobFile.Open(parsed.GetRequiredValue(file));
+            var job = LocalJob.Open(parsed.GetRequiredValue(file));
             var spec = job.CheckOrThrow(parsed.GetValue(target));
             using var client = parsed.Client(gates, context);
             var routing = await AskAsync(client, RoutingJson.RequestOf(spec), cancellation);

@@ -50,7 +50,7 @@ internal static class RunCommand
         });
         command.SetAction((parsed, _) => RunAsync(
             new Order(
-                JobFile.Open(parsed.GetRequiredValue(file)),
+                LocalJob.Open(parsed.GetRequiredValue(file)),
                 parsed.GetValue(target),
                 parsed.GetValue(key), parsed.GetValue(SharedOptions.Authority),
                 [Path.Combine(parsed.GetRequiredValue(outDirectory), ReportFile.Name),
@@ -143,7 +143,7 @@ internal static class RunCommand
     }
 
     private sealed record Order(
-        JobFile File,
+        LocalJob File,
         string? Target,
         IdempotencyKey? Key,
         string? Authority,

@@ -41,7 +41,7 @@ internal static class SubmitCommand
         command.SetAction(async (parsed, _) =>
         {
             var order = new Order(
-                JobFile.Open(parsed.GetRequiredValue(file)),
+                LocalJob.Open(parsed.GetRequiredValue(file)),
                 parsed.GetValue(target),
                 parsed.GetValue(key),
                 parsed.GetValue(json));
@@ -85,5 +85,5 @@ internal static class SubmitCommand
         return (int)JobFollower.CodeOf(ended);
     }
 
-    private sealed record Order(JobFile Job, string? Target, IdempotencyKey? Key, bool IsJson);
+    private sealed record Order(LocalJob Job, string? Target, IdempotencyKey? Key, bool IsJson);
 }

@@ -46,7 +46,7 @@ internal static class TryCommand
     private static async Task<int> RunAsync(Order order, CliContext context)
     {
         using var interrupts = Interrupts.Listen(ExitCode.JobCancelled);
-        var file = JobFile.Open(order.File);
+        var file = LocalJob.Open(order.File);
         var isTargetOurs = order.Target is null && file.NeedsTarget;
         await using var target = isTargetOurs ? await TargetCommand.StartAsync(TargetOptions.Default) : null;
         var spec = file.Read(order.Target ?? target?.Url, context);

@@ -31,7 +31,7 @@ internal static class ValidateCommand
         };
         command.SetAction(async (parsed, cancellation) =>
         {
-            var job = JobFile.Open(parsed.GetRequiredValue(file));
+            var job = LocalJob.Open(parsed.GetRequiredValue(file));
             var allowed = parsed.GetValue(gates) is { Length: > 0 }
                 ? await AllowedAsync(parsed.Client(gates, context), cancellation)
                 : null;
@@ -52,7 +52,7 @@ internal static class ValidateCommand
     }
 
     private static int Run(
-        string file, JobFile job, string? target, AllowedTargets? allowed, bool isJson, CliContext context)
+        string file, LocalJob job, string? target, AllowedTargets? allowed, bool isJson, CliContext context)
     {
         var faults = new List<JobFault>();
         var notes = new List<JobNote>();

@@ -33,7 +33,7 @@ internal sealed class JobSchema(Utf8JsonWriter json)
             json.WriteStartObject();
             json.WriteString("$schema", Draft);
             json.WriteString("title", "A job of Hyperscale.Det");
-            new JobSchema(json).WriteValue(JobFileShape.OfJob(), "", isRequired: true);
+            new JobSchema(json).WriteValue(EveryField.Shape(), "", isRequired: true);
             json.WriteEndObject();
         }
 

@@ -23,7 +23,7 @@ internal sealed record JobText(ReadOnlyMemory<byte> Json, string? Fault)
         {
             if (node is YamlNode.Scalar)
                 fault = "is a text, not a job; write a field on each line, such as name: checkout";
-            else if (YamlJson.Of(node, JobFileShape.OfJob(), out fault) is { } json)
+            else if (YamlJson.Of(node, EveryField.Shape(), out fault) is { } json)
                 return new JobText(json, null);
         }
 

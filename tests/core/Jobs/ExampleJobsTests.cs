@@ -20,7 +20,7 @@ public sealed class ExampleJobsTests
     [InlineData("http.json")]
     public void An_example_is_valid_and_has_nothing_to_note(string name)
     {
-        Assert.Empty(JobFile.NotesOf(Text(name)));
+        Assert.Empty(TestJob.NotesOf(Text(name)));
         Assert.Equal(Path.GetFileNameWithoutExtension(name), Example(name).Name);
     }
 
@@ -40,7 +40,7 @@ public sealed class ExampleJobsTests
 
     [Fact]
     public void The_exec_example_needs_no_target() =>
-        Assert.Equal(["prepare", "measure"], JobFile.ReadValid(Text("exec.json"), target: null)
+        Assert.Equal(["prepare", "measure"], TestJob.ReadValid(Text("exec.json"), target: null)
             .Workflows.Select(workflow => workflow.Name));
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class ExampleJobsTests
         Assert.Equal(new ResourceBudget(100, 268_435_456, 1000), job.Workflows[2].Budget);
     }
 
-    private static JobSpec Example(string name) => JobFile.ReadValid(Text(name));
+    private static JobSpec Example(string name) => TestJob.ReadValid(Text(name));
 
     private static string Text(string name) => File.ReadAllText(Path.Combine(Folder, name));
 }

@@ -76,7 +76,7 @@ public sealed class GeneratorDelayTests
     {
         var answers = LatencyHistogram.From(latency);
         var stats = new RunStats(answers.Count, 0, 0, 0, answers, []) { Lag = LatencyHistogram.From(lag) };
-        var spec = JobFile.ReadValid(JobFile.With(File, "$.thresholds", thresholds));
+        var spec = TestJob.ReadValid(TestJob.With(File, "$.thresholds", thresholds));
         return EndedJob.NotesOf(spec, stats).SingleOrDefault();
     }
 }

@@ -34,7 +34,7 @@ public sealed class JobEndingTests
         {
             var bench = new JobLedgerBench();
             bench.When(new JobCommand.JobsExpired(Duration.Zero, long.MaxValue));
-            var id = bench.Create(JobFile.ReadValid(JobFile.With(File, "$.thresholds", thresholds)));
+            var id = bench.Create(TestJob.ReadValid(TestJob.With(File, "$.thresholds", thresholds)));
             SlotKey[] slots = [bench.Start(id, 0, "east"), bench.Start(id, 1, "west")];
             Assert.Null(Listed(bench));
             if (cancel < 2)
@@ -111,7 +111,7 @@ public sealed class JobEndingTests
 
     private void End(SlotOutcome outcome, string thresholds = "[]")
     {
-        var id = _bench.Create(JobFile.ReadValid(JobFile.With(File, "$.thresholds", thresholds)));
+        var id = _bench.Create(TestJob.ReadValid(TestJob.With(File, "$.thresholds", thresholds)));
         SlotKey[] slots = [_bench.Start(id, 0, "east"), _bench.Start(id, 1, "west")];
         foreach (var slot in slots) _bench.When(new JobCommand.SlotReported(slot, outcome));
     }

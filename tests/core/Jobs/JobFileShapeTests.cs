@@ -4,7 +4,7 @@ namespace Hyperscale.Det.Tests.Core.Jobs;
 
 public sealed class JobFileShapeTests
 {
-    private static readonly JobFileShape Job = JobFileShape.OfJob();
+    private static readonly JobFileShape Job = EveryField.Shape();
 
     [Fact]
     public void The_job_with_every_field_is_valid()

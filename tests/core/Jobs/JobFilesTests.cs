@@ -50,7 +50,7 @@ public sealed class JobFilesTests
         JobFields.Write(writer, job);
         var reader = new FieldReader(writer.Written);
 
-        Assert.Equal(job.Files, JobFile.ReadValid(text).Files);
+        Assert.Equal(job.Files, TestJob.ReadValid(text).Files);
         Assert.Equal(job.Files, JobFields.ReadJobSpec(ref reader)!.Files);
     }
 
@@ -63,7 +63,7 @@ public sealed class JobFilesTests
     [InlineData("\"a/../../b\"", "$.files[0]")]
     public void A_wrong_description_is_refused(string file, string path)
     {
-        var faults = JobFile.FaultsOf(
+        var faults = TestJob.FaultsOf(
             Job.Replace("FILES", file.Replace("DIGITS", Digits, StringComparison.Ordinal)));
 
         Assert.Equal(path, Assert.Single(faults).Path);

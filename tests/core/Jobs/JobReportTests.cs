@@ -92,7 +92,7 @@ public sealed class JobReportTests
     [Fact]
     public void Workers_that_share_a_workflow_are_one_row_and_are_told_apart_in_notes()
     {
-        var spec = JobFile.ReadValid("""
+        var spec = TestJob.ReadValid("""
             { "name": "j", "workflows": [
               { "name": "browse", "kind": "http", "duration": "2s", "rate": 4, "workers": 3,
                 "http": { "url": "http://h/" } },
@@ -355,7 +355,7 @@ public sealed class JobReportTests
     }
 
     private static JobStatus Job(JobState state, params SlotStatus[] slots) => new(
-        new JobId(1, 2), JobFile.ReadValid(File), state, "", 1, default, null, slots);
+        new JobId(1, 2), TestJob.ReadValid(File), state, "", 1, default, null, slots);
 
     private static SlotStatus Reported(int slot, string datacenter, params WorkflowResult[] results) => new(
         slot, datacenter, SlotPhase.Reported, "", new SlotOutcome(SlotState.Completed, "", results), []);

@@ -47,7 +47,7 @@ public sealed class JobSpecFaultTests
     [InlineData("$.workflows", "[]", "has 0 elements; 1 to 256 are allowed")]
     [InlineData("$.workflows", "{}", "is an object; use a list of workflows")]
     public void A_wrong_field_of_the_job_is_told(string path, string? value, string message) =>
-        AssertFault(JobFile.With(path, value), path, message);
+        AssertFault(TestJob.With(path, value), path, message);
 
     [Theory]
     [InlineData("$.workflows[1].name", null, "is missing; add a name of its own")]
@@ -85,7 +85,7 @@ public sealed class JobSpecFaultTests
     [InlineData("$.workflows[1].dependsOn", "'browse'",
         "is \"browse\"; use a list of names of workflows")]
     public void A_wrong_field_of_a_workflow_is_told(string path, string? value, string message) =>
-        AssertFault(JobFile.With(path, value), path, message);
+        AssertFault(TestJob.With(path, value), path, message);
 
     [Theory]
     [InlineData("$.stages", "[]", "belongs to a workflow; move it there")]
@@ -93,7 +93,7 @@ public sealed class JobSpecFaultTests
     [InlineData("$.workflows[0].command", "['ls']", "belongs to exec; move it there")]
     [InlineData("$.workflows[0].script", "'a.js'", "belongs to tool; move it there")]
     public void A_field_in_the_wrong_place_is_told_its_place(string path, string value, string message) =>
-        AssertFault(JobFile.With(path, value), path, message);
+        AssertFault(TestJob.With(path, value), path, message);
 
     [Theory]
     [InlineData("$.workflows[0].http", null,
@@ -119,7 +119,7 @@ public sealed class JobSpecFaultTests
     [InlineData("$.workflows[2].budget.fileDescriptors", "-3",
         "is -3; use a whole number from 1 to 1000000000")]
     public void A_wrong_block_of_a_workflow_is_told(string path, string? value, string message) =>
-        AssertFault(JobFile.With(path, value), path, message);
+        AssertFault(TestJob.With(path, value), path, message);
 
     [Theory]
     [InlineData("$.workflows[0].http.method", "'CONNECT'",
@@ -163,7 +163,7 @@ public sealed class JobSpecFaultTests
     [InlineData("$.workflows[0].http.timeout", "'0s'", "is \"0s\"; " + Durations + "1d")]
     [InlineData("$.workflows[0].http.timeout", "'25h'", "is \"25h\"; " + Durations + "1d")]
     public void A_wrong_field_of_an_http_block_is_told(string path, string? value, string message) =>
-        AssertFault(JobFile.With(path, value), path, message);
+        AssertFault(TestJob.With(path, value), path, message);
 
     [Theory]
     [InlineData("$.datacenters.only", "['a', 'b', 'a']", "$.datacenters.only[2]",
@@ -206,7 +206,7 @@ public sealed class JobSpecFaultTests
         "is set from the body; remove it")]
     public void A_fault_within_a_value_is_told_at_its_own_place(
         string path, string? value, string place, string message) =>
-        AssertFault(JobFile.With(path, value), place, message);
+        AssertFault(TestJob.With(path, value), place, message);
 
     [Theory]
     [InlineData("[]", "is a list; use an object with name, datacenters, retryBudget, retryBudgetPerWorkflow, "
@@ -226,7 +226,7 @@ public sealed class JobSpecFaultTests
     [Fact]
     public void A_field_that_is_given_twice_is_told() =>
         AssertFault(
-            JobFile.Valid.Replace("\"vus\": 20", "\"vus\": 20, \"vus\": 30"),
+            TestJob.Valid.Replace("\"vus\": 20", "\"vus\": 20, \"vus\": 30"),
             "$.workflows[0].vus", "appears more than once; keep one");
 
     [Theory]
@@ -234,16 +234,16 @@ public sealed class JobSpecFaultTests
     [InlineData("\"dependsOn\": [], ")]
     public void A_pause_after_nothing_is_told(string dependsOn) =>
         AssertFault(
-            JobFile.Valid.Replace("\"vus\": 20", $"{dependsOn}\"pause\": \"5s\", \"vus\": 20"),
+            TestJob.Valid.Replace("\"vus\": 20", $"{dependsOn}\"pause\": \"5s\", \"vus\": 20"),
             "$.workflows[0].pause", "needs dependsOn, which names what it follows");
 
     [Fact]
     public void Half_a_character_is_told()
     {
-        var value = JobFile.Valid.Replace("\"checkout\"", "\"\\ud800\"");
+        var value = TestJob.Valid.Replace("\"checkout\"", "\"\\ud800\"");
         AssertFault(value, "$.name", "is invalid Unicode; use a text");
 
-        var name = JobFile.Valid.Replace("\"count\"", "\"\\udc00\": 1, \"count\"");
+        var name = TestJob.Valid.Replace("\"count\"", "\"\\udc00\": 1, \"count\"");
         AssertFault(
             name, "$.datacenters", "has a field whose name is invalid Unicode; correct it");
     }
@@ -254,7 +254,7 @@ public sealed class JobSpecFaultTests
             [new JobFault(
                 "$.workflows[0].http.url",
                 "uses ${TARGET}, but no target is given; add one (--target URL)")],
-            JobFile.FaultsOf(JobFile.Valid, target: null));
+            TestJob.FaultsOf(TestJob.Valid, target: null));
 
     [Fact]
     public void A_target_that_is_no_url_is_told() =>
@@ -262,7 +262,7 @@ public sealed class JobSpecFaultTests
             [new JobFault(
                 "$",
                 "has the target \"localhost:80\", which is not a URL that begins with http:// or https://")],
-            JobFile.FaultsOf(JobFile.Valid, "localhost:80"));
+            TestJob.FaultsOf(TestJob.Valid, "localhost:80"));
 
     [Fact]
     public void A_target_cannot_blow_up_the_job()
@@ -271,10 +271,10 @@ public sealed class JobSpecFaultTests
         var workflow = "{'name': 'NAME', 'kind': 'http', 'duration': 1, 'vus': 1, "
             + $"'http': {{'url': 'http://h/', 'body': '{body}'}}}}";
         var workflows = Enumerable.Range(0, 20).Select(i => workflow.Replace("NAME", $"w{i}"));
-        var json = JobFile.With("$.workflows", $"[{string.Join(',', workflows)}]");
+        var json = TestJob.With("$.workflows", $"[{string.Join(',', workflows)}]");
         var target = $"http://h/{new string('x', 1000)}";
 
-        var first = JobFile.FaultsOf(json, target)[0];
+        var first = TestJob.FaultsOf(json, target)[0];
         Assert.Equal("$.workflows[10].http.body", first.Path);
         Assert.Equal("makes the job longer than 1048576 characters with the target in it", first.Message);
     }
@@ -282,7 +282,7 @@ public sealed class JobSpecFaultTests
     [Fact]
     public void A_text_that_is_too_long_with_its_target_is_told() =>
         AssertFault(
-            JobFile.With("$.workflows[0].http.url", "'${TARGET}/x${TARGET}'"),
+            TestJob.With("$.workflows[0].http.url", "'${TARGET}/x${TARGET}'"),
             "$.workflows[0].http.url",
             "has 8202 characters with the target in it; at most 8192 are allowed",
             $"http://h/{new string('x', 4091)}");
@@ -303,21 +303,21 @@ public sealed class JobSpecFaultTests
                 ("$.workflows[0].dependsOn", "makes a circle: a -> b -> c -> a"),
                 ("$.workflows[3].dependsOn", "makes a circle: d -> e -> d"),
             ],
-            JobFile.FaultsOf(JobFile.With("$.workflows", $"[{workflows}]"))
+            TestJob.FaultsOf(TestJob.With("$.workflows", $"[{workflows}]"))
                 .Select(fault => (fault.Path, fault.Message.Split(';')[0])));
     }
 
     [Fact]
     public void All_faults_are_told_at_once()
     {
-        var json = JobFile.With("$.name", "''");
-        json = JobFile.With(json, "$.surprise", "1");
-        json = JobFile.With(json, "$.slo.p99Ms", "1");
-        json = JobFile.With(json, "$.thresholds", "['p95 < 200']");
-        json = JobFile.With(json, "$.workflows[0].http.url", "'${TARGET}/ x'");
-        json = JobFile.With(json, "$.workflows[1].rate", "0");
-        json = JobFile.With(json, "$.workflows[1].dependsOn", "['nobody']");
-        json = JobFile.With(json, "$.workflows[2].exec.command", "[]");
+        var json = TestJob.With("$.name", "''");
+        json = TestJob.With(json, "$.surprise", "1");
+        json = TestJob.With(json, "$.slo.p99Ms", "1");
+        json = TestJob.With(json, "$.thresholds", "['p95 < 200']");
+        json = TestJob.With(json, "$.workflows[0].http.url", "'${TARGET}/ x'");
+        json = TestJob.With(json, "$.workflows[1].rate", "0");
+        json = TestJob.With(json, "$.workflows[1].dependsOn", "['nobody']");
+        json = TestJob.With(json, "$.workflows[2].exec.command", "[]");
 
         Assert.Equal(
             [
@@ -325,14 +325,14 @@ public sealed class JobSpecFaultTests
                 "$.workflows[0].http.url", "$.workflows[1].dependsOn[0]", "$.workflows[1].rate",
                 "$.workflows[2].exec.command",
             ],
-            JobFile.FaultsOf(json, target: null).Select(fault => fault.Path).Order(StringComparer.Ordinal));
+            TestJob.FaultsOf(json, target: null).Select(fault => fault.Path).Order(StringComparer.Ordinal));
     }
 
     [Fact]
     public void Of_very_many_faults_the_first_are_told()
     {
         var fields = string.Join(',', Enumerable.Range(0, 50_000).Select(i => $"\"{i}\": 0"));
-        var faults = JobFile.FaultsOf($"{{{fields}}}");
+        var faults = TestJob.FaultsOf($"{{{fields}}}");
 
         Assert.Equal(JobLimits.FaultsMax, faults.Count);
         Assert.Equal(new JobFault("$", "has more faults than the 99 listed"), faults[^1]);
@@ -343,11 +343,11 @@ public sealed class JobSpecFaultTests
     {
         var faults = new List<JobFault> { new("$", "another file's") };
 
-        Assert.NotNull(JobFile.Read(JobFile.Valid, faults));
+        Assert.NotNull(TestJob.Read(TestJob.Valid, faults));
         Assert.Single(faults);
     }
 
     private static void AssertFault(
-        string json, string path, string message, string? target = JobFile.Target) =>
-        Assert.Equal([new JobFault(path, message)], JobFile.FaultsOf(json, target));
+        string json, string path, string message, string? target = TestJob.Target) =>
+        Assert.Equal([new JobFault(path, message)], TestJob.FaultsOf(json, target));
 }

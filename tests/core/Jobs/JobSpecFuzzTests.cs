@@ -11,7 +11,7 @@ public sealed class JobSpecFuzzTests
     [Fact]
     public void A_damaged_file_never_throws_and_is_read_or_told()
     {
-        var file = Encoding.UTF8.GetBytes(JobFile.Valid);
+        var file = Encoding.UTF8.GetBytes(TestJob.Valid);
         var damage = Gen.Select(Gen.Int[0, file.Length - 1], Gen.Int[0, 20], Gen.Byte.Array[0, 8]);
         damage.Array[1, 4].Sample(
             parts =>
@@ -38,7 +38,7 @@ public sealed class JobSpecFuzzTests
             "\"\\ud800\"", "\"1w1d\"", "\"999999999999999999w\"", "\"${TARGET}\"", "\"http://[::1]:1/\"",
             "[]", "[[]]", "[1, \"a\"]", "{}", "{\"\\udc00\": 1}", "{\"url\": \"http://h\"}", "\"p95Ms < 1\"",
         ];
-        var pieces = JobFile.Valid.Split(' ', '\n').Where(piece => piece != "").ToArray();
+        var pieces = TestJob.Valid.Split(' ', '\n').Where(piece => piece != "").ToArray();
         var change = Gen.Select(Gen.Int[0, pieces.Length - 1], Gen.Int[0, values.Length - 1]);
         change.Array[1, 5].Sample(
             changes =>
@@ -61,11 +61,11 @@ public sealed class JobSpecFuzzTests
     {
         const string Slips = "\"'\u201C\u201D,:;{}[]/*\\#`-.5aT \t\n\u00A0";
         var change = Gen.Select(
-            Gen.Int[0, JobFile.Valid.Length - 1], Gen.Int[0, 2], Gen.Char[Slips].Array[0, 3]);
+            Gen.Int[0, TestJob.Valid.Length - 1], Gen.Int[0, 2], Gen.Char[Slips].Array[0, 3]);
         Gen.Select(change.Array[1, 3], Gen.Bool).Sample(
             (changes, isUtf16) =>
             {
-                var text = JobFile.Valid;
+                var text = TestJob.Valid;
                 foreach (var (at, removed, inserted) in changes)
                 {
                     var from = Math.Min(at, text.Length);
@@ -81,14 +81,14 @@ public sealed class JobSpecFuzzTests
     private static void AssertReadOrTold(byte[] json)
     {
         var faults = new List<JobFault>();
-        var spec = JobSpecReader.Read(json, JobFile.Target, faults);
+        var spec = JobSpecReader.Read(json, TestJob.Target, faults);
         Assert.Equal(spec is null, faults.Count > 0);
         Assert.All(faults, fault => Assert.InRange(fault.Message.Length, 1, JobLimits.ReasonLengthMax));
         if (spec is null) return;
         AssertTravels(spec);
         Assert.Equal(
             JobSpecWriter.Canonical(spec),
-            JobSpecWriter.Canonical(JobSpecReader.Read(JsonText.Plain(json), JobFile.Target, faults)!));
+            JobSpecWriter.Canonical(JobSpecReader.Read(JsonText.Plain(json), TestJob.Target, faults)!));
     }
 
     /// <summary>A job that a gate takes from a file can be stored and sent.</summary>

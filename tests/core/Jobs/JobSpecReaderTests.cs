@@ -13,7 +13,7 @@ public sealed class JobSpecReaderTests
     [Fact]
     public void Every_field_of_the_file_is_read()
     {
-        var job = JobFile.ReadValid(JobFile.Valid);
+        var job = TestJob.ReadValid(TestJob.Valid);
 
         Assert.Equal("checkout", job.Name);
         Assert.Equal(2, job.Datacenters.Count);
@@ -34,13 +34,13 @@ public sealed class JobSpecReaderTests
     [Fact]
     public void Every_field_of_an_http_workflow_is_read()
     {
-        var browse = JobFile.ReadValid(JobFile.Valid).Workflows[0];
+        var browse = TestJob.ReadValid(TestJob.Valid).Workflows[0];
 
         Assert.Equal((WorkflowKind.Http, 1), (browse.Kind, browse.Cores));
         Assert.Equal((Duration.FromSeconds(10), Duration.FromSeconds(5)), (browse.Duration, browse.Timeout));
         Assert.Equal((20, null), (browse.Vus, browse.Rate));
         Assert.Null(browse.Ramp);
-        Assert.Equal(("GET", $"{JobFile.Target}/items"), (browse.Http!.Method, browse.Http.Url));
+        Assert.Equal(("GET", $"{TestJob.Target}/items"), (browse.Http!.Method, browse.Http.Url));
         Assert.Equal([new HttpHeader("Accept", "*/*")], browse.Http.Headers);
         Assert.Null(browse.Http.Body);
         Assert.Equal([200], browse.Http.Expect);
@@ -51,7 +51,7 @@ public sealed class JobSpecReaderTests
     [Fact]
     public void Users_can_start_over_a_ramp_as_long_as_the_duration()
     {
-        var browse = JobFile.ReadValid(JobFile.With("$.workflows[0].ramp", "'10s'")).Workflows[0];
+        var browse = TestJob.ReadValid(TestJob.With("$.workflows[0].ramp", "'10s'")).Workflows[0];
 
         Assert.Equal(Duration.FromSeconds(10), browse.Ramp);
     }
@@ -59,7 +59,7 @@ public sealed class JobSpecReaderTests
     [Fact]
     public void Every_field_of_an_exec_workflow_is_read()
     {
-        var custom = JobFile.ReadValid(JobFile.Valid).Workflows[2];
+        var custom = TestJob.ReadValid(TestJob.Valid).Workflows[2];
 
         Assert.Equal(WorkflowKind.Exec, custom.Kind);
         Assert.Equal(["sh", "-c", "exit 0"], custom.Exec!.Command);
@@ -70,15 +70,15 @@ public sealed class JobSpecReaderTests
     [Fact]
     public void Dependencies_become_the_indices_of_the_workflows_they_name()
     {
-        var ahead = JobFile.With("$.workflows[0].dependsOn", "['custom']");
+        var ahead = TestJob.With("$.workflows[0].dependsOn", "['custom']");
 
-        Assert.Equal([[2], [0], []], JobFile.ReadValid(ahead).Workflows.Select(w => w.DependsOn));
+        Assert.Equal([[2], [0], []], TestJob.ReadValid(ahead).Workflows.Select(w => w.DependsOn));
     }
 
     [Fact]
     public void Absent_fields_have_their_defaults()
     {
-        var job = JobFile.ReadValid(Least, target: null);
+        var job = TestJob.ReadValid(Least, target: null);
 
         Assert.Equal(JobDefaults.Datacenters, job.Datacenters.Count);
         Assert.Empty(job.Datacenters.Preferred);
@@ -99,7 +99,7 @@ public sealed class JobSpecReaderTests
     [Fact]
     public void A_best_effort_block_that_says_nothing_means_it()
     {
-        var job = JobFile.ReadValid(JobFile.With("$.bestEffort", "{}"));
+        var job = TestJob.ReadValid(TestJob.With("$.bestEffort", "{}"));
 
         Assert.Equal(new BestEffortSpec(true, null, null, false), job.BestEffort);
     }
@@ -113,8 +113,8 @@ public sealed class JobSpecReaderTests
     public void The_default_of_one_timeout_respects_the_other(
         string? workflow, string? request, int workflowSeconds, int requestSeconds)
     {
-        var json = JobFile.With("$.workflows[0].timeout", workflow);
-        var read = JobFile.ReadValid(JobFile.With(json, "$.workflows[0].http.timeout", request)).Workflows[0];
+        var json = TestJob.With("$.workflows[0].timeout", workflow);
+        var read = TestJob.ReadValid(TestJob.With(json, "$.workflows[0].http.timeout", request)).Workflows[0];
 
         Assert.Equal(Duration.FromSeconds(workflowSeconds), read.Timeout);
         Assert.Equal(Duration.FromSeconds(requestSeconds), read.Http!.Timeout);
@@ -129,19 +129,19 @@ public sealed class JobSpecReaderTests
     [InlineData("1e2", 100_000_000_000)]
     public void A_duration_is_a_text_or_a_number_of_seconds(string value, long nanoseconds)
     {
-        var job = JobFile.ReadValid(JobFile.With("$.workflows[0].duration", value));
+        var job = TestJob.ReadValid(TestJob.With("$.workflows[0].duration", value));
 
         Assert.Equal(nanoseconds, job.Workflows[0].Duration.Nanoseconds);
     }
 
     [Fact]
     public void A_whole_number_may_be_written_with_a_point() =>
-        Assert.Equal(3, JobFile.ReadValid(JobFile.With("$.workflows[0].cores", "3.0")).Workflows[0].Cores);
+        Assert.Equal(3, TestJob.ReadValid(TestJob.With("$.workflows[0].cores", "3.0")).Workflows[0].Cores);
 
     [Fact]
     public void An_optional_field_that_is_null_is_absent()
     {
-        var job = JobFile.ReadValid(JobFile.With("$.slo", "null"));
+        var job = TestJob.ReadValid(TestJob.With("$.slo", "null"));
 
         Assert.Null(job.Slo);
     }
@@ -149,10 +149,10 @@ public sealed class JobSpecReaderTests
     [Fact]
     public void The_target_is_filled_into_url_headers_body_and_command()
     {
-        var json = JobFile.With("$.workflows[0].http.headers", "{'Referer': '${TARGET}/a'}");
-        json = JobFile.With(json, "$.workflows[0].http.body", "'${TARGET} ${TARGET}'");
-        json = JobFile.With(json, "$.workflows[2].exec.command", "['curl', '${TARGET}/b']");
-        var job = JobFile.ReadValid(json, "http://t:1");
+        var json = TestJob.With("$.workflows[0].http.headers", "{'Referer': '${TARGET}/a'}");
+        json = TestJob.With(json, "$.workflows[0].http.body", "'${TARGET} ${TARGET}'");
+        json = TestJob.With(json, "$.workflows[2].exec.command", "['curl', '${TARGET}/b']");
+        var job = TestJob.ReadValid(json, "http://t:1");
 
         var http = job.Workflows[0].Http!;
         Assert.Equal("http://t:1/items", http.Url);
@@ -165,15 +165,15 @@ public sealed class JobSpecReaderTests
     public void Slashes_that_end_the_target_do_not_count() =>
         Assert.Equal(
             "http://t/base/items",
-            JobFile.ReadValid(JobFile.Valid, "http://t/base//").Workflows[0].Http!.Url);
+            TestJob.ReadValid(TestJob.Valid, "http://t/base//").Workflows[0].Http!.Url);
 
     [Fact]
     public void A_job_that_does_not_use_the_target_needs_none() =>
-        Assert.Equal("http://h/", JobFile.ReadValid(Least, target: null).Workflows[0].Http!.Url);
+        Assert.Equal("http://h/", TestJob.ReadValid(Least, target: null).Workflows[0].Http!.Url);
 
     [Fact]
     public void A_byte_order_mark_is_skipped() =>
-        Assert.Equal("j", JobFile.ReadValid("\uFEFF" + Least).Name);
+        Assert.Equal("j", TestJob.ReadValid("\uFEFF" + Least).Name);
 
     [Theory]
     [InlineData("$.retryBudget", "51", "is 51; lowered to 50, the maximum")]
@@ -183,7 +183,7 @@ public sealed class JobSpecReaderTests
     public void A_value_outside_of_its_range_is_moved_into_it_and_noted(
         string path, string value, string message)
     {
-        var note = Assert.Single(JobFile.NotesOf(JobFile.With(path, value)));
+        var note = Assert.Single(TestJob.NotesOf(TestJob.With(path, value)));
 
         Assert.Equal((path, message), (note.Path, note.Message));
     }
@@ -191,9 +191,9 @@ public sealed class JobSpecReaderTests
     [Fact]
     public void Lowered_values_are_the_ceilings()
     {
-        var json = JobFile.With("$.retryBudget", "1000");
-        json = JobFile.With(json, "$.retryBudgetPerWorkflow", "1000");
-        var job = JobFile.ReadValid(json);
+        var json = TestJob.With("$.retryBudget", "1000");
+        json = TestJob.With(json, "$.retryBudgetPerWorkflow", "1000");
+        var job = TestJob.ReadValid(json);
 
         Assert.Equal((50, 5), (job.RetryBudget, job.RetryBudgetPerWorkflow));
     }
@@ -201,7 +201,7 @@ public sealed class JobSpecReaderTests
     [Fact]
     public void A_deadline_that_is_shorter_than_the_work_may_take_is_noted()
     {
-        var note = Assert.Single(JobFile.NotesOf(JobFile.With("$.bestEffort.deadline", "'1s'")));
+        var note = Assert.Single(TestJob.NotesOf(TestJob.With("$.bestEffort.deadline", "'1s'")));
 
         Assert.Equal("$.bestEffort.deadline", note.Path);
         Assert.StartsWith("is 1s; the workflows may take ", note.Message, StringComparison.Ordinal);
@@ -210,9 +210,9 @@ public sealed class JobSpecReaderTests
     [Fact]
     public void A_deadline_and_a_wait_may_take_thirty_days()
     {
-        var json = JobFile.With(JobFile.With("$.bestEffort.deadline", "'30d'"), "$.maxWait", "'30d'");
+        var json = TestJob.With(TestJob.With("$.bestEffort.deadline", "'30d'"), "$.maxWait", "'30d'");
 
-        var job = JobFile.ReadValid(json);
+        var job = TestJob.ReadValid(json);
 
         var month = Duration.FromSeconds(JobLimits.DurationSecondsMax);
         Assert.Equal((month, month), (job.BestEffort!.Deadline, job.MaxWait));
@@ -221,20 +221,20 @@ public sealed class JobSpecReaderTests
     [Fact]
     public void A_workflow_has_no_more_retries_than_its_job()
     {
-        var json = JobFile.With("$.retryBudget", "0");
+        var json = TestJob.With("$.retryBudget", "0");
 
-        var job = JobFile.ReadValid(json);
+        var job = TestJob.ReadValid(json);
         Assert.Equal((0, 0), (job.RetryBudget, job.RetryBudgetPerWorkflow));
         Assert.Equal(
             new JobNote("$.retryBudgetPerWorkflow", "is 3; lowered to 0, the retryBudget of the whole job"),
-            Assert.Single(JobFile.NotesOf(json)));
+            Assert.Single(TestJob.NotesOf(json)));
     }
 
     [Fact]
     public void Settings_at_odds_are_noted()
     {
-        var json = JobFile.With("$.datacenters.preferred", "['dc-x']");
-        json = JobFile.With(json, "$.workflows[0].http.timeout", "'6s'");
+        var json = TestJob.With("$.datacenters.preferred", "['dc-x']");
+        json = TestJob.With(json, "$.workflows[0].http.timeout", "'6s'");
 
         Assert.Equal(
             [
@@ -244,6 +244,6 @@ public sealed class JobSpecReaderTests
                     "lets a request take 6s, but ends 5s after its duration: a request that takes longer "
                     + "fails the workflow"),
             ],
-            JobFile.NotesOf(json));
+            TestJob.NotesOf(json));
     }
 }

@@ -11,7 +11,7 @@ public sealed class JobSpecWriterTests
     public void What_was_written_reads_back_as_the_same_job() =>
         ValidJobs.Any.Sample(job =>
         {
-            var back = JobFile.ReadValid(Encoding.UTF8.GetString(JobSpecWriter.Canonical(job)), target: null);
+            var back = TestJob.ReadValid(Encoding.UTF8.GetString(JobSpecWriter.Canonical(job)), target: null);
 
             Assert.Equal(Content.Of(job), Content.Of(back));
         });
@@ -21,7 +21,7 @@ public sealed class JobSpecWriterTests
         Gen.Select(ValidJobs.Any, ValidJobs.Any).Sample((a, b) =>
         {
             var written = JobSpecWriter.Canonical(a);
-            var copy = JobFile.ReadValid(Encoding.UTF8.GetString(written), target: null);
+            var copy = TestJob.ReadValid(Encoding.UTF8.GetString(written), target: null);
 
             Assert.Equal(written, JobSpecWriter.Canonical(copy));
             Assert.Equal(
@@ -31,7 +31,7 @@ public sealed class JobSpecWriterTests
     [Fact]
     public void Every_single_difference_counts()
     {
-        var job = JobFile.ReadValid(JobFile.Valid);
+        var job = TestJob.ReadValid(TestJob.Valid);
         JobSpec With(Func<WorkflowSpec, WorkflowSpec> change, int index) => job with
         {
             Workflows = [.. job.Workflows.Select((workflow, i) => i == index ? change(workflow) : workflow)],
@@ -74,6 +74,6 @@ public sealed class JobSpecWriterTests
 
         Assert.Equal(
             Canonical.Replace("\n", ""),
-            Encoding.UTF8.GetString(JobSpecWriter.Canonical(JobFile.ReadValid(Written))));
+            Encoding.UTF8.GetString(JobSpecWriter.Canonical(TestJob.ReadValid(Written))));
     }
 }

@@ -45,14 +45,14 @@ public sealed class JobSpellingTests
     [InlineData("$.thresholds", "[' P95ms < 200', 'ErrorRate < 0.01']")]
     public void A_value_with_one_meaning_reads_alike(string path, string value) =>
         Assert.Equal(
-            JobSpecWriter.Canonical(JobFile.ReadValid(JobFile.Valid)),
-            JobSpecWriter.Canonical(JobFile.ReadValid(JobFile.With(path, value))));
+            JobSpecWriter.Canonical(TestJob.ReadValid(TestJob.Valid)),
+            JobSpecWriter.Canonical(TestJob.ReadValid(TestJob.With(path, value))));
 
     [Fact]
     public void The_case_of_a_method_that_is_not_well_known_is_its_own() =>
         Assert.Equal(
             "Brew",
-            JobFile.ReadValid(JobFile.With("$.workflows[0].http.method", "'Brew'"))
+            TestJob.ReadValid(TestJob.With("$.workflows[0].http.method", "'Brew'"))
                 .Workflows[0].Http!.Method);
 
     [Fact]

@@ -98,7 +98,7 @@ public sealed class JsonSyntaxTests
     {
         var faults = new List<JobFault>();
 
-        Assert.Null(JobSpecReader.Read(json, JobFile.Target, faults));
+        Assert.Null(JobSpecReader.Read(json, TestJob.Target, faults));
         Assert.Equal([new JobFault("$", message)], faults);
     }
 }

@@ -133,7 +133,7 @@ public sealed class LostThresholdTests
 
     private static JobStatus Running(string load, string condition, RunStats stats)
     {
-        var spec = JobFile.ReadValid($$"""
+        var spec = TestJob.ReadValid($$"""
             { "name": "j", "thresholds": [{ "condition": "{{condition}}", "abort": true }],
               "workflows": [{ "name": "w", "kind": "http", {{load}}, "http": { "url": "http://h/" } }] }
             """);

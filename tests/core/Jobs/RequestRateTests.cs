@@ -20,7 +20,7 @@ public sealed class RequestRateTests
     public void A_rate_has_up_to_three_decimals_and_is_written_in_its_shortest_form(
         string given, long thousandths, string written)
     {
-        var job = JobFile.ReadValid(JobFile.With("$.workflows[1].rate", given));
+        var job = TestJob.ReadValid(TestJob.With("$.workflows[1].rate", given));
 
         Assert.Equal(new RequestRate(thousandths), job.Workflows[1].Rate);
         Assert.Contains(
@@ -30,7 +30,7 @@ public sealed class RequestRateTests
     [Fact]
     public void A_whole_rate_is_stored_as_a_whole_number_and_any_other_in_thousandths()
     {
-        var pay = JobFile.ReadValid(JobFile.Valid).Workflows[1];
+        var pay = TestJob.ReadValid(TestJob.Valid).Workflows[1];
 
         Assert.Equal((500L, null), Stored(pay));
         Assert.Equal((null, 500L), Stored(pay with { Rate = new RequestRate(500) }));
@@ -39,7 +39,7 @@ public sealed class RequestRateTests
     [Fact]
     public void Half_a_request_a_second_is_one_each_two_seconds()
     {
-        var pay = JobFile.ReadValid(JobFile.With("$.workflows[1].rate", "0.5")).Workflows[1];
+        var pay = TestJob.ReadValid(TestJob.With("$.workflows[1].rate", "0.5")).Workflows[1];
 
         // At 0, 2, 4, 6 and 8 of 10 seconds.
         Assert.Equal(5, pay.PlannedRequests);

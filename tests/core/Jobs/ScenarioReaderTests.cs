@@ -72,7 +72,7 @@ public sealed class ScenarioReaderTests
     [Fact]
     public void Each_worker_needs_a_user_of_a_rate()
     {
-        var fault = Assert.Single(JobFile.FaultsOf("""
+        var fault = Assert.Single(TestJob.FaultsOf("""
             { "name": "a", "workflows": [{ "name": "w", "kind": "http", "duration": "1s",
               "rate": 5, "maxVus": 2, "workers": 3, "http": { "url": "http://h/" } }] }
             """));

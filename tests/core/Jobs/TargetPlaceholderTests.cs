@@ -21,16 +21,16 @@ public sealed class TargetPlaceholderTests
     [InlineData("http://h/?", "${TARGET}/a", "http://h/a")]
     public void What_follows_the_target_continues_its_path_and_its_query(
         string target, string url, string filled) =>
-        Assert.Equal(filled, JobFile.ReadValid(JobFile.With("$.workflows[0].http.url", $"'{url}'"), target)
+        Assert.Equal(filled, TestJob.ReadValid(TestJob.With("$.workflows[0].http.url", $"'{url}'"), target)
             .Workflows[0].Http!.Url);
 
     [Fact]
     public void In_a_longer_text_the_query_of_the_target_ends_its_url()
     {
         const string Body = "see <${TARGET}/a> or ${TARGET}, ${TARGET}/b?c=1 and more";
-        var json = JobFile.With("$.workflows[0].http.body", $"'{Body}'");
+        var json = TestJob.With("$.workflows[0].http.body", $"'{Body}'");
         Assert.Equal(
             "see <http://h/a?key=1> or http://h?key=1, http://h/b?key=1&c=1 and more",
-            JobFile.ReadValid(json, "http://h?key=1").Workflows[0].Http!.Body);
+            TestJob.ReadValid(json, "http://h?key=1").Workflows[0].Http!.Body);
     }
 }

@@ -20,7 +20,7 @@ public sealed class ThresholdReaderTests
         var json = With(
             "{ 'condition': 'checkRate >= 0.99', 'workflow': 'buy', 'step': 'login', 'check': 'welcome', "
             + "'abort': true }");
-        var threshold = Assert.Single(JobFile.ReadValid(json).Thresholds);
+        var threshold = Assert.Single(TestJob.ReadValid(json).Thresholds);
 
         Assert.Equal(
             ("buy", "login", "welcome", true),
@@ -47,15 +47,15 @@ public sealed class ThresholdReaderTests
     [InlineData("{ 'workflow': 'buy' }",
         "$.thresholds[0].condition", "is missing; add a condition such as p95Ms < 200")]
     public void A_name_that_is_not_in_the_job_is_a_fault(string threshold, string path, string message) =>
-        Assert.Equal([new JobFault(path, message)], JobFile.FaultsOf(With(threshold)));
+        Assert.Equal([new JobFault(path, message)], TestJob.FaultsOf(With(threshold)));
 
     [Theory]
     [InlineData("'p95Ms < 5'")]
     [InlineData("{ 'condition': 'p99.9Ms < 5', 'step': 'pay', 'abort': true }")]
     public void A_written_threshold_reads_as_the_same(string threshold)
     {
-        var spec = JobFile.ReadValid(With(threshold));
-        var again = JobFile.ReadValid(System.Text.Encoding.UTF8.GetString(JobSpecWriter.Canonical(spec)));
+        var spec = TestJob.ReadValid(With(threshold));
+        var again = TestJob.ReadValid(System.Text.Encoding.UTF8.GetString(JobSpecWriter.Canonical(spec)));
 
         Assert.Equal(spec.Thresholds, again.Thresholds);
     }
@@ -66,12 +66,12 @@ public sealed class ThresholdReaderTests
     [InlineData("k6", "{ 'condition': 'p95Ms < 5', 'step': 'pay' }", 1)]
     public void A_threshold_that_a_tool_cannot_measure_gets_a_note(string kind, string threshold, int notes)
     {
-        var json = JobFile.With(
+        var json = TestJob.With(
             With(threshold), "$.workflows",
             $"[{{ 'name': 'w', 'kind': '{kind}', 'duration': 5, 'tool': {{ 'script': 's' }} }}]");
 
-        Assert.Equal(notes, JobFile.NotesOf(json).Count);
+        Assert.Equal(notes, TestJob.NotesOf(json).Count);
     }
 
-    private static string With(string threshold) => JobFile.With(File, "$.thresholds", $"[{threshold}]");
+    private static string With(string threshold) => TestJob.With(File, "$.thresholds", $"[{threshold}]");
 }

@@ -43,7 +43,7 @@ public sealed class UnusedStepsTests
     public void A_step_may_have_run_in_the_warm_up() => Assert.Contains(
         "step 'admin' never ran after the warm-up",
         Assert.Single(NotesOf(
-            JobFile.With(File, "$.workflows[0].warmUp", "'2s'"), Stats((5, 0), (0, 0), (5, 0), (5, 0)))));
+            TestJob.With(File, "$.workflows[0].warmUp", "'2s'"), Stats((5, 0), (0, 0), (5, 0), (5, 0)))));
 
     [Fact]
     public void A_step_that_ran_in_one_datacenter_has_no_note() => Assert.Empty(
@@ -54,7 +54,7 @@ public sealed class UnusedStepsTests
         File, Stats((5, 5), (0, 0), (0, 0), (0, 0)), Stats((5, 0), (1, 0), (5, 0), (5, 0)).WithoutParts()));
 
     private static IReadOnlyList<string> NotesOf(string file, params RunStats[] datacenters) =>
-        EndedJob.NotesOf(JobFile.ReadValid(file), datacenters);
+        EndedJob.NotesOf(TestJob.ReadValid(file), datacenters);
 
     private static RunStats Stats(params (long Requests, long Errors)[] steps) => RunStats.None with
     {

@@ -76,7 +76,7 @@ public sealed class UrlTests
                 "http": { "url": {{JsonSerializer.Serialize(url)}} } } ] }
             """;
         var faults = new List<JobFault>();
-        JobFile.Read(json, faults);
+        TestJob.Read(json, faults);
         return faults;
     }
 }

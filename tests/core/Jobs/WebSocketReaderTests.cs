@@ -77,7 +77,7 @@ public sealed class WebSocketReaderTests
     [InlineData("""{ "url": "ws://h/" }""", "url", "write it in a step, as { \"webSocket\"")]
     public void A_wrong_field_is_reported_with_its_place(string step, string place, string message)
     {
-        var fault = Assert.Single(JobFile.FaultsOf($$"""
+        var fault = Assert.Single(TestJob.FaultsOf($$"""
             { "name": "a", "workflows": [
               { "name": "w", "kind": "http", "duration": "1s", "vus": 1, "steps": [{{step}}] }] }
             """));
@@ -89,7 +89,7 @@ public sealed class WebSocketReaderTests
     [Fact]
     public void A_target_of_a_WebSocket_is_that_of_its_handshake()
     {
-        var job = JobFile.ReadValid("""
+        var job = TestJob.ReadValid("""
             { "name": "a", "workflows": [{ "name": "w", "kind": "http", "duration": "1s", "vus": 1,
               "steps": [{ "webSocket": { "url": "wss://h/a" } }] }] }
             """);

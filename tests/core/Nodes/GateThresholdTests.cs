@@ -11,7 +11,7 @@ public sealed class GateThresholdTests
 
     private static readonly NodeId East = GateBench.East;
 
-    private static readonly JobSpec Spec = Tests.Core.Jobs.JobFile.ReadValid("""
+    private static readonly JobSpec Spec = Tests.Core.Jobs.TestJob.ReadValid("""
         { "name": "j", "thresholds": [{ "condition": "requests < 50", "workflow": "load", "abort": true }],
           "workflows": [
             { "name": "load", "kind": "http", "duration": "10s", "rate": 20,

@@ -14,7 +14,7 @@ public sealed class JobFileReferenceTests
 
     // The objects of the job that has every field, by the table that describes them.
     private static readonly ILookup<string, (JobFileShape Shape, string Path)> Objects =
-        ObjectsIn(JobFileShape.OfJob(), JsonNode.Parse(EveryField.Job)!, "Job")
+        ObjectsIn(EveryField.Shape(), JsonNode.Parse(EveryField.Job)!, "Job")
             .ToLookup(found => found.Table, found => (found.Shape, found.Path));
 
     public static TheoryData<string> Tables => [.. Objects.Select(known => known.Key)];

@@ -90,7 +90,7 @@ public sealed class ToolSituationTests : IDisposable
         using var refusing = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         refusing.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         var url = situation.Target == TargetMood.Refusing ? $"http://{refusing.LocalEndPoint}" : target.Url;
-        var job = JobFile.Open(WriteJob(tool, situation));
+        var job = LocalJob.Open(WriteJob(tool, situation));
         job.CheckOrThrow(url);
 
         using var client = new GateClient([gate], TimeProvider.System);

@@ -5,7 +5,7 @@ using Hyperscale.Det.Jobs;
 namespace Hyperscale.Det.Tests.Core.Jobs;
 
 /// <summary>Job files for tests: a valid one, and changes to it.</summary>
-internal static class JobFile
+internal static class TestJob
 {
     public const string Target = "http://127.0.0.1:8080";
 

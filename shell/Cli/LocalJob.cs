@@ -4,7 +4,7 @@ using Hyperscale.Det.Shell.Cli.Formats;
 namespace Hyperscale.Det.Shell.Cli;
 
 /// <summary>A job file on the disk.</summary>
-internal sealed class JobFile
+internal sealed class LocalJob
 {
     private const string StandIn = "http://target.invalid";
 
@@ -13,7 +13,7 @@ internal sealed class JobFile
     private readonly JobText _text;
     private readonly LocalFiles _local;
 
-    private JobFile(string file, byte[] saved)
+    private LocalJob(string file, byte[] saved)
     {
         _file = file;
         _text = JobText.Of(file, saved);
@@ -37,7 +37,7 @@ internal sealed class JobFile
     public bool NeedsTarget => Bytes.Span.IndexOf("${TARGET}"u8) >= 0;
 
     /// <exception cref="CliException">The file cannot be read.</exception>
-    public static JobFile Open(string file)
+    public static LocalJob Open(string file)
     {
         if (Directory.Exists(file))
             throw new CliException(ExitCode.Usage, $"{file}: is a folder; name the job file in it");
@@ -48,7 +48,7 @@ internal sealed class JobFile
                 throw new CliException(
                     ExitCode.Usage,
                     $"{file}: is too large: {length} bytes; at most {JobLimits.SpecBytesMax} are allowed");
-            return new JobFile(file, File.ReadAllBytes(file));
+            return new LocalJob(file, File.ReadAllBytes(file));
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
