@@ -1,4 +1,5 @@
 using Hyperscale.Det.Files;
+using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Scenarios;

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Journals;

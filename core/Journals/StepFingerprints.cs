@@ -1,8 +1,9 @@
 using Hyperscale.Det.Files;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Journals;

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Resources;

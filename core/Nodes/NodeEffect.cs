@@ -3,6 +3,7 @@ using Hyperscale.Det.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Resources;
 
 namespace Hyperscale.Det.Nodes;

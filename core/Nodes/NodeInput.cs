@@ -4,6 +4,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Resources;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Nodes;

@@ -2,6 +2,7 @@ using Hyperscale.Det.Files;
 using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Routing;
 
 namespace Hyperscale.Det.Protocol;

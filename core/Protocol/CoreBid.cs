@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scheduling;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Protocol;

@@ -7,6 +7,7 @@ using Hyperscale.Det.Membership;
 using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Replication;
 using Hyperscale.Det.Resources;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Protocol;

@@ -7,7 +7,7 @@ public static class ProtocolLimits
     public const int HopsMax = 255;
 
     /// <summary>Jobs in one list.</summary>
-    public const int JobsListMax = Jobs.ArchiveIndex.ListedMax;
+    public const int JobsListMax = Ledgers.Gate.ArchiveIndex.ListedMax;
 
     public const int GatesMax = 256;
 

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Capacity;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Scheduling;

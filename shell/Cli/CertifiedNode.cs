@@ -1,5 +1,5 @@
 using System.Text;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Shell.Config;
 
 namespace Hyperscale.Det.Shell.Cli;

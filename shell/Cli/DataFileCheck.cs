@@ -1,3 +1,5 @@
+using Hyperscale.Det.JobCodec;
+using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;

@@ -2,6 +2,8 @@ using System.Security.Cryptography;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Hyperscale.Det.Files;
+using Hyperscale.Det.JobFile;
+using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 
 namespace Hyperscale.Det.Shell.Cli;

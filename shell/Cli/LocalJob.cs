@@ -1,3 +1,5 @@
+using Hyperscale.Det.JobFile;
+using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.Formats;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;

@@ -1,7 +1,7 @@
 using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Idempotency;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Resources;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Layouts;
 
 namespace Hyperscale.Det.Shell.Disk;
 

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Layouts;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Shell.Disk;

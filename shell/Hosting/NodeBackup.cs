@@ -1,6 +1,9 @@
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Gate.Archive;
+using Hyperscale.Det.Nodes.Layouts;
 using Hyperscale.Det.Replication;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Disk;

@@ -1,5 +1,5 @@
 using Hyperscale.Det.Durability;
-using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Layouts;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Disk;

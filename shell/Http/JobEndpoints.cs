@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
 using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.JobFile;
+using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;

@@ -3,9 +3,9 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
 
 namespace Hyperscale.Det.Shell.Http;

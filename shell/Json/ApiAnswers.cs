@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Capacity;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Shell.Json;

@@ -1,9 +1,11 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Shell.Json;
 

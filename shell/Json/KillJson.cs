@@ -1,5 +1,5 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Resources;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Shell.Json;
 

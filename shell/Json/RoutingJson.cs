@@ -1,7 +1,7 @@
 using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Routing;
 using Hyperscale.Det.Slo;

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Shell.Transport;

@@ -4,6 +4,7 @@ using System.Threading.Channels;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Shell.Telemetry;
 
 namespace Hyperscale.Det.Shell.Transport;

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Diagnostics;
-using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
 
 namespace Hyperscale.Det.Shell.Transport;
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
 
 namespace Hyperscale.Det.Shell.Transport;
 

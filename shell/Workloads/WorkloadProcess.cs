@@ -4,6 +4,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Resources;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Disk;
 using Hyperscale.Det.Shell.Processes;
 using Hyperscale.Det.Shell.Resources;

@@ -1,7 +1,8 @@
 using Hyperscale.Det.Files;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Versions;

@@ -1,6 +1,8 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Scheduling;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Processes;
 

@@ -1,5 +1,5 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Engine;

@@ -1,5 +1,5 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Plans;
 
 namespace Hyperscale.Det.Sim.Checkers;

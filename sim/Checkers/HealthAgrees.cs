@@ -1,6 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Membership;
-using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Sim.Engine;
 

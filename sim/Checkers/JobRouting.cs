@@ -2,6 +2,7 @@ using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Routing;
 using Hyperscale.Det.Sim.Engine;

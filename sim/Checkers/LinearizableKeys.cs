@@ -1,7 +1,7 @@
 using Hyperscale.Det.Idempotency;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Engine;

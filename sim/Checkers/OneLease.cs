@@ -1,4 +1,5 @@
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Checkers;

@@ -1,5 +1,5 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Sim.Engine;
 

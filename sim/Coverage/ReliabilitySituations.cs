@@ -2,8 +2,11 @@ using System.Diagnostics;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Reliability;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Engine;
 

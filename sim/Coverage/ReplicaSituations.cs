@@ -1,6 +1,8 @@
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Replication;
 using Hyperscale.Det.Sim.Checkers;

@@ -1,7 +1,10 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Ledgers.Manager;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Reliability;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Sim.Coyote;
 

@@ -2,6 +2,10 @@ using Hyperscale.Det.Durability;
 using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Client;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Manager;
+using Hyperscale.Det.Nodes.Worker;
 using Hyperscale.Det.Protocol;
 using Microsoft.Coyote.Actors;
 

@@ -3,7 +3,11 @@ using Hyperscale.Det.Durability;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Wire;
 using Microsoft.Coyote.Actors;
 

@@ -1,8 +1,11 @@
 using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Sim.Coyote;
 

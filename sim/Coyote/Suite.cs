@@ -3,6 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Reliability;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Sim.Coyote;
 

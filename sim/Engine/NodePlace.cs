@@ -1,5 +1,9 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Client;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Manager;
+using Hyperscale.Det.Nodes.Worker;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Versions;

@@ -2,6 +2,9 @@ using System.Text.Json;
 using Hyperscale.Det.Journals;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Manager;
+using Hyperscale.Det.Nodes.Worker;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Sim.Journals;

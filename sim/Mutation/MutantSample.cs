@@ -12,17 +12,12 @@ internal static class MutantSample
         "Scheduling",
     ];
 
-    private static readonly string[] LedgerFiles = ["JobLedger", "JobCommand", "Dispatch", "Archive"];
-
     /// <summary>The folders of core.</summary>
     public static IReadOnlyList<string> Folders =>
         [.. MutantShelf.Sources.Keys.Select(FolderOf).Distinct().Order(StringComparer.Ordinal)];
 
     /// <summary>The folder of core that has the file, at any depth.</summary>
-    public static string FolderOf(string file) => file.Split('/') is [_, "Jobs", var name]
-        && LedgerFiles.Any(start => name.StartsWith(start, StringComparison.Ordinal))
-            ? "Ledgers"
-            : file.Split('/')[1];
+    public static string FolderOf(string file) => file.Split('/')[1];
 
     /// <summary>Null if no generated mutant has the name.</summary>
     public static Mutant? Named(string name) => MutantCompiler.Files

@@ -1,7 +1,8 @@
 using System.Collections;
 using System.Runtime.CompilerServices;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Replication;
 

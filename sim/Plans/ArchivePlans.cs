@@ -1,5 +1,5 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
 
 namespace Hyperscale.Det.Sim.Plans;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Hyperscale.Det.Capacity;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Routing;

@@ -1,6 +1,6 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Targets;
 using Hyperscale.Det.Slo;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Engine;
 using Barrier = Hyperscale.Det.Nodes.Barrier;
 

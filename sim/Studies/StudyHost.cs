@@ -3,6 +3,8 @@ using Hyperscale.Det.Durability;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Sim.Studies;
 

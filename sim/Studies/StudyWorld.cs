@@ -1,5 +1,8 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Manager;
+using Hyperscale.Det.Nodes.Worker;
 using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Studies;

@@ -1,5 +1,6 @@
 using System.Reflection;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Sim.Versions;

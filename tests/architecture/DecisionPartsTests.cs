@@ -1,4 +1,6 @@
-using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Manager;
+using Hyperscale.Det.Nodes.Worker;
 
 namespace Hyperscale.Det.Tests.Architecture;
 

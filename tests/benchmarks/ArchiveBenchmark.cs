@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Net;
 using Hyperscale.Det.Durability;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Replication;

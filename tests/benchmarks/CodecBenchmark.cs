@@ -1,5 +1,6 @@
 using System.Buffers;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Wire;
 using Nerdbank.MessagePack;
 

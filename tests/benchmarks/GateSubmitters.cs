@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Hosting;

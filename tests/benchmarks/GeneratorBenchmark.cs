@@ -1,9 +1,11 @@
 using System.Globalization;
 using System.Text;
+using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Workloads;
 
 namespace Hyperscale.Det.Benchmarks;

@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Hosting;
 using Hyperscale.Det.Shell.Telemetry;

@@ -2,6 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Benchmarks;
 

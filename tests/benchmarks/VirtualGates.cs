@@ -2,8 +2,12 @@ using Hyperscale.Det.Durability;
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Benchmarks;

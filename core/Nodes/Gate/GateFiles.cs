@@ -1,9 +1,12 @@
 using Hyperscale.Det.Files;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Gate.Calls;
+using Hyperscale.Det.Nodes.Gate.Requests;
+using Hyperscale.Det.Nodes.Gate.Submissions;
 using Hyperscale.Det.Protocol;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Gate;
 
 /// <summary>The files of jobs at a gate: what it keeps, what clients send, and what submissions wait
 /// for.</summary>

@@ -1,10 +1,17 @@
 using System.Diagnostics;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Gate.Archive;
+using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Nodes.Gate.Requests;
+using Hyperscale.Det.Nodes.Gate.Slots;
+using Hyperscale.Det.Nodes.Gate.Submissions;
 using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Replication;
+using Hyperscale.Det.Results;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Gate;
 
 /// <summary>Applies committed entries to the jobs of this gate's groups, and has the other parts of the gate
 /// act on them.</summary>

@@ -1,14 +1,20 @@
 using System.Diagnostics;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Membership;
+using Hyperscale.Det.Nodes.Gate.Archive;
+using Hyperscale.Det.Nodes.Gate.Calls;
+using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Nodes.Gate.Requests;
+using Hyperscale.Det.Nodes.Gate.Slots;
+using Hyperscale.Det.Nodes.Gate.Submissions;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Replication;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Routing;
 using Hyperscale.Det.Slo;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Gate;
 
 /// <summary>Accepts jobs, keeps them in its ledger groups and lets datacenters run their slots.</summary>
 /// <remarks>This type only says which part handles what comes in. The ledger holds the truth, and only
@@ -46,9 +52,8 @@ public sealed class GateNode : IReplicaNode
         Invariant.Holds(config.ResendInterval > Duration.Zero);
         (Id, _topology) = (id, topology);
         // Must be equal on every replica of a group, or their ledgers would differ.
-        Ledger = new JobLedger(
-            Math.Max(1, config.EndedJobsMax / topology.LedgerGroups),
-            GateLoad.EndedBytesMax / topology.LedgerGroups);
+        var groups = topology.LedgerGroups;
+        Ledger = new JobLedger(Math.Max(1, config.EndedJobsMax / groups), GateLoad.EndedBytesMax / groups);
         var replicas = new LedgerReplicas(id, GroupsOf(id, topology), config.ReplicaTimes)
         {
             LogBytesMax = config.LogBytesMax,

@@ -1,7 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Layouts;
 
 /// <summary>The part of a topology that decides where the data of a gate or manager lives.</summary>
 /// <remarks>A manager has the gates in it too. Its ledger is ordered by their job ids, and other gates would

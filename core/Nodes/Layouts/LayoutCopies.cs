@@ -2,7 +2,7 @@ using Hyperscale.Det.Durability;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Replication;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Layouts;
 
 /// <summary>Decides whether copies of gates' directories are enough for a new cluster, which may have other
 /// gates.</summary>

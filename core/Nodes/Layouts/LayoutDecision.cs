@@ -2,7 +2,7 @@ using Hyperscale.Det.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Layouts;
 
 /// <summary>Decides whether a node file fits the node's data directory.</summary>
 /// <remarks>With another layout, nodes without the data could form a quorum. They would deny that finished

@@ -5,7 +5,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Wire;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Layouts;
 
 /// <summary>The file <c>layout</c> of a data directory: numbered fields, then their CRC32C.</summary>
 /// <remarks>Older releases ignore the file and leave it in place.</remarks>

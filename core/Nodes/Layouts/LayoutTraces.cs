@@ -2,7 +2,7 @@ using Hyperscale.Det.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Replication;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Layouts;
 
 /// <summary>What a log shows about the layout that it was written with, for directories without a
 /// record.</summary>

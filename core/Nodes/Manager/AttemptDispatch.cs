@@ -1,8 +1,12 @@
+using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Scheduling;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Has workers start and stop attempts, and takes their results.</summary>
 /// <remarks>A committed entry binds an attempt to one worker and one boot of it. The attempt never moves,

@@ -2,7 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Slo;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Latencies of jobs with targets, by which the gates compare datacenters.</summary>
 internal sealed class AttemptLatencies(DispatchContext context)

@@ -1,7 +1,7 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>What a manager knows of a live attempt besides the ledger.</summary>
 internal sealed class AttemptTrack

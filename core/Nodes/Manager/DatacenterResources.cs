@@ -2,7 +2,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Resources;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>What a manager knows of the resources in its datacenter: its workers by their heartbeats, other
 /// managers' views by gossip. Every manager keeps this, leading or not, and a restart loses it.</summary>

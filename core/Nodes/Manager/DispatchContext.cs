@@ -1,8 +1,8 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>What all parts of a <see cref="DispatchPrimary"/> may read and do: look at the committed ledger,
 /// propose entries for it, and send messages.</summary>

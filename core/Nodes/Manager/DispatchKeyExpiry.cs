@@ -1,8 +1,8 @@
 using Hyperscale.Det.Idempotency;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Manager;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Lets the datacenter forget the keys of jobs that ended long ago.</summary>
 internal sealed class DispatchKeyExpiry(DispatchContext context)

@@ -1,10 +1,11 @@
 using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Scheduling;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>How long reserved slots wait for cores, and how much work waits in all.</summary>
 internal sealed class ExpectedWaits(

@@ -1,9 +1,9 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Manager;
 using Hyperscale.Det.Membership;
 using Hyperscale.Det.Protocol;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Sends a manager's heartbeats to the gates, and measures the round trips to them.</summary>
 /// <remarks>A heartbeat is sent at an interval, and early when something changed that routing depends

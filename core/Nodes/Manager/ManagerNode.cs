@@ -1,13 +1,14 @@
 using System.Diagnostics;
 using Hyperscale.Det.Files;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Manager;
 using Hyperscale.Det.Membership;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Replication;
 using Hyperscale.Det.Resources;
+using Hyperscale.Det.Scheduling;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Runs the slots of one datacenter: reserves cores, gives workflows to workers, and reports the
 /// results.</summary>

@@ -1,7 +1,8 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Manager;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Ready workflows that pause after the workflows that they depend on.</summary>
 /// <remarks>A pause counts from the entry that made the workflow ready, so a new primary continues it. Its

@@ -1,7 +1,8 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Manager;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Ready workflows whose slots are still wanted. Only these are considered for placement.</summary>
 internal sealed class PlaceableWork

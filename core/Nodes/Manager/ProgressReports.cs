@@ -1,8 +1,11 @@
 using System.Diagnostics;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Scheduling;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Tells the gates how far the workflows of a slot are, and what they wait for.</summary>
 /// <param name="nextRevision">Numbers the reports. Gates ignore one with a lower number than the

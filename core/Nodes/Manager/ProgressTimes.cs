@@ -1,7 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>When the gates are told about the progress of each started slot.</summary>
 internal sealed class ProgressTimes(DispatchContext context)

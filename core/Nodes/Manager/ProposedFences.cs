@@ -1,7 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Slots for which one kind of entry is proposed and not yet committed, with the fences of the
 /// commands.</summary>

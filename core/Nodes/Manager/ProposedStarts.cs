@@ -1,7 +1,9 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Manager;
+using Hyperscale.Det.Scheduling;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Attempts whose start is proposed and not yet committed. Their cores count as used.</summary>
 internal sealed class ProposedStarts(DispatchContext context, WorkerPool workers)

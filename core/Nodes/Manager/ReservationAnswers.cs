@@ -2,7 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Tells gates whether their reserved slots have cores, or how long they wait for some.</summary>
 /// <remarks>The answer depends on the cores that are free at the end of a step, so it is sent then.</remarks>

@@ -1,9 +1,11 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Reliability;
+using Hyperscale.Det.Results;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Gets retries for failed workflows.</summary>
 /// <remarks>The entry that ends an attempt also holds the backoff before the next one, so every manager knows

@@ -1,8 +1,10 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Scheduling;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Reserves, starts and cancels slots for the gates.</summary>
 /// <remarks>Each command is proposed, and answered when its entry is committed. A repeated command gets the

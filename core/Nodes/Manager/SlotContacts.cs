@@ -1,8 +1,9 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Asks the gates whether they still want the slots that run here.</summary>
 /// <remarks>A gate sends a cancellation only for a limited time, and the job's group may get a new leader

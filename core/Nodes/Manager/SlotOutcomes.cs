@@ -1,8 +1,10 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Sends the outcomes of ended slots until a gate confirms that they are committed.</summary>
 internal sealed class SlotOutcomes(DispatchContext context, SlotContacts contacts, ProgressTimes progress)

@@ -2,8 +2,9 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Resources;
+using Hyperscale.Det.Scheduling;
 
-namespace Hyperscale.Det.Nodes;
+namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Registers workers by their heartbeats, renews their leases, and notices lost ones.</summary>
 internal sealed class WorkerWatch(

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli.Views;
 
 namespace Hyperscale.Det.Shell.Cli.Commands;

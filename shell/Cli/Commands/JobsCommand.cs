@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Json;
 

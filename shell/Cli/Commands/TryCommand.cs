@@ -1,5 +1,7 @@
 using System.CommandLine;
+using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Target;

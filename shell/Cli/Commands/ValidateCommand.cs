@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.Api;
 using Hyperscale.Det.Shell.Cli.Views;

@@ -2,7 +2,8 @@ using System.Buffers;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.JobFile;
+using Hyperscale.Det.JobFile.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Formats;
 

@@ -1,5 +1,6 @@
 using System.Text;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.JobFile;
+using Hyperscale.Det.JobFile.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Formats;
 

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 
 namespace Hyperscale.Det.Shell.Cli.Formats;

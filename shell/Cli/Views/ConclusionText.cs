@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Views;

@@ -1,7 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Workloads.Http.Steps;
 using Hyperscale.Det.Targets;

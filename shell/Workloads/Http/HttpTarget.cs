@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.JobFile;
 
 namespace Hyperscale.Det.Shell.Workloads.Http;
 

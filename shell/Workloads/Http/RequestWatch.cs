@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Workloads.Http.Answers;
 

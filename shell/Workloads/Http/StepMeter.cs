@@ -1,5 +1,5 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.Shell.Workloads.Http;

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Shell.Workloads.Tools;
 

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Shell.Workloads.Tools;
 

@@ -1,5 +1,5 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Worker;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Processes;

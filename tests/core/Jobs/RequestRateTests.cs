@@ -1,4 +1,6 @@
 using System.Text;
+using Hyperscale.Det.JobCodec;
+using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Wire;
 

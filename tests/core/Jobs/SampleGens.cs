@@ -1,6 +1,6 @@
 using CsCheck;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Tests.Core.Jobs;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 
 namespace Hyperscale.Det.Tests.Core.Jobs;

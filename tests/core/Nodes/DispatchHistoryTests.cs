@@ -1,6 +1,8 @@
 using CsCheck;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Tests.Core.Nodes.Managers;
+using Hyperscale.Det.Tests.Core.Nodes.Workers;
 
 namespace Hyperscale.Det.Tests.Core.Nodes;
 

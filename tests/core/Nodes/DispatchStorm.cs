@@ -1,7 +1,11 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Manager;
+using Hyperscale.Det.Nodes.Worker;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
+using Hyperscale.Det.Tests.Core.Nodes.Gates;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Tests.Core.Nodes;

@@ -1,5 +1,5 @@
 using CsCheck;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Tests.Core.Nodes;
 

@@ -2,7 +2,10 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Slo;
+using Hyperscale.Det.Tests.Core.Nodes.Managers;
+using Hyperscale.Det.Tests.Core.Nodes.Workers;
 using Hyperscale.Det.Wire;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
 

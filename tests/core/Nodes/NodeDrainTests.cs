@@ -1,6 +1,8 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Tests.Core.Nodes.Managers;
+using Hyperscale.Det.Tests.Core.Nodes.Workers;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
 
 namespace Hyperscale.Det.Tests.Core.Nodes;

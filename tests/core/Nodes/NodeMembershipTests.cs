@@ -2,6 +2,8 @@ using Hyperscale.Det.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Membership;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Resources;
 

@@ -5,7 +5,10 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Resources;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Tests.Core.Files;
+using Hyperscale.Det.Tests.Core.Nodes.Managers;
+using Hyperscale.Det.Tests.Core.Nodes.Workers;
 using Hyperscale.Det.Tests.Core.Protocol;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
 

@@ -2,7 +2,10 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Tests.Core.Measurement;
+using Hyperscale.Det.Tests.Core.Nodes.Managers;
 using Hyperscale.Det.Wire;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
 

@@ -2,6 +2,7 @@ using System.Collections;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Tests.Core.Protocol;
 

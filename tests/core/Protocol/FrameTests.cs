@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using CsCheck;
-using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
 
 namespace Hyperscale.Det.Tests.Core.Protocol;
 

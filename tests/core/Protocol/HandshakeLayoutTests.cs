@@ -1,5 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Layouts;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Tests.Core.Protocol;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Tests.Core.Wire;
 using Hyperscale.Det.Wire;
 

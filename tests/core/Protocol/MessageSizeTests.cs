@@ -1,9 +1,12 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Replication;
 using Hyperscale.Det.Resources;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Tests.Core.Protocol;
 

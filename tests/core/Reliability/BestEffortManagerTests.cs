@@ -1,6 +1,7 @@
 using CsCheck;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Reliability;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Tests.Core.Reliability;
 

@@ -1,8 +1,9 @@
 using CsCheck;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Reliability;
-using Hyperscale.Det.Tests.Core.Nodes;
+using Hyperscale.Det.Tests.Core.Nodes.Managers;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
 
 namespace Hyperscale.Det.Tests.Core.Reliability;

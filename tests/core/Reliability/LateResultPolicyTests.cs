@@ -1,8 +1,10 @@
 using CsCheck;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Reliability;
-using Hyperscale.Det.Tests.Core.Jobs;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Tests.Core.Ledgers.Gate;
 
 namespace Hyperscale.Det.Tests.Core.Reliability;
 

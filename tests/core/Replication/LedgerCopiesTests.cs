@@ -2,7 +2,7 @@ using Hyperscale.Det.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Replication;
-using Hyperscale.Det.Tests.Core.Nodes;
+using Hyperscale.Det.Tests.Core.Nodes.Gates;
 
 namespace Hyperscale.Det.Tests.Core.Replication;
 

@@ -1,6 +1,7 @@
 using CsCheck;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Tests.Core.Protocol;
 

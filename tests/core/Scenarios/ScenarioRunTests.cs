@@ -1,7 +1,8 @@
 using System.Text;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Http;
 
 namespace Hyperscale.Det.Tests.Core.Scenarios;
 

@@ -1,5 +1,4 @@
 using CsCheck;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scheduling;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;

@@ -1,3 +1,4 @@
+using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Config;

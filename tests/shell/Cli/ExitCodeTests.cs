@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Http;
 using Hyperscale.Det.Tests.Shell.Http;
 using Hyperscale.Det.Tests.Shell.Json;

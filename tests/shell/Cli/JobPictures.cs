@@ -1,6 +1,6 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Json;

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Target;
 using Hyperscale.Det.Tests.Shell.Workloads;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Target;
 

@@ -1,8 +1,11 @@
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cluster;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Hosting;

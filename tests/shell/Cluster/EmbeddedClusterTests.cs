@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cluster;
 using Hyperscale.Det.Shell.Processes;
 using Hyperscale.Det.Shell.Target;

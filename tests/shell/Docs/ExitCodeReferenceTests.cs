@@ -1,7 +1,7 @@
 using Hyperscale.Det.Capacity;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Resources;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Routing;
 using Hyperscale.Det.Shell.Cli;
 using Hyperscale.Det.Shell.Json;

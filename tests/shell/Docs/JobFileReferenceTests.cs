@@ -1,5 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Hyperscale.Det.JobFile;
+using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.Formats;
 using Hyperscale.Det.Shell.Workloads;

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Http;
 using Hyperscale.Det.Shell.Telemetry;
 using Hyperscale.Det.Shell.Transport;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Http;
 using Hyperscale.Det.Tests.Shell.Json;
 

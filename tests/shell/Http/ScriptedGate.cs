@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using Hyperscale.Det.Durability;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Resources;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Routing;
 using Hyperscale.Det.Shell.Hosting;
 using Hyperscale.Det.Shell.Http;

@@ -1,6 +1,6 @@
 using System.Net;
 using Hyperscale.Det.Idempotency;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Http;

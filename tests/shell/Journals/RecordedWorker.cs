@@ -2,6 +2,7 @@ using Hyperscale.Det.Durability;
 using Hyperscale.Det.Journals;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Worker;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Journals;
 using Hyperscale.Det.Sim.Journals;

@@ -1,5 +1,6 @@
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Json;

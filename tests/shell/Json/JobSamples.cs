@@ -5,6 +5,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Resources;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Tests.Shell.Json;
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Json;

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Pages;
 using Hyperscale.Det.Tests.Shell.Json;

@@ -1,7 +1,7 @@
 using System.Formats.Tar;
 using System.IO.Compression;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Tests.Shell.Cluster;
 
 namespace Hyperscale.Det.Tests.Shell.Released;

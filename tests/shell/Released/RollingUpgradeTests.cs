@@ -2,8 +2,8 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
 using System.Text.Json;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Tests.Shell.Cli;
 

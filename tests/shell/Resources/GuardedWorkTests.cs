@@ -2,6 +2,7 @@ using System.Text;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Resources;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cluster;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Processes;

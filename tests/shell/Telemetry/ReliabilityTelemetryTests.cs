@@ -2,6 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Reliability;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Telemetry;
 using Microsoft.Extensions.Logging.Abstractions;
 

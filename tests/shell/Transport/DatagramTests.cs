@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Membership;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Shell.Transport;
 

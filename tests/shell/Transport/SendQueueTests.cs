@@ -1,4 +1,4 @@
-using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Shell.Transport;
 
 namespace Hyperscale.Det.Tests.Shell.Transport;

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Target;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;

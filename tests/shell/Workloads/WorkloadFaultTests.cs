@@ -1,8 +1,8 @@
 using System.Runtime.Versioning;
 using System.Text;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Workloads;
 using Hyperscale.Det.Slo;
 

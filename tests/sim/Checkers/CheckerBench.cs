@@ -2,6 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Plans;

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;

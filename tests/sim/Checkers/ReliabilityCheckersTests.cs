@@ -1,7 +1,9 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Reliability;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Checkers;
 
 namespace Hyperscale.Det.Tests.Sim.Checkers;

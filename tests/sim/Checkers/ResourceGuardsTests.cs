@@ -3,6 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Resources;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Processes;

@@ -4,6 +4,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Routing;
+using Hyperscale.Det.Scheduling;
 using Hyperscale.Det.Sim.Checkers;
 using Barrier = Hyperscale.Det.Nodes.Barrier;
 

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Coverage;

@@ -8,6 +8,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Resources;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Tests.Sim.Journals;

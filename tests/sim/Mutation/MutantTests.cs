@@ -64,7 +64,7 @@ public sealed class MutantTests
             byTest with { Name = "harmless", Replace = $"{byTest.Find}/* the same */" },
             byTest with { Name = "untested", Test = "Kernel.InstantTests.Time_goes_backwards" },
             new(
-                "broken", "core/Nodes/ClientNode.cs", "=> _pending.Count;", "=> _missing.Count;",
+                "broken", "core/Nodes/Client/ClientNode.cs", "=> _pending.Count;", "=> _missing.Count;",
                 ["invariants"], "about"),
         ];
 

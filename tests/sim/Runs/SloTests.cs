@@ -1,5 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Routing;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Plans;

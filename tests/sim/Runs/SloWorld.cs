@@ -1,7 +1,9 @@
 using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Routing;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Engine;

@@ -1,5 +1,5 @@
 using Hyperscale.Det.Capacity;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Routing;
 using Hyperscale.Det.Sim.Plans;
 using static Hyperscale.Det.Tests.Sim.Runs.SloWorld;

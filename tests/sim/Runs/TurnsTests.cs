@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Plans;
 

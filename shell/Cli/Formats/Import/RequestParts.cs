@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Shell.Workloads.Http;
 
 namespace Hyperscale.Det.Shell.Cli.Formats.Import;

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Http;
 
 namespace Hyperscale.Det.Shell.Workloads.Http.Answers;
 

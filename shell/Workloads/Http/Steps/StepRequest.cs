@@ -1,5 +1,6 @@
 using System.Text;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Http;
 
 namespace Hyperscale.Det.Shell.Workloads.Http.Steps;
 

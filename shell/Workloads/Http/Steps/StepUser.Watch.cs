@@ -1,6 +1,6 @@
 using System.Text;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.Shell.Workloads.Http.Steps;

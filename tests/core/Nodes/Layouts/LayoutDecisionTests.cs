@@ -2,11 +2,12 @@ using CsCheck;
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Layouts;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Replication;
 using Hyperscale.Det.Tests.Core.Durability;
 
-namespace Hyperscale.Det.Tests.Core.Nodes;
+namespace Hyperscale.Det.Tests.Core.Nodes.Layouts;
 
 public sealed class LayoutDecisionTests
 {

@@ -1,9 +1,10 @@
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Layouts;
 using Hyperscale.Det.Replication;
 
-namespace Hyperscale.Det.Tests.Core.Nodes;
+namespace Hyperscale.Det.Tests.Core.Nodes.Layouts;
 
 /// <summary>What logs show about the topology that they were written with.</summary>
 public sealed class LayoutTracesTests

@@ -1,4 +1,5 @@
 using System.Text;
+using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli;
 using Hyperscale.Det.Shell.Cli.Formats;

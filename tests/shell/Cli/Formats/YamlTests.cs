@@ -1,6 +1,6 @@
 using System.Text;
 using CsCheck;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Shell.Cli.Formats;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.Formats;

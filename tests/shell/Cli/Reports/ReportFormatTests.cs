@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli;
 using Hyperscale.Det.Shell.Cli.Reports;
 using Hyperscale.Det.Shell.Json;

@@ -1,5 +1,5 @@
 using System.Net;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Workloads.Http;
 using Hyperscale.Det.Targets;
 using Hyperscale.Det.Tests.Shell.Targets;

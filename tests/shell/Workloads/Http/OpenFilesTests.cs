@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Workloads;
 using Hyperscale.Det.Tests.Shell.Targets;
 

@@ -1,6 +1,6 @@
 using System.IO.Compression;
 using System.Text;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Workloads.Http;
 using Hyperscale.Det.Tests.Shell.Targets;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Workloads.Http;
 using Hyperscale.Det.Tests.Shell.Targets;
 

@@ -1,5 +1,5 @@
 using System.Net.WebSockets;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Target;
 using Hyperscale.Det.Shell.Workloads.Http.WebSockets;
 using Hyperscale.Det.Tests.Shell.Targets;

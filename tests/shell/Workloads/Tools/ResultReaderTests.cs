@@ -2,6 +2,7 @@ using System.Text;
 using CsCheck;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Workloads;
 using Hyperscale.Det.Shell.Workloads.Tools;
 using Hyperscale.Det.Slo;

@@ -1,6 +1,7 @@
 using System.Text;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Workloads;
 using Hyperscale.Det.Shell.Workloads.Tools;
 using Hyperscale.Det.Slo;

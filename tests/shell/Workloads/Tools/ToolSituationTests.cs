@@ -5,6 +5,7 @@ using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli;
 using Hyperscale.Det.Shell.Cli.Api;
 using Hyperscale.Det.Shell.Json;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text;
-using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads.Http.Client;

@@ -1,5 +1,8 @@
 using System.Text.Json;
+using Hyperscale.Det.JobCodec;
+using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Workloads;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads.Http.Scenarios;

@@ -1,0 +1,53 @@
+using System.Collections.Immutable;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Wire;
+
+namespace Hyperscale.Det.JobCodec;
+
+public static partial class JobFields
+{
+    /// <summary>Very large results merge this many latency buckets into one. Each is then within
+    /// 6%.</summary>
+    private const int LatencyStep = 16;
+
+    private static readonly Func<RunStats, RunStats> Least = stats => stats.WithoutDetails();
+
+    /// <summary>Ways to store numbers that say the same, from exact to less exact.</summary>
+    private static readonly ImmutableArray<Func<RunStats, RunStats>> Whole =
+    [
+        stats => stats,
+        stats => stats.WithFailuresUpTo(FailureSample.OfKindMax).WithShortTimeline(),
+        stats => stats.WithFailuresUpTo(1).Coarser(LatencyStep),
+        stats => stats.WithFailuresUpTo(0).Coarser(LatencyStep),
+    ];
+
+    /// <summary>Also ways that leave something out.</summary>
+    private static readonly ImmutableArray<Func<RunStats, RunStats>> Any =
+        [.. Whole, stats => stats.Coarser(LatencyStep).WithoutParts(), Least];
+
+    /// <summary>Writes the progress of a slot; less exactly if it would take too much space.</summary>
+    public static void Write(FieldWriter writer, int field, IReadOnlyList<WorkflowProgress> workflows) =>
+        WriteWithin(writer, JobLimits.SlotProgressBytesMax, Any, change =>
+        {
+            foreach (var workflow in workflows)
+                writer.Nested(field, workflow with { Stats = change(workflow.Stats) }, Write);
+        });
+
+    /// <summary>Writes the most exact numbers that fit.</summary>
+    /// <param name="write">Writes everything, with numbers that it has changed.</param>
+    private static void WriteWithin(
+        FieldWriter writer,
+        int bytesMax,
+        ImmutableArray<Func<RunStats, RunStats>> ways,
+        Action<Func<RunStats, RunStats>> write)
+    {
+        var start = writer.Length;
+        foreach (var change in ways)
+        {
+            writer.CutTo(start);
+            write(change);
+            if (writer.Length - start <= bytesMax) return;
+        }
+    }
+}

@@ -1,0 +1,139 @@
+using Hyperscale.Det.Files;
+using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Wire;
+
+namespace Hyperscale.Det.JobCodec;
+
+/// <summary>Reads the fields of a workflow that few workflows have.</summary>
+internal sealed class WorkflowExtras
+{
+    private readonly List<LoadStage> _stages = [];
+    private readonly List<JobFileRef> _files = [];
+    private readonly List<ValueLane> _lanes = [];
+    private ScenarioSpec? _scenario;
+    private ScenarioSpec? _newerScenario;
+    private bool _repeatsUuids;
+    private bool _keepsFailures = true;
+    private int? _maxVus;
+    private Duration? _warmUp;
+    private Duration? _pause;
+    private WorkflowPart _part = WorkflowPart.Whole;
+    private int _datacenters = 1;
+    private ToolSpec? _tool;
+
+    public void Read(ref FieldReader reader, int field)
+    {
+        switch (field)
+        {
+            case 14: _scenario = ReadScenario(ref reader); break;
+            case 15: reader.Element("stages", _stages, JobLimits.StagesMax, ReadStage); break;
+            case 16: _maxVus = reader.Integer("maxVus", 1, JobLimits.VusMax); break;
+            case 17: _warmUp = JobFields.ReadDuration(ref reader, "warmUp"); break;
+            case 18: _pause = JobFields.ReadDuration(ref reader, "pause"); break;
+            case 19:
+                _part = _part with { Index = reader.Integer("part", 0, JobLimits.WorkflowsMax - 1) };
+                break;
+            case 20: _part = _part with { Count = reader.Integer("parts", 1, JobLimits.WorkflowsMax) }; break;
+            case 21: _datacenters = reader.Integer("datacenters", 1, JobLimits.DatacentersMax); break;
+            case 30: _tool = reader.Nested("tool", JobFields.ReadTool); break;
+            case 22: reader.Element("files", _files, FileLimits.FilesMax, ReadFile); break;
+            case 23: _newerScenario = ReadScenario(ref reader); break;
+            case 24: _repeatsUuids = reader.Flag("repeatsUuids"); break;
+            case 25: _keepsFailures = reader.Flag("failureSamples"); break;
+            case 26: reader.Element("lanes", _lanes, 2 * JobLimits.VariablesMax, ReadLane); break;
+            default: break;
+        }
+    }
+
+    public WorkflowSpec AddTo(WorkflowSpec workflow) => workflow with
+    {
+        Scenario = (_newerScenario ?? _scenario) is { } scenario
+            ? scenario with { RepeatsUuids = scenario.RepeatsUuids || (_repeatsUuids && scenario.HasUuids) }
+            : null,
+        KeepsFailures = _keepsFailures,
+        Lanes = _lanes,
+        Stages = _stages,
+        MaxVus = _maxVus,
+        WarmUp = _warmUp,
+        Pause = _pause,
+        Part = _part,
+        Datacenters = _datacenters,
+        Tool = _tool,
+        Files = _files,
+    };
+
+    private static ScenarioSpec? ReadScenario(ref FieldReader reader)
+    {
+        var scenario = ScenarioText.Read(reader.Bytes("scenario", ScenarioText.BytesMax), out var fault);
+        if (scenario is null) reader.Fail($"scenario: {fault}");
+        return scenario;
+    }
+
+    private static ValueLane? ReadLane(ref FieldReader reader)
+    {
+        const long periodMax = (long)JobLimits.WorkflowsMax * JobLimits.RateMax;
+        var (name, offset, width, period) = ("", 0L, 0L, 0L);
+        while (reader.Next(out var field))
+        {
+            switch (field)
+            {
+                case 1: name = reader.Text("name", JobLimits.NameLengthMax); break;
+                case 2: offset = reader.Number("offset", 0, periodMax); break;
+                case 3: width = reader.Number("width", 1, periodMax); break;
+                case 4: period = reader.Number("period", 1, periodMax); break;
+                default: break;
+            }
+        }
+
+        reader.Require(1, "name");
+        reader.Require(2, "offset");
+        reader.Require(3, "width");
+        reader.Require(4, "period");
+        if (reader.Fault is null && offset + width > period) reader.Fail("the lane is wider than its period");
+        return reader.Fault is null ? new ValueLane(name, offset, width, period) : null;
+    }
+
+    private static JobFileRef? ReadFile(ref FieldReader reader)
+    {
+        var (name, sha256, bytes) = ("", "", 0L);
+        while (reader.Next(out var field))
+        {
+            switch (field)
+            {
+                case 1: name = reader.Text("name", JobLimits.FileNameLengthMax); break;
+                case 2: sha256 = FileMessage.ReadSha256(ref reader); break;
+                case 3: bytes = reader.Number("bytes", 0, FileLimits.BytesMax); break;
+                default: break;
+            }
+        }
+
+        reader.Require(1, "name");
+        reader.Require(2, "sha256");
+        reader.Require(3, "bytes");
+        // It becomes a path in the workload's directory.
+        if (reader.Fault is null && JobFileName.Of(name) != name) reader.Fail($"'{name}' is not a file name");
+        return reader.Fault is null ? new JobFileRef(name, sha256, bytes) : null;
+    }
+
+    private static LoadStage ReadStage(ref FieldReader reader)
+    {
+        var duration = Duration.Zero;
+        var level = 0L;
+        while (reader.Next(out var field))
+        {
+            switch (field)
+            {
+                case 1: duration = JobFields.ReadDuration(ref reader, "duration"); break;
+                case 2: level = reader.Number("level", 0, RequestRate.ThousandthsMax); break;
+                default: break;
+            }
+        }
+
+        reader.Require(1, "duration");
+        reader.Require(2, "level");
+        return new LoadStage(duration, level);
+    }
+}

@@ -1,0 +1,16 @@
+using Hyperscale.Det.JobFile.Json;
+using Hyperscale.Det.Jobs;
+
+namespace Hyperscale.Det.JobFile;
+
+/// <summary>Reads a text of a command: its program or an argument.</summary>
+internal static class CommandPart
+{
+    public static string? Read(JsonValue at, TargetPlaceholder target, bool isProgram = false)
+    {
+        if (at.Text(JobLimits.CommandPartLengthMax) is not { } part) return null;
+        if (isProgram && part.Trim().Length == 0) at.Refuse("the name or path of a program");
+        if (part.Contains('\0', StringComparison.Ordinal)) at.Refuse("a text without the character 0");
+        return target.Fill(at, part, JobLimits.CommandPartLengthMax, TextUse.Command);
+    }
+}

@@ -1,0 +1,59 @@
+using Hyperscale.Det.Files;
+using Hyperscale.Det.JobFile.Json;
+using Hyperscale.Det.Jobs;
+
+namespace Hyperscale.Det.JobFile;
+
+/// <summary>Reads the <c>files</c> of a job, and gives each workflow those that it uses.</summary>
+internal static class JobFileReader
+{
+    /// <summary>The files that are described. A name alone asks the command that submits the job to describe
+    /// it: so an exec workflow gets files that no other field names.</summary>
+    public static IReadOnlyList<JobFileRef> Read(JsonValue list)
+    {
+        var files = new List<JobFileRef>();
+        foreach (var item in list.Items("names of files", 0, FileLimits.FilesMax))
+        {
+            if (!item.IsObject) JobValues.FileName(item);
+            else if (Described(item) is not { } file) continue;
+            else if (files.Exists(known => known.Name == file.Name))
+                item.Fault($"repeats {FoundText.Quoted(file.Name)}; list each file once");
+            else files.Add(file);
+        }
+
+        var bytes = files.Sum(file => file.Bytes);
+        if (bytes > FileLimits.JobBytesMax)
+            list.Fault($"have {bytes} bytes together; at most {FileLimits.JobBytesMax} are allowed");
+        return files;
+    }
+
+    /// <summary>Gives http workflows the files that their steps name, and all others every file.</summary>
+    public static IReadOnlyList<WorkflowSpec> Give(
+        IReadOnlyList<WorkflowSpec> workflows, IReadOnlyList<JobFileRef> files)
+    {
+        if (files.Count == 0) return workflows;
+        return
+        [
+            .. workflows.Select(workflow => workflow with
+            {
+                Files = workflow.Kind == WorkflowKind.Http
+                    ? [.. files.Where(file => workflow.Scenario?.Files.Contains(file.Name) == true)]
+                    : files,
+            }),
+        ];
+    }
+
+    private static JobFileRef? Described(JsonValue item)
+    {
+        if (item.Fields(["name", "sha256", "bytes"]) is not { } fields) return null;
+        var at = fields.Require("name", JobFileName.Grammar);
+        var name = at is { } value ? JobValues.PathBelow(value) : null;
+        var digits = fields.Require("sha256", "the file's SHA-256 in hexadecimal digits");
+        var sha256 = digits?.Trimmed(JobLimits.NameLengthMax)?.ToLowerInvariant();
+        if (sha256 is not null && !FileId.IsSha256(sha256)) digits?.Refuse("64 hexadecimal digits");
+        var bytes = fields.Require("bytes", "the file's length")?.Whole(0, FileLimits.BytesMax);
+        return name is not null && sha256 is not null && bytes is { } length
+            ? new JobFileRef(name, sha256, length)
+            : null;
+    }
+}

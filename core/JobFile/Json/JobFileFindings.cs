@@ -1,0 +1,47 @@
+using Hyperscale.Det.Jobs;
+
+namespace Hyperscale.Det.JobFile.Json;
+
+/// <summary>Faults and notes of a job file, at most <see cref="JobLimits.FaultsMax"/>.</summary>
+internal sealed class JobFileFindings(
+    List<JobFault> faults,
+    List<JobNote> notes,
+    List<JobFileUse>? files = null,
+    List<JobUrlUse>? urls = null)
+{
+    private readonly int _before = faults.Count;
+    private int _notes;
+
+    /// <summary>Whether a node has accepted the job before. Rules that came later do not refuse it.</summary>
+    public bool IsStored { get; init; }
+
+    public UnfilledTexts Unfilled { get; } = new();
+
+    public bool HasFaults => faults.Count > _before;
+
+    /// <summary>Whether further faults are dropped.</summary>
+    public bool IsFull => faults.Count - _before >= JobLimits.FaultsMax;
+
+    /// <summary>Keeps where the job names a file first.</summary>
+    public void UseFile(string name, string path)
+    {
+        if (files?.TrueForAll(known => known.Name != name) == true) files.Add(new JobFileUse(name, path));
+    }
+
+    /// <summary>Keeps where the job sends load.</summary>
+    public void UseUrl(string url, string path) => urls?.Add(new JobUrlUse(url, path));
+
+    public void Fault(string path, string message)
+    {
+        if (IsFull) return;
+        var isLast = faults.Count - _before == JobLimits.FaultsMax - 1;
+        faults.Add(isLast
+            ? new JobFault("$", $"has more faults than the {JobLimits.FaultsMax - 1} listed")
+            : new JobFault(path, message));
+    }
+
+    public void Note(string path, string message)
+    {
+        if (_notes++ < JobLimits.FaultsMax) notes.Add(new JobNote(path, message));
+    }
+}

@@ -1,0 +1,151 @@
+using System.Collections.Immutable;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
+
+namespace Hyperscale.Det.JobFile.Json;
+
+/// <summary>The values of a job that its workflows can use: <c>variables</c>, <c>data</c> and
+/// <c>seed</c>.</summary>
+internal sealed record JobValues(
+    IReadOnlyList<VariableSpec> Variables, IReadOnlyList<DataSpec> Data, long? Seed)
+{
+    public static readonly ImmutableArray<string> Known = ["variables", "data", "seed"];
+
+    /// <summary>Values that every run has: the numbers of its user and of the run.</summary>
+    public static readonly ImmutableArray<string> BuiltIn = ["vu", "run"];
+
+    private static readonly ImmutableArray<string> Generators = ["random", "oneOf", "counter", "uuid"];
+    private static readonly ImmutableArray<string> Picks = ["inOrder", "random", "unique"];
+
+    public bool IsEmpty => Variables.Count == 0 && Data.Count == 0;
+
+    public static JobValues Read(JsonFields job, TargetPlaceholder target)
+    {
+        var names = new SortedKeys<string>(BuiltIn) { "TARGET" };
+        return new JobValues(
+            job.Find("variables") is { } variables
+                ? [.. Named(variables, "an object of names and their values", names, at => Source(at, target))
+                    .Select(found => new VariableSpec(found.Name, found.Value))]
+                : [],
+            job.Find("data") is { } data
+                ? [.. Named(data, "an object of names and their files", names, Rows)
+                    .Select(found => found.Value with { Name = found.Name })]
+                : [],
+            job.Find("seed")?.Whole(0, long.MaxValue));
+    }
+
+    /// <summary>Whether the job defines the value that a placeholder names.</summary>
+    public bool Has(string name) => BuiltIn.Contains(name)
+        || Variables.Any(variable => variable.Name == name)
+        || Data.Any(data => name.StartsWith($"{data.Name}.", StringComparison.Ordinal));
+
+    /// <summary>Notes the variables and data files that no workflow uses.</summary>
+    public void NoteUnused(JobFileFindings findings, IReadOnlyList<WorkflowSpec> workflows)
+    {
+        var scenarios = workflows.Select(workflow => workflow.Scenario).OfType<ScenarioSpec>().ToList();
+        foreach (var variable in Variables.Except(scenarios.SelectMany(scenario => scenario.Variables)))
+            findings.Note(
+                JsonFields.PathOf("$.variables", variable.Name),
+                $"has no effect: no request of kind http uses ${{{variable.Name}}}");
+        foreach (var data in Data.Except(scenarios.SelectMany(scenario => scenario.Data)))
+            findings.Note(
+                JsonFields.PathOf("$.data", data.Name),
+                $"has no effect: no request of kind http uses a column, such as ${{{data.Name}.id}}");
+    }
+
+    public static string NameOf(RowPick pick) => Picks[(int)pick];
+
+    /// <summary>Whether the text can be a name in <c>${name}</c>.</summary>
+    public static bool IsName(string name) =>
+        name.Length is > 0 and <= JobLimits.NameLengthMax
+        && name.All(c => char.IsLetterOrDigit(c) || c is '_' or '-');
+
+    private static List<(string Name, T Value)> Named<T>(
+        JsonValue block, string allowed, SortedKeys<string> names, Func<JsonValue, T?> read)
+        where T : class
+    {
+        if (block.AnyFields(allowed) is not { } fields) return [];
+        if (fields.InOrder.Count > JobLimits.VariablesMax)
+            block.Fault($"has {fields.InOrder.Count} names; at most {JobLimits.VariablesMax} are allowed");
+        var found = new List<(string, T)>();
+        foreach (var (name, value) in fields.InOrder.Take(JobLimits.VariablesMax))
+        {
+            if (!IsName(name)) value.Fault("is not a name; use letters, digits, _ and -");
+            else if (!names.Add(name)) value.Fault("has a name that is taken; use another one");
+            if (read(value) is { } one) found.Add((name, one));
+        }
+
+        return found;
+    }
+
+    private static VariableSource? Source(JsonValue at, TargetPlaceholder target)
+    {
+        if (!at.IsObject) return OneText(at, target) is { } text ? new VariableSource.Constant(text) : null;
+        if (at.Fields(Generators) is not { } fields) return null;
+        if (fields.InOrder.Count != 1)
+        {
+            at.Fault($"has {fields.InOrder.Count} fields; use one of {FoundText.Listed(Generators)}");
+            return null;
+        }
+
+        var (name, value) = fields.InOrder[0];
+        return name switch
+        {
+            "random" => Range(value),
+            "oneOf" => new VariableSource.OneOf(
+                [.. value.Items("texts", 1, JobLimits.ChoicesMax)
+                    .Select(one => OneText(one, target) ?? "")]),
+            "counter" => value.Whole(0, int.MaxValue) is { } first ? new VariableSource.Counter(first) : null,
+            "uuid" when value.Flag() == true => new VariableSource.Uuid(),
+            _ => null,
+        };
+    }
+
+    private static string? OneText(JsonValue at, TargetPlaceholder target)
+    {
+        if (at.Scalar(JobLimits.VariableLengthMax) is not { } written) return null;
+        var text = target.Fill(at, written, JobLimits.VariableLengthMax);
+        if (text?.Contains("${", StringComparison.Ordinal) == true)
+            at.Fault($"has a placeholder; values can only have {TargetPlaceholder.Written}");
+        return text;
+    }
+
+    private static VariableSource.Random? Range(JsonValue at)
+    {
+        var ends = at.Items("two whole numbers", 2, 2)
+            .Select(end => end.Whole(long.MinValue / 2, long.MaxValue / 2)).ToList();
+        if (ends is not [{ } from, { } to]) return null;
+        if (from <= to) return new VariableSource.Random(from, to);
+        at.Fault($"begins with {from}, which is more than {to}; write the smaller number first");
+        return null;
+    }
+
+    // After a fault its name is known all the same.
+    private static DataSpec Rows(JsonValue at)
+    {
+        if (!at.IsObject) return new DataSpec("", FileName(at) ?? "", RowPick.InOrder);
+        if (at.Fields(["file", "pick"]) is not { } fields) return new DataSpec("", "", RowPick.InOrder);
+        var file = fields.Require("file", "the name of a CSV or JSON Lines file") is { } named
+            ? FileName(named)
+            : null;
+        return new DataSpec("", file ?? "", (RowPick)(fields.Find("pick")?.Choice(Picks) ?? 0));
+    }
+
+    /// <summary>The name of a file that the job brings, relative to the job file.</summary>
+    public static string? FileName(JsonValue at)
+    {
+        var name = PathBelow(at);
+        if (name is not null) at.UseFile(name);
+        return name;
+    }
+
+    /// <summary>The name of a file that is or will be in the directory of a workload.</summary>
+    public static string? PathBelow(JsonValue at)
+    {
+        if (at.Trimmed(JobLimits.FileNameLengthMax) is not { } written) return null;
+        var name = JobFileName.Of(written);
+        if (name is null) at.Refuse(JobFileName.Grammar);
+        return name;
+    }
+}

@@ -1,0 +1,100 @@
+using System.Text.Json;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.JobFile.Json;
+
+/// <summary>The fields of a JSON object. Null counts as absent.</summary>
+internal sealed class JsonFields
+{
+    private readonly SortedMap<string, JsonValue> _fields = [];
+    private readonly List<(string Name, JsonValue Value)> _inOrder = [];
+    private readonly string _path;
+    private readonly JobFileFindings _findings;
+    private readonly JobFileShape? _shape;
+
+    public JsonFields(
+        JsonElement element, string path, JobFileFindings findings, JobFileShape? shape = null)
+    {
+        (_path, _findings, _shape) = (path, findings, shape);
+        foreach (var property in element.EnumerateObject())
+        {
+            if (NameOf(property) is not { } name)
+            {
+                findings.Fault(path, "has a field whose name is invalid Unicode; correct it");
+                continue;
+            }
+
+            var own = PathOf(path, name);
+            findings.Unfilled.ReadName(own, name);
+            var value = new JsonValue(property.Value, own, findings, shape?.Inner(name));
+            if (_fields.TryAdd(name, value)) _inOrder.Add((name, value));
+            else value.Fault("appears more than once; keep one");
+        }
+    }
+
+    /// <summary>All fields, in the order of the file.</summary>
+    public IReadOnlyList<(string Name, JsonValue Value)> InOrder => _inOrder;
+
+    /// <summary>The field, unless it is absent or null.</summary>
+    public JsonValue? Find(string name) =>
+        _fields.TryGetValue(name, out var value) && !value.IsNull ? value : null;
+
+    /// <summary>The field. Reports a fault if it is absent.</summary>
+    public JsonValue? Require(string name, string needed)
+    {
+        _shape?.Require(name);
+        var found = Find(name);
+        if (found is null) _findings.Fault(PathOf(_path, name), $"is missing; add {needed}");
+        return found;
+    }
+
+    public void Fault(string message) => _findings.Fault(_path, message);
+
+    public void Note(string message) => _findings.Note(_path, message);
+
+    public void RefuseUnknown(
+        IReadOnlyList<string> known, ReadOnlySpan<(string Home, IReadOnlyList<string> Names)> homes)
+    {
+        foreach (var (name, value) in _inOrder)
+        {
+            if (_findings.IsFull) return;
+            if (known.Contains(name) || IsForEditors(name)) continue;
+            value.Fault(HomeOf(name, homes) is { } home
+                ? $"belongs to {home}; move it there"
+                : $"is an unknown field; use one of {FoundText.Listed(known)}"
+                    + NearestName.Hint(name, known));
+        }
+    }
+
+    private static string? HomeOf(
+        string name, ReadOnlySpan<(string Home, IReadOnlyList<string> Names)> homes)
+    {
+        foreach (var (home, names) in homes)
+            if (names.Contains(name)) return home;
+        return null;
+    }
+
+    private bool IsForEditors(string name) => name == "$schema" && _path == "$";
+
+    internal static string PathOf(string path, string name)
+    {
+        var isPlain = name.Length is > 0 and <= 40
+            && name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_')
+            && !char.IsAsciiDigit(name[0]);
+        if (isPlain) return $"{path}.{name}";
+        return $"{path}['{FoundText.Shown(name).Replace("'", "\\'", StringComparison.Ordinal)}']";
+    }
+
+    private static string? NameOf(JsonProperty property)
+    {
+        try
+        {
+            return property.Name;
+        }
+        // A lone surrogate is valid JSON but not valid text.
+        catch (InvalidOperationException)
+        {
+            return null;
+        }
+    }
+}

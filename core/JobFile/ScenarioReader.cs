@@ -1,0 +1,81 @@
+using System.Collections.Immutable;
+using Hyperscale.Det.JobFile.Json;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
+
+namespace Hyperscale.Det.JobFile;
+
+/// <summary>Reads what the virtual users of a workflow do: its <c>steps</c>, or its <c>http</c> block as the
+/// only one.</summary>
+internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
+{
+    private static readonly ImmutableArray<string> OfConnections = ["version", "tls"];
+    private static readonly ImmutableArray<string> Versions = ["1.1", "2"];
+
+    public static readonly ImmutableArray<string> Http = [.. RequestReader.Known, .. OfConnections];
+
+    /// <summary>Whether an <c>http</c> block needs more than a fixed request.</summary>
+    public bool IsNeededFor(JsonValue http)
+    {
+        if (!values.IsEmpty) return true;
+        return http.IsObject && http.AnyFields("")!.InOrder.Any(field =>
+            RequestReader.New.Contains(field.Name) || OfConnections.Contains(field.Name)
+            || (field.Name == "body" && (field.Value.IsObject || field.Value.IsList)));
+    }
+
+    /// <param name="timeout">Of a request that has none.</param>
+    public ScenarioSpec? Read(JsonValue? http, JsonValue? steps, Duration timeout)
+    {
+        var texts = new TemplateReader(values, target, isTemplated: steps is not null || !values.IsEmpty);
+        var requests = new RequestReader(texts, timeout);
+        var block = http?.Fields(Http);
+        if (http is not null && block is null) return null;
+        List<StepSpec> read;
+        if (steps is { } list)
+        {
+            var shared = block is null ? null : requests.ReadShared(block);
+            var reader = new StepReader(texts, requests, shared);
+            read = [.. list.Items("requests in order", 1, JobLimits.StepsMax)
+                .Select(reader.Read).OfType<StepSpec>()];
+        }
+        else
+        {
+            var request = requests.Read(block!, null);
+            read = [new StepSpec(StepNames.Of(request), request)];
+        }
+
+        var used = texts.UsedVariables;
+        return new ScenarioSpec(read, used, texts.UsedData, values.Seed ?? JobDefaults.Seed)
+        {
+            RepeatsUuids = values.Seed is not null && used.Any(one => one.Source is VariableSource.Uuid),
+            Version = block?.Find("version")?.Choice(Versions) is 1 ? HttpVersion.Http2 : HttpVersion.Http11,
+            Tls = block?.Find("tls") is { } tls ? Tls(tls) : null,
+        };
+    }
+
+    /// <summary>The first request, by which datacenters are compared and the load's target is
+    /// named.</summary>
+    public HttpSpec FirstRequest(ScenarioSpec scenario)
+    {
+        var texts = new TemplateReader(values, target, isTemplated: true);
+        var first = scenario.Steps[0].Request;
+        var url = UrlSyntax.AsHttp(texts.Sample(first.Url, "*"));
+        return new HttpSpec(first.Method, url, [], null, first.Expect, LongestTimeout(scenario));
+    }
+
+    private static Duration LongestTimeout(ScenarioSpec scenario) =>
+        scenario.Steps.Select(step => step.Request.Timeout).Aggregate(Duration.Zero, Duration.Longer);
+
+    private static TlsSpec? Tls(JsonValue at)
+    {
+        if (at.Fields(["ca", "certificate", "key", "unchecked"]) is not { } fields) return null;
+        var (certificate, key) = (File(fields, "certificate"), File(fields, "key"));
+        if (certificate is null != key is null) at.Fault("needs both certificate and key, or neither");
+        return new TlsSpec(
+            File(fields, "ca"), certificate, key, fields.Find("unchecked")?.Flag() ?? false);
+    }
+
+    private static string? File(JsonFields fields, string name) =>
+        fields.Find(name) is { } at ? JobValues.FileName(at) : null;
+}

@@ -1,0 +1,60 @@
+using System.Buffers;
+using System.Text.Json;
+using Hyperscale.Det.JobFile.Json;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Scenarios;
+
+namespace Hyperscale.Det.JobFile;
+
+/// <summary>A scenario as JSON, in the words of the job file: so it has one reader and one writer.</summary>
+public static class ScenarioText
+{
+    // With its values and with all that steps share written out, it can be longer than the job file.
+    internal const int BytesMax = 4 * JobLimits.SpecBytesMax;
+
+    /// <summary>Nodes of protocol 4.2 get this in place of a scenario that they would refuse or misread. Its
+    /// file is missing, so their workers fail the workflow with its name and send nothing.</summary>
+    internal static ReadOnlySpan<byte> ForOlderNodes => """
+        {"data":{"a":"this job needs a newer release on every node.csv"},"steps":[{"url":"${a.url}"}]}
+        """u8;
+
+    /// <summary>Whether nodes of protocol 4.2 read the scenario's text as we do.</summary>
+    internal static bool SuitsOlderNodes(ScenarioSpec scenario, ReadOnlySpan<byte> text) =>
+        scenario.Steps.All(step => step.Condition?.IsPlain != false) && text.IndexOf("${TARGET}"u8) < 0;
+
+    public static byte[] Of(ScenarioSpec scenario)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        using (var writer = new Utf8JsonWriter(buffer))
+        {
+            writer.WriteStartObject();
+            ScenarioWriter.WriteValues(writer, [scenario]);
+            writer.WriteNumber("seed", scenario.Seed);
+            ScenarioWriter.WriteSteps(writer, scenario);
+            writer.WriteEndObject();
+        }
+
+        return buffer.WrittenSpan.ToArray();
+    }
+
+    /// <summary>Null, with what is wrong, if nobody of ours wrote it.</summary>
+    public static ScenarioSpec? Read(ReadOnlySpan<byte> json, out string fault)
+    {
+        var faults = new List<JobFault>();
+        var findings = new JobFileFindings(faults, []) { IsStored = true };
+        using var document = JsonText.Parse(json.ToArray(), out fault);
+        if (document is null) return null;
+        var target = new TargetPlaceholder(null, findings);
+        var fields = new JsonValue(document.RootElement, "$", findings)
+            .Fields([.. JobValues.Known, "http", "steps"]);
+        var scenario = fields?.Require("steps", "a list") is { } steps
+            ? new ScenarioReader(JobValues.Read(fields, target), target)
+                .Read(fields.Find("http"), steps, JobDefaults.RequestTimeout)
+            : null;
+        // The text has the default seed also if the job has none.
+        if (!findings.HasFaults)
+            return scenario?.Seed == JobDefaults.Seed ? scenario with { RepeatsUuids = false } : scenario;
+        fault = $"{faults[0].Path} {faults[0].Message}";
+        return null;
+    }
+}

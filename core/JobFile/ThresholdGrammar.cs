@@ -1,0 +1,119 @@
+using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using Hyperscale.Det.JobFile.Json;
+using Hyperscale.Det.Jobs;
+
+namespace Hyperscale.Det.JobFile;
+
+/// <summary>The text form of a threshold: <c>metric operator number</c>, for example
+/// <c>p95Ms &lt; 200</c>.</summary>
+/// <remarks>The number is not negative and has at most six decimals. For rates of errors, drops and checks it
+/// is between 0 and 1. The letter case of the metric does not count.</remarks>
+public static class ThresholdGrammar
+{
+    private const decimal LimitMax = 1_000_000_000_000m;
+
+    private static readonly ImmutableArray<(string Text, ThresholdMetric Metric)> Metrics =
+    [
+        ("p50Ms", ThresholdMetric.P50Ms), ("p95Ms", ThresholdMetric.P95Ms), ("p99Ms", ThresholdMetric.P99Ms),
+        ("maxMs", ThresholdMetric.MaxMs), ("errorRate", ThresholdMetric.ErrorRate),
+        ("requests", ThresholdMetric.Requests), ("rate", ThresholdMetric.Rate),
+        ("avgMs", ThresholdMetric.AvgMs), ("minMs", ThresholdMetric.MinMs),
+        ("dropped", ThresholdMetric.Dropped), ("dropRate", ThresholdMetric.DropRate),
+        ("checkRate", ThresholdMetric.CheckRate),
+    ];
+
+    // Longer operators come first.
+    private static readonly ImmutableArray<(string Text, ThresholdOperator Operator)> Operators =
+    [
+        ("<=", ThresholdOperator.AtMost), (">=", ThresholdOperator.AtLeast),
+        ("<", ThresholdOperator.Below), (">", ThresholdOperator.Above),
+    ];
+
+    private static ImmutableArray<string> MetricNames => [.. Metrics.Select(m => m.Text)];
+
+    /// <summary>Reads a threshold. If it is invalid, says what to use instead.</summary>
+    public static bool TryRead(string text, [NotNullWhen(true)] out Threshold? threshold, out string allowed)
+    {
+        threshold = null;
+        var rest = text.AsSpan().Trim();
+        var letters = 0;
+        while (letters < rest.Length && (char.IsAsciiLetterOrDigit(rest[letters]) || rest[letters] == '.'))
+            letters++;
+        var name = rest[..letters].ToString();
+        rest = rest[letters..].TrimStart();
+        allowed = "metric, operator and number, such as p95Ms < 200";
+        if (name.Length == 0 || rest.IsEmpty) return false;
+        allowed = $"a condition on one of {FoundText.Listed(MetricNames)}, or another percentile such as "
+            + "p99.9Ms";
+        var metric = Metrics.FirstOrDefault(m => m.Text.Equals(name, StringComparison.OrdinalIgnoreCase));
+        var perMillion = 0;
+        if (metric.Text is null && TryPercentile(name, out perMillion))
+            metric = ($"p{name[1..^2]}Ms", ThresholdMetric.PercentileMs);
+        if (metric.Text is null && TryPercentile($"{name}Ms", out _))
+            allowed = $"p{name[1..]}Ms, which is in milliseconds";
+        if (metric.Text is null) return false;
+        allowed = "a condition with <, <=, > or >=";
+        if (!TryOperator(ref rest, out var comparison)) return false;
+        allowed = LimitFault(rest.Trim(), metric.Metric, out var limit) ?? "";
+        if (allowed != "") return false;
+        threshold = new Threshold(
+            metric.Metric, comparison, limit, $"{metric.Text}{text.Trim()[letters..]}")
+        {
+            PerMillion = perMillion,
+        };
+        return true;
+    }
+
+    // With up to four decimals, such as 99.99.
+    private static bool TryPercentile(string name, out int perMillion)
+    {
+        perMillion = 0;
+        if (name.Length < 4 || name[0] is not ('p' or 'P')) return false;
+        if (!name.EndsWith("ms", StringComparison.OrdinalIgnoreCase)) return false;
+        var isNumber = decimal.TryParse(
+            name.AsSpan(1, name.Length - 3), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture,
+            out var percent);
+        if (!isNumber || percent > 100) return false;
+        perMillion = (int)(percent * 10_000);
+        return perMillion == percent * 10_000;
+    }
+
+    private static bool TryOperator(ref ReadOnlySpan<char> text, out ThresholdOperator comparison)
+    {
+        foreach (var (symbol, candidate) in Operators)
+        {
+            if (!text.StartsWith(symbol)) continue;
+            text = text[symbol.Length..];
+            comparison = candidate;
+            return true;
+        }
+
+        comparison = default;
+        return false;
+    }
+
+    private static string? LimitFault(ReadOnlySpan<char> text, ThresholdMetric metric, out long millionths)
+    {
+        millionths = 0;
+        var isNumber = decimal.TryParse(
+            text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number);
+        if (!isNumber) return "a number of 0 or more, such as 200 or 0.01";
+        var point = text.IndexOf('.');
+        if (point >= 0 && text.Length - point > 7) return "a number with at most six decimals";
+        if (number > 1 && ShareName(metric) is { } name)
+            return $"{name} from 0 to 1, such as 0.01 for one in a hundred";
+        if (number > LimitMax) return "a number of at most 1000000000000";
+        millionths = (long)(number * 1_000_000);
+        return null;
+    }
+
+    private static string? ShareName(ThresholdMetric metric) => metric switch
+    {
+        ThresholdMetric.ErrorRate => "an errorRate",
+        ThresholdMetric.DropRate => "a dropRate",
+        ThresholdMetric.CheckRate => "a checkRate",
+        _ => null,
+    };
+}

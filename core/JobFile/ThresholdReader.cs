@@ -1,0 +1,111 @@
+using System.Collections.Immutable;
+using Hyperscale.Det.JobFile.Json;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Scenarios;
+
+namespace Hyperscale.Det.JobFile;
+
+/// <summary>Reads the <c>thresholds</c> of a job: conditions, or objects with one and what it is
+/// about.</summary>
+internal sealed class ThresholdReader
+{
+    private static readonly ImmutableArray<string> Known =
+        ["condition", "workflow", "step", "check", "abort"];
+
+    private readonly List<(JsonValue Condition, JsonFields? Fields, Threshold Threshold)> _read = [];
+
+    public IReadOnlyList<Threshold> Read(JsonValue list) =>
+    [
+        .. list.Items("conditions such as p95Ms < 200", 0, JobLimits.ThresholdsMax)
+            .Select(item => item.IsObject ? Scoped(item) : Plain(item)).OfType<Threshold>(),
+    ];
+
+    /// <summary>Reports names that are not in the job. Only for workflows without faults.</summary>
+    public void CheckNames(IReadOnlyList<WorkflowSpec> workflows)
+    {
+        foreach (var (condition, fields, threshold) in _read)
+        {
+            var named = workflows
+                .Where(workflow => threshold.Workflow is null || workflow.Name == threshold.Workflow)
+                .ToList();
+            if (named.Count == 0)
+            {
+                fields!.Find("workflow")!.Value.RefuseName(
+                    "the name of a workflow", threshold.Workflow!, workflows.Select(w => w.Name));
+                continue;
+            }
+
+            NoteUnmeasured(condition, threshold, named);
+            // The steps of other kinds show only when they run.
+            if (named.Any(workflow => workflow.Kind != WorkflowKind.Http)) continue;
+            CheckSteps(condition, fields, threshold, [.. named.SelectMany(w => w.Scenario?.Steps ?? [])]);
+        }
+    }
+
+    // Not a fault, because such jobs have been accepted.
+    private static void NoteUnmeasured(JsonValue condition, Threshold threshold, List<WorkflowSpec> named)
+    {
+        if (named.Any(workflow => workflow.Tool is null)) return;
+        if (threshold.Step is not null)
+            condition.Note("measures nothing, because load tools have no steps; remove step");
+        else if (threshold.Metric == ThresholdMetric.CheckRate && named.All(w => w.Tool!.Tool != LoadTool.K6))
+            condition.Note("will fail, because k6 is the only load tool with checks; use errorRate");
+    }
+
+    private static void CheckSteps(
+        JsonValue condition, JsonFields? fields, Threshold threshold, List<StepSpec> steps)
+    {
+        if (threshold.Step is { } step && steps.All(known => known.Name != step))
+        {
+            fields!.Find("step")!.Value.RefuseName("the name of a step", step, steps.Select(s => s.Name));
+            return;
+        }
+
+        var checks = steps.Where(known => threshold.Step is null || known.Name == threshold.Step)
+            .SelectMany(known => known.Checks).Select(known => known.Name).ToList();
+        if (threshold.Check is { } check && !checks.Contains(check))
+            fields!.Find("check")!.Value.RefuseName("the name of a check", check, checks);
+        else if (threshold.Metric == ThresholdMetric.CheckRate && checks.Count == 0)
+            condition.Fault("needs steps with checks, and there are none");
+    }
+
+    private Threshold? Plain(JsonValue item)
+    {
+        if (Condition(item) is not { } threshold) return null;
+        _read.Add((item, null, threshold));
+        return threshold;
+    }
+
+    private static Threshold? Condition(JsonValue at)
+    {
+        if (at.Text(JobLimits.ThresholdLengthMax) is not { } text) return null;
+        if (ThresholdGrammar.TryRead(text, out var threshold, out var allowed)) return threshold;
+        at.Refuse(allowed);
+        return null;
+    }
+
+    private Threshold? Scoped(JsonValue item)
+    {
+        if (item.Fields(Known) is not { } fields) return null;
+        var at = fields.Require("condition", "a condition such as p95Ms < 200");
+        var read = at is { } condition ? Condition(condition) : null;
+        var (workflow, step, check) = (Name(fields, "workflow"), Name(fields, "step"), Name(fields, "check"));
+        var abort = fields.Find("abort")?.Flag() ?? false;
+        if (read is null) return null;
+        var threshold = read with { Workflow = workflow, Step = step, Check = check, Abort = abort };
+        if (check is not null && threshold.Metric != ThresholdMetric.CheckRate)
+            at!.Value.Fault("is not about checks; use checkRate or remove check");
+        if (step is not null && threshold.Metric is ThresholdMetric.Dropped or ThresholdMetric.DropRate)
+            at!.Value.Fault("is about whole runs through the steps; remove step");
+        _read.Add((at!.Value, fields, threshold));
+        return threshold;
+    }
+
+    private static string? Name(JsonFields fields, string name)
+    {
+        if (fields.Find(name) is not { } at || at.Name() is not { } found) return null;
+        // A step without a name is called like its path, placeholders included.
+        at.UseText(found, TextUse.Filled);
+        return found;
+    }
+}

@@ -1,0 +1,219 @@
+using System.Collections.Immutable;
+using Hyperscale.Det.JobFile.Json;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
+
+namespace Hyperscale.Det.JobFile;
+
+/// <summary>Reads the <c>workflows</c> of a job.</summary>
+internal sealed class WorkflowReader(
+    TargetPlaceholder target, JobValues values, int datacenters, bool keepsFailures)
+{
+    public static readonly ImmutableArray<string> Known =
+    [
+        "name", "kind", "cores", "workers", "duration", "timeout", "vus", "ramp", "rate", "stages", "maxVus",
+        "warmUp", "dependsOn", "pause", "http", "steps", "exec", "tool", "budget",
+    ];
+
+    private static readonly ImmutableArray<string> OfExec = ["command", "results"];
+    private static readonly ImmutableArray<string> Kinds = ["http", "exec", .. LoadTools.Names];
+    private static readonly Duration Longest = Duration.FromSeconds(JobLimits.DurationSecondsMax);
+
+    private readonly List<string?> _names = [];
+
+    public IReadOnlyList<WorkflowSpec> Read(JsonValue list)
+    {
+        var items = list.Items("workflows", 1, JobLimits.WorkflowsMax);
+        // Read all names first, because a workflow may depend on a later one.
+        var fields = items.Select(item => item.Fields(
+            Known, ("http", ScenarioReader.Http), ("exec", OfExec), ("tool", ToolSpecReader.Known))).ToList();
+        foreach (var workflow in fields) _names.Add(workflow is null ? null : Name(workflow));
+        var workflows = new List<WorkflowSpec>();
+        for (var i = 0; i < fields.Count; i++)
+            if (fields[i] is { } known) workflows.Add(Workflow(known, i));
+        if (workflows.Count != fields.Count) return workflows;
+        RefuseCircles(fields, workflows);
+        return WorkflowParts.Spread(workflows, Workers(list, fields, workflows));
+    }
+
+    private static List<int> Workers(
+        JsonValue list, List<JsonFields?> fields, List<WorkflowSpec> workflows)
+    {
+        var workers = new List<int>();
+        for (var i = 0; i < fields.Count; i++)
+        {
+            var at = fields[i]!.Find("workers");
+            var count = at?.Integer(1, JobLimits.WorkflowsMax) ?? 1;
+            // After a fault in its stages, a workflow can have no users at all.
+            if (workflows[i].Vus is > 0 and var vus && vus < count)
+                at?.Fault($"is more than the {vus} virtual users");
+            if (workflows[i].MaxVus < count)
+                at?.Fault($"is more than maxVus, which is {workflows[i].MaxVus}");
+            workers.Add(count);
+        }
+
+        if (workers.Sum() > JobLimits.WorkflowsMax)
+            list.Fault($"needs {workers.Sum()} workers in each datacenter; at most {JobLimits.WorkflowsMax} "
+                + "are allowed");
+        return workers;
+    }
+
+    private string? Name(JsonFields fields)
+    {
+        if (fields.Require("name", "a name of its own") is not { } at) return null;
+        if (at.Name() is not { } name) return null;
+        var first = _names.IndexOf(name);
+        if (first >= 0)
+            at.Fault($"is {FoundText.Quoted(name)}, the name of $.workflows[{first}]; use another name");
+        return name;
+    }
+
+    private WorkflowSpec Workflow(JsonFields fields, int index)
+    {
+        var (kind, tool) = fields.Require("kind", FoundText.Alternatives(Kinds)) is { } at
+            ? Kind(at)
+            : default;
+        var timeout = fields.Find("timeout")?.Duration(Longest);
+        var exec = Block(fields, "exec", kind, WorkflowKind.Exec) is { } execBlock ? Exec(execBlock) : null;
+        var toolBlock = ToolBlock(fields, kind);
+        var tools = new ToolSpecReader(tool, target);
+        var load = kind == WorkflowKind.Tool ? tools.Load(fields) : WorkflowLoad.Read(fields, kind);
+        var (scenario, http) = Requests(fields, kind, timeout);
+        var (grace, request) = JobDefaults.Timeouts(timeout, http?.Timeout);
+        if (kind == WorkflowKind.Http && request > grace)
+            fields.Note($"lets a request take {request}, but ends {grace} after its duration: a request that "
+                + "takes longer fails the workflow");
+        return new WorkflowSpec(
+            _names[index] ?? "",
+            kind ?? WorkflowKind.Http,
+            fields.Find("cores") is { } cores ? cores.Integer(1, JobLimits.CoresMax) ?? 1 : JobDefaults.Cores,
+            load.Duration ?? Longest,
+            kind is null or WorkflowKind.Http ? grace : timeout ?? JobDefaults.WorkflowTimeout,
+            load.Vus,
+            load.Rate,
+            fields.Find("dependsOn") is { } names ? DependsOn(names, index) : [],
+            http is { } read ? read.Spec with { Timeout = request } : null,
+            exec,
+            fields.Find("budget") is { } budget ? Budget(budget) : null)
+        {
+            Ramp = load.Ramp,
+            Stages = load.Stages,
+            MaxVus = load.MaxVus,
+            WarmUp = load.WarmUp,
+            Pause = Pause(fields),
+            Scenario = scenario,
+            Datacenters = datacenters,
+            KeepsFailures = keepsFailures,
+            Tool = toolBlock is { } block ? tools.Read(block) : null,
+        };
+    }
+
+    // A fixed request, or a scenario with its first request and its longest timeout.
+    private (ScenarioSpec? Scenario, (HttpSpec Spec, Duration? Timeout)? Http) Requests(
+        JsonFields fields, WorkflowKind? kind, Duration? timeout)
+    {
+        var steps = fields.Find("steps");
+        if (kind is not (null or WorkflowKind.Http))
+            steps?.Fault("is only for kind http; remove it or change the kind");
+        var http = steps is null
+            ? Block(fields, "http", kind, WorkflowKind.Http)
+            : fields.Find("http");
+        if (http is null && steps is null) return default;
+        var scenarios = new ScenarioReader(values, target);
+        if (steps is null && !scenarios.IsNeededFor(http!.Value))
+            return (null, HttpSpecReader.Read(http.Value, target));
+        var scenario = scenarios.Read(http, steps, JobDefaults.Timeouts(timeout, null).Request);
+        if (scenario is null or { Steps.Count: 0 }) return default;
+        var first = scenarios.FirstRequest(scenario);
+        return (scenario, (first, first.Timeout));
+    }
+
+    private static Duration? Pause(JsonFields fields)
+    {
+        if (fields.Find("pause") is not { } pause) return null;
+        if (fields.Find("dependsOn") is null or { IsEmptyList: true })
+            pause.Fault("needs dependsOn, which names what it follows");
+        return pause.Duration(Longest);
+    }
+
+    private static (WorkflowKind? Kind, LoadTool Tool) Kind(JsonValue at) => at.Choice(Kinds) switch
+    {
+        // A plain default would be kind http.
+        null => ((WorkflowKind?)null, default),
+        < (int)WorkflowKind.Tool and var kind => ((WorkflowKind)kind, default),
+        var tool => (WorkflowKind.Tool, (LoadTool)(tool - (int)WorkflowKind.Tool)),
+    };
+
+    /// <summary>The block for a kind, if it should be read.</summary>
+    private static JsonValue? Block(JsonFields fields, string name, WorkflowKind? kind, WorkflowKind blocks)
+    {
+        if (kind == blocks)
+            return fields.Require(name, kind == WorkflowKind.Http
+                ? "it with a url, or steps, because the kind is http"
+                : $"it, because the kind is {name}");
+        var block = fields.Find(name);
+        if (kind is null || block is null) return block;
+        block.Value.Fault($"is only for kind {name}; remove it or change the kind");
+        return null;
+    }
+
+    private static JsonValue? ToolBlock(JsonFields fields, WorkflowKind? kind)
+    {
+        if (kind == WorkflowKind.Tool) return fields.Require("tool", "the script or URL of the load tool");
+        if (kind is not null)
+            fields.Find("tool")?.Fault(
+                "is only for kinds of load tools, such as wrk; remove it or change the kind");
+        return null;
+    }
+
+    private List<int> DependsOn(JsonValue list, int index)
+    {
+        var indices = new List<int>();
+        foreach (var item in list.Items("names of workflows", 0, JobLimits.WorkflowsMax))
+        {
+            if (item.Trimmed(JobLimits.NameLengthMax) is not { } name) continue;
+            var found = _names.IndexOf(name);
+            if (found < 0)
+                item.RefuseName("the name of another workflow", name, _names.OfType<string>());
+            else if (found == index)
+                item.Refuse("the name of another workflow", "; a workflow cannot wait for itself");
+            else if (indices.Contains(found))
+                item.Fault($"repeats {FoundText.Quoted(name)}; list each name once");
+            else
+                indices.Add(found);
+        }
+
+        return indices;
+    }
+
+    private ExecSpec? Exec(JsonValue block)
+    {
+        if (block.Fields(OfExec) is not { } fields) return null;
+        if (fields.Require("command", "a list of the program and its arguments") is not { } list) return null;
+        var items = list.Items("texts (the program and its arguments)", 1, JobLimits.CommandPartsMax);
+        return new ExecSpec(
+            [.. items.Select((item, at) => CommandPart.Read(item, target, isProgram: at == 0) ?? "")],
+            fields.Find("results") is { } results ? JobValues.PathBelow(results) : null);
+    }
+
+    private static ResourceBudget? Budget(JsonValue block) =>
+        block.Fields(["cpuPercent", "memoryBytes", "fileDescriptors", "retryKilled"]) is { } fields
+            ? new ResourceBudget(
+                fields.Find("cpuPercent")?.Integer(1, JobLimits.CpuPercentMax),
+                fields.Find("memoryBytes")?.Whole(1, long.MaxValue),
+                fields.Find("fileDescriptors")?.Integer(1, JobLimits.FileDescriptorsMax),
+                fields.Find("retryKilled")?.Flag() ?? false)
+            : null;
+
+    private static void RefuseCircles(List<JsonFields?> fields, List<WorkflowSpec> workflows)
+    {
+        foreach (var circle in DependencyCircles.Of([.. workflows.Select(w => w.DependsOn)]))
+        {
+            var names = circle.Append(circle[0]).Select(i => FoundText.Shown(workflows[i].Name));
+            var text = FoundText.Shown(string.Join(" -> ", names), JobLimits.ReasonLengthMax / 2);
+            fields[circle[0]]!.Find("dependsOn")?.Fault(
+                $"makes a circle: {text}; remove one of these dependencies");
+        }
+    }
+}

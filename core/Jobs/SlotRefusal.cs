@@ -1,4 +1,0 @@
-namespace Hyperscale.Det.Jobs;
-
-/// <summary>A datacenter's refusal of a slot.</summary>
-public sealed record SlotRefusal(string Datacenter, string Reason);

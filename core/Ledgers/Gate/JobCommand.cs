@@ -1,0 +1,126 @@
+using Hyperscale.Det.Files;
+using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Ledgers.Gate;
+
+/// <summary>The entries of a job ledger. A job's id is the group and op of the entry that created
+/// it.</summary>
+public abstract record JobCommand
+{
+    private JobCommand() { }
+
+    /// <summary>A job was submitted. Its id is the entry's group and op; its submission time is the entry's
+    /// stamp.</summary>
+    /// <param name="Reserved">The key that it takes, if that is still free; null without a key.</param>
+    /// <param name="Terms">The job's limits; null in older entries.</param>
+    public sealed record JobCreated(
+        JobSpec Spec, IdempotencyReservedEvent? Reserved = null, JobTerms? Terms = null) : JobCommand
+    {
+        /// <summary>Datacenters for the first slots, in order, each under epoch 1. This saves a
+        /// <see cref="SlotAssigned"/> for each. Other slots are assigned later.</summary>
+        public IReadOnlyList<string> Datacenters { get; init; } = [];
+
+        /// <summary>Whether datacenters ask for each retry. In data formats 1 and 2, the budget is split
+        /// evenly among the slots instead.</summary>
+        public bool AsksForRetries { get; init; }
+
+        /// <summary>The spec as the entry has it; null unless it was decoded with a cache.</summary>
+        internal StoredSpec? Stored { get; init; }
+    }
+
+    /// <summary>The submission is invalid. Its key is rejected.</summary>
+    public sealed record JobRefused(IdempotencyReservedEvent Reserved, string Reason) : JobCommand;
+
+    /// <summary>Gives up a job with a pending key, because no datacenter took it in time. The job ends, and
+    /// its key is free again.</summary>
+    public sealed record JobWithdrawn(JobId Job, string Reason) : JobCommand;
+
+    /// <summary>Forgets old keys of the group.</summary>
+    public sealed record KeysExpired(KeyRetention Retention) : JobCommand;
+
+    /// <summary>Forgets old ended jobs of the group. The first such entry gives the group an
+    /// archive.</summary>
+    /// <param name="Retention">How long a job is kept after its end; zero for no limit.</param>
+    /// <param name="BytesMax">Most bytes of the group's archive files.</param>
+    public sealed record JobsExpired(Duration Retention, long BytesMax) : JobCommand
+    {
+        internal bool Covers(WallTime ended, WallTime stamp) =>
+            Retention > Duration.Zero && KeyRetention.IsOver(Retention, ended, stamp);
+    }
+
+    /// <summary>A quorum has these ended jobs in a file, so they leave memory.</summary>
+    /// <param name="Ops">The ops in their ids, rising.</param>
+    public sealed record JobsArchived(FileId File, IReadOnlyList<long> Ops) : JobCommand;
+
+    /// <summary>Assigns the slot to a datacenter, under the next epoch.</summary>
+    public sealed record SlotAssigned(SlotKey Slot, string Datacenter) : JobCommand;
+
+    /// <summary>The datacenter reserved the slot, which waits for cores. The client gets its answer now;
+    /// nothing has started.</summary>
+    public sealed record SlotWaiting(SlotKey Slot) : JobCommand;
+
+    /// <summary>Moves a waiting slot to another datacenter, under the next epoch. The slot was never
+    /// started.</summary>
+    public sealed record SlotMoved(SlotKey Slot, string Datacenter) : JobCommand;
+
+    /// <summary>The datacenter holds the slot's cores and may now be told to start it.</summary>
+    public sealed record SlotStarting(SlotKey Slot) : JobCommand;
+
+    /// <summary>The datacenter will never run the slot under this epoch.</summary>
+    public sealed record SlotReleased(SlotKey Slot, string Reason) : JobCommand;
+
+    public sealed record SlotReported(SlotKey Slot, SlotOutcome Outcome) : JobCommand;
+
+    /// <summary>Counts a retry for this attempt.</summary>
+    public sealed record RetryCounted(AttemptKey Attempt) : JobCommand;
+
+    /// <summary>Gives a slot retries of the job's budget. Only data formats 1 and 2 have it.</summary>
+    /// <param name="Revision">The slot's next revision, so that a repeated entry changes nothing.</param>
+    public sealed record BudgetShare(SlotKey Slot, int Amount, long Revision) : JobCommand;
+
+    public sealed record CancelRequested(JobId Job) : JobCommand
+    {
+        /// <summary>The threshold that can no longer hold, as text; null if a client cancels.</summary>
+        public string? Crossed { get; init; }
+    }
+
+    /// <summary>The job has reached its deadline.</summary>
+    public sealed record DeadlineReached(JobId Job) : JobCommand;
+
+    /// <summary>No datacenter can run the job. Nothing of it has started.</summary>
+    public sealed record JobUnplaceable(JobId Job, string Reason) : JobCommand;
+}
+
+/// <summary>What an entry did to a job ledger.</summary>
+public enum JobVerdict : byte
+{
+    Applied,
+
+    /// <summary>The ledger already says so; nothing changed.</summary>
+    Duplicate,
+
+    /// <summary>From an older epoch of its slot; nothing changed.</summary>
+    Stale,
+
+    /// <summary>There is no such job, or it was dropped; nothing changed.</summary>
+    UnknownJob,
+
+    /// <summary>The job has no such slot; nothing changed.</summary>
+    UnknownSlot,
+
+    /// <summary>The job had already ended. Its state and results stay; an open slot is closed.</summary>
+    Late,
+
+    /// <summary>The job is being cancelled, so nothing new can start; nothing changed.</summary>
+    Cancelling,
+
+    /// <summary>Nothing changed: the slot is in another stage, the datacenter is already used, the key
+    /// belongs to another submission, or no retry is left.</summary>
+    Conflict,
+
+    /// <summary>The submission's key has expired; nothing changed.</summary>
+    KeyExpired,
+}

@@ -1,0 +1,211 @@
+using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Reliability;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Ledgers.Gate;
+
+/// <summary>A job in the ledger.</summary>
+/// <param name="CancelledAt">When the cancellation was committed.</param>
+/// <param name="ChangedOp">Op of the last entry that changed the job.</param>
+/// <param name="Bytes">Encoded size of the spec and the outcomes.</param>
+/// <param name="Key">The idempotency key; null if there was none, or if the job was withdrawn.</param>
+public sealed record LedgerJob(
+    JobId Id,
+    StoredSpec Stored,
+    WallTime Submitted,
+    JobState State,
+    string Reason,
+    WallTime? CancelledAt,
+    WallTime? Ended,
+    long ChangedOp,
+    [field: NotInFingerprint("follows from Spec and Slots")] long Bytes,
+    IReadOnlyList<LedgerSlot> Slots,
+    IdempotencyKey? Key,
+    JobTerms Terms)
+{
+    // Lists are asked for again and again, and thresholds are dear to judge. A copy that has changed has
+    // another ChangedOp.
+    [NotInFingerprint("follows from the rest")]
+    private KnownEnding? _ending;
+
+    /// <summary>Is decoded on demand. Do not keep it.</summary>
+    public JobSpec Spec => Stored.Spec;
+
+    /// <summary>When <see cref="State"/> last changed.</summary>
+    public WallTime Since { get; init; }
+
+    /// <summary>Why the job completed; <see cref="CompletionReason.Waiting"/> if it has not, or ended in
+    /// another way.</summary>
+    public CompletionReason Completion { get; init; }
+
+    /// <summary>The threshold that ended the job early, as text; null without one.</summary>
+    public string? Crossed { get; init; }
+
+    /// <summary>Remaining retries of the budget.</summary>
+    public int RetryReserve => Terms.RetryBudget - Slots.Sum(slot => slot.Share);
+
+    /// <summary>The newest retried attempt of each workflow in each slot.</summary>
+    public IReadOnlyList<AttemptKey> Retries { get; init; } = [];
+
+    /// <summary>The data that decides whether the job is complete.</summary>
+    public BestEffortState BestEffort => new(
+        Id,
+        Spec.BestEffort is { Enabled: true },
+        Terms.MinDcs,
+        Spec.BestEffort is { WaitForAll: true },
+        [
+            .. Slots.Select(slot => slot.Outcome?.State switch
+            {
+                null => TargetOutcome.Open,
+                SlotState.Completed => TargetOutcome.Completed,
+                _ => TargetOutcome.Failed,
+            }),
+        ]);
+
+    public bool IsEnded => State is JobState.Completed or JobState.Failed or JobState.Cancelled;
+
+    public bool IsCancelling => State == JobState.Cancelling;
+
+    /// <summary>Retries counted for the attempt's workflow, over all datacenters.</summary>
+    public int RetriesOf(AttemptKey attempt) =>
+        Retries.Where(known => known.Workflow == attempt.Workflow).Sum(known => known.Attempt - 1);
+
+    /// <summary>Retries counted for a slot.</summary>
+    public int RetriesIn(int slot) =>
+        Retries.Where(known => known.Slot.Slot == slot).Sum(known => known.Attempt - 1);
+
+    /// <summary>The answer to a datacenter that asks for this attempt; null if its retry must be counted
+    /// first.</summary>
+    public RetryDecision? DecideRetry(AttemptKey next)
+    {
+        var newest = Retries.Where(known => known.Slot == next.Slot && known.Workflow == next.Workflow)
+            .Select(known => known.Attempt).DefaultIfEmpty(1).Max();
+        if (next.Attempt <= newest) return RetryDecision.Granted;
+        if (RetryReserve == 0) return RetryDecision.JobExhausted;
+        return RetriesOf(next) + next.Attempt - newest > Terms.RetryBudgetPerWorkflow
+            ? RetryDecision.WorkflowExhausted
+            : null;
+    }
+
+    public LedgerSlot? Slot(int slot) => slot >= 0 && slot < Slots.Count ? Slots[slot] : null;
+
+    public JobSummary ToSummary()
+    {
+        if (IsEnded && _ending?.Op != ChangedOp)
+            _ending = new KnownEnding(ChangedOp, LedgerJobEnding.Of(this));
+        return new JobSummary(Id, Spec.Name, State, Reason, Submitted) { Ending = _ending?.Ending };
+    }
+
+    internal LedgerJob With(LedgerSlot slot, long op)
+    {
+        var slots = new LedgerSlot[Slots.Count];
+        for (var i = 0; i < slots.Length; i++) slots[i] = i == slot.Slot ? slot : Slots[i];
+        return this with { Slots = slots, ChangedOp = op };
+    }
+
+    internal LedgerJob In(JobState state, string reason, WallTime stamp) => this with
+    {
+        State = state,
+        Reason = JobLimits.Clip(reason),
+        Since = State == state ? Since : stamp,
+    };
+
+    internal void AddTo(ref Fingerprint fingerprint)
+    {
+        Id.AddTo(ref fingerprint);
+        fingerprint.Add(Stored.Digest);
+        fingerprint.Add(Submitted.UnixMilliseconds);
+        fingerprint.Add((long)State);
+        fingerprint.Add(Reason);
+        fingerprint.Add(Since.UnixMilliseconds);
+        fingerprint.Add(CancelledAt?.UnixMilliseconds ?? -1);
+        fingerprint.Add(Ended?.UnixMilliseconds ?? -1);
+        fingerprint.Add(Crossed);
+        fingerprint.Add(ChangedOp);
+        fingerprint.Add(Key?.Hash ?? 0);
+        Terms.AddTo(ref fingerprint);
+        fingerprint.Add((long)Completion);
+        foreach (var retry in Retries) retry.AddTo(ref fingerprint);
+        foreach (var slot in Slots) slot.AddTo(ref fingerprint);
+    }
+
+    private sealed record KnownEnding(long Op, JobEnding? Ending);
+}
+
+/// <summary>The stage of a slot in the ledger.</summary>
+public enum SlotStage : byte
+{
+    /// <summary>No datacenter has it.</summary>
+    Unassigned,
+
+    /// <summary>Assigned to a datacenter that was not told to start; it can still move.</summary>
+    Assigned,
+
+    /// <summary>The datacenter may have been told to start. The slot moves only after a refusal.</summary>
+    Starting,
+
+    /// <summary>Its outcome is part of the job.</summary>
+    Reported,
+
+    /// <summary>The datacenter reported after the job had ended.</summary>
+    Closed,
+}
+
+/// <summary>A slot of a job.</summary>
+/// <param name="Epoch">Number of the assignment, from 1; 0 before the first.</param>
+/// <param name="Datacenter">Empty while unassigned.</param>
+/// <param name="OutcomeDigest">Replaces <paramref name="Outcome"/> in fingerprints.</param>
+/// <param name="Refusals">The last refusal of each datacenter, newest last.</param>
+public sealed record LedgerSlot(
+    int Slot,
+    int Epoch,
+    SlotStage Stage,
+    string Datacenter,
+    SlotOutcome? Outcome,
+    ulong OutcomeDigest,
+    IReadOnlyList<SlotRefusal> Refusals)
+{
+    /// <summary>When the slot reached its stage.</summary>
+    public WallTime Since { get; init; }
+
+    /// <summary>Retries that the slot was given; after its report, those that it used.</summary>
+    public int Share { get; init; }
+
+    /// <summary>Counts the <see cref="JobCommand.BudgetShare"/> entries of the slot.</summary>
+    public long ShareRevision { get; init; }
+
+    public static LedgerSlot Fresh(int slot, WallTime since, int share = 0) =>
+        new(slot, 0, SlotStage.Unassigned, "", null, 0, []) { Share = share, Since = since };
+
+    /// <summary>Assigns the slot to a datacenter.</summary>
+    internal LedgerSlot For(string datacenter, int epoch, WallTime stamp) =>
+        this with { Stage = SlotStage.Assigned, Since = stamp, Epoch = epoch, Datacenter = datacenter };
+
+    /// <summary>Whether a datacenter may still have the slot.</summary>
+    public bool IsOpen => Stage is SlotStage.Assigned or SlotStage.Starting;
+
+    public SlotKey KeyIn(JobId job) => new(job, Slot, Epoch);
+
+    internal LedgerSlot In(SlotStage stage, WallTime stamp) => this with { Stage = stage, Since = stamp };
+
+    internal void AddTo(ref Fingerprint fingerprint)
+    {
+        fingerprint.Add((long)Slot);
+        fingerprint.Add((long)Epoch);
+        fingerprint.Add((long)Stage);
+        fingerprint.Add(Since.UnixMilliseconds);
+        fingerprint.Add(Datacenter);
+        fingerprint.Add(Outcome is not null);
+        fingerprint.Add(OutcomeDigest);
+        fingerprint.Add((long)Share);
+        fingerprint.Add(ShareRevision);
+        fingerprint.Add((long)Refusals.Count);
+        foreach (var refusal in Refusals)
+        {
+            fingerprint.Add(refusal.Datacenter);
+            fingerprint.Add(refusal.Reason);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Ledgers.Gate;
+
+/// <summary>Sums up a job of the ledger for a list of jobs.</summary>
+internal static class LedgerJobEnding
+{
+    /// <summary>Null while the job runs, and if a datacenter reported what no workload can measure.</summary>
+    /// <remarks>Replicas call this when they archive a job, so no outcome may make it throw.</remarks>
+    public static JobEnding? Of(LedgerJob job)
+    {
+        if (!job.IsEnded) return null;
+        var (spec, runs) = (job.Spec, new List<WorkflowRun>());
+        try
+        {
+            foreach (var slot in job.Slots)
+            {
+                foreach (var result in slot.Outcome?.Workflows ?? [])
+                {
+                    if (result.Workflow >= spec.Workflows.Count) return null;
+                    runs.Add(WorkflowRun.Of(slot.Datacenter, spec.Workflows[result.Workflow], result));
+                }
+            }
+
+            var verdicts = job.State == JobState.Completed ? JobReport.Judge(spec, job.State, runs) : [];
+            return new JobEnding(
+                JobConclusions.Of(job.State, verdicts, isAborted: job.Crossed is not null)!.Value,
+                runs.Sum(run => run.Stats.Requests),
+                runs.Sum(run => run.Stats.Errors));
+        }
+        catch (OverflowException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,25 @@
+using Hyperscale.Det.Files;
+using Hyperscale.Det.Jobs;
+
+namespace Hyperscale.Det.Ledgers.Gate;
+
+/// <summary>A valid spec as a ledger keeps it: encoded, which takes far less memory.</summary>
+public sealed class StoredSpec
+{
+    private readonly SpecCache _cache;
+
+    internal StoredSpec(SpecCache cache, byte[] bytes, ulong digest, FileId[] files) =>
+        (_cache, Bytes, Digest, Files) = (cache, bytes, digest, files);
+
+    /// <summary>Replaces the spec in fingerprints.</summary>
+    public ulong Digest { get; }
+
+    internal byte[] Bytes { get; }
+
+    internal FileId[] Files { get; }
+
+    internal JobSpec Spec => Decoded ?? _cache.Decode(this);
+
+    /// <summary>Null unless the spec is in the cache.</summary>
+    internal JobSpec? Decoded { get; set; }
+}

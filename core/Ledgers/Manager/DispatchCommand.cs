@@ -1,0 +1,129 @@
+using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Reliability;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Ledgers.Manager;
+
+/// <summary>The entries of a datacenter's dispatch ledger.</summary>
+/// <remarks>Commands from a gate carry the fence of the job's ledger group, and the gate that gets answers
+/// and results.</remarks>
+public abstract record DispatchCommand
+{
+    private DispatchCommand() { }
+
+    /// <summary>The datacenter reserves the slot, which waits for its start.</summary>
+    /// <param name="Key">The idempotency key of the submission.</param>
+    /// <param name="Retries">The slot's part of the job's retry budget; null for none.</param>
+    public sealed record SlotReserved(
+        SlotKey Slot,
+        long Fence,
+        NodeId Gate,
+        JobSpec Spec,
+        IdempotencyKey? Key = null,
+        RetryShare? Retries = null) : DispatchCommand
+    {
+        /// <summary>When the job was submitted; slots queue in that order. Null in older entries.</summary>
+        public WallTime? Submitted { get; init; }
+
+        /// <summary>Whether the key may be that of a job that has ended here. Gates decide about keys, and
+        /// forget them early if there are too many. False in older entries.</summary>
+        public bool MayReuseKey { get; init; }
+    }
+
+    /// <summary>The datacenter refuses the slot for good, because the gate may give it to another datacenter.
+    /// Nothing that arrives later can reserve or start this epoch.</summary>
+    public sealed record SlotRefused(SlotKey Slot, long Fence, NodeId Gate, string Reason) : DispatchCommand;
+
+    public sealed record SlotStarted(SlotKey Slot, long Fence, NodeId Gate) : DispatchCommand;
+
+    public sealed record SlotCancelled(SlotKey Slot, long Fence, NodeId Gate, string Reason)
+        : DispatchCommand;
+
+    /// <summary>The reservation was not started in time.</summary>
+    public sealed record ReservationExpired(SlotKey Slot) : DispatchCommand;
+
+    /// <summary>The slot's outcome is committed in the job's ledger.</summary>
+    public sealed record SlotForgotten(SlotKey Slot, long Fence) : DispatchCommand;
+
+    /// <summary>Binds the attempt to one boot of one worker.</summary>
+    public sealed record AttemptStarted(AttemptKey Attempt, NodeId Worker, BootId Boot) : DispatchCommand
+    {
+        /// <summary>The workers of the parts after this one, which start with it.</summary>
+        public IReadOnlyList<BoundWorker> Others { get; init; } = [];
+
+        /// <summary>The same as one entry for each attempt.</summary>
+        public IEnumerable<AttemptStarted> Split() => Others
+            .Select((other, i) => new AttemptStarted(
+                Attempt with { Workflow = Attempt.Workflow + 1 + i }, other.Worker, other.Boot))
+            .Prepend(Others.Count == 0 ? this : new AttemptStarted(Attempt, Worker, Boot));
+    }
+
+    /// <param name="Backoff">The wait before the next attempt, if there is one.</param>
+    public sealed record AttemptEnded(
+        AttemptKey Attempt, NodeId Worker, AttemptOutcome Outcome, Duration Backoff = default)
+        : DispatchCommand;
+
+    /// <summary>Gates gave the slot a larger share of the retry budget. Only data formats 1 and 2 have it.
+    /// </summary>
+    /// <param name="Share">Total retries that the slot may use.</param>
+    /// <param name="IsFinal">Whether the slot gets no more.</param>
+    public sealed record BudgetShared(SlotKey Slot, long Fence, NodeId Gate, int Share, bool IsFinal)
+        : DispatchCommand;
+
+    /// <summary>Grants the attempt, which uses one retry.</summary>
+    /// <param name="Cause">Why the last attempt failed.</param>
+    /// <param name="IsCounted">Whether the gates counted the retry. If not, it comes from the slot's
+    /// share.</param>
+    public sealed record RetryGranted(AttemptKey Attempt, string Cause, bool IsCounted = false)
+        : DispatchCommand;
+
+    /// <summary>Denies the attempt; the workflow has failed.</summary>
+    public sealed record RetryDenied(AttemptKey Attempt, string Reason) : DispatchCommand;
+
+    /// <summary>Forgets old keys of jobs that were dispatched here.</summary>
+    public sealed record KeysExpired(KeyRetention Retention) : DispatchCommand;
+}
+
+/// <summary>One boot of a worker, which gets an attempt.</summary>
+public readonly record struct BoundWorker(NodeId Worker, BootId Boot);
+
+/// <summary>What an entry did to a dispatch ledger.</summary>
+public enum DispatchVerdict : byte
+{
+    Accepted,
+
+    /// <summary>Already known; at most a higher fence was recorded.</summary>
+    Duplicate,
+
+    /// <summary>Outdated, because a higher fence of the job is known. Nothing changed.</summary>
+    StaleFence,
+
+    /// <summary>This epoch of the slot was refused, expired, replaced, forgotten or never reserved. It can
+    /// never start.</summary>
+    Gone,
+
+    /// <summary>An older epoch of the slot has started here, so this one never will.</summary>
+    Occupied,
+
+    /// <summary>The ledger has no such slot, workflow or attempt; nothing changed.</summary>
+    Unknown,
+
+    /// <summary>The slot has not started, the workflow waits for others, or the slot has no outcome yet;
+    /// nothing changed.</summary>
+    NotReady,
+
+    /// <summary>An earlier entry decided otherwise; at most a higher fence was recorded.</summary>
+    Overtaken,
+
+    /// <summary>The attempt belongs to another worker; nothing changed.</summary>
+    Foreign,
+
+    /// <summary>No retry is left; nothing changed.</summary>
+    Exhausted,
+
+    /// <summary>Another job with the same key is or was here. This epoch of the slot can never
+    /// start.</summary>
+    KeyTaken,
+}

@@ -1,0 +1,108 @@
+using Hyperscale.Det.Files;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+
+namespace Hyperscale.Det.Nodes.Gate.Archive;
+
+/// <summary>Makes this gate's archive files match the ledger: it fetches missing ones, deletes those that
+/// are not needed, and reads one after the other to find damage.</summary>
+internal sealed class ArchiveUpkeep(Topology topology, JobLedger jobs, ArchiveFiles files)
+{
+    // Repairs leave room for the files that clients wait for.
+    private const int BusyMax = 4;
+
+    private static readonly Duration Soon = Duration.FromSeconds(1);
+    private static readonly Duration RetryAfter = Duration.FromSeconds(10);
+    private static readonly Duration CheckEvery = Duration.FromSeconds(5);
+
+    private readonly DeadlineQueue<int> _compareAt = new();
+    [NotInFingerprint("follows from _inTurn")]
+    private readonly SortedKeys<FileId> _toFetch = [];
+
+    // A retry goes to the end, so files that nobody has cannot hold up the others.
+    private readonly Queue<FileId> _inTurn = new();
+    private readonly SortedKeys<int> _incomplete = [];
+
+    // By group: how many files had no good copy here at the last comparison.
+    private readonly SortedMap<int, int> _missing = [];
+    private Instant _checkAt = Instant.Never;
+    private long _checks;
+
+    public Instant NextDeadline => Instant.Sooner(_compareAt.NextDeadline, _checkAt);
+
+    /// <summary>The group's files have changed, in the ledger or on disk.</summary>
+    public void Follow(int group, Instant now)
+    {
+        // Each group has its own time, so that one step does not compare them all.
+        if (!_compareAt.TryGet(group, out _))
+            _compareAt.Set(group, now + Soon + Duration.FromMilliseconds(group));
+    }
+
+    /// <summary>Each start checks other files first, so restarts leave none unchecked.</summary>
+    public void StartChecksAt(ulong seed) => _checks = (long)(seed >> 32);
+
+    public void FireDue(Turn turn)
+    {
+        while (_compareAt.TryPop(turn.Now, out var group)) Compare(group, turn);
+        while (_toFetch.Count > 0 && files.Busy < BusyMax)
+        {
+            var file = _inTurn.Dequeue();
+            _toFetch.Remove(file);
+            if (!files.IsGood(file)) files.TryLoad(file, turn);
+        }
+
+        if (_checkAt <= turn.Now) CheckNext(turn);
+    }
+
+    public void AddTo(ref Fingerprint fingerprint)
+    {
+        _compareAt.AddTo(ref fingerprint, group => (ulong)group);
+        foreach (var file in _inTurn) file.AddTo(ref fingerprint);
+        foreach (var group in _incomplete) fingerprint.Add((long)group);
+        foreach (var (group, count) in _missing)
+        {
+            fingerprint.Add((long)group);
+            fingerprint.Add((long)count);
+        }
+
+        fingerprint.Add(_checkAt);
+        fingerprint.Add(_checks);
+    }
+
+    private void Compare(int group, Turn turn)
+    {
+        if (jobs.ArchiveOf(group) is not { } archive) return;
+        var listed = new SortedKeys<FileId>(archive.Files);
+        foreach (var file in files.In(group).Where(file => !listed.Contains(file)).ToList())
+            if (file.SealedOp < archive.ChangedOp) files.Delete(file, turn);
+        if (listed.Count > 0) _checkAt = Instant.Sooner(_checkAt, turn.Now + CheckEvery);
+
+        var lacking = listed.Where(file => !files.IsGood(file)).ToList();
+        _missing[group] = lacking.Count;
+        turn.Tell(new TelemetryEvent.ArchiveMeasured(jobs.ArchiveBytes, _missing.Values.Sum()));
+        if (lacking.Count == 0)
+        {
+            if (_incomplete.Remove(group) && _incomplete.Count == 0)
+                turn.Tell(new TelemetryEvent.ArchiveRepaired());
+            return;
+        }
+
+        _compareAt.Set(group, turn.Now + RetryAfter);
+        lacking.RemoveAll(files.IsBusy);
+        foreach (var file in lacking)
+            if (_toFetch.Add(file)) _inTurn.Enqueue(file);
+        if (lacking.Count > 0 && _incomplete.Add(group))
+            turn.Tell(new TelemetryEvent.ArchiveIncomplete(group, lacking.Count, lacking[0].Name));
+    }
+
+    private void CheckNext(Turn turn)
+    {
+        var groups = Enumerable.Range(0, topology.LedgerGroups).Select(files.In)
+            .Where(group => group.Count > 0).ToList();
+        _checkAt = groups.Count == 0 ? Instant.Never : turn.Now + CheckEvery;
+        if (groups.Count == 0) return;
+        var (round, place) = Math.DivRem(_checks++, groups.Count);
+        var next = groups[(int)place];
+        files.TryLoad(next.ElementAt((int)(round % next.Count)), turn);
+    }
+}

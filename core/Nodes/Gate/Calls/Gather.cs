@@ -1,0 +1,157 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Nodes.Gate.Calls;
+
+/// <summary>Combines the answers of several gates.</summary>
+/// <param name="request">What it answers.</param>
+/// <param name="asked">The other gates.</param>
+internal abstract class Gather(Asked request, IEnumerable<NodeId> asked)
+{
+    private readonly SortedKeys<NodeId> _open = [.. asked];
+    private readonly SortedKeys<NodeId> _missing = [];
+
+    public Asked Request => request;
+
+    /// <summary>Whether every gate has answered or will not.</summary>
+    public bool IsComplete => _open.Count == 0;
+
+    /// <summary>Whether asking again cannot improve the answer.</summary>
+    public abstract bool IsFinal { get; }
+
+    public abstract ClientResponse Result { get; }
+
+    /// <summary>Gates that did not send their part.</summary>
+    protected IReadOnlyCollection<NodeId> Missing => _missing;
+
+    public void Take(NodeId gate, ClientResponse response)
+    {
+        if (_open.Remove(gate) && !TryAdd(response)) _missing.Add(gate);
+    }
+
+    public void Miss(NodeId gate)
+    {
+        if (_open.Remove(gate)) _missing.Add(gate);
+    }
+
+    public void AddTo(ref Fingerprint fingerprint)
+    {
+        request.AddTo(ref fingerprint);
+        fingerprint.Add((long)_open.Count);
+        foreach (var gate in _open.Concat(_missing)) fingerprint.Add(gate);
+        AddContentTo(ref fingerprint);
+    }
+
+    /// <summary>Adds another gate's part; false if the answer has the wrong type.</summary>
+    protected abstract bool TryAdd(ClientResponse response);
+
+    protected abstract void AddContentTo(ref Fingerprint fingerprint);
+}
+
+/// <summary>Collects the state of all gates' replicas.</summary>
+/// <param name="request">What it answers.</param>
+/// <param name="own">What this gate says.</param>
+/// <param name="draining">The draining nodes that this gate knows.</param>
+/// <param name="asked">The other gates.</param>
+internal sealed class ClusterGather(
+    Asked request, GateReplicas own, IReadOnlyList<DrainingNode> draining, IEnumerable<NodeId> asked)
+    : Gather(request, asked)
+{
+    private readonly SortedMap<NodeId, GateReplicas> _gates = new() { [own.Gate] = own };
+    private readonly List<DrainingNode> _draining = [.. draining];
+
+    public override bool IsFinal => true;
+
+    public override ClientResponse Result =>
+        new ClientResponse.Cluster([.. _gates.Values], [.. Missing.Select(gate => gate.Name)])
+        {
+            Draining = [.. _draining.OrderBy(node => node.Node)],
+        };
+
+    protected override bool TryAdd(ClientResponse response)
+    {
+        if (response is not ClientResponse.Cluster cluster) return false;
+        foreach (var gate in cluster.Gates) _gates[gate.Gate] = gate;
+        // Of managers and workers this gate has heard itself.
+        _draining.AddRange(cluster.Draining.Where(node => _gates.ContainsKey(node.Node)
+            && _draining.All(known => known.Node != node.Node)));
+        return true;
+    }
+
+    protected override void AddContentTo(ref Fingerprint fingerprint)
+    {
+        foreach (var gate in _gates.Keys) fingerprint.Add(gate);
+        foreach (var node in _draining)
+        {
+            fingerprint.Add(node.Node);
+            fingerprint.Add(node.Rest);
+        }
+    }
+}
+
+/// <summary>Collects the jobs of all gates.</summary>
+/// <param name="request">What the list answers.</param>
+/// <param name="own">What this gate knows.</param>
+/// <param name="asked">The other gates.</param>
+/// <param name="limit">Most jobs of the list.</param>
+/// <param name="groups">How many ledger groups the list must cover; 0 for any number.</param>
+internal sealed class ListGather(
+    Asked request, ClientResponse.Jobs own, IEnumerable<NodeId> asked, int limit, int groups)
+    : Gather(request, asked)
+{
+    private const int NamedGroupsMax = 8;
+
+    private readonly SortedKeys<int> _led = [.. own.Led];
+
+    // While a group changes its leader, two gates may report the same job. An ended state wins.
+    private readonly SortedMap<JobId, JobSummary> _jobs = ById(own.List);
+
+    /// <summary>Whether every ledger group has a leader in the list, or a gate does not answer.</summary>
+    public override bool IsFinal => Missing.Count > 0 || _led.Count >= groups;
+
+    public override ClientResponse Result => new ClientResponse.Jobs(
+        [
+            .. _jobs.Values.OrderByDescending(job => job.Submitted).ThenByDescending(job => job.Id)
+                .Take(limit),
+        ],
+        [.. Missing.Select(gate => gate.Name), .. MissingGroups])
+    {
+        Led = groups == 0 ? [.. _led] : [],
+    };
+
+    private IEnumerable<string> MissingGroups
+    {
+        get
+        {
+            List<int> missing = [.. Enumerable.Range(0, groups).Where(group => !_led.Contains(group))];
+            return missing.Count > NamedGroupsMax
+                ? [$"{missing.Count} ledger groups"]
+                : missing.Select(group => $"ledger group {group}");
+        }
+    }
+
+    protected override bool TryAdd(ClientResponse response)
+    {
+        if (response is not ClientResponse.Jobs jobs) return false;
+        _led.UnionWith(jobs.Led);
+        foreach (var job in jobs.List)
+            if (!_jobs.TryGetValue(job.Id, out var known) || !known.IsTerminal) _jobs[job.Id] = job;
+        return true;
+    }
+
+    protected override void AddContentTo(ref Fingerprint fingerprint)
+    {
+        fingerprint.Add((long)limit);
+        fingerprint.Add((long)groups);
+        foreach (var group in _led) fingerprint.Add((long)group);
+        foreach (var job in _jobs.Keys) job.AddTo(ref fingerprint);
+    }
+
+    private static SortedMap<JobId, JobSummary> ById(IEnumerable<JobSummary> jobs)
+    {
+        var byId = new SortedMap<JobId, JobSummary>();
+        foreach (var job in jobs) byId.Add(job.Id, job);
+        return byId;
+    }
+}

@@ -1,0 +1,33 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+
+namespace Hyperscale.Det.Nodes.Gate.Calls;
+
+/// <summary>How a gate refuses requests.</summary>
+internal static class Refusals
+{
+    public const string TooManyRequests = "this gate has too many open requests";
+    public const string TooManySubmissions = "this gate gets more submissions than it can take";
+    public const string SlowDisk = "the gate's disk cannot keep up";
+    public const string Stopping = "this gate is stopping";
+
+    /// <summary>When a client that was turned away may ask again.</summary>
+    public static readonly Duration RetryAfter = Duration.FromSeconds(1);
+
+    /// <summary>Refuses a request that may succeed later.</summary>
+    public static NodeVerdict TurnAway(this Turn turn, Caller caller, string reason)
+    {
+        turn.Answer(caller, new ClientResponse.Unavailable(reason, RetryAfter));
+        return NodeVerdict.Overloaded;
+    }
+
+    /// <summary>Refuses a job that the cluster cannot run.</summary>
+    public static NodeVerdict RefuseJob(
+        this Turn turn, Caller caller, JobSpec spec, IReadOnlyList<JobFault> faults)
+    {
+        turn.Tell(new TelemetryEvent.JobRefused(spec.Name, $"{faults[0].Path} {faults[0].Message}"));
+        turn.Answer(caller, new ClientResponse.Invalid(faults));
+        return NodeVerdict.Refused;
+    }
+}

@@ -1,0 +1,185 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+
+namespace Hyperscale.Det.Nodes.Gate.Datacenters;
+
+/// <summary>A datacenter as a gate sees it. It only helps placement; the ledger does not depend on
+/// it.</summary>
+/// <param name="IsFresh">Whether its primary was heard lately. If not, the numbers mean nothing.</param>
+/// <param name="IsGathering">Whether a new primary is still finding its workers: there may be more.</param>
+public sealed record DatacenterView(
+    string Name, bool IsFresh, bool IsGathering, int Workers, int LargestWorkerCores)
+{
+    /// <summary>Cores of each worker; null if unknown.</summary>
+    public CoresByWorker? Sizes { get; init; }
+
+    /// <summary>How many workers have so many cores, as far as is known.</summary>
+    public int WorkersWith(int cores) =>
+        Sizes?.CountWith(cores) ?? (cores <= LargestWorkerCores ? Workers : 0);
+}
+
+/// <summary>The newest heartbeat of every datacenter.</summary>
+public sealed class DatacenterBoard(Topology topology, Duration staleness)
+{
+    private readonly SortedMap<string, Heard> _heard = [];
+
+    // When each manager was last heard, whether it leads or not.
+    private readonly SortedMap<NodeId, Instant> _aliveAt = [];
+
+    // What each manager last said of itself and its workers.
+    private readonly SortedMap<NodeId, IReadOnlyList<DrainingNode>> _draining = [];
+
+    /// <summary>The managers and workers that drain.</summary>
+    public IEnumerable<DrainingNode> Draining(Instant now) =>
+        _draining.Where(told => now - _aliveAt[told.Key] <= staleness).SelectMany(told => told.Value);
+
+    /// <summary>Whether any manager of the datacenter was ever heard.</summary>
+    public bool Knows(DatacenterTopology datacenter) => datacenter.Managers.Any(_aliveAt.ContainsKey);
+
+    /// <summary>How many managers of the datacenter were heard lately.</summary>
+    public int AliveManagers(DatacenterTopology datacenter, Instant now) => datacenter.Managers.Count(
+        manager => _aliveAt.TryGetValue(manager, out var at) && now - at <= staleness);
+
+    /// <summary>Whether the manager was heard after <paramref name="since"/>.</summary>
+    public bool IsHeardSince(NodeId manager, Instant since) =>
+        _aliveAt.TryGetValue(manager, out var at) && at > since;
+
+    /// <summary>Whether any manager of the datacenter was heard after <paramref name="since"/>.</summary>
+    public bool IsAnyHeardSince(DatacenterTopology datacenter, Instant since) =>
+        datacenter.Managers.Any(manager => IsHeardSince(manager, since));
+
+    /// <summary>A manager answered, so it is alive.</summary>
+    public void OnAlive(NodeId manager, Instant now) => _aliveAt[manager] = now;
+
+    public NodeVerdict OnHeartbeat(NodeId from, Message.ManagerHeartbeat heartbeat, Instant now)
+    {
+        var datacenter = topology.Datacenter(heartbeat.Datacenter);
+        if (datacenter is null || !datacenter.Managers.Contains(from)) return NodeVerdict.Unknown;
+        _aliveAt[from] = now;
+        if (heartbeat.Draining.Count > 0) _draining[from] = heartbeat.Draining;
+        else _draining.Remove(from);
+        // Only the primary knows all workers.
+        if (!heartbeat.IsPrimary) return NodeVerdict.Accepted;
+        var heard = HeardOf(datacenter);
+        if (heartbeat.View < heard.View) return NodeVerdict.Stale;
+        heard.Follow(from, heartbeat.View);
+        if (!heard.Order.Accept(heartbeat.Boot, heartbeat.Version)) return NodeVerdict.Stale;
+
+        (heard.At, heard.Heartbeat, heard.Room) = (now, heartbeat, null);
+        return NodeVerdict.Accepted;
+    }
+
+    /// <summary>A manager named the primary. It may be wrong, so the primary's own next heartbeat replaces
+    /// this.</summary>
+    public void OnPrimaryTold(DatacenterTopology datacenter, NodeId primary, long view)
+    {
+        var heard = HeardOf(datacenter);
+        if (view > heard.ViewTold && datacenter.Managers.Contains(primary)) heard.Suppose(primary, view);
+    }
+
+    /// <summary>The manager to send the datacenter's commands to.</summary>
+    /// <param name="silences">How often the primary did not answer in a row. It may no longer lead, so the
+    /// other managers are tried in turn.</param>
+    public NodeId ManagerFor(DatacenterTopology datacenter, int silences)
+    {
+        var managers = datacenter.Managers;
+        var primary = _heard.TryGetValue(datacenter.Name, out var heard) ? heard.Primary : managers[0];
+        if (silences < 2) return primary;
+        var first = 0;
+        while (managers[first] != primary) first++;
+        return managers[(first + silences - 1) % managers.Count];
+    }
+
+    public DatacenterView View(string name, Instant now) =>
+        _heard.TryGetValue(name, out var heard) && heard.Heartbeat is { } told && now - heard.At <= staleness
+            ? new(name, true, told.Capacity is null, told.Workers, told.LargestWorkerCores)
+            {
+                Sizes = told.Sizes,
+            }
+            : new(name, false, false, 0, 0);
+
+    /// <summary>The datacenters that have told of idle cores.</summary>
+    internal IEnumerable<DatacenterRoom> Rooms(Instant now) => _heard.Values
+        .Where(heard => heard.Heartbeat is { Capacity: not null } && now - heard.At <= staleness)
+        .Select(heard => heard.Room ??= new DatacenterRoom(heard.Heartbeat!, heard.At))
+        .Where(room => room.Idle > 0);
+
+    public IReadOnlyList<DatacenterView> Views(Instant now) =>
+        [.. topology.Datacenters.Select(datacenter => View(datacenter.Name, now))];
+
+    public void AddTo(ref Fingerprint fingerprint)
+    {
+        foreach (var (manager, at) in _aliveAt)
+        {
+            fingerprint.Add(manager);
+            fingerprint.Add(at);
+        }
+
+        foreach (var node in _draining.Values.SelectMany(nodes => nodes))
+        {
+            fingerprint.Add(node.Node);
+            fingerprint.Add(node.Rest);
+        }
+
+        foreach (var (name, heard) in _heard)
+        {
+            fingerprint.Add(name);
+            fingerprint.Add(heard.At);
+            fingerprint.Add(heard.Primary);
+            fingerprint.Add(heard.View);
+            fingerprint.Add(heard.ViewTold);
+            heard.Order.AddTo(ref fingerprint);
+            if (heard.Heartbeat is not { } told) continue;
+            fingerprint.Add(told.Capacity is null);
+            fingerprint.Add((long)told.Workers);
+            fingerprint.Add((long)told.LargestWorkerCores);
+            fingerprint.Add((long)(told.LargestFree ?? -1));
+            told.Sizes?.AddTo(ref fingerprint);
+            told.Free?.AddTo(ref fingerprint);
+            told.Held?.Idle?.AddTo(ref fingerprint);
+            fingerprint.Add((long)told.Offered.Count);
+            heard.Room?.AddTo(ref fingerprint);
+            fingerprint.Add(told.Held?.NeededIn.Nanoseconds ?? -1);
+            fingerprint.Add(told.Held?.Submitted.UnixMilliseconds ?? 0);
+        }
+    }
+
+    private Heard HeardOf(DatacenterTopology datacenter)
+    {
+        if (!_heard.TryGetValue(datacenter.Name, out var heard))
+            _heard.Add(datacenter.Name, heard = new Heard(datacenter.Managers[0]));
+        return heard;
+    }
+
+    private sealed class Heard(NodeId primary)
+    {
+        public NodeId Primary { get; private set; } = primary;
+
+        /// <summary>The last view in which a manager said that it leads the datacenter's ledger.</summary>
+        public long View { get; private set; }
+
+        /// <summary>The newest view for which any manager named a primary.</summary>
+        public long ViewTold { get; private set; }
+
+        public ReportOrder Order { get; private set; } = new();
+
+        public Instant At { get; set; }
+
+        public Message.ManagerHeartbeat? Heartbeat { get; set; }
+
+        /// <summary>Made from the heartbeat when a job waits.</summary>
+        public DatacenterRoom? Room { get; set; }
+
+        public void Follow(NodeId primary, long view)
+        {
+            Suppose(primary, view);
+            View = view;
+        }
+
+        public void Suppose(NodeId primary, long view)
+        {
+            if (primary != Primary) Order = new ReportOrder();
+            (Primary, ViewTold) = (primary, view);
+        }
+    }
+}

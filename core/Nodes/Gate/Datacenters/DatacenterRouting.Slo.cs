@@ -1,0 +1,52 @@
+using System.Globalization;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Slo;
+
+namespace Hyperscale.Det.Nodes.Gate.Datacenters;
+
+/// <content>Latencies of jobs and what they say about datacenters.</content>
+public sealed partial class DatacenterRouting
+{
+    /// <summary>Takes the latencies of a heartbeat. Returns events for targets that became slow for the
+    /// datacenter, or recovered.</summary>
+    public IEnumerable<TelemetryEvent> TakeLatencies(Message.ManagerHeartbeat heartbeat, Instant now)
+    {
+        if (!heartbeat.IsPrimary || heartbeat.Slo is not { } slo || !_config.Slo.IsEnabled) return [];
+        return _slo.OnHeartbeat(heartbeat.Datacenter, slo, now).Select(finding =>
+            new TelemetryEvent.TargetJudged(finding.Datacenter, finding.Target, finding.IsSlow));
+    }
+
+    /// <summary>What is known of a datacenter's latencies; null if nothing is, or it is too old.</summary>
+    public SloView? SloOf(string datacenter, Instant now) => _slo.ViewOf(datacenter, now);
+
+    /// <summary>The latencies of a job's requests in its datacenters, as text.</summary>
+    public IReadOnlyList<string> SloLines(JobSpec spec, IEnumerable<string> datacenters, Instant now)
+    {
+        var requests = RequestsOf(spec.Workflows).Distinct(StringComparer.Ordinal).ToList();
+        var lines = new List<string>();
+        foreach (var datacenter in datacenters)
+        {
+            foreach (var request in requests)
+                if (_slo.Find(datacenter, request, now) is { } known)
+                    lines.Add($"{datacenter}: {Describe(known)}");
+            foreach (var target in requests.Select(RequestName.TargetOf).Distinct(StringComparer.Ordinal))
+                if (_slo.StandingOf(datacenter, [target], now) == TargetStanding.Slow)
+                    lines.Add($"{datacenter}: {target} answers slower here than in other datacenters");
+        }
+
+        return lines;
+    }
+
+    /// <summary>Names of the requests that workflows send.</summary>
+    private static IEnumerable<string> RequestsOf(IReadOnlyList<WorkflowSpec> workflows) =>
+        from workflow in workflows
+        where workflow.Http is not null
+        select RequestName.Of(workflow.Http!.Method, workflow.Http.Url);
+
+    private static string Describe(RequestLatency latency) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{latency.Request}: p50 {latency.P50Ms:F1} ms, p95 {latency.P95Ms:F1} ms, "
+        + $"p99 {latency.P99Ms:F1} ms of {latency.Samples} requests");
+}

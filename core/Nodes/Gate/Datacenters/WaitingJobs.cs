@@ -1,0 +1,33 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scheduling;
+
+namespace Hyperscale.Det.Nodes.Gate.Datacenters;
+
+/// <summary>A job with a reserved slot that waits for cores.</summary>
+internal sealed record WaitingJob(JobId Id, WallTime Submitted, JobSpec Spec, JobNeeds Needs);
+
+/// <summary>Jobs that wait for cores, ordered by their submission.</summary>
+internal sealed class WaitingJobs
+{
+    private readonly SortedMap<(WallTime Submitted, JobId Id), WaitingJob> _inOrder = [];
+    [NotInFingerprint("follows from _inOrder")]
+    private readonly SortedMap<JobId, WallTime> _submitted = [];
+
+    public IReadOnlyCollection<WaitingJob> InOrder => _inOrder.Values;
+
+    public void Add(WaitingJob job)
+    {
+        if (_submitted.TryAdd(job.Id, job.Submitted)) _inOrder.Add((job.Submitted, job.Id), job);
+    }
+
+    public void Remove(JobId job)
+    {
+        if (_submitted.Remove(job, out var submitted)) _inOrder.Remove((submitted, job));
+    }
+
+    public void AddTo(ref Fingerprint fingerprint)
+    {
+        foreach (var job in _inOrder.Values) job.Id.AddTo(ref fingerprint);
+    }
+}

@@ -1,0 +1,86 @@
+using System.Diagnostics;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.Gate.Calls;
+using Hyperscale.Det.Nodes.Gate.Submissions;
+using Hyperscale.Det.Protocol;
+
+namespace Hyperscale.Det.Nodes.Gate.Requests;
+
+/// <summary>Handles requests of clients, direct or forwarded.</summary>
+internal sealed class ClientRequests(
+    GateConfig config,
+    RequestForwarding forwarding,
+    JobSubmissions submissions,
+    KeyedSubmissions keyed,
+    KeyAnswers keys,
+    JobRequests ofJobs,
+    ClusterRequests ofCluster,
+    SubmissionFiles files,
+    FileUploads uploads,
+    PeerReleases releases)
+{
+    public NodeVerdict OnAsked(Caller caller, int hops, ClientRequest request, Turn turn)
+    {
+        if (request is ClientRequest.SubmitJob submitted && WhyWait(submitted, hops) is { } reason)
+            return turn.TurnAway(caller, reason);
+        var asked = new Asked(caller, hops, request, turn.Now + config.ForwardDeadline);
+        return request is ClientRequest.SubmitJob { Key: null } submit
+            ? submissions.OnSubmit(asked, submit.Spec, turn)
+            : OnAsked(asked, turn);
+    }
+
+    /// <summary>Another gate answered a request that was forwarded to it.</summary>
+    public NodeVerdict OnAnswer(NodeId from, Message.ClientAnswer answer, Turn turn)
+    {
+        var verdict = forwarding.Take(from, answer, turn, out var call);
+        if (call is null) return verdict;
+        keys.Learn(call.Asked.Request, answer.Response, turn);
+        if (answer.Response is ClientResponse.Accepted accepted)
+            submissions.OnCreatedElsewhere(call.Asked.Caller, accepted.Job);
+        turn.Answer(call.Asked.Caller, answer.Response);
+        return verdict;
+    }
+
+    /// <summary>Tries waiting requests again, and those sent to a gate that no longer leads.</summary>
+    public void TakeUpPostponed(Turn turn)
+    {
+        foreach (var asked in files.TakeReady(turn.Now)) Repeat(asked, turn);
+        files.ForgetFaults();
+        if (!forwarding.TakeRetry(turn.Now)) return;
+        foreach (var asked in forwarding.TakePostponed()) Repeat(asked, turn);
+        foreach (var asked in forwarding.TakeAstray()) Repeat(asked, turn);
+    }
+
+    /// <summary>Handles a request, the first time or again.</summary>
+    private NodeVerdict OnAsked(Asked asked, Turn turn) => asked.Request switch
+    {
+        ClientRequest.SubmitJob { Key: { } key } submit => keyed.OnSubmit(asked, submit, key, turn),
+        ClientRequest.SubmitJob submit => submissions.Place(asked, submit.Spec, turn),
+        ClientRequest.GetJob get => ofJobs.OnAsked(asked, get.Job, turn),
+        ClientRequest.ExplainJob explain => ofJobs.OnAsked(asked, explain.Job, turn),
+        ClientRequest.WatchJob watch => ofJobs.OnAsked(asked, watch.Job, turn),
+        ClientRequest.CancelJob cancel => ofJobs.OnAsked(asked, cancel.Job, turn),
+        ClientRequest.ListJobs list => ofCluster.OnListJobs(asked, list, turn),
+        ClientRequest.GetCluster cluster => ofCluster.OnGetCluster(asked, cluster, turn),
+        ClientRequest.PreviewRoute preview => ofCluster.OnPreviewRoute(asked.Caller, preview, turn),
+        ClientRequest.KeepFile keep => uploads.OnKeep(asked.Caller, keep, turn),
+        ClientRequest.FindFile find => uploads.OnFind(asked.Caller, find, turn),
+        _ => throw new UnreachableException($"unhandled {asked.Request}"),
+    };
+
+    /// <summary>Why a submission cannot begin now; null if it can. One that another gate has begun goes on,
+    /// and so does a repeat that this gate can answer.</summary>
+    private string? WhyWait(ClientRequest.SubmitJob submit, int hops)
+    {
+        var isBusy = keys.Waiters + submissions.Proposed + forwarding.Submissions >= config.SubmissionsMax;
+        return isBusy && hops == 0 && !(submit.Key is { } key && keys.Knows(key))
+            ? Refusals.TooManySubmissions
+            : releases.WhyWait(submit.Spec);
+    }
+
+    private void Repeat(Asked asked, Turn turn)
+    {
+        if (asked.Until > turn.Now) OnAsked(asked, turn);
+        else RequestForwarding.GiveUp(asked, $"no answer within {config.ForwardDeadline}", turn);
+    }
+}

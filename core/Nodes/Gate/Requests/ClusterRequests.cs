@@ -1,0 +1,93 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Gate.Calls;
+using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Replication;
+using Hyperscale.Det.Routing;
+
+namespace Hyperscale.Det.Nodes.Gate.Requests;
+
+/// <summary>Handles requests about the whole cluster: the list of jobs, the state of the gates, and where a
+/// job would go.</summary>
+internal sealed class ClusterRequests(
+    NodeId self,
+    Topology topology,
+    JobLedger jobs,
+    NodeReplicas replicas,
+    GateLoad load,
+    RequestForwarding forwarding,
+    DatacenterRouting routing,
+    DatacenterBoard board,
+    NodeDrain drain)
+{
+    public NodeVerdict OnListJobs(Asked asked, ClientRequest.ListJobs list, Turn turn)
+    {
+        // This gate may be about to lead a group whose jobs it does not know yet, or may have lost the lead.
+        var isUnsure = replicas.Groups.Any(replica =>
+            replica.Primary == self && !replicas.HasLease(replica.Group, turn.Now));
+        if (isUnsure) return forwarding.Postpone(asked, turn);
+        var limit = Math.Clamp(list.Limit, 1, ProtocolLimits.JobsListMax);
+        var own = jobs.Newest(replicas.Led, limit);
+        var others = list.LocalOnly ? [] : forwarding.OtherMembers;
+        if (!load.HasRoomFor(others.Count)) return turn.TurnAway(asked.Caller, Refusals.TooManyRequests);
+
+        var gather = new ListGather(
+            asked,
+            new ClientResponse.Jobs(own, []) { Led = [.. replicas.Led] },
+            others,
+            limit,
+            list.LocalOnly ? 0 : topology.LedgerGroups);
+        return forwarding.Ask(others, new ClientRequest.ListJobs(limit, LocalOnly: true), gather, turn);
+    }
+
+    public NodeVerdict OnGetCluster(Asked asked, ClientRequest.GetCluster cluster, Turn turn)
+    {
+        List<NodeId> others = cluster.LocalOnly ? [] : [.. topology.Gates.Where(gate => gate != self)];
+        if (!load.HasRoomFor(others.Count)) return turn.TurnAway(asked.Caller, Refusals.TooManyRequests);
+
+        if (cluster.Drain is { } order) Carry(asked, order, cluster.LocalOnly, turn);
+        var own = new GateReplicas(self, [.. replicas.Groups.Select(replica => StateOf(replica, turn.Now))]);
+        IEnumerable<DrainingNode> draining = drain.Told is { } rest ? [new DrainingNode(self, rest)] : [];
+        return forwarding.Ask(
+            others,
+            new ClientRequest.GetCluster(LocalOnly: true) { Drain = cluster.Drain },
+            new ClusterGather(asked, own, [.. draining, .. board.Draining(turn.Now)], others),
+            turn);
+    }
+
+    /// <summary>Carries out an order for this gate. The gate that a client asked also passes it on to
+    /// managers: to the named one, or to all, as a worker's manager is not known here.</summary>
+    private void Carry(Asked asked, DrainOrder order, bool isPassedOn, Turn turn)
+    {
+        if (order.Node == self && drain.Order(order.IsDraining)) replicas.Drain(order.IsDraining, turn);
+        if (isPassedOn || topology.Gates.Contains(order.Node)) return;
+        var managers = topology.Datacenters.SelectMany(datacenter => datacenter.Managers).ToList();
+        var request = new ClientRequest.GetCluster(LocalOnly: true) { Drain = order };
+        foreach (var manager in managers.Contains(order.Node) ? [order.Node] : managers)
+            turn.Send(manager, new Message.ClientCall(0, asked.Hops + 1, request));
+    }
+
+    public NodeVerdict OnPreviewRoute(Caller caller, ClientRequest.PreviewRoute preview, Turn turn)
+    {
+        var (count, preferred, only) = preview.Datacenters;
+        var request = new RoutingRequest(count, preview.CoresRequired, preferred, only)
+        {
+            HasSlo = preview.HasSlo,
+        };
+        turn.Answer(
+            caller, new ClientResponse.Routed(RoutingReport.Of(routing.Preview(request, turn.Now))));
+        return NodeVerdict.Accepted;
+    }
+
+    private ReplicaState StateOf(VsrReplica replica, Instant now) => new(
+        replica.Group,
+        replica.Status,
+        replica.View,
+        replica.Primary,
+        replicas.Leads(replica.Group),
+        replicas.HasLease(replica.Group, now),
+        replica.Commit,
+        replica.Op,
+        Math.Max(1, replica.Incarnation));
+}

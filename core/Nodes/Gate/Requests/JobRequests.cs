@@ -1,0 +1,184 @@
+using System.Diagnostics;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Gate.Archive;
+using Hyperscale.Det.Nodes.Gate.Calls;
+using Hyperscale.Det.Nodes.Gate.Slots;
+using Hyperscale.Det.Protocol;
+
+namespace Hyperscale.Det.Nodes.Gate.Requests;
+
+/// <summary>Handles requests about one job: its status, an explanation, a watch, a cancellation.</summary>
+internal sealed class JobRequests(
+    Topology topology,
+    GateConfig config,
+    JobLedger jobs,
+    NodeReplicas replicas,
+    GateLoad load,
+    RequestForwarding forwarding,
+    JobWorks works,
+    JobStatuses statuses,
+    JobExplanations explanations,
+    GateArchive archive)
+{
+    private readonly WatchList _watches = new();
+
+    [NotInFingerprint("follows from the works")]
+    private int _cancelCallers;
+
+    /// <summary>Callers who wait for a change or a cancellation of a job.</summary>
+    public int Waiters => _watches.Count + _cancelCallers;
+
+    public Instant NextDeadline => _watches.NextDeadline;
+
+    public NodeVerdict OnAsked(Asked asked, JobId job, Turn turn)
+    {
+        if (job.Group < 0 || job.Group >= topology.LedgerGroups)
+        {
+            turn.Answer(asked.Caller, new ClientResponse.NotFound(job));
+            return NodeVerdict.Unknown;
+        }
+
+        if (!replicas.Leads(job.Group)) return forwarding.Pass(asked, job.Group, turn);
+        // Another gate may lead the group by now, with newer data.
+        if (!replicas.HasLease(job.Group, turn.Now)) return forwarding.Postpone(asked, turn);
+        if (jobs.TryGet(job, out var found)) return OnFound(asked, found, turn);
+        if (jobs.FileOf(job) is not { } file)
+        {
+            turn.Answer(asked.Caller, new ClientResponse.NotFound(job));
+            return NodeVerdict.Unknown;
+        }
+
+        return load.HasRoom
+            ? archive.Read(asked, job, file, OnFound, turn)
+            : turn.TurnAway(asked.Caller, Refusals.TooManyRequests);
+    }
+
+    /// <summary>Answers those who watch a job that changed.</summary>
+    public void AnswerWatches(Turn turn)
+    {
+        foreach (var job in works.Changed) AnswerWatches(job, turn);
+        works.ClearChanged();
+    }
+
+    public void FireDue(Turn turn)
+    {
+        while (_watches.TryPop(turn.Now, out var caller, out var job)) AnswerWatch(caller, job, turn);
+    }
+
+    /// <summary>This gate stops: answers with what is known.</summary>
+    public void Stop(Turn turn)
+    {
+        while (_watches.TryPop(Instant.Never, out var caller, out var job)) AnswerWatch(caller, job, turn);
+    }
+
+    /// <summary>The cancellation is committed.</summary>
+    public void ConcludeCancel(JobId id, Turn turn)
+    {
+        if (works.Find(id) is not { } work) return;
+        work.IsCancelProposed = false;
+        _cancelCallers -= work.CancelCallers.Count;
+        ClientResponse response = jobs.TryGet(id, out var job)
+            ? new ClientResponse.CancelAccepted(statuses.StatusOf(job, turn.Now))
+            : new ClientResponse.NotFound(id);
+        foreach (var caller in work.CancelCallers) turn.Answer(caller, response);
+        work.CancelCallers.Clear();
+    }
+
+    /// <summary>Another gate leads the job's group: it is asked for the cancellation.</summary>
+    public void Leave(JobId id, JobWork work, Turn turn)
+    {
+        _cancelCallers -= work.CancelCallers.Count;
+        var until = turn.Now + config.ForwardDeadline;
+        foreach (var caller in work.CancelCallers)
+            forwarding.Postpone(
+                new Asked(caller, 0, new ClientRequest.CancelJob(id), until) { MayBeDone = true }, turn);
+    }
+
+    /// <summary>Another gate leads the group: it is asked for the jobs that are watched.</summary>
+    public void Leave(int group, Turn turn)
+    {
+        foreach (var id in _watches.Jobs.Where(id => id.Group == group).ToList()) AnswerWatches(id, turn);
+    }
+
+    public void CheckInvariants()
+    {
+        _watches.CheckInvariants();
+        Invariant.Holds(_cancelCallers == works.All.Sum(work => work.CancelCallers.Count));
+        foreach (var work in works.All)
+            Invariant.Holds(work.IsCancelProposed || work.CancelCallers.Count == 0);
+    }
+
+    public void AddTo(ref Fingerprint fingerprint) => _watches.AddTo(ref fingerprint);
+
+    private NodeVerdict OnFound(Asked asked, LedgerJob job, Turn turn) => asked.Request switch
+    {
+        ClientRequest.GetJob => OnGetJob(asked.Caller, job, turn),
+        ClientRequest.ExplainJob => OnExplainJob(asked.Caller, job, turn),
+        ClientRequest.WatchJob watch => OnWatchJob(asked.Caller, job, watch.AfterRevision, turn),
+        ClientRequest.CancelJob => OnCancelJob(asked.Caller, job, turn),
+        _ => throw new UnreachableException($"unhandled {asked.Request}"),
+    };
+
+    private NodeVerdict OnGetJob(Caller caller, LedgerJob job, Turn turn)
+    {
+        turn.Answer(caller, new ClientResponse.Status(statuses.StatusOf(job, turn.Now)));
+        return NodeVerdict.Accepted;
+    }
+
+    private NodeVerdict OnExplainJob(Caller caller, LedgerJob job, Turn turn)
+    {
+        turn.Answer(caller, new ClientResponse.Explained(explanations.Explain(job, turn.Now)));
+        return NodeVerdict.Accepted;
+    }
+
+    private NodeVerdict OnWatchJob(Caller caller, LedgerJob job, long afterRevision, Turn turn)
+    {
+        // An ended job never changes, so answer at once.
+        if (statuses.RevisionOf(job) != afterRevision || job.IsEnded) return OnGetJob(caller, job, turn);
+        if (!load.HasRoom) return turn.TurnAway(caller, Refusals.TooManyRequests);
+
+        _watches.Add(caller, job.Id, turn.Now + config.WatchDeadline);
+        return NodeVerdict.Accepted;
+    }
+
+    private NodeVerdict OnCancelJob(Caller caller, LedgerJob job, Turn turn)
+    {
+        if (job.IsEnded || job.IsCancelling)
+        {
+            turn.Answer(caller, new ClientResponse.CancelAccepted(statuses.StatusOf(job, turn.Now)));
+            return NodeVerdict.Duplicate;
+        }
+
+        if (!load.HasRoom) return turn.TurnAway(caller, Refusals.TooManyRequests);
+        var work = works.Of(job);
+        if (!work.IsCancelProposed && !works.Propose(job.Id, new JobCommand.CancelRequested(job.Id), turn))
+            return turn.TurnAway(caller, Refusals.SlowDisk);
+
+        work.IsCancelProposed = true;
+        work.CancelCallers.Add(caller);
+        _cancelCallers++;
+        return NodeVerdict.Accepted;
+    }
+
+    private void AnswerWatches(JobId job, Turn turn)
+    {
+        foreach (var caller in _watches.Take(job)) AnswerWatch(caller, job, turn);
+    }
+
+    /// <summary>Answers a watch. Without the lease, another gate may know more, so the request is
+    /// forwarded.</summary>
+    private void AnswerWatch(Caller caller, JobId job, Turn turn)
+    {
+        if (replicas.HasLease(job.Group, turn.Now))
+        {
+            turn.Answer(caller, jobs.TryGet(job, out var found)
+                ? new ClientResponse.Status(statuses.StatusOf(found, turn.Now))
+                : new ClientResponse.NotFound(job));
+            return;
+        }
+
+        var until = turn.Now + config.ForwardDeadline;
+        forwarding.Postpone(new Asked(caller, 0, new ClientRequest.GetJob(job), until), turn);
+    }
+}

@@ -1,0 +1,206 @@
+using System.Diagnostics;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Scheduling;
+
+namespace Hyperscale.Det.Nodes.Gate.Slots;
+
+/// <summary>Builds the status of jobs from the ledger and the managers' reports. Changes nothing.</summary>
+internal sealed class JobStatuses(
+    JobLedger jobs,
+    NodeReplicas replicas,
+    JobWorks works,
+    JobDeadlines deadlines,
+    DatacenterBoard board,
+    DatacenterRouting routing)
+{
+    public JobStatus StatusOf(LedgerJob job, Instant now)
+    {
+        var work = works.Find(job.Id);
+        return new JobStatus(
+            job.Id, job.Spec, job.State, job.Reason, RevisionOf(job), job.Submitted, job.Ended,
+            [.. job.Slots.Select(slot => StatusOf(job, slot, work?.Slots[slot.Slot], now))])
+        {
+            Since = job.Since,
+            IsAborted = job.Crossed is not null,
+            Slo = routing.SloLines(job.Spec, DatacentersOf(job), now),
+        };
+    }
+
+    /// <summary>Changes whenever something visible changes. It has 52 bits, so that every JSON reader keeps
+    /// it exactly.</summary>
+    public long RevisionOf(LedgerJob job)
+    {
+        var hash = default(Fingerprint);
+        job.Id.AddTo(ref hash);
+        hash.Add(job.ChangedOp);
+        if (!job.IsEnded && works.Find(job.Id) is { } work)
+        {
+            // Changes outside the ledger are counted anew after each restart.
+            hash.Add(replicas.Boot.Value);
+            hash.Add(work.Changes);
+        }
+
+        return (long)(hash.Value >> 12);
+    }
+
+    /// <summary>Notes for the client of an accepted job; empty if this gate does not have the job.</summary>
+    public IReadOnlyList<JobNote> NotesOn(JobId id, Instant now)
+    {
+        if (!jobs.TryGet(id, out var job)) return [];
+        var notes = job.Terms.NotesOn(job.Spec);
+        return WaitOf(job, now) is { } wait ? [.. notes, new JobNote("$.datacenters", wait)] : notes;
+    }
+
+    /// <summary>Why the job does not start at once; null if it does, or nothing is known.</summary>
+    private string? WaitOf(LedgerJob job, Instant now)
+    {
+        var work = works.Find(job.Id);
+        string? reasons = null;
+        for (var slot = 0; slot < job.Slots.Count; slot++)
+        {
+            if (PhaseOf(job, job.Slots[slot], work?.Slots[slot]) != SlotPhase.Queued) continue;
+            var reason = PhaseOf(job, job.Slots[slot], work?.Slots[slot], now).Reason;
+            reasons = reasons is null ? reason : $"{reasons}; {reason}";
+        }
+
+        return reasons is null ? null : JobLimits.Clip(reasons);
+    }
+
+    private static IEnumerable<string> DatacentersOf(LedgerJob job) => job.Slots
+        .Select(slot => slot.Datacenter).Where(name => name.Length > 0).Distinct(StringComparer.Ordinal);
+
+    private SlotStatus StatusOf(LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)
+    {
+        var (phase, reason) = PhaseOf(job, slot, work, now);
+        var workflows = slot.Outcome is { } outcome
+            ? [.. outcome.Workflows.Select(FinalOf)]
+            : job.IsEnded ? [] : work?.Workflows ?? [];
+        return new SlotStatus(slot.Slot, slot.Datacenter, phase, reason, slot.Outcome, workflows)
+        {
+            Wait = WaitOf(job, slot, phase, work, now),
+        };
+    }
+
+    private Wait? WaitOf(LedgerJob job, LedgerSlot slot, SlotPhase phase, SlotWork? work, Instant now)
+    {
+        if (job.IsEnded || slot.Outcome is not null) return null;
+        if (job.IsCancelling && slot.IsOpen)
+            return new Wait(WaitReason.Stop, job.Since, deadlines.At(job, now));
+        if (work is { Phase: Phase.Running } && work.IsSilent(now))
+        {
+            var silence = Duration.Zero - (now - work.HeardAt);
+            return new Wait(WaitReason.Contact, replicas.Clock.At(now) + silence, deadlines.At(job, now));
+        }
+
+        return phase switch
+        {
+            SlotPhase.Unassigned => new Wait(WaitReason.Datacenter, slot.Since),
+            SlotPhase.Reserving => new Wait(WaitReason.Reservation, slot.Since),
+            SlotPhase.Starting => new Wait(WaitReason.Start, slot.Since),
+            SlotPhase.Queued when work!.Workflows.Count == 0 =>
+                new Wait(WaitReason.Cores, slot.Since, CoresAt(work, now)),
+            SlotPhase.Queued or SlotPhase.Running or SlotPhase.Reported => null,
+            _ => throw new UnreachableException($"unhandled {phase}"),
+        };
+    }
+
+    private WallTime? CoresAt(SlotWork work, Instant now) =>
+        ExpectedAt(work) is { } at ? replicas.Clock.At(now) + (at - now) : null;
+
+    private static Instant? ExpectedAt(SlotWork work) =>
+        work.Phase is Phase.Queued queued && queued.CoresAt != Instant.Never ? queued.CoresAt : null;
+
+    private static WorkflowProgress FinalOf(WorkflowResult result) =>
+        new(result.Workflow, WorkflowPhase.Ended, result.Worker, result.Outcome.Stats);
+
+    private SlotPhase PhaseOf(LedgerJob job, LedgerSlot slot, SlotWork? work) =>
+        slot.Stage switch
+        {
+            SlotStage.Unassigned => SlotPhase.Unassigned,
+            SlotStage.Assigned => work?.Phase switch
+            {
+                Phase.Holding when !OthersOf(job, slot).Any() => SlotPhase.Starting,
+                Phase.Holding or Phase.Queued => SlotPhase.Queued,
+                _ => SlotPhase.Reserving,
+            },
+            SlotStage.Starting when work?.Phase is not Phase.Running => SlotPhase.Starting,
+            SlotStage.Starting => IsQueued(work) ? SlotPhase.Queued : SlotPhase.Running,
+            SlotStage.Reported or SlotStage.Closed => SlotPhase.Reported,
+            _ => throw new UnreachableException($"unhandled {slot.Stage}"),
+        };
+
+    private (SlotPhase Phase, string Reason) PhaseOf(
+        LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)
+    {
+        var phase = PhaseOf(job, slot, work);
+        if (slot.Outcome is { } outcome) return (phase, outcome.Reason);
+        if (job.IsEnded) return (phase, "the job ended before a result came");
+        if (job.IsCancelling && slot.IsOpen) return (phase, $"waiting for {slot.Datacenter} to stop");
+        if (work is { Phase: Phase.Running } && work.IsSilent(now))
+            return (phase,
+                $"{slot.Datacenter} does not answer; it starts no new work until a gate reaches it");
+        return (phase, phase switch
+        {
+            SlotPhase.Unassigned =>
+                $"waiting for a datacenter{Detail((work?.Phase as Phase.Unplaced)?.Reason)}",
+            SlotPhase.Reserving => $"waiting for {slot.Datacenter} to reserve cores{Silence(slot, now)}",
+            SlotPhase.Starting => $"waiting for {slot.Datacenter} to start{Silence(slot, now)}",
+            SlotPhase.Queued when IsHeldBack(work!) =>
+                $"{slot.Datacenter} waits for a gate to confirm that the job continues",
+            SlotPhase.Queued when board.View(slot.Datacenter, now) is { IsFresh: true, Workers: 0 } =>
+                $"{slot.Datacenter} has no workers",
+            SlotPhase.Queued when work!.Phase is Phase.Holding =>
+                $"has its cores; waits to start together with {string.Join(" and ", OthersOf(job, slot))}",
+            SlotPhase.Queued => WaitingFor(job, slot, work!, now),
+            SlotPhase.Running => RunningFor(work!),
+            SlotPhase.Reported => "",
+            _ => throw new UnreachableException($"unhandled {phase}"),
+        });
+    }
+
+    /// <summary>The slots that have no cores yet.</summary>
+    private IEnumerable<string> OthersOf(LedgerJob job, LedgerSlot slot) => job.Slots
+        .Where(other => other != slot && other.Stage <= SlotStage.Assigned)
+        .Where(other => works.Of(job, other).Phase is not Phase.Holding)
+        .Select(other => other.Datacenter.Length > 0 ? other.Datacenter : "a datacenter not yet chosen");
+
+    private static bool IsQueued(SlotWork work) => work.Workflows.Count > 0
+        && work.Workflows.All(workflow => workflow.Phase is WorkflowPhase.Waiting or WorkflowPhase.Queued);
+
+    private static bool IsHeldBack(SlotWork work) =>
+        work.Workflows.Any(workflow => workflow.Wait?.For == WaitReason.Contact);
+
+    // If anything runs, say so; else say why the next attempt waits.
+    private static string RunningFor(SlotWork work) =>
+        work.Workflows.Any(workflow => workflow.Phase == WorkflowPhase.Running)
+            ? "running"
+            : work.Workflows.FirstOrDefault(workflow => workflow.Phase == WorkflowPhase.Retrying)?.Reason
+                ?? "running";
+
+    private static string Detail(string? waiting) => string.IsNullOrEmpty(waiting) ? "" : $": {waiting}";
+
+    /// <summary>What a reserved slot waits for: cores, workflows ahead, expected time.</summary>
+    private string WaitingFor(LedgerJob job, LedgerSlot slot, SlotWork work, Instant now)
+    {
+        if (work.Phase is not Phase.Queued queued) return $"waiting for free cores in {slot.Datacenter}";
+        var cores = CoreAsk.CoresOf(works.Of(job).NeedsOf(job.Spec).First);
+        var ahead = queued.Ahead switch
+        {
+            0 => "",
+            1 => ", 1 workflow is ahead",
+            _ => $", {queued.Ahead} workflows are ahead",
+        };
+        var wait = ExpectedAt(work) is not { } at ? ""
+            : at <= now ? ", expected soon"
+            : $", expected in {Duration.FromSeconds(((at - now).Milliseconds + 999) / 1000)}";
+        var needed = cores == 1 ? "1 free core" : $"{cores} free cores";
+        return $"waiting for {needed} in {slot.Datacenter}{ahead}{wait}";
+    }
+
+    private string Silence(LedgerSlot slot, Instant now) =>
+        board.View(slot.Datacenter, now).IsFresh ? "" : "; it does not answer";
+}

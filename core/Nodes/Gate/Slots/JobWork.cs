@@ -1,0 +1,105 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Scheduling;
+
+namespace Hyperscale.Det.Nodes.Gate.Slots;
+
+/// <summary>A gate's work on a job. It can be lost and rebuilt from the ledger.</summary>
+internal sealed class JobWork(int slots)
+{
+    [NotInFingerprint("follows from the job's workflows")]
+    private JobShape? _shape;
+    [NotInFingerprint("follows from the job's workflows")]
+    private JobNeeds? _needs;
+    private SortedMap<AttemptKey, NodeId>? _retryAskers;
+    private List<Caller>? _cancelCallers;
+
+    public IReadOnlyList<SlotWork> Slots { get; } =
+        Enumerable.Range(0, slots).Select(_ => new SlotWork()).ToArray();
+
+    /// <summary>How long the job may wait for cores, on the gate's clock; null until it is
+    /// computed.</summary>
+    public Instant? WaitsUntil { get; set; }
+
+    /// <summary>How long each of its slots may run; null until it is computed.</summary>
+    [field: NotInFingerprint("follows from the job")]
+    public Duration? Term { get; set; }
+
+    /// <summary>When to stop waiting for datacenters that must cancel, on the gate's clock.</summary>
+    public Instant? CancelDeadline { get; set; }
+
+    /// <summary>Until when to tell datacenters that the job has ended.</summary>
+    public Instant? WithdrawUntil { get; set; }
+
+    /// <summary>A cancellation is proposed and not committed.</summary>
+    public bool IsCancelProposed { get; set; }
+
+    /// <summary>When to look again whether its thresholds can still hold.</summary>
+    public Instant JudgeAfter { get; set; }
+
+    /// <summary>An entry for the passed deadline is proposed and not committed.</summary>
+    public bool IsDeadlineProposed { get; set; }
+
+    /// <summary>An entry that ends the job without a datacenter is proposed and not committed.</summary>
+    public bool IsUnplaceableProposed { get; set; }
+
+    /// <summary>A withdrawal is proposed and not committed.</summary>
+    public bool IsWithdrawProposed { get; set; }
+
+    /// <summary>Counts visible changes that are not in the ledger.</summary>
+    public long Changes { get; set; }
+
+    /// <summary>Callers that wait for the cancellation to be committed.</summary>
+    public List<Caller> CancelCallers => _cancelCallers ??= [];
+
+    /// <summary>The managers that asked for retries whose entries are proposed and not committed.</summary>
+    public SortedMap<AttemptKey, NodeId> RetryAskers => _retryAskers ??= [];
+
+    /// <summary>How many entries about the job are proposed and not committed.</summary>
+    public int Proposed => Slots.Count(slot => slot.Proposed != SlotProposal.None)
+        + (_retryAskers?.Count ?? 0) + (IsCancelProposed ? 1 : 0) + (IsDeadlineProposed ? 1 : 0)
+        + (IsUnplaceableProposed ? 1 : 0) + (IsWithdrawProposed ? 1 : 0);
+
+    /// <inheritdoc cref="ShapeOf"/>
+    public JobNeeds NeedsOf(JobSpec spec) => _needs ??= new JobNeeds(spec.Workflows);
+
+    /// <summary>Computed once, because a job's workflows never change.</summary>
+    public JobShape ShapeOf(JobSpec spec) => _shape ??= JobShape.Of(spec.Workflows);
+
+    /// <summary>Datacenters that the job's other slots have or are about to have.</summary>
+    public SortedKeys<string> UsedByOthers(LedgerJob job, int slot)
+    {
+        var used = new SortedKeys<string>();
+        foreach (var other in job.Slots)
+        {
+            if (other.Slot == slot) continue;
+            used.Add(other.Datacenter);
+            used.Add(Slots[other.Slot].ProposedDatacenter);
+        }
+
+        return used;
+    }
+
+    public void AddTo(ref Fingerprint fingerprint)
+    {
+        fingerprint.Add(WaitsUntil ?? Instant.Never);
+        fingerprint.Add(CancelDeadline ?? Instant.Never);
+        fingerprint.Add(WithdrawUntil ?? Instant.Never);
+        fingerprint.Add(IsCancelProposed);
+        fingerprint.Add(JudgeAfter);
+        fingerprint.Add(IsDeadlineProposed);
+        fingerprint.Add(IsUnplaceableProposed);
+        fingerprint.Add(IsWithdrawProposed);
+        fingerprint.Add(Changes);
+        fingerprint.Add(_cancelCallers?.Count ?? 0L);
+        foreach (var caller in _cancelCallers ?? []) caller.AddTo(ref fingerprint);
+        foreach (var (attempt, asker) in _retryAskers ?? [])
+        {
+            attempt.AddTo(ref fingerprint);
+            fingerprint.Add(asker);
+        }
+
+        foreach (var slot in Slots) slot.AddTo(ref fingerprint);
+    }
+}

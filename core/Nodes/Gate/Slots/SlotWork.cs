@@ -1,0 +1,136 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Nodes.Gate.Slots;
+
+/// <summary>How far a slot has come, as its gate knows. <c>README.md</c> says why a phase changes.</summary>
+internal abstract record Phase
+{
+    private Phase() { }
+
+    /// <summary>It has no datacenter.</summary>
+    /// <param name="RetryAt">Until then, no datacenter that refused it is asked again.</param>
+    public sealed record Unplaced(string Reason, Instant RetryAt) : Phase;
+
+    /// <summary>Its datacenter has not confirmed the reservation, or not for too long.</summary>
+    /// <param name="Since">Null until the first question is sent.</param>
+    public sealed record Asking(Instant? Since) : Phase;
+
+    /// <summary>It is reserved and waits for cores.</summary>
+    /// <param name="CoresAt">Never if the datacenter cannot tell.</param>
+    /// <param name="Ahead">Workflows ahead of it in the queue.</param>
+    public sealed record Queued(Instant CoresAt, int Ahead) : Phase;
+
+    /// <summary>It has its cores, and waits for the job's other slots.</summary>
+    public sealed record Holding : Phase;
+
+    /// <summary>Its start is committed, and not yet confirmed.</summary>
+    public sealed record Starting : Phase;
+
+    /// <param name="Workflows">The newest report.</param>
+    public sealed record Running(IReadOnlyList<WorkflowProgress> Workflows, ReportOrder Reports) : Phase;
+
+    /// <summary>The phase of a reserved slot.</summary>
+    public static Phase Of(CoreWait cores, Instant now) => cores.Wait == Duration.Zero
+        ? new Holding()
+        : new Queued(cores.Wait < CoreWait.Unknown ? now + cores.Wait : Instant.Never, cores.Ahead);
+}
+
+/// <summary>The entry about a slot that is proposed and not committed.</summary>
+internal enum SlotProposal : byte { None, Assign, Wait, Move, Start, Release, Report }
+
+/// <summary>What a manager is told about a slot.</summary>
+internal enum SlotCommand : byte { None, Reserve, Start, Cancel }
+
+/// <summary>What a gate does about a slot.</summary>
+internal sealed class SlotWork
+{
+    private int _epoch;
+    private SlotCommand _command;
+
+    public Phase Phase { get; set; } = new Phase.Unplaced("", Instant.Zero);
+
+    public SlotProposal Proposed { get; set; }
+
+    /// <summary>Where the proposed assignment goes; empty without one.</summary>
+    public string ProposedDatacenter { get; set; } = "";
+
+    /// <summary>The manager that reported the result and waits until it is committed.</summary>
+    public NodeId Reporter { get; set; }
+
+    /// <summary>How often the unanswered command was sent.</summary>
+    public int Sent { get; private set; }
+
+    /// <summary>How long it has run; null before its start.</summary>
+    public RunClock? Run { get; set; }
+
+    /// <summary>When the datacenter last reported on the slot, or asked about it.</summary>
+    public Instant HeardAt { get; set; }
+
+    /// <summary>When it last left a datacenter.</summary>
+    public Instant? MovedAt { get; set; }
+
+    public IReadOnlyList<WorkflowProgress> Workflows => (Phase as Phase.Running)?.Workflows ?? [];
+
+    /// <summary>Whether the datacenter has confirmed the slot, and then said nothing for too long.</summary>
+    public bool IsSilent(Instant now) =>
+        Phase is Phase.Queued or Phase.Holding or Phase.Running && now - HeardAt >= SlotContact.SilentAfter;
+
+    /// <summary>Takes the phase that the ledger demands.</summary>
+    public void Follow(LedgerSlot slot)
+    {
+        if (slot.Epoch != _epoch)
+        {
+            (_epoch, Phase, Run) = (slot.Epoch, new Phase.Asking(null), null);
+            ForgetSendings();
+        }
+
+        if (slot.Stage == SlotStage.Unassigned && Phase is not Phase.Unplaced)
+            Phase = new Phase.Unplaced("", Instant.Zero);
+        if (slot.Stage == SlotStage.Starting && Phase is not Phase.Running) Phase = new Phase.Starting();
+    }
+
+    /// <summary>Counts one more sending of a command; another command counts from one.</summary>
+    public void CountSending(SlotCommand command)
+    {
+        Sent = _command == command ? Sent + 1 : 1;
+        _command = command;
+    }
+
+    /// <summary>An earlier command may be lost: count from one again.</summary>
+    public void ForgetSendings() => _command = SlotCommand.None;
+
+    public void AddTo(ref Fingerprint fingerprint)
+    {
+        var (phase, at, ahead) = Phase switch
+        {
+            Phase.Unplaced unplaced => (unplaced.Reason, unplaced.RetryAt, 0),
+            Phase.Asking asking => (nameof(Phase.Asking), asking.Since ?? Instant.Never, 0),
+            Phase.Queued queued => (nameof(Phase.Queued), queued.CoresAt, queued.Ahead),
+            _ => (Phase is Phase.Holding ? nameof(Phase.Holding) : nameof(Phase.Starting), Instant.Never, 0),
+        };
+        fingerprint.Add(phase);
+        fingerprint.Add(at);
+        fingerprint.Add((long)ahead);
+        fingerprint.Add((long)_epoch);
+        fingerprint.Add((long)_command);
+        fingerprint.Add((long)Proposed);
+        fingerprint.Add(ProposedDatacenter);
+        fingerprint.Add(Reporter);
+        fingerprint.Add((long)Sent);
+        fingerprint.Add(HeardAt);
+        fingerprint.Add(MovedAt ?? Instant.Never);
+        Run?.AddTo(ref fingerprint);
+        (Phase as Phase.Running)?.Reports.AddTo(ref fingerprint);
+        foreach (var workflow in Workflows)
+        {
+            fingerprint.Add((long)workflow.Workflow);
+            fingerprint.Add((long)workflow.Phase);
+            fingerprint.Add(workflow.Worker);
+            workflow.Stats.AddTo(ref fingerprint);
+        }
+    }
+}

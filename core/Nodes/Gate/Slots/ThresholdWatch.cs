@@ -1,0 +1,34 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Nodes.Gate.Slots;
+
+/// <summary>Ends a job early if one of its thresholds with <c>abort</c> can no longer hold.</summary>
+internal sealed class ThresholdWatch(NodeReplicas replicas, JobWorks works)
+{
+    /// <summary>A job is judged at most this often.</summary>
+    private static readonly Duration Interval = Duration.FromSeconds(1);
+
+    /// <summary>A datacenter told how its slot of the job is doing.</summary>
+    public void OnProgress(LedgerJob job, Turn turn)
+    {
+        if (job.State != JobState.Running || !job.Spec.Thresholds.Any(threshold => threshold.Abort)) return;
+        var work = works.Of(job);
+        if (work.IsCancelProposed || turn.Now < work.JudgeAfter) return;
+        work.JudgeAfter = turn.Now + Interval;
+        if (LostThreshold.In(StatusOf(job, work)) is not { } lost) return;
+        var text = LostThreshold.Describe(lost, replicas.Clock.At(turn.Now) - job.Since);
+        // If the log has no room, the next progress tries again.
+        work.IsCancelProposed =
+            works.Propose(job.Id, new JobCommand.CancelRequested(job.Id) { Crossed = text }, turn);
+    }
+
+    private static JobStatus StatusOf(LedgerJob job, JobWork work) => new(
+        job.Id, job.Spec, job.State, job.Reason, 0, job.Submitted, job.Ended,
+        [
+            .. job.Slots.Select(slot => new SlotStatus(
+                slot.Slot, slot.Datacenter, SlotPhase.Running, "", slot.Outcome,
+                slot.Outcome is null ? work.Slots[slot.Slot].Workflows : [])),
+        ]);
+}

@@ -1,0 +1,72 @@
+using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Gate.Calls;
+using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Nodes.Gate.Slots;
+using Hyperscale.Det.Routing;
+
+namespace Hyperscale.Det.Nodes.Gate.Submissions;
+
+/// <summary>A new job that has datacenters for its first slots.</summary>
+/// <param name="Entry">Creates the job; null if it cannot be written, with the faults.</param>
+internal sealed record PlacedJob(
+    byte[]? Entry, IReadOnlyList<JobFault> Faults, RoutingDecision Decision);
+
+/// <summary>Chooses datacenters for new jobs. The gate that accepts a job does this once. If a datacenter
+/// refuses a slot, the slot goes to the next one in the ranking of that time.</summary>
+internal sealed class JobPlacement(GateConfig config, DatacenterBoard board, DatacenterRouting routing)
+{
+    /// <summary>Routes a new job and makes the entry that creates it. Null if the caller got an answer
+    /// already, because no datacenter can take the job.</summary>
+    /// <param name="key">What the job takes; null without a key.</param>
+    public PlacedJob? Place(
+        Caller caller, JobSpec spec, IdempotencyReservedEvent? key, Turn turn, out NodeVerdict refusal)
+    {
+        var terms = config.TermsOf(spec);
+        var views = board.Views(turn.Now);
+        refusal = NodeVerdict.Accepted;
+        if (SlotPlacement.TooLarge(spec, terms.MinDcs, views) is { } fault)
+        {
+            refusal = turn.RefuseJob(caller, spec, [fault]);
+            return null;
+        }
+
+        var decision = routing.Route(spec, turn.Now, out var decayed);
+        foreach (var datacenter in decayed) turn.Tell(new TelemetryEvent.ObservationsDecayed(datacenter));
+        if (decision.Outcome == RoutingOutcome.Failed)
+        {
+            TellRouted(spec, decision, turn);
+            refusal = turn.TurnAway(caller, JobLimits.Clip(
+                $"no datacenter can take the job: {RoutingExplanation.Failure(decision)}"));
+            return null;
+        }
+
+        // The datacenters are part of the entry, so they can be asked as soon as it is committed.
+        var ranking = decision.Ranking.Select(score => score.Datacenter).ToList();
+        var places = SlotPlacement.ChooseFirst(spec, views, ranking);
+        return new PlacedJob(
+            SubmissionCheck.Encode(spec, key, terms, places, out var faults), faults, decision);
+    }
+
+    /// <summary>The entry that creates the job is proposed.</summary>
+    public void Remember(JobId id, PlacedJob job) => routing.Remember(id, job.Decision);
+
+    /// <summary>The job's entry may be lost, and another job may get this id.</summary>
+    public void Forget(JobId id) => routing.Forget(id);
+
+    /// <summary>The entry that creates the job is committed.</summary>
+    public void TellCreated(JobId id, JobCommand.JobCreated created, Turn turn)
+    {
+        turn.Tell(new TelemetryEvent.JobAccepted(id, created.Spec.Name));
+        if (routing.DecisionOf(id) is { } decision) TellRouted(created.Spec, decision, turn);
+        for (var slot = 0; slot < created.Datacenters.Count; slot++)
+            turn.Tell(new TelemetryEvent.SlotAssigned(new SlotKey(id, slot, 1), created.Datacenters[slot]));
+    }
+
+    private static void TellRouted(JobSpec spec, RoutingDecision decision, Turn turn) =>
+        turn.Tell(new TelemetryEvent.JobRouted(
+            spec.Name, decision.Outcome, decision.Reason, [.. decision.Primaries],
+            [.. decision.Spillovers.Where(spill => spill.ShouldSpill).Select(s => s.PrimaryDatacenter)]));
+}

@@ -1,0 +1,114 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Gate.Calls;
+using Hyperscale.Det.Nodes.Gate.Slots;
+using Hyperscale.Det.Protocol;
+
+namespace Hyperscale.Det.Nodes.Gate.Submissions;
+
+/// <summary>Submissions without a key: each makes a job, in any group that this gate leads.</summary>
+internal sealed class JobSubmissions(
+    NodeId self,
+    Topology topology,
+    GateConfig config,
+    NodeReplicas replicas,
+    GateLoad load,
+    RequestForwarding forwarding,
+    JobPlacement placement,
+    JobStatuses statuses,
+    SubmissionFiles files)
+{
+    // Who waits for a job whose entry is proposed and not committed.
+    private readonly ArrivalTable<JobId, Caller> _creations = new();
+    private readonly SubmissionCalls _calls = new(Math.Max(config.WaitersMax, SubmissionCalls.CountMin));
+    private Rng _rng = new(0);
+
+    /// <summary>Jobs whose entry is not committed yet.</summary>
+    public int Proposed => _creations.Count;
+
+    public void Start(ulong seed) => _rng = Rng.Stream(seed, "submission-group", self.Name);
+
+    public NodeVerdict OnSubmit(Asked asked, JobSpec spec, Turn turn)
+    {
+        var caller = asked.Caller;
+        if (!caller.IsLocal && _calls.TryGet(caller, out var known))
+        {
+            if (known is { } job) Accept(caller, job, turn);
+            return NodeVerdict.Duplicate;
+        }
+
+        if (!caller.IsLocal) _calls.Add(caller);
+        var faults = SubmissionCheck.Faults(spec, topology);
+        return faults.Count > 0 ? turn.RefuseJob(caller, spec, faults) : Place(asked, spec, turn);
+    }
+
+    /// <summary>Creates a job in a group that this gate leads, or forwards the request.</summary>
+    public NodeVerdict Place(Asked asked, JobSpec spec, Turn turn)
+    {
+        if (replicas.Led.Count == 0)
+            return forwarding.Pass(asked, (int)_rng.Below(topology.LedgerGroups), turn);
+        if (files.Check(asked, spec, turn) is { } waits) return waits;
+        var group = PickGroup();
+        if (load.WhyFull(group) is { } full) return turn.TurnAway(asked.Caller, full);
+        if (!load.HasRoom) return turn.TurnAway(asked.Caller, Refusals.TooManyRequests);
+
+        if (placement.Place(asked.Caller, spec, null, turn, out var refusal) is not { } job) return refusal;
+        if (job.Entry is not { } entry) return turn.RefuseJob(asked.Caller, spec, job.Faults);
+
+        var id = new JobId(group, replicas.NextOp(group));
+        if (!replicas.Propose(group, entry, turn)) return turn.TurnAway(asked.Caller, Refusals.SlowDisk);
+        _creations.Add(id, asked.Caller);
+        placement.Remember(id, job);
+        return NodeVerdict.Accepted;
+    }
+
+    /// <summary>The entry that creates the job is committed.</summary>
+    public void Conclude(JobId id, JobCommand.JobCreated created, JobVerdict verdict, Turn turn)
+    {
+        Invariant.Holds(verdict == JobVerdict.Applied);
+        Invariant.Holds(_creations.Remove(id, out var caller));
+        _calls.Became(caller, id);
+        placement.TellCreated(id, created, turn);
+        Accept(caller, id, turn);
+    }
+
+    /// <summary>Another gate created the job for this caller.</summary>
+    public void OnCreatedElsewhere(Caller caller, JobId job) => _calls.Became(caller, job);
+
+    /// <summary>Another gate leads the group, and this one does not know whether its entries are
+    /// kept.</summary>
+    public void Leave(int group, Turn turn)
+    {
+        foreach (var id in _creations.Keys.Where(id => id.Group == group).ToList())
+        {
+            _creations.Remove(id, out var caller);
+            placement.Forget(id);
+            turn.Answer(caller, new ClientResponse.OutcomeUnknown(
+                "the gate stopped leading the job's ledger group before it saved the job"));
+        }
+    }
+
+    public void CheckInvariants() => _calls.CheckInvariants();
+
+    public void AddTo(ref Fingerprint fingerprint)
+    {
+        foreach (var (id, caller) in _creations.Entries)
+        {
+            id.AddTo(ref fingerprint);
+            caller.AddTo(ref fingerprint);
+        }
+
+        _calls.AddTo(ref fingerprint);
+        _rng.AddTo(ref fingerprint);
+    }
+
+    private void Accept(Caller caller, JobId job, Turn turn) =>
+        turn.Answer(caller, new ClientResponse.Accepted(job) { Notes = statuses.NotesOn(job, turn.Now) });
+
+    private int PickGroup()
+    {
+        int[] open = [.. replicas.Led.Where(replicas.HasSpace)];
+        return _rng.Pick(open.Length > 0 ? open : [.. replicas.Led]);
+    }
+}

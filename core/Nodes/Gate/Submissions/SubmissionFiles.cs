@@ -1,0 +1,102 @@
+using Hyperscale.Det.Files;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Gate.Calls;
+
+namespace Hyperscale.Det.Nodes.Gate.Submissions;
+
+/// <summary>Has the files of jobs at this gate: a submission waits for them, and so does a gate that keeps an
+/// open job.</summary>
+internal sealed class SubmissionFiles(GateConfig config, JobLedger jobs, GateLoad load, NodeFiles files)
+{
+    private readonly PostponedRequests _waiting = new(config.ResendInterval);
+
+    // Why files did not come, until the submissions that wait for them are answered.
+    private readonly SortedMap<FileId, string> _faults = [];
+    private bool _isNews;
+    private Instant _reviewAt = Instant.Never;
+
+    /// <summary>Submissions that wait for files.</summary>
+    public int Waiting => _waiting.Count;
+
+    public Instant NextDeadline => Instant.Sooner(_waiting.NextDeadline, _reviewAt);
+
+    /// <summary>Null if the job's files are there. Otherwise the submission waits for them, or is refused
+    /// because no gate has them.</summary>
+    public NodeVerdict? Check(Asked asked, JobSpec spec, Turn turn)
+    {
+        var missing = spec.Files.Where(file => !files.Has(file.Id, turn.Now)).ToList();
+        if (missing.Count == 0) return null;
+        // Files that surely do not come are settled at once.
+        foreach (var file in missing)
+            if (!_faults.ContainsKey(file.Id)) files.Want(file.Id, turn);
+        if (missing.Find(file => _faults.ContainsKey(file.Id)) is { } lost)
+        {
+            var fault = new JobFault("$.files", JobLimits.Clip(
+                $"{lost.Name} is on no gate: {_faults[lost.Id]}; send it with PUT /v1/files/{lost.Sha256}, "
+                + "then submit the job again"));
+            return turn.RefuseJob(asked.Caller, spec, [fault]);
+        }
+
+        if (!load.HasRoom) return turn.TurnAway(asked.Caller, Refusals.TooManyRequests);
+        _waiting.Add(asked, turn.Now);
+        return NodeVerdict.Accepted;
+    }
+
+    public void OnSettled(FileEffect.Settle settled)
+    {
+        _isNews = true;
+        if (settled.Fault is { } fault) _faults[settled.File] = fault;
+        else _faults.Remove(settled.File);
+    }
+
+    /// <summary>Takes the submissions whose files may be there.</summary>
+    public IReadOnlyList<Asked> TakeReady(Instant now)
+    {
+        if (!_isNews && !_waiting.IsRetryDue(now)) return [];
+        _isNews = false;
+        return _waiting.TakeAll();
+    }
+
+    /// <summary>Forgets why files did not come: the submissions that waited for them have their answers, and
+    /// another gate may get these files.</summary>
+    public void ForgetFaults() => _faults.Clear();
+
+    /// <summary>The ledger has an open job that may need files which this gate does not have.</summary>
+    public void Review(JobSpec spec, Instant now)
+    {
+        if (spec.Workflows.Any(workflow => workflow.Files.Count > 0))
+            _reviewAt = Instant.Sooner(_reviewAt, now + config.ResendInterval);
+    }
+
+    public void FireDue(Turn turn)
+    {
+        while (_waiting.TryPop(turn.Now, out var asked))
+            RequestForwarding.GiveUp(
+                asked, $"the job's files did not arrive within {config.ForwardDeadline}", turn);
+        if (_reviewAt > turn.Now) return;
+        _reviewAt = Instant.Never;
+        foreach (var file in jobs.LiveFiles) files.Want(file, turn);
+    }
+
+    /// <summary>This gate stops.</summary>
+    public void Stop(Turn turn)
+    {
+        foreach (var asked in _waiting.TakeAll()) RequestForwarding.GiveUp(asked, Refusals.Stopping, turn);
+    }
+
+    public void CheckInvariants() => _waiting.CheckInvariants();
+
+    public void AddTo(ref Fingerprint fingerprint)
+    {
+        _waiting.AddTo(ref fingerprint);
+        fingerprint.Add(_isNews);
+        fingerprint.Add(_reviewAt);
+        foreach (var (file, fault) in _faults)
+        {
+            file.AddTo(ref fingerprint);
+            fingerprint.Add(fault);
+        }
+    }
+}

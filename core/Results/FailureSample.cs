@@ -1,0 +1,102 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Results;
+
+/// <summary>One failed request as it was on the wire, with credentials and cookies masked.</summary>
+/// <remarks>All texts can come from the target. Headers are lines, joined by line feeds.</remarks>
+/// <param name="Step">Empty for a workflow without steps.</param>
+/// <param name="Kind">The kind of error, as in <see cref="ErrorCount"/>.</param>
+/// <param name="After">Since the load began.</param>
+/// <param name="Request">Method and URL; empty if no request could be made.</param>
+public sealed record FailureSample(string Step, string Kind, Duration After, string Request)
+{
+    /// <summary>Samples of one step and kind of error.</summary>
+    public const int OfKindMax = 3;
+
+    /// <summary>Samples of one workflow. Every step and kind gets its first one before any gets a
+    /// second.</summary>
+    public const int CountMax = 24;
+
+    /// <summary>Of the request line, and of the expected and the actual value.</summary>
+    public const int LineLengthMax = 512;
+
+    /// <summary>Of the body, and of the headers of each side.</summary>
+    public const int TextLengthMax = 1024;
+
+    public string RequestHeaders { get; init; } = "";
+
+    /// <summary>Null without an answer.</summary>
+    public int? Status { get; init; }
+
+    public string Headers { get; init; } = "";
+
+    /// <summary>The beginning of the answer's body.</summary>
+    public string Body { get; init; } = "";
+
+    /// <summary>What the failed check or extract wanted; null if none failed.</summary>
+    public string? Expected { get; init; }
+
+    public string? Actual { get; init; }
+
+    /// <summary>The earliest samples of both, sorted by step, kind and time. The order of merges does not
+    /// matter.</summary>
+    public static IReadOnlyList<FailureSample> Merge(
+        IReadOnlyList<FailureSample> a, IReadOnlyList<FailureSample> b) =>
+        a.Count + b.Count == 0 ? a : Earliest([.. a, .. b], CountMax);
+
+    /// <summary>At most so many samples, of as many kinds as possible.</summary>
+    public static IReadOnlyList<FailureSample> Earliest(IReadOnlyList<FailureSample> samples, int countMax)
+    {
+        var sorted = samples.OrderBy(sample => sample.Step, StringComparer.Ordinal)
+            .ThenBy(sample => sample.Kind, StringComparer.Ordinal)
+            .ThenBy(sample => sample.After.Nanoseconds)
+            .ThenBy(sample => sample.Digest()).ToList();
+        var ranks = new int[sorted.Count];
+        for (var i = 1; i < ranks.Length; i++)
+            if ((sorted[i].Step, sorted[i].Kind) == (sorted[i - 1].Step, sorted[i - 1].Kind))
+                ranks[i] = ranks[i - 1] + 1;
+        return
+        [
+            .. Enumerable.Range(0, ranks.Length).Where(i => ranks[i] < OfKindMax)
+                .OrderBy(i => ranks[i]).Take(countMax).Order().Select(i => sorted[i]),
+        ];
+    }
+
+    /// <summary>The sample with every text within its limit. A text that was cut ends with "...".</summary>
+    public FailureSample Clipped() => this with
+    {
+        Step = ClippedText.Of(Step, JobLimits.NameLengthMax),
+        Kind = ClippedText.Of(Kind, JobLimits.NameLengthMax),
+        Request = Cut(Request, LineLengthMax),
+        RequestHeaders = Cut(RequestHeaders, TextLengthMax),
+        Headers = Cut(Headers, TextLengthMax),
+        Body = Cut(Body, TextLengthMax),
+        Expected = Expected is null ? null : Cut(Expected, LineLengthMax),
+        Actual = Actual is null ? null : Cut(Actual, LineLengthMax),
+    };
+
+    internal void AddTo(ref Fingerprint fingerprint)
+    {
+        fingerprint.Add(Step);
+        fingerprint.Add(Kind);
+        fingerprint.Add(After.Nanoseconds);
+        fingerprint.Add(Request);
+        fingerprint.Add(RequestHeaders);
+        fingerprint.Add(Status ?? -1);
+        fingerprint.Add(Headers);
+        fingerprint.Add(Body);
+        fingerprint.Add(Expected ?? "");
+        fingerprint.Add(Actual ?? "");
+    }
+
+    private static string Cut(string text, int lengthMax) =>
+        text.Length <= lengthMax ? text : $"{ClippedText.Of(text, lengthMax - 3)}...";
+
+    private ulong Digest()
+    {
+        var fingerprint = default(Fingerprint);
+        AddTo(ref fingerprint);
+        return fingerprint.Value;
+    }
+}

@@ -1,0 +1,113 @@
+using Hyperscale.Det.Jobs;
+
+namespace Hyperscale.Det.Results;
+
+/// <summary>The merged numbers of a job: final after its end, preliminary before.</summary>
+/// <remarks>It counts what the target has seen. A slot that has reported counts with all its attempts. A slot
+/// that has not counts with its newest progress, but only while the job runs, because gates may know
+/// different progress. Every row is the exact sum of its parts, so the rows of one kind add up to the
+/// totals.</remarks>
+/// <param name="Workflows">One row for each workflow, in the job's order. Workers that share a workflow are
+/// one row, here and in <paramref name="Cells"/>.</param>
+/// <param name="Datacenters">By name.</param>
+/// <param name="Cells">One row for each workflow in each datacenter.</param>
+/// <param name="Workers">Workers with numbers in the totals, by name.</param>
+/// <param name="Thresholds">The thresholds on the current totals, in the job's order, then
+/// <see cref="ThresholdVerdict.NoSuccess"/> if no request succeeded.</param>
+/// <param name="Runs">Each workflow in each slot, whether it counts or not.</param>
+public sealed record JobReport(
+    JobState State,
+    string Reason,
+    ReportCoverage Coverage,
+    ReportRow Totals,
+    IReadOnlyList<ReportRow> Workflows,
+    IReadOnlyList<ReportRow> Datacenters,
+    IReadOnlyList<ReportRow> Cells,
+    IReadOnlyList<ReportRow> Workers,
+    IReadOnlyList<ThresholdVerdict> Thresholds,
+    IReadOnlyList<WorkflowRun> Runs)
+{
+    /// <summary>Notes for reading the numbers correctly.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>The first failures of each step and kind of error.</summary>
+    public IReadOnlyList<WorkflowFailure> Failures { get; init; } = [];
+
+    /// <summary>Whether the job ended early because a threshold could no longer hold.</summary>
+    public bool IsAborted { get; init; }
+
+    /// <summary>How the job ended; null while it runs.</summary>
+    public JobConclusion? Conclusion => JobConclusions.Of(State, Thresholds, IsAborted);
+
+    public static JobReport Of(JobStatus status)
+    {
+        var spec = status.Spec;
+        List<WorkflowRun> runs = [.. status.Slots.SelectMany(slot => RunsOf(status, slot))];
+        var thresholds = Judge(spec, status.State, runs);
+        // The parts of a workflow follow its first one.
+        List<(string Name, List<WorkflowRun> Runs)> workflows =
+        [
+            .. spec.Workflows.Index().Where(workflow => workflow.Item.Part.Index == 0)
+                .Select(workflow => (
+                    workflow.Item.Name,
+                    runs.Where(run => run.Index - run.Part.Index == workflow.Index).ToList())),
+        ];
+        return new JobReport(
+            status.State,
+            status.Reason,
+            ReportCoverage.Of(status, runs),
+            ReportRow.Sum(runs),
+            [.. workflows.Select(workflow => ReportRow.Sum(workflow.Runs) with { Workflow = workflow.Name })],
+            [.. Grouped(runs, run => run.Datacenter)
+                .Select(group => group.Row with { Datacenter = group.Name })],
+            [.. workflows.SelectMany(workflow =>
+                Grouped(workflow.Runs, run => run.Datacenter).Select(group =>
+                    group.Row with { Workflow = workflow.Name, Datacenter = group.Name }))],
+            WorkersOf(runs),
+            thresholds,
+            runs)
+        {
+            Notes = ReportNotes.Of(status, runs, thresholds),
+            Failures = WorkflowFailure.In(spec, runs),
+            IsAborted = status.IsAborted,
+        };
+    }
+
+    /// <summary>The verdicts on the job's thresholds. A completed job without one successful request fails an
+    /// extra one.</summary>
+    internal static List<ThresholdVerdict> Judge(JobSpec spec, JobState state, List<WorkflowRun> runs)
+    {
+        List<ThresholdVerdict> verdicts =
+            [.. spec.Thresholds.Select(threshold => ThresholdVerdict.Of(threshold, spec, runs))];
+        // Data format 1 does not say which latencies were timeouts, so all count as successes.
+        if (state == JobState.Completed && spec.Workflows.Any(workflow => workflow.MakesLoad)
+            && !runs.Any(run => run.Counts && (run.Stats.Succeeded.Count > 0 || run.Stats.Digest.Count > 0)))
+            verdicts.Add(ThresholdVerdict.NoSuccess);
+        return verdicts;
+    }
+
+    internal static IEnumerable<WorkflowRun> RunsOf(JobStatus status, SlotStatus slot)
+    {
+        var workflows = status.Spec.Workflows;
+        if (slot.Outcome is not { } outcome)
+            return slot.Workflows.Select(progress => WorkflowRun.Of(
+                slot, workflows[progress.Workflow], progress, counts: !status.IsTerminal));
+        return outcome.Workflows.Select(result =>
+            WorkflowRun.Of(slot.Datacenter, workflows[result.Workflow], result));
+    }
+
+    private static List<ReportRow> WorkersOf(IEnumerable<WorkflowRun> runs) =>
+    [
+        .. runs.Where(run => run.Counts).SelectMany(run => run.Parts)
+            .GroupBy(part => part.Worker, StringComparer.Ordinal)
+            .OrderBy(worker => worker.Key, StringComparer.Ordinal)
+            .Select(worker => new ReportRow(
+                null, null, worker.Key, RunStats.Sum(worker.Select(part => part.Stats)))),
+    ];
+
+    private static IEnumerable<(string Name, ReportRow Row)> Grouped(
+        IEnumerable<WorkflowRun> runs, Func<WorkflowRun, string> nameOf) =>
+        runs.GroupBy(nameOf, StringComparer.Ordinal)
+            .OrderBy(group => group.Key, StringComparer.Ordinal)
+            .Select(group => (group.Key, ReportRow.Sum(group)));
+}

@@ -1,0 +1,44 @@
+using System.Globalization;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Results;
+
+/// <summary>Something that a workload tells about its load, for the notes of the result.</summary>
+/// <param name="Count">How often it happened; 0 for a plain statement.</param>
+public sealed record NoteCount(string Text, long Count)
+{
+    /// <summary>Different notes of one workflow.</summary>
+    public const int KindsMax = 32;
+
+    public const int LengthMax = 512;
+
+    // Sorts after every other text, so that it is always the one that takes the surplus.
+    private const string Surplus = "\uFFFF";
+
+    /// <summary>The note as users read it.</summary>
+    public string Sentence => Text == Surplus ? "there were more notes than a result keeps"
+        : Count == 0 ? Text
+        : Count == 1 ? $"{Text} (once)"
+        : string.Create(CultureInfo.InvariantCulture, $"{Text} ({Count} times)");
+
+    /// <summary>Adds the counts of equal notes and sorts them. The order of merges does not matter.</summary>
+    public static IReadOnlyList<NoteCount> Merge(IEnumerable<NoteCount> a, IEnumerable<NoteCount> b)
+    {
+        var sums = new SortedMap<string, long>();
+        foreach (var note in a.Concat(b))
+        {
+            var text = ClippedText.Of(note.Text, LengthMax);
+            sums[text] = Math.Min(sums.GetValueOrDefault(text) + note.Count, JobLimits.CountMax);
+        }
+
+        var notes = sums.Select(sum => new NoteCount(sum.Key, sum.Value));
+        return sums.Count <= KindsMax ? [.. notes] : [.. notes.Take(KindsMax - 1), new(Surplus, 0)];
+    }
+
+    internal void AddTo(ref Fingerprint fingerprint)
+    {
+        fingerprint.Add(Text);
+        fingerprint.Add(Count);
+    }
+}

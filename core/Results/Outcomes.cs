@@ -1,0 +1,185 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Resources;
+using Hyperscale.Det.Scenarios;
+
+namespace Hyperscale.Det.Results;
+
+public enum AttemptState : byte
+{
+    /// <summary>Ended as expected.</summary>
+    Completed,
+
+    /// <summary>Could not start, ended with an error, or timed out.</summary>
+    Failed,
+
+    /// <summary>Stopped because the job was cancelled.</summary>
+    Cancelled,
+
+    /// <summary>Its worker died or lost its lease, so its outcome is unknown.</summary>
+    Lost,
+
+    /// <summary>Its guard killed it because it exceeded its budget.</summary>
+    KilledByGuard,
+}
+
+/// <summary>How an attempt ended, and its numbers. For a lost attempt, these are the last that were
+/// reported.</summary>
+/// <param name="Output">The end of an exec workload's output, at most
+/// <see cref="JobLimits.OutputBytesMax"/>.</param>
+public sealed record AttemptOutcome(
+    AttemptState State, string Reason, int? ExitCode, RunStats Stats, ReadOnlyMemory<byte> Output)
+{
+    /// <summary>The outcome with a shorter output.</summary>
+    public AttemptOutcome WithOutputWithin(int bytesMax) =>
+        Output.Length <= bytesMax ? this : this with { Output = Output[^bytesMax..] };
+
+    /// <summary>Why its guard killed it; null if it did not.</summary>
+    public ResourceKill? Kill { get; init; }
+
+    /// <summary>Whether the workload surely never started: no worker was asked to, or its files did not
+    /// arrive before its end.</summary>
+    public bool IsUntouched { get; init; }
+
+    /// <summary>Whether a load tool failed after it had made its load.</summary>
+    public bool IsJudged { get; init; }
+
+    /// <summary>Whether this workflow may be tried again: after a failure or loss, and after a kill if the
+    /// submission wants that. Not if a load tool has made its load, or if it may have used rows that are
+    /// used only once.</summary>
+    public bool MayBeRetried(WorkflowSpec workflow) =>
+        IsRetriedIn(workflow) && (IsUntouched || OnceUsed(workflow) is null);
+
+    /// <summary>The outcome of an attempt that no other follows, with the reason for that if it is a special
+    /// one.</summary>
+    internal AttemptOutcome AsLast(WorkflowSpec workflow) =>
+        IsRetriedIn(workflow) && !MayBeRetried(workflow)
+            ? this with
+            {
+                Reason = JobLimits.Clip(
+                    $"{Reason}; not tried again, because it would use rows of {OnceUsed(workflow)} twice"),
+            }
+            : this;
+
+    private bool IsRetriedIn(WorkflowSpec workflow) =>
+        (!IsJudged && State is AttemptState.Failed or AttemptState.Lost)
+        || (State == AttemptState.KilledByGuard && workflow.Budget is { RetryKilled: true });
+
+    /// <summary>The data of the workflow whose rows are used only once; null if there is none.</summary>
+    private static string? OnceUsed(WorkflowSpec workflow) =>
+        workflow.Scenario?.Data.FirstOrDefault(data => data.Pick == RowPick.Unique)?.Name;
+}
+
+/// <summary>The final outcome of a workflow in a slot.</summary>
+public sealed record WorkflowResult(int Workflow, int Attempts, string Worker, AttemptOutcome Outcome)
+{
+    /// <summary>Attempts before the last one, by number.</summary>
+    public IReadOnlyList<EarlierAttempt> Earlier { get; init; } = [];
+
+    /// <summary>The numbers of the earlier attempts together. They count, because the target has seen their
+    /// requests.</summary>
+    public RunStats Repeated => EarlierAttempt.Sum(Earlier);
+
+    /// <summary>The numbers of all attempts together.</summary>
+    public RunStats Stats => Earlier.Count == 0 ? Outcome.Stats : RunStats.Sum([Repeated, Outcome.Stats]);
+}
+
+/// <summary>An attempt that another one followed.</summary>
+/// <param name="Stats">Its numbers at its end, or the last that were reported.</param>
+public sealed record EarlierAttempt(
+    int Attempt, string Worker, AttemptState State, string Reason, RunStats Stats)
+{
+    public const int ReasonLengthMax = 256;
+
+    /// <summary>Why its guard killed it; null if it did not.</summary>
+    public ResourceKill? Kill { get; init; }
+
+    /// <summary>Limit for the earlier attempts of a workflow.</summary>
+    public const int CountMax = JobLimits.RetryBudgetPerWorkflowMax;
+
+    /// <summary>Whether its numbers count in the result. Data format 1 counted only the last
+    /// attempt.</summary>
+    internal bool Counts => Stats.Ran > Duration.Zero || Stats.CpuMilliseconds is not null;
+
+    public static EarlierAttempt Of(int attempt, string worker, AttemptOutcome outcome)
+    {
+        var earlier = new EarlierAttempt(
+            attempt, worker, outcome.State, Clip(outcome.Reason), outcome.Stats)
+        {
+            Kill = outcome.Kill,
+        };
+        return earlier.Counts ? earlier : earlier with { Stats = outcome.Stats.WithoutDetails() };
+    }
+
+    /// <summary>The sum of the attempts that count.</summary>
+    public static RunStats Sum(IEnumerable<EarlierAttempt> attempts) =>
+        RunStats.Sum(attempts.Where(attempt => attempt.Counts).Select(attempt => attempt.Stats));
+
+    internal static string Clip(string reason) => ClippedText.Of(reason, ReasonLengthMax);
+
+    internal void AddTo(ref Kernel.Fingerprint fingerprint)
+    {
+        fingerprint.Add((long)Attempt);
+        fingerprint.Add(Worker);
+        fingerprint.Add((long)State);
+        fingerprint.Add(Reason);
+        Stats.AddTo(ref fingerprint);
+        Kill?.AddTo(ref fingerprint);
+    }
+}
+
+public enum SlotState : byte { Completed, Failed, Cancelled }
+
+/// <summary>How a slot ended, with a result for each workflow that was tried.</summary>
+public sealed record SlotOutcome(SlotState State, string Reason, IReadOnlyList<WorkflowResult> Workflows)
+{
+    /// <summary>Used retries of the job's budget. The rest of the slot's share is returned.</summary>
+    public int RetriesGranted { get; init; }
+
+    /// <summary>The outcome with outputs within a limit. If they exceed it, each keeps only its
+    /// end.</summary>
+    public SlotOutcome WithOutputsWithin(int bytesMax)
+    {
+        var share = OutputShare([this], bytesMax);
+        if (Workflows.All(result => result.Outcome.Output.Length <= share)) return this;
+        return this with
+        {
+            Workflows =
+            [
+                .. Workflows.Select(result => result with
+                {
+                    Outcome = result.Outcome.WithOutputWithin(share),
+                }),
+            ],
+        };
+    }
+
+    /// <summary>The outcome with changed numbers for every attempt.</summary>
+    internal SlotOutcome WithStats(Func<RunStats, RunStats> change) => this with
+    {
+        Workflows =
+        [
+            .. Workflows.Select(result => result with
+            {
+                Outcome = result.Outcome with { Stats = change(result.Outcome.Stats) },
+                Earlier = [.. result.Earlier.Select(one => one with { Stats = change(one.Stats) })],
+            }),
+        ],
+    };
+
+    /// <summary>How many bytes each output may keep, so that all stay within the limit.</summary>
+    internal static int OutputShare(IEnumerable<SlotOutcome> outcomes, int bytesMax)
+    {
+        var total = 0L;
+        var count = 0;
+        foreach (var result in outcomes.SelectMany(outcome => outcome.Workflows))
+        {
+            total += result.Outcome.Output.Length;
+            count++;
+        }
+
+        return total <= bytesMax ? JobLimits.OutputBytesMax : bytesMax / count;
+    }
+}
+
+public enum JobState : byte { Accepted, Running, Cancelling, Completed, Failed, Cancelled }

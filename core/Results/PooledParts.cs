@@ -1,0 +1,67 @@
+using Hyperscale.Det.Jobs;
+
+namespace Hyperscale.Det.Results;
+
+/// <summary>Adds up the timelines, steps, checks, notes and failures of the workers that share a
+/// workflow.</summary>
+/// <remarks>They are most of a result's size, and no report shows them by worker. So the first part carries
+/// their sum to the gates, and the other parts carry none. Every sum over a workflow stays exact.</remarks>
+internal static class PooledParts
+{
+    public static IReadOnlyList<WorkflowProgress> Of(JobSpec spec, IReadOnlyList<WorkflowProgress> parts)
+    {
+        if (spec.Thresholds.Any(NeedsEachPart)) return parts;
+        return Pooled(
+            spec, parts, part => (part.Workflow, part.Stats), (part, own) => part with { Stats = own });
+    }
+
+    public static SlotOutcome Of(JobSpec spec, SlotOutcome outcome) => outcome with
+    {
+        Workflows = Pooled(
+            spec,
+            outcome.Workflows,
+            part => (part.Workflow, part.Outcome.Stats),
+            (part, own) => part with { Outcome = part.Outcome with { Stats = own } }),
+    };
+
+    private static IReadOnlyList<T> Pooled<T>(
+        JobSpec spec,
+        IReadOnlyList<T> parts,
+        Func<T, (int Index, RunStats Stats)> read,
+        Func<T, RunStats, T> change)
+    {
+        if (spec.Workflows.All(workflow => workflow.Part.Count == 1)) return parts;
+        var pooled = new List<T>(parts.Count);
+        foreach (var workflow in parts.GroupBy(part => FirstPartOf(spec, read(part).Index)))
+        {
+            var first = workflow.Select(part => read(part).Stats).Aggregate(WithPartsOf);
+            if (!IsWithinLimits(first)) return parts;
+            foreach (var (i, part) in workflow.Index())
+                pooled.Add(change(part, i == 0 ? first : read(part).Stats.WithoutParts()));
+        }
+
+        return pooled;
+    }
+
+    // The gate estimates what is still to come from the steps and checks of each running part.
+    private static bool NeedsEachPart(Threshold threshold) =>
+        threshold.Abort && (threshold.Step is not null || threshold.Metric == ThresholdMetric.CheckRate);
+
+    // A gate cannot read a part with larger counts.
+    private static bool IsWithinLimits(RunStats stats) =>
+        stats.Steps.All(step => step.BytesReceived <= JobLimits.BytesReceivedMax)
+        && stats.Steps.Sum(step => step.Requests) + stats.Checks.Sum(check => check.Passed + check.Failed)
+        + stats.Timeline.Intervals.Sum(one => one.Requests + one.Dropped + one.UserMilliseconds)
+        <= JobLimits.CountMax;
+
+    private static int FirstPartOf(JobSpec spec, int index) => index - spec.Workflows[index].Part.Index;
+
+    private static RunStats WithPartsOf(RunStats sum, RunStats other) => sum with
+    {
+        Steps = StepStats.Merge(sum.Steps, other.Steps),
+        Checks = CheckCount.Merge(sum.Checks, other.Checks),
+        Timeline = sum.Timeline.Merge(other.Timeline),
+        Notes = NoteCount.Merge(sum.Notes, other.Notes),
+        Failures = FailureSample.Merge(sum.Failures, other.Failures),
+    };
+}

@@ -1,0 +1,135 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Resources;
+
+namespace Hyperscale.Det.Results;
+
+/// <summary>The merged numbers of a part of a job. A null name means all.</summary>
+public sealed record ReportRow(string? Workflow, string? Datacenter, string? Worker, RunStats Stats)
+{
+    public long Requests => Stats.Requests;
+
+    public long Errors => Stats.Errors;
+
+    /// <summary>Errors per million requests, rounded; 0 without requests.</summary>
+    public int ErrorRateMillionths => Millionths(Errors, Requests);
+
+    /// <inheritdoc cref="ErrorRateMillionths"/>
+    public static int Millionths(long errors, long requests) =>
+        requests == 0 ? 0 : (int)((((Int128)errors * 1_000_000) + (requests / 2)) / requests);
+
+    /// <summary>The sum of all runs that count.</summary>
+    internal static ReportRow Sum(IEnumerable<WorkflowRun> runs) => new(
+        null,
+        null,
+        null,
+        RunStats.Sum(runs.Where(run => run.Counts).Select(run => run.Stats)));
+}
+
+/// <summary>The numbers of a workflow in a slot.</summary>
+/// <param name="Index">The workflow's index in the job.</param>
+/// <param name="State">How its last attempt ended; null until the slot has reported.</param>
+/// <param name="Attempts">Number of attempts; 0 until the slot has reported.</param>
+/// <param name="Stats">The numbers of all attempts.</param>
+/// <param name="Counts">Whether its numbers are in the totals.</param>
+public sealed record WorkflowRun(
+    int Index,
+    string Workflow,
+    string Datacenter,
+    string Worker,
+    AttemptState? State,
+    int Attempts,
+    RunStats Stats,
+    bool Counts)
+{
+    /// <summary>Which part it is of a workflow that several workers share.</summary>
+    public WorkflowPart Part { get; init; } = WorkflowPart.Whole;
+
+    /// <summary>Why its guard killed it; null if it did not.</summary>
+    public ResourceKill? Kill { get; init; }
+
+    /// <summary>Attempts before the last one.</summary>
+    public IReadOnlyList<EarlierAttempt> Earlier { get; init; } = [];
+
+    /// <summary>The numbers of the earlier attempts.</summary>
+    public RunStats Repeated => EarlierAttempt.Sum(Earlier);
+
+    /// <summary>Its numbers by worker, one part for each attempt.</summary>
+    internal IReadOnlyList<(string Worker, RunStats Stats)> Parts { get; private init; } = [];
+
+    internal static WorkflowRun Of(
+        SlotStatus slot, WorkflowSpec workflow, WorkflowProgress progress, bool counts) => new(
+        progress.Workflow,
+        workflow.Name,
+        slot.Datacenter,
+        progress.Worker,
+        State: null,
+        Attempts: 0,
+        progress.Stats,
+        counts)
+        {
+            Part = workflow.Part,
+            Parts = [(progress.Worker, progress.Stats)],
+        };
+
+    internal static WorkflowRun Of(string datacenter, WorkflowSpec workflow, WorkflowResult result) => new(
+        result.Workflow,
+        workflow.Name,
+        datacenter,
+        result.Worker,
+        result.Outcome.State,
+        result.Attempts,
+        result.Stats,
+        Counts: true)
+    {
+        Part = workflow.Part,
+        Kill = result.Outcome.Kill,
+        Earlier = result.Earlier,
+        Parts =
+        [
+            .. result.Earlier.Where(earlier => earlier.Counts)
+                .Select(earlier => (earlier.Worker, earlier.Stats)),
+            (result.Worker, result.Outcome.Stats),
+        ],
+    };
+}
+
+/// <summary>How much of the planned work the numbers cover.</summary>
+/// <param name="Wanted">Datacenters that the job wants.</param>
+/// <param name="Completed">Datacenters that completed; failed and cancelled ones are counted the same
+/// way.</param>
+/// <param name="Missing">Chosen datacenters without a report, in the order of slots. Slots without a
+/// datacenter are not listed.</param>
+/// <param name="PlannedRequests">Planned requests of all workflows with a rate, in all wanted datacenters;
+/// null if there are none. With virtual users, the number cannot be planned.</param>
+/// <param name="DoneRequests">Requests that the last attempts of these workflows made. Missing ones were
+/// dropped, cut off or never started.</param>
+public sealed record ReportCoverage(
+    int Wanted,
+    int Completed,
+    int Failed,
+    int Cancelled,
+    IReadOnlyList<string> Missing,
+    long? PlannedRequests,
+    long? DoneRequests)
+{
+    /// <summary>Requests of earlier attempts. The target got them in addition to the planned ones.</summary>
+    public long RepeatedRequests { get; init; }
+
+    internal static ReportCoverage Of(JobStatus status, IReadOnlyList<WorkflowRun> runs)
+    {
+        var (spec, slots) = (status.Spec, status.Slots);
+        var isOpen = spec.Workflows.Any(workflow => workflow.PlannedRequests is not null);
+        return new ReportCoverage(
+            spec.Datacenters.Count,
+            slots.Count(slot => slot.Outcome?.State == SlotState.Completed),
+            slots.Count(slot => slot.Outcome?.State == SlotState.Failed),
+            slots.Count(slot => slot.Outcome?.State == SlotState.Cancelled),
+            [.. slots.Where(slot => slot.Outcome is null && slot.Datacenter != "").Select(s => s.Datacenter)],
+            isOpen ? spec.Workflows.Sum(workflow => workflow.PlannedRequests) * spec.Datacenters.Count : null,
+            isOpen ? runs.Where(run => run.Counts && spec.Workflows[run.Index].PlannedRequests is not null)
+                .Sum(run => run.Stats.Requests - run.Repeated.Requests) : null)
+        {
+            RepeatedRequests = runs.Where(run => run.Counts).Sum(run => run.Repeated.Requests),
+        };
+    }
+}

@@ -1,0 +1,181 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Slo;
+
+namespace Hyperscale.Det.Results;
+
+/// <summary>A workload's numbers since its start. A newer report replaces an older one.</summary>
+/// <param name="Requests">Requests that were sent and have ended, including errors and requests that a stop
+/// cut off.</param>
+/// <param name="Errors">Requests that failed, timed out or had an unexpected status.</param>
+/// <param name="Dropped">Requests that were due but not sent.</param>
+/// <param name="Succeeded">Latencies of answers with an expected status.</param>
+/// <param name="ErrorKinds">Errors by kind, sorted by name; at most <see cref="JobLimits.ErrorKindsMax"/>.
+/// Limits of the load generator are listed too; their requests count as dropped, not as errors.</param>
+public sealed record RunStats(
+    long Requests,
+    long Errors,
+    long Dropped,
+    long BytesReceived,
+    LatencyHistogram Succeeded,
+    IReadOnlyList<ErrorCount> ErrorKinds)
+{
+    public static readonly RunStats None = new(0, 0, 0, 0, LatencyHistogram.Empty, []);
+
+    /// <summary>Latencies of answers with another status, and the waiting times of timeouts. Requests that
+    /// failed without an answer have no latency.</summary>
+    public LatencyHistogram Failed { get; init; } = LatencyHistogram.Empty;
+
+    /// <summary>How late the load generator was in starting requests and reading answers.</summary>
+    public LatencyHistogram Lag { get; init; } = LatencyHistogram.Empty;
+
+    /// <summary>How long it made load; a sum adds all parts.</summary>
+    public Duration Ran { get; init; }
+
+    /// <summary>CPU time of its processes; null if it was not measured.</summary>
+    public long? CpuMilliseconds { get; init; }
+
+    /// <summary>Peak memory of its processes together; null if it was not measured. A sum has the largest
+    /// part.</summary>
+    public long? PeakMemoryBytes { get; init; }
+
+    /// <summary>By step, in the order of the steps; empty for a workflow without steps.</summary>
+    public IReadOnlyList<StepStats> Steps { get; init; } = [];
+
+    /// <summary>The checks of the steps, in their order.</summary>
+    public IReadOnlyList<CheckCount> Checks { get; init; } = [];
+
+    /// <summary>What happened when; empty if it was not recorded.</summary>
+    public Timeline Timeline { get; init; } = Timeline.Empty;
+
+    /// <summary>What the workload tells about its load, sorted by text.</summary>
+    public IReadOnlyList<NoteCount> Notes { get; init; } = [];
+
+    /// <summary>The first failures of each step and kind of error.</summary>
+    public IReadOnlyList<FailureSample> Failures { get; init; } = [];
+
+    /// <summary>Latencies from data format 1; empty in newer data.</summary>
+    public LatencyDigest Digest { get; init; } = LatencyDigest.Empty;
+
+    /// <summary>Latencies of all answers and timeouts.</summary>
+    public LatencyHistogram Latency => Digest.Count == 0
+        ? Succeeded.Merge(Failed)
+        : Succeeded.Merge(Failed).Merge(LatencyHistogram.Of(Digest));
+
+    /// <summary>How many requests have a latency.</summary>
+    public long Timed => Succeeded.Count + Failed.Count + Digest.Count;
+
+    /// <summary>The sum of many parts. Everything is exact, in any order, except for the peak.</summary>
+    public static RunStats Sum(IEnumerable<RunStats> parts) =>
+        parts.Aggregate(None, (sum, part) => sum.With(part));
+
+    /// <summary>Only the counts, without latencies and error kinds.</summary>
+    public RunStats WithoutDetails() =>
+        new(Requests, Errors, Dropped, BytesReceived, LatencyHistogram.Empty, [])
+        {
+            Ran = Ran,
+            CpuMilliseconds = CpuMilliseconds,
+            PeakMemoryBytes = PeakMemoryBytes,
+        };
+
+    /// <summary>The same with wider latency buckets, and with no latencies in the timeline.</summary>
+    public RunStats Coarser(int times) => WithShortTimeline() with
+    {
+        Succeeded = Succeeded.Coarser(times),
+        Failed = Failed.Coarser(times),
+        Lag = Lag.Coarser(times),
+        Steps = [.. Steps.Select(step => step.Coarser(times))],
+    };
+
+    /// <summary>Without latencies in the timeline, which are most of its size.</summary>
+    public RunStats WithShortTimeline() => this with { Timeline = Timeline.WithoutLatencies() };
+
+    /// <summary>Only what concerns all steps and the whole time.</summary>
+    public RunStats WithoutParts() =>
+        this with { Steps = [], Checks = [], Timeline = Timeline.Empty, Notes = [], Failures = [] };
+
+    /// <summary>With at most so many samples of failures.</summary>
+    public RunStats WithFailuresUpTo(int countMax) =>
+        this with { Failures = FailureSample.Earliest(Failures, countMax) };
+
+    public void AddTo(ref Fingerprint fingerprint)
+    {
+        fingerprint.Add(Requests);
+        fingerprint.Add(Errors);
+        fingerprint.Add(Dropped);
+        fingerprint.Add(BytesReceived);
+        Succeeded.AddTo(ref fingerprint);
+        Failed.AddTo(ref fingerprint);
+        Lag.AddTo(ref fingerprint);
+        fingerprint.Add(Ran.Nanoseconds);
+        fingerprint.Add(CpuMilliseconds ?? -1);
+        fingerprint.Add(PeakMemoryBytes ?? -1);
+        Digest.AddTo(ref fingerprint);
+        foreach (var kind in ErrorKinds)
+        {
+            fingerprint.Add(kind.Kind);
+            fingerprint.Add(kind.Count);
+        }
+
+        foreach (var step in Steps) step.AddTo(ref fingerprint);
+        foreach (var check in Checks) check.AddTo(ref fingerprint);
+        Timeline.AddTo(ref fingerprint);
+        foreach (var note in Notes) note.AddTo(ref fingerprint);
+        foreach (var failure in Failures) failure.AddTo(ref fingerprint);
+    }
+
+    // Data format 1 does not say which latencies were timeouts, so all count as successes.
+    private RunStats With(RunStats other) => new(
+        Requests + other.Requests,
+        Errors + other.Errors,
+        Dropped + other.Dropped,
+        BytesReceived + Math.Min(other.BytesReceived, long.MaxValue - BytesReceived),
+        Succeeded.Merge(other.Succeeded).Merge(LatencyHistogram.Of(other.Digest)),
+        MergeKinds(ErrorKinds, other.ErrorKinds))
+    {
+        Failed = Failed.Merge(other.Failed),
+        Lag = Lag.Merge(other.Lag),
+        Ran = Ran + other.Ran,
+        CpuMilliseconds =
+            (CpuMilliseconds + other.CpuMilliseconds) ?? CpuMilliseconds ?? other.CpuMilliseconds,
+        PeakMemoryBytes = PeakMemoryBytes > other.PeakMemoryBytes
+            ? PeakMemoryBytes
+            : other.PeakMemoryBytes ?? PeakMemoryBytes,
+        Steps = StepStats.Merge(Steps, other.Steps),
+        Checks = CheckCount.Merge(Checks, other.Checks),
+        Timeline = Timeline.Merge(other.Timeline),
+        Notes = other.Notes.Count == 0 ? Notes : NoteCount.Merge(Notes, other.Notes),
+        Failures = FailureSample.Merge(Failures, other.Failures),
+    };
+
+    // Beyond the limit, the first kinds by name stay and the rest is summed. So the result does not depend on
+    // the merge order.
+    private static List<ErrorCount> MergeKinds(IReadOnlyList<ErrorCount> a, IReadOnlyList<ErrorCount> b)
+    {
+        var sums = new SortedMap<string, long>();
+        foreach (var kind in a.Concat(b)) Add(sums, kind.Kind, kind.Count);
+        if (sums.Count > JobLimits.ErrorKindsMax)
+        {
+            var surplus = sums.Where(s => s.Key != OtherKind).Skip(JobLimits.ErrorKindsMax - 1).ToList();
+            foreach (var (kind, count) in surplus)
+            {
+                sums.Remove(kind);
+                Add(sums, OtherKind, count);
+            }
+        }
+
+        return [.. sums.Select(s => new ErrorCount(s.Key, s.Value))];
+    }
+
+    // Sums of invalid counts could overflow, so they stop at the maximum.
+    private static void Add(SortedMap<string, long> sums, string kind, long count)
+    {
+        var sum = sums.GetValueOrDefault(kind);
+        sums[kind] = sum + Math.Min(count, long.MaxValue - sum);
+    }
+
+    private const string OtherKind = "other";
+}
+
+public sealed record ErrorCount(string Kind, long Count);

@@ -1,0 +1,99 @@
+using System.Text;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
+
+namespace Hyperscale.Det.Results;
+
+/// <summary>One request as it was on the wire, with its answer and what the step made of it.</summary>
+/// <remarks>It has credentials. Only <see cref="ToSample"/> may leave the process.</remarks>
+/// <param name="Step">The number of its step.</param>
+/// <param name="Error">Null if it succeeded.</param>
+public sealed record SeenRequest(int Step, string? Error)
+{
+    // Passwords are in forms, not at the end of an upload.
+    private const int SearchedBytesMax = 16 * 1024;
+
+    /// <summary>Empty if there was no request: it could not be made, or the step used an open
+    /// WebSocket.</summary>
+    public string Method { get; init; } = "";
+
+    /// <summary>With the host that its Host header names.</summary>
+    public string Url { get; init; } = "";
+
+    /// <summary>Host and port that it went to.</summary>
+    public string Server { get; init; } = "";
+
+    public IReadOnlyList<string> RequestHeaders { get; init; } = [];
+
+    public ReadOnlyMemory<byte> RequestBody { get; init; }
+
+    /// <summary>What it sent over a WebSocket.</summary>
+    public IReadOnlyList<string> Messages { get; init; } = [];
+
+    /// <summary>Null without an answer, and for a message of a WebSocket.</summary>
+    public int? Status { get; init; }
+
+    public IReadOnlyList<string> Headers { get; init; } = [];
+
+    /// <summary>The beginning of the answer's body, or of the awaited message.</summary>
+    public string Body { get; init; } = "";
+
+    /// <summary>Of the whole body, as it came.</summary>
+    public long BodyBytes { get; init; }
+
+    public Duration? Latency { get; init; }
+
+    public IReadOnlyList<RuleOutcome> Rules { get; init; } = [];
+
+    /// <summary>The values of its run, by name.</summary>
+    public IReadOnlyList<(string Name, string Value)> Values { get; init; } = [];
+
+    /// <summary>Those of its values that are parts of earlier answers.</summary>
+    public IReadOnlyList<(AnswerSource Source, string Value)> Extracted { get; init; } = [];
+
+    /// <summary>What a result keeps of a request that failed.</summary>
+    public FailureSample ToSample(string step, Duration after)
+    {
+        var secrets = new Secrets();
+        foreach (var (name, value) in Values)
+            if (Secrets.IsSecret(name)) secrets.Learn(value);
+        foreach (var (source, value) in Extracted)
+            if (IsSecret(source)) secrets.Learn(value);
+        var body = RequestBody.Span[..Math.Min(RequestBody.Length, SearchedBytesMax)];
+        foreach (var text in (string[])[Url, Encoding.UTF8.GetString(body), .. Messages])
+            secrets.LearnFrom(ClippedText.Of(text, SearchedBytesMax));
+        var (asked, answered) = (Lines(RequestHeaders, secrets), Lines(Headers, secrets));
+        var failed = Rules.FirstOrDefault(rule => !rule.Holds);
+        return new FailureSample(step, Error ?? "", after, Masked($"{Method} {Url}".Trim(), secrets))
+        {
+            RequestHeaders = Masked(asked, secrets),
+            Status = Status,
+            Headers = Masked(answered, secrets),
+            Body = Masked(Body, secrets),
+            Expected = failed is null ? null : Masked(failed, failed.Expected, secrets),
+            Actual = failed is null ? null : Masked(failed, failed.Actual, secrets),
+        }.Clipped();
+    }
+
+    private static string Lines(IReadOnlyList<string> headers, Secrets secrets) =>
+        string.Join('\n', headers.Select(secrets.Header));
+
+    private static string Masked(string text, Secrets secrets) =>
+        secrets.Masked(ClippedText.Of(text, SearchedBytesMax));
+
+    // Values stand in quotes.
+    private static string Masked(RuleOutcome rule, string text, Secrets secrets)
+    {
+        var (from, to) = (text.IndexOf('"', StringComparison.Ordinal), text.LastIndexOf('"'));
+        return Masked(IsSecret(rule.Source) && from < to ? $"{text[..from]}{Secrets.Mask}" : text, secrets);
+    }
+
+    private static bool IsSecret(AnswerSource? source) => source switch
+    {
+        AnswerSource.Cookie => true,
+        AnswerSource.Header header => Secrets.IsSecret(header.Name),
+        AnswerSource.Json json => Secrets.IsSecret(json.Path.Written),
+        AnswerSource.Regex regex => Secrets.IsSecret(regex.Pattern),
+        _ => false,
+    };
+}

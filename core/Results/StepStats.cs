@@ -1,0 +1,103 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Measurement;
+
+namespace Hyperscale.Det.Results;
+
+/// <summary>The numbers of one step of a workflow.</summary>
+/// <param name="Requests">As in <see cref="RunStats"/>, like the rest.</param>
+public sealed record StepStats(
+    string Name,
+    long Requests,
+    long Errors,
+    long BytesReceived,
+    LatencyHistogram Succeeded,
+    LatencyHistogram Failed)
+{
+    /// <summary>Latencies of all answers and timeouts.</summary>
+    public LatencyHistogram Latency => Succeeded.Merge(Failed);
+
+    /// <summary>Adds the numbers of steps with the same name. The steps keep their order.</summary>
+    /// <remarks>Those beyond <see cref="JobLimits.StepsMax"/> are summed as <c>other</c>.</remarks>
+    public static IReadOnlyList<StepStats> Merge(IReadOnlyList<StepStats> a, IReadOnlyList<StepStats> b) =>
+        NamedSums.Of(
+            a, b, step => step.Name, (sum, step) => sum.Plus(step), JobLimits.StepsMax,
+            step => step with { Name = NamedSums.Other });
+
+    internal StepStats Coarser(int times) =>
+        this with { Succeeded = Succeeded.Coarser(times), Failed = Failed.Coarser(times) };
+
+    internal void AddTo(ref Fingerprint fingerprint)
+    {
+        fingerprint.Add(Name);
+        fingerprint.Add(Requests);
+        fingerprint.Add(Errors);
+        fingerprint.Add(BytesReceived);
+        Succeeded.AddTo(ref fingerprint);
+        Failed.AddTo(ref fingerprint);
+    }
+
+    private StepStats Plus(StepStats other) => new(
+        Name,
+        Requests + other.Requests,
+        Errors + other.Errors,
+        BytesReceived + Math.Min(other.BytesReceived, long.MaxValue - BytesReceived),
+        Succeeded.Merge(other.Succeeded),
+        Failed.Merge(other.Failed));
+}
+
+/// <summary>How often a check of a step passed and failed.</summary>
+public sealed record CheckCount(string Step, string Name, long Passed, long Failed)
+{
+    /// <summary>Adds the counts of the same checks. They keep their order.</summary>
+    /// <remarks>Those beyond <see cref="JobLimits.ChecksMax"/> are summed as <c>other</c>.</remarks>
+    public static IReadOnlyList<CheckCount> Merge(IReadOnlyList<CheckCount> a, IReadOnlyList<CheckCount> b) =>
+        NamedSums.Of(
+            a, b, check => $"{check.Step}\n{check.Name}", (sum, check) => sum.Plus(check),
+            JobLimits.ChecksMax, check => check with { Step = NamedSums.Other, Name = NamedSums.Other });
+
+    internal void AddTo(ref Fingerprint fingerprint)
+    {
+        fingerprint.Add(Step);
+        fingerprint.Add(Name);
+        fingerprint.Add(Passed);
+        fingerprint.Add(Failed);
+    }
+
+    private CheckCount Plus(CheckCount other) =>
+        this with { Passed = Passed + other.Passed, Failed = Failed + other.Failed };
+}
+
+/// <summary>Sums of two lists by name, in the order in which names first occur.</summary>
+internal static class NamedSums
+{
+    public const string Other = "other";
+
+    public static IReadOnlyList<T> Of<T>(
+        IReadOnlyList<T> a,
+        IReadOnlyList<T> b,
+        Func<T, string> nameOf,
+        Func<T, T, T> add,
+        int countMax,
+        Func<T, T> asOther)
+    {
+        if (b.Count == 0 && a.Count <= countMax) return a;
+        if (a.Count == 0 && b.Count <= countMax) return b;
+        var places = new SortedMap<string, int>();
+        var sums = new List<T>();
+        foreach (var item in a.Concat(b)) Add(item);
+        if (sums.Count <= countMax) return sums;
+        var surplus = sums.Skip(countMax - 1).Select(asOther).Aggregate(add);
+        sums.RemoveRange(countMax - 1, sums.Count - countMax + 1);
+        if (places.TryGetValue(nameOf(surplus), out var place) && place < sums.Count)
+            sums[place] = add(sums[place], surplus);
+        else sums.Add(surplus);
+        return sums;
+
+        void Add(T item)
+        {
+            if (places.TryAdd(nameOf(item), sums.Count)) sums.Add(item);
+            else sums[places[nameOf(item)]] = add(sums[places[nameOf(item)]], item);
+        }
+    }
+}

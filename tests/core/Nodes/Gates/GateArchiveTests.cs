@@ -1,0 +1,200 @@
+using Hyperscale.Det.Files;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate.Archive;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Replication;
+
+namespace Hyperscale.Det.Tests.Core.Nodes.Gates;
+
+public sealed class GateArchiveTests
+{
+    private static readonly ArchiveConfig Each =
+        ArchiveConfig.Default with { JobsInMemory = 0, JobsPerFile = 1 };
+
+    private GateBench _bench = BenchWith(Each);
+
+    private IEnumerable<FileEffect> Orders =>
+        _bench.History.OfType<NodeEffect.UseFile>().Select(use => use.Order);
+
+    private FileEffect.WritePiece Written => Orders.OfType<FileEffect.WritePiece>().Last();
+
+    [Fact]
+    public void Every_request_about_an_archived_job_gets_the_same_answer_as_before()
+    {
+        var job = End();
+        ClientRequest[] requests =
+        [
+            new ClientRequest.GetJob(job), new ClientRequest.ExplainJob(job),
+            new ClientRequest.WatchJob(job, 0), new ClientRequest.CancelJob(job),
+        ];
+        var before = requests.SelectMany(request => RepliesIn(_bench.Ask(request))).ToList();
+        Disk(new FileInput.Stored(Written.File));
+
+        Assert.All(requests, request => Assert.Empty(RepliesIn(_bench.Ask(request))));
+        Assert.Equal(before.Select(Content.Of), Read(Written.Piece).Select(Content.Of));
+    }
+
+    [Fact]
+    public void The_only_copy_is_named_and_kept_when_it_reads_wrong()
+    {
+        var get = new ClientRequest.GetJob(End());
+        Disk(new FileInput.Stored(Written.File));
+
+        _bench.Ask(get);
+        var refusal = Assert.IsType<ClientResponse.Unavailable>(Read(new byte[Written.File.Bytes]).Single());
+        _bench.Ask(get);
+
+        Assert.Contains(Written.File.Name, refusal.Reason, StringComparison.Ordinal);
+        Assert.Equal(Written.File.Name, _bench.Told.OfType<TelemetryEvent.ArchiveFileFailed>().Single().File);
+        Assert.IsType<ClientResponse.Status>(Read(Written.Piece).Single());
+        Assert.Empty(Orders.OfType<FileEffect.Delete>());
+    }
+
+    [Fact]
+    public void A_gate_without_others_waits_for_its_slow_disk()
+    {
+        var get = new ClientRequest.GetJob(End());
+        Disk(new FileInput.Stored(Written.File));
+
+        _bench.Ask(get);
+        _bench.Pass(Duration.FromSeconds(4));
+
+        Assert.IsType<ClientResponse.Status>(Read(Written.Piece).Single());
+    }
+
+    [Fact]
+    public void New_jobs_are_refused_until_the_disk_takes_the_ended_ones()
+    {
+        for (var i = 0; i < 3; i++) End();
+        Disk(new FileInput.Lost(Written.File, "no space"));
+        var submit = new ClientRequest.SubmitJob(Specs.Job());
+        Assert.IsType<ClientResponse.Unavailable>(RepliesIn(_bench.Ask(submit)).Single());
+
+        _bench.Pass(Duration.FromSeconds(3));
+        Disk(new FileInput.Stored(Written.File));
+
+        Assert.IsType<ClientResponse.Accepted>(RepliesIn(_bench.Ask(submit)).Single());
+    }
+
+    [Fact]
+    public void Old_jobs_in_files_and_in_memory_are_reported_once_when_they_expire()
+    {
+        var retention = Duration.FromSeconds(1);
+        _bench = BenchWith(Each with { Retention = retention });
+        End();
+        Disk(new FileInput.Stored(Written.File));
+        End();
+
+        _bench.Pass(Duration.FromSeconds(15));
+        _bench.Restart();
+
+        Assert.Equal([new(0, 2, retention)], _bench.Told.OfType<TelemetryEvent.JobsExpiredByAge>());
+        Assert.Empty(_bench.Told.OfType<TelemetryEvent.JobsExpiredBySize>());
+    }
+
+    [Fact]
+    public void Jobs_that_make_room_are_reported()
+    {
+        _bench = BenchWith(Each with { BytesMax = 1 });
+        for (var i = 0; i < 2; i++)
+        {
+            End();
+            Disk(new FileInput.Stored(Written.File));
+        }
+
+        _bench.Pass(Duration.FromSeconds(1));
+
+        Assert.Equal([new(0, 1)], _bench.Told.OfType<TelemetryEvent.JobsExpiredBySize>());
+    }
+
+    [Fact]
+    public void A_file_counts_as_missing_until_it_is_on_disk_again()
+    {
+        End();
+        Disk(new FileInput.Stored(Written.File));
+        var measured = _bench.Told.OfType<TelemetryEvent.ArchiveMeasured>();
+
+        // The bench starts without files.
+        _bench.Restart();
+        _bench.Pass(Duration.FromSeconds(2));
+        Assert.Equal(new(Written.File.Bytes, FilesMissing: 1), measured.Last());
+
+        Read(Written.Piece);
+        Disk(new FileInput.Stored(Written.File));
+        _bench.Pass(Duration.FromSeconds(10));
+        Assert.Equal(new(Written.File.Bytes, FilesMissing: 0), measured.Last());
+    }
+
+    [Fact]
+    public void A_result_that_fits_into_no_file_is_reported_before_it_is_dropped()
+    {
+        var others = Enumerable.Range(0, 42).Select(number => $"dc-{number}").ToList();
+        var topology = GateBench.OneGate;
+        foreach (var name in others)
+            topology = topology with { Datacenters = [.. topology.Datacenters, new(name, [Manager(name)])] };
+        _bench = new GateBench(topology, _bench.Config);
+        var (spec, outcome) = (Specs.Job(others.Count, only: others), Specs.Outcome());
+        var (work, result) = (spec.Workflows[0], outcome.Workflows[0]);
+        // Outputs would be shortened. These characters take three bytes each.
+        result = result with { Outcome = result.Outcome with { Reason = new string('€', 1000) } };
+        var numbers = Enumerable.Range(0, JobLimits.WorkflowsMax).ToList();
+        spec = spec with { Workflows = numbers.ConvertAll(at => work with { Name = $"work-{at}" }) };
+        outcome = outcome with { Workflows = numbers.ConvertAll(at => result with { Workflow = at }) };
+        var job = _bench.Submit(spec);
+        foreach (var slot in _bench.Job(job).Slots)
+            _bench.Receive(Manager(slot.Datacenter), new Message.SlotReserved(slot.KeyIn(job), default));
+        foreach (var slot in _bench.Job(job).Slots)
+            _bench.Receive(Manager(slot.Datacenter), new Message.SlotFinished(slot.KeyIn(job), outcome));
+        _bench.Pass(Duration.FromMilliseconds(100));
+        var bytes = _bench.Job(job).Bytes;
+
+        var next = End();
+
+        Assert.Equal([new(job, bytes, 30 << 20)], _bench.Told.OfType<TelemetryEvent.ResultTooLarge>());
+        Assert.Equal([next], _bench.Gate.Ledger.Newest([0], 9).Select(one => one.Id));
+
+        static NodeId Manager(string datacenter) => NodeId.Of($"{datacenter}/manager-1");
+    }
+
+    [Fact]
+    public void A_copy_needs_the_files_of_its_snapshot_and_of_its_log()
+    {
+        _bench = new GateBench(config: _bench.Config with { SnapshotEveryRecords = 8 });
+        for (var files = 1; files <= 5; files++)
+        {
+            End();
+            Disk(new FileInput.Stored(Written.File));
+            var copies = new LedgerCopies();
+
+            Assert.True(copies.TryAdd(_bench.Log.Snapshot, _bench.Log.Records.Select(one => one.Payload)));
+            Assert.Equal(
+                Orders.OfType<FileEffect.WritePiece>().Select(write => write.File),
+                CopiedArchive.FilesOf(copies, () => new JobLedger(1)));
+        }
+
+        Assert.NotEqual(0, _bench.Snapshots);
+    }
+
+    private static GateBench BenchWith(ArchiveConfig archive) => new(
+        GateBench.OneGate,
+        GateBench.WithoutRetries with { Archive = archive, EndedJobsMax = 1, LiveJobsMax = 2 });
+
+    private static List<ClientResponse> RepliesIn(IEnumerable<NodeEffect> effects) =>
+        [.. effects.OfType<NodeEffect.Reply>().Select(reply => reply.Response)];
+
+    private List<ClientResponse> Disk(FileInput told) => RepliesIn(_bench.When(new NodeInput.FileUsed(told)));
+
+    private List<ClientResponse> Read(ReadOnlyMemory<byte> content) =>
+        Disk(new FileInput.PieceRead(_bench.Id, Written.File, 0, content));
+
+    private JobId End()
+    {
+        var slot = _bench.Run(Specs.Job(only: ["east"]));
+        _bench.Receive(GateBench.East, new Message.SlotFinished(slot, Specs.Outcome()));
+        _bench.Pass(Duration.FromMilliseconds(100));
+        return slot.Job;
+    }
+}

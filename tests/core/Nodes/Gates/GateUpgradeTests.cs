@@ -1,0 +1,54 @@
+using System.Text;
+using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+
+namespace Hyperscale.Det.Tests.Core.Nodes.Gates;
+
+/// <summary>While a cluster is upgraded node by node, its gates keep jobs from nodes that cannot store
+/// them.</summary>
+public sealed class GateUpgradeTests
+{
+    private readonly GateBench _bench = new();
+
+    [Fact]
+    public void A_job_with_a_WebSocket_waits_until_every_manager_knows_them()
+    {
+        Hear(minor: 0, version: 1);
+        Assert.Equal(
+            "east/manager-1 runs an older release, which does not know WebSockets; upgrade it first",
+            Assert.IsType<ClientResponse.Unavailable>(Submit(WithWebSocket())).Reason);
+        Assert.IsType<ClientResponse.Accepted>(Submit(Specs.Job()));
+
+        Hear(minor: 1, version: 2);
+        Assert.IsType<ClientResponse.Accepted>(Submit(WithWebSocket()));
+    }
+
+    private ClientResponse Submit(JobSpec spec)
+    {
+        _bench.Forget();
+        _bench.Ask(new ClientRequest.SubmitJob(spec));
+        _bench.Persist();
+        return Assert.Single(_bench.Replies);
+    }
+
+    private void Hear(int minor, long version) => _bench.Receive(GateBench.East, new Message.ManagerHeartbeat(
+        "east", new BootId(1), version, true, 1, 1, 4, 4, 4, 0)
+    {
+        Minor = minor,
+    });
+
+    private static JobSpec WithWebSocket()
+    {
+        var faults = new List<JobFault>();
+        var spec = JobSpecReader.Read(
+            Encoding.UTF8.GetBytes("""
+                { "name": "chat", "workflows": [ { "name": "talk", "kind": "http", "vus": 1, "duration": "1s",
+                  "steps": [ { "name": "join", "webSocket": { "url": "ws://chat.test/" } } ] } ] }
+                """),
+            null, faults);
+        Assert.Empty(faults);
+        return spec!;
+    }
+}
