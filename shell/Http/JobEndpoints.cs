@@ -21,8 +21,7 @@ internal sealed class JobEndpoints(
     private const int LimitMax = 1000;
 
     private readonly JsonAnswer _json = new(options.ReadWithin);
-    private readonly SubmissionRates _rates = new(options.Time);
-    private readonly OpenJobs _open = new(gate);
+    private readonly TokenQuotas _quotas = new(gate, options.Time);
     private readonly RequestBody _body = new(options.BodyBytesMax, options.BodyBytesTotalMax);
 
     public IReadOnlyList<ApiRoute> Routes =>
@@ -59,7 +58,7 @@ internal sealed class JobEndpoints(
 
         var caller = RequestAccess.CallerOf(context);
         var hasRoom = gate.HasRoomToSubmit;
-        if (hasRoom && _rates.WaitOf(caller, key) is { } wait)
+        if (hasRoom && _quotas.CountOrWait(caller, key) is { } wait)
         {
             await Problems.WriteAsync(
                 context,
@@ -107,7 +106,7 @@ internal sealed class JobEndpoints(
         }
 
         var caller = RequestAccess.CallerOf(context);
-        if (await _open.SubmitAsync(
+        if (await _quotas.SubmitAsync(
             caller, new ClientRequest.SubmitJob(spec, key), context.RequestAborted) is not { } answer)
         {
             await Problems.WriteAsync(

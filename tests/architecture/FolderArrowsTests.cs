@@ -14,6 +14,7 @@ public sealed partial class FolderArrowsTests
         ["Kernel"] = [],
         ["Wire"] = ["Kernel"],
         ["Idempotency"] = ["Kernel", "Wire"],
+        ["Quotas"] = ["Kernel", "Idempotency"],
         ["Reliability"] = ["Kernel"],
         ["Resources"] = ["Kernel", "Wire"],
         ["Measurement"] = ["Kernel", "Wire", "Slo"],
