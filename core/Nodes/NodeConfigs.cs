@@ -196,13 +196,4 @@ public sealed record ClientConfig(
         BackoffMax: Duration.FromSeconds(5),
         GiveUpAfter: Duration.FromSeconds(30),
         PendingMax: 10_000);
-
-    /// <summary>Time limit of one call. A watch gets twice as long, because it is answered only after a
-    /// change.</summary>
-    public Duration DeadlineOf(ClientRequest request) =>
-        request is ClientRequest.WatchJob ? CallDeadline * 2 : CallDeadline;
-
-    /// <summary>Time limit of the whole request with all retries.</summary>
-    public Duration GiveUpOf(ClientRequest request) =>
-        request is ClientRequest.WatchJob ? GiveUpAfter + CallDeadline : GiveUpAfter;
 }

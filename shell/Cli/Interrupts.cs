@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Hyperscale.Det.Shell.Cli.Api;
 
 namespace Hyperscale.Det.Shell.Cli;
 
@@ -26,6 +27,10 @@ public sealed class Interrupts : IDisposable
     /// <summary>Cancelled by the first signal.</summary>
     public CancellationToken Asked => _asked.Token;
 
+    /// <summary>Tells the user what a second signal leaves in doubt. It runs only if the command has nothing
+    /// to do <see cref="AtOnce"/>: a cluster that ends with the process leaves no doubt.</summary>
+    public Action? LastWords { get; set; }
+
     /// <summary>128 and the first signal's number.</summary>
     public int CodeOfFirst => 128 + Volatile.Read(ref _first);
 
@@ -47,6 +52,23 @@ public sealed class Interrupts : IDisposable
     /// <summary>What a second signal still does: something short that leaves less behind.</summary>
     public void AtOnce(Action action) => _atOnce = action;
 
+    /// <summary>Runs a command that changes something. After a signal, it tells what may have been
+    /// changed.</summary>
+    public static async Task<int> RunChangeAsync(Func<CancellationToken, Task> change, CliContext context)
+    {
+        using var interrupts = Listen();
+        try
+        {
+            await change(interrupts.Asked);
+            return (int)ExitCode.Ok;
+        }
+        catch (OperationCanceledException e) when (interrupts.Asked.IsCancellationRequested)
+        {
+            if (e is InterruptedInDoubtException) context.WriteError($"interrupted; {e.Message}");
+            return interrupts.CodeOfFirst;
+        }
+    }
+
     public void Dispose()
     {
         foreach (var registration in _registrations) registration.Dispose();
@@ -63,7 +85,7 @@ public sealed class Interrupts : IDisposable
 
     private void EndAtOnce(int code)
     {
-        _atOnce?.Invoke();
+        (_atOnce ?? LastWords)?.Invoke();
         // A table that redraws itself has hidden it.
         if (!Console.IsOutputRedirected) Console.CursorVisible = true;
         Environment.Exit(code);

@@ -23,6 +23,10 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
             return await gates.SubmitAsync(
                 file.Bytes, target, key ?? ClientKeys.OfUser().Next(context.WriteError), interrupts.Asked);
         }
+        catch (InterruptedInDoubtException e)
+        {
+            throw new CliException(ExitCode.JobCancelled, $"interrupted; {e.Message}");
+        }
         catch (OperationCanceledException)
         {
             throw new CliException(
@@ -35,7 +39,7 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
     public async Task<StatusJson> FollowAsync(JobId job, IProgressView view)
     {
         using var stop = new CancellationTokenSource();
-        var following = view.FollowAsync(new JobWatch(gates, context.Time).FollowAsync(job, stop.Token));
+        var following = view.FollowAsync(gates.FollowAsync(job, stop.Token));
         if (await Task.WhenAny(following, interrupts.UntilAskedAsync()) != following)
             await CancelAsync(job, view, following, stop);
         await following;
@@ -71,9 +75,15 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
         view.Note($"cancelling job {job}; press Ctrl-C again to exit at once");
         var deadline = Task.Delay(CancelMax, context.Time, stop.Token);
         var cancelling = gates.CancelAsync(job, stop.Token, isPatient: true);
+        interrupts.LastWords = () =>
+        {
+            if (!cancelling.IsCompleted) context.WriteError(GateClient.CancellationDoubt(job));
+        };
         if (await Task.WhenAny(cancelling, deadline) == cancelling) await cancelling;
         if (await Task.WhenAny(following, deadline) == following) return;
+        var isStored = cancelling.IsCompletedSuccessfully;
         await stop.CancelAsync();
+        if (!isStored) throw new CliException(ExitCode.JobCancelled, GateClient.CancellationDoubt(job));
         throw new CliException(
             ExitCode.JobCancelled,
             $"job {job} is still running {CancelMax.TotalSeconds:0} s after it was cancelled; "

@@ -5,16 +5,10 @@ using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Client;
 
-/// <summary>Asks gates for the clients of its process. It repeats a request only if that is safe.</summary>
-/// <remarks>Reads, cancellations and submissions with a key can be repeated: they go to one gate after
-/// another until the time is up. A submission without a key is repeated only if it was certainly not carried
-/// out: it never left this host, or a gate said so. Otherwise the client is told that the outcome is
-/// unknown.</remarks>
+/// <summary>Asks gates for the clients of its process, as <see cref="GateTries"/> decides. Each request gets
+/// one answer.</summary>
 public sealed class ClientNode(NodeId id, Topology topology, ClientConfig config) : INode
 {
-    /// <summary>How often the backoff can double: up to a million times the shortest one.</summary>
-    private const int DoublingsMax = 20;
-
     private readonly SortedMap<long, PendingRequest> _pending = [];
     [NotInFingerprint("follows from _pending")]
     private readonly SortedMap<long, long> _requestOfCall = [];
@@ -69,7 +63,8 @@ public sealed class ClientNode(NodeId id, Topology topology, ClientConfig config
         {
             Invariant.Holds(request.RequestId == requestId);
             Invariant.Holds(request.Call is null || _requestOfCall[request.Call.CallId] == requestId);
-            Invariant.Holds(_deadlines.TryGet(requestId, out var due) && due <= request.GiveUpAt);
+            Invariant.Holds(request.Tries.IsAsking == request.Call is not null);
+            Invariant.Holds(_deadlines.TryGet(requestId, out var due) && due != Instant.Never);
         }
     }
 
@@ -81,11 +76,8 @@ public sealed class ClientNode(NodeId id, Topology topology, ClientConfig config
         {
             fingerprint.Add(request.RequestId);
             fingerprint.Add(request.Request.GetType().Name);
-            fingerprint.Add(request.GiveUpAt);
-            fingerprint.Add((long)request.Gate);
-            fingerprint.Add((long)request.Tries);
+            request.Tries.AddTo(ref fingerprint);
             fingerprint.Add(request.Call?.CallId ?? -1);
-            fingerprint.Add(request.MayBeDone);
             fingerprint.Add(request.LastFault?.Reason);
         }
 
@@ -115,13 +107,14 @@ public sealed class ClientNode(NodeId id, Topology topology, ClientConfig config
             return TurnAway(asked, $"{config.PendingMax} requests are open, the maximum", turn);
         Invariant.Holds(!_pending.ContainsKey(asked.RequestId));
 
-        var request = new PendingRequest(
-            asked.RequestId, asked.Request, turn.Now + config.GiveUpOf(asked.Request))
-        {
-            Gate = asked.Request is ClientRequest.KeepFile keep && _gateOfFile.Remove(keep.File, out var gate)
-                ? gate
-                : (int)_rng.Below(topology.Gates.Count),
-        };
+        var first = asked.Request is ClientRequest.KeepFile keep && _gateOfFile.Remove(keep.File, out var at)
+            ? at
+            : (int)_rng.Below(topology.Gates.Count);
+        // Its gates are those of its own cluster, so they exist even if none can be reached now.
+        var tries = new GateTries(
+            EffectOf(asked.Request), LimitsOf(asked.Request), topology.Gates.Count, first, isPatient: true,
+            turn.Now);
+        var request = new PendingRequest(asked.RequestId, asked.Request, tries);
         _pending.Add(asked.RequestId, request);
         Call(request, turn);
         return NodeVerdict.Accepted;
@@ -131,28 +124,28 @@ public sealed class ClientNode(NodeId id, Topology topology, ClientConfig config
     {
         if (!_requestOfCall.TryGetValue(answer.CallId, out var requestId)) return NodeVerdict.Stale;
         var request = _pending[requestId];
-        if (topology.Gates[request.Gate] != from) return turn.Ignore(from, answer, NodeVerdict.Unknown);
+        if (GateOf(request) != from) return turn.Ignore(from, answer, NodeVerdict.Unknown);
 
-        EndCall(request);
         switch (answer.Response)
         {
             case ClientResponse.Unavailable unavailable:
                 request.LastFault = unavailable;
-                Retry(request, unavailable.RetryAfter, turn);
+                Miss(request, TryFault.Busy, unavailable.RetryAfter, turn);
                 break;
             case ClientResponse.Pending pending:
-                request.MayBeDone = true;
-                Retry(request, pending.RetryAfter, turn);
+                Miss(request, TryFault.Unanswered, pending.RetryAfter, turn);
                 break;
-            case ClientResponse.OutcomeUnknown when IsRepeatable(request.Request):
-                request.MayBeDone = true;
-                Retry(request, Duration.Zero, turn);
+            case ClientResponse.OutcomeUnknown:
+                Miss(request, TryFault.Unanswered, Duration.Zero, turn, answer.Response);
+                break;
+            case ClientResponse.Invalid:
+                Miss(request, TryFault.Refused, Duration.Zero, turn, answer.Response);
                 break;
             case ClientResponse.FileHeld { IsKept: false }
                 when request.Request is ClientRequest.KeepFile keep:
                 // Only abandoned uploads fill the table.
                 if (_gateOfFile.Count == config.PendingMax) _gateOfFile.Clear();
-                _gateOfFile[keep.File] = request.Gate;
+                _gateOfFile[keep.File] = request.Tries.Gate;
                 Finish(request, answer.Response, turn);
                 break;
             default:
@@ -169,9 +162,8 @@ public sealed class ClientNode(NodeId id, Topology topology, ClientConfig config
         if (!_requestOfCall.TryGetValue(call.CallId, out var requestId)) return NodeVerdict.Stale;
 
         var request = _pending[requestId];
-        EndCall(request);
         request.LastFault = new ClientResponse.Unavailable($"{failed.Peer} cannot be reached", Duration.Zero);
-        Retry(request, Duration.Zero, turn);
+        Miss(request, TryFault.Unreached, Duration.Zero, turn);
         return NodeVerdict.Accepted;
     }
 
@@ -180,97 +172,74 @@ public sealed class ClientNode(NodeId id, Topology topology, ClientConfig config
         // The answer to a submission without a key may still come over another connection: keep waiting for
         // it.
         var lost = _pending.Values
-            .Where(request => request.Call is not null && topology.Gates[request.Gate] == peer)
-            .Where(request => IsRepeatable(request.Request))
+            .Where(request => request.Tries is { IsAsking: true, IsRepeatable: true })
+            .Where(request => GateOf(request) == peer)
             .ToList();
-        foreach (var request in lost) RetryUnanswered(request, turn);
+        foreach (var request in lost) Miss(request, TryFault.Unanswered, Duration.Zero, turn);
         return NodeVerdict.Accepted;
     }
 
     private NodeVerdict OnShutdown(Turn turn)
     {
-        foreach (var request in _pending.Values.ToList()) GiveUp(request, turn);
+        foreach (var request in _pending.Values.ToList()) GiveUp(request, GateOf(request), null, turn);
         return NodeVerdict.Accepted;
     }
 
-    /// <summary>A wait is over: for an answer, for the next try, or for the whole request.</summary>
+    /// <summary>A wait is over: for an answer, or for the next try.</summary>
     private void OnDue(PendingRequest request, Turn turn)
     {
-        if (request.Call is null && turn.Now < request.GiveUpAt)
-        {
-            Call(request, turn);
-            return;
-        }
-
-        if (request.Call is not null && IsRepeatable(request.Request)) RetryUnanswered(request, turn);
-        else GiveUp(request, turn);
+        if (request.Tries.IsAsking) Miss(request, TryFault.Unanswered, Duration.Zero, turn);
+        else Call(request, turn);
     }
 
     private void Call(PendingRequest request, Turn turn)
     {
-        Invariant.Holds(request.Call is null);
-        var call = new Message.ClientCall(_nextCallId++, 0, request.Request);
-        request.Call = call;
-        request.Tries++;
-        _requestOfCall.Add(call.CallId, request.RequestId);
-        _deadlines.Set(
-            request.RequestId,
-            Instant.Sooner(turn.Now + config.DeadlineOf(request.Request), request.GiveUpAt));
-        turn.Send(topology.Gates[request.Gate], call);
+        request.Call = new Message.ClientCall(_nextCallId++, 0, request.Request);
+        _requestOfCall.Add(request.Call.CallId, request.RequestId);
+        _deadlines.Set(request.RequestId, turn.Now + request.Tries.Ask());
+        turn.Send(GateOf(request), request.Call);
     }
 
-    private void RetryUnanswered(PendingRequest request, Turn turn)
+    /// <param name="said">The gate's answer, if the caller gets it when this try is the last.</param>
+    private void Miss(
+        PendingRequest request, TryFault fault, Duration retryAfter, Turn turn, ClientResponse? said = null)
     {
-        request.MayBeDone = true;
+        var gate = GateOf(request);
         EndCall(request);
-        Retry(request, Duration.Zero, turn);
+        if (request.Tries.Miss(fault, retryAfter, turn.Now, _rng))
+            _deadlines.Set(request.RequestId, request.Tries.AskAt);
+        else GiveUp(request, gate, said, turn);
     }
 
-    /// <summary>Asks the next gate after a full-jitter backoff, and not before
-    /// <paramref name="atLeast"/>.</summary>
-    private void Retry(PendingRequest request, Duration atLeast, Turn turn)
+    private void GiveUp(PendingRequest request, NodeId gate, ClientResponse? said, Turn turn)
     {
-        var doublings = Math.Min(request.Tries - 1, DoublingsMax);
-        var cap = config.BackoffMin.Nanoseconds > config.BackoffMax.Nanoseconds >> doublings
-            ? config.BackoffMax
-            : config.BackoffMin * (1L << doublings);
-        var wait = Duration.Longer(_rng.Between(Duration.Zero, cap), atLeast);
-        if (turn.Now + wait >= request.GiveUpAt)
+        var silence = $"{gate} did not answer in time";
+        var response = (request.Tries.IsOutcomeUnknown, said) switch
         {
-            GiveUp(request, turn);
-            return;
-        }
-
-        request.Gate = (request.Gate + 1) % topology.Gates.Count;
-        _deadlines.Set(request.RequestId, turn.Now + wait);
-    }
-
-    private void EndCall(PendingRequest request)
-    {
-        _requestOfCall.Remove(request.Call!.CallId);
-        request.Call = null;
-    }
-
-    /// <summary>Ends a request. The outcome is unknown if a gate may have carried it out.</summary>
-    private void GiveUp(PendingRequest request, Turn turn)
-    {
-        var mayBeDone = request.MayBeDone || request.Call is not null;
-        var reason = $"{topology.Gates[request.Gate]} did not answer in time";
-        if (request.Call is not null) EndCall(request);
-        Finish(
-            request,
-            mayBeDone && ChangesSomething(request.Request)
-                ? new ClientResponse.OutcomeUnknown(reason)
-                : request.LastFault ?? new ClientResponse.Unavailable(reason, config.BackoffMax),
-            turn);
+            (true, ClientResponse.OutcomeUnknown) or (false, ClientResponse.Invalid) => said,
+            (true, ClientResponse.Invalid) =>
+                new ClientResponse.OutcomeUnknown($"{gate} refused it after an earlier try got no answer"),
+            (true, _) => new ClientResponse.OutcomeUnknown(silence),
+            (false, _) => request.LastFault ?? new ClientResponse.Unavailable(silence, config.BackoffMax),
+        };
+        Finish(request, response, turn);
     }
 
     private void Finish(PendingRequest request, ClientResponse response, Turn turn)
     {
+        EndCall(request);
         _pending.Remove(request.RequestId);
         _deadlines.Remove(request.RequestId);
         turn.Answer(Caller.Local(request.RequestId), response);
     }
+
+    private void EndCall(PendingRequest request)
+    {
+        if (request.Call is { } call) _requestOfCall.Remove(call.CallId);
+        request.Call = null;
+    }
+
+    private NodeId GateOf(PendingRequest request) => topology.Gates[request.Tries.Gate];
 
     private NodeVerdict TurnAway(NodeInput.ClientRequested asked, string reason, Turn turn)
     {
@@ -279,36 +248,35 @@ public sealed class ClientNode(NodeId id, Topology topology, ClientConfig config
         return NodeVerdict.Overloaded;
     }
 
-    private static bool IsRepeatable(ClientRequest request) =>
-        request is not ClientRequest.SubmitJob { Key: null };
-
-    private static bool ChangesSomething(ClientRequest request) => request switch
+    private TryLimits LimitsOf(ClientRequest request)
     {
-        ClientRequest.SubmitJob or ClientRequest.CancelJob => true,
+        // A watch is answered only after a change, so it gets the time of one more call.
+        var more = request is ClientRequest.WatchJob ? config.CallDeadline : Duration.Zero;
+        var giveUpAfter = config.GiveUpAfter + more;
+        return new TryLimits(
+            config.CallDeadline + more, config.BackoffMin, config.BackoffMax, giveUpAfter, giveUpAfter);
+    }
+
+    private static RequestEffect EffectOf(ClientRequest request) => request switch
+    {
+        ClientRequest.SubmitJob { Key: null } => RequestEffect.SingleChange,
+        ClientRequest.SubmitJob or ClientRequest.CancelJob => RequestEffect.RepeatableChange,
         ClientRequest.GetJob or ClientRequest.ExplainJob or ClientRequest.WatchJob
             or ClientRequest.ListJobs or ClientRequest.GetCluster or ClientRequest.PreviewRoute
-            or ClientRequest.KeepFile or ClientRequest.FindFile => false,
+            or ClientRequest.KeepFile or ClientRequest.FindFile => RequestEffect.Harmless,
         _ => throw new UnreachableException($"unhandled {request}"),
     };
 
-    private sealed class PendingRequest(long requestId, ClientRequest request, Instant giveUpAt)
+    private sealed class PendingRequest(long requestId, ClientRequest request, GateTries tries)
     {
         public long RequestId { get; } = requestId;
 
         public ClientRequest Request { get; } = request;
 
-        public Instant GiveUpAt { get; } = giveUpAt;
-
-        /// <summary>Index of the gate that is asked now or next.</summary>
-        public int Gate { get; set; }
-
-        public int Tries { get; set; }
+        public GateTries Tries { get; } = tries;
 
         /// <summary>The call that has no answer; null between two tries.</summary>
         public Message.ClientCall? Call { get; set; }
-
-        /// <summary>Whether a gate may have carried it out: one of its calls was never answered.</summary>
-        public bool MayBeDone { get; set; }
 
         /// <summary>The newest answer that said that nothing was done.</summary>
         public ClientResponse.Unavailable? LastFault { get; set; }

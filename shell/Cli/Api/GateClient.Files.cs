@@ -1,3 +1,4 @@
+using Hyperscale.Det.Nodes.Client;
 using Hyperscale.Det.Shell.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Api;
@@ -27,11 +28,10 @@ internal sealed partial class GateClient
     // Whatever else a gate says shows when the file is sent.
     private async Task<bool> HasAsync(string url, CancellationToken cancellation)
     {
-        var attempt = await TryAsync(
-            _gates[_current], new HttpRequestMessage(HttpMethod.Head, url),
-            HttpCompletionOption.ResponseContentRead, cancellation);
-        using var response = attempt.Response;
-        return response?.IsSuccessStatusCode == true;
+        using var response = (await TryAsync(
+            _gates[_current], new HttpRequestMessage(HttpMethod.Head, url), TryLimits.OfCommands.AnswerWithin,
+            HttpCompletionOption.ResponseContentRead, cancellation)).Response;
+        return response is not null;
     }
 
     private static async Task<byte[]> ReadAsync(string path, CancellationToken cancellation)

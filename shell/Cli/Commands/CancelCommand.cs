@@ -20,7 +20,7 @@ internal static class CancelCommand
         {
             id, gates,
         };
-        command.SetAction(async (parsed, cancellation) =>
+        command.SetAction((parsed, _) => Interrupts.RunChangeAsync(async cancellation =>
         {
             using var client = parsed.Client(gates, context);
             var status = await client.CancelAsync(parsed.GetValue(id), cancellation);
@@ -28,8 +28,7 @@ internal static class CancelCommand
                 ResultView.DrawEnd(status, context);
             else
                 context.Out.WriteLine($"job {status.Id} had already ended: {Figures.Word(status.State)}");
-            return (int)ExitCode.Ok;
-        });
+        }, context));
         return command;
     }
 }

@@ -49,7 +49,9 @@ internal static class SubmitCommand
             // The output is the id alone, for scripts.
             if (!order.IsJson && TargetLoad.Of(spec) is { } load) context.WriteError($"load: {load.Text}");
             using var client = parsed.Client(gates, context);
-            if (!parsed.GetValue(wait)) return await SubmitAsync(order, spec, client, context);
+            if (!parsed.GetValue(wait))
+                return await Interrupts.RunChangeAsync(
+                    cancellation => SubmitAsync(order, spec, client, context, cancellation), context);
             List<ReportFile> files = [.. (parsed.GetValue(reports) ?? []).Select(ReportFile.At)];
             var shown = context with { IsVerbose = parsed.GetValue(verbose) };
             return await WaitAsync(order, JobPlan.Of(spec), files, client, shown);
@@ -57,19 +59,18 @@ internal static class SubmitCommand
         return command;
     }
 
-    private static async Task<int> SubmitAsync(
-        Order order, JobSpec spec, GateClient client, CliContext context)
+    private static async Task SubmitAsync(
+        Order order, JobSpec spec, GateClient client, CliContext context, CancellationToken cancellation)
     {
         var key = order.Key ?? ClientKeys.OfUser().Next(context.WriteError);
-        await client.SendFilesAsync(order.Job.Files, CancellationToken.None);
-        var accepted = await client.SubmitAsync(order.Job.Bytes, order.Target, key, CancellationToken.None);
+        await client.SendFilesAsync(order.Job.Files, cancellation);
+        var accepted = await client.SubmitAsync(order.Job.Bytes, order.Target, key, cancellation);
         accepted = accepted with { Load = LoadJson.Of(spec) };
         foreach (var wait in accepted.Notes.Where(note => note.Path == "$.datacenters"))
             context.WriteError(wait.Message);
         context.Out.WriteLine(order.IsJson
             ? JsonSerializer.Serialize(accepted, ApiJson.Compact.AcceptedJson)
             : accepted.Id.ToString());
-        return (int)ExitCode.Ok;
     }
 
     private static async Task<int> WaitAsync(

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Text;
 using Hyperscale.Det.Idempotency;
@@ -69,13 +68,12 @@ public sealed class GateClientTests
         await using var api = await Api.StartAsync();
         var asked = Refuse(api, times: int.MaxValue, seconds: 5);
         using var gates = new GateClient([api.Url], _time);
-        for (var i = 0; i < 12; i++)
-        {
-            Assert.Null(await gates.TryOpenEventsAsync(JobSamples.Id, Api.Cancellation));
-            await Task.Delay(TimeSpan.FromSeconds(1), _time, Api.Cancellation);
-        }
 
-        Assert.Equal([0, 5, 10], asked);
+        var fault = await Assert.ThrowsAsync<CliException>(async () =>
+            await gates.FollowAsync(JobSamples.Id, Api.Cancellation).ToListAsync(Api.Cancellation));
+
+        Assert.Equal(Enumerable.Range(0, 13).Select(round => round * 5), asked);
+        Assert.Contains($"no news of job {JobSamples.Id} for 60 s", fault.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -96,18 +94,106 @@ public sealed class GateClientTests
         Assert.Single(asked);
     }
 
-    [Fact]
-    public void A_gate_may_name_a_date_and_one_that_has_passed_is_no_wait()
+    [Theory]
+    [InlineData(8, 8)]
+    [InlineData(-8, 0)]
+    [InlineData(100_000_000_000, 20)]
+    public async Task A_server_may_name_a_date_and_one_that_has_passed_is_no_wait(long seconds, int waited)
     {
-        var rests = new GateRests(gates: 2, _time);
-        var most = TimeSpan.FromSeconds(20);
-        rests.Note(0, new RetryConditionHeaderValue(_time.GetUtcNow().AddSeconds(8)), most);
-        rests.Note(1, new RetryConditionHeaderValue(_time.GetUtcNow().AddSeconds(-8)), most);
+        var date = _time.GetUtcNow().AddSeconds(seconds);
+        using var proxy = new Proxy($"429 Wait\r\nRetry-After: {date:R}", "404 Not Found");
+        using var gates = new GateClient([proxy.Url], _time);
 
-        Assert.True(rests.IsResting(0));
-        Assert.False(rests.IsResting(1));
-        rests.Note(1, new RetryConditionHeaderValue(_time.GetUtcNow().AddHours(8)), most);
-        Assert.Equal(TimeSpan.FromSeconds(8), rests.Shortest);
+        await Assert.ThrowsAsync<CliException>(() => gates.ListAsync(1, Api.Cancellation));
+
+        Assert.Equal(waited, (int)_time.Passed.TotalSeconds);
+    }
+
+    [Fact]
+    public async Task A_command_fails_at_once_if_no_gate_accepts_a_connection()
+    {
+        using var closed = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var url = $"http://127.0.0.1:{((IPEndPoint)closed.LocalEndPoint!).Port}";
+        using var gates = new GateClient([new Uri(url)], _time);
+
+        var fault = await Assert.ThrowsAsync<CliException>(
+            () => gates.SubmitAsync(Job, null, Key, Api.Cancellation));
+
+        Assert.Equal([$"no cluster reachable: {url}: Connection refused"], fault.Messages);
+        Assert.Equal(TimeSpan.Zero, _time.Passed);
+    }
+
+    [Theory]
+    [InlineData(502)]
+    [InlineData(503)]
+    [InlineData(504)]
+    public async Task The_next_gate_is_asked_if_a_proxy_cannot_reach_its_gate(int status)
+    {
+        using var proxy = new Proxy($"{status} No Gate");
+        await using var api = await Api.StartAsync();
+        var asked = Refuse(api, times: 0, seconds: 0);
+        using var gates = new GateClient([proxy.Url, api.Url], _time);
+
+        await gates.SubmitAsync(Job, null, Key, Api.Cancellation);
+
+        Assert.Equal([0], asked);
+    }
+
+    [Theory]
+    [InlineData(true, "add --idempotency-key")]
+    [InlineData(false, "run 'hyperscale cancel")]
+    public async Task A_doubt_is_told_although_the_next_gate_refuses(bool isSubmission, string advice)
+    {
+        using var proxy = new Proxy("503 No Gate");
+        using var samples = new TokenSamples();
+        samples.Write(TokenSamples.Named("ci", AccessRole.Submit));
+        await using var api = await Api.StartAsync(Api.Options with { Tokens = samples.Open() });
+        using var gates = new GateClient([proxy.Url, api.Url], _time, token: "revoked");
+
+        var fault = await Assert.ThrowsAsync<CliException>(
+            () => Change(gates, isSubmission, Api.Cancellation));
+
+        Assert.Equal(ExitCode.Unreachable, fault.Code);
+        Assert.Contains(advice, fault.Messages[0], StringComparison.Ordinal);
+        Assert.EndsWith("a proxy answered with status 503", fault.Messages[1], StringComparison.Ordinal);
+        Assert.Contains("does not know this token", fault.Messages[2], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_answer_of_the_ledger_ends_a_doubt()
+    {
+        using var proxy = new Proxy("504 No Gate");
+        await using var api = await Api.StartAsync();
+        api.Gate.Answer = (_, _) =>
+            Task.FromResult<ClientResponse>(new ClientResponse.NotFound(JobSamples.Id));
+        using var gates = new GateClient([proxy.Url, api.Url], _time);
+
+        var fault = await Assert.ThrowsAsync<CliException>(
+            () => gates.CancelAsync(JobSamples.Id, Api.Cancellation));
+
+        Assert.Equal(ExitCode.Usage, fault.Code);
+        Assert.Contains("there is no job", Assert.Single(fault.Messages), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, "add --idempotency-key")]
+    [InlineData(false, "run 'hyperscale cancel")]
+    public async Task A_doubt_is_told_when_the_user_interrupts(bool isSubmission, string advice)
+    {
+        await using var api = await Api.StartAsync();
+        using var interrupt = new CancellationTokenSource();
+        api.Gate.Answer = async (_, _) =>
+        {
+            await interrupt.CancelAsync();
+            return new ClientResponse.OutcomeUnknown("a test");
+        };
+        using var gates = new GateClient([api.Url], _time);
+
+        var fault = await Assert.ThrowsAsync<InterruptedInDoubtException>(
+            () => Change(gates, isSubmission, interrupt.Token));
+
+        Assert.Contains(advice, fault.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -145,6 +231,11 @@ public sealed class GateClientTests
         Assert.Equal(Key, Assert.IsType<ClientRequest.SubmitJob>(Assert.Single(api.Gate.Asked)).Key);
     }
 
+    private static Task Change(GateClient gates, bool isSubmission, CancellationToken cancellation) =>
+        isSubmission
+            ? gates.SubmitAsync(Job, null, Key, cancellation)
+            : gates.CancelAsync(JobSamples.Id, cancellation);
+
     /// <summary>Has a gate refuse a few times and then accept; when it was asked, in whole
     /// seconds.</summary>
     private List<int> Refuse(Api api, int times, int seconds)
@@ -169,6 +260,38 @@ public sealed class GateClientTests
             "HTTP/1.1 202 Accepted\r\nContent-Type: application/json\r\nContent-Length: 90\r\n\r\n{"u8
                 .ToArray(),
             Api.Cancellation);
+    }
+
+    /// <summary>A server that is not a gate. It answers one request with each status.</summary>
+    private sealed class Proxy : IDisposable
+    {
+        private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+
+        public Proxy(params string[] statuses)
+        {
+            _listener.Start();
+            _ = AnswerAsync(statuses);
+        }
+
+        public Uri Url => new($"http://{_listener.LocalEndpoint}");
+
+        public void Dispose() => _listener.Dispose();
+
+        private async Task AnswerAsync(string[] statuses)
+        {
+            var request = new byte[8192];
+            foreach (var status in statuses)
+            {
+                using var socket = await _listener.AcceptSocketAsync(Api.Cancellation);
+                var received = await socket.ReceiveAsync(request, Api.Cancellation);
+                await socket.SendAsync(
+                    Encoding.ASCII.GetBytes(
+                        $"HTTP/1.1 {status}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"),
+                    Api.Cancellation);
+                // Closing with unread bytes would reset the connection.
+                while (received > 0) received = await socket.ReceiveAsync(request, Api.Cancellation);
+            }
+        }
     }
 
     /// <summary>Connections that nobody accepts.</summary>

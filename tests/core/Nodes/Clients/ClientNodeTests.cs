@@ -76,9 +76,9 @@ public sealed class ClientNodeTests
     public void A_cancellation_is_asked_again_too_and_is_unknown_when_nobody_answers()
     {
         Ask(Cancel);
-        var effects = Pass(_config.GiveUpAfter);
+        var effects = Pass(_config.CallDeadline * Gates.Length);
 
-        Assert.Equal(2, GateBench.SentIn(effects).Count() + 1);
+        Assert.Equal(Gates.Length, GateBench.SentIn(effects).Count() + 1);
         var reply = Assert.Single(effects.OfType<NodeEffect.Reply>()).Response;
         Assert.IsType<ClientResponse.OutcomeUnknown>(reply);
         Assert.Equal(Instant.Never, _client.NextDeadline);
@@ -88,7 +88,7 @@ public sealed class ClientNodeTests
     public void What_only_reads_is_unavailable_when_nobody_answers()
     {
         Ask(Read);
-        var effects = Pass(_config.GiveUpAfter);
+        var effects = Pass(_config.CallDeadline * Gates.Length);
 
         var reply = Assert.IsType<ClientResponse.Unavailable>(
             Assert.Single(effects.OfType<NodeEffect.Reply>()).Response);
@@ -113,8 +113,7 @@ public sealed class ClientNodeTests
     public void A_submission_with_a_key_is_sent_again_in_doubt_and_names_the_same_key()
     {
         var (first, call) = Call(Ask(Keyed));
-        When(new NodeInput.PeerLost(first));
-        var (second, again) = Call(Pass(_config.BackoffMin));
+        var (second, again) = Call(When(new NodeInput.PeerLost(first)));
         Assert.NotEqual(first, second);
         Assert.Equal(call.Request, again.Request);
 
@@ -128,12 +127,15 @@ public sealed class ClientNodeTests
     [Fact]
     public void A_pending_submission_is_asked_for_again_when_the_gate_says_and_is_unknown_in_the_end()
     {
+        _client = Start(new Topology("test", [Gates[0]], []));
         var (gate, call) = Call(Ask(Keyed));
         var wait = Duration.FromSeconds(2);
         Assert.Empty(Answer(gate, call, new ClientResponse.Pending(wait)));
         Assert.Empty(Pass(wait - Duration.FromNanoseconds(1)));
         var (next, again) = Call(Pass(Duration.FromNanoseconds(1)));
         Answer(next, again, new ClientResponse.Pending(_config.GiveUpAfter));
+        var (_, last) = Call(Pass(_config.GiveUpAfter - wait));
+        Answer(gate, last, Busy);
 
         Assert.IsType<ClientResponse.OutcomeUnknown>(
             Assert.Single(_outbox.Effects.OfType<NodeEffect.Reply>()).Response);
@@ -153,11 +155,9 @@ public sealed class ClientNodeTests
     public void A_submission_that_never_left_or_was_turned_away_is_sent_to_another_gate()
     {
         var (first, call) = Call(Ask(Submit));
-        When(new NodeInput.SendFailed(first, call));
-        var (second, again) = Call(Pass(_config.BackoffMin));
+        var (second, again) = Call(When(new NodeInput.SendFailed(first, call)));
         Assert.NotEqual(first, second);
-        Answer(second, again, Busy);
-        var (third, last) = Call(Pass(_config.BackoffMin * 2));
+        var (third, last) = Call(Answer(second, again, Busy));
         Assert.Equal(3, new[] { first, second, third }.Distinct().Count());
         Assert.Equal(3, new[] { call.CallId, again.CallId, last.CallId }.Distinct().Count());
 
@@ -179,12 +179,10 @@ public sealed class ClientNodeTests
     public void A_gate_that_does_not_know_the_outcome_of_a_cancellation_is_one_of_several()
     {
         var (gate, call) = Call(Ask(Cancel));
-        Assert.DoesNotContain(
-            Answer(gate, call, new ClientResponse.OutcomeUnknown("no answer")), e => e is NodeEffect.Reply);
-        var (next, again) = Call(Pass(_config.BackoffMin));
+        var (next, again) = Call(Answer(gate, call, new ClientResponse.OutcomeUnknown("no answer")));
         Assert.NotEqual(gate, next);
         // The first may have carried it out, whatever the others say.
-        Answer(next, again, new ClientResponse.Unavailable("down", Duration.FromMinutes(1)));
+        Answer(next, again, new ClientResponse.Invalid([]));
 
         Assert.IsType<ClientResponse.OutcomeUnknown>(
             Assert.Single(_outbox.Effects.OfType<NodeEffect.Reply>()).Response);
@@ -204,14 +202,15 @@ public sealed class ClientNodeTests
         }
 
         Assert.Equal([GateBench.Reply(1, Busy)], effects);
-        // Half of the longest backoff on average, and far less in the beginning.
-        Assert.InRange(calls, 8, 60);
+        // A round for each backoff, which is far shorter in the beginning.
+        Assert.InRange(calls / Gates.Length, 11, 19);
         Assert.True(_now <= Instant.Zero + _config.GiveUpAfter);
     }
 
     [Fact]
     public void A_gate_is_not_asked_again_before_it_said()
     {
+        _client = Start(new Topology("test", [Gates[0]], []));
         var (gate, call) = Call(Ask(Read));
         Answer(gate, call, new ClientResponse.Unavailable("busy", Duration.FromSeconds(3)));
 
@@ -225,8 +224,7 @@ public sealed class ClientNodeTests
         var (gate, _) = Call(Ask(Read));
         When(new NodeInput.PeerLost(Gates.First(other => other != gate)));
         Assert.Empty(Pass(_config.BackoffMin));
-        When(new NodeInput.PeerLost(gate));
-        var (next, _) = Call(Pass(_config.BackoffMin));
+        var (next, _) = Call(When(new NodeInput.PeerLost(gate)));
 
         Assert.NotEqual(gate, next);
     }

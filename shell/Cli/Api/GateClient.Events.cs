@@ -1,53 +1,58 @@
+using System.Net.Http.Headers;
 using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.Client;
 using Hyperscale.Det.Shell.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Api;
 
-/// <summary>Follows a job until it has ended, with the events of any gate that answers.</summary>
-internal sealed class JobWatch(GateClient gates, TimeProvider time)
+/// <content>Follows a job until it has ended, with the events of any gate that answers.</content>
+internal sealed partial class GateClient
 {
-    /// <summary>If no gate sends anything for this long, the cluster counts as unreachable.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     /// <summary>A stream that is silent for this long counts as broken.</summary>
     private static readonly TimeSpan QuietMax = TimeSpan.FromSeconds(30);
-
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
 
     /// <summary>Each status that differs from the one before; the last one is terminal.</summary>
     public async IAsyncEnumerable<StatusJson> FollowAsync(
         JobId job, [EnumeratorCancellation] CancellationToken cancellation = default)
     {
-        var heard = time.GetTimestamp();
+        var tries = NewTries(RequestEffect.Harmless, TryLimits.OfFollowing, isPatient: true);
         string? revision = null;
         while (true)
         {
-            using var quiet = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
+            await UntilAsync(tries.AskAt, cancellation);
+            using var quiet = new CancellationTokenSource(Timeout.InfiniteTimeSpan, _time);
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, quiet.Token);
-            using var response = await gates.TryOpenEventsAsync(job, cancellation);
+            var request = new HttpRequestMessage(HttpMethod.Get, $"v1/jobs/{job}/events");
+            request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("text/event-stream"));
+            var (response, miss) = await TryAsync(
+                _gates[tries.Gate], request, tries.Ask(), HttpCompletionOption.ResponseHeadersRead,
+                cancellation);
+            using var opened = response;
             await using var events = Read(response, limit.Token);
             while (true)
             {
                 quiet.CancelAfter(QuietMax);
                 if (await NextAsync(events, cancellation) is not { } status) break;
-                heard = time.GetTimestamp();
+                tries.Hear(Now);
+                _current = tries.Gate;
                 if (status.Revision == revision) continue;
                 revision = status.Revision;
                 yield return status;
                 if (status.IsTerminal) yield break;
             }
 
-            if (time.GetElapsedTime(heard) > Patience)
-                throw new CliException(
-                    ExitCode.Unreachable,
-                    $"no cluster reachable: no news of job {job} for {Patience.TotalSeconds:0} s; "
-                    + "it may still be running");
-            await Task.Delay(Pause, time, cancellation);
+            if (!tries.Miss(miss?.Fault ?? TryFault.Unanswered, miss?.RetryAfter ?? Duration.Zero, Now, _rng))
+                throw miss is { IsFinal: true } ? miss.Error : NoNews(job);
         }
     }
+
+    private static CliException NoNews(JobId job) => new(
+        ExitCode.Unreachable,
+        $"no cluster reachable: no news of job {job} for "
+        + $"{SpanOf(TryLimits.OfFollowing.GiveUpAfter).TotalSeconds:0} s; it may still be running");
 
     private static async IAsyncEnumerator<StatusJson> Read(
         HttpResponseMessage? response, CancellationToken cancellation)
@@ -66,7 +71,7 @@ internal sealed class JobWatch(GateClient gates, TimeProvider time)
     }
 
     /// <summary>The next status; null when the stream has ended, broken or gone quiet.</summary>
-    private async Task<StatusJson?> NextAsync(
+    private static async Task<StatusJson?> NextAsync(
         IAsyncEnumerator<StatusJson> events, CancellationToken cancellation)
     {
         try
@@ -75,12 +80,10 @@ internal sealed class JobWatch(GateClient gates, TimeProvider time)
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            gates.PassTurn();
             return null;
         }
         catch (Exception e) when (e is IOException or HttpRequestException or JsonException)
         {
-            gates.PassTurn();
             return null;
         }
     }
