@@ -52,11 +52,9 @@ public sealed class ManagerIdempotencyLedger
         _byKey.Find(key) is var slot and >= 0 ? GetByJob(_byKey.ValueAt(slot)) : null;
 
     /// <summary>Reserves a job, unless it or its key is already known.</summary>
-    /// <param name="mayReuseKey">Whether the key may be that of a job that has ended here.</param>
-    public DispatchStanding CheckOrReserve(
-        IdempotencyKey? key, JobId job, WallTime stamp, bool mayReuseKey)
+    public DispatchStanding CheckOrReserve(IdempotencyKey? key, JobId job, WallTime stamp)
     {
-        var standing = Check(key, job, mayReuseKey);
+        var standing = Check(key, job);
         if (standing != DispatchStanding.Reserved) return standing;
         Enter(
             new IdempotencyLedgerEntry(key, job, IdempotencyStatus.Pending, "", stamp, null, null), Live);
@@ -184,7 +182,8 @@ public sealed class ManagerIdempotencyLedger
         return ledger;
     }
 
-    private DispatchStanding Check(IdempotencyKey? key, JobId job, bool mayReuseKey)
+    /// <summary>What <see cref="CheckOrReserve"/> would answer.</summary>
+    public DispatchStanding Check(IdempotencyKey? key, JobId job)
     {
         switch (GetByJob(job))
         {
@@ -193,8 +192,9 @@ public sealed class ManagerIdempotencyLedger
             default: break;
         }
 
-        var isTaken = key is { } named && GetByKey(named) is { Status: not IdempotencyStatus.Rejected } other
-            && !(mayReuseKey && other.Ended is not null);
+        // Gates may forget the key of an ended job early, so only a job that is still here holds its key.
+        var isTaken = key is { } named
+            && GetByKey(named) is { Status: not IdempotencyStatus.Rejected, Ended: null };
         return isTaken ? DispatchStanding.KeyTaken : DispatchStanding.Reserved;
     }
 

@@ -106,7 +106,7 @@ public static partial class JobFields
         reader.Require(1, "share");
         reader.Require(used.Count == workflows, "consumed of every workflow");
         if (reader.Fault is not null) return null;
-        return new RetryBudgetState(job, isFinal ? share!.Closed() : share!, used);
+        return new RetryBudgetState(job, isFinal ? share! with { Total = share.Share } : share!, used);
     }
 
     public static void Write(FieldWriter writer, EarlierAttempt earlier)

@@ -38,14 +38,6 @@ public sealed record JobTerms(
             bestEffort.LateResults);
     }
 
-    /// <summary>The terms of a job from an older entry: its own wishes, and no retries.</summary>
-    public static JobTerms OfUnstamped(JobSpec spec) =>
-        spec.BestEffort is { Enabled: true } effort
-            ? new JobTerms(
-                0, 0, BestEffortManager.MinDcs(effort.MinDcs ?? 1, spec.Datacenters.Count), effort.Deadline,
-                LateResultPolicy.LogOnly)
-            : new JobTerms(0, 0, spec.Datacenters.Count, Deadline: null, LateResultPolicy.LogOnly);
-
     /// <summary>Notes on values that were lowered or changed.</summary>
     public IReadOnlyList<JobNote> NotesOn(JobSpec spec)
     {

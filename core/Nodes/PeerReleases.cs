@@ -9,15 +9,22 @@ namespace Hyperscale.Det.Nodes;
 internal sealed class PeerReleases
 {
     // The minor version of the protocol that knows WebSockets, and load tools that judge their own load.
-    private const int Newest = 1;
+    private const int WebSockets = 1;
+
+    // The one that knows entries about the archive.
+    private const int Archive = 2;
 
     private readonly SortedMap<NodeId, int> _minors = [];
 
-    private NodeId? AnyOlder => _minors.Where(release => release.Value < Newest)
+    private NodeId? AnyOlder => _minors.Where(release => release.Value < WebSockets)
         .Select(release => (NodeId?)release.Key).FirstOrDefault();
 
     /// <summary>A node told its minor version.</summary>
     public void Hear(NodeId node, int minor) => _minors[node] = minor;
+
+    /// <summary>Whether the gate can read entries about the archive. One that was not heard yet counts as
+    /// older, because such an entry would stop it for good.</summary>
+    public bool KnowsArchive(NodeId gate) => _minors.GetValueOrDefault(gate) >= Archive;
 
     /// <summary>Why the job has to wait for the end of the upgrade; null if it does not.</summary>
     public string? WhyWait(JobSpec spec)

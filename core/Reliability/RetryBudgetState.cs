@@ -5,15 +5,11 @@ namespace Hyperscale.Det.Reliability;
 /// <summary>The retry budget that a datacenter gets with a slot.</summary>
 /// <param name="Total">The most retries of the job, over all its datacenters.</param>
 /// <param name="PerWorkflow">The most retries of one workflow, over all its datacenters.</param>
-/// <param name="Share">Retries that the gates gave the slot, including used ones. Jobs of older versions get
-/// them at the start; others get each one on request.</param>
+/// <param name="Share">Retries that the gates gave the slot, including used ones.</param>
 public sealed record RetryShare(int Total, int PerWorkflow, int Share)
 {
     /// <summary>No retries.</summary>
     public static readonly RetryShare None = new(0, 0, 0);
-
-    /// <summary>For jobs of older versions whose slot gets no more retries.</summary>
-    internal RetryShare Closed() => this with { Total = Share };
 }
 
 /// <summary>How many retries a slot has used.</summary>

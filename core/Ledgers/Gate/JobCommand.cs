@@ -8,24 +8,20 @@ namespace Hyperscale.Det.Ledgers.Gate;
 
 /// <summary>The entries of a job ledger. A job's id is the group and op of the entry that created
 /// it.</summary>
-public abstract record JobCommand
+public abstract partial record JobCommand
 {
     private JobCommand() { }
 
     /// <summary>A job was submitted. Its id is the entry's group and op; its submission time is the entry's
     /// stamp.</summary>
     /// <param name="Reserved">The key that it takes, if that is still free; null without a key.</param>
-    /// <param name="Terms">The job's limits; null in older entries.</param>
-    public sealed record JobCreated(
-        JobSpec Spec, IdempotencyReservedEvent? Reserved = null, JobTerms? Terms = null) : JobCommand
+    /// <param name="Terms">The job's limits.</param>
+    public sealed partial record JobCreated(JobSpec Spec, IdempotencyReservedEvent? Reserved, JobTerms Terms)
+        : JobCommand
     {
         /// <summary>Datacenters for the first slots, in order, each under epoch 1. This saves a
         /// <see cref="SlotAssigned"/> for each. Other slots are assigned later.</summary>
         public IReadOnlyList<string> Datacenters { get; init; } = [];
-
-        /// <summary>Whether datacenters ask for each retry. In data formats 1 and 2, the budget is split
-        /// evenly among the slots instead.</summary>
-        public bool AsksForRetries { get; init; }
 
         /// <summary>The spec as the entry has it; null unless it was decoded with a cache.</summary>
         internal StoredSpec? Stored { get; init; }
@@ -56,30 +52,29 @@ public abstract record JobCommand
     public sealed record JobsArchived(FileId File, IReadOnlyList<long> Ops) : JobCommand;
 
     /// <summary>Assigns the slot to a datacenter, under the next epoch.</summary>
-    public sealed record SlotAssigned(SlotKey Slot, string Datacenter) : JobCommand;
+    public sealed record SlotAssigned(SlotKey Slot, string Datacenter) : JobCommand, IAboutSlot;
 
     /// <summary>The datacenter reserved the slot, which waits for cores. The client gets its answer now;
     /// nothing has started.</summary>
-    public sealed record SlotWaiting(SlotKey Slot) : JobCommand;
+    public sealed record SlotWaiting(SlotKey Slot) : JobCommand, IAboutSlot;
 
     /// <summary>Moves a waiting slot to another datacenter, under the next epoch. The slot was never
     /// started.</summary>
-    public sealed record SlotMoved(SlotKey Slot, string Datacenter) : JobCommand;
+    public sealed record SlotMoved(SlotKey Slot, string Datacenter) : JobCommand, IAboutSlot;
 
     /// <summary>The datacenter holds the slot's cores and may now be told to start it.</summary>
-    public sealed record SlotStarting(SlotKey Slot) : JobCommand;
+    public sealed record SlotStarting(SlotKey Slot) : JobCommand, IAboutSlot;
 
     /// <summary>The datacenter will never run the slot under this epoch.</summary>
-    public sealed record SlotReleased(SlotKey Slot, string Reason) : JobCommand;
+    public sealed record SlotReleased(SlotKey Slot, string Reason) : JobCommand, IAboutSlot;
 
-    public sealed record SlotReported(SlotKey Slot, SlotOutcome Outcome) : JobCommand;
+    public sealed record SlotReported(SlotKey Slot, SlotOutcome Outcome) : JobCommand, IAboutSlot;
 
     /// <summary>Counts a retry for this attempt.</summary>
-    public sealed record RetryCounted(AttemptKey Attempt) : JobCommand;
-
-    /// <summary>Gives a slot retries of the job's budget. Only data formats 1 and 2 have it.</summary>
-    /// <param name="Revision">The slot's next revision, so that a repeated entry changes nothing.</param>
-    public sealed record BudgetShare(SlotKey Slot, int Amount, long Revision) : JobCommand;
+    public sealed record RetryCounted(AttemptKey Attempt) : JobCommand, IAboutSlot
+    {
+        SlotKey IAboutSlot.Slot => Attempt.Slot;
+    }
 
     public sealed record CancelRequested(JobId Job) : JobCommand
     {
@@ -92,6 +87,12 @@ public abstract record JobCommand
 
     /// <summary>No datacenter can run the job. Nothing of it has started.</summary>
     public sealed record JobUnplaceable(JobId Job, string Reason) : JobCommand;
+}
+
+/// <summary>An entry about one slot of a job.</summary>
+public interface IAboutSlot
+{
+    SlotKey Slot { get; }
 }
 
 /// <summary>What an entry did to a job ledger.</summary>

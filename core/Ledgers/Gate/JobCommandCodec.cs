@@ -11,7 +11,7 @@ namespace Hyperscale.Det.Ledgers.Gate;
 
 /// <summary>Encodes a <see cref="JobCommand"/> for a log entry, as one field with the command's
 /// number.</summary>
-public static class JobCommandCodec
+public static partial class JobCommandCodec
 {
     private const int Created = 1;
     private const int Assigned = 2;
@@ -24,7 +24,6 @@ public static class JobCommandCodec
     private const int Refused = 9;
     private const int Withdrawn = 10;
     private const int Expired = 11;
-    private const int Share = 12;
     private const int Waiting = 13;
     private const int Moved = 14;
     private const int Retried = 15;
@@ -111,9 +110,7 @@ public static class JobCommandCodec
                 writer.Nested(2, reported.Outcome, JobFields.Write);
                 break;
             case JobCommand.BudgetShare share:
-                writer.Nested(1, share.Slot, JobFields.Write);
-                writer.Number(2, share.Amount);
-                writer.Number(3, share.Revision);
+                Write(writer, share);
                 break;
             default:
                 throw new UnreachableException($"unhandled {command}");
@@ -124,9 +121,9 @@ public static class JobCommandCodec
     {
         writer.Nested(1, created.Spec, JobFields.Write);
         if (created.Reserved is { } reserved) writer.Nested(2, reserved, KeyFields.Write);
-        if (created.Terms is { } terms) writer.Nested(3, terms, JobFields.Write);
+        writer.Nested(3, created.Terms, JobFields.Write);
         foreach (var datacenter in created.Datacenters) writer.Text(4, datacenter);
-        if (created.AsksForRetries) writer.Flag(5, true);
+        MarkIfNew(writer, created);
     }
 
     private static void WriteEnd(FieldWriter writer, JobId job, string reason)
@@ -196,10 +193,7 @@ public static class JobCommandCodec
                     if (reader.HasRoom("datacenters", parts.Texts?.Count ?? 0, JobLimits.DatacentersMax))
                         (parts.Texts ??= []).Add(reader.Text("datacenter", JobLimits.NameLengthMax));
                     break;
-                case (Created, 5): parts.AsksForRetries = reader.Flag("asksForRetries"); break;
                 case (Retried, 1): parts.Attempt = reader.Nested("attempt", JobFields.ReadAttemptKey); break;
-                case (Share, 2): parts.Amount = reader.Integer("amount", 1, JobLimits.RetryBudgetMax); break;
-                case (Share, 3): parts.Revision = reader.Number("revision", 1); break;
                 case (Expired, 1):
                     parts.Retention = reader.Nested("retention", KeyFields.ReadRetention);
                     break;
@@ -216,15 +210,14 @@ public static class JobCommandCodec
                 case (Reported, 2):
                     parts.Outcome = reader.Nested("outcome", JobFields.ReadSlotOutcome);
                     break;
-                default: break;
+                default: ReadPast(number, field, ref reader, ref parts); break;
             }
         }
 
         reader.Require(1, number == Created ? "spec" : "first part");
-        if (number is Assigned or Released or Reported or Unplaceable or Refused or Withdrawn or Share
-            or Moved)
+        if (number is Assigned or Released or Reported or Unplaceable or Refused or Withdrawn or Moved)
             reader.Require(2, "second part");
-        if (number == Share) reader.Require(3, "revision");
+        RequirePast(number, ref reader);
         return parts;
     }
 
@@ -250,11 +243,10 @@ public static class JobCommandCodec
 
     private static JobCommand Compose(int number, in Parts parts) => number switch
     {
-        Created => new JobCommand.JobCreated(parts.Spec ?? parts.Stored!.Spec, parts.Reserved, parts.Terms)
+        Created => CreatedOf(parts.Spec ?? parts.Stored!.Spec, parts) with
         {
             Stored = parts.Stored,
             Datacenters = parts.Texts ?? [],
-            AsksForRetries = parts.AsksForRetries,
         },
         Assigned => new JobCommand.SlotAssigned(parts.Slot, parts.Text!),
         Starting => new JobCommand.SlotStarting(parts.Slot),

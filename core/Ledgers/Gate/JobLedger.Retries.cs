@@ -26,18 +26,6 @@ public sealed partial class JobLedger
         return JobVerdict.Applied;
     }
 
-    private JobVerdict OnBudgetShare(JobCommand.BudgetShare share, Position entry)
-    {
-        if (LocateRunning(share.Slot, entry, out var job, out var slot) is { } fault) return fault;
-        if (share.Revision <= slot.ShareRevision) return JobVerdict.Duplicate;
-        if (share.Revision != slot.ShareRevision + 1) return JobVerdict.Conflict;
-        if (share.Amount < 1 || share.Amount > job.RetryReserve) return JobVerdict.Conflict;
-
-        Put(job.With(
-            slot with { Share = slot.Share + share.Amount, ShareRevision = share.Revision }, entry.Op));
-        return JobVerdict.Applied;
-    }
-
     /// <summary>Finds a running slot; returns a verdict for any other.</summary>
     private JobVerdict? LocateRunning(SlotKey key, Position entry, out LedgerJob job, out LedgerSlot slot)
     {

@@ -196,7 +196,7 @@ public sealed partial class JobLedger
         var bytes = spec!.Bytes.Length + slots.Sum(BytesOfOutcome);
         return new LedgerJob(
             id, spec, submitted, state, _texts.Of(reason), cancelled, ended, changedOp, bytes,
-            slots.ToArray(), key, _terms.Of(terms ?? JobTerms.OfUnstamped(spec.Spec)))
+            slots.ToArray(), key, _terms.Of(terms ?? JobCommandCodec.TermsOfOld(spec.Spec)))
         { Completion = completion, Since = since ?? submitted, Retries = retried, Crossed = crossed };
     }
 

@@ -114,12 +114,11 @@ public sealed partial class JobLedger(
             && VerdictOf(_groups[entry.Group].Keys.Reserve(reserved, id, entry.Stamp)) is { } fault)
             return fault;
         var spec = created.Stored ?? Specs.Store(created.Spec);
-        var terms = _terms.Of(created.Terms ?? JobTerms.OfUnstamped(created.Spec));
-        var share = created.AsksForRetries ? 0 : terms.RetryBudget / count;
+        var terms = _terms.Of(created.Terms);
         var slots = new LedgerSlot[count];
         for (var slot = 0; slot < count; slot++)
         {
-            slots[slot] = LedgerSlot.Fresh(slot, entry.Stamp, share);
+            slots[slot] = LedgerSlot.Fresh(slot, entry.Stamp, created.EvenShare);
             if (slot < created.Datacenters.Count)
                 slots[slot] = slots[slot].For(_texts.Of(created.Datacenters[slot]), epoch: 1, entry.Stamp);
         }
@@ -202,10 +201,7 @@ public sealed partial class JobLedger(
         if (reported.Slot.Epoch > slot.Epoch) return JobVerdict.Conflict;
         if (slot.Stage == SlotStage.Unassigned) return JobVerdict.Stale;
         if (!slot.IsOpen) return JobVerdict.Duplicate;
-        // Return unused retries of an even share. Counted retries stay, so that a repeated question gets the
-        // same answer.
-        var kept = Math.Max(reported.Outcome.RetriesGranted, job.RetriesIn(slot.Slot));
-        slot = slot with { Share = Math.Min(slot.Share, kept) };
+        slot = WithoutUnusedShare(job, slot, reported.Outcome.RetriesGranted);
         if (job.IsEnded && IsMergedLate(job, reported.Outcome))
             return MergeLate(job, slot, reported.Outcome, entry);
         if (job.IsEnded)

@@ -158,7 +158,7 @@ public enum SlotStage : byte
 /// <param name="Datacenter">Empty while unassigned.</param>
 /// <param name="OutcomeDigest">Replaces <paramref name="Outcome"/> in fingerprints.</param>
 /// <param name="Refusals">The last refusal of each datacenter, newest last.</param>
-public sealed record LedgerSlot(
+public sealed partial record LedgerSlot(
     int Slot,
     int Epoch,
     SlotStage Stage,
@@ -170,11 +170,8 @@ public sealed record LedgerSlot(
     /// <summary>When the slot reached its stage.</summary>
     public WallTime Since { get; init; }
 
-    /// <summary>Retries that the slot was given; after its report, those that it used.</summary>
+    /// <summary>Retries of the job's budget that are counted for the slot.</summary>
     public int Share { get; init; }
-
-    /// <summary>Counts the <see cref="JobCommand.BudgetShare"/> entries of the slot.</summary>
-    public long ShareRevision { get; init; }
 
     public static LedgerSlot Fresh(int slot, WallTime since, int share = 0) =>
         new(slot, 0, SlotStage.Unassigned, "", null, 0, []) { Share = share, Since = since };

@@ -9,14 +9,14 @@ namespace Hyperscale.Det.Ledgers.Manager;
 /// <summary>The entries of a datacenter's dispatch ledger.</summary>
 /// <remarks>Commands from a gate carry the fence of the job's ledger group, and the gate that gets answers
 /// and results.</remarks>
-public abstract record DispatchCommand
+public abstract partial record DispatchCommand
 {
     private DispatchCommand() { }
 
     /// <summary>The datacenter reserves the slot, which waits for its start.</summary>
     /// <param name="Key">The idempotency key of the submission.</param>
     /// <param name="Retries">The slot's part of the job's retry budget; null for none.</param>
-    public sealed record SlotReserved(
+    public sealed partial record SlotReserved(
         SlotKey Slot,
         long Fence,
         NodeId Gate,
@@ -26,10 +26,6 @@ public abstract record DispatchCommand
     {
         /// <summary>When the job was submitted; slots queue in that order. Null in older entries.</summary>
         public WallTime? Submitted { get; init; }
-
-        /// <summary>Whether the key may be that of a job that has ended here. Gates decide about keys, and
-        /// forget them early if there are too many. False in older entries.</summary>
-        public bool MayReuseKey { get; init; }
     }
 
     /// <summary>The datacenter refuses the slot for good, because the gate may give it to another datacenter.
@@ -63,13 +59,6 @@ public abstract record DispatchCommand
     /// <param name="Backoff">The wait before the next attempt, if there is one.</param>
     public sealed record AttemptEnded(
         AttemptKey Attempt, NodeId Worker, AttemptOutcome Outcome, Duration Backoff = default)
-        : DispatchCommand;
-
-    /// <summary>Gates gave the slot a larger share of the retry budget. Only data formats 1 and 2 have it.
-    /// </summary>
-    /// <param name="Share">Total retries that the slot may use.</param>
-    /// <param name="IsFinal">Whether the slot gets no more.</param>
-    public sealed record BudgetShared(SlotKey Slot, long Fence, NodeId Gate, int Share, bool IsFinal)
         : DispatchCommand;
 
     /// <summary>Grants the attempt, which uses one retry.</summary>

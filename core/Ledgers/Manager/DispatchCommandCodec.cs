@@ -11,7 +11,7 @@ namespace Hyperscale.Det.Ledgers.Manager;
 
 /// <summary>Encodes a <see cref="DispatchCommand"/> for a log entry: the command's number, then its numbered
 /// fields.</summary>
-public static class DispatchCommandCodec
+public static partial class DispatchCommandCodec
 {
     private const int Kind = 1;
     private const int Slot = 2;
@@ -27,11 +27,8 @@ public static class DispatchCommandCodec
     private const int Retention = 12;
     private const int Retries = 13;
     private const int Backoff = 14;
-    private const int Share = 15;
-    private const int Final = 17;
     private const int Submitted = 18;
     private const int Counted = 19;
-    private const int MayReuseKey = 20;
     private const int Others = 21;
 
     private static readonly long BackoffMax = RetryBudgetManager.BackoffMax.Nanoseconds;
@@ -105,9 +102,7 @@ public static class DispatchCommandCodec
         switch (command)
         {
             case DispatchCommand.BudgetShared shared:
-                WriteOfGate(writer, CommandKind.BudgetShared, shared.Slot, shared.Fence, shared.Gate);
-                writer.Number(Share, shared.Share);
-                writer.Flag(Final, shared.IsFinal);
+                WriteShare(writer, shared);
                 break;
             case DispatchCommand.RetryGranted granted:
                 writer.Number(Kind, (long)CommandKind.RetryGranted);
@@ -204,17 +199,14 @@ public static class DispatchCommandCodec
                 case Key: parts.Key = KeyFields.ReadKey(ref reader); break;
                 case Retries: parts.Retries = reader.Nested("retries", JobFields.ReadRetryShare); break;
                 case Backoff: parts.Backoff = new Duration(reader.Number("backoff", 0, BackoffMax)); break;
-                case Share: parts.Share = reader.Integer("share", 0, JobLimits.RetryBudgetMax); break;
                 case Submitted: parts.Submitted = new WallTime(reader.Number("submitted")); break;
-                case MayReuseKey: parts.MayReuseKey = reader.Flag("mayReuseKey"); break;
                 case Counted: parts.IsCounted = reader.Flag("counted"); break;
-                case Final: parts.IsFinal = reader.Flag("final"); break;
                 case Others:
                     parts.Others ??= [];
                     reader.Element("others", parts.Others, JobLimits.WorkflowsMax - 1, ReadBoundWorker);
                     break;
                 case Retention: parts.Retention = reader.Nested("retention", KeyFields.ReadRetention); break;
-                default: break;
+                default: ReadPast(field, ref reader, ref parts); break;
             }
         }
 
@@ -229,7 +221,7 @@ public static class DispatchCommandCodec
         if (reserved.Key is { } key) writer.Text(Key, key.Text);
         if (reserved.Retries is { } retries) writer.Nested(Retries, retries, JobFields.Write);
         if (reserved.Submitted is { } at) writer.Number(Submitted, at.UnixMilliseconds);
-        if (reserved.MayReuseKey) writer.Flag(MayReuseKey, true);
+        MarkIfNew(writer, reserved);
     }
 
     private static DispatchCommand Compose(ref FieldReader reader, in Parts parts)
@@ -243,7 +235,7 @@ public static class DispatchCommandCodec
                     parts.Slot, parts.Fence, parts.Gate, parts.Spec!, parts.Key, parts.Retries)
                 {
                     Submitted = parts.Submitted,
-                    MayReuseKey = parts.MayReuseKey,
+                    NeverReusesKey = !parts.MayReuseKey,
                 };
             case CommandKind.SlotRefused:
                 reader.Require(Reason, "reason");
@@ -271,8 +263,7 @@ public static class DispatchCommandCodec
                 reader.Require(Retention, "retention");
                 return new DispatchCommand.KeysExpired(parts.Retention);
             case CommandKind.BudgetShared:
-                return new DispatchCommand.BudgetShared(
-                    parts.Slot, parts.Fence, parts.Gate, parts.Share, parts.IsFinal);
+                return ComposeShare(ref reader, parts);
             case CommandKind.RetryGranted:
                 return new DispatchCommand.RetryGranted(parts.Attempt, parts.Reason!, parts.IsCounted);
             case CommandKind.RetryDenied:
@@ -284,7 +275,7 @@ public static class DispatchCommandCodec
 
     private static void RequireOf(CommandKind kind, ref FieldReader reader)
     {
-        var isOfGate = kind is <= CommandKind.SlotCancelled or CommandKind.BudgetShared;
+        var isOfGate = kind <= CommandKind.SlotCancelled;
         var isRetry = kind is CommandKind.RetryGranted or CommandKind.RetryDenied;
         var isOfAttempt = kind is CommandKind.AttemptStarted or CommandKind.AttemptEnded || isRetry;
         if (isOfAttempt) reader.Require(Attempt, "attempt");
@@ -293,9 +284,6 @@ public static class DispatchCommandCodec
         if (isRetry) reader.Require(Reason, "reason");
         if (isOfGate) reader.Require(Gate, "gate");
         if (isOfGate || kind == CommandKind.SlotForgotten) reader.Require(Fence, "fence");
-        if (kind != CommandKind.BudgetShared) return;
-        reader.Require(Share, "share");
-        reader.Require(Final, "final");
     }
 
     private struct Parts

@@ -10,7 +10,9 @@ public sealed partial class DispatchLedger
     /// it can.</summary>
     private (DispatchVerdict Verdict, string Reason)? WhyNotDispatched(
         WallTime stamp, DispatchCommand.SlotReserved reserved) =>
-        _keys.CheckOrReserve(reserved.Key, reserved.Slot.Job, stamp, reserved.MayReuseKey) switch
+        (IsKeyKeptByEndedJob(reserved)
+            ? DispatchStanding.KeyTaken
+            : _keys.CheckOrReserve(reserved.Key, reserved.Slot.Job, stamp)) switch
         {
             DispatchStanding.Reserved or DispatchStanding.Held => null,
             DispatchStanding.Over => (DispatchVerdict.Gone, "the job has already ended here"),

@@ -27,20 +27,6 @@ public sealed partial class DispatchLedger
             ? workflow
             : null;
 
-    private DispatchVerdict OnBudgetShared(DispatchCommand.BudgetShared shared)
-    {
-        if (IsStale(shared.Slot, shared.Fence)) return DispatchVerdict.StaleFence;
-        if (!_slots.TryGetValue(shared.Slot, out var slot)) return DispatchVerdict.Unknown;
-        Raise(shared.Slot, shared.Fence, shared.Gate);
-        // The share of a running slot only grows, up to its limit.
-        var known = slot.Budget.Share;
-        var share = known with { Share = Math.Clamp(shared.Share, known.Share, known.Total) };
-        if (shared.IsFinal) share = share.Closed();
-        if (share == known) return DispatchVerdict.Duplicate;
-        slot.Budget = slot.Budget with { Share = share };
-        return DispatchVerdict.Accepted;
-    }
-
     private DispatchVerdict OnRetryGranted(WallTime stamp, DispatchCommand.RetryGranted granted)
     {
         if (WhyNotRetried(granted.Attempt) is { } verdict) return verdict;
@@ -59,9 +45,7 @@ public sealed partial class DispatchLedger
     {
         if (WhyNotRetried(denied.Attempt) is { } verdict) return verdict;
         var slot = _slots[denied.Attempt.Slot];
-        // In data formats 1 and 2, a larger share may have arrived before the denial.
-        if (RetryBudgetManager.Decide(slot.Budget, denied.Attempt.Workflow) == RetryDecision.Granted)
-            return DispatchVerdict.Overtaken;
+        if (IsOvertakenByShare(slot, denied)) return DispatchVerdict.Overtaken;
 
         var workflow = slot.Workflows[denied.Attempt.Workflow];
         EndRetrying(workflow, isExhausted: denied.Reason.Length > 0);

@@ -74,7 +74,7 @@ public sealed class GateNode : IReplicaNode
             new ThresholdWatch(_replicas, _works));
         var statuses = new JobStatuses(Ledger, _replicas, _works, _deadlines, _board, _routing);
         var placement = new JobPlacement(config, _board, _routing);
-        (_keys, _archive) = (new(config, statuses), new(id, topology, config, Ledger, _replicas));
+        (_keys, _archive) = (new(config, statuses), new(id, topology, config, Ledger, _replicas, _releases));
         _load = new GateLoad(config, Ledger, _replicas, () => Waiters, () => ProposedJobs);
         _forwarding = new RequestForwarding(id, topology, config, _replicas, _load);
         _files = new GateFiles(id, topology, config, Ledger, _load);
@@ -247,9 +247,7 @@ public sealed class GateNode : IReplicaNode
     {
         var verdict = _replicas.Receive(from, message, turn);
         if (verdict == NodeVerdict.Unknown) return turn.Ignore(from, message, verdict);
-        if (message is not Message.ReplicaHeartbeat heartbeat) return verdict;
-        _releases.Hear(from, heartbeat.Minor);
-        _archive.Moves.Hear(from, heartbeat.Minor);
+        if (message is Message.ReplicaHeartbeat heartbeat) _releases.Hear(from, heartbeat.Minor);
         return verdict;
     }
 

@@ -60,7 +60,6 @@ internal sealed class SlotCommands(
                 reserve.Slot, reserve.Fence, from, reserve.Spec, reserve.Key, reserve.Retries)
             {
                 Submitted = reserve.Submitted,
-                MayReuseKey = true,
             });
         var isNew = held is null && closed is null;
         var lack = isNew ? LackFor(reserve.Spec) : null;

@@ -25,13 +25,11 @@ public sealed class ManagerIdempotencyLedgerTests
     }
 
     [Fact]
-    public void Another_job_of_the_key_is_not_taken_while_the_first_is_here_or_ran_here()
+    public void Another_job_of_the_key_is_not_taken_while_the_first_is_here()
     {
         Reserve(Job);
         Assert.Equal(DispatchStanding.KeyTaken, Reserve(Other));
         _ledger.Commit(Job, At(2));
-        Assert.Equal(DispatchStanding.KeyTaken, Reserve(Other));
-        _ledger.Reject(Job, "forgotten", At(3));
         Assert.Equal(DispatchStanding.KeyTaken, Reserve(Other));
         Assert.Equal(Job, _ledger.GetByKey(Key)!.Job);
     }
@@ -41,12 +39,12 @@ public sealed class ManagerIdempotencyLedgerTests
     {
         Reserve(Job);
         _ledger.Commit(Job, At(2));
-        Assert.Equal(DispatchStanding.KeyTaken, Reserve(Other, mayReuseKey: true));
+        Assert.Equal(DispatchStanding.KeyTaken, Reserve(Other));
         _ledger.Reject(Job, "over", At(3));
 
-        Assert.Equal(DispatchStanding.Reserved, Reserve(Other, mayReuseKey: true));
+        Assert.Equal(DispatchStanding.Reserved, Reserve(Other));
         Assert.Equal(Other, _ledger.GetByKey(Key)!.Job);
-        Assert.Equal(DispatchStanding.Over, Reserve(Job, mayReuseKey: true));
+        Assert.Equal(DispatchStanding.Over, Reserve(Job));
         Assert.True(_ledger.Expire(Retention, At(30)));
         Assert.Equal(Other, _ledger.GetByKey(Key)!.Job);
     }
@@ -103,7 +101,7 @@ public sealed class ManagerIdempotencyLedgerTests
         for (var i = 0; i < 4; i++)
         {
             var job = new JobId(1, i);
-            _ledger.CheckOrReserve(null, job, At(i), mayReuseKey: false);
+            _ledger.CheckOrReserve(null, job, At(i));
             if (i < 2) _ledger.Commit(job, At(i));
             _ledger.Reject(job, "over", At(i));
         }
@@ -119,7 +117,7 @@ public sealed class ManagerIdempotencyLedgerTests
         Reserve(Job);
         _ledger.Reject(Job, "expired", At(2));
         Reserve(Other);
-        _ledger.CheckOrReserve(null, new JobId(1, 1), At(3), mayReuseKey: false);
+        _ledger.CheckOrReserve(null, new JobId(1, 1), At(3));
         _ledger.Commit(new JobId(1, 1), At(4));
         var writer = new FieldWriter();
         ManagerIdempotencyLedger.Write(writer, _ledger);
@@ -144,9 +142,9 @@ public sealed class ManagerIdempotencyLedgerTests
     private (IdempotencyStatus Status, string Answer) StateOf(JobId job) =>
         (_ledger.GetByJob(job)!.Status, _ledger.GetByJob(job)!.Answer);
 
-    private DispatchStanding Reserve(JobId job, bool mayReuseKey = false)
+    private DispatchStanding Reserve(JobId job)
     {
-        var standing = _ledger.CheckOrReserve(Key, job, At(1), mayReuseKey);
+        var standing = _ledger.CheckOrReserve(Key, job, At(1));
         _ledger.CheckInvariants();
         return standing;
     }

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
 
 namespace Hyperscale.Det.Tests.Core.Jobs;
 
@@ -59,7 +60,7 @@ public sealed class JobDeadlineTests
     public void A_deadline_leaves_time_for_every_retry_and_its_backoff()
     {
         var job = JobOf(Workflow(10), Workflow(20, 0));
-        var terms = JobTerms.OfUnstamped(job) with { RetryBudget = 20, RetryBudgetPerWorkflow = 3 };
+        var terms = JobCommandCodec.TermsOfOld(job) with { RetryBudget = 20, RetryBudgetPerWorkflow = 3 };
 
         // Four attempts of each, and backoffs of 1, 2 and 4 seconds between them.
         Assert.Equal(
@@ -83,7 +84,7 @@ public sealed class JobDeadlineTests
     }
 
     private static Duration Of(JobSpec job) =>
-        JobDeadline.Of(job, JobTerms.OfUnstamped(job), Allowance);
+        JobDeadline.Of(job, JobCommandCodec.TermsOfOld(job), Allowance);
 
     private static JobSpec JobOf(params WorkflowSpec[] workflows) =>
         Specs.Job() with { Workflows = workflows };

@@ -14,11 +14,9 @@ internal sealed class ArchiveMoves(
     ArchiveConfig? config,
     JobLedger jobs,
     NodeReplicas replicas,
+    PeerReleases releases,
     ArchiveFiles files)
 {
-    // The minor version of the protocol that knows the archive.
-    private const int MinorMin = 2;
-
     private static readonly Duration NextStep = Duration.FromMilliseconds(1);
     private static readonly Duration Soon = Duration.FromMilliseconds(20);
     private static readonly Duration RetryAfter = Duration.FromSeconds(3);
@@ -27,18 +25,10 @@ internal sealed class ArchiveMoves(
     private readonly DeadlineQueue<int> _lookAt = new();
     private readonly SortedMap<int, Draft> _drafts = [];
     private readonly SortedKeys<int> _proposed = [];
-    private readonly SortedKeys<NodeId> _upgraded = [];
 
     public int Proposed => _proposed.Count;
 
     public Instant NextDeadline => _lookAt.NextDeadline;
-
-    /// <summary>Another gate told its minor version.</summary>
-    public void Hear(NodeId gate, int minor)
-    {
-        if (config is not null && minor >= MinorMin) _upgraded.Add(gate);
-        else _upgraded.Remove(gate);
-    }
 
     /// <summary>The group may have jobs to move.</summary>
     public void Follow(int group, Instant now)
@@ -94,7 +84,6 @@ internal sealed class ArchiveMoves(
     {
         _lookAt.AddTo(ref fingerprint, group => (ulong)group);
         foreach (var group in _proposed) fingerprint.Add((long)group);
-        foreach (var gate in _upgraded) fingerprint.Add(gate);
         foreach (var draft in _drafts.Values)
         {
             draft.Jobs.Entry.File.AddTo(ref fingerprint);
@@ -128,7 +117,7 @@ internal sealed class ArchiveMoves(
     /// <summary>Whether all gates of the group can read entries about the archive.</summary>
     private bool IsUnderstood(int group) =>
         jobs.ArchiveOf(group) is not null
-        || topology.ReplicasOfGroup(group).All(gate => gate == self || _upgraded.Contains(gate));
+        || topology.ReplicasOfGroup(group).All(gate => gate == self || releases.KnowsArchive(gate));
 
     private void Propose(int group, JobCommand command, Turn turn)
     {

@@ -21,12 +21,14 @@ internal sealed class GateArchive
     private readonly ArchiveUpkeep _upkeep;
     private readonly SortedMap<FileId, List<Reader>> _readers = [];
 
-    public GateArchive(NodeId id, Topology topology, GateConfig config, JobLedger jobs, NodeReplicas replicas)
+    public GateArchive(
+        NodeId id, Topology topology, GateConfig config, JobLedger jobs, NodeReplicas replicas,
+        PeerReleases releases)
     {
         (_topology, _jobs, _replicas) = (topology, jobs, replicas);
         _files = new ArchiveFiles(id, topology, OnLoaded, OnKept);
         _upkeep = new ArchiveUpkeep(topology, jobs, _files);
-        Moves = new ArchiveMoves(id, topology, config.Archive, jobs, replicas, _files);
+        Moves = new ArchiveMoves(id, topology, config.Archive, jobs, replicas, releases, _files);
     }
 
     public ArchiveMoves Moves { get; }

@@ -47,11 +47,7 @@ public static class SubmissionCheck
     {
         faults = [];
         var bytes = JobCommandCodec.Encode(
-            new JobCommand.JobCreated(spec, reserved, terms)
-            {
-                Datacenters = datacenters,
-                AsksForRetries = true,
-            });
+            new JobCommand.JobCreated(spec, reserved, terms) { Datacenters = datacenters });
         if (bytes.Length > JobBytesMax)
             faults = [new JobFault("$", $"takes {bytes.Length} bytes; at most {JobBytesMax} are allowed")];
         // An entry that cannot be read back would make the ledger unusable.

@@ -1,10 +1,13 @@
 using CsCheck;
 using Hyperscale.Det.Files;
+using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Tests.Core.Idempotency;
 using Hyperscale.Det.Tests.Core.Jobs;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Tests.Core.Ledgers.Gate;
 
@@ -13,12 +16,12 @@ public sealed class JobCommandCodecTests
     private static readonly Gen<string> Name = Gen.String[Gen.Char['a', 'z'], 1, 20];
 
     private static readonly Gen<JobCommand> Command = Gen.OneOf<JobCommand>(
-        JobGens.JobSpec.Select(spec => new JobCommand.JobCreated(spec)),
-        Gen.Select(JobGens.JobSpec, KeyGens.Reserved, (spec, key) => new JobCommand.JobCreated(spec, key)),
+        JobGens.JobSpec.Select(spec => JobLedgerBench.Created(spec)),
+        Gen.Select(JobGens.JobSpec, KeyGens.Reserved, JobLedgerBench.Created),
         Gen.Select(JobGens.JobSpec, JobGens.Terms, (spec, terms) =>
             new JobCommand.JobCreated(spec, null, terms)),
         Gen.Select(JobGens.JobSpec, Name.List[1, JobLimits.DatacentersMax], (spec, datacenters) =>
-            new JobCommand.JobCreated(spec) { Datacenters = datacenters, AsksForRetries = true }),
+            JobLedgerBench.Created(spec) with { Datacenters = datacenters }),
         JobGens.AttemptKey.Select(attempt => new JobCommand.RetryCounted(attempt)),
         Gen.Select(JobGens.SlotKey, Gen.Int[1, JobLimits.RetryBudgetMax], Gen.Long[1, 1L << 40],
             (slot, amount, revision) => new JobCommand.BudgetShare(slot, amount, revision)),
@@ -47,6 +50,25 @@ public sealed class JobCommandCodecTests
         Assert.True(back is not null, fault);
         Assert.Equal(Content.Of(command), Content.Of(back));
     });
+
+    [Theory]
+    [InlineData(true, 7, 3)]
+    [InlineData(false, 0, 0)]
+    public void An_old_entry_gets_terms_and_an_even_share_of_their_retries(
+        bool hasTerms, int budget, int share)
+    {
+        var spec = Specs.Job(count: 2);
+        var terms = new JobTerms(budget, 0, 2, Deadline: null, LateResultPolicy.LogOnly);
+        var writer = new FieldWriter();
+        var mark = writer.Begin(1);
+        writer.Nested(1, spec, JobFields.Write);
+        if (hasTerms) writer.Nested(3, terms, JobFields.Write);
+        writer.End(mark);
+
+        var created = Assert.IsType<JobCommand.JobCreated>(JobCommandCodec.Decode(writer.ToArray(), out _));
+
+        Assert.Equal((terms, share), (created.Terms, created.EvenShare));
+    }
 
     [Fact]
     public void Every_case_is_among_those_that_are_tried()

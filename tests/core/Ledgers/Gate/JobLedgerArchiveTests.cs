@@ -113,7 +113,7 @@ public sealed class JobLedgerArchiveTests
         foreach (var group in groups)
         {
             Apply(group, NoLimits);
-            Apply(group, new JobCommand.JobCreated(Specs.Job()));
+            Apply(group, JobLedgerBench.Created(Specs.Job()));
             jobs.Add(new JobId(group, op));
             Apply(group, new JobCommand.CancelRequested(jobs[^1]));
             Apply(group, ledger.Seal(group, Each, 3)!.Entry);
@@ -146,7 +146,7 @@ public sealed class JobLedgerArchiveTests
             var (ledger, op) = (new JobLedger(1), 0L);
             void Apply(JobCommand command) => ledger.Apply(0, ++op, new WallTime(op), command);
             Apply(NoLimits);
-            for (var i = 0; i < 3000; i++) Apply(new JobCommand.JobCreated(Specs.Job(name: $"job-{i}")));
+            for (var i = 0; i < 3000; i++) Apply(JobLedgerBench.Created(Specs.Job(name: $"job-{i}")));
             var all = ledger.All.Select(job => job.Id).ToList();
             foreach (var id in all.OrderBy(id => id.Op + (long)(id.Hash % (ulong)delay)))
                 Apply(new JobCommand.CancelRequested(id));
@@ -199,7 +199,7 @@ public sealed class JobLedgerArchiveTests
     {
         var (first, second) = (_bench.Create(Specs.Job()), _bench.Create(Specs.Job()));
         for (var i = 1; i <= SpecCache.SpecsMax; i++)
-            Ledger.Apply(1, i, default, new JobCommand.JobCreated(Specs.Job(name: $"job-{i}")));
+            Ledger.Apply(1, i, default, JobLedgerBench.Created(Specs.Job(name: $"job-{i}")));
 
         Assert.Same(_bench.Job(first).Stored, _bench.Job(second).Stored);
         Assert.Equal(Content.Of(Specs.Job()), Content.Of(_bench.Job(first).Spec));

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Ledgers.Gate;
@@ -29,9 +30,13 @@ internal sealed class JobLedgerBench(int endedPerGroupMax = 100, long endedBytes
         return verdict;
     }
 
+    /// <summary>The entry of a job without retries.</summary>
+    public static JobCommand.JobCreated Created(JobSpec spec, IdempotencyReservedEvent? key = null) =>
+        new(spec, key, JobCommandCodec.TermsOfOld(spec));
+
     public JobId Create(JobSpec spec, int group = 0)
     {
-        Assert.Equal(JobVerdict.Applied, When(new JobCommand.JobCreated(spec), group));
+        Assert.Equal(JobVerdict.Applied, When(Created(spec), group));
         return new JobId(group, Ledger.AppliedOp(group));
     }
 

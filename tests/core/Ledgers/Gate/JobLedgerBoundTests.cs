@@ -155,7 +155,7 @@ public sealed class JobLedgerBoundTests
     public void Ops_may_leave_gaps_and_a_repeat_is_a_duplicate()
     {
         var ledger = new JobLedger(10);
-        var command = new JobCommand.JobCreated(Specs.Job());
+        var command = JobLedgerBench.Created(Specs.Job());
         Assert.Equal(JobVerdict.Applied, ledger.Apply(0, 1, new WallTime(5), command));
         Assert.Equal(JobVerdict.Duplicate, ledger.Apply(0, 1, new WallTime(6), command));
         Assert.Equal(1, ledger.Count);

@@ -222,7 +222,7 @@ public sealed class JobLedgerKeyTests
     }
 
     private JobVerdict Create(int payload = 1, IdempotencyKey? key = null, int count = 1) =>
-        _bench.When(new JobCommand.JobCreated(Specs.Job(count: count), KeyGens.Reserve(key ?? Key, payload)));
+        _bench.When(JobLedgerBench.Created(Specs.Job(count: count), KeyGens.Reserve(key ?? Key, payload)));
 
     private void End(JobId job) => _bench.When(new JobCommand.CancelRequested(job));
 

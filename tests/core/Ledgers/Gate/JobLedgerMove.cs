@@ -69,12 +69,12 @@ internal sealed record JobLedgerMove(int Kind, int Job, int Slot, int Epoch, int
         Datacenters = Choice % 9 == 0
             ? [.. Datacenters, "south"]
             : Datacenters[..(Job % (2 + (Slot % 3)))],
-        AsksForRetries = Job % 3 > 0,
+        EvenShare = Job % 3 > 0 ? 0 : TermsOf().RetryBudget / SpecOf().Datacenters.Count,
     };
 
-    private JobTerms? TermsOf() => Choice % 4 == 0
-        ? null
-        : JobTerms.OfUnstamped(SpecOf()) with
+    private JobTerms TermsOf() => Choice % 4 == 0
+        ? JobCommandCodec.TermsOfOld(SpecOf())
+        : JobCommandCodec.TermsOfOld(SpecOf()) with
         {
             RetryBudget = Choice % 9,
             RetryBudgetPerWorkflow = Math.Min(1, Choice % 9),

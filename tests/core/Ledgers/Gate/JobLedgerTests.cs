@@ -167,10 +167,10 @@ public sealed class JobLedgerTests
     [Fact]
     public void A_job_for_an_impossible_number_of_datacenters_is_not_made()
     {
-        Assert.Equal(JobVerdict.Conflict, _bench.When(new JobCommand.JobCreated(Specs.Job(count: 0))));
+        Assert.Equal(JobVerdict.Conflict, _bench.When(JobLedgerBench.Created(Specs.Job(count: 0))));
         Assert.Equal(
             JobVerdict.Conflict,
-            _bench.When(new JobCommand.JobCreated(Specs.Job(count: JobLimits.DatacentersMax + 1))));
+            _bench.When(JobLedgerBench.Created(Specs.Job(count: JobLimits.DatacentersMax + 1))));
         Assert.Equal(0, _bench.Ledger.Count);
     }
 
@@ -179,7 +179,7 @@ public sealed class JobLedgerTests
     {
         Assert.Equal(
             JobVerdict.Applied,
-            _bench.When(new JobCommand.JobCreated(Specs.Job(count: 3)) { Datacenters = ["west", "east"] }));
+            _bench.When(JobLedgerBench.Created(Specs.Job(count: 3)) with { Datacenters = ["west", "east"] }));
         var job = _bench.Job(new JobId(0, 1));
 
         Assert.Equal(
@@ -200,7 +200,7 @@ public sealed class JobLedgerTests
     {
         Assert.Equal(
             JobVerdict.Conflict,
-            _bench.When(new JobCommand.JobCreated(Specs.Job(count: 2)) { Datacenters = datacenters }));
+            _bench.When(JobLedgerBench.Created(Specs.Job(count: 2)) with { Datacenters = datacenters }));
         Assert.Equal(0, _bench.Ledger.Count);
     }
 

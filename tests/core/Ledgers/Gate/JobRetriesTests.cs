@@ -129,12 +129,12 @@ public sealed class JobRetriesTests
     private static JobCommand.JobCreated Created(int total, int each, int slots, bool asks)
     {
         var spec = Specs.Job(count: slots);
-        var terms = JobTerms.OfUnstamped(spec) with
+        var terms = JobCommandCodec.TermsOfOld(spec) with
         {
             RetryBudget = total,
             RetryBudgetPerWorkflow = each,
         };
-        return new JobCommand.JobCreated(spec, null, terms) { AsksForRetries = asks };
+        return new JobCommand.JobCreated(spec, null, terms) { EvenShare = asks ? 0 : total / slots };
     }
 
     private sealed class World

@@ -20,7 +20,7 @@ public sealed class DispatchCommandCodecTests
             JobGens.SlotKey, Gen.Long, Node, JobGens.JobSpec, KeyGens.Key, (slot, fence, gate, spec, key) =>
                 (DispatchCommand)new DispatchCommand.SlotReserved(slot, fence, gate, spec, key)
                 {
-                    MayReuseKey = fence % 2 == 0,
+                    NeverReusesKey = fence % 2 != 0,
                 }),
         Gen.Select(
             JobGens.SlotKey, Node, JobGens.JobSpec, JobGens.RetryShare, (slot, gate, spec, share) =>

@@ -114,7 +114,7 @@ internal static class DispatchGens
 
     private static DispatchCommand Reserved(
         SlotKey slot, long fence, NodeId gate, JobSpec spec, IdempotencyKey? key) =>
-        new DispatchCommand.SlotReserved(slot, fence, gate, spec, key) { MayReuseKey = fence % 2 == 0 };
+        new DispatchCommand.SlotReserved(slot, fence, gate, spec, key) { NeverReusesKey = fence % 2 != 0 };
 
     private static DispatchCommand Refused(SlotKey slot, long fence, NodeId gate) =>
         new DispatchCommand.SlotRefused(slot, fence, gate, "no worker");

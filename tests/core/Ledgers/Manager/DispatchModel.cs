@@ -166,7 +166,7 @@ internal sealed class DispatchModel
         if (_dispatched.TryGetValue(c.Slot.Job, out var own) && own.HasStarted) return DispatchVerdict.Gone;
         var isTaken = c.Key is not null && _dispatched.Any(other => other.Key != c.Slot.Job
             && other.Value.Key == c.Key
-            && (IsHeld(other.Key) || (other.Value.HasStarted && !c.MayReuseKey)));
+            && (IsHeld(other.Key) || (other.Value.HasStarted && c.NeverReusesKey)));
         return isTaken ? DispatchVerdict.KeyTaken : null;
     }
 

@@ -115,13 +115,14 @@ public sealed class LateResultTests
     private (JobId Job, SlotKey East, SlotKey West) Run(LateResultPolicy late, int minDcs = 1)
     {
         var spec = Specs.Job(count: 2, bestEffort: Specs.BestEffort(minDcs));
-        var terms = JobTerms.OfUnstamped(spec) with
+        var terms = JobCommandCodec.TermsOfOld(spec) with
         {
             RetryBudget = 10,
             RetryBudgetPerWorkflow = 5,
             LateResults = late,
         };
-        Assert.Equal(JobVerdict.Applied, _bench.When(new JobCommand.JobCreated(spec, null, terms)));
+        var created = new JobCommand.JobCreated(spec, null, terms) { EvenShare = 5 };
+        Assert.Equal(JobVerdict.Applied, _bench.When(created));
         var job = new JobId(0, _bench.Ledger.AppliedOp(0));
         return (job, _bench.Start(job, 0, "east"), _bench.Start(job, 1, "west"));
     }

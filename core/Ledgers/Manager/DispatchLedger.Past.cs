@@ -1,0 +1,94 @@
+using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Reliability;
+using Hyperscale.Det.Wire;
+
+namespace Hyperscale.Det.Ledgers.Manager;
+
+// All that the managers' ledger knows about entries of older releases. In data formats 1 and 2, the gates
+// raised a slot's share of retries with entries of their own. Older releases also kept a key with its first
+// job. Neither can be converted when it is decoded, because the effect depends on the ledger's state.
+
+public abstract partial record DispatchCommand
+{
+    public sealed partial record SlotReserved
+    {
+        /// <summary>Whether a job that has ended here still holds its key. Only old entries say so. Gates
+        /// decide about keys, and forget them early if there are too many.</summary>
+        public bool NeverReusesKey { get; init; }
+    }
+
+    /// <summary>Gates gave the slot a larger share of the retry budget. Only old logs have it.</summary>
+    /// <param name="Share">Total retries that the slot may use.</param>
+    /// <param name="IsFinal">Whether the slot gets no more.</param>
+    public sealed record BudgetShared(SlotKey Slot, long Fence, NodeId Gate, int Share, bool IsFinal)
+        : DispatchCommand;
+}
+
+public static partial class DispatchCommandCodec
+{
+    private const int Share = 15;
+    private const int Final = 17;
+    private const int MayReuseKey = 20;
+
+    // Every release reads an entry without this flag as an old one.
+    private static void MarkIfNew(FieldWriter writer, DispatchCommand.SlotReserved reserved)
+    {
+        if (!reserved.NeverReusesKey) writer.Flag(MayReuseKey, true);
+    }
+
+    private static void WriteShare(FieldWriter writer, DispatchCommand.BudgetShared shared)
+    {
+        WriteOfGate(writer, CommandKind.BudgetShared, shared.Slot, shared.Fence, shared.Gate);
+        writer.Number(Share, shared.Share);
+        writer.Flag(Final, shared.IsFinal);
+    }
+
+    private static void ReadPast(int field, ref FieldReader reader, ref Parts parts)
+    {
+        switch (field)
+        {
+            case Share: parts.Share = reader.Integer("share", 0, JobLimits.RetryBudgetMax); break;
+            case Final: parts.IsFinal = reader.Flag("final"); break;
+            case MayReuseKey: parts.MayReuseKey = reader.Flag("mayReuseKey"); break;
+            default: break;
+        }
+    }
+
+    private static DispatchCommand.BudgetShared ComposeShare(ref FieldReader reader, in Parts parts)
+    {
+        reader.Require(Gate, "gate");
+        reader.Require(Fence, "fence");
+        reader.Require(Share, "share");
+        reader.Require(Final, "final");
+        return new(parts.Slot, parts.Fence, parts.Gate, parts.Share, parts.IsFinal);
+    }
+}
+
+public sealed partial class DispatchLedger
+{
+    private DispatchVerdict OnBudgetShared(DispatchCommand.BudgetShared shared)
+    {
+        if (IsStale(shared.Slot, shared.Fence)) return DispatchVerdict.StaleFence;
+        if (!_slots.TryGetValue(shared.Slot, out var slot)) return DispatchVerdict.Unknown;
+        Raise(shared.Slot, shared.Fence, shared.Gate);
+        // The share of a running slot only grows, up to its limit.
+        var known = slot.Budget.Share;
+        var share = known with { Share = Math.Clamp(shared.Share, known.Share, known.Total) };
+        if (shared.IsFinal) share = share with { Total = share.Share };
+        if (share == known) return DispatchVerdict.Duplicate;
+        slot.Budget = slot.Budget with { Share = share };
+        return DispatchVerdict.Accepted;
+    }
+
+    /// <summary>Whether a larger share was committed between the proposal of a denial and its
+    /// entry.</summary>
+    private static bool IsOvertakenByShare(SlotRecord slot, DispatchCommand.RetryDenied denied) =>
+        RetryBudgetManager.Decide(slot.Budget, denied.Attempt.Workflow) == RetryDecision.Granted;
+
+    private bool IsKeyKeptByEndedJob(DispatchCommand.SlotReserved reserved) =>
+        reserved is { NeverReusesKey: true, Key: { } key }
+        && _keys.Check(key, reserved.Slot.Job) == DispatchStanding.Reserved
+        && _keys.GetByKey(key) is { Status: not IdempotencyStatus.Rejected };
+}
