@@ -47,7 +47,7 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
     }
 
     /// <summary>The exit code for this job's end.</summary>
-    public static ExitCode CodeOf(StatusJson status) => ReportOf(status).Conclusion switch
+    public static ExitCode CodeOf(StatusJson status) => EndedReport.Of(status).Conclusion switch
     {
         JobConclusion.Passed => ExitCode.Ok,
         JobConclusion.Failed => ExitCode.JobFailed,
@@ -59,15 +59,10 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
     /// <summary>Draws an ended job's result, or writes it as JSON.</summary>
     public static void ShowResult(StatusJson status, JobPlan plan, bool isJson, CliContext context)
     {
-        var report = ReportOf(status);
+        var report = EndedReport.Of(status);
         if (isJson) context.Out.WriteLine(JsonSerializer.Serialize(report, ApiJson.Indented.ReportJson));
         else ResultView.Draw(status, report, plan, context);
     }
-
-    /// <exception cref="CliException">The gate's answer has no report.</exception>
-    public static ReportJson ReportOf(StatusJson status) => status.Report
-        ?? throw new CliException(
-            ExitCode.InternalError, $"the gate's answer has no report for job {status.Id}");
 
     private async Task CancelAsync(
         JobId job, IProgressView view, Task following, CancellationTokenSource stop)

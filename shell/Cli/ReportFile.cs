@@ -48,7 +48,7 @@ internal sealed class ReportFile
         {
             ".HTML" or ".HTM" => HtmlReport.Write,
             ".JSON" => status =>
-                JsonSerializer.Serialize(JobFollower.ReportOf(status), ApiJson.Indented.ReportJson) + "\n",
+                JsonSerializer.Serialize(EndedReport.Of(status), ApiJson.Indented.ReportJson) + "\n",
             ".CSV" => CsvReport.Write,
             ".XML" => JUnitReport.Write,
             _ => throw new CliException(

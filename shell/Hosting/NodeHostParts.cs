@@ -1,34 +1,9 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Disk;
 using Hyperscale.Det.Shell.Workloads;
 
 namespace Hyperscale.Det.Shell.Hosting;
-
-/// <summary>Where a host sends to. Calls queue and return at once; what cannot be queued is lost, and the
-/// node learns of it through <see cref="NodeInput.PeerLost"/>.</summary>
-public interface IPeerTransport
-{
-    void Send(NodeId to, Message message);
-
-    /// <summary>Sends in order; what goes to one peer leaves together.</summary>
-    void SendAll(IReadOnlyList<(NodeId To, Message Message)> sends)
-    {
-        foreach (var (to, message) in sends) Send(to, message);
-    }
-
-    void SendDatagram(NodeId to, Message message);
-
-    /// <summary>Drops everything queued and every connection: nothing more leaves.</summary>
-    void Abort();
-}
-
-/// <summary>Takes a node's telemetry on the host's thread; must be quick.</summary>
-public interface ITelemetrySink
-{
-    void On(NodeId node, TelemetryEvent telemetry);
-}
 
 /// <summary>Sizes of a node's host.</summary>
 /// <param name="MailboxBound">Inputs that may wait before peers and clients are slowed down.</param>

@@ -129,7 +129,7 @@ internal static class RunCommand
             ? new PlainProgress(plan, context)
             : ProgressViews.For(plan, order.IsJson, context);
         var ended = await follower.FollowAsync(accepted.Id, view);
-        var report = JobFollower.ReportOf(ended);
+        var report = EndedReport.Of(ended);
         if (order.IsJson) JobFollower.ShowResult(ended, plan, isJson: true, context);
         else ResultView.DrawDetails(ended, report, plan, context);
         foreach (var file in files) file.Write(ended);

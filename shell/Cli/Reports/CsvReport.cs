@@ -17,7 +17,7 @@ internal static class CsvReport
 
     public static string Write(StatusJson status)
     {
-        var report = JobFollower.ReportOf(status);
+        var report = EndedReport.Of(status);
         using var text = new StringWriter(CultureInfo.InvariantCulture);
         // A name that begins with = would be a formula.
         var settings = new CsvConfiguration(CultureInfo.InvariantCulture)

@@ -14,7 +14,7 @@ internal static class JUnitReport
 {
     public static string Write(StatusJson status)
     {
-        var report = JobFollower.ReportOf(status);
+        var report = EndedReport.Of(status);
         var text = new StringBuilder();
         var settings = new XmlWriterSettings { Indent = true, OmitXmlDeclaration = true };
         using (var xml = XmlWriter.Create(text, settings))

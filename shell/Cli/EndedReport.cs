@@ -1,0 +1,12 @@
+using Hyperscale.Det.Shell.Json;
+
+namespace Hyperscale.Det.Shell.Cli;
+
+/// <summary>The report that a gate sends with the status of an ended job.</summary>
+internal static class EndedReport
+{
+    /// <exception cref="CliException">The gate's answer has no report.</exception>
+    public static ReportJson Of(StatusJson status) => status.Report
+        ?? throw new CliException(
+            ExitCode.InternalError, $"the gate's answer has no report for job {status.Id}");
+}
