@@ -1,5 +1,6 @@
 using Hyperscale.Det.Shell.Cli;
-using Hyperscale.Det.Shell.Processes;
+using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Terminal;
 using Hyperscale.Det.Shell.Workloads;
 
 InheritedSignals.Reset();

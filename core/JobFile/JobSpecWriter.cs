@@ -203,7 +203,7 @@ public static class JobSpecWriter
     {
         WorkflowKind.Http => "http",
         WorkflowKind.Exec => "exec",
-        WorkflowKind.Tool => LoadTools.Of(workflow.Tool!.Tool).Name,
+        WorkflowKind.Tool => ToolRules.Of(workflow.Tool!.Tool).Name,
     };
 
     internal static void Texts(Utf8JsonWriter writer, string name, IEnumerable<string> texts)

@@ -13,7 +13,7 @@ internal sealed class ToolSpecReader(LoadTool tool, TargetPlaceholder target)
     private static readonly Duration Second = Duration.FromSeconds(1);
     private static readonly Duration Longest = Duration.FromSeconds(JobLimits.DurationSecondsMax);
 
-    private readonly LoadToolTraits _traits = LoadTools.Of(tool);
+    private readonly LoadToolTraits _traits = ToolRules.Of(tool);
 
     public ToolSpec? Read(JsonValue block)
     {

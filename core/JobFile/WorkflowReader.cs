@@ -17,7 +17,7 @@ internal sealed class WorkflowReader(
     ];
 
     private static readonly ImmutableArray<string> OfExec = ["command", "results"];
-    private static readonly ImmutableArray<string> Kinds = ["http", "exec", .. LoadTools.Names];
+    private static readonly ImmutableArray<string> Kinds = ["http", "exec", .. ToolRules.Names];
     private static readonly Duration Longest = Duration.FromSeconds(JobLimits.DurationSecondsMax);
 
     private readonly List<string?> _names = [];

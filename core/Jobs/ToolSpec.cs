@@ -1,6 +1,6 @@
 namespace Hyperscale.Det.Jobs;
 
-/// <summary>Load tools that workers can run. <see cref="LoadTools"/> says what each can do.</summary>
+/// <summary>Load tools that workers can run. <see cref="ToolRules"/> says what each can do.</summary>
 public enum LoadTool : byte { Wrk, Hey, Ab, Siege, JMeter, Locust, Artillery, Autocannon, K6 }
 
 /// <summary>A load tool with the user's own script.</summary>

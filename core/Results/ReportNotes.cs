@@ -49,7 +49,7 @@ internal static class ReportNotes
 
         notes.AddRange(status.Spec.Workflows.Where(workflow => workflow.Part.Index == 0)
             .Where(workflow => workflow.Tool is not null)
-            .Select(workflow => Source(workflow.Name, LoadTools.Of(workflow.Tool!.Tool))));
+            .Select(workflow => Source(workflow.Name, ToolRules.Of(workflow.Tool!.Tool))));
         return notes;
     }
 

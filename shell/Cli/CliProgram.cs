@@ -3,9 +3,14 @@ using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli.Commands;
+using Hyperscale.Det.Shell.Cli.Commands.Authoring;
+using Hyperscale.Det.Shell.Cli.Commands.Jobs;
+using Hyperscale.Det.Shell.Cli.Commands.Operations;
+using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Disk;
 using Hyperscale.Det.Shell.Http;
+using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Terminal;
 using Hyperscale.Det.Shell.Transport;
 
 namespace Hyperscale.Det.Shell.Cli;

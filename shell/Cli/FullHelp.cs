@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
+using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli;
 

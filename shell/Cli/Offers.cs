@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
 using System.CommandLine.Invocation;
+using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Hyperscale.Det.Shell.Disk;
+using Hyperscale.Det.Shell.Linux;
 
 namespace Hyperscale.Det.Shell.Cluster;
 

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Durability;
+using Hyperscale.Det.Shell.Linux;
 
 namespace Hyperscale.Det.Shell.Disk;
 

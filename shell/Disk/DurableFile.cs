@@ -1,3 +1,5 @@
+using Hyperscale.Det.Shell.Linux;
+
 namespace Hyperscale.Det.Shell.Disk;
 
 /// <summary>A small file that is there whole or not at all.</summary>

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Shell.Processes;
+using Hyperscale.Det.Shell.Linux;
 
 namespace Hyperscale.Det.Shell.Disk;
 

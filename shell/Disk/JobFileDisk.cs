@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using Hyperscale.Det.Files;
+using Hyperscale.Det.Shell.Linux;
 
 namespace Hyperscale.Det.Shell.Disk;
 

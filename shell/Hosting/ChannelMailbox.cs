@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Hyperscale.Det.Shell.Ports;
 
 namespace Hyperscale.Det.Shell.Hosting;
 

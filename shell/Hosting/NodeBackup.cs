@@ -7,6 +7,7 @@ using Hyperscale.Det.Nodes.Layouts;
 using Hyperscale.Det.Replication;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Disk;
+using Hyperscale.Det.Shell.Linux;
 
 namespace Hyperscale.Det.Shell.Hosting;
 

@@ -3,6 +3,7 @@ using Hyperscale.Det.Nodes.Layouts;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Disk;
+using Hyperscale.Det.Shell.Linux;
 
 namespace Hyperscale.Det.Shell.Hosting;
 

@@ -5,10 +5,10 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Processes;
+using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Ports;
 using Hyperscale.Det.Shell.Resources;
 using Hyperscale.Det.Shell.Telemetry;
-using Hyperscale.Det.Shell.Workloads;
 
 namespace Hyperscale.Det.Shell.Hosting;
 

@@ -1,7 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Workloads;
+using Hyperscale.Det.Shell.Ports;
 
 namespace Hyperscale.Det.Shell.Hosting;
 

@@ -11,6 +11,7 @@ using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Disk;
 using Hyperscale.Det.Shell.Journals;
+using Hyperscale.Det.Shell.Ports;
 using Hyperscale.Det.Shell.Security;
 using Hyperscale.Det.Shell.Telemetry;
 using Hyperscale.Det.Shell.Workloads;

@@ -72,8 +72,8 @@ public sealed class RunningNode : IAsyncDisposable
     /// the node, also when the start fails.</param>
     /// <exception cref="ConfigException">The files of the node's TLS cannot be used.</exception>
     /// <exception cref="AddressException">The node's address cannot be listened at.</exception>
-    /// <exception cref="Disk.DataDirectoryException">The data directory may not be used.</exception>
-    /// <exception cref="Disk.DiskFailureException">The disk failed while opening.</exception>
+    /// <exception cref="Linux.DataDirectoryException">The data directory may not be used.</exception>
+    /// <exception cref="Linux.DiskFailureException">The disk failed while opening.</exception>
     public static RunningNode Start(
         NodeSettings settings, NodeServices services, PeerListener? listener = null)
     {

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Replication;
+using Hyperscale.Det.Shell.Ports;
 
 namespace Hyperscale.Det.Shell.Hosting;
 

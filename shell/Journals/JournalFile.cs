@@ -1,6 +1,6 @@
 using Hyperscale.Det.Journals;
 using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Disk;
+using Hyperscale.Det.Shell.Linux;
 
 namespace Hyperscale.Det.Shell.Journals;
 

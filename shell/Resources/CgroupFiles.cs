@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Hyperscale.Det.Resources;
-using Hyperscale.Det.Shell.Processes;
+using Hyperscale.Det.Shell.Linux;
 
 namespace Hyperscale.Det.Shell.Resources;
 

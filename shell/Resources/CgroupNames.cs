@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using Hyperscale.Det.Shell.Processes;
+using Hyperscale.Det.Shell.Linux;
 
 namespace Hyperscale.Det.Shell.Resources;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Hyperscale.Det.Resources;
-using Hyperscale.Det.Shell.Processes;
+using Hyperscale.Det.Shell.Linux;
 
 namespace Hyperscale.Det.Shell.Resources;
 

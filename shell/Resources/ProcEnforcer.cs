@@ -1,6 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Resources;
-using Hyperscale.Det.Shell.Processes;
+using Hyperscale.Det.Shell.Linux;
 
 namespace Hyperscale.Det.Shell.Resources;
 

@@ -1,9 +1,8 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Resources;
-using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Shell.Ports;
 using Hyperscale.Det.Shell.Telemetry;
-using Hyperscale.Det.Shell.Workloads;
 
 namespace Hyperscale.Det.Shell.Resources;
 

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Shell.Disk;
+using Hyperscale.Det.Shell.Linux;
 
 namespace Hyperscale.Det.Shell.Security;
 

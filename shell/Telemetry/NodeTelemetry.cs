@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Shell.Ports;
 
 namespace Hyperscale.Det.Shell.Telemetry;
 

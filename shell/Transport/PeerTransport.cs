@@ -6,7 +6,7 @@ using Hyperscale.Det.Nodes.Layouts;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Shell.Ports;
 using Hyperscale.Det.Shell.Security;
 using Hyperscale.Det.Shell.Telemetry;
 using Hyperscale.Det.Wire;

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Shell.Ports;
 using Hyperscale.Det.Shell.Telemetry;
 
 namespace Hyperscale.Det.Shell.Transport;

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Processes;
-using Hyperscale.Det.Shell.Workloads.Tools;
+using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.LoadTools;
+using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Workloads;
 

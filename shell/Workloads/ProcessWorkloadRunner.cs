@@ -3,7 +3,9 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Shell.Disk;
+using Hyperscale.Det.Shell.Ports;
 using Hyperscale.Det.Shell.Resources;
+using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Workloads;
 

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Shell.Workloads.Http;
+using Hyperscale.Det.Shell.Generator;
 
 namespace Hyperscale.Det.Shell.Workloads;
 

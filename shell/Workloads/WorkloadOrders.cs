@@ -7,9 +7,9 @@ using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Processes;
-using Hyperscale.Det.Shell.Workloads.Http;
-using Hyperscale.Det.Shell.Workloads.Tools;
+using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.LoadTools;
+using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Workloads;
 
@@ -65,7 +65,7 @@ internal static class WorkloadOrders
                 var run = ToolRun.Of(workflow);
                 var tool = ToolAdapter.Of(run.Spec.Tool);
                 return Supervised(new CommandOrder(
-                    [LoadTools.Of(run.Spec.Tool).Name, .. tool.Arguments(run)],
+                    [ToolRules.Of(run.Spec.Tool).Name, .. tool.Arguments(run)],
                     [.. environment, .. tool.Environment(run)])
                 {
                     Directory = directory,

@@ -6,8 +6,9 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Processes;
+using Hyperscale.Det.Shell.Linux;
 using Hyperscale.Det.Shell.Resources;
+using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Slo;
 using Microsoft.Win32.SafeHandles;
 

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Processes;
+using Hyperscale.Det.Shell.Linux;
 using Hyperscale.Det.Targets;
 
 namespace Hyperscale.Det.Shell.Workloads;
@@ -21,7 +21,7 @@ public sealed record WorkloadRules(AllowedTargets? Targets, CommandRules? Comman
     public string? FaultOf(WorkflowSpec workflow)
     {
         var program = workflow.Exec?.Command[0]
-            ?? (workflow.Tool is { } tool ? LoadTools.Of(tool.Tool).Name : null);
+            ?? (workflow.Tool is { } tool ? ToolRules.Of(tool.Tool).Name : null);
         if (program is null || Commands?.Allows(program) != false) return null;
         var allowed = Commands.Allowed!;
         return $"this worker does not allow the command {program}; "

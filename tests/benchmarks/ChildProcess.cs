@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Hyperscale.Det.Shell.Processes;
+using Hyperscale.Det.Shell.Linux;
 
 namespace Hyperscale.Det.Benchmarks;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using Hyperscale.Det.Shell.Workloads.Http;
+using Hyperscale.Det.Shell.Generator.Meters;
+using Hyperscale.Det.Shell.Linux;
 
 namespace Hyperscale.Det.Benchmarks;
 

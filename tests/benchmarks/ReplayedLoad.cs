@@ -3,7 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Workloads;
+using Hyperscale.Det.Shell.Ports;
 
 namespace Hyperscale.Det.Benchmarks;
 

@@ -4,6 +4,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Disk;
 using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Shell.Ports;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Hyperscale.Det.Tests.CoyoteShell;

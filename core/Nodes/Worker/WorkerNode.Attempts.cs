@@ -251,7 +251,7 @@ public sealed partial class WorkerNode
     {
         var spec = workload.Spec;
         var kill = EvidenceOf(workload);
-        var judgement = LoadTools.JudgementOf(spec.Tool?.Tool, exited.ExitCode);
+        var judgement = ToolRules.JudgementOf(spec.Tool?.Tool, exited.ExitCode);
         var (state, reason) = workload.Cause switch
         {
             // Operators must deal with processes that are left over.
@@ -287,9 +287,9 @@ public sealed partial class WorkerNode
     // A tool that stops too slowly has had all of its duration.
     private static bool HasMadeLoad(Workload workload, NodeInput.WorkloadExited exited) =>
         workload.Cause == StopCause.Hung
-            ? LoadTools.IsMeasuredByCommand(workload.Spec)
+            ? ToolRules.IsMeasuredByCommand(workload.Spec)
             : workload.Cause is null && exited.ExitCode is { } code
-                && LoadTools.HasMadeLoad(workload.Spec, code, exited.Stats.Ran, exited.Stats.Requests);
+                && ToolRules.HasMadeLoad(workload.Spec, code, exited.Stats.Ran, exited.Stats.Requests);
 
     private static string WithFault(string reason, string? fault) =>
         fault is null ? reason : $"{reason}; {fault}";

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Commands;
 

@@ -3,7 +3,7 @@ using System.Text.Unicode;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Shell.Workloads.Http;
+using Hyperscale.Det.Shell.Generator.Sockets;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
 

@@ -1,3 +1,5 @@
+using Hyperscale.Det.Shell.Terminal;
+
 namespace Hyperscale.Det.Shell.Cli.Views;
 
 /// <summary>The view that suits the reader.</summary>

@@ -1,7 +1,9 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Workloads.Http;
+using Hyperscale.Det.Shell.Reports;
+using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
 

@@ -12,7 +12,7 @@ internal static class ToolGens
 
     public static Gen<WorkflowSpec> Workflow(string name) =>
         from tool in Gen.Enum<LoadTool>()
-        let traits = LoadTools.Of(tool)
+        let traits = ToolRules.Of(tool)
         from seconds in Gen.Long[1, JobLimits.DurationSecondsMax]
         from ramp in Gen.Long[1, seconds].Select(Duration.FromSeconds).Nullable()
         from vus in Gen.Int[1, JobLimits.VusMax]

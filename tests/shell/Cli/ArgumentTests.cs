@@ -1,4 +1,5 @@
 using Hyperscale.Det.Shell.Cli;
+using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

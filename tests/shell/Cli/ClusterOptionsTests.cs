@@ -3,7 +3,7 @@ using System.Net;
 using System.Text;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Shell.Cli;
+using Hyperscale.Det.Shell.Cli.Options;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli;
 using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Terminal;
 using Hyperscale.Det.Tests.Shell.Http;
 using Hyperscale.Det.Tests.Shell.Json;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Tests.Shell.Generator.Http;
 using Hyperscale.Det.Tests.Shell.Targets;
-using Hyperscale.Det.Tests.Shell.Workloads.Http.Client;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

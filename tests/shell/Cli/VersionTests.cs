@@ -2,6 +2,7 @@ using System.Text.Json;
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Shell.Cli;
 using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

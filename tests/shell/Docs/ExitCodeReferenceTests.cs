@@ -5,6 +5,7 @@ using Hyperscale.Det.Results;
 using Hyperscale.Det.Routing;
 using Hyperscale.Det.Shell.Cli;
 using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Shell.Cli.Formats;
+using Hyperscale.Det.Shell.JobFiles;
 using Hyperscale.Det.Shell.Workloads;
 using Hyperscale.Det.Tests.Shell.Json;
 

@@ -4,6 +4,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Shell.Ports;
 
 namespace Hyperscale.Det.Tests.Shell.Hosting;
 

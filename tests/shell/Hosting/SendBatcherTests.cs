@@ -2,6 +2,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Replication;
 using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Shell.Ports;
 
 namespace Hyperscale.Det.Tests.Shell.Hosting;
 

@@ -2,6 +2,7 @@ using System.Net;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli;
 using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Terminal;
 using Hyperscale.Det.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Http;

@@ -3,8 +3,8 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Shell.Ports;
 using Hyperscale.Det.Shell.Resources;
-using Hyperscale.Det.Shell.Workloads;
 using Hyperscale.Det.Tests.Shell.Transport;
 
 namespace Hyperscale.Det.Tests.Shell.Resources;

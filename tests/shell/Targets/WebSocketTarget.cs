@@ -5,7 +5,7 @@ using System.Net.Sockets;
 using System.Net.WebSockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Hyperscale.Det.Shell.Workloads.Http.WebSockets;
+using Hyperscale.Det.Shell.Generator.WebSockets;
 
 namespace Hyperscale.Det.Tests.Shell.Targets;
 

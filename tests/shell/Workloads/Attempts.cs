@@ -5,7 +5,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Processes;
+using Hyperscale.Det.Shell.Linux;
 using Hyperscale.Det.Shell.Resources;
 using Hyperscale.Det.Shell.Workloads;
 

@@ -1,5 +1,6 @@
-using Hyperscale.Det.Shell.Processes;
+using Hyperscale.Det.Shell.Linux;
 using Hyperscale.Det.Shell.Target;
+using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Shell.Workloads;
 using Microsoft.Win32.SafeHandles;
 

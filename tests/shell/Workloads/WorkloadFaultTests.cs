@@ -3,6 +3,7 @@ using System.Text;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Shell.Workloads;
 using Hyperscale.Det.Slo;
 

@@ -1,0 +1,148 @@
+using System.CommandLine;
+using Hyperscale.Det.JobCodec;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Cli.Views;
+using Hyperscale.Det.Shell.Generator;
+using Hyperscale.Det.Shell.Generator.Plans;
+using Hyperscale.Det.Shell.JobFiles;
+using Hyperscale.Det.Shell.Target;
+using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Workloads;
+
+namespace Hyperscale.Det.Shell.Cli.Commands.Authoring;
+
+internal static class TryCommand
+{
+    public static Command Create(CliContext context, Option<bool> verbose)
+    {
+        var file = SharedOptions.JobFile();
+        var target = SharedOptions.Target();
+        var only = new Option<string?>("--workflow")
+        {
+            HelpName = "NAME",
+            Description = "Try only this workflow [default: all of kind http]",
+        };
+        var noThink = new Option<bool>("--no-think") { Description = "Do not wait between steps" };
+        var command = new DescribedCommand("try", "Send a job's requests once and show each of them", """
+            One user goes once through the steps of each workflow of kind http, with the code that makes the
+            load, and without a cluster. The command prints each request and answer, each check, what was
+            extracted, and a curl command for a step that fails. --verbose prints long bodies in full.
+
+            The output has passwords and cookies as they were sent. The exit code is 6 if a step failed. If
+            the job uses ${TARGET} and there is no --target, the command starts a small HTTP server.
+
+            Examples:
+              hyperscale try shell/examples/shop.yaml
+              hyperscale try job.yaml --target http://127.0.0.1:8080 --workflow checkout --no-think
+            """)
+        {
+            file, target, only, noThink,
+        };
+        command.SetAction((parsed, _) => RunAsync(
+            new Order(
+                parsed.GetRequiredValue(file), parsed.GetValue(target), parsed.GetValue(only),
+                !parsed.GetValue(noThink), parsed.GetValue(verbose)),
+            context));
+        return command;
+    }
+
+    private static async Task<int> RunAsync(Order order, CliContext context)
+    {
+        using var interrupts = Interrupts.Listen(ExitCode.JobCancelled);
+        var file = LocalJob.Open(order.File);
+        var isTargetOurs = order.Target is null && file.NeedsTarget;
+        await using var target = isTargetOurs ? await TargetCommand.StartAsync(TargetOptions.Default) : null;
+        var spec = file.Read(order.Target ?? target?.Url, context);
+        var chosen = Chosen(spec, order.Workflow);
+        if (target is not null) context.Out.WriteLine($"target: {target.Url}, started for this try");
+        var failed = 0;
+        foreach (var index in chosen)
+        {
+            var workflow = spec.Workflows[index];
+            if (workflow.Kind != WorkflowKind.Http)
+                context.WriteError($"workflow '{workflow.Name}' is not tried: it runs a program");
+            else if (!await TryAsync(spec, index, order, context, interrupts.Asked)) failed++;
+        }
+
+        context.Out.WriteLine(
+            failed == 0 ? "passed: no step failed" : $"failed: {Figures.Counted(failed, "step")} failed");
+        return (int)(failed == 0 ? ExitCode.Ok : ExitCode.ThresholdCrossed);
+    }
+
+    /// <summary>The workflows to try, each after those that it depends on.</summary>
+    private static List<int> Chosen(JobSpec spec, string? name)
+    {
+        var ordered = new List<int>();
+        for (var i = 0; i < spec.Workflows.Count; i++) Add(i);
+        var whole = ordered.FindAll(index => spec.Workflows[index].Part.Index == 0);
+        var chosen = whole.FindAll(index => name is null || spec.Workflows[index].Name == name);
+        if (chosen.Count == 0)
+            throw new CliException(
+                ExitCode.Usage,
+                $"--workflow: the job has no workflow '{name}'; use one of "
+                + string.Join(", ", whole.Select(index => $"'{spec.Workflows[index].Name}'")));
+        return chosen.Exists(index => spec.Workflows[index].Kind == WorkflowKind.Http)
+            ? chosen
+            : throw new CliException(
+                ExitCode.Usage, "only workflows of kind http can be tried; use 'hyperscale run' for others");
+
+        void Add(int index)
+        {
+            if (ordered.Contains(index)) return;
+            foreach (var earlier in spec.Workflows[index].DependsOn) Add(earlier);
+            ordered.Add(index);
+        }
+    }
+
+    private static async Task<bool> TryAsync(
+        JobSpec spec, int index, Order order, CliContext context, CancellationToken interrupted)
+    {
+        var folder = Path.GetDirectoryName(Path.GetFullPath(order.File))!;
+        var workflow = SharedValues.WorkflowOf(spec, index);
+        workflow = workflow with { Scenario = WithoutWaits(workflow.Scenario, order.Thinks) };
+        var once = WorkloadOrders.HttpOrderOf(workflow, index, datacenter: 0) with
+        {
+            Vus = 1,
+            RateMillis = null,
+            RampNanoseconds = null,
+            Stages = [],
+            WarmUpNanoseconds = 0,
+            FilesDirectory = folder,
+        };
+        var view = new TryView(workflow, folder, order.IsVerbose, context);
+        using var stopping = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
+        if (!HttpLoad.TryCreate(once, new VuRamp(0, 1), out var load, out var fault, Show))
+            throw new CliException(ExitCode.Usage, $"workflow '{workflow.Name}': {fault}");
+        using (load)
+        {
+            await WarmUp.RunAsync(once);
+            view.Begin();
+            await load.RunAsync(stopping.Token);
+            return interrupted.IsCancellationRequested
+                ? throw new CliException(ExitCode.JobCancelled, "interrupted")
+                : view.End(load.Snapshot().Stats);
+        }
+
+        void Show(SeenRequest seen)
+        {
+            view.Show(seen);
+            // The run is over, and nobody wants to see the user think.
+            if (seen.Error is not null) stopping.Cancel();
+        }
+    }
+
+    // Nothing follows the pause after the last step.
+    private static ScenarioSpec? WithoutWaits(ScenarioSpec? scenario, bool thinks)
+    {
+        if (scenario is null) return null;
+        var last = scenario.Steps.Count - 1;
+        var steps = scenario.Steps.Select((step, index) =>
+            thinks && (index < last || step.Repeat > 1) ? step : step with { Think = null });
+        return scenario with { Steps = [.. steps] };
+    }
+
+    private sealed record Order(string File, string? Target, string? Workflow, bool Thinks, bool IsVerbose);
+}

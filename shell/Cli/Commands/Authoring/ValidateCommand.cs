@@ -1,0 +1,98 @@
+using System.CommandLine;
+using System.Text.Json;
+using Hyperscale.Det.JobFile.Json;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Cli.Views;
+using Hyperscale.Det.Shell.Client;
+using Hyperscale.Det.Shell.JobFiles;
+using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Targets;
+
+namespace Hyperscale.Det.Shell.Cli.Commands.Authoring;
+
+internal static class ValidateCommand
+{
+    public static Command Create(CliContext context)
+    {
+        var file = SharedOptions.JobFile();
+        var target = SharedOptions.Target();
+        var json = SharedOptions.Json("Print the findings as JSON");
+        var gates = OptionParsers.Urls(
+            "--gate", "Also ask the running cluster with this gate which targets it allows");
+        var command = new DescribedCommand("validate", "Check a job file without running it", """
+            Lists every error in the file, with its line and what is allowed there. For a valid job it prints
+            the total load on the target. The exit code is 0 if the job is valid, else 2.
+
+            Examples:
+              hyperscale validate job.yaml
+              hyperscale validate job.yaml --target http://127.0.0.1:8080
+              hyperscale validate job.yaml --gate http://127.0.0.1:8400
+            """)
+        {
+            file, target, json, gates,
+        };
+        command.SetAction(async (parsed, cancellation) =>
+        {
+            var job = LocalJob.Open(parsed.GetRequiredValue(file));
+            var allowed = parsed.GetValue(gates) is { Length: > 0 }
+                ? await AllowedAsync(parsed.Client(gates, context), cancellation)
+                : null;
+            return Run(
+                parsed.GetRequiredValue(file), job, parsed.GetValue(target), allowed, parsed.GetValue(json),
+                context);
+        });
+        return command;
+    }
+
+    private static async Task<AllowedTargets?> AllowedAsync(GateClient client, CancellationToken cancellation)
+    {
+        using (client)
+        {
+            var cluster = await client.ClusterAsync(cancellation);
+            return cluster.AllowedTargets is { } entries ? AllowedTargets.TryParse(entries, out _) : null;
+        }
+    }
+
+    private static int Run(
+        string file, LocalJob job, string? target, AllowedTargets? allowed, bool isJson, CliContext context)
+    {
+        var faults = new List<JobFault>();
+        var notes = new List<JobNote>();
+        var spec = job.Check(target, faults, notes);
+        if (allowed is not null) faults.AddRange(JobUrlUse.Forbidden(job.Urls, allowed));
+        if (faults.Count > 0) spec = null;
+        if (isJson) context.Out.WriteLine(Json(spec, faults, notes));
+        else
+        {
+            foreach (var fault in faults) context.WriteError(job.Told(fault.Path, fault.Message));
+            foreach (var note in notes) context.WriteError(job.Told(note.Path, note.Message));
+            if (spec is not null)
+                context.Out.WriteLine($"{file}: ok: {Describe(spec, job.NeedsTarget && target is null)}");
+            if (spec is not null && TargetLoad.Of(spec) is { } load)
+                context.Out.WriteLine($"load: {load.Text}");
+        }
+
+        return (int)(spec is null ? ExitCode.Usage : ExitCode.Ok);
+    }
+
+    private static string Describe(JobSpec spec, bool needsTarget)
+    {
+        var workflows = Figures.Counted(spec.Workflows.Count(w => w.Part.Index == 0), "workflow");
+        var datacenters = Figures.Counted(spec.Datacenters.Count, "datacenter");
+        var open = needsTarget ? "; uses ${TARGET}, so run it with --target URL" : "";
+        return $"'{spec.Name}', {workflows} in {datacenters}, {JobPlan.Of(spec).Whole}{open}";
+    }
+
+    private static string Json(JobSpec? spec, List<JobFault> faults, List<JobNote> notes) =>
+        JsonSerializer.Serialize(
+            new ValidationJson(
+                spec is not null,
+                [.. faults.Select(fault => new FaultJson(fault.Path, fault.Message))],
+                [.. notes.Select(note => new FaultJson(note.Path, note.Message))])
+            {
+                Load = spec is null ? null : LoadJson.Of(spec),
+            },
+            ApiJson.Indented.ValidationJson);
+}

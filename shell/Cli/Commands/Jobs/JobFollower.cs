@@ -1,0 +1,90 @@
+using System.Text.Json;
+using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Cli.Views;
+using Hyperscale.Det.Shell.Client;
+using Hyperscale.Det.Shell.JobFiles;
+using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Reports;
+using Hyperscale.Det.Shell.Terminal;
+
+namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
+
+/// <summary>Submits a job and waits until it has ended. The first signal cancels the job.</summary>
+internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliContext context)
+{
+    /// <summary>How long a cancelled job may take to end.</summary>
+    private static readonly TimeSpan CancelMax = TimeSpan.FromSeconds(30);
+
+    /// <param name="key">Null for a new key.</param>
+    public async Task<AcceptedJson> SubmitAsync(LocalJob file, string? target, IdempotencyKey? key)
+    {
+        try
+        {
+            await gates.SendFilesAsync(file.Files, interrupts.Asked);
+            return await gates.SubmitAsync(
+                file.Bytes, target, key ?? ClientKeys.OfUser().Next(context.WriteError), interrupts.Asked);
+        }
+        catch (InterruptedInDoubtException e)
+        {
+            throw new CliException(ExitCode.JobCancelled, $"interrupted; {e.Message}");
+        }
+        catch (OperationCanceledException)
+        {
+            throw new CliException(
+                ExitCode.JobCancelled, "interrupted before the cluster accepted the job");
+        }
+    }
+
+    /// <summary>Shows the job until it has ended.</summary>
+    /// <returns>Everything that is known of the ended job.</returns>
+    public async Task<StatusJson> FollowAsync(JobId job, IProgressView view)
+    {
+        using var stop = new CancellationTokenSource();
+        var following = view.FollowAsync(gates.FollowAsync(job, stop.Token));
+        if (await Task.WhenAny(following, interrupts.UntilAskedAsync()) != following)
+            await CancelAsync(job, view, following, stop);
+        await following;
+        return await gates.GetAsync(job, CancellationToken.None, isPatient: true);
+    }
+
+    /// <summary>The exit code for this job's end.</summary>
+    public static ExitCode CodeOf(StatusJson status) => EndedReport.Of(status).Conclusion switch
+    {
+        JobConclusion.Passed => ExitCode.Ok,
+        JobConclusion.Failed => ExitCode.JobFailed,
+        JobConclusion.Cancelled => ExitCode.JobCancelled,
+        JobConclusion.ThresholdCrossed => ExitCode.ThresholdCrossed,
+        null => throw new CliException(ExitCode.InternalError, $"job {status.Id} has not ended"),
+    };
+
+    /// <summary>Draws an ended job's result, or writes it as JSON.</summary>
+    public static void ShowResult(StatusJson status, JobPlan plan, bool isJson, CliContext context)
+    {
+        var report = EndedReport.Of(status);
+        if (isJson) context.Out.WriteLine(JsonSerializer.Serialize(report, ApiJson.Indented.ReportJson));
+        else ResultView.Draw(status, report, plan, context);
+    }
+
+    private async Task CancelAsync(
+        JobId job, IProgressView view, Task following, CancellationTokenSource stop)
+    {
+        view.Note($"cancelling job {job}; press Ctrl-C again to exit at once");
+        var deadline = Task.Delay(CancelMax, context.Time, stop.Token);
+        var cancelling = gates.CancelAsync(job, stop.Token, isPatient: true);
+        interrupts.LastWords = () =>
+        {
+            if (!cancelling.IsCompleted) context.WriteError(GateClient.CancellationDoubt(job));
+        };
+        if (await Task.WhenAny(cancelling, deadline) == cancelling) await cancelling;
+        if (await Task.WhenAny(following, deadline) == following) return;
+        var isStored = cancelling.IsCompletedSuccessfully;
+        await stop.CancelAsync();
+        if (!isStored) throw new CliException(ExitCode.JobCancelled, GateClient.CancellationDoubt(job));
+        throw new CliException(
+            ExitCode.JobCancelled,
+            $"job {job} is still running {CancelMax.TotalSeconds:0} s after it was cancelled; "
+            + $"check it with 'hyperscale status {job}'");
+    }
+}

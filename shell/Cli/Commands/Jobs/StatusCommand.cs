@@ -1,0 +1,95 @@
+using System.CommandLine;
+using System.Text.Json;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Cli.Views;
+using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Reports;
+using Hyperscale.Det.Shell.Terminal;
+
+namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
+
+internal static class StatusCommand
+{
+    private const string More = """
+        Shows the numbers so far, or the result if the job has ended. The exit code is 0 even if the job
+        failed; use 'watch' to get an exit code that says how the job ended.
+
+        --cluster shows every copy (replica) of the gates' ledger groups:
+          role         'primary' leads the group; 'backup' follows
+          view         grows each time the group chooses a leader
+          commit, op   the last committed and the last received log entry
+          lag          how many committed entries this copy is behind
+          fence        the view that the leader sends with its commands
+          lease        yes if the leader may answer reads without asking the others
+          life         grows each time the gate's disk was lost and recovered
+
+        Examples:
+          hyperscale status --cluster
+          hyperscale status 012-0000000042
+          hyperscale status 012-0000000042 --json | jq -r .state
+        """;
+
+    public static Command Create(CliContext context, Option<bool> verbose)
+    {
+        var id = SharedOptions.JobId();
+        id.Arity = ArgumentArity.ZeroOrOne;
+        var cluster = new Option<bool>("--cluster")
+        {
+            Description = "Show the cluster's gates and their ledger groups, instead of a job",
+        };
+        var gates = SharedOptions.Gates();
+        var json = SharedOptions.Json("Print the status as JSON");
+        var command = new DescribedCommand("status", "Show the state of one job, or of the cluster", More)
+        {
+            id, cluster, gates, json,
+        };
+        command.Validators.Add(result =>
+        {
+            var isOfJob = result.GetResult(id) is { Tokens.Count: > 0 };
+            if (isOfJob == result.GetResult(cluster) is { Implicit: false })
+                result.AddError("give either a job's ID or --cluster");
+        });
+        command.SetAction(async (parsed, cancellation) =>
+        {
+            using var client = parsed.Client(gates, context);
+            if (parsed.GetValue(cluster))
+            {
+                Show(await client.ClusterAsync(cancellation), parsed.GetValue(json), context);
+                return (int)ExitCode.Ok;
+            }
+
+            var status = await client.GetAsync(parsed.GetValue(id), cancellation);
+            if (parsed.GetValue(json))
+                context.Out.WriteLine(JsonSerializer.Serialize(status, ApiJson.Indented.StatusJson));
+            else Show(status, context with { IsVerbose = parsed.GetValue(verbose) });
+            return (int)ExitCode.Ok;
+        });
+        return command;
+    }
+
+    private static void Show(ClusterJson cluster, bool isJson, CliContext context)
+    {
+        if (isJson) context.Out.WriteLine(JsonSerializer.Serialize(cluster, ApiJson.Indented.ClusterJson));
+        else ClusterView.Draw(cluster, context);
+    }
+
+    /// <summary>Draws a status: the result once there is one.</summary>
+    public static void Show(StatusJson status, CliContext context)
+    {
+        var plan = JobPlan.Of(status);
+        if (status.Report is { } report)
+        {
+            ResultView.Draw(status, report, plan, context);
+            return;
+        }
+
+        ResultView.DrawEnd(status, context);
+        var elapsed = JobClock.Text(status, plan, context.Time);
+        context.Out.WriteLine(status.State == JobState.Accepted ? elapsed : $"elapsed: {elapsed}");
+        Screen.Draw(ProgressSheet.Of(status, null), context);
+        foreach (var reason in ProgressSheet.Reasons(status)) context.Out.WriteLine(Figures.Clean(reason));
+        FailureLines.Draw(status.Failures, context);
+        ExplanationView.DrawSlo(status.Slo, context);
+    }
+}

@@ -1,0 +1,93 @@
+using System.CommandLine;
+using System.Text.Json;
+using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Cli.Views;
+using Hyperscale.Det.Shell.Client;
+using Hyperscale.Det.Shell.JobFiles;
+using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Terminal;
+
+namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
+
+internal static class SubmitCommand
+{
+    public static Command Create(CliContext context, Option<bool> verbose)
+    {
+        var file = SharedOptions.JobFile();
+        var gates = SharedOptions.Gates();
+        var target = SharedOptions.Target();
+        var key = SharedOptions.Key();
+        var wait = new Option<bool>("--wait") { Description = "Wait for the job and show its result" };
+        var reports = SharedOptions.Reports();
+        var json = SharedOptions.Json("Print the answer as JSON; with --wait, the report");
+        var command = new DescribedCommand("submit", "Submit a job to a running cluster", """
+            Prints the job's id once the cluster has stored the job. With --wait, Ctrl-C cancels the job, and
+            the exit code says how it ended.
+
+            If a gate does not answer, the job is sent to the next one. It is never started twice.
+
+            Examples:
+              hyperscale submit job.yaml --target http://127.0.0.1:8080
+              hyperscale submit job.yaml --wait --gate http://gate-1:8400 --gate http://gate-2:8400
+              id=$(hyperscale submit job.yaml --json | jq -r .id)
+            """)
+        {
+            file, gates, target, key, wait, reports, json,
+        };
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(reports) is { Implicit: false } && !result.GetValue(wait))
+                result.AddError("--report needs --wait");
+        });
+        command.SetAction(async (parsed, _) =>
+        {
+            var order = new Order(
+                LocalJob.Open(parsed.GetRequiredValue(file)),
+                parsed.GetValue(target),
+                parsed.GetValue(key),
+                parsed.GetValue(json));
+            var spec = order.Job.Read(order.Target, context);
+            // The output is the id alone, for scripts.
+            if (!order.IsJson && TargetLoad.Of(spec) is { } load) context.WriteError($"load: {load.Text}");
+            using var client = parsed.Client(gates, context);
+            if (!parsed.GetValue(wait))
+                return await Interrupts.RunChangeAsync(
+                    cancellation => SubmitAsync(order, spec, client, context, cancellation), context);
+            List<ReportFile> files = [.. (parsed.GetValue(reports) ?? []).Select(ReportFile.At)];
+            var shown = context with { IsVerbose = parsed.GetValue(verbose) };
+            return await WaitAsync(order, JobPlan.Of(spec), files, client, shown);
+        });
+        return command;
+    }
+
+    private static async Task SubmitAsync(
+        Order order, JobSpec spec, GateClient client, CliContext context, CancellationToken cancellation)
+    {
+        var key = order.Key ?? ClientKeys.OfUser().Next(context.WriteError);
+        await client.SendFilesAsync(order.Job.Files, cancellation);
+        var accepted = await client.SubmitAsync(order.Job.Bytes, order.Target, key, cancellation);
+        accepted = accepted with { Load = LoadJson.Of(spec) };
+        foreach (var wait in accepted.Notes.Where(note => note.Path == "$.datacenters"))
+            context.WriteError(wait.Message);
+        context.Out.WriteLine(order.IsJson
+            ? JsonSerializer.Serialize(accepted, ApiJson.Compact.AcceptedJson)
+            : accepted.Id.ToString());
+    }
+
+    private static async Task<int> WaitAsync(
+        Order order, JobPlan plan, IReadOnlyList<ReportFile> files, GateClient client, CliContext context)
+    {
+        using var interrupts = Interrupts.Listen(ExitCode.JobCancelled);
+        var follower = new JobFollower(client, interrupts, context);
+        var accepted = await follower.SubmitAsync(order.Job, order.Target, order.Key);
+        var ended = await follower.FollowAsync(
+            accepted.Id, ProgressViews.For(plan, order.IsJson, context));
+        JobFollower.ShowResult(ended, plan, order.IsJson, context);
+        foreach (var file in files) file.Write(ended);
+        return (int)JobFollower.CodeOf(ended);
+    }
+
+    private sealed record Order(LocalJob Job, string? Target, IdempotencyKey? Key, bool IsJson);
+}

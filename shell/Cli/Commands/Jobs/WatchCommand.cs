@@ -1,0 +1,54 @@
+using System.CommandLine;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Cli.Views;
+using Hyperscale.Det.Shell.Client;
+using Hyperscale.Det.Shell.Terminal;
+
+namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
+
+internal static class WatchCommand
+{
+    public static Command Create(CliContext context, Option<bool> verbose)
+    {
+        var id = SharedOptions.JobId();
+        var gates = SharedOptions.Gates();
+        var json = SharedOptions.Json("Print each change as one line of JSON");
+        var command = new DescribedCommand("watch", "Follow one job live until it ends", """
+            The exit code says how the job ended. Ctrl-C stops watching; the job keeps running.
+
+            Examples:
+              hyperscale watch 012-0000000042
+              hyperscale watch 012-0000000042 --json | jq -r '.state'
+            """)
+        {
+            id, gates, json,
+        };
+        command.SetAction(async (parsed, _) =>
+        {
+            using var client = parsed.Client(gates, context);
+            var shown = context with { IsVerbose = parsed.GetValue(verbose) };
+            return await RunAsync(parsed.GetValue(id), client, parsed.GetValue(json), shown);
+        });
+        return command;
+    }
+
+    private static async Task<int> RunAsync(JobId id, GateClient client, bool isJson, CliContext context)
+    {
+        using var interrupts = Interrupts.Listen();
+        try
+        {
+            var plan = JobPlan.Of(await client.GetAsync(id, interrupts.Asked));
+            var view = isJson ? new JsonProgress(context) : ProgressViews.For(plan, false, context);
+            await view.FollowAsync(client.FollowAsync(id, interrupts.Asked));
+            var ended = await client.GetAsync(id, interrupts.Asked, isPatient: true);
+            if (!isJson) JobFollower.ShowResult(ended, plan, false, context);
+            return (int)JobFollower.CodeOf(ended);
+        }
+        catch (OperationCanceledException)
+        {
+            context.WriteError($"stopped watching; job {id} keeps running");
+            return interrupts.CodeOfFirst;
+        }
+    }
+}

@@ -1,0 +1,101 @@
+using System.CommandLine;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Config;
+using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Shell.Terminal;
+
+namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
+
+/// <summary>Copies the data of gates, and makes a new cluster from copies.</summary>
+internal static class BackupCommands
+{
+    public static Command CreateBackup(CliContext context)
+    {
+        var config = new Option<string>("--config")
+        {
+            HelpName = "FILE",
+            Description = "The gate's configuration file",
+            Required = true,
+        };
+        var into = new Argument<string>("DIR") { Description = "A new directory for the copy" };
+        var command = new DescribedCommand("backup", "Copy the data of a gate, which may run", """
+            Run it on the host of each gate, and keep the copies on other disks. The gates have all jobs and
+            results, so managers and workers need no copy. 'hyperscale restore' makes a cluster from the
+            copies.
+
+            Examples:
+              hyperscale backup --config gate-1.json /backups/gate-1-monday
+            """)
+        {
+            config, into,
+        };
+        command.SetAction(parsed =>
+        {
+            var gate = Gate(parsed.GetRequiredValue(config));
+            var copy = parsed.GetRequiredValue(into);
+            var faults = NodeBackup.Copy(gate, copy);
+            foreach (var fault in faults) context.Error.WriteLine(fault);
+            if (faults.Count > 0)
+                throw new CliException(
+                    ExitCode.Usage,
+                    $"{copy} is complete except for these files of ended jobs. Keep it, and back up the "
+                    + $"other gates: a restore takes each file from any copy. Check the disk of {gate.Id}");
+            context.Out.WriteLine($"{gate.Id}: copied {gate.DataDirectory} to {copy}");
+            return (int)ExitCode.Ok;
+        });
+        return command;
+    }
+
+    public static Command CreateRestore(CliContext context)
+    {
+        var config = new Option<string[]>("--config")
+        {
+            HelpName = "FILE",
+            Description = "Configuration files of the gates to restore",
+            Required = true,
+            AllowMultipleArgumentsPerToken = true,
+        };
+        var from = new Argument<string[]>("DIR")
+        {
+            Description = "Copies of the gates' data; the same ones for every gate",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        var command = new DescribedCommand("restore", "Make the gates of a new cluster from copies", """
+            For a cluster that has lost its data, must go back in time, or gets other gates. If only a few
+            gates have lost their data, use 'hyperscale recover' instead: it loses nothing.
+
+            First write a new clusterId into the files of all nodes. Restore every gate, and run 'hyperscale
+            init' for the managers. Jobs that ran when the copies were made run again.
+
+            Examples:
+              hyperscale restore --config gate-1.json gate-2.json gate-3.json -- /backups/gate-*-monday
+            """)
+        {
+            config, from,
+        };
+        command.SetAction(parsed =>
+        {
+            List<NodeSettings> gates = [.. parsed.GetRequiredValue(config).Select(Gate)];
+            var faults = NodeBackup.Restore(
+                gates, parsed.GetRequiredValue(from), text => context.Error.WriteLine($"warning: {text}"));
+            foreach (var gate in gates) context.Out.WriteLine($"{gate.Id}: restored {gate.DataDirectory}");
+            foreach (var fault in faults) context.Error.WriteLine(fault);
+            if (faults.Count > 0)
+                context.Error.WriteLine(
+                    "warning: no copy has these files intact. The gates work, but cannot read the ended jobs "
+                    + "in them. If another backup has the files, copy them into 'files' of every gate");
+            return (int)ExitCode.Ok;
+        });
+        return command;
+    }
+
+    private static NodeSettings Gate(string file)
+    {
+        var node = NodeSettingsReader.Read(file);
+        return node.Role == NodeRole.Gate
+            ? node
+            : throw new CliException(
+                ExitCode.Usage, $"{file}: $.role: only gates have copies; use the file of a gate");
+    }
+}

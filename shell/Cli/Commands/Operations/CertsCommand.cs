@@ -1,0 +1,180 @@
+using System.CommandLine;
+using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Config;
+using Hyperscale.Det.Shell.Security;
+using Hyperscale.Det.Shell.Terminal;
+
+namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
+
+/// <summary>Makes the certificates of a cluster's nodes.</summary>
+internal static class CertsCommand
+{
+    private const int DaysMax = 3650;
+
+    private const string More = """
+        Makes one certificate for each node file, and the authority that signs them, ca.crt and ca.key. The
+        files go where "tls" in the node file says. Without "tls" they go beside the node file; then add
+        the line that the command prints, or let --edit do it.
+
+        Existing files are kept. To replace certificates before they expire, use --renew. Running nodes use
+        the new files within seconds.
+
+        Who has ca.key can make a certificate for any node. Keep it off the nodes.
+
+        Examples:
+          hyperscale certs --edit --config gate-*.json manager-*.json worker-*.json
+          hyperscale certs --config gate-1.json --host gates.example
+          hyperscale certs --config gate-*.json --renew
+        """;
+
+    public static Command Create(CliContext context)
+    {
+        var config = new Option<string[]>("--config")
+        {
+            HelpName = "FILE",
+            Description = "Configuration files of the nodes",
+            Required = true,
+            AllowMultipleArgumentsPerToken = true,
+        };
+        var hosts = new Option<string[]>("--host")
+        {
+            HelpName = "NAME",
+            Description = "One more host name or IP address where clients reach the gates, such as that of a "
+                + "load balancer. Repeat the option to name more",
+            CustomParser = result => [.. result.Tokens.Select(token =>
+            {
+                if (Uri.CheckHostName(token.Value) == UriHostNameType.Unknown)
+                    result.AddError($"--host: '{token.Value}' is not a host name or an IP address");
+                return token.Value;
+            })],
+        };
+        var days = OptionParsers.Whole("--days", 1, DaysMax, 365, "Days until the certificates expire");
+        var renew = new Option<bool>("--renew") { Description = "Replace the nodes' certificates and keys" };
+        var edit = new Option<bool>("--edit")
+        {
+            Description = "Add the line \"tls\" to the node files that do not have it",
+        };
+        var command = new DescribedCommand("certs", "Make the certificates of a cluster's nodes", More)
+        {
+            config, edit, hosts, days, renew,
+        };
+        command.SetAction(parsed =>
+        {
+            var nodes = parsed.GetRequiredValue(config).Select(CertifiedNode.Read).ToList();
+            var wish = new Wish(
+                parsed.GetValue(hosts) ?? [], TimeSpan.FromDays(parsed.GetValue(days)),
+                parsed.GetValue(renew), parsed.GetValue(edit));
+            return Run(nodes, wish, context);
+        });
+        return command;
+    }
+
+    private static int Run(List<CertifiedNode> nodes, Wish wish, CliContext context)
+    {
+        CheckTogether(nodes);
+        try
+        {
+            var authority = Authority(nodes[0], context);
+            foreach (var node in nodes) Make(node, authority, wish, context);
+            foreach (var node in nodes.Where(node => node.Settings.Tls is null))
+            {
+                if (wish.IsEdit) node.AddLine();
+                context.Out.WriteLine(
+                    $"{node.File}: {(wish.IsEdit ? "added" : "add this line")}\n  {node.Line}");
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new CliException(ExitCode.Usage, $"cannot write certificates: {e.Message}");
+        }
+
+        return (int)ExitCode.Ok;
+    }
+
+    private static void CheckTogether(List<CertifiedNode> nodes)
+    {
+        var first = nodes[0];
+        foreach (var node in nodes)
+        {
+            if (node.Cluster != first.Cluster)
+                throw new CliException(
+                    ExitCode.Usage, $"{node.File} is of cluster '{node.Cluster}', {first.File} of "
+                    + $"'{first.Cluster}'; make the certificates of each cluster by themselves");
+            if (node.Tls.Authority != first.Tls.Authority)
+                throw new CliException(
+                    ExitCode.Usage, $"{node.File} uses the authority {node.Tls.Authority}, {first.File} uses "
+                    + $"{first.Tls.Authority}; all nodes of a cluster need the same one");
+        }
+
+        if (nodes.GroupBy(node => node.Tls.Certificate).FirstOrDefault(same => same.Count() > 1) is { } twice)
+            throw new CliException(
+                ExitCode.Usage, $"{string.Join(" and ", twice.Select(node => node.File))} use the same file "
+                + $"{twice.Key}; every node needs its own certificate");
+    }
+
+    private static ClusterAuthority Authority(CertifiedNode node, CliContext context)
+    {
+        var file = node.Tls.Authority;
+        var keyFile = Path.ChangeExtension(file, ".key");
+        if (File.Exists(file))
+        {
+            if (File.Exists(keyFile)) return ClusterAuthority.Read(file, keyFile);
+            throw new CliException(
+                ExitCode.Usage, $"{keyFile} does not exist; copy the key of the authority {file} there, or "
+                + $"delete {file} to start with a new authority");
+        }
+
+        var authority = ClusterAuthority.New(node.Cluster, context.Time.GetUtcNow());
+        SecretFile.Write(keyFile, authority.KeyPem, isSecret: true, mayReplace: false);
+        SecretFile.Write(file, authority.CertificatePem, isSecret: false, mayReplace: false);
+        context.Out.WriteLine(
+            $"created the authority {Shown(file)}; keep its key {Shown(keyFile)} off the nodes");
+        return authority;
+    }
+
+    private static void Make(CertifiedNode node, ClusterAuthority authority, Wish wish, CliContext context)
+    {
+        var (settings, files) = (node.Settings, node.Tls);
+        string[] existing = [.. new[] { files.Certificate, files.Key }.Where(File.Exists).Select(Shown)];
+        if (!wish.IsRenewal && existing.Length > 0)
+        {
+            context.Out.WriteLine(
+                $"{settings.Id}: kept {string.Join(" and ", existing)}; use --renew to make new ones");
+            return;
+        }
+
+        var name = CertificateNames.Of(node.Cluster, settings.Role, settings.Id);
+        var hosts = NodeHosts.Of(settings, [.. wish.Hosts, .. OlderHosts(files.Certificate)]);
+        var made = authority.Issue(name, hosts, context.Time.GetUtcNow(), wish.ValidFor);
+        SecretFile.Write(files.Key, made.Key, isSecret: true, wish.IsRenewal);
+        SecretFile.Write(files.Certificate, made.Certificate, isSecret: false, wish.IsRenewal);
+        var served = hosts.Count == 0 ? "" : $", for {string.Join(", ", hosts)}";
+        context.Out.WriteLine(
+            $"{settings.Id}: created {Shown(files.Certificate)}, valid until "
+            + $"{CertificateFaults.Date(made.End.UtcDateTime)}{served}");
+    }
+
+    // A renewed certificate keeps the names that were given by hand.
+    private static IReadOnlyList<string> OlderHosts(string file)
+    {
+        try
+        {
+            return File.Exists(file)
+                ? CertificateNames.HostsOf(LoadedCertificate.Certificates(TlsTexts.Read(file), file)[0])
+                : [];
+        }
+        // A damaged file is replaced as well.
+        catch (ConfigException)
+        {
+            return [];
+        }
+    }
+
+    private static string Shown(string path)
+    {
+        var relative = Path.GetRelativePath(".", path);
+        return relative.StartsWith("..", StringComparison.Ordinal) ? path : relative;
+    }
+
+    private sealed record Wish(IReadOnlyList<string> Hosts, TimeSpan ValidFor, bool IsRenewal, bool IsEdit);
+}

@@ -1,0 +1,102 @@
+using System.CommandLine;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Cli.Views;
+using Hyperscale.Det.Shell.Client;
+using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Terminal;
+
+namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
+
+internal static class DrainCommand
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>How long the node may take to say that it drains.</summary>
+    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(15);
+
+    public static Command Create(CliContext context)
+    {
+        var node = new Argument<string>("NODE")
+        {
+            Description = "The node's id, as in its configuration file",
+        };
+        var undo = new Option<bool>("--undo") { Description = "Let the node work again" };
+        var gates = SharedOptions.Gates();
+        var command = new DescribedCommand("drain", "Take a node out of work, so that it can be stopped", """
+            The node gets no new work. A worker ends its workflows. A gate or manager hands over what it
+            leads. The command waits until the node may stop. To stop it, end its process. The node works
+            again after --undo or a restart. Ctrl-C ends only the waiting.
+
+            Examples:
+              hyperscale drain worker-1
+              hyperscale drain gate-1 --gate http://127.0.0.1:8401
+              hyperscale drain worker-1 --undo
+            """)
+        {
+            node, undo, gates,
+        };
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(node) is { } name && !NodeId.IsValid(name))
+                result.AddError($"'{name}' is not a node id; use 1 to 64 characters of a-z 0-9 - _ . /");
+        });
+        command.SetAction(async (parsed, cancellation) =>
+        {
+            using var client = parsed.Client(gates, context);
+            var id = NodeId.Of(parsed.GetRequiredValue(node));
+            if (parsed.GetValue(undo)) await UndoAsync(client, id, context, cancellation);
+            else await DrainAsync(client, id, context, cancellation);
+            return (int)ExitCode.Ok;
+        });
+        return command;
+    }
+
+    private static async Task DrainAsync(
+        GateClient client, NodeId node, CliContext context, CancellationToken cancellation)
+    {
+        await OrderAsync(client, node, isDraining: true, context, cancellation);
+        for (var told = ""; ;)
+        {
+            var cluster = await client.ClusterAsync(cancellation, isPatient: true);
+            if (Find(cluster, node) is not { } found)
+                throw new CliException(
+                    ExitCode.Unreachable, $"{node} no longer drains: it was stopped, restarted or undone");
+            if (ClusterView.Of(found) is var text && text != told) context.Out.WriteLine(told = text);
+            if (found.Rest.Length == 0) return;
+            await Task.Delay(Pause, context.Time, cancellation);
+        }
+    }
+
+    private static async Task UndoAsync(
+        GateClient client, NodeId node, CliContext context, CancellationToken cancellation)
+    {
+        if (Find(await client.ClusterAsync(cancellation), node) is null)
+        {
+            context.Out.WriteLine($"{node} does not drain");
+            return;
+        }
+
+        await OrderAsync(client, node, isDraining: false, context, cancellation);
+        context.Out.WriteLine($"{node} takes work again");
+    }
+
+    /// <summary>Repeats the order until the node follows it.</summary>
+    private static async Task OrderAsync(
+        GateClient client, NodeId node, bool isDraining, CliContext context, CancellationToken cancellation)
+    {
+        var began = context.Time.GetTimestamp();
+        while (Find(await client.DrainAsync(node, isDraining, cancellation), node) is not null != isDraining)
+        {
+            if (context.Time.GetElapsedTime(began) > AnswerMax)
+                throw new CliException(
+                    ExitCode.Unreachable,
+                    $"{node} does not answer; check its id, and that the node runs. A node that was asked to "
+                    + "stop cannot work again");
+            await Task.Delay(Pause, context.Time, cancellation);
+        }
+    }
+
+    private static DrainingJson? Find(ClusterJson cluster, NodeId node) =>
+        cluster.Draining.FirstOrDefault(draining => draining.Node == node.Name);
+}

@@ -1,0 +1,72 @@
+using System.CommandLine;
+using System.Net;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Shell.Cluster;
+using Hyperscale.Det.Shell.Serving;
+
+namespace Hyperscale.Det.Shell.Cli.Options;
+
+/// <summary>The options of the commands that start a cluster.</summary>
+internal sealed class ClusterOptions
+{
+    // All nodes share this machine.
+    private const int GrowthMax = 8;
+
+    private readonly Option<int> _gates;
+    private readonly Option<int> _datacenters;
+    private readonly Option<int> _managers;
+    private readonly Option<int> _workers;
+    private readonly Option<int> _cores;
+    private readonly Option<string?> _data;
+    private readonly Option<IPEndPoint> _http;
+
+    /// <param name="http">What <c>--http</c> is when it is not given.</param>
+    public ClusterOptions(IPEndPoint http)
+    {
+        const int nodesMax = EmbeddedClusterOptions.NodesMax;
+        const int datacentersMax = EmbeddedClusterOptions.DatacentersMax;
+        _gates = OptionParsers.Whole("--gates", 1, nodesMax, 3, "Number of gates");
+        _datacenters = OptionParsers.Whole(
+            "--datacenters", 1, datacentersMax, 2, "Number of datacenters; they are named dc-a, dc-b, ...");
+        _managers = OptionParsers.Whole("--managers", 1, nodesMax, 3, "Managers in each datacenter");
+        _workers = OptionParsers.Whole("--workers", 1, nodesMax, 2, "Workers in each datacenter");
+        _cores = OptionParsers.Whole(
+            "--cores", 1, JobLimits.CoresMax, 2,
+            "Cores that each worker offers; may be more than this machine has");
+        _data = new Option<string?>("--data")
+        {
+            HelpName = "DIR",
+            Description = "Keep the cluster's data in this directory; a later cluster of the same size can "
+                + "use it again [default: a temporary directory, deleted at the end]",
+        };
+        _http = OptionParsers.EndPoint(
+            "--http", http,
+            "HTTP address of the first gate; port 0 picks a free port. The other gates use free ports");
+        All = [_gates, _datacenters, _managers, _workers, _cores, _data, _http];
+    }
+
+    public IReadOnlyList<Option> All { get; }
+
+    /// <summary>The cluster that the options describe. Where they say nothing, it grows with the job.
+    /// </summary>
+    public ClusterShape ReadFor(JobSpec job, ParseResult parsed)
+    {
+        var shape = Read(parsed);
+        return shape with
+        {
+            Datacenters = Grown(_datacenters, shape.Datacenters, job.Datacenters.Count),
+            Workers = Grown(_workers, shape.Workers, job.Workflows.Max(workflow => workflow.Part.Count)),
+            Cores = Grown(_cores, shape.Cores, job.Workflows.Max(workflow => workflow.Cores)),
+        };
+
+        int Grown(Option<int> option, int value, int needed) =>
+            parsed.GetResult(option) is { Implicit: false }
+                ? value
+                : Math.Max(value, Math.Min(needed, GrowthMax));
+    }
+
+    public ClusterShape Read(ParseResult parsed) => new(
+        parsed.GetValue(_gates), parsed.GetValue(_datacenters), parsed.GetValue(_managers),
+        parsed.GetValue(_workers), parsed.GetValue(_cores), parsed.GetValue(_data),
+        parsed.GetRequiredValue(_http));
+}

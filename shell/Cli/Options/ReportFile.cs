@@ -1,0 +1,70 @@
+using System.Text.Json;
+using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Pages;
+using Hyperscale.Det.Shell.Reports;
+using Hyperscale.Det.Shell.Terminal;
+
+namespace Hyperscale.Det.Shell.Cli.Options;
+
+/// <summary>A file for the result of a job. The end of its name says in which format.</summary>
+internal sealed class ReportFile
+{
+    /// <summary>What <c>run</c> always writes.</summary>
+    public const string Name = "report.json";
+
+    /// <summary>The formats, for help and messages.</summary>
+    public const string Formats = ".html, .json, .csv or .xml (JUnit)";
+
+    private readonly Func<StatusJson, string> _format;
+
+    private ReportFile(string path, Func<StatusJson, string> format) => (Path, _format) = (path, format);
+
+    public string Path { get; }
+
+    /// <summary>Checks that the file can be written, before the job starts.</summary>
+    /// <exception cref="CliException">It cannot, or its format is unknown.</exception>
+    public static ReportFile At(string path)
+    {
+        var file = new ReportFile(path, FormatOf(path));
+        Try(path, () =>
+        {
+            if (System.IO.Path.GetDirectoryName(path) is { Length: > 0 } directory)
+                Directory.CreateDirectory(directory);
+            var probe = path + ".new";
+            File.WriteAllBytes(probe, []);
+            File.Delete(probe);
+        });
+        return file;
+    }
+
+    /// <summary>Writes the result of an ended job and replaces an older file in one step.</summary>
+    public void Write(StatusJson status) => Try(Path, () =>
+    {
+        File.WriteAllText(Path + ".new", _format(status));
+        File.Move(Path + ".new", Path, overwrite: true);
+    });
+
+    private static Func<StatusJson, string> FormatOf(string path) =>
+        System.IO.Path.GetExtension(path).ToUpperInvariant() switch
+        {
+            ".HTML" or ".HTM" => HtmlReport.Write,
+            ".JSON" => status =>
+                JsonSerializer.Serialize(EndedReport.Of(status), ApiJson.Indented.ReportJson) + "\n",
+            ".CSV" => CsvReport.Write,
+            ".XML" => JUnitReport.Write,
+            _ => throw new CliException(
+                ExitCode.Usage, $"the format of {path} is unknown; use a name that ends with {Formats}"),
+        };
+
+    private static void Try(string path, Action action)
+    {
+        try
+        {
+            action();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new CliException(ExitCode.Usage, $"cannot write {path}: {e.Message}; choose another place");
+        }
+    }
+}

@@ -1,0 +1,161 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Security.Cryptography;
+using System.Text;
+using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Shell.Generator.Http;
+using Hyperscale.Det.Shell.Generator.Loop;
+using Hyperscale.Det.Shell.Generator.Meters;
+using Hyperscale.Det.Shell.Generator.Plans;
+using Hyperscale.Det.Shell.Generator.Sockets;
+using Hyperscale.Det.Shell.Generator.Steps;
+using Hyperscale.Det.Shell.WorkloadPipe;
+using Hyperscale.Det.Targets;
+
+namespace Hyperscale.Det.Shell.Generator;
+
+/// <summary>Generates the load of one http workload.</summary>
+/// <remarks>At the end of the duration no request starts any more and those under way are awaited, so that
+/// each request sent is counted exactly once. Stopping cuts off those under way, as does the end of the
+/// lease.</remarks>
+internal sealed class HttpLoad : IDisposable
+{
+    // What one loop sends without a queue of its own.
+    private const long RateMillisOfOneLoop = 20_000_000;
+    private const int UsersOfOneLoop = 16;
+
+    private readonly HttpOrder _order;
+    private readonly VuRamp _ramp;
+    private readonly bool _isOnce;
+    private readonly Origins _origins;
+    private readonly LoadRecorder _recorder;
+    private readonly LoadLoop[] _loops;
+
+    /// <param name="makeUsers">Says how loop i of n makes its users.</param>
+    private HttpLoad(
+        HttpOrder order,
+        VuRamp ramp,
+        Action<SeenRequest>? onEach,
+        TlsSettings tls,
+        IReadOnlyList<StepSpec> steps,
+        Func<int, int, Func<LoadLoop, int, LoadUser>> makeUsers)
+    {
+        (_order, _ramp, _isOnce) = (order, ramp, onEach is not null);
+        _origins = new Origins(
+            tls, () => Array.ForEach(_loops ?? [], loop => loop.Queue.Wake()), null, AllowedFor(order));
+        var wanted = (order.RateMillis is { } rate
+            ? rate / RateMillisOfOneLoop
+            : order.Vus!.Value / UsersOfOneLoop) / order.Place.Parts;
+        _loops = new LoadLoop[Math.Clamp(wanted, 1, Environment.ProcessorCount)];
+        var isWatched = order.KeepsFailures || _isOnce;
+        _recorder = new LoadRecorder(
+            _loops.Length, steps, isWatched ? () => new RequestWatch(steps, onEach) : null);
+        for (var i = 0; i < _loops.Length; i++)
+            _loops[i] = new LoadLoop(
+                _origins, _recorder[i], _recorder.Ignored, makeUsers(i, _loops.Length));
+    }
+
+    /// <param name="onEach">Makes it one run of one user, and gets each of its requests.</param>
+    public static bool TryCreate(
+        HttpOrder order,
+        VuRamp ramp,
+        [NotNullWhen(true)] out HttpLoad? load,
+        [NotNullWhen(false)] out string? fault,
+        Action<SeenRequest>? onEach = null)
+    {
+        (load, fault) = (null, null);
+        if (order.Vus is null == order.RateMillis is null) fault = "exactly one of vus and rate must be set";
+        else if (order.Scenario is { } scenario) load = OfSteps(order, ramp, onEach, scenario, out fault);
+        else if (HttpTarget.TryCreate(order, out var target, out fault))
+            load = new HttpLoad(order, ramp, onEach, TlsSettings.Default, [], (_, _) =>
+                (loop, number) => new FixedUser(loop, number, target));
+        return load is not null;
+    }
+
+    public async Task RunAsync(CancellationToken stopping, WorkloadLease? lease = null)
+    {
+        var start = MonotonicClock.Nanoseconds;
+        _recorder.Begin(start + _order.WarmUpNanoseconds);
+        _ramp.Begin(start);
+        using var onStop = stopping.Register(() => Array.ForEach(_loops, loop => loop.Stop()));
+        await Task.WhenAll(_loops.Select((loop, index) =>
+            RunAsync(loop, PlanOf(loop, index, start), lease)));
+    }
+
+    public MeasuredLoad Snapshot() => _recorder.Snapshot();
+
+    public void Dispose()
+    {
+        _origins.Dispose();
+        foreach (var loop in _loops) loop.Dispose();
+    }
+
+    // On a thread of its own: what waits for the processor there would delay answers.
+    private static Task RunAsync(LoadLoop loop, ILoadPlan plan, WorkloadLease? lease)
+    {
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var thread = new Thread(() =>
+        {
+            try
+            {
+                loop.Run(plan, lease);
+                done.SetResult();
+            }
+            // A request that fails is counted; anything else is a fault of ours, and ends the run.
+            catch (Exception e)
+            {
+                done.SetException(e);
+            }
+        })
+        { IsBackground = true, Name = "load" };
+        thread.Start();
+        return done.Task;
+    }
+
+    // The worker has read the same entries.
+    private static AllowedTargets? AllowedFor(HttpOrder order) => order.AllowedTargets is { } entries
+        ? AllowedTargets.TryParse(entries, out var wrong) ?? throw new InvalidDataException(wrong)
+        : null;
+
+    private static HttpLoad? OfSteps(
+        HttpOrder order, VuRamp ramp, Action<SeenRequest>? onEach, string text, out string? fault)
+    {
+        if (ScenarioText.Read(Encoding.UTF8.GetBytes(text), out fault) is not { } scenario) return null;
+        try
+        {
+            var files = new WorkloadFiles(order.FilesDirectory);
+            var program = new ScenarioProgram(scenario, order.Lanes, order.UuidSalt);
+            var load = new StepLoad(program, order.Place, files);
+            var tls = scenario.Tls is null
+                ? TlsSettings.Default
+                : new TlsSettings(scenario.Tls, files.PathOf);
+            fault = null;
+            return new HttpLoad(order, ramp, onEach, tls, scenario.Steps, (index, loops) =>
+            {
+                var share = load.ShareOf(index, loops);
+                return (loop, number) => new StepUser(loop, number, share);
+            });
+        }
+        // A file did not come, or is not what the job says.
+        catch (Exception e) when (e is InvalidDataException or CryptographicException)
+        {
+            fault = e.Message;
+            return null;
+        }
+    }
+
+    private ILoadPlan PlanOf(LoadLoop loop, int index, long start)
+    {
+        if (_isOnce) return new OncePlan(loop);
+        var share = _order.Place.ShareOf(index, _loops.Length);
+        var end = start + _order.DurationNanoseconds;
+        loop.CountsFrom = start + _order.WarmUpNanoseconds;
+        if (_order.RateMillis is not { } rate)
+            return new UserPlan(loop, _ramp, share, end);
+        var most = _order.MaxVus ?? RatePlan.UsersMax;
+        return new RatePlan(
+            loop, new ArrivalTimes(rate, start, _order.Curve), share,
+            (int)Math.Max(1, share.Of(most)), RequestErrors.AllBusy(most), end);
+    }
+}

@@ -1,0 +1,35 @@
+namespace Hyperscale.Det.Shell.Generator.Loop;
+
+/// <summary>Says when the users of one loop begin.</summary>
+internal interface ILoadPlan
+{
+    /// <summary>Whether it sends nothing more.</summary>
+    bool IsOver { get; }
+
+    /// <summary>Sends what is due, not too much at once; the instant when it wants to be asked
+    /// again.</summary>
+    long Start(long now);
+
+    /// <summary>Whether a user may go on with another request.</summary>
+    bool MaySend(long now);
+
+    /// <summary>The user is done; it is used again by the next <see cref="Start"/>.</summary>
+    void Free(LoadUser user);
+
+    /// <summary>The user's run has failed or was empty. Where the end of a run begins the next one, the user
+    /// waits, so that it makes no more load than one whose runs succeed.</summary>
+    /// <param name="pause">The least that it waits, in nanoseconds.</param>
+    /// <param name="hasMissedSteps">Whether it has failed before its last step.</param>
+    void Delay(LoadUser user, long pause, bool hasMissedSteps = false);
+
+    /// <summary>A request was never sent, because this process may have no further connection; it is for the
+    /// plan to record the limit.</summary>
+    void Refuse(LoadUser user, string limit);
+
+    /// <summary>The user has nothing left to send, and neither has any other one of the loop. Once those who
+    /// are on their way have ended, the load is over.</summary>
+    void Dismiss(LoadUser user, string reason);
+
+    /// <summary>Sends nothing more.</summary>
+    void Stop();
+}

@@ -1,0 +1,41 @@
+using Hyperscale.Det.Shell.Generator.Http;
+using Hyperscale.Det.Shell.Generator.Sockets;
+
+namespace Hyperscale.Det.Shell.Generator.Loop;
+
+/// <summary>Sends one request after another to a server, and tells its user how each ended.</summary>
+/// <remarks>Only the thread of its <see cref="LoadLoop"/> uses it.</remarks>
+internal abstract class LoadConnection : IDisposable
+{
+    /// <param name="number">Unique among the connections of its loop.</param>
+    protected LoadConnection(Origin origin, int number)
+    {
+        (Origin, Number) = (origin, number);
+        Waiting = new LinkedListNode<LoadConnection>(this);
+    }
+
+    public int Number { get; }
+
+    public Origin Origin { get; }
+
+    /// <summary>Its place among those that wait for an answer.</summary>
+    public LinkedListNode<LoadConnection> Waiting { get; }
+
+    /// <summary>Whether its next request may need no new connection.</summary>
+    public abstract bool IsOpen { get; }
+
+    /// <summary>When the request under way has taken too long.</summary>
+    public long Deadline { get; protected set; }
+
+    /// <summary>Sends the next request.</summary>
+    /// <param name="from">The instant that its latency counts from.</param>
+    public abstract void Send(OutgoingRequest request, long from, long now);
+
+    /// <summary>Ends a request that took too long.</summary>
+    public abstract void TimeOut(long now);
+
+    /// <summary>Ends a request that is not waited for any more.</summary>
+    public abstract void Stop();
+
+    public abstract void Dispose();
+}

@@ -1,0 +1,186 @@
+using System.Collections.Concurrent;
+using Hyperscale.Det.Shell.Generator.Meters;
+using Hyperscale.Det.Shell.Generator.Sockets;
+using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.WorkloadPipe;
+using Hyperscale.Det.Targets;
+
+namespace Hyperscale.Det.Shell.Generator.Loop;
+
+/// <summary>One thread that sends requests and reads answers over many connections, and never waits for one
+/// of them.</summary>
+/// <param name="makeUser">Makes user number n of the loop.</param>
+internal sealed class LoadLoop(
+    Origins origins, LoadMeter meter, LoadMeter ignored, Func<LoadLoop, int, LoadUser> makeUser)
+    : IDisposable
+{
+    private const int BufferBytes = 64 * 1024;
+    private const long ProbeKey = 0;
+    private const int WakesPerTurnMax = 32;
+
+    private readonly List<LoadConnection> _connections = [];
+    private readonly DeadlineQueue<LoadConnection> _waiting = new(connection => connection.Deadline);
+
+    // For addresses that do not answer.
+    private readonly DeadlineQueue<SocketConnection> _connecting =
+        new(connection => connection.ConnectDeadline);
+
+    private readonly PriorityQueue<LoadUser, long> _thinking = new();
+
+    // What other threads want done here.
+    private readonly ConcurrentQueue<Action> _posted = new();
+    private readonly LagProbe _probe = new();
+    private ILoadPlan? _plan;
+    private int _users;
+    private int _addresses;
+    private int _sockets;
+    private volatile bool _isStopping;
+
+    public EventQueue Queue { get; } = new();
+
+    /// <summary>What was received last, whoever received it.</summary>
+    public byte[] Buffer { get; } = GC.AllocateUninitializedArray<byte>(BufferBytes, pinned: true);
+
+    public TlsSettings Tls => origins.Tls;
+
+    /// <summary>Where load may go; null for everywhere.</summary>
+    public AllowedTargets? Allowed => origins.Allowed;
+
+    /// <summary>Takes what this loop measures.</summary>
+    public LoadMeter Meter => meter;
+
+    /// <summary>What begins before does not count.</summary>
+    public long CountsFrom { get; set; }
+
+    public ILoadPlan Plan => _plan!;
+
+    /// <summary>Runs until the plan is over and every request has ended, or the lease is over.</summary>
+    public void Run(ILoadPlan plan, WorkloadLease? lease = null)
+    {
+        _plan = plan;
+        lease ??= new WorkloadLease(WorkloadLease.Endless);
+        Queue.Watch(_probe.Descriptor, DescriptorEvents.Readable, ProbeKey);
+        _probe.Begin();
+        var now = MonotonicClock.Nanoseconds;
+        while (true)
+        {
+            if (_isStopping || lease.IsOver) StopAll();
+            if (origins.Version != _addresses) OnAddresses();
+            while (_waiting.First is { } oldest && oldest.Deadline <= now) oldest.TimeOut(now);
+            while (_connecting.First is { } slow && slow.ConnectDeadline <= now) slow.MoveOn(now);
+            // To handle the events took time, which is no latency of what is sent next.
+            WakeThinking();
+            // The plan comes after the users who woke, as it begins their next runs.
+            var next = plan.Start(MonotonicClock.Nanoseconds);
+            if (_thinking.TryPeek(out _, out var awake)) next = Math.Min(next, awake);
+            var waiting = _waiting.First;
+            if (plan.IsOver && waiting is null) break;
+            var until = Math.Min(next, waiting?.Deadline ?? long.MaxValue);
+            var count = Queue.Wait(until, MonotonicClock.Nanoseconds);
+            // Whatever the events tell of had happened by now, however long it takes to read it all.
+            now = MonotonicClock.Nanoseconds;
+            // Nothing goes on that slept past its lease; the probe ends each wait soon enough to see it end.
+            if (lease.IsOver) continue;
+            for (var i = 0; i < count; i++) Handle(Queue[i], now);
+            while (_posted.TryDequeue(out var action)) action();
+        }
+
+        while (_thinking.TryDequeue(out var user, out _)) user.Abandon();
+    }
+
+    /// <summary>Cuts off what is under way and ends the run; from any thread.</summary>
+    public void Stop()
+    {
+        _isStopping = true;
+        Queue.Wake();
+    }
+
+    /// <summary>Takes what begins at an instant.</summary>
+    public LoadMeter MeterAt(long instant) => instant >= CountsFrom ? meter : ignored;
+
+    public LoadUser AddUser() => makeUser(this, _users++);
+
+    /// <summary>Null if the load has connections to too many hosts.</summary>
+    /// <param name="replaced">Is closed, and the new one gets its number.</param>
+    public LoadConnection? AddConnection(
+        Origin origin, LoadUser user, bool isHttp2 = false, LoadConnection? replaced = null)
+    {
+        var number = replaced?.Number ?? _connections.Count;
+        LoadConnection? connection = isHttp2 ? new Http2Connection(this, origin, number, user)
+            : origins.AddressesOf(origin) is { } addresses
+                ? new SocketConnection(this, origin, addresses, number, user)
+                : null;
+        if (connection is null) return null;
+        replaced?.Dispose();
+        if (replaced is null) _connections.Add(connection);
+        else _connections[number] = connection;
+        return connection;
+    }
+
+    /// <summary>Does something on the loop's thread, soon; from any thread.</summary>
+    public void Post(Action action)
+    {
+        _posted.Enqueue(action);
+        Queue.Wake();
+    }
+
+    /// <summary>Wakes the user at an instant, unless the load is over by then.</summary>
+    public void Sleep(LoadUser user, long until) => _thinking.Enqueue(user, until);
+
+    /// <summary>Watches a new socket of a connection; the key that its events have.</summary>
+    public long Watch(SocketConnection connection, int socket, DescriptorEvents events)
+    {
+        // Events of the socket before it may still be to come.
+        var key = ((long)++_sockets << 32) | (uint)connection.Number;
+        Queue.Watch(socket, events, key);
+        return key;
+    }
+
+    /// <summary>A request of the connection is under way from now on.</summary>
+    public void Await(LoadConnection connection, long timeout) => _waiting.Add(connection.Waiting, timeout);
+
+    /// <summary>The connection waits for an address to answer, until its
+    /// <see cref="SocketConnection.ConnectDeadline"/>.</summary>
+    public void AwaitConnect(SocketConnection connection, long length) =>
+        _connecting.Add(connection.Connecting, length);
+
+    public void Dispose()
+    {
+        foreach (var connection in _connections) connection.Dispose();
+        _probe.Dispose();
+        Queue.Dispose();
+    }
+
+    private void Handle((long Key, DescriptorEvents Events) told, long now)
+    {
+        var (key, events) = told;
+        if (key == ProbeKey) _probe.Read(meter, now);
+        // The lower half is the connection's number.
+        else if (key > 0)
+            ((SocketConnection)_connections[(int)(key & int.MaxValue)]).OnReady(key, events, now);
+    }
+
+    private void OnAddresses()
+    {
+        _addresses = origins.Version;
+        foreach (var connection in _connections.OfType<SocketConnection>())
+            if (connection.IsLookingUp) connection.LookUp();
+    }
+
+    private void StopAll()
+    {
+        _plan!.Stop();
+        while (_waiting.First is { } first) first.Stop();
+    }
+
+    // Before more are sent, the answers that came meanwhile are read.
+    private void WakeThinking()
+    {
+        for (var wakes = 0; wakes < WakesPerTurnMax && _thinking.TryPeek(out _, out var until); wakes++)
+        {
+            var now = MonotonicClock.Nanoseconds;
+            if (until > now) return;
+            _thinking.Dequeue().Wake(now);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+using Hyperscale.Det.Shell.Generator.Meters;
+
+namespace Hyperscale.Det.Shell.Generator.Loop;
+
+/// <summary>Sends requests one after another, each when the answer to the last one has come. Plans say when
+/// it begins, and hear when it is free again.</summary>
+/// <param name="number">Its number among those of its loop, from 0.</param>
+internal abstract class LoadUser(LoadLoop loop, int number)
+{
+    public int Number { get; } = number;
+
+    /// <summary>Whether it can begin without a new connection.</summary>
+    public abstract bool IsOpen { get; }
+
+    /// <summary>When its run began, if its plan wants to know how long it takes; else 0.</summary>
+    public long Began { get; set; }
+
+    protected LoadLoop Loop { get; } = loop;
+
+    /// <param name="meter">Takes what it measures.</param>
+    public abstract void Begin(long now, LoadMeter meter);
+
+    /// <summary>A request was answered in full.</summary>
+    /// <param name="bytes">Of the body.</param>
+    public abstract void OnAnswer(int status, long bytes, long latency, long now);
+
+    /// <summary>A request got no answer.</summary>
+    public abstract void OnFailed(string error, long now);
+
+    /// <summary>A request got no answer in time.</summary>
+    /// <param name="waited">In nanoseconds.</param>
+    public abstract void OnTimedOut(long waited, long now);
+
+    /// <summary>A limit of this machine kept a request from being sent.</summary>
+    public abstract void OnRefused(string limit);
+
+    /// <summary>The load was stopped in the middle of a request.</summary>
+    /// <param name="wasSent">Whether any of it may have left.</param>
+    public abstract void OnStopped(bool wasSent);
+
+    /// <summary>The load has ended while it slept.</summary>
+    public virtual void Abandon() => throw new InvalidOperationException("it does not sleep");
+
+    /// <summary>The time that it wanted to wait is over.</summary>
+    public virtual void Wake(long now) => throw new InvalidOperationException("it does not sleep");
+}

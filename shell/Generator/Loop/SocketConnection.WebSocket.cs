@@ -1,0 +1,164 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Shell.Generator.Meters;
+using Hyperscale.Det.Shell.Generator.Sockets;
+using Hyperscale.Det.Shell.Generator.WebSockets;
+using Hyperscale.Det.Shell.Linux;
+
+namespace Hyperscale.Det.Shell.Generator.Loop;
+
+/// <summary>Goes on with messages after a handshake.</summary>
+internal sealed partial class SocketConnection
+{
+    // For a server that keeps the connection open.
+    private const long ClosingNanosecondsMax = 1_000_000_000;
+
+    // Sends over a connection without TLS.
+    private SocketStream? _plain;
+    private MessageChannel? _channel;
+
+    public bool IsWebSocket => _channel is not null;
+
+    /// <summary>Why the WebSocket is not open any more; null if its user has closed it.</summary>
+    public string? Ended { get; private set; }
+
+    /// <summary>Sends a message.</summary>
+    public void SendText(ReadOnlyMemory<byte> text)
+    {
+        _channel!.Send(text);
+        WatchUnsent();
+    }
+
+    /// <summary>Whether the socket could not take all messages yet.</summary>
+    public bool HasUnsent => _tls?.HasUnsent ?? _plain!.HasUnsent;
+
+    private IMessageUser Listener => (IMessageUser)_user;
+
+    /// <summary>Waits until the socket has taken all messages.</summary>
+    /// <param name="timeout">In nanoseconds.</param>
+    public void AwaitSent(long timeout) => Wait(Stage.Flushing, MonotonicClock.Nanoseconds, timeout);
+
+    /// <summary>Waits until the user has the message that it wants.</summary>
+    /// <param name="from">The instant that its latency counts from.</param>
+    /// <param name="timeout">In nanoseconds.</param>
+    public void AwaitMessage(long from, long timeout) => Wait(Stage.Listening, from, timeout);
+
+    /// <summary>The user has its message.</summary>
+    public void EndAwait() => End();
+
+    /// <summary>Closes the WebSocket; false if there is none to wait for.</summary>
+    /// <remarks>A socket that is closed too early can lose messages that are on their way. So the server
+    /// closes the connection first (RFC 6455, 7.1.1).</remarks>
+    public bool TryCloseInOrder()
+    {
+        if (_channel is null) return false;
+        _channel.End();
+        WatchUnsent();
+        Wait(Stage.Closing, MonotonicClock.Nanoseconds, ClosingNanosecondsMax);
+        return true;
+    }
+
+    /// <summary>Closes the connection at once.</summary>
+    public void CloseWebSocket() => Close();
+
+    private void Wait(Stage stage, long from, long timeout)
+    {
+        Invariant.Holds(_stage == Stage.Free && IsWebSocket);
+        (_stage, _from, _timeout) = (stage, from, timeout);
+        Deadline = MonotonicClock.Nanoseconds + timeout;
+        _loop.Await(this, timeout);
+    }
+
+    private bool TryEndClosing()
+    {
+        if (_stage != Stage.Closing) return false;
+        Close();
+        End();
+        Listener.OnClosed();
+        return true;
+    }
+
+    // The server has agreed; it can have sent messages right after that.
+    private void BeginMessages(ReadOnlyMemory<byte> rest, long now)
+    {
+        if (_tls is null) _plain = new SocketStream(_socket);
+        var channel = _channel = new MessageChannel(SendFrame);
+        End();
+        _user.OnAnswer(_answer.Status, _answer.BodyBytes, now - _from, now);
+        if (_channel == channel) TakeMessages(rest, now);
+    }
+
+    private void SendFrame(ReadOnlyMemory<byte> frame)
+    {
+        if (_tls is null) _plain!.Send(frame.Span);
+        else _tls.Send(frame);
+    }
+
+    private void Listen(long now)
+    {
+        _tls?.Continue();
+        _plain?.Continue();
+        if (_stage == Stage.Flushing && !HasUnsent)
+        {
+            End();
+            Listener.OnSent(now);
+        }
+
+        // The socket does not tell what TLS holds already, so that has to be read to its end.
+        var reads = _tls is null ? 1 : TlsReadsMax;
+        while (reads-- > 0 && _channel is not null)
+        {
+            var received = Receive();
+            if (received == NativeSocket.WouldWait)
+            {
+                WatchUnsent();
+                return;
+            }
+
+            if (received <= 0 && TryEndClosing()) return;
+            if (received > 0) TakeMessages(_loop.Buffer.AsMemory(0, received), now);
+            else EndMessages(received == 0 ? RequestErrors.Closed : RequestErrors.Of(received), now);
+        }
+
+        if (_channel is null) return;
+        if (_tls is null) WatchUnsent();
+        else Watch(Reading | DescriptorEvents.Writable);
+    }
+
+    private void TakeMessages(ReadOnlyMemory<byte> bytes, long now)
+    {
+        if (_stage == Stage.Closing) return;
+        var channel = _channel!;
+        channel.Feed(bytes);
+        while (_channel == channel)
+        {
+            switch (channel.Read())
+            {
+                case MessageProgress.Whole:
+                    Listener.OnMessage(channel.Message, now);
+                    break;
+                case MessageProgress.Closed:
+                    EndMessages(RequestErrors.ClosedByServer(channel.CloseStatus), now);
+                    break;
+                case MessageProgress.TooLong:
+                    EndMessages(RequestErrors.MessageTooLong, now);
+                    break;
+                case MessageProgress.Invalid:
+                    EndMessages(RequestErrors.InvalidMessage, now);
+                    break;
+                case MessageProgress.Partial:
+                default:
+                    return;
+            }
+        }
+    }
+
+    // If nobody waits, the next step that needs the WebSocket finds the reason.
+    private void EndMessages(string reason, long now)
+    {
+        Close();
+        Ended = reason;
+        if (_stage == Stage.Free) return;
+        End();
+        _user.OnFailed(reason, now);
+    }
+}

@@ -1,0 +1,37 @@
+using Hyperscale.Det.Shell.Linux;
+
+namespace Hyperscale.Det.Shell.Generator.Meters;
+
+/// <summary>Measures how long an answer that is already there waits to be read.</summary>
+/// <remarks>The kernel makes this timer readable every 10 ms, also while the processors are busy, and it
+/// queues behind the answers that came before. What it waits for is what they wait for.</remarks>
+internal sealed class LagProbe : IDisposable
+{
+    private const long IntervalNanoseconds = 10_000_000;
+
+    // Of a stop longer than this, the rest tells nothing new.
+    private const long SamplesMax = 10_000;
+
+    private readonly MonotonicTimer _timer = new();
+    private long _due;
+
+    public int Descriptor => _timer.Descriptor;
+
+    /// <summary>Rings from now on, as there is somebody to hear it.</summary>
+    public void Begin()
+    {
+        _due = MonotonicClock.Nanoseconds + IntervalNanoseconds;
+        _timer.Set(_due, IntervalNanoseconds);
+    }
+
+    /// <summary>Records how late each ring is heard.</summary>
+    public void Read(LoadMeter meter, long now)
+    {
+        var rings = _timer.ReadRings();
+        for (var i = 0L; i < Math.Min(rings, SamplesMax); i++)
+            meter.Lag(now - _due - (i * IntervalNanoseconds));
+        _due += rings * IntervalNanoseconds;
+    }
+
+    public void Dispose() => _timer.Dispose();
+}

@@ -1,0 +1,47 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Shell.WorkloadPipe;
+using Hyperscale.Det.Slo;
+
+namespace Hyperscale.Det.Shell.Generator.Meters;
+
+/// <summary>Adds up what the loops of a load count.</summary>
+/// <param name="steps">None for a load of one request.</param>
+/// <param name="makeWatch">For each loop; null if nobody looks at single requests.</param>
+internal sealed class LoadRecorder(
+    int loops, IReadOnlyList<StepSpec> steps, Func<RequestWatch>? makeWatch = null)
+{
+    private readonly LoadMeter[] _meters =
+        [.. Enumerable.Range(0, loops).Select(_ => MeterOf(steps, makeWatch?.Invoke()))];
+
+    private long _began = long.MaxValue;
+
+    /// <summary>Takes what does not count.</summary>
+    public LoadMeter Ignored { get; } = MeterOf(steps, null);
+
+    public LoadMeter this[int loop] => _meters[loop];
+
+    /// <summary>What is measured counts from an instant of the <see cref="MonotonicClock"/>, which can be to
+    /// come.</summary>
+    public void Begin(long at)
+    {
+        Interlocked.Exchange(ref _began, at);
+        var ahead = at - MonotonicClock.Nanoseconds;
+        var wall = new WallTime(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() + (ahead / 1_000_000));
+        foreach (var meter in _meters) meter.Begin(wall, at);
+    }
+
+    /// <summary>What was measured so far; what it tells as recent is not recent any more.</summary>
+    public MeasuredLoad Snapshot()
+    {
+        var recent = new TDigest();
+        var parts = _meters.Select(meter => meter.Snapshot(recent)).ToList();
+        var ran = Math.Max(0, MonotonicClock.Nanoseconds - Interlocked.Read(ref _began));
+        var sum = RunStats.Sum(parts) with { Ran = Duration.FromNanoseconds(ran) };
+        return new MeasuredLoad(sum, LatencyDigest.Of(recent));
+    }
+
+    private static LoadMeter MeterOf(IReadOnlyList<StepSpec> steps, RequestWatch? watch) =>
+        new([.. steps.Select(step => new StepMeter(step))], watch);
+}

@@ -1,0 +1,10 @@
+using System.Diagnostics;
+
+namespace Hyperscale.Det.Shell.Generator.Meters;
+
+/// <summary>The system's monotonic clock.</summary>
+internal static class MonotonicClock
+{
+    // The stopwatch reads it in nanoseconds on Linux.
+    public static long Nanoseconds => Stopwatch.GetTimestamp();
+}

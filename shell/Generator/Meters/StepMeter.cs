@@ -1,0 +1,61 @@
+using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Scenarios;
+
+namespace Hyperscale.Det.Shell.Generator.Meters;
+
+/// <summary>Counts the requests of one step and its checks. Its <see cref="LoadMeter"/> locks it.</summary>
+internal sealed class StepMeter(StepSpec step)
+{
+    private HistogramRecorder _succeeded = new();
+    private HistogramRecorder _failed = new();
+    private long[] _failedChecks = new long[step.Checks.Count];
+    private long _checked;
+    private long _requests;
+    private long _errors;
+    private long _bytes;
+
+    public void Answer(long nanoseconds, long bytes)
+    {
+        _requests++;
+        _bytes += bytes;
+        _succeeded.Record(nanoseconds);
+    }
+
+    public void Fail(long nanoseconds, long bytes)
+    {
+        Fail();
+        _bytes += bytes;
+        _failed.Record(nanoseconds);
+    }
+
+    public void Fail()
+    {
+        _requests++;
+        _errors++;
+    }
+
+    public void Unanswered() => _requests++;
+
+    public void Check(ulong failed)
+    {
+        _checked++;
+        for (var i = 0; i < _failedChecks.Length; i++)
+            if ((failed & (1UL << i)) != 0) _failedChecks[i]++;
+    }
+
+    /// <summary>The same numbers, which others can read while this one goes on.</summary>
+    public StepMeter Copy()
+    {
+        var copy = (StepMeter)MemberwiseClone();
+        (copy._succeeded, copy._failed) = (_succeeded.Copy(), _failed.Copy());
+        copy._failedChecks = [.. _failedChecks];
+        return copy;
+    }
+
+    public StepStats ToStats() =>
+        new(step.Name, _requests, _errors, _bytes, _succeeded.ToHistogram(), _failed.ToHistogram());
+
+    public IEnumerable<CheckCount> ToChecks() => step.Checks.Select((check, i) =>
+        new CheckCount(step.Name, check.Name, _checked - _failedChecks[i], _failedChecks[i]));
+}

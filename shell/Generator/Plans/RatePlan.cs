@@ -1,0 +1,132 @@
+using Hyperscale.Det.Shell.Generator.Loop;
+using Hyperscale.Det.Shell.Generator.Meters;
+using Hyperscale.Det.Shell.WorkloadPipe;
+
+namespace Hyperscale.Det.Shell.Generator.Plans;
+
+/// <summary>The open model: sends at a constant rate, whatever the answers take.</summary>
+/// <remarks>A user begins when it is due or is dropped; none waits for a connection, as that wait would be
+/// taken for the target's latency. One that begins late all the same is this process's delay, recorded as
+/// lag.</remarks>
+/// <param name="usersMax">Most users at once, in this loop.</param>
+/// <param name="busy">Says that all users of all loops were busy.</param>
+internal sealed class RatePlan(
+    LoadLoop loop, ArrivalTimes times, LoopShare share, int usersMax, string busy, long end) : ILoadPlan
+{
+    /// <summary>Users at once in all loops, unless the job says otherwise.</summary>
+    public const int UsersMax = 4096;
+
+    // Before more are sent, the answers that came meanwhile are read.
+    private const int SendsPerTurnMax = 32;
+    private const long RefusedPauseNanoseconds = 100_000_000;
+    private const long TogetherNanoseconds = 200_000;
+
+    // What was due just before the end leaves after it, as every late one does.
+    private const long GraceNanoseconds = 10_000_000;
+
+    // Those that need no new connection, and those that do.
+    private readonly Stack<LoadUser> _open = new();
+    private readonly Stack<LoadUser> _closed = new();
+    private readonly long _total = share.Of(times.CountAt(end - 1));
+    private int _users;
+    private long _next;
+    private bool _isUsedUp;
+
+    // What this machine refused a connection for, and until when none is tried again.
+    private string? _limit;
+    private long _refusedUntil;
+
+    public bool IsOver { get; private set; }
+
+    public long Start(long now)
+    {
+        if (IsOver) return long.MaxValue;
+        if (now >= end && (_next >= _total || now >= end + GraceNanoseconds))
+        {
+            Close(_total);
+            return long.MaxValue;
+        }
+
+        // Those who are still on their way go on to their end.
+        IsOver = _isUsedUp && _open.Count + _closed.Count == _users;
+        if (now >= _refusedUntil) _limit = null;
+        var due = share.Of(times.CountAt(Math.Min(now, end - 1)));
+        var isNew = false;
+        for (var sends = 0; _next < due && sends < SendsPerTurnMax; sends++)
+        {
+            // One new connection a turn: after a delay of our own, answers that free others are there
+            // already, and a target that gets hundreds of connections at once refuses some for seconds.
+            if (_open.Count == 0 && isNew) break;
+            isNew |= _open.Count == 0;
+            if (Find() is not { } user)
+            {
+                loop.MeterAt(now).Refuse(_limit ?? busy, due - _next);
+                _next = due;
+                break;
+            }
+
+            Begin(user, now);
+            now = MonotonicClock.Nanoseconds;
+        }
+
+        if (_next >= _total) return end;
+        var next = times.DueAt(share.NumberOf(_next));
+        if (next <= now) return now;
+        // To wake up for each costs more than to send it, so those that are due within this time leave
+        // together.
+        return Math.Min(Math.Max(next, now + TogetherNanoseconds), end);
+    }
+
+    public bool MaySend(long now) => !IsOver && now < end;
+
+    public void Free(LoadUser user) => (user.IsOpen ? _open : _closed).Push(user);
+
+    public void Delay(LoadUser user, long pause, bool hasMissedSteps = false) => Free(user);
+
+    public void Refuse(LoadUser user, string limit)
+    {
+        loop.MeterAt(MonotonicClock.Nanoseconds).Refuse(limit, 1);
+        _limit = limit;
+        _refusedUntil = MonotonicClock.Nanoseconds + RefusedPauseNanoseconds;
+        _closed.Push(user);
+    }
+
+    // Nobody else has anything left either, so what would be due later is not dropped.
+    public void Dismiss(LoadUser user, string reason)
+    {
+        (_isUsedUp, _next) = (true, _total);
+        loop.Meter.Note(reason);
+        Free(user);
+    }
+
+    // What a stop cuts off was never due.
+    public void Stop()
+    {
+        if (!IsOver) Close(share.Of(times.CountAt(Math.Min(MonotonicClock.Nanoseconds, end - 1))));
+    }
+
+    private LoadUser? Find()
+    {
+        if (_open.TryPop(out var user)) return user;
+        if (_limit is not null) return null;
+        if (_closed.TryPop(out user)) return user;
+        if (_users == usersMax) return null;
+        _users++;
+        return loop.AddUser();
+    }
+
+    // What counts is when it was due, so that the plan and the result agree.
+    private void Begin(LoadUser user, long now)
+    {
+        var due = times.DueAt(share.NumberOf(_next++));
+        var meter = loop.MeterAt(due);
+        meter.Lag(now - due);
+        user.Begin(now, meter);
+    }
+
+    private void Close(long due)
+    {
+        loop.Meter.Drop(Math.Max(0, due - _next));
+        IsOver = true;
+    }
+}

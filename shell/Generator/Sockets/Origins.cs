@@ -1,0 +1,50 @@
+using System.Collections.Concurrent;
+using Hyperscale.Det.Targets;
+
+namespace Hyperscale.Det.Shell.Generator.Sockets;
+
+/// <summary>The addresses of every host that a load sends to. All loops share them.</summary>
+/// <param name="onChange">Is called after each look-up that found something else.</param>
+/// <param name="lookUp">Makes what looks a host up; null asks the system.</param>
+/// <param name="allowed">Where load may go; null for everywhere.</param>
+internal sealed class Origins(
+    TlsSettings tls,
+    Action onChange,
+    Func<Origin, TargetAddresses>? lookUp = null,
+    AllowedTargets? allowed = null) : IDisposable
+{
+    // A target that redirects to ever new hosts must not fill the memory.
+    private const int CountMax = 1000;
+
+    private readonly ConcurrentDictionary<(string Host, int Port), TargetAddresses> _addresses = new();
+    private int _version;
+
+    public TlsSettings Tls => tls;
+
+    public AllowedTargets? Allowed => allowed;
+
+    /// <summary>Grows with each look-up that found something else.</summary>
+    public int Version => Volatile.Read(ref _version);
+
+    /// <summary>Null if there are too many hosts.</summary>
+    public TargetAddresses? AddressesOf(Origin origin)
+    {
+        var key = (origin.Host, origin.Port);
+        if (_addresses.TryGetValue(key, out var known)) return known;
+        if (_addresses.Count >= CountMax) return null;
+        var added = lookUp?.Invoke(origin)
+            ?? new TargetAddresses(origin.Host, origin.Port, allowed: allowed);
+        if (!_addresses.TryAdd(key, added)) return _addresses[key];
+        added.Start(() =>
+        {
+            Interlocked.Increment(ref _version);
+            onChange();
+        });
+        return added;
+    }
+
+    public void Dispose()
+    {
+        foreach (var addresses in _addresses.Values) addresses.Dispose();
+    }
+}

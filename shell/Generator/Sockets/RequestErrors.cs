@@ -1,0 +1,89 @@
+using System.Net.Sockets;
+using Hyperscale.Det.Shell.Generator.Plans;
+using Hyperscale.Det.Shell.Linux;
+
+namespace Hyperscale.Det.Shell.Generator.Sockets;
+
+/// <summary>Names for what can go wrong with a request: few, and free of addresses and times, so that equal
+/// errors count together.</summary>
+internal static class RequestErrors
+{
+    /// <summary>The server closed the connection before the first byte of an answer.</summary>
+    public const string NoAnswer = "no answer";
+
+    /// <summary>The server closed the connection in the middle of an answer.</summary>
+    public const string Closed = "connection closed";
+
+    public const string TimedOut = "timeout";
+
+    /// <summary>A step waited in vain for a message of its WebSocket.</summary>
+    public const string NoMessage = "no message in time";
+
+    public const string MessageTooLong = "message too long";
+    public const string InvalidMessage = "invalid message";
+    public const string NameNotResolved = "name not resolved";
+    public const string TlsFailed = "tls failed";
+    public const string Invalid = "invalid response";
+    public const string TooLarge = "response too large";
+
+    public const string TooManyRedirects = "too many redirects";
+    public const string RedirectNotHttp = "redirect to a URL that is not http or https";
+    public const string RedirectInvalid = "redirect to an invalid URL";
+    public const string BodyTooLong = "the body is too long";
+    public const string JsonCut = "the JSON body is cut off";
+
+    /// <summary>Begins the names of limits of our own: these requests are no errors.</summary>
+    public const string NotSent = "not sent: ";
+
+    /// <summary>The worker's operator has not allowed the target.</summary>
+    public const string NotAllowed = $"{NotSent}target not allowed";
+
+    private const int Refused = -111;
+    private const int Reset = -104;
+    private const int Aborted = -103;
+
+    /// <summary>The name of a system's error, which is negated.</summary>
+    public static string Of(int error) => -error switch
+    {
+        111 => "connection refused",
+        104 or 32 => "connection reset",
+        103 => "connection aborted",
+        110 => "connection timed out",
+        101 or 113 => "host unreachable",
+        _ => "connection failed",
+    };
+
+    /// <summary>The limit of this process or machine that an error tells of; null for errors of the target
+    /// and the network.</summary>
+    public static string? OwnLimit(int error) => error switch
+    {
+        NativeSocket.TooManyFiles => $"{NotSent}too many open files (limit {OpenFiles.Limit})",
+        NativeSocket.TooManyFilesInSystem => $"{NotSent}too many open files on this machine",
+        NativeSocket.NoPortFree => $"{NotSent}no local port free",
+        _ => null,
+    };
+
+    /// <summary>The server answered a handshake with something else than a WebSocket.</summary>
+    public static string WebSocketRefused(int status) => $"WebSocket refused: status {status}";
+
+    /// <param name="status">The reason that the server gave (RFC 6455, 7.4).</param>
+    public static string ClosedByServer(int status) => $"WebSocket closed by the server: {status}";
+
+    /// <summary>A word of the server's, as the name of an error can have it.</summary>
+    public static string Shown(string word) =>
+        string.Concat(word.Take(24).Select(c => c is >= ' ' and <= '~' ? c : '?'));
+
+    /// <summary>The name of the limit that <see cref="RatePlan"/> sets itself.</summary>
+    public static string AllBusy(int connections) => $"{NotSent}all {connections} connections were busy";
+
+    /// <summary>How much an error of one address says about why none could be reached.</summary>
+    public static int WeightOf(int error, AddressFamily family) => error switch
+    {
+        0 => 0,
+        // Also what a machine without IPv6 says of any IPv6 address.
+        NativeSocket.NoPortFree when family == AddressFamily.InterNetworkV6 => 1,
+        // The target answered.
+        Refused or Reset or Aborted => 4,
+        _ => OwnLimit(error) is null ? 2 : 3,
+    };
+}

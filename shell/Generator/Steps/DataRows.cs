@@ -1,0 +1,31 @@
+using Hyperscale.Det.Scenarios;
+
+namespace Hyperscale.Det.Shell.Generator.Steps;
+
+/// <summary>The rows of a data file, with the columns that a scenario uses.</summary>
+internal sealed class DataRows
+{
+    private readonly ProgramTable _table;
+    private readonly long _seed;
+    private readonly string[][] _rows;
+
+    private DataRows(ProgramTable table, long seed, string[][] rows) =>
+        (_table, _seed, _rows) = (table, seed, rows);
+
+    /// <summary>Where the workflow's rows are, for messages.</summary>
+    public string File => _table.Lane is null ? _table.Data.File : $"its share of {_table.Data.File}";
+
+    /// <exception cref="InvalidDataException">The file has no such column, or no rows.</exception>
+    public static DataRows Of(ProgramTable table, long seed, DataTable file)
+    {
+        var columns = table.Columns.Select(column => file.IndexOf(column.Column)).ToList();
+        return new DataRows(
+            table, seed, [.. file.Rows.Select(row => columns.Select(i => row[i]).ToArray())]);
+    }
+
+    /// <summary>The row of a run; null if every row has been used.</summary>
+    public IReadOnlyList<string>? RowOf(RunNumber run) =>
+        RowDraw.RowOf(_table.Data, _seed, run.OfAll, _rows.Length, _table.Lane) is { } index
+            ? _rows[index]
+            : null;
+}

@@ -1,0 +1,92 @@
+using System.Text;
+using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Shell.Generator.Http;
+
+namespace Hyperscale.Det.Shell.Generator.Steps;
+
+/// <summary>Writes the body of a step's requests.</summary>
+internal sealed class StepBody
+{
+    private const string Boundary = "----hyperscale-7d3f1c9a52e84b06";
+
+    private readonly List<PlacedText> _pieces = [];
+
+    /// <param name="fileOf">The bytes of a file that came with the job.</param>
+    public StepBody(RequestBody body, PreparedRequest texts, Func<string, byte[]> fileOf)
+    {
+        switch (body)
+        {
+            case RequestBody.Text text:
+                ContentType = text.IsObject ? "application/json" : null;
+                _pieces.Add(new PlacedText(texts.Body!.Value, PlaceOf(text, texts)));
+                break;
+            case RequestBody.File file:
+                _pieces.Add(new PlacedText(fileOf(file.Name)));
+                break;
+            case RequestBody.Form:
+                ContentType = "application/x-www-form-urlencoded";
+                for (var i = 0; i < texts.Fields.Length; i++)
+                {
+                    var (name, value) = texts.Fields[i];
+                    Add($"{(i == 0 ? "" : "&")}{System.Net.WebUtility.UrlEncode(name)}=");
+                    _pieces.Add(new PlacedText(value, TextPlace.Form));
+                }
+
+                break;
+            case RequestBody.Multipart multipart:
+                ContentType = WithBoundary("multipart/form-data");
+                var fields = new Queue<SlotText>(texts.Fields.Select(field => field.Value));
+                foreach (var part in multipart.Parts) AddPart(part, fields, fileOf);
+                Add($"--{Boundary}--\r\n");
+                break;
+            default:
+                throw new System.Diagnostics.UnreachableException($"unhandled {body}");
+        }
+    }
+
+    /// <summary>What the body is, unless the step has the header; null if that is up to the step.</summary>
+    public string? ContentType { get; }
+
+    /// <summary>The content type with the boundary that the parts really have.</summary>
+    public static string WithBoundary(string type) => string.Join("; ", type
+        .Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+        .Where(part => !part.StartsWith("boundary=", StringComparison.OrdinalIgnoreCase))
+        .Append($"boundary={Boundary}"));
+
+    public void WriteTo(ByteBuffer buffer, IReadOnlyList<string> values)
+    {
+        foreach (var piece in _pieces) piece.WriteTo(buffer, values);
+    }
+
+    // As the content type says, or as it looks.
+    private static TextPlace PlaceOf(RequestBody.Text body, PreparedRequest texts)
+    {
+        var type = texts.Headers
+            .Where(header => header.Name.Equals("Content-Type", StringComparison.OrdinalIgnoreCase))
+            .Select(header => header.Value.Fixed).FirstOrDefault();
+        if (body.IsJson || Says("json")) return TextPlace.Json;
+        if (Says("x-www-form-urlencoded")) return TextPlace.WrittenForm;
+        var isXml = type is null ? body.Value.Written.TrimStart().StartsWith('<') : Says("xml");
+        return isXml ? TextPlace.Xml : TextPlace.Plain;
+
+        bool Says(string word) =>
+            type?.Split(';')[0].Contains(word, StringComparison.OrdinalIgnoreCase) == true;
+    }
+
+    // RFC 7578, with names as browsers write them.
+    private void AddPart(FormPart part, Queue<SlotText> texts, Func<string, byte[]> fileOf)
+    {
+        var file = part.File is null ? "" : $"; filename=\"{Quoted(part.File.Split('/')[^1])}\"";
+        var type = part.ContentType ?? (part.File is null ? null : "application/octet-stream");
+        Add($"--{Boundary}\r\nContent-Disposition: form-data; name=\"{Quoted(part.Name)}\"{file}\r\n"
+            + (type is null ? "\r\n" : $"Content-Type: {type}\r\n\r\n"));
+        _pieces.Add(part.File is null
+            ? new PlacedText(texts.Dequeue(), TextPlace.Plain)
+            : new PlacedText(fileOf(part.File)));
+        Add("\r\n");
+    }
+
+    private void Add(string text) => _pieces.Add(new PlacedText(Encoding.UTF8.GetBytes(text)));
+
+    private static string Quoted(string name) => name.Replace("\"", "%22", StringComparison.Ordinal);
+}

@@ -1,0 +1,57 @@
+using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Shell.WorkloadPipe;
+
+namespace Hyperscale.Det.Shell.Generator.Steps;
+
+/// <summary>What all users of a scenario share.</summary>
+internal sealed class StepLoad
+{
+    private readonly DataRows[] _tables;
+    private readonly WorkloadFiles _files;
+    private readonly RunPlace _place;
+
+    /// <exception cref="InvalidDataException">A file cannot be used; the message says why.</exception>
+    public StepLoad(ScenarioProgram program, RunPlace place, WorkloadFiles files)
+    {
+        (Program, _place, _files) = (program, place, files);
+        var seed = program.Scenario.Seed;
+        _tables = [.. Program.Tables.Select(table =>
+            DataRows.Of(table, seed, DataTable.Read(table.Data.File, files.Read(table.Data.File))))];
+    }
+
+    public ScenarioProgram Program { get; }
+
+    public StepShare ShareOf(int loop, int loops) => new(this, _place, _place.ShareOf(loop, loops));
+
+    public IReadOnlyList<StepRequest> PrepareRequests() =>
+        [.. Program.Steps.Select(step => new StepRequest(step, _files.Read))];
+
+    /// <summary>The row that a run draws; null if the file has none left.</summary>
+    public IReadOnlyList<string>? RowOf(int table, RunNumber run) => _tables[table].RowOf(run);
+
+    /// <summary>The file that has no row left for a run.</summary>
+    public string? UsedUp(RunNumber run) => _tables.FirstOrDefault(table => table.RowOf(run) is null)?.File;
+}
+
+/// <summary>What the users of one loop share.</summary>
+internal sealed class StepShare(StepLoad load, RunPlace place, LoopShare share)
+{
+    private long _runs;
+
+    public StepLoad Load => load;
+
+    public IReadOnlyList<StepRequest> Requests { get; } = load.PrepareRequests();
+
+    public AnswerParts Parts { get; } = new();
+
+    public bool IsHttp2 { get; } = load.Program.Scenario.Version == HttpVersion.Http2;
+
+    /// <summary>Whether a step takes messages of a WebSocket that came before it.</summary>
+    public bool KeepsMessages { get; } = load.Program.Steps.Any(step =>
+        step.Step.WebSocket is { Sends.Count: 0, Awaits: not null });
+
+    /// <summary>The number of the next run of a user, unique in the job.</summary>
+    /// <param name="user">Its number in the loop.</param>
+    public RunNumber Next(int user, long runOfUser) => new(
+        place.NumberOf(share.NumberOf(user)), runOfUser, place.NumberOf(share.NumberOf(_runs++)));
+}

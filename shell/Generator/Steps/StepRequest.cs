@@ -1,0 +1,195 @@
+using System.Text;
+using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Http;
+using Hyperscale.Det.Shell.Generator.Http;
+
+namespace Hyperscale.Det.Shell.Generator.Steps;
+
+/// <summary>Writes the requests of a step. What is the same each time is made once.</summary>
+internal sealed class StepRequest
+{
+    private readonly byte[] _method;
+    private readonly (string Name, PlacedText Value)[] _headers;
+    private readonly byte[] _fixedHeaders;
+    private readonly (bool IsBearer, SlotText Value)? _auth;
+    private readonly PlacedText? _cookie;
+    private readonly bool _hasHost;
+    private readonly bool _hasLength;
+    private readonly StepBody? _body;
+
+    // Bodies are written here first, as the head tells their length; so are the step's own cookies.
+    private readonly ByteBuffer _content = new();
+
+    /// <param name="fileOf">The bytes of a file that came with the job.</param>
+    public StepRequest(ProgramStep step, Func<string, byte[]> fileOf)
+    {
+        var texts = step.Request;
+        (Step, Spec) = (step.Step, step.Step.Request);
+        ReadsJson = Step.Extracts.Any(extract => extract.Source is AnswerSource.Json)
+            || Step.Checks.Any(check => check.Test is AnswerTest.Value { Source: AnswerSource.Json });
+        _method = Encoding.ASCII.GetBytes($"{Spec.Method} ");
+        _auth = Spec.Auth is { } auth ? (auth.IsBearer, texts.Auth!.Value) : null;
+        _body = Spec.Body is null ? null : new StepBody(Spec.Body, texts, fileOf);
+        _hasLength = _body is not null || HttpTarget.HasBody(Spec.Method);
+        var headers = texts.Headers.Select(header => (header.Name, Value: header.Value)).ToList();
+        var typed = headers.FindIndex(header => Is(header.Name, "Content-Type"));
+        if (typed < 0 && _body?.ContentType is { } type) headers.Add(("Content-Type", SlotText.Of(type)));
+        else if (Spec.Body is RequestBody.Multipart && headers[typed].Value.Fixed is { } own)
+            headers[typed] = (headers[typed].Name, SlotText.Of(StepBody.WithBoundary(own)));
+        // A request has one line of cookies, so the visitor's follow the step's own.
+        if (headers.Find(header => Is(header.Name, "Cookie")) is { Name: not null } cookie)
+        {
+            _cookie = new PlacedText(cookie.Value, TextPlace.Plain);
+            headers.Remove(cookie);
+        }
+
+        _headers = [.. headers.Select(h => ($"{h.Name}: ", new PlacedText(h.Value, TextPlace.Plain)))];
+        _fixedHeaders = [.. _headers.Where(header => header.Value.Fixed is not null)
+            .SelectMany(header =>
+                (byte[])[.. Encoding.UTF8.GetBytes(header.Name), .. header.Value.Fixed!, .. "\r\n"u8])];
+        var host = headers.Find(header => Is(header.Name, "Host")).Value;
+        _hasHost = !host.Parts.IsDefault;
+        WebSocket = step.Step.WebSocket;
+        Messages = [.. (WebSocket?.Sends ?? []).Zip(step.Messages, (text, message) =>
+            new PlacedText(message, text.IsJson ? TextPlace.Json : TextPlace.Plain))];
+        Url = new StepUrl(texts.Url, _hasHost ? host.Fixed : null, WebSocket is not null);
+        ClosesConnection = headers.Exists(header =>
+            Is(header.Name, "Connection") && header.Value.Fixed is { } option && Is(option.Trim(), "close"));
+    }
+
+    public StepSpec Step { get; }
+
+    public RequestSpec Spec { get; }
+
+    /// <summary>Whether a check or an extract reads the body as JSON.</summary>
+    public bool ReadsJson { get; }
+
+    /// <summary>Null for a plain request.</summary>
+    public WebSocketSpec? WebSocket { get; }
+
+    /// <summary>What it sends over the WebSocket.</summary>
+    public PlacedText[] Messages { get; }
+
+    public StepUrl Url { get; }
+
+    public bool ClosesConnection { get; }
+
+    /// <summary>Writes the step's own request; false, with what is wrong, if a value makes it
+    /// impossible.</summary>
+    /// <param name="target">Path and query.</param>
+    public bool TryWrite(
+        ByteBuffer buffer, Destination to, ReadOnlySpan<byte> target, CookieJar cookies,
+        IReadOnlyList<string> values, out string fault)
+    {
+        buffer.Clear();
+        buffer.Add(_method);
+        AddTarget(buffer, to, target, withHost: !_hasHost);
+        buffer.Add(_fixedHeaders);
+        foreach (var (name, value) in _headers)
+            if (value.Fixed is null && !TryAddHeader(buffer, name, value, values, out fault)) return false;
+        if (!TryAddAuth(buffer, values, out fault)) return false;
+        var site = new CookieSite(to.Origin.IsTls, to.Host, target);
+        if (!TryAddCookies(buffer, _cookie, cookies, site, values, out fault)) return false;
+        AddBody(buffer, values);
+        return true;
+    }
+
+    /// <summary>Writes the request that a redirect asks for (RFC 9110, 15.4).</summary>
+    public void WriteRedirect(
+        ByteBuffer buffer, Hop hop, ReadOnlySpan<byte> target, CookieJar cookies,
+        IReadOnlyList<string> values)
+    {
+        buffer.Clear();
+        buffer.Add(hop.KeepsMethod || Spec.Method == "HEAD" ? _method : "GET "u8);
+        AddTarget(buffer, hop.To, target, withHost: !_hasHost || !hop.IsOwnServer);
+        // The step's own request had the same values, so none of them can fail.
+        foreach (var (name, value) in _headers)
+            if (GoesAlong(name, hop)) _ = TryAddHeader(buffer, name, value, values, out _);
+        if (hop.IsOwnServer) _ = TryAddAuth(buffer, values, out _);
+        var site = new CookieSite(hop.To.Origin.IsTls, hop.To.Host, target);
+        _ = TryAddCookies(buffer, hop.IsOwnServer ? _cookie : null, cookies, site, values, out _);
+        if (hop.KeepsMethod) AddBody(buffer, values);
+        else buffer.Add("\r\n"u8);
+    }
+
+    private static bool GoesAlong(string header, Hop hop)
+    {
+        if (Is(header, "Host: ") || Is(header, "Authorization: ") || Is(header, "Proxy-Authorization: "))
+            return hop.IsOwnServer;
+        return hop.KeepsMethod || !header.StartsWith("Content-", StringComparison.OrdinalIgnoreCase);
+    }
+
+    private static bool Is(string a, string b) => a.Equals(b, StringComparison.OrdinalIgnoreCase);
+
+    private static void AddTarget(ByteBuffer buffer, Destination to, ReadOnlySpan<byte> target, bool withHost)
+    {
+        buffer.Add(target);
+        buffer.Add(" HTTP/1.1\r\n"u8);
+        if (!withHost) return;
+        buffer.Add("Host: "u8);
+        buffer.Add(to.Host);
+        buffer.Add("\r\n"u8);
+    }
+
+    private static bool TryAddHeader(
+        ByteBuffer buffer, string name, PlacedText value, IReadOnlyList<string> values, out string fault)
+    {
+        buffer.Add(name);
+        var start = buffer.Length;
+        value.WriteTo(buffer, values);
+        return TryEndLine(buffer, start, out fault);
+    }
+
+    // A line break would end the header, and the rest would be sent as something else.
+    private static bool TryEndLine(ByteBuffer buffer, int start, out string fault)
+    {
+        fault = "a header has a line break";
+        if (buffer.Written.Span[start..].ContainsAny((byte)'\r', (byte)'\n', (byte)0)) return false;
+        fault = "";
+        buffer.Add("\r\n"u8);
+        return true;
+    }
+
+    private bool TryAddCookies(
+        ByteBuffer buffer, PlacedText? own, CookieJar cookies, in CookieSite site,
+        IReadOnlyList<string> values, out string fault)
+    {
+        fault = "";
+        if (own is null && cookies.IsEmpty) return true;
+        _content.Clear();
+        own?.WriteTo(_content, values);
+        var line = buffer.Length;
+        buffer.Add("Cookie: "u8);
+        var start = buffer.Length;
+        cookies.Write(buffer, site, _content.Written.Span);
+        if (buffer.Length > start) return TryEndLine(buffer, start, out fault);
+        buffer.CutTo(line);
+        return true;
+    }
+
+    private bool TryAddAuth(ByteBuffer buffer, IReadOnlyList<string> values, out string fault)
+    {
+        fault = "";
+        if (_auth is not var (isBearer, text)) return true;
+        var value = text.Fill(values);
+        buffer.Add(isBearer ? "Authorization: Bearer "u8 : "Authorization: Basic "u8);
+        var start = buffer.Length;
+        buffer.Add(isBearer ? value : Convert.ToBase64String(Encoding.UTF8.GetBytes(value)));
+        return TryEndLine(buffer, start, out fault);
+    }
+
+    private void AddBody(ByteBuffer buffer, IReadOnlyList<string> values)
+    {
+        _content.Clear();
+        _body?.WriteTo(_content, values);
+        if (_hasLength)
+        {
+            buffer.Add("Content-Length: "u8);
+            buffer.Add(_content.Length);
+            buffer.Add("\r\n"u8);
+        }
+
+        buffer.Add("\r\n"u8);
+        buffer.Add(_content.Written.Span);
+    }
+}

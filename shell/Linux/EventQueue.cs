@@ -1,0 +1,135 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+
+namespace Hyperscale.Det.Shell.Linux;
+
+/// <summary>What can happen to a descriptor; several at once.</summary>
+[Flags]
+internal enum DescriptorEvents
+{
+    None = 0,
+    Readable = 1,
+    Writable = 4,
+    Failed = 8,
+    HungUp = 16,
+
+    /// <summary>The other end sends nothing more.</summary>
+    Ended = 0x2000,
+}
+
+/// <summary>Waits for events of many descriptors at once, or until an instant of the monotonic clock (epoll).
+/// </summary>
+/// <remarks>One thread waits and reads the events; any thread may <see cref="Wake"/> it. An event is told
+/// again until its reason is gone.</remarks>
+internal sealed unsafe partial class EventQueue : IDisposable
+{
+    private const int EventsMax = 256;
+    private const int Add = 1;
+    private const int Modify = 3;
+    private const int CloseOnExec = 0x80000;
+    private const int NoWaiting = 0x800;
+    private const int Interrupted = 4;
+
+    // Of edges, a timer that rings again is told once more without having been read.
+    private const uint EdgeTriggered = 1u << 31;
+
+    // The kernel packs its structure on x86-64 only.
+    private static readonly int EventBytes =
+        RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 12 : 16;
+
+    private readonly int _queue = Checked("epoll_create1", CreateQueue(CloseOnExec));
+    private readonly MonotonicTimer _alarm = new();
+    private readonly int _wake = Checked("eventfd", CreateCounter(0, CloseOnExec | NoWaiting));
+    private readonly byte[] _events = new byte[EventsMax * EventBytes];
+    private long _alarmAt = long.MaxValue;
+
+    public EventQueue()
+    {
+        Watch(_alarm.Descriptor, DescriptorEvents.Readable, -1, EdgeTriggered);
+        Watch(_wake, DescriptorEvents.Readable, -1, EdgeTriggered);
+    }
+
+    /// <summary>Tells events of a descriptor until it is closed.</summary>
+    /// <param name="key">Comes with each event; not negative.</param>
+    public void Watch(int descriptor, DescriptorEvents events, long key) => Watch(descriptor, events, key, 0);
+
+    public void Change(int descriptor, DescriptorEvents events, long key) =>
+        Control(Modify, descriptor, (uint)events, key);
+
+    /// <summary>Ends the present wait, or the next one.</summary>
+    public void Wake()
+    {
+        var one = 1L;
+        _ = Write(_wake, &one, sizeof(long));
+    }
+
+    /// <summary>Waits for events, at most until an instant; how many there are.</summary>
+    public int Wait(long until, long now)
+    {
+        if (until > now) SetAlarm(until, now);
+        fixed (byte* events = _events)
+        {
+            var count = Wait(_queue, events, EventsMax, until > now ? -1 : 0);
+            if (count >= 0) return count;
+            var error = Marshal.GetLastPInvokeError();
+            return error == Interrupted ? 0 : throw NativeProcess.Failure("epoll_wait", error);
+        }
+    }
+
+    /// <summary>An event of the last wait; a negative key stands for none of the watched
+    /// descriptors.</summary>
+    public (long Key, DescriptorEvents Events) this[int index]
+    {
+        get
+        {
+            var one = _events.AsSpan(index * EventBytes, EventBytes);
+            return (
+                BinaryPrimitives.ReadInt64LittleEndian(one[^sizeof(long)..]),
+                (DescriptorEvents)BinaryPrimitives.ReadInt32LittleEndian(one));
+        }
+    }
+
+    public void Dispose()
+    {
+        _alarm.Dispose();
+        NativeProcess.Close(_wake);
+        NativeProcess.Close(_queue);
+    }
+
+    // An alarm that rings too early costs less than setting it each time.
+    private void SetAlarm(long until, long now)
+    {
+        if (_alarmAt > now && _alarmAt <= until) return;
+        _alarmAt = until;
+        if (until != long.MaxValue) _alarm.Set(until);
+    }
+
+    private void Watch(int descriptor, DescriptorEvents events, long key, uint mode) =>
+        Control(Add, descriptor, (uint)events | mode, key);
+
+    private void Control(int operation, int descriptor, uint events, long key)
+    {
+        var one = stackalloc byte[16];
+        *(uint*)one = events;
+        *(long*)(one + EventBytes - sizeof(long)) = key;
+        _ = Checked("epoll_ctl", Control(_queue, operation, descriptor, one));
+    }
+
+    private static int Checked(string call, int result) =>
+        result >= 0 ? result : throw NativeProcess.Failure(call, Marshal.GetLastPInvokeError());
+
+    [LibraryImport("libc", EntryPoint = "epoll_create1", SetLastError = true)]
+    private static partial int CreateQueue(int flags);
+
+    [LibraryImport("libc", EntryPoint = "epoll_ctl", SetLastError = true)]
+    private static partial int Control(int queue, int operation, int descriptor, byte* one);
+
+    [LibraryImport("libc", EntryPoint = "epoll_wait", SetLastError = true)]
+    private static partial int Wait(int queue, byte* events, int count, int milliseconds);
+
+    [LibraryImport("libc", EntryPoint = "eventfd", SetLastError = true)]
+    private static partial int CreateCounter(uint value, int flags);
+
+    [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]
+    private static partial nint Write(int descriptor, long* value, nint length);
+}

@@ -1,0 +1,35 @@
+using System.Runtime.InteropServices;
+
+namespace Hyperscale.Det.Shell.Linux;
+
+/// <summary>Keeps the owner of a file that is replaced: root may write files for the user of a service.
+/// </summary>
+internal static unsafe partial class FileOwner
+{
+    private const int WorkingDirectory = -100;
+    private const uint UserAndGroup = 0x18;
+    private const int StatBytes = 256;
+    private const int UserAt = 20;
+    private const int GroupAt = 24;
+
+    /// <summary>Gives a new file the owner of the one that it will replace or, if there is none, of the
+    /// directory. Who is not root keeps the file.</summary>
+    /// <param name="draft">The new file, in the directory of <paramref name="path"/>.</param>
+    public static void Keep(string draft, string path) =>
+        Copy(File.Exists(path) ? path : Path.GetDirectoryName(Path.GetFullPath(path))!, draft);
+
+    /// <summary>Gives a file the owner of another file or directory. Who is not root keeps the
+    /// file.</summary>
+    public static void Copy(string like, string file)
+    {
+        var stat = stackalloc byte[StatBytes];
+        if (Environment.IsPrivilegedProcess && Stat(WorkingDirectory, like, 0, UserAndGroup, stat) == 0)
+            _ = ChangeOwner(file, *(uint*)(stat + UserAt), *(uint*)(stat + GroupAt));
+    }
+
+    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Stat(int directory, string path, int flags, uint mask, byte* buffer);
+
+    [LibraryImport("libc", EntryPoint = "lchown", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int ChangeOwner(string path, uint user, uint group);
+}

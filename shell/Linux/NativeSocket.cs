@@ -1,0 +1,116 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+
+namespace Hyperscale.Det.Shell.Linux;
+
+/// <summary>TCP sockets that never make their caller wait.</summary>
+/// <remarks>Results below 0 are the system's error numbers, negated. The numbers are Linux's, equal on x86-64
+/// and arm64.</remarks>
+internal static partial class NativeSocket
+{
+    /// <summary>Nothing can be done now; the event queue tells when it can.</summary>
+    public const int WouldWait = -11;
+
+    /// <summary>The connection is being made.</summary>
+    public const int InProgress = -115;
+
+    public const int TooManyFiles = -24;
+    public const int TooManyFilesInSystem = -23;
+    public const int NoPortFree = -99;
+    public const int TimedOut = -110;
+
+    private const int InternetV4 = 2;
+    private const int InternetV6 = 10;
+    private const int Stream = 1;
+    private const int NoWaiting = 0x800;
+    private const int CloseOnExec = 0x80000;
+    private const int Tcp = 6;
+    private const int NoDelay = 1;
+    private const int SocketLevel = 1;
+    private const int ErrorOption = 4;
+    private const int NoSignal = 0x4000;
+    private const int Interrupted = 4;
+
+    /// <summary>A new socket's descriptor.</summary>
+    public static unsafe int Open(AddressFamily family)
+    {
+        var domain = family == AddressFamily.InterNetworkV6 ? InternetV6 : InternetV4;
+        var socket = OpenSocket(domain, Stream | NoWaiting | CloseOnExec, 0);
+        if (socket < 0) return -Marshal.GetLastPInvokeError();
+        if (socket >= OpenFiles.ConnectionsEnd)
+        {
+            NativeProcess.Close(socket);
+            return TooManyFiles;
+        }
+
+        // A request leaves at once, whatever was not acknowledged yet.
+        var on = 1;
+        _ = SetOption(socket, Tcp, NoDelay, &on, sizeof(int));
+        return socket;
+    }
+
+    /// <summary>Begins a connection; 0 when it is made already.</summary>
+    public static unsafe int Connect(int socket, SocketAddress address)
+    {
+        fixed (byte* start = address.Buffer.Span)
+            return Connect(socket, start, address.Size) == 0 ? 0 : -Marshal.GetLastPInvokeError();
+    }
+
+    /// <summary>Why a connection was not made; 0 when it was.</summary>
+    public static unsafe int ErrorOf(int socket)
+    {
+        int error = 0, size = sizeof(int);
+        return GetOption(socket, SocketLevel, ErrorOption, &error, &size) == 0
+            ? -error
+            : -Marshal.GetLastPInvokeError();
+    }
+
+    /// <summary>How many bytes were taken.</summary>
+    public static unsafe int Send(int socket, ReadOnlySpan<byte> bytes)
+    {
+        fixed (byte* start = bytes)
+        {
+            while (true)
+            {
+                var sent = (int)Send(socket, start, bytes.Length, NoSignal);
+                if (sent >= 0) return sent;
+                var error = Marshal.GetLastPInvokeError();
+                if (error != Interrupted) return -error;
+            }
+        }
+    }
+
+    /// <summary>How many bytes came; 0 when the other end has closed.</summary>
+    public static unsafe int Receive(int socket, Span<byte> buffer)
+    {
+        fixed (byte* start = buffer)
+        {
+            while (true)
+            {
+                var received = (int)Receive(socket, start, buffer.Length, 0);
+                if (received >= 0) return received;
+                var error = Marshal.GetLastPInvokeError();
+                if (error != Interrupted) return -error;
+            }
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "socket", SetLastError = true)]
+    private static partial int OpenSocket(int domain, int type, int protocol);
+
+    [LibraryImport("libc", EntryPoint = "connect", SetLastError = true)]
+    private static unsafe partial int Connect(int socket, byte* address, int length);
+
+    [LibraryImport("libc", EntryPoint = "setsockopt", SetLastError = true)]
+    private static unsafe partial int SetOption(int socket, int level, int option, int* value, int size);
+
+    [LibraryImport("libc", EntryPoint = "getsockopt", SetLastError = true)]
+    private static unsafe partial int GetOption(int socket, int level, int option, int* value, int* size);
+
+    [LibraryImport("libc", EntryPoint = "send", SetLastError = true)]
+    private static unsafe partial nint Send(int socket, byte* bytes, nint length, int flags);
+
+    [LibraryImport("libc", EntryPoint = "recv", SetLastError = true)]
+    private static unsafe partial nint Receive(int socket, byte* bytes, nint length, int flags);
+}

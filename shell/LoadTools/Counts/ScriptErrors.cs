@@ -1,0 +1,29 @@
+namespace Hyperscale.Det.Shell.LoadTools.Counts;
+
+/// <summary>Errors that ended a run of the user's script. They are not errors of requests: one often follows
+/// a failed request, which would count twice.</summary>
+internal sealed class ScriptErrors
+{
+    private string? _first;
+    private long _broken;
+    private long _unfinished;
+
+    // Null if the tool does not tell.
+    private long? _runs;
+
+    /// <summary>The first error if no run ended without one; else null. A few errors beside runs that last
+    /// until the end of the load do not count.</summary>
+    public string? ErrorOfEveryRun => _broken >= _runs && _broken > _unfinished ? _first : null;
+
+    /// <summary>Runs that have ended, with or without an error.</summary>
+    public void AddRuns(long count) => _runs = ToolResults.Sum(_runs ?? 0, count);
+
+    /// <summary>Runs that the end of the load has cut off.</summary>
+    public void AddUnfinished(long count) => _unfinished = ToolResults.Sum(_unfinished, count);
+
+    public void Add(string error, long count)
+    {
+        _first ??= error;
+        _broken = ToolResults.Sum(_broken, count);
+    }
+}

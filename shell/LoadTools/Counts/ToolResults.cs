@@ -1,0 +1,184 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Shell.LoadTools.Counts;
+
+internal enum DropReason { NoFreeUser, InvalidRequest, OutOfTime }
+
+/// <summary>Adds up what a load tool tells.</summary>
+internal sealed class ToolResults
+{
+    public const string UntimedTimeouts =
+        "timeouts are not in the latencies: the tool does not tell how long it waited";
+
+    private const string OtherError = "other";
+    private const string NotSent = Generator.Sockets.RequestErrors.NotSent;
+    private const int ChecksMax = 256;
+    private const int DetailLengthMax = 120;
+    private const double SecondsLimit = JobLimits.DurationSecondsMax;
+
+    // In the order of DropReason.
+    private static readonly string[] DropKinds =
+        [$"{NotSent}no free user", $"{NotSent}invalid request", $"{NotSent}maxDuration was over"];
+
+    private readonly long[] _dropped = new long[DropKinds.Length];
+    private readonly OrderedDictionary<string, (long Passed, long Failed)> _checks = [];
+    private readonly SortedDictionary<string, long> _errors = new(StringComparer.Ordinal);
+    private readonly HistogramRecorder _failed = new();
+
+    // Of successes. Tools that cannot tell them apart have failures here, too.
+    private readonly HistogramRecorder _answered = new();
+    private readonly ToolNotes _notes = new();
+    private long _bytes;
+    private (double First, double Last)? _times;
+
+    /// <summary>What is wrong with the results; null if nothing is.</summary>
+    public string? Fault { get; private set; }
+
+    /// <summary>Why the tool gave up, if its messages say more than its exit code.</summary>
+    public string? ExitCause { get; set; }
+
+    public long Requests { get; private set; }
+
+    public bool IsEmpty => Requests == 0;
+
+    public ScriptErrors Script { get; } = new();
+
+    /// <summary>The load took at least so long.</summary>
+    public double SecondsMin => _times is var (first, last) ? Math.Min(last - first, SecondsLimit) : 0;
+
+    /// <summary>The load took at most so long; null if the tool does not tell.</summary>
+    public double? SecondsMax { get; set; }
+
+    public void Succeed(double milliseconds)
+    {
+        Count(1);
+        AddLatency(milliseconds, 1);
+    }
+
+    /// <param name="milliseconds">Null if there was no answer and no timeout.</param>
+    public void Fail(string kind, double? milliseconds)
+    {
+        Count(1);
+        AddErrors(kind, 1);
+        if (milliseconds is { } latency) AddFailedLatency(latency, 1);
+    }
+
+    /// <summary>Requests that have ended, with errors.</summary>
+    public void Count(long requests) => Requests = Sum(Requests, requests);
+
+    /// <summary>Requests or runs that were due and not sent.</summary>
+    public void Drop(long count, DropReason reason = DropReason.NoFreeUser) =>
+        _dropped[(int)reason] += Math.Clamp(count, 0, JobLimits.CountMax - _dropped.Sum());
+
+    public void AddCheck(string name, bool isPassed)
+    {
+        name = ErrorText.OneLine(name, JobLimits.NameLengthMax);
+        if (name == "" || (_checks.Count >= ChecksMax && !_checks.ContainsKey(name))) name = OtherError;
+        var (passed, failed) = _checks.GetValueOrDefault(name);
+        _checks[name] = isPassed ? (passed + 1, failed) : (passed, failed + 1);
+    }
+
+    /// <summary>The load was under way at this time, in seconds of any clock.</summary>
+    public void SeeTime(double seconds) => _times = _times is var (first, last)
+        ? (Math.Min(first, seconds), Math.Max(last, seconds))
+        : (seconds, seconds);
+
+    /// <summary>Tells the user a fact.</summary>
+    public void Note(string text) => _notes.Add(text, 0);
+
+    /// <summary>Tells the user how often something happened, if it did.</summary>
+    public void Note(string text, long count)
+    {
+        if (count > 0) _notes.Add(text, count);
+    }
+
+    /// <param name="detail">Any text of the tool or the script.</param>
+    public void Note(string text, string detail, long count)
+    {
+        if (count > 0) _notes.Add(text, ErrorText.OneLine(detail, DetailLengthMax), count);
+    }
+
+    public void AddScriptErrors(string message, long count)
+    {
+        if (count <= 0) return;
+        Script.Add(ErrorText.OneLine(message, DetailLengthMax), count);
+        Note("the script threw an exception", message, count);
+    }
+
+    /// <summary>Errors that count with the time that was waited.</summary>
+    /// <param name="milliseconds">Null if that is not known.</param>
+    public void AddTimeouts(long count, double? milliseconds, string kind = "timeout")
+    {
+        if (count <= 0) return;
+        AddErrors(kind, count);
+        if (milliseconds is { } waited) AddFailedLatency(waited, count);
+        else Note(UntimedTimeouts);
+    }
+
+    public void AddErrors(string kind, long count)
+    {
+        if (count <= 0) return;
+        var name = ErrorText.OneLine(kind, JobLimits.NameLengthMax / 2);
+        // Some kinds are kept for the others and for dropped requests.
+        var isFull = _errors.Count >= JobLimits.ErrorKindsMax - 1 - DropKinds.Length;
+        if ((isFull && !_errors.ContainsKey(name)) || name == "" || DropKinds.Contains(name))
+            name = OtherError;
+        _errors[name] = Sum(_errors.GetValueOrDefault(name), count);
+    }
+
+    public void AddBytes(long bytes) => _bytes = Sum(_bytes, bytes, JobLimits.BytesReceivedMax);
+
+    public void AddLatency(double milliseconds, long count) =>
+        _answered.Record(Nanoseconds(milliseconds), count);
+
+    public void AddFailedLatency(double milliseconds, long count) =>
+        _failed.Record(Nanoseconds(milliseconds), count);
+
+    /// <summary>Latencies of which only percentiles are known: each counts as the next known one.</summary>
+    /// <param name="percentiles">Percent and milliseconds, both rising; the last has 100 percent.</param>
+    public void AddPercentiles(IEnumerable<(double Percent, double Milliseconds)> percentiles, long count)
+    {
+        var added = 0L;
+        foreach (var (percent, milliseconds) in percentiles)
+        {
+            var until = percent >= 100 ? count : (long)Math.Ceiling(count * Math.Max(0, percent) / 100);
+            if (until <= added) continue;
+            AddLatency(milliseconds, until - added);
+            added = until;
+        }
+    }
+
+    /// <summary>Only the first fault is kept.</summary>
+    public void Refuse(string fault) => Fault ??= fault;
+
+    public RunStats ToStats(Duration ran)
+    {
+        var errors = Math.Min(Requests, _errors.Values.Aggregate(0L, (a, b) => Sum(a, b)));
+        var answered = LatencyShare.Split(_answered.ToHistogram(), Requests).Part;
+        var (succeeded, others) = LatencyShare.Split(answered, Requests - errors);
+        var kinds = new SortedDictionary<string, long>(_errors, StringComparer.Ordinal);
+        foreach (var (kind, count) in DropKinds.Zip(_dropped))
+            if (count > 0) kinds[kind] = count;
+        return new RunStats(
+            Requests, errors, _dropped.Sum(), _bytes, succeeded,
+            [.. kinds.Select(kind => new ErrorCount(kind.Key, kind.Value))])
+        {
+            Failed = LatencyShare.Split(_failed.ToHistogram().Merge(others), errors).Part,
+            Ran = ran,
+            Checks =
+                [.. _checks.Select(one => new CheckCount("", one.Key, one.Value.Passed, one.Value.Failed))],
+            Notes = _notes.All,
+        };
+    }
+
+    /// <summary>Adds up to a limit. A negative number counts as none.</summary>
+    public static long Sum(long a, long b, long max = JobLimits.CountMax) => a + Math.Clamp(b, 0, max - a);
+
+    private static long Nanoseconds(double milliseconds) =>
+        double.IsFinite(milliseconds)
+            ? (long)Math.Clamp(milliseconds * 1e6, 0, HistogramBuckets.LatencyMax)
+            : 0;
+}

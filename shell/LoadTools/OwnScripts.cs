@@ -1,0 +1,41 @@
+namespace Hyperscale.Det.Shell.LoadTools;
+
+/// <summary>The files of this program that some tools read.</summary>
+/// <remarks>They are part of the program, so that it can be a single file. Tools need them on the disk: the
+/// first use writes them into a directory that ends with this process.</remarks>
+internal static class OwnScripts
+{
+    private const string Prefix = "scripts/";
+
+    private static readonly Lazy<string> Folder = new(Unpack);
+
+    public static string PathOf(string name) => Path.Combine(Folder.Value, name);
+
+    private static string Unpack()
+    {
+        var folder = Directory.CreateTempSubdirectory("hyperscale-scripts-").FullName;
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => Delete(folder);
+        var program = typeof(OwnScripts).Assembly;
+        foreach (var name in program.GetManifestResourceNames())
+        {
+            if (!name.StartsWith(Prefix, StringComparison.Ordinal)) continue;
+            using var script = program.GetManifestResourceStream(name)!;
+            using var file = File.Create(Path.Combine(folder, name[Prefix.Length..]));
+            script.CopyTo(file);
+        }
+
+        return folder;
+    }
+
+    private static void Delete(string folder)
+    {
+        try
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+        // Whoever cleans temporary files does the rest.
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+        }
+    }
+}

@@ -1,0 +1,67 @@
+using System.Globalization;
+using CsvHelper;
+using CsvHelper.Configuration;
+using Hyperscale.Det.Shell.Json;
+
+namespace Hyperscale.Det.Shell.Reports;
+
+/// <summary>The numbers of a job for spreadsheets: a line for the whole job, and for each of its parts.
+/// </summary>
+internal static class CsvReport
+{
+    private static readonly string[] Columns =
+    [
+        "part", "workflow", "datacenter", "worker", "step", "requests", "errors", "dropped", "bytes_received",
+        "p50_ms", "p95_ms", "p99_ms", "max_ms",
+    ];
+
+    public static string Write(StatusJson status)
+    {
+        var report = EndedReport.Of(status);
+        using var text = new StringWriter(CultureInfo.InvariantCulture);
+        // A name that begins with = would be a formula.
+        var settings = new CsvConfiguration(CultureInfo.InvariantCulture)
+        {
+            InjectionOptions = InjectionOptions.Escape,
+            NewLine = "\n",
+        };
+        using (var csv = new CsvWriter(text, settings))
+        {
+            Line(csv, [.. Columns]);
+            Line(csv, ["job", null, null, null, null, .. Numbers(report.Totals)]);
+            foreach (var part in report.Datacenters)
+                Line(csv, ["datacenter", null, part.Name, null, null, .. Numbers(part.Numbers)]);
+            foreach (var part in report.Workflows)
+                Line(csv, ["workflow", part.Name, null, null, null, .. Numbers(part.Numbers)]);
+            foreach (var cell in report.Cells)
+                Line(csv, ["cell", cell.Workflow, cell.Datacenter, null, null, .. Numbers(cell.Numbers)]);
+            foreach (var part in report.Workers)
+                Line(csv, ["worker", null, null, part.Name, null, .. Numbers(part.Numbers)]);
+            foreach (var part in report.Workflows)
+            {
+                foreach (var step in part.Steps ?? [])
+                    Line(csv, ["step", part.Name, null, null, step.Name, .. Numbers(step)]);
+            }
+        }
+
+        return text.ToString();
+    }
+
+    private static void Line(CsvWriter csv, IReadOnlyList<object?> cells)
+    {
+        foreach (var cell in cells) csv.WriteField(cell);
+        csv.NextRecord();
+    }
+
+    private static object?[] Numbers(NumbersJson numbers) =>
+    [
+        numbers.Requests, numbers.Errors, numbers.Dropped, numbers.BytesReceived, numbers.P50Ms,
+        numbers.P95Ms, numbers.P99Ms, numbers.MaxMs,
+    ];
+
+    private static object?[] Numbers(StepJson step) =>
+    [
+        step.Requests, step.Errors, null, step.BytesReceived, step.Latency?.P50Ms, step.Latency?.P95Ms,
+        step.Latency?.P99Ms, step.Latency?.MaxMs,
+    ];
+}

@@ -1,0 +1,13 @@
+using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Terminal;
+
+namespace Hyperscale.Det.Shell.Reports;
+
+/// <summary>The report that a gate sends with the status of an ended job.</summary>
+internal static class EndedReport
+{
+    /// <exception cref="CliException">The gate's answer has no report.</exception>
+    public static ReportJson Of(StatusJson status) => status.Report
+        ?? throw new CliException(
+            ExitCode.InternalError, $"the gate's answer has no report for job {status.Id}");
+}

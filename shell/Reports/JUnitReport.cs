@@ -1,0 +1,87 @@
+using System.Globalization;
+using System.Text;
+using System.Xml;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Terminal;
+
+namespace Hyperscale.Det.Shell.Reports;
+
+/// <summary>The result of a job as CI servers read it: its end and each threshold are a test.</summary>
+internal static class JUnitReport
+{
+    public static string Write(StatusJson status)
+    {
+        var report = EndedReport.Of(status);
+        var text = new StringBuilder();
+        var settings = new XmlWriterSettings { Indent = true, OmitXmlDeclaration = true };
+        using (var xml = XmlWriter.Create(text, settings))
+        {
+            var hasCompleted = report.State == JobState.Completed;
+            var failures = report.Thresholds.Count(threshold => !threshold.Passed) + (hasCompleted ? 0 : 1);
+            xml.WriteStartElement("testsuites");
+            xml.WriteStartElement("testsuite");
+            xml.WriteAttributeString("name", Figures.Clean(report.Name));
+            xml.WriteAttributeString("tests", Number(report.Thresholds.Count + 1));
+            xml.WriteAttributeString("failures", Number(failures));
+            xml.WriteAttributeString("errors", "0");
+            xml.WriteAttributeString("skipped", "0");
+            xml.WriteAttributeString("timestamp", WallTimeConverter.Text(report.Submitted));
+            xml.WriteAttributeString("time", Seconds(report));
+            var samples = report.Failures ?? [];
+            Test(
+                xml, report, "the job completes", Seconds(report),
+                hasCompleted ? null : new Failure(Why(report), samples));
+            foreach (var threshold in report.Thresholds)
+            {
+                var name = Threshold.Describe(
+                    threshold.Text, threshold.Workflow, threshold.Step, threshold.Check);
+                var failure = new Failure(
+                    $"measured {Figures.Exact(threshold.Value)}",
+                    samples.Where(sample => IsAbout(threshold, sample)));
+                Test(xml, report, name, "0", threshold.Passed ? null : failure);
+            }
+
+            xml.WriteEndElement();
+            xml.WriteEndElement();
+        }
+
+        return $"<?xml version=\"1.0\" encoding=\"utf-8\"?>\n{text}\n";
+    }
+
+    private static void Test(XmlWriter xml, ReportJson report, string name, string time, Failure? failure)
+    {
+        xml.WriteStartElement("testcase");
+        xml.WriteAttributeString("classname", Figures.Clean(report.Name));
+        xml.WriteAttributeString("name", Figures.Clean(name));
+        xml.WriteAttributeString("time", time);
+        if (failure is not null)
+        {
+            xml.WriteStartElement("failure");
+            xml.WriteAttributeString("message", Figures.Clean(failure.Message));
+            if (failure.Samples.Any())
+                xml.WriteString(string.Join('\n', FailureLines.Short(failure.Samples)));
+            xml.WriteEndElement();
+        }
+
+        xml.WriteEndElement();
+    }
+
+    private static bool IsAbout(ThresholdJson threshold, FailureJson sample) =>
+        (threshold.Workflow ?? sample.Workflow) == sample.Workflow
+        && (threshold.Step ?? sample.Step) == sample.Step;
+
+    private static string Why(ReportJson report) =>
+        Figures.WithReason(Figures.Word(report.State), report.Reason);
+
+    private static string Seconds(ReportJson report) =>
+        ((report.Ended ?? report.Submitted) - report.Submitted is var length && length > Duration.Zero
+            ? length.Milliseconds / 1000m
+            : 0m).ToString(CultureInfo.InvariantCulture);
+
+    private static string Number(int number) => number.ToString(CultureInfo.InvariantCulture);
+
+    private sealed record Failure(string Message, IEnumerable<FailureJson> Samples);
+}

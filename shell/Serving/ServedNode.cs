@@ -1,0 +1,104 @@
+using System.Net;
+using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Shell.Access;
+using Hyperscale.Det.Shell.Config;
+using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Shell.Http;
+using Hyperscale.Det.Shell.Journals;
+using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Telemetry;
+
+namespace Hyperscale.Det.Shell.Serving;
+
+/// <summary>The one node of this process; a gate serves HTTP as well.</summary>
+internal sealed class ServedNode : IAsyncDisposable
+{
+    private readonly MetricsRegistry _metrics;
+    private readonly RunningNode _node;
+    private readonly ApiServer? _api;
+
+    private readonly Duration _drainTimeout;
+
+    private ServedNode(MetricsRegistry metrics, RunningNode node, ApiServer? api, Duration drainTimeout)
+    {
+        _drainTimeout = drainTimeout;
+        _metrics = metrics;
+        _node = node;
+        _api = api;
+    }
+
+    /// <summary>Where a gate serves HTTP; null on other nodes.</summary>
+    public string? Url => _api?.Url;
+
+    /// <summary>Ends with the node, faulted when it failed.</summary>
+    public Task Completion => _node.Completion;
+
+    public static async Task<ServedNode> StartAsync(
+        NodeSettings settings, ILogger logger, JournalWriter? journal = null)
+    {
+        settings.Settings.LogWarnings(logger);
+        var tokens = settings.TokensFile is { } file
+            ? AccessTokens.Open(file, TimeProvider.System, logger)
+            : null;
+        WarnOfCommands(settings, logger);
+        var metrics = new MetricsRegistry();
+        RunningNode? node = null;
+        try
+        {
+            node = RunningNode.Start(
+                settings, new NodeServices(metrics, BootClock.Instance, logger) { Journal = journal });
+            var api = settings.HttpListen is { } endpoint
+                ? await ApiServer.StartAsync(
+                    OptionsOf(endpoint, settings.Settings.Idempotency) with
+                    {
+                        Certificates = node.Certificates,
+                        Tokens = tokens,
+                        AllowedTargets = settings.AllowedTargets,
+                    },
+                    GateOf(node, settings.Topology, metrics), logger,
+                    CancellationToken.None)
+                : null;
+            return new ServedNode(metrics, node, api, settings.Settings.Drain.Timeout);
+        }
+        catch
+        {
+            if (node is not null) await node.DisposeAsync();
+            metrics.Dispose();
+            throw;
+        }
+    }
+
+    private static void WarnOfCommands(NodeSettings settings, ILogger logger)
+    {
+        if (settings is { Role: NodeRole.Worker, Commands: null })
+            ShellLog.CommandsUnlimited(logger, settings.Id);
+        else if (settings.Commands is { User: null, Allowed: null or { Count: > 0 } }
+            && Environment.IsPrivilegedProcess)
+            ShellLog.CommandsAreRoots(logger, settings.Id);
+    }
+
+    public static ApiOptions OptionsOf(IPEndPoint endpoint, IdempotencyConfig idempotency) =>
+        new(endpoint)
+        {
+            PendingWithin = TimeSpan.FromMilliseconds(idempotency.PendingWaitTimeout.Milliseconds),
+        };
+
+    /// <summary>A gate as its HTTP API sees it.</summary>
+    public static IGateApi GateOf(RunningNode node, Topology topology, MetricsRegistry metrics) =>
+        new HostedGate(node, topology, metrics);
+
+    /// <summary>Has the node end its work and hand over what it leads, for a limited time. Clients are still
+    /// served.</summary>
+    public Task DrainAsync() => _node.DrainAsync(_drainTimeout);
+
+    /// <summary>Ends the open requests, then the node.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (_api is not null) await _api.DisposeAsync();
+        await _node.DisposeAsync();
+        _metrics.Dispose();
+    }
+}

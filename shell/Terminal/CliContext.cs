@@ -1,0 +1,40 @@
+namespace Hyperscale.Det.Shell.Terminal;
+
+/// <summary>Where a command writes, and what the output can show.</summary>
+/// <param name="IsTerminal">Whether the output is a terminal, where tables can redraw themselves.</param>
+/// <param name="HasColors">False where NO_COLOR is set.</param>
+/// <param name="Width">Columns of the terminal.</param>
+public sealed record CliContext(
+    TextWriter Out, TextWriter Error, bool IsTerminal, bool HasColors, int Width, TimeProvider Time)
+{
+    private const int WidthOfFiles = 120;
+
+    /// <summary>What gates are asked with; null for nothing.</summary>
+    public string? Token { get; init; }
+
+    /// <summary>Whether a result shows every sample of a failure, with its headers.</summary>
+    public bool IsVerbose { get; init; }
+
+    /// <summary>The context of this process.</summary>
+    public static CliContext OfProcess()
+    {
+        var term = Environment.GetEnvironmentVariable("TERM");
+        var isTerminal = !Console.IsOutputRedirected && term is not "dumb";
+        var hasColors = isTerminal
+            && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR"));
+        return new CliContext(
+            Console.Out, Console.Error, isTerminal, hasColors,
+            isTerminal ? WidthOfTerminal() : WidthOfFiles, TimeProvider.System)
+        {
+            Token = Environment.GetEnvironmentVariable("HYPERSCALE_TOKEN")?.Trim() is { Length: > 0 } token
+                ? token
+                : null,
+        };
+    }
+
+    /// <summary>Writes one line <c>hyperscale: message</c>, with control codes replaced by blanks.</summary>
+    public void WriteError(string message) => Error.WriteLine($"hyperscale: {Figures.Clean(message)}");
+
+    // A terminal that does not know its size says 0.
+    private static int WidthOfTerminal() => Console.WindowWidth is var width and > 0 ? width : WidthOfFiles;
+}

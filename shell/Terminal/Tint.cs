@@ -1,0 +1,18 @@
+using Spectre.Console;
+
+namespace Hyperscale.Det.Shell.Terminal;
+
+/// <summary>The colour of a word that says how something stands.</summary>
+/// <remarks>"completed" has none: a job also completes if all its requests fail.</remarks>
+internal static class Tint
+{
+    public static Style Of(string word) => word switch
+    {
+        "running" or "starting" or "passed with errors" => new Style(Color.Yellow),
+        "passed" or "ok" => new Style(Color.Green),
+        "failed" or "crossed" or "threshold crossed" or "lost" => new Style(Color.Red),
+        "cancelled" or "cancelling" => new Style(Color.Fuchsia),
+        "merged" or "total" => new Style(decoration: Decoration.Bold),
+        _ => Style.Plain,
+    };
+}

@@ -1,0 +1,14 @@
+namespace Hyperscale.Det.Shell.WorkloadPipe;
+
+/// <summary>Which of a job's datacenters, and which part of the workflow there, a load belongs to. So numbers
+/// are unique in the job.</summary>
+internal readonly record struct RunPlace(int Datacenter, int Datacenters, int Part, int Parts)
+{
+    public static readonly RunPlace Only = new(0, 1, 0, 1);
+
+    /// <summary>Of a number that is unique in the datacenter.</summary>
+    public long NumberOf(long inDatacenter) => (inDatacenter * Datacenters) + Datacenter;
+
+    /// <summary>The users and arrivals of one of this load's loops.</summary>
+    public LoopShare ShareOf(int loop, int loops) => new(Part + (Parts * loop), Parts * loops);
+}

@@ -1,0 +1,90 @@
+using System.Globalization;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Shell.WorkloadPipe;
+
+/// <summary>What a load tool is to do on this worker.</summary>
+/// <param name="Vus">Of this worker; null if the script has the load.</param>
+/// <param name="AllVus">Of all workers of the workflow in this datacenter.</param>
+/// <param name="Rate">Requests per second of this worker.</param>
+/// <param name="MaxVus">Most users at once with a rate; null if the job does not say.</param>
+internal sealed record ToolRun(
+    ToolSpec Spec,
+    long Seconds,
+    long? Vus,
+    long? AllVus,
+    long RampSeconds,
+    decimal? Rate,
+    long? MaxVus,
+    int Cores,
+    WorkflowPart Part)
+{
+    /// <summary>Where a tool writes what it has measured: a pipe to its supervisor.</summary>
+    public const string Results = "/proc/self/fd/3";
+
+    private const int ConnectionsMax = 4096;
+    private const int RateOfConnection = 10;
+
+    public string Name => ToolRules.Of(Spec.Tool).Name;
+
+    public string Duration => Text(Seconds);
+
+    /// <summary>Whether the job file sets the load, and not the script.</summary>
+    public bool HasLoad => AllVus is not null || Rate is not null;
+
+    /// <summary>Connections for the rate of a tool that divides it among them. All begin at once, so many
+    /// slow ones would begin with too many requests.</summary>
+    public long Connections =>
+        MaxVus ?? Math.Clamp((long)Math.Ceiling((Rate ?? 0) / RateOfConnection), 1, ConnectionsMax);
+
+    public static ToolRun Of(WorkflowSpec workflow)
+    {
+        Invariant.Holds(workflow.Tool is not null);
+        var part = workflow.Part;
+        return new ToolRun(
+            workflow.Tool!,
+            workflow.Duration.Milliseconds / 1000,
+            workflow.Vus is { } vus ? part.Of(vus) : null,
+            workflow.Vus,
+            (workflow.Ramp?.Milliseconds ?? 0) / 1000,
+            workflow.Rate is { } rate ? part.Of(rate.Thousandths) / 1000m : null,
+            workflow.MaxVus is { } most ? Math.Max(1, part.Of(most)) : null,
+            workflow.Cores,
+            part);
+    }
+
+    /// <summary>The value that the user's arguments give an option; null if they do not have it. The last one
+    /// counts, as in the tools.</summary>
+    public string? Option(params ReadOnlySpan<string> names)
+    {
+        var arguments = Spec.Arguments;
+        for (var i = arguments.Count - 1; i >= 0; i--)
+        {
+            foreach (var name in names)
+            {
+                if (!arguments[i].StartsWith(name, StringComparison.Ordinal)) continue;
+                var rest = arguments[i][name.Length..];
+                if (rest == "") return i + 1 < arguments.Count ? arguments[i + 1] : "";
+                if (rest[0] == '=') return rest[1..];
+                if (name.Length == 2 && char.IsAsciiDigit(rest[0])) return rest;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The timeout of a request that an option sets in seconds, or in minutes as <c>2m</c>; null if
+    /// its value is something else.</summary>
+    public double? TimeoutMilliseconds(int defaultSeconds, params ReadOnlySpan<string> names)
+    {
+        if (Option(names) is not { } text) return defaultSeconds * 1000;
+        var digits = text.TrimEnd('s', 'm');
+        return double.TryParse(
+            digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var time)
+            ? time * (text.EndsWith('m') ? 60_000 : 1000)
+            : null;
+    }
+
+    public static string Text(decimal number) => number.ToString("0.###", CultureInfo.InvariantCulture);
+}

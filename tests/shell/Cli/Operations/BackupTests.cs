@@ -1,0 +1,84 @@
+using System.Text.Json;
+using Hyperscale.Det.Shell.Json;
+
+namespace Hyperscale.Det.Tests.Shell.Cli.Operations;
+
+/// <summary>Copies of running gates, and a cluster that begins with them.</summary>
+public sealed class BackupTests
+{
+    private static readonly string[] Gates = ["gate-1", "gate-2", "gate-3"];
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_cluster_from_copies_knows_all_earlier_jobs_and_runs_those_again_that_ran()
+    {
+        await using var cluster = await ProcessCluster.StartAsync();
+        var ended = await SubmitAsync(cluster, "ended", "true");
+        await RunAsync("watch", ended, "--gate", cluster.Url);
+        var running = await SubmitAsync(cluster, "running", "cat data.txt && sleep 4");
+        foreach (var gate in Gates)
+            await RunAsync("backup", "--config", cluster.FileOf(gate), CopyOf(cluster, gate));
+        var later = await SubmitAsync(cluster, "later", "true");
+
+        foreach (var node in Examples.Nodes) await cluster.KillAsync(node);
+        var refused = await CliProcess.RunAsync(Restore(cluster));
+        Assert.Equal(2, refused.Code);
+        Assert.Contains("write another clusterId", refused.Error, StringComparison.Ordinal);
+
+        Directory.Delete(Path.GetDirectoryName(cluster.DataOf("gate-1"))!, recursive: true);
+        foreach (var node in Examples.Nodes)
+        {
+            var text = await File.ReadAllTextAsync(cluster.FileOf(node), Cancellation);
+            await File.WriteAllTextAsync(
+                cluster.FileOf(node), text.Replace("\"example\"", "\"second\"", StringComparison.Ordinal),
+                Cancellation);
+        }
+
+        await RunAsync(Restore(cluster));
+        await RunAsync(
+            ["init", "--config", .. new[] { "manager-1", "manager-2", "manager-3" }.Select(cluster.FileOf)]);
+        foreach (var node in Examples.Nodes) cluster.Launch(node);
+        foreach (var node in Examples.Nodes) await cluster.Node(node).LineAsync("ready");
+
+        await RunAsync("watch", running, "--gate", cluster.Url);
+        var list = await RunAsync("jobs", "--json", "--gate", cluster.Url);
+        var jobs = JsonSerializer.Deserialize(list, ApiJson.Compact.JobListJson)!.Jobs;
+        Assert.Equal([running, ended], jobs.Select(job => job.Id.ToString()));
+        Assert.Equal(ended, await SubmitAsync(cluster, "ended", "true"));
+        Assert.NotEqual("", later);
+    }
+
+    private static string CopyOf(ProcessCluster cluster, string gate) =>
+        Path.Combine(Path.GetDirectoryName(cluster.FileOf(gate))!, "copies", gate);
+
+    private static string[] Restore(ProcessCluster cluster) =>
+    [
+        "restore", "--config", .. Gates.Select(cluster.FileOf), "--",
+        .. Gates.Select(gate => CopyOf(cluster, gate)),
+    ];
+
+    private static async Task<string> SubmitAsync(ProcessCluster cluster, string key, string command)
+    {
+        var data = Path.Combine(Path.GetDirectoryName(cluster.FileOf("job"))!, "data.txt");
+        await File.WriteAllTextAsync(data, "travels with the job", Cancellation);
+        await File.WriteAllTextAsync(
+            cluster.FileOf("job"),
+            $$"""
+            { "name": "{{key}}", "files": ["data.txt"],
+              "workflows": [ { "name": "work", "kind": "exec", "cores": 1,
+              "duration": "9s", "exec": { "command": ["sh", "-c", "{{command}}"] } } ] }
+            """,
+            Cancellation);
+        var told = await RunAsync(
+            "submit", cluster.FileOf("job"), "--idempotency-key", key, "--gate", cluster.Url);
+        return told.Trim();
+    }
+
+    private static async Task<string> RunAsync(params string[] arguments)
+    {
+        var result = await CliProcess.RunAsync(arguments);
+        Assert.Equal((0, ""), (result.Code, result.Error));
+        return result.Out;
+    }
+}

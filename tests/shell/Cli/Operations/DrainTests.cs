@@ -1,0 +1,76 @@
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using Hyperscale.Det.Shell.Json;
+
+namespace Hyperscale.Det.Tests.Shell.Cli.Operations;
+
+/// <summary>Nodes that are taken out of work, as processes of their own.</summary>
+public sealed class DrainTests
+{
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    [Fact(Explicit = true)]
+    public async Task A_draining_node_ends_its_work_and_a_restart_or_undo_ends_the_draining()
+    {
+        await using var cluster = await ProcessCluster.StartAsync();
+        var job = await SubmitAsync(cluster, seconds: 4);
+        await RunningAsync(cluster, job);
+
+        foreach (var node in new[] { "dc-a/worker-1", "dc-a/worker-2", "dc-a/manager-1", "gate-1" })
+        {
+            var drained = await RunAsync(cluster, "drain", node);
+            Assert.EndsWith($"{node} drains: it may stop now", drained.TrimEnd(), StringComparison.Ordinal);
+        }
+
+        Assert.Contains("completed", await RunAsync(cluster, "status", job), StringComparison.Ordinal);
+        Assert.Equal("gate-1 takes work again\n", await RunAsync(cluster, "drain", "gate-1", "--undo"));
+        await cluster.RestartAsync("manager-1");
+        await WaitFor.TrueAsync(async () =>
+        {
+            var told = await RunAsync(cluster, "status", "--cluster", "--json");
+            var draining = JsonSerializer.Deserialize(told, ApiJson.Compact.ClusterJson)!.Draining;
+            return draining.Select(node => node.Node).SequenceEqual(["dc-a/worker-1", "dc-a/worker-2"]);
+        });
+    }
+
+    [Fact]
+    public async Task A_worker_that_is_asked_to_stop_ends_its_workflow_first()
+    {
+        await using var cluster = await ProcessCluster.StartAsync(("DRAIN_TIMEOUT_SECONDS", "30"));
+        var starts = cluster.FileOf("starts");
+        var job = await SubmitAsync(cluster, seconds: 3, first: $"echo started >> {starts}");
+        await RunningAsync(cluster, job);
+        var status = await RunAsync(cluster, "status", job);
+        var worker = status.Contains("worker-1", StringComparison.Ordinal) ? "worker-1" : "worker-2";
+        cluster.Node(worker).Signal(PosixSignal.SIGTERM);
+        Assert.Equal(0, (await cluster.Node(worker).EndAsync()).Code);
+
+        var ended = await RunAsync(cluster, "watch", job);
+        Assert.Contains("completed", ended, StringComparison.Ordinal);
+        Assert.Single(await File.ReadAllLinesAsync(starts, Cancellation));
+    }
+
+    private static async Task<string> SubmitAsync(
+        ProcessCluster cluster, int seconds, string first = "true")
+    {
+        await File.WriteAllTextAsync(
+            cluster.FileOf("job"),
+            $$"""
+            { "name": "sleep", "workflows": [ { "name": "work", "kind": "exec", "cores": 1, "duration": "9s",
+              "exec": { "command": ["sh", "-c", "{{first}}; sleep {{seconds}}"] } } ] }
+            """,
+            Cancellation);
+        return (await RunAsync(cluster, "submit", cluster.FileOf("job"))).Trim();
+    }
+
+    private static Task RunningAsync(ProcessCluster cluster, string job) => WaitFor.TrueAsync(async () =>
+        (await RunAsync(cluster, "status", job)).Contains("dc-a/worker-", StringComparison.Ordinal));
+
+    private static async Task<string> RunAsync(ProcessCluster cluster, params string[] arguments)
+    {
+        var result = await CliProcess.RunAsync(
+            [.. arguments, .. cluster.Urls.SelectMany(url => new[] { "--gate", url })]);
+        Assert.Equal((0, ""), (result.Code, result.Error));
+        return result.Out;
+    }
+}

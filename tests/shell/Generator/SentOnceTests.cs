@@ -1,0 +1,126 @@
+using System.Net;
+using System.Net.Sockets;
+using Hyperscale.Det.Tests.Shell.Targets;
+using Hyperscale.Det.Tests.Shell.Workloads;
+
+namespace Hyperscale.Det.Tests.Shell.Generator;
+
+public sealed class SentOnceTests
+{
+    [Theory]
+    [InlineData(null, 100)]
+    [InlineData(2, null)]
+    public async Task A_request_without_an_answer_is_an_error_and_never_sent_again(int? vus, int? rate)
+    {
+        using var target = new ScriptedTarget(
+            request => request.Number % 3 == 0 ? ScriptedAnswer.None : ScriptedAnswer.Ok);
+        var order = Loads.Order($"{target.Url}/pay", 300, vus, rate) with { Method = "POST" };
+        var stats = await Loads.RunAsync(order);
+        Assert.InRange(stats.Requests, 10, 100_000);
+        Assert.Equal(target.Requests.Count, stats.Requests);
+        Assert.Equal($"no answer {stats.Requests / 3}", Loads.Errors(stats));
+    }
+
+    [Fact]
+    public async Task A_connection_that_the_server_closed_while_it_was_idle_is_replaced_without_an_error()
+    {
+        using var target = new ScriptedTarget(
+            _ => ScriptedAnswer.Ok with { ClosesAfter = TimeSpan.FromMilliseconds(20) });
+        var stats = await Loads.RunAsync(Loads.Order(target.Url, 500, rate: 10));
+        Assert.Equal("", Loads.Errors(stats));
+        Assert.InRange(stats.Requests, 2, 5);
+        Assert.Equal(stats.Requests, target.Requests.Count);
+        Assert.Equal(stats.Requests, target.Connections);
+    }
+
+    [Fact]
+    public async Task A_user_keeps_its_connection()
+    {
+        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        var stats = await Loads.RunAsync(Loads.Order(target.Url, 200, vus: 3));
+        Assert.Equal("", Loads.Errors(stats));
+        Assert.Equal(target.Requests.Count, stats.Requests);
+        Assert.Equal(3, target.Connections);
+    }
+
+    [Theory]
+    [InlineData("HTTP/1.1 200 OK\r\nConnection: close\r\n\r\nuntil the end", "")]
+    [InlineData("HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\nok", "")]
+    [InlineData("HTTP/1.1 200 OK\r\nContent-Length: 20\r\n\r\nok", "connection closed")]
+    [InlineData("HTTP/1.1 200 O", "connection closed")]
+    [InlineData("220 mail.example.org ESMTP\r\n", "invalid response")]
+    public async Task An_answer_counts_when_it_is_whole(string answer, string error)
+    {
+        using var target = new ScriptedTarget(
+            _ => new ScriptedAnswer(answer) { ClosesAfter = TimeSpan.Zero });
+        var stats = await Loads.RunAsync(Loads.Order(target.Url, 300, rate: 20));
+        Assert.InRange(stats.Requests, 1, 6);
+        Assert.Equal(stats.Requests, target.Requests.Count);
+        Assert.Equal(error == "" ? "" : $"{error} {stats.Requests}", Loads.Errors(stats));
+    }
+
+    [Fact]
+    public async Task Answers_in_pieces_count_the_bytes_of_their_bodies()
+    {
+        using var target = new ScriptedTarget(request => request.Number % 2 == 0
+            ? ScriptedAnswer.Chunked("hello", new string('x', 100_000))
+            : ScriptedAnswer.Status(200, new string('y', 5)).Split(7));
+        var stats = await Loads.RunAsync(Loads.Order(target.Url, 500, rate: 10));
+        Assert.Equal("", Loads.Errors(stats));
+        Assert.InRange(stats.Requests, 2, 5);
+        Assert.Equal((5 * stats.Requests) + (100_000 * (stats.Requests / 2)), stats.BytesReceived);
+    }
+
+    [Fact]
+    public async Task A_request_that_a_stop_cuts_off_is_a_request_and_no_error()
+    {
+        using var target = new ScriptedTarget(
+            _ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromSeconds(60) });
+        using var stopping = new CancellationTokenSource();
+        var run = Loads.RunAsync(Loads.Order(target.Url, 60_000, vus: 3), stopping.Token);
+        await Attempts.UntilAsync(() => target.Requests.Count == 3, "three requests");
+        await stopping.CancelAsync();
+        var stats = await run;
+        Assert.Equal((3, 0, ""), (stats.Requests, stats.Errors, Loads.Errors(stats)));
+    }
+
+    [Fact]
+    public async Task An_answer_before_the_end_of_a_long_request_counts()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var order = Loads.Order($"http://{listener.LocalEndpoint}/", 100, vus: 1) with
+        {
+            Method = "POST",
+            Body = new string('x', 20 * 1024 * 1024),
+        };
+        var run = Loads.RunAsync(order);
+        // Reads the first bytes only, and takes longer than the load for its answer.
+        using var socket = await AcceptRequestAsync(listener);
+        await Task.Delay(200, TestContext.Current.CancellationToken);
+        await socket.SendAsync("HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
+        Assert.Equal("status 413 1", Loads.Errors(await run));
+    }
+
+    [Fact]
+    public async Task A_request_longer_than_what_the_system_buffers_arrives_whole()
+    {
+        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        var order = Loads.Order(target.Url, 300, rate: 10) with
+        {
+            Method = "POST",
+            Body = new string('x', 3 * 1024 * 1024),
+        };
+        var stats = await Loads.RunAsync(order);
+        Assert.Equal("", Loads.Errors(stats));
+        Assert.InRange(stats.Requests, 1, 3);
+        Assert.All(target.Requests, request => Assert.EndsWith("\r\n\r\n" + order.Body, request.Text));
+    }
+
+    private static async Task<Socket> AcceptRequestAsync(TcpListener listener)
+    {
+        var socket = await listener.AcceptSocketAsync(TestContext.Current.CancellationToken);
+        await socket.ReceiveAsync(new byte[1024]);
+        return socket;
+    }
+}
