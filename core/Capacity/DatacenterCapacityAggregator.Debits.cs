@@ -211,38 +211,6 @@ public sealed partial class DatacenterCapacityAggregator
         Invariant.Holds(_byId.Values.Sum(debit => debit.Cores) == _debited.In(0).Sum(entry => entry.Value));
     }
 
-    private void AddDebitsTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(_revision);
-        foreach (var (gate, told) in _told)
-        {
-            fingerprint.Add(gate);
-            fingerprint.Add(told.Incarnation);
-            fingerprint.Add(told.Revision);
-        }
-
-        fingerprint.Add(_lastDebit);
-        foreach (var debit in _byId.Values)
-        {
-            fingerprint.Add(debit.Id);
-            fingerprint.Add(debit.Gate?.Name);
-            fingerprint.Add(debit.Share.Datacenter.Text);
-            fingerprint.Add(debit.Share.Manager);
-            fingerprint.Add(debit.Share.View);
-            fingerprint.Add(debit.Share.Incarnation);
-            fingerprint.Add(debit.Share.Version);
-            fingerprint.Add(debit.Cores);
-        }
-
-        _debitDeadlines.AddTo(ref fingerprint, id => (ulong)id);
-        foreach (var (place, (debit, cores)) in _dispatches.In(0))
-        {
-            place.AddTo(ref fingerprint);
-            fingerprint.Add(debit.Id);
-            fingerprint.Add((long)cores);
-        }
-    }
-
     /// <param name="gate">The gate that sent it; null for this gate.</param>
     private sealed class Debit(long id, NodeId? gate, DebitShare share)
     {

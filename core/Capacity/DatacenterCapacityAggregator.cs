@@ -6,6 +6,7 @@ namespace Hyperscale.Det.Capacity;
 /// dispatches.</summary>
 /// <remarks>It only improves placement; managers decide what they admit. All times use this gate's
 /// clock.</remarks>
+[Fingerprinted]
 public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
 {
     private const int Fresh = 0;
@@ -120,37 +121,6 @@ public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
         }
 
         CheckDebits();
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var lane in (int[])[Fresh, Silent])
-        {
-            foreach (var (manager, entry) in _managers.In(lane))
-            {
-                fingerprint.Add(manager);
-                fingerprint.Add(entry.Report.Datacenter.Text);
-                fingerprint.Add(entry.At);
-                fingerprint.Add(entry.Report.View);
-                fingerprint.Add(entry.Report.Incarnation);
-                fingerprint.Add(entry.Report.Version);
-                fingerprint.Add((long)entry.Report.TotalCores);
-                fingerprint.Add((long)entry.Report.FreeCores);
-                entry.Report.Details?.AddTo(ref fingerprint);
-            }
-        }
-
-        foreach (var (_, datacenter) in _datacenters.In(0))
-        {
-            fingerprint.Add(datacenter.Name.Text);
-            fingerprint.Add(datacenter.View);
-            fingerprint.Add(datacenter.HeardAt ?? Instant.Never);
-            fingerprint.Add(datacenter.JoinedAt);
-            fingerprint.Add(datacenter.IsJoined);
-            datacenter.Schedule.AddTo(ref fingerprint);
-        }
-
-        AddDebitsTo(ref fingerprint);
     }
 
     private Datacenter Of(DatacenterName name)

@@ -3,7 +3,8 @@ using Hyperscale.Det.Kernel;
 namespace Hyperscale.Det.Capacity;
 
 /// <summary>A datacenter's name with its hash for fast lookups; ordered by ordinal comparison.</summary>
-public readonly record struct DatacenterName : IComparable<DatacenterName>, IHashed
+[Fingerprinted]
+public readonly partial record struct DatacenterName : IComparable<DatacenterName>, IHashed
 {
     private readonly string? _text;
 

@@ -11,7 +11,8 @@ public readonly record struct FreeingStep(Duration Offset, int Cores);
 /// <summary>When a manager's cores become free, in at most <see cref="CapacityLimits.StepsMax"/> steps. A
 /// step at offset zero has the cores that are free now.</summary>
 /// <remarks>It may show cores too late, but never too early: joined steps use the later offset.</remarks>
-public sealed class FreeingSchedule
+[Fingerprinted]
+public sealed partial class FreeingSchedule
 {
     // Keep the first steps exact, because short waits matter most.
     private const int ExactSteps = CapacityLimits.StepsMax / 2;
@@ -103,16 +104,6 @@ public sealed class FreeingSchedule
         reader.Require(1, "offset");
         reader.Require(2, "cores");
         return new FreeingStep(Duration.FromMilliseconds(offset), cores);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)Steps.Length);
-        foreach (var step in Steps)
-        {
-            fingerprint.Add(step.Offset.Nanoseconds);
-            fingerprint.Add((long)step.Cores);
-        }
     }
 
     /// <summary>Keeps the first steps. Joins the rest into groups with about the same number of cores, each

@@ -94,17 +94,6 @@ public sealed record HeartbeatCapacity(
             pending, duration, coreSeconds, remaining, Duration.FromMilliseconds(freeAt), freeing, schedule!);
     }
 
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)PendingWorkflowCount);
-        fingerprint.Add(PendingDurationSeconds);
-        fingerprint.Add(PendingCoreSeconds);
-        fingerprint.Add(ActiveRemainingSeconds);
-        fingerprint.Add(EstimatedCoresFreeAt.Nanoseconds);
-        fingerprint.Add((long)EstimatedCoresFreeing);
-        Freeing.AddTo(ref fingerprint);
-    }
-
     private static long Seconds(Int128 nanoseconds) =>
         (long)Int128.Min(CapacityLimits.SecondsMax, (nanoseconds + 999_999_999) / 1_000_000_000);
 

@@ -5,7 +5,8 @@ namespace Hyperscale.Det.Durability;
 /// <summary>An open log. Turns batches and snapshots into disk commands.</summary>
 /// <remarks>Each call writes a plan into the outbox. Carry it out completely before the plan of the next
 /// call. After a failed command, the process must end.</remarks>
-public sealed class WriteAheadLog
+[Fingerprinted]
+public sealed partial class WriteAheadLog
 {
     /// <summary>How many snapshots are kept, in case the newest is damaged.</summary>
     public const int SnapshotsKept = 2;
@@ -135,29 +136,6 @@ public sealed class WriteAheadLog
             Invariant.Holds(_segments[i].Id == _segments[i - 1].Id + 1);
             Invariant.Holds(_segments[i].FirstLsn >= _segments[i - 1].FirstLsn);
         }
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(_life.Boot.Value);
-        fingerprint.Add(LastLsn);
-        fingerprint.Add(_position);
-        fingerprint.Add(_sequence);
-        fingerprint.Add((ulong)_previousCrc);
-        fingerprint.Add(_hasSpare);
-        fingerprint.Add(_hasReserve);
-        fingerprint.Add(_needsSeal);
-        fingerprint.Add(_open?.Lsn ?? 0);
-        fingerprint.Add(_open?.Offset ?? 0);
-        fingerprint.Add(_open?.Rest.Length ?? 0L);
-        foreach (var segment in _segments)
-        {
-            fingerprint.Add(segment.Id);
-            fingerprint.Add(segment.FirstLsn);
-            fingerprint.Add(segment.Length);
-        }
-
-        foreach (var lsn in _snapshots) fingerprint.Add(lsn);
     }
 
     /// <summary>Starts a new chain: one segment with a copy of every record after the snapshot, synced before

@@ -3,7 +3,8 @@ using Hyperscale.Det.Kernel;
 namespace Hyperscale.Det.Files;
 
 /// <summary>A file of which some pieces are missing, or that the disk has not confirmed.</summary>
-internal sealed class FileArrival
+[Fingerprinted]
+internal sealed partial class FileArrival
 {
     /// <summary>Where the next piece begins.</summary>
     public long Next { get; set; }
@@ -43,23 +44,5 @@ internal sealed class FileArrival
     {
         if (IsWhole) return Instant.Never;
         return IsFetched ? Instant.Sooner(now + FileConfig.SilenceMax, GiveUpAt) : GiveUpAt;
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Next);
-        fingerprint.Add(AskedTo);
-        fingerprint.Add(IsWhole);
-        fingerprint.Add(IsFetched);
-        fingerprint.Add((long)Source);
-        fingerprint.Add(GiveUpAt);
-        foreach (var node in MissingAt) fingerprint.Add(node);
-        foreach (var (node, offset) in Readers)
-        {
-            fingerprint.Add(node);
-            fingerprint.Add(offset);
-        }
-
-        foreach (var node in Offerers) fingerprint.Add(node);
     }
 }

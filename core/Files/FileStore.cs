@@ -8,7 +8,8 @@ namespace Hyperscale.Det.Files;
 /// others, those go first that were unused for longest.</remarks>
 /// <param name="sources">Who is asked for a file, in this order.</param>
 /// <param name="needed">The files of open jobs.</param>
-public sealed class FileStore(
+[Fingerprinted]
+public sealed partial class FileStore(
     FileConfig config, IReadOnlyList<NodeId> sources, Func<IEnumerable<FileId>> needed)
     : IMachine<FileInput, FileEffect, FileVerdict>
 {
@@ -65,26 +66,6 @@ public sealed class FileStore(
             Invariant.Holds(!_kept.ContainsKey(file));
             Invariant.Holds(arrival.Next <= file.Bytes);
         }
-    }
-
-    /// <inheritdoc/>
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (file, used) in _kept)
-        {
-            file.AddTo(ref fingerprint);
-            fingerprint.Add(used);
-        }
-
-        foreach (var (file, arrival) in _arriving)
-        {
-            file.AddTo(ref fingerprint);
-            arrival.AddTo(ref fingerprint);
-        }
-
-        _deadlines.AddTo(ref fingerprint, file => Rng.HashText(file.Sha256));
-        fingerprint.Add(_bytes);
-        fingerprint.Add((long)_reads);
     }
 
     private FileVerdict OnFound(FileInput.Found found, Instant now)

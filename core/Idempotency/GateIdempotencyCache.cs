@@ -40,7 +40,8 @@ public readonly record struct KeyWaiter<TCaller>(TCaller Caller, bool IsFirst);
 /// memory.</remarks>
 /// <typeparam name="TCaller">Identifies a caller.</typeparam>
 /// <param name="waitersMax">How many callers may wait, for all keys together.</param>
-public sealed class GateIdempotencyCache<TCaller>(IdempotencyConfig config, int waitersMax)
+[Fingerprinted]
+public sealed partial class GateIdempotencyCache<TCaller>(IdempotencyConfig config, int waitersMax)
 {
     private const int Pending = 0;
     private const int Settled = 1;
@@ -176,32 +177,6 @@ public sealed class GateIdempotencyCache<TCaller>(IdempotencyConfig config, int 
         }
 
         Invariant.Holds(waiting == _waiters.Count);
-    }
-
-    /// <param name="hash">Hash of a caller.</param>
-    public void AddTo(ref Fingerprint fingerprint, Func<TCaller, ulong> hash)
-    {
-        foreach (var lane in (ReadOnlySpan<int>)[Pending, Settled])
-        {
-            foreach (var (key, entry) in _entries.In(lane))
-            {
-                fingerprint.Add(key.Hash);
-                fingerprint.Add(entry.Fingerprint.High);
-                fingerprint.Add(entry.Job?.Op ?? -1);
-                fingerprint.Add(entry.Answer);
-                fingerprint.Add(entry.ExpiresAt);
-            }
-        }
-
-        fingerprint.Add(_waitersSeen);
-        foreach (var (number, waiter) in _waiters.In(0))
-        {
-            fingerprint.Add(number.Number);
-            fingerprint.Add(hash(waiter.Who.Caller));
-            fingerprint.Add(waiter.Who.IsFirst);
-            fingerprint.Add(_entries.KeyAt(waiter.Entry).Hash);
-            fingerprint.Add(waiter.Until);
-        }
     }
 
     private bool TryAdd(IdempotencyKey key, PayloadFingerprint fingerprint, out int slot)

@@ -32,22 +32,7 @@ public sealed record IdempotencyEntry(
     NodeId SourceGate,
     WallTime Created,
     WallTime? Settled,
-    WallTime? Ended)
-{
-    internal void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Key.Hash);
-        fingerprint.Add(Fingerprint.High);
-        fingerprint.Add(Fingerprint.Low);
-        fingerprint.Add((long)Status);
-        fingerprint.Add(Job?.Op ?? -1);
-        fingerprint.Add(Answer);
-        fingerprint.Add(SourceGate);
-        fingerprint.Add(Created.UnixMilliseconds);
-        fingerprint.Add(Settled?.UnixMilliseconds ?? -1);
-        fingerprint.Add(Ended?.UnixMilliseconds ?? -1);
-    }
-}
+    WallTime? Ended);
 
 /// <summary>A submission takes a key. This is part of the entry that creates the job.</summary>
 public sealed record IdempotencyReservedEvent(

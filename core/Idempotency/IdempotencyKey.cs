@@ -8,7 +8,8 @@ namespace Hyperscale.Det.Idempotency;
 /// <remarks>Hyperscale's own clients write <c>client_id:sequence:nonce</c>. The sequence is a 64-bit number
 /// that rises with each submission. The nonce has 16 hexadecimal digits and is drawn when the client starts.
 /// The key is parsed from the right, because the client id may contain colons.</remarks>
-public readonly record struct IdempotencyKey : IComparable<IdempotencyKey>, IHashed
+[Fingerprinted]
+public readonly partial record struct IdempotencyKey : IComparable<IdempotencyKey>, IHashed
 {
     public const int LengthMax = 255;
 

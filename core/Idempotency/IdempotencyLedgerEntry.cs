@@ -64,15 +64,4 @@ public sealed record IdempotencyLedgerEntry(
             ? new IdempotencyLedgerEntry(key, job, status, answer, created, settled, ended)
             : null;
     }
-
-    internal void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Key?.Hash ?? 0);
-        Job.AddTo(ref fingerprint);
-        fingerprint.Add((long)Status);
-        fingerprint.Add(Answer);
-        fingerprint.Add(Created.UnixMilliseconds);
-        fingerprint.Add(Settled?.UnixMilliseconds ?? -1);
-        fingerprint.Add(Ended?.UnixMilliseconds ?? -1);
-    }
 }

@@ -27,26 +27,6 @@ public sealed partial class KeyIndex
         Invariant.Holds(_tombstones.CountIn(Live) == 0);
     }
 
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(EvictedEarly);
-        fingerprint.Add(ForgottenEarly);
-        fingerprint.Add((long)Count);
-        foreach (var entry in Entries) entry.AddTo(ref fingerprint);
-        foreach (var (key, tombstone) in _tombstones.In(Committed).Concat(_tombstones.In(Rejected)))
-        {
-            fingerprint.Add(key.Hash);
-            fingerprint.Add(tombstone.Job?.Op ?? -1);
-            fingerprint.Add(tombstone.ForgetAt.UnixMilliseconds);
-        }
-
-        foreach (var (series, sequence) in _watermarks.In(0))
-        {
-            fingerprint.Add(series.Hash);
-            fingerprint.Add(sequence);
-        }
-    }
-
     /// <summary>Keeps the index as it is now, to be written later.</summary>
     public Action<FieldWriter> Freeze()
     {

@@ -7,6 +7,7 @@ namespace Hyperscale.Det.Idempotency;
 /// job is open and for its time to live after that. Only the stamps of entries count. Then the job is
 /// remembered for the same time again. For structured keys, the highest expired sequence of each client is
 /// kept for good.</remarks>
+[Fingerprinted]
 public sealed partial class KeyIndex
 {
     private const int Live = 0;

@@ -24,7 +24,8 @@ public enum DispatchStanding : byte
 /// <remarks>It is part of the datacenter's replicated ledger, so only committed entries change it. A rejected
 /// job can be reserved again, because gates may return a job to a datacenter that refused it. A started job
 /// is final.</remarks>
-public sealed class ManagerIdempotencyLedger
+[Fingerprinted]
+public sealed partial class ManagerIdempotencyLedger
 {
     private const int Live = 0;
     private const int Committed = 1;
@@ -132,19 +133,6 @@ public sealed class ManagerIdempotencyLedger
         // At most one job of a key is here.
         foreach (var entry in Entries)
             if (entry is { Key: { } key, Ended: null }) Invariant.Holds(GetByKey(key) == entry);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(EvictedEarly);
-        fingerprint.Add((long)Count);
-        foreach (var entry in Entries) entry.AddTo(ref fingerprint);
-        // If all jobs of a key were rejected, this keeps the newest one.
-        foreach (var (key, job) in _byKey.In(0))
-        {
-            fingerprint.Add(key.Hash);
-            job.AddTo(ref fingerprint);
-        }
     }
 
     /// <summary>Writes the whole ledger.</summary>

@@ -65,12 +65,4 @@ public readonly record struct AttemptKey(SlotKey Slot, int Workflow, int Attempt
         fingerprint.Add((long)Workflow);
         fingerprint.Add((long)Attempt);
     }
-
-    /// <inheritdoc cref="SlotKey.Hash"/>
-    public ulong Hash()
-    {
-        var fingerprint = new Fingerprint();
-        AddTo(ref fingerprint);
-        return fingerprint.Value;
-    }
 }

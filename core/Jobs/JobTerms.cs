@@ -59,14 +59,4 @@ public sealed record JobTerms(
         void Lowered(string path, object? wanted, object? effective) =>
             notes.Add(new JobNote(path, $"is {wanted}; lowered to {effective}, the maximum"));
     }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)RetryBudget);
-        fingerprint.Add((long)RetryBudgetPerWorkflow);
-        fingerprint.Add((long)MinDcs);
-        fingerprint.Add(Deadline?.Nanoseconds ?? -1);
-        fingerprint.Add((long)LateResults);
-        fingerprint.Add(MaxWait?.Nanoseconds ?? -1);
-    }
 }

@@ -4,7 +4,8 @@ namespace Hyperscale.Det.Kernel;
 
 /// <summary>A dictionary that keeps its keys in the order in which they were added.</summary>
 /// <remarks>Replacing a value does not change the order.</remarks>
-public sealed class ArrivalTable<TKey, TValue>
+[Fingerprinted]
+public sealed partial class ArrivalTable<TKey, TValue>
     where TKey : IEquatable<TKey>, IHashed
 {
     private const int OnlyLane = 0;

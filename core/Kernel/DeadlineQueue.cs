@@ -2,7 +2,8 @@ namespace Hyperscale.Det.Kernel;
 
 /// <summary>Deadlines by key, earliest first; equal ones by key.</summary>
 /// <remarks>Set, remove and pop are O(log n).</remarks>
-public sealed class DeadlineQueue<TKey>
+[Fingerprinted]
+public sealed partial class DeadlineQueue<TKey>
     where TKey : IComparable<TKey>, IEquatable<TKey>
 {
     [NotInFingerprint("follows from _byTime")]
@@ -52,14 +53,5 @@ public sealed class DeadlineQueue<TKey>
         if (_byTime.Count == 0 || NextDeadline > now) return false;
         key = _byTime.Min.Key;
         return Remove(key);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint, Func<TKey, ulong> hash)
-    {
-        foreach (var (at, key) in _byTime)
-        {
-            fingerprint.Add(at);
-            fingerprint.Add(hash(key));
-        }
     }
 }

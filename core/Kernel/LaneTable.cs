@@ -16,8 +16,11 @@ public sealed class LaneTable<TKey, TValue>
     private Entry[] _entries = [];
 
     // Open addressing with linear probing. Contains slot + 1, or 0 if free. At most half full.
+    [NotInFingerprint("only says where an entry is stored")]
     private int[] _index = new int[CapacityMin * 2];
+    [NotInFingerprint("only says where an entry is stored")]
     private int _free = None;
+    [NotInFingerprint("only says where an entry is stored")]
     private int _used;
 
     /// <param name="lanes">Number of lanes; at least 1.</param>
@@ -28,6 +31,7 @@ public sealed class LaneTable<TKey, TValue>
         Array.Fill(_lanes, (None, None, 0));
     }
 
+    [field: NotInFingerprint("follows from _lanes")]
     public int Count { get; private set; }
 
     public int CountIn(int lane) => _lanes[lane].Count;
@@ -123,6 +127,22 @@ public sealed class LaneTable<TKey, TValue>
     }
 
     /// <summary>Throws if the table is inconsistent.</summary>
+    /// <summary>Adds the entries in the order of their lanes. Which slot holds an entry does not
+    /// count.</summary>
+    public void AddTo(
+        ref Fingerprint fingerprint, FingerprintAdder<TKey> addKey, FingerprintAdder<TValue> addValue)
+    {
+        for (var lane = 0; lane < _lanes.Length; lane++)
+        {
+            fingerprint.Add((long)CountIn(lane));
+            foreach (var (key, value) in In(lane))
+            {
+                addKey(key, ref fingerprint);
+                addValue(value, ref fingerprint);
+            }
+        }
+    }
+
     public void CheckInvariants()
     {
         Invariant.Holds(_lanes.Sum(lane => lane.Count) == Count);
@@ -228,9 +248,12 @@ public sealed class LaneTable<TKey, TValue>
     {
         public TKey Key;
         public TValue Value;
+        [NotInFingerprint("follows from Key")]
         public ulong Hash;
+        [NotInFingerprint("follows from Newer")]
         public int Older;
         public int Newer;
+        [NotInFingerprint("follows from Newer")]
         public int Lane;
     }
 }

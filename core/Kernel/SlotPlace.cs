@@ -10,10 +10,4 @@ internal readonly record struct SlotPlace(JobId Job, int Slot) : IComparable<Slo
         var order = Job.CompareTo(other.Job);
         return order != 0 ? order : Slot.CompareTo(other.Slot);
     }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        Job.AddTo(ref fingerprint);
-        fingerprint.Add((long)Slot);
-    }
 }

@@ -2,7 +2,8 @@ namespace Hyperscale.Det.Kernel;
 
 /// <summary>Wall time for log entries. It follows the host's clock, advances with the monotonic clock in
 /// between, and never goes back.</summary>
-public sealed class StampClock
+[Fingerprinted]
+public sealed partial class StampClock
 {
     private WallTime _told;
     private Instant _toldAt;
@@ -38,11 +39,4 @@ public sealed class StampClock
     /// <summary>When a term that began at the stamp is over: now, if it already is.</summary>
     public Instant EndOf(WallTime stamp, Duration term, Instant now) =>
         now + (term - Duration.Shorter(Since(stamp, now), term));
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(_told.UnixMilliseconds);
-        fingerprint.Add(_toldAt);
-        fingerprint.Add(_last.UnixMilliseconds);
-    }
 }

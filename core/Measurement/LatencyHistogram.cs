@@ -8,7 +8,8 @@ namespace Hyperscale.Det.Measurement;
 /// <remarks>It uses only integers, so that ledgers can store it. Merging adds the counts of equal buckets, so
 /// the order does not matter. Quantiles are within 0.4% of a measured latency. Minimum and maximum are
 /// exact.</remarks>
-public sealed class LatencyHistogram
+[Fingerprinted]
+public sealed partial class LatencyHistogram
 {
     public static readonly LatencyHistogram Empty = new([], 0, Duration.Zero, Duration.Zero);
 
@@ -159,18 +160,6 @@ public sealed class LatencyHistogram
     {
         var last = HistogramBuckets.IndexOf(limit.Nanoseconds);
         return Buckets.Where(bucket => bucket.Index > last).Sum(bucket => bucket.Count);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Count);
-        fingerprint.Add(Min.Nanoseconds);
-        fingerprint.Add(Max.Nanoseconds);
-        foreach (var bucket in Buckets)
-        {
-            fingerprint.Add((long)bucket.Index);
-            fingerprint.Add(bucket.Count);
-        }
     }
 
     private static LatencyHistogram OfSorted(IReadOnlyList<Centroid> latencies, Duration min, Duration max)

@@ -7,7 +7,8 @@ namespace Hyperscale.Det.Measurement;
 /// <remarks>Intervals begin at multiples of their length since 1970. So timelines of different workers,
 /// workflows and attempts add up, in any order, and show what the target got at that time. An interval lasts
 /// 1, 2, 4 or more seconds, so that there are at most <see cref="IntervalsMax"/>.</remarks>
-public sealed class Timeline
+[Fingerprinted]
+public sealed partial class Timeline
 {
     public const int IntervalsMax = 300;
 
@@ -74,21 +75,6 @@ public sealed class Timeline
         : new Timeline(
             Seconds, First,
             [.. Intervals.Select(interval => interval with { Latency = LatencyHistogram.Empty })]);
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)Seconds);
-        fingerprint.Add(First);
-        fingerprint.Add((long)Intervals.Length);
-        foreach (var interval in Intervals)
-        {
-            fingerprint.Add(interval.Requests);
-            fingerprint.Add(interval.Errors);
-            fingerprint.Add(interval.Dropped);
-            fingerprint.Add(interval.UserMilliseconds);
-            interval.Latency.AddTo(ref fingerprint);
-        }
-    }
 
     // The year 9999.
     private const long SecondMax = 253_402_300_799;

@@ -5,7 +5,8 @@ namespace Hyperscale.Det.Membership;
 /// <summary>News about members, sent with other messages. Each one is sent a limited number of times, the
 /// least sent first.</summary>
 /// <remarks>There is at most one for each member.</remarks>
-public sealed class Gossip
+[Fingerprinted]
+public sealed partial class Gossip
 {
     private readonly SortedMap<NodeId, (MemberUpdate Update, int Told)> _news = [];
     [NotInFingerprint("follows from _news")]
@@ -53,16 +54,6 @@ public sealed class Gossip
 
         foreach (var place in told) Age(place, TellingsFor(members));
         return result;
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)_news.Count);
-        foreach (var (update, told) in _news.Values)
-        {
-            update.AddTo(ref fingerprint);
-            fingerprint.Add((long)told);
-        }
     }
 
     private void Age((int Told, NodeId Node) place, int tellings)

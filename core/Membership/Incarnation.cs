@@ -35,11 +35,5 @@ public readonly record struct Incarnation(long Number, BootId Boot) : IComparabl
 
     public static bool operator >=(Incarnation a, Incarnation b) => a.CompareTo(b) >= 0;
 
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Number);
-        fingerprint.Add(Boot.Value);
-    }
-
     public override string ToString() => $"{Number:x}@{Boot}";
 }

@@ -3,7 +3,8 @@ using Hyperscale.Det.Kernel;
 namespace Hyperscale.Det.Membership;
 
 /// <summary>Another member as this node sees it.</summary>
-internal sealed class Member(NodeId node)
+[Fingerprinted]
+internal sealed partial class Member(NodeId node)
 {
     private static readonly Duration RttMax = Duration.FromSeconds(10);
 
@@ -77,17 +78,5 @@ internal sealed class Member(NodeId node)
         Invariant.Holds(Accusers == 0 == (State != MemberState.Suspect));
         Invariant.Holds(!_accusers.Contains(Node));
         Invariant.Holds(Rtt >= Duration.Zero && Rtt <= RttMax && _deviation >= Duration.Zero);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Node);
-        Incarnation.AddTo(ref fingerprint);
-        fingerprint.Add((ulong)State);
-        fingerprint.Add(SuspectedAt);
-        fingerprint.Add(Rtt.Nanoseconds);
-        fingerprint.Add(_deviation.Nanoseconds);
-        fingerprint.Add((long)_accusers.Count);
-        foreach (var accuser in _accusers) fingerprint.Add(accuser);
     }
 }

@@ -151,17 +151,6 @@ public sealed partial class Swim
         ForgetRelays();
     }
 
-    private void AddProbesTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(_sequence);
-        fingerprint.Add(_nextProbe);
-        fingerprint.Add(_probe is not null);
-        _probe?.AddTo(ref fingerprint);
-        fingerprint.Add((long)_round.Count);
-        foreach (var node in _round) fingerprint.Add(node);
-        AddRelaysTo(ref fingerprint);
-    }
-
     private sealed class Probe(long sequence, NodeId target, Instant sentAt, Instant nextStep)
     {
         public long Sequence { get; } = sequence;
@@ -180,20 +169,5 @@ public sealed partial class Swim
 
         /// <summary>Those of them that have not reported anything.</summary>
         public SortedKeys<NodeId> Silent { get; } = [];
-
-        public void AddTo(ref Fingerprint fingerprint)
-        {
-            fingerprint.Add(Sequence);
-            fingerprint.Add(Target);
-            fingerprint.Add(SentAt);
-            fingerprint.Add(NextStep);
-            fingerprint.Add(IsIndirect);
-            fingerprint.Add((long)Asked.Count);
-            foreach (var node in Asked)
-            {
-                fingerprint.Add(node);
-                fingerprint.Add(Silent.Contains(node));
-            }
-        }
     }
 }

@@ -63,22 +63,6 @@ public sealed partial class Swim
         foreach (var sequence in _relays.Keys.ToList()) Forget(sequence);
     }
 
-    private void AddRelaysTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)_relays.Count);
-        foreach (var (sequence, relay) in _relays)
-        {
-            fingerprint.Add(sequence);
-            fingerprint.Add(relay.For);
-            fingerprint.Add(relay.Target);
-            fingerprint.Add(relay.Sequence);
-            fingerprint.Add(relay.NackAfter.Nanoseconds);
-            fingerprint.Add(relay.IsNacked);
-        }
-
-        _relayDeadlines.AddTo(ref fingerprint, sequence => unchecked((ulong)sequence));
-    }
-
     /// <param name="For">The member that asked, with its <paramref name="Sequence"/>.</param>
     private sealed record Relay(
         NodeId For, NodeId Target, long Sequence, Duration NackAfter, bool IsNacked = false);

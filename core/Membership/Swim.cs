@@ -7,6 +7,7 @@ namespace Hyperscale.Det.Membership;
 /// <remarks>It only informs; quorums depend on the configuration. A slow node blames itself first: it probes
 /// more slowly and waits longer before it takes others for dead. Sources: Das et al., "SWIM" (2002); Dadgar
 /// et al., "Lifeguard" (2017).</remarks>
+[Fingerprinted]
 public sealed partial class Swim : IMachine<SwimInput, SwimEffect, SwimVerdict>
 {
     /// <summary>The worst local health of Lifeguard. Probe periods are then nine times as long.</summary>
@@ -73,20 +74,6 @@ public sealed partial class Swim : IMachine<SwimInput, SwimEffect, SwimVerdict>
             Invariant.Holds(_suspicions.TryGet(member.Node, out _) == (member.State == MemberState.Suspect));
             Invariant.Holds(member.Accusers <= _config.ConfirmationsMax + 1);
         }
-    }
-
-    /// <inheritdoc/>
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _own.AddTo(ref fingerprint);
-        fingerprint.Add((long)_health);
-        fingerprint.Add(_nextPushPull);
-        foreach (var member in _members.Values) member.AddTo(ref fingerprint);
-        _suspicions.AddTo(ref fingerprint, node => Rng.HashText(node.Name));
-        _gossip.AddTo(ref fingerprint);
-        AddProbesTo(ref fingerprint);
-        _rng.AddTo(ref fingerprint);
-        fingerprint.Add(_silentAsked);
     }
 
     private SwimVerdict OnStarted(SwimInput.Started started, Instant now, Outbox<SwimEffect> outbox)

@@ -22,16 +22,7 @@ public enum MemberState : byte
 /// <param name="State">Never <see cref="MemberState.Unconfirmed"/>.</param>
 /// <param name="Accuser">The member that found the suspect silent. For other states, the member
 /// itself.</param>
-public sealed record MemberUpdate(NodeId Node, Incarnation Incarnation, MemberState State, NodeId Accuser)
-{
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Node);
-        Incarnation.AddTo(ref fingerprint);
-        fingerprint.Add((ulong)State);
-        fingerprint.Add(Accuser);
-    }
-}
+public sealed record MemberUpdate(NodeId Node, Incarnation Incarnation, MemberState State, NodeId Accuser);
 
 /// <summary>Messages between members (SWIM with Lifeguard).</summary>
 /// <param name="Incarnation">The sender's newest claim to be alive.</param>

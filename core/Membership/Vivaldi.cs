@@ -21,7 +21,8 @@ public enum VivaldiVerdict : byte
 /// <remarks>It uses only sums, products, quotients and square roots, so that every machine gets the same
 /// bits. Sources: Dabek et al., "Vivaldi" (2004); Ledlie et al., "Network coordinates in the wild"
 /// (2007).</remarks>
-public sealed class Vivaldi
+[Fingerprinted]
+public sealed partial class Vivaldi
 {
     public const int PeersMax = SwimFields.UpdatesMax;
 
@@ -87,23 +88,6 @@ public sealed class Vivaldi
         Own = Coordinate();
         Invariant.Holds(Own.IsValid);
         return VivaldiVerdict.Accepted;
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Samples);
-        fingerprint.Add(_height);
-        fingerprint.Add(_error);
-        fingerprint.Add((long)_adjustmentAt);
-        foreach (var axis in _axes) fingerprint.Add(axis);
-        foreach (var adjustment in _adjustments) fingerprint.Add(adjustment);
-        foreach (var (peer, last) in _lastRtts)
-        {
-            fingerprint.Add(peer);
-            foreach (var rtt in last) fingerprint.Add(rtt);
-        }
-
-        _rng.AddTo(ref fingerprint);
     }
 
     /// <summary>Moves the coordinate like a spring. It moves farther if this node's error is large and the

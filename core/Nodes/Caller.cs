@@ -23,10 +23,4 @@ public readonly record struct Caller(NodeId From, long Id) : IComparable<Caller>
     public static bool operator <=(Caller a, Caller b) => a.CompareTo(b) <= 0;
 
     public static bool operator >=(Caller a, Caller b) => a.CompareTo(b) >= 0;
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(From);
-        fingerprint.Add(Id);
-    }
 }

@@ -21,7 +21,8 @@ internal readonly record struct DrainRest(string Reason, bool IsWork)
 /// <summary>Whether a node gets new work, and when it may stop.</summary>
 /// <remarks>A node drains because an operator said so, or because its process was asked to stop. The first
 /// can be taken back. A restart ends both.</remarks>
-internal sealed class NodeDrain
+[Fingerprinted]
+internal sealed partial class NodeDrain
 {
     private bool _isStopAsked;
     private bool _isStopAllowed;
@@ -79,14 +80,5 @@ internal sealed class NodeDrain
         Invariant.Holds(_isStopAsked || !_isStopAllowed);
         // A node that was asked to stop always has an end of its waiting.
         Invariant.Holds(_isStopAsked == (_isStopAllowed || NextDeadline != Instant.Never));
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(IsDraining);
-        fingerprint.Add(_isStopAsked);
-        fingerprint.Add(_isStopAllowed);
-        fingerprint.Add(Told);
-        fingerprint.Add(NextDeadline);
     }
 }

@@ -8,7 +8,8 @@ namespace Hyperscale.Det.Nodes;
 /// <param name="sources">Who is asked for a file.</param>
 /// <param name="needed">The files of open jobs.</param>
 /// <param name="onSettled">Learns that a file is there, or why it does not come.</param>
-internal sealed class NodeFiles(
+[Fingerprinted]
+internal sealed partial class NodeFiles(
     FileConfig config,
     IReadOnlyList<NodeId> sources,
     Func<IEnumerable<FileId>> needed,
@@ -65,6 +66,4 @@ internal sealed class NodeFiles(
     }
 
     public void CheckInvariants() => _store.CheckInvariants();
-
-    public void AddTo(ref Fingerprint fingerprint) => _store.AddTo(ref fingerprint);
 }

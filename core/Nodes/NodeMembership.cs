@@ -8,7 +8,9 @@ namespace Hyperscale.Det.Nodes;
 
 /// <summary>A node's view of the members that share its ledgers. It informs operators and gives hints to the
 /// replicas, but never changes a quorum.</summary>
-internal sealed class NodeMembership(NodeId self, IReadOnlyList<NodeId> members, NodeReplicas replicas)
+[Fingerprinted]
+internal sealed partial class NodeMembership(
+    NodeId self, IReadOnlyList<NodeId> members, NodeReplicas replicas)
 {
     private readonly Swim _swim = new(SwimConfig.Default(self, members));
     private readonly Outbox<SwimEffect> _fromSwim = new();
@@ -72,16 +74,6 @@ internal sealed class NodeMembership(NodeId self, IReadOnlyList<NodeId> members,
     {
         _swim.CheckInvariants();
         _health.CheckInvariants();
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _swim.AddTo(ref fingerprint);
-        _health.AddTo(ref fingerprint);
-        _version.AddTo(ref fingerprint);
-        fingerprint.Add(_last?.At ?? Instant.Never);
-        fingerprint.Add(_last?.CpuNanoseconds ?? 0);
-        foreach (var member in _pressed) fingerprint.Add(member);
     }
 
     private void Note(IReadOnlyList<HealthRecord> records, Turn turn)

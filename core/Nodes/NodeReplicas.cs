@@ -30,8 +30,11 @@ internal interface IReplicatedState
 
 /// <summary>A node's part in its ledger groups: it proposes entries, hands over committed ones, and knows
 /// which groups this node leads.</summary>
-internal sealed class NodeReplicas(LedgerReplicas replicas, int snapshotEveryRecords)
+[Fingerprinted]
+internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshotEveryRecords)
 {
+    // A field, because the fingerprint leaves out the objects that the constructor was given.
+    private readonly LedgerReplicas _replicas = replicas;
     private readonly Outbox<ReplicaEffect> _effects = new();
 
     // The groups that this node leads, with the view. The view is the fence of its commands.
@@ -49,16 +52,16 @@ internal sealed class NodeReplicas(LedgerReplicas replicas, int snapshotEveryRec
     /// everything.</summary>
     public string? Fault { get; private set; }
 
-    public Instant NextDeadline => replicas.NextDeadline;
+    public Instant NextDeadline => _replicas.NextDeadline;
 
     /// <summary>This node's replicas, one for each of its groups.</summary>
-    public IReadOnlyCollection<VsrReplica> Groups => replicas.Groups;
+    public IReadOnlyCollection<VsrReplica> Groups => _replicas.Groups;
 
     /// <summary>The groups that this node leads.</summary>
     public IReadOnlyCollection<int> Led => _led.Keys;
 
     /// <summary>Entries that this node proposed as a leader and that are not committed yet.</summary>
-    public long InFlight => _led.Keys.Sum(replicas.InFlight);
+    public long InFlight => _led.Keys.Sum(_replicas.InFlight);
 
     public bool Leads(int group) => _led.ContainsKey(group);
 
@@ -67,38 +70,38 @@ internal sealed class NodeReplicas(LedgerReplicas replicas, int snapshotEveryRec
 
     /// <summary>Whether no other node can lead the group now. Without this, another one may know
     /// more.</summary>
-    public bool HasLease(int group, Instant now) => replicas.HasLease(group, now);
+    public bool HasLease(int group, Instant now) => _replicas.HasLease(group, now);
 
     /// <summary>Whether the group's entry was committed before this node led the group.</summary>
-    public bool WasCommittedBefore(int group, long op) => replicas.WasCommittedBefore(group, op);
+    public bool WasCommittedBefore(int group, long op) => _replicas.WasCommittedBefore(group, op);
 
     /// <summary>Who leads the group, as far as this node knows; null if it does not keep the group.</summary>
-    public NodeId? LeaderOf(int group) => replicas.IsMember(group) ? replicas.PrimaryOf(group) : null;
+    public NodeId? LeaderOf(int group) => _replicas.IsMember(group) ? _replicas.PrimaryOf(group) : null;
 
     /// <summary>Whether this node keeps all its groups alone.</summary>
-    public bool HasNoPeers => replicas.Peers.Count == 0;
+    public bool HasNoPeers => _replicas.Peers.Count == 0;
 
     /// <summary>Whether a quorum of the group has room on its disks.</summary>
-    public bool HasSpace(int group) => replicas.HasSpace(group);
+    public bool HasSpace(int group) => _replicas.HasSpace(group);
 
     /// <summary>Why a group accepts nothing new; null if it does.</summary>
     public string? WhyFull(int group)
     {
-        if (replicas.IsLogFull) return "the log is full, and no snapshot could shorten it";
-        if (replicas.Closing(group) is { } node) return $"{node} drains, and nobody can take its place";
-        return replicas.HasSpace(group) ? null : string.Join("", DiskAdvice);
+        if (_replicas.IsLogFull) return "the log is full, and no snapshot could shorten it";
+        if (_replicas.Closing(group) is { } node) return $"{node} drains, and nobody can take its place";
+        return _replicas.HasSpace(group) ? null : string.Join("", DiskAdvice);
     }
 
     /// <summary>The nodes whose disks are full, as far as this one knows.</summary>
-    public IEnumerable<NodeId> FullDisks => replicas.FullDisks;
+    public IEnumerable<NodeId> FullDisks => _replicas.FullDisks;
 
     /// <summary>Which disks are full and what to do: one sentence or none.</summary>
-    public IEnumerable<string> DiskAdvice => replicas.FullDisks.Any()
-        ? [$"the disk of {string.Join(", ", replicas.FullDisks)} is full; free some space on it"]
+    public IEnumerable<string> DiskAdvice => _replicas.FullDisks.Any()
+        ? [$"the disk of {string.Join(", ", _replicas.FullDisks)} is full; free some space on it"]
         : [];
 
     /// <summary>The index of the next entry that this node proposes.</summary>
-    public long NextOp(int group) => replicas.NextOp(group);
+    public long NextOp(int group) => _replicas.NextOp(group);
 
     /// <summary>Recovers the groups from the log.</summary>
     public NodeVerdict Start(NodeInput.Started started, IReplicatedState state, Turn turn)
@@ -118,7 +121,7 @@ internal sealed class NodeReplicas(LedgerReplicas replicas, int snapshotEveryRec
         if (verdict == ReplicaVerdict.Unreadable) Fault ??= "this release cannot read the log";
         if (Fault is not null) return NodeVerdict.Refused;
 
-        Clock.NotBefore(replicas.NewestStamp);
+        Clock.NotBefore(_replicas.NewestStamp);
         turn.Tell(new TelemetryEvent.Recovered(log.SnapshotLsn, log.Records.Count));
         return NodeVerdict.Accepted;
     }
@@ -134,7 +137,7 @@ internal sealed class NodeReplicas(LedgerReplicas replicas, int snapshotEveryRec
 
     public NodeVerdict OnDurable(NodeInput.Durable durable, Turn turn)
     {
-        if (durable.Lsn <= replicas.PersistedLsn) return NodeVerdict.Duplicate;
+        if (durable.Lsn <= _replicas.PersistedLsn) return NodeVerdict.Duplicate;
         Step(new ReplicaInput.Persisted(durable.Lsn), turn);
         return NodeVerdict.Accepted;
     }
@@ -155,8 +158,8 @@ internal sealed class NodeReplicas(LedgerReplicas replicas, int snapshotEveryRec
     /// <param name="work">The jobs or slots that are open here.</param>
     public DrainRest RestOf(DrainRest work)
     {
-        if (!replicas.HasSubstitutes) return work;
-        var awaited = replicas.Awaited;
+        if (!_replicas.HasSubstitutes) return work;
+        var awaited = _replicas.Awaited;
         if (awaited.Count > 0)
             return new($"the others cannot work without it until {string.Join(", ", awaited)} is up", false);
         return _led.Count > 0 ? new("it still hands over what it leads", IsWork: true) : DrainRest.None;
@@ -194,38 +197,22 @@ internal sealed class NodeReplicas(LedgerReplicas replicas, int snapshotEveryRec
     /// needed.</summary>
     public void TakeSnapshot(IReplicatedState state, Turn turn)
     {
-        if (_isSnapshotStoring || !replicas.IsSnapshotDue(snapshotEveryRecords)) return;
+        if (_isSnapshotStoring || !_replicas.IsSnapshotDue(snapshotEveryRecords)) return;
         var states = new SortedMap<int, FrozenState>();
-        foreach (var replica in replicas.Groups) states.Add(replica.Group, state.Freeze(replica.Group));
+        foreach (var replica in _replicas.Groups) states.Add(replica.Group, state.Freeze(replica.Group));
         Step(new ReplicaInput.StateCaptured(states), turn);
         Settle(state, turn);
     }
 
     public void CheckInvariants()
     {
-        replicas.CheckInvariants();
+        _replicas.CheckInvariants();
         Invariant.Holds(_effects.Count == 0);
         foreach (var (group, view) in _led)
-            Invariant.Holds(replicas.Leads(group) && replicas.ViewOf(group) == view);
+            Invariant.Holds(_replicas.Leads(group) && _replicas.ViewOf(group) == view);
     }
 
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        replicas.AddTo(ref fingerprint);
-        Clock.AddTo(ref fingerprint);
-        foreach (var (group, view) in _led)
-        {
-            fingerprint.Add((long)group);
-            fingerprint.Add(view);
-        }
-
-        fingerprint.Add(Boot.Value);
-        fingerprint.Add(Fault);
-        fingerprint.Add(_isSnapshotStoring);
-        fingerprint.Add(_isLeadershipNews);
-    }
-
-    private ReplicaVerdict Step(ReplicaInput input, Turn turn) => replicas.Step(input, turn.Now, _effects);
+    private ReplicaVerdict Step(ReplicaInput input, Turn turn) => _replicas.Step(input, turn.Now, _effects);
 
     private void Route(ReplicaEffect effect, IReplicatedState state, Turn turn)
     {
@@ -275,7 +262,7 @@ internal sealed class NodeReplicas(LedgerReplicas replicas, int snapshotEveryRec
         if (Fault is not null) return;
         _led[group] = view;
         _isLeadershipNews = true;
-        Clock.NotBefore(replicas.NewestStamp);
+        Clock.NotBefore(_replicas.NewestStamp);
         turn.Tell(new TelemetryEvent.GroupLed(group, view, IsLed: true));
         state.Lead(group, turn);
     }

@@ -6,7 +6,8 @@ namespace Hyperscale.Det.Nodes;
 
 /// <summary>Which gates and managers run an older release during an upgrade. They must not store what they
 /// would misread.</summary>
-internal sealed class PeerReleases
+[Fingerprinted]
+internal sealed partial class PeerReleases
 {
     // The minor version of the protocol that knows WebSockets, and load tools that judge their own load.
     private const int WebSockets = 1;
@@ -42,13 +43,4 @@ internal sealed class PeerReleases
         && AnyOlder is not null
             ? finished with { Outcome = finished.Outcome with { IsJudged = false } }
             : message;
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (node, minor) in _minors)
-        {
-            fingerprint.Add(node);
-            fingerprint.Add((long)minor);
-        }
-    }
 }

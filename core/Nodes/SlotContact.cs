@@ -7,7 +7,8 @@ namespace Hyperscale.Det.Nodes;
 /// leads the group answers. Attempts may start only within <see cref="Term"/> after a question that was
 /// answered. So a datacenter that is cut off starts nothing later than that after the job's end, and stops
 /// the rest when it is reachable again.</remarks>
-public sealed class SlotContact
+[Fingerprinted]
+public sealed partial class SlotContact
 {
     /// <summary>How long attempts may start after an answered question. This is shorter than a gate waits for
     /// a cancellation, even if clock rates differ by a tenth.</summary>
@@ -66,11 +67,5 @@ public sealed class SlotContact
         if (askedAt > _askedAt || (WantedAt is { } known && askedAt <= known)) return false;
         WantedAt = askedAt;
         return true;
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(WantedAt ?? Instant.Never);
-        fingerprint.Add(_askedAt);
     }
 }

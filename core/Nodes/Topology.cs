@@ -9,6 +9,7 @@ namespace Hyperscale.Det.Nodes;
 /// <param name="ClusterId">1 to 64 characters; nodes of another cluster are refused.</param>
 /// <param name="LedgerGroups">Number of ledger groups that share the jobs; 1 to 1024.</param>
 /// <param name="ReplicasPerGroup">How many gates keep each group, if there are enough; 1 to 9.</param>
+[NotInFingerprint("a setting")]
 public sealed record Topology(
     string ClusterId,
     IReadOnlyList<NodeId> Gates,

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Capacity;
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Protocol;
@@ -40,15 +39,6 @@ public sealed record CoresByWorker(IReadOnlyList<CoresByWorker.Size> Sizes)
         while (reader.Next(out var field))
             if (field == 1) reader.Element("sizes", sizes, SizesMax, ReadSize);
         return reader.Fault is null ? new CoresByWorker(sizes) : null;
-    }
-
-    internal void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (cores, workers) in Sizes)
-        {
-            fingerprint.Add((long)cores);
-            fingerprint.Add((long)workers);
-        }
     }
 
     private static void Write(FieldWriter writer, Size size)

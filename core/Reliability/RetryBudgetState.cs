@@ -38,13 +38,4 @@ public sealed record RetryBudgetState(JobId Job, RetryShare Share, IReadOnlyList
         Invariant.Holds(Share.Share <= Share.Total);
         Invariant.Holds(ConsumedByWorkflow.All(used => used >= 0 && used <= Share.PerWorkflow));
     }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        Job.AddTo(ref fingerprint);
-        fingerprint.Add((long)Share.Total);
-        fingerprint.Add((long)Share.PerWorkflow);
-        fingerprint.Add((long)Share.Share);
-        foreach (var used in ConsumedByWorkflow) fingerprint.Add((long)used);
-    }
 }

@@ -7,6 +7,7 @@ namespace Hyperscale.Det.Replication;
 /// <summary>All replicas of a node, one for each of its ledger groups. They share the node's log, its timer
 /// and its messages.</summary>
 /// <remarks>A group without uncommitted entries needs no messages and no timer.</remarks>
+[Fingerprinted]
 public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffect, ReplicaVerdict>
 {
     /// <summary>Proposals are refused if this many records wait for the disk.</summary>
@@ -141,28 +142,6 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
     {
         foreach (var replica in _replicas.Values) replica.CheckInvariants();
         Invariant.Holds(_inFlight.Count == AppendedLsn - PersistedLsn);
-    }
-
-    /// <inheritdoc/>
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(AppendedLsn);
-        fingerprint.Add(PersistedLsn);
-        fingerprint.Add(_snapshotLsn);
-        fingerprint.Add(_snapshotBytes);
-        fingerprint.Add(_bytesSinceSnapshot);
-        fingerprint.Add(_logBytes);
-        fingerprint.Add(_draftAt);
-        _draft?.AddTo(ref fingerprint);
-        fingerprint.Add(IsDiskFull);
-        fingerprint.Add(IsDraining);
-        _peers.AddTo(ref fingerprint);
-        foreach (var replica in _replicas.Values) replica.AddTo(ref fingerprint);
-        foreach (var (lsn, group) in _inFlight)
-        {
-            fingerprint.Add(lsn);
-            fingerprint.Add((long)group);
-        }
     }
 
     private ReplicaVerdict OnRecovered(

@@ -28,7 +28,8 @@ public readonly record struct FollowedView(int Group, long View, long Committed,
 
 /// <summary>The nodes that share ledger groups: when each was heard, and until when it follows this node. One
 /// heartbeat between two nodes covers all their groups.</summary>
-internal sealed class ReplicaPeers
+[Fingerprinted]
+internal sealed partial class ReplicaPeers
 {
     /// <summary>How many sent heartbeats are remembered.</summary>
     private const int HeartbeatsMax = 64;
@@ -187,41 +188,6 @@ internal sealed class ReplicaPeers
         }
 
         return false;
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(_sequence);
-        fingerprint.Add(_heartbeatAt);
-        foreach (var (sequence, (at, term)) in _sent)
-        {
-            fingerprint.Add(sequence);
-            fingerprint.Add(at);
-            fingerprint.Add(term.Nanoseconds);
-        }
-
-        foreach (var (node, peer) in _peers)
-        {
-            fingerprint.Add(node);
-            fingerprint.Add(peer.HeardAt);
-            fingerprint.Add(peer.SupportedAt);
-            fingerprint.Add(peer.SupportedUntil);
-            fingerprint.Add(peer.RoundTrip.Nanoseconds);
-            fingerprint.Add(peer.PromisedUntil);
-            fingerprint.Add(peer.SparedUntil);
-            fingerprint.Add(peer.DisconnectedAt ?? Instant.Never);
-            fingerprint.Add(peer.IsSuspect);
-            fingerprint.Add(peer.IsThoughtDead);
-            fingerprint.Add(peer.IsDiskFull);
-            fingerprint.Add(peer.IsDraining);
-            foreach (var followed in peer.Following)
-            {
-                fingerprint.Add((long)followed.Group);
-                fingerprint.Add(followed.View);
-                fingerprint.Add(followed.Committed);
-                fingerprint.Add(followed.WantsExit);
-            }
-        }
     }
 
     private Instant SuspectAt(Peer peer)

@@ -9,7 +9,8 @@ public delegate ReadOnlyMemory<byte> FrozenState();
 /// <summary>A snapshot that is encoded a little at a time, so that its node goes on working.</summary>
 /// <remarks>First it encodes each group, then it joins them.</remarks>
 /// <param name="lsn">The last record that it covers.</param>
-internal sealed class SnapshotDraft(long lsn)
+[Fingerprinted]
+internal sealed partial class SnapshotDraft(long lsn)
 {
     // Copying a byte takes far less time than encoding it.
     private const int CopiedPerEncoded = 8;
@@ -51,15 +52,6 @@ internal sealed class SnapshotDraft(long lsn)
         }
 
         return _encoded.Count == 0 ? _whole : null;
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(lsn);
-        fingerprint.Add(StateBytes);
-        fingerprint.Add(_bytes);
-        fingerprint.Add((long)_joined);
-        fingerprint.Add((long)_encoded.Count);
     }
 
     private int Encode(Frozen group, FieldWriter writer)

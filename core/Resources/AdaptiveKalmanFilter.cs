@@ -9,7 +9,8 @@ namespace Hyperscale.Det.Resources;
 /// sign for a while, because then the value is moving. If it is too low, R falls. Both stay between a tenth
 /// and ten times their first value, and Q returns to its first value when nothing moves. An update allocates
 /// no memory.</remarks>
-public sealed class AdaptiveKalmanFilter
+[Fingerprinted]
+public sealed partial class AdaptiveKalmanFilter
 {
     /// <summary>How many innovations are compared.</summary>
     public const int Window = 20;
@@ -95,22 +96,6 @@ public sealed class AdaptiveKalmanFilter
         Invariant.Holds(IsWithin(MeasurementNoise, _firstMeasurementNoise));
         Invariant.Holds(double.IsFinite(Estimate) && Estimate >= 0);
         Invariant.Holds(_filter.Variance >= 0);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Estimate);
-        fingerprint.Add(_filter.Variance);
-        fingerprint.Add(ProcessNoise);
-        fingerprint.Add(MeasurementNoise);
-        fingerprint.Add(Samples);
-        fingerprint.Add(Refused);
-        fingerprint.Add((long)_run);
-        fingerprint.Add(_isRising);
-        foreach (var square in _squares) fingerprint.Add(square);
-        fingerprint.Add(_sum);
-        fingerprint.Add((long)_next);
-        fingerprint.Add((long)_count);
     }
 
     private static bool IsWithin(double noise, double first) =>

@@ -1,4 +1,3 @@
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Resources;
@@ -73,20 +72,6 @@ public sealed record ClusterResources(
         return reader.Fault is null
             ? new ClusterResources(versions, workers, over, cores, used, memory)
             : null;
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)Workers);
-        fingerprint.Add((long)OverBudget);
-        fingerprint.Add(Cores);
-        Used.AddTo(ref fingerprint);
-        fingerprint.Add(MemoryTotalBytes);
-        foreach (var (node, version) in Versions.Entries)
-        {
-            fingerprint.Add(node);
-            version.AddTo(ref fingerprint);
-        }
     }
 
     // Compares all fields, so that the order of the arguments does not matter.

@@ -10,7 +10,8 @@ namespace Hyperscale.Det.Resources;
 /// once. After the grace period, the level applies if the filtered value is above it by two deviations.
 /// Otherwise the violation must last longer, in proportion to the uncertainty. Two more samples without a low
 /// one are enough in any case.</remarks>
-internal sealed class DimensionGuard
+[Fingerprinted]
+internal sealed partial class DimensionGuard
 {
     private const int DipsMax = 2;
     private const int ProofSamples = 2;
@@ -107,22 +108,6 @@ internal sealed class DimensionGuard
         // A value above a level is also above the lower ones.
         for (var i = 2; i < Levels; i++)
             Invariant.Holds(_violations[i].Held(_interval) <= _violations[i - 1].Held(_interval));
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Limit);
-        fingerprint.Add((ulong)Level);
-        fingerprint.Add(_below.Nanoseconds);
-        foreach (var violation in _violations)
-        {
-            fingerprint.Add(violation.IsOpen);
-            fingerprint.Add(violation.IsUnbroken);
-            fingerprint.Add(violation.Samples);
-            fingerprint.Add(violation.Passed.Nanoseconds);
-            fingerprint.Add(violation.Confirmed.Nanoseconds);
-            fingerprint.Add((long)violation.Dips);
-        }
     }
 
     private bool IsDue(GuardLevel level, double estimate, double uncertainty)

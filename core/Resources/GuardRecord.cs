@@ -3,7 +3,8 @@ using Hyperscale.Det.Kernel;
 namespace Hyperscale.Det.Resources;
 
 /// <summary>Records a guard's recent samples and moves, as evidence for a kill.</summary>
-internal sealed class GuardRecord
+[Fingerprinted]
+internal sealed partial class GuardRecord
 {
     private readonly Queue<(ResourceSample Sample, ResourceMetrics Metrics)> _samples = new();
     private readonly Queue<(GuardDimension Dimension, GuardLevel From, GuardLevel To, Instant At)> _moves =
@@ -43,31 +44,6 @@ internal sealed class GuardRecord
         Invariant.Holds(_samples.Count <= ResourceKill.SamplesMax && _moves.Count <= ResourceKill.MovesMax);
         // Levels change one at a time.
         foreach (var (_, from, to, _) in _moves) Invariant.Holds(Math.Abs((int)to - (int)from) == 1);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)_samples.Count);
-        foreach (var (sample, metrics) in _samples)
-        {
-            fingerprint.Add(sample.At);
-            fingerprint.Add(sample.CpuPercent);
-            fingerprint.Add(sample.MemoryBytes);
-            fingerprint.Add((long)sample.FileDescriptors);
-            fingerprint.Add(metrics.CpuPercent);
-            fingerprint.Add(metrics.CpuUncertainty);
-            fingerprint.Add(metrics.MemoryBytes);
-            fingerprint.Add(metrics.MemoryUncertainty);
-        }
-
-        fingerprint.Add((long)_moves.Count);
-        foreach (var (dimension, from, to, at) in _moves)
-        {
-            fingerprint.Add((ulong)dimension);
-            fingerprint.Add((ulong)from);
-            fingerprint.Add((ulong)to);
-            fingerprint.Add(at);
-        }
     }
 
     private static KillSample SampleOf(

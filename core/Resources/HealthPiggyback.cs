@@ -51,21 +51,14 @@ public sealed record HealthRecord(
         for (var field = 1; field <= 5; field++) reader.Require(field, $"field {field}");
         return reader.Fault is null ? new HealthRecord(node, version, cpu, memory, age) : null;
     }
-
-    /// <summary>Everything except for its node and version.</summary>
-    public static void AddTo(HealthRecord record, ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)record.CpuPermille);
-        fingerprint.Add((long)record.MemoryPermille);
-        fingerprint.Add(record.Age.Nanoseconds);
-    }
 }
 
 /// <summary>Health records that are sent with membership messages: the sender's own first, then the least
 /// recently sent.</summary>
 /// <param name="self">This node.</param>
 /// <param name="membersMax">Limit for the members that are kept.</param>
-public sealed class HealthPiggyback(NodeId self, int membersMax)
+[Fingerprinted]
+public sealed partial class HealthPiggyback(NodeId self, int membersMax)
 {
     /// <summary>Limit within a datagram.</summary>
     public const int BytesMax = 200;
@@ -130,16 +123,5 @@ public sealed class HealthPiggyback(NodeId self, int membersMax)
     {
         _members.CheckInvariants();
         Invariant.Holds(_toldIn.Count <= membersMax);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _members.AddTo(ref fingerprint, HealthRecord.AddTo);
-        fingerprint.Add(_turn);
-        foreach (var (node, turn) in _toldIn)
-        {
-            fingerprint.Add(node);
-            fingerprint.Add(turn);
-        }
     }
 }

@@ -6,7 +6,8 @@ namespace Hyperscale.Det.Resources;
 /// manager.</summary>
 /// <remarks>Merging is commutative, associative and idempotent. So managers that got the same views, in any
 /// order, have the same result. A view is valid for 30 s, including the time it was on its way.</remarks>
-public sealed class ManagerClusterResourceView
+[Fingerprinted]
+public sealed partial class ManagerClusterResourceView
 {
     /// <summary>Limit for the managers whose views are kept.</summary>
     public const int ManagersMax = VersionVector.EntriesMax;
@@ -47,14 +48,6 @@ public sealed class ManagerClusterResourceView
     public void Expire(Instant now) => _views.Expire(now);
 
     public void CheckInvariants() => _views.CheckInvariants();
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _views.AddTo(ref fingerprint, ManagerLocalView.AddTo);
-        // The order of the workers decides how their sums are rounded.
-        fingerprint.Add((long)_counted);
-        foreach (var (worker, _) in _workers.In(0)) fingerprint.Add(worker);
-    }
 
     // Several managers may have reports of the same worker. The newest counts.
     private void Count(in WorkerAggregate worker)

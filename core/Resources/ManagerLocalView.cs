@@ -62,22 +62,6 @@ public sealed record ManagerLocalView(
         return reader.Fault is null ? new ManagerLocalView(manager, version, workers, age) : null;
     }
 
-    /// <summary>Everything except for its manager and version.</summary>
-    public static void AddTo(ManagerLocalView view, ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(view.Age.Nanoseconds);
-        fingerprint.Add((long)view.Workers.Count);
-        foreach (var worker in view.Workers)
-        {
-            fingerprint.Add(worker.Worker);
-            fingerprint.Add(worker.Version);
-            fingerprint.Add((long)worker.Cores);
-            worker.Usage.AddTo(ref fingerprint);
-            fingerprint.Add(worker.MemoryTotalBytes);
-            fingerprint.Add(worker.IsOverBudget);
-        }
-    }
-
     private static void Write(FieldWriter writer, WorkerAggregate worker)
     {
         writer.Text(1, worker.Worker.Name);

@@ -6,7 +6,8 @@ namespace Hyperscale.Det.Resources;
 /// <remarks>Every 2 s, it sends them to three random managers, or to all if there are fewer. With n managers,
 /// a change reaches all after about log n rounds, if all views fit one message.</remarks>
 /// <param name="others">Every other manager of the datacenter.</param>
-public sealed class ManagerResourceGossip(IReadOnlyList<NodeId> others)
+[Fingerprinted]
+public sealed partial class ManagerResourceGossip(IReadOnlyList<NodeId> others)
 {
     /// <summary>Limit for the receivers of a round.</summary>
     public const int PeersMax = 3;
@@ -69,12 +70,5 @@ public sealed class ManagerResourceGossip(IReadOnlyList<NodeId> others)
         }
 
         return [.. chosen.OrderBy(view => view.Manager)];
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(NextDeadline);
-        fingerprint.Add(_toldLast?.Name);
-        _rng.AddTo(ref fingerprint);
     }
 }

@@ -22,7 +22,8 @@ public enum TrackerVerdict : byte
 /// way.</remarks>
 /// <param name="staleness">How long a state is valid.</param>
 /// <param name="nodesMax">Limit for the nodes.</param>
-public sealed class NodeHealthTracker<T>(Duration staleness, int nodesMax)
+[Fingerprinted]
+public sealed partial class NodeHealthTracker<T>(Duration staleness, int nodesMax)
     where T : class
 {
     private readonly SortedMap<NodeId, Known> _known = [];
@@ -73,23 +74,8 @@ public sealed class NodeHealthTracker<T>(Duration staleness, int nodesMax)
 
     public void CheckInvariants() => Invariant.Holds(_known.Count <= nodesMax);
 
-    /// <param name="addState">Adds a state to the fingerprint.</param>
-    public void AddTo(ref Fingerprint fingerprint, StateAdder<T> addState)
-    {
-        fingerprint.Add((long)_known.Count);
-        foreach (var (node, known) in _known)
-        {
-            fingerprint.Add(node);
-            known.Version.AddTo(ref fingerprint);
-            fingerprint.Add(known.At);
-            addState(known.State, ref fingerprint);
-        }
-    }
-
     private bool IsFresh(in Known known, Instant now) => now - known.At <= staleness;
 
     /// <param name="At">When the state was measured, by this node's clock.</param>
     private readonly record struct Known(StateVersion Version, T State, Instant At);
 }
-
-public delegate void StateAdder<in T>(T state, ref Fingerprint fingerprint);

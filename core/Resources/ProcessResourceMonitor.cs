@@ -9,7 +9,8 @@ namespace Hyperscale.Det.Resources;
 /// another way, its time since the last reading is lost. CPU noise is in percent of a core, memory noise in
 /// percent of the value. A gap between readings counts as one long interval.</remarks>
 /// <param name="startedAt">When the tree started, with no CPU time used.</param>
-public sealed class ProcessResourceMonitor(ResourceConfig config, Instant startedAt)
+[Fingerprinted]
+public sealed partial class ProcessResourceMonitor(ResourceConfig config, Instant startedAt)
 {
     /// <summary>Readings that are closer together do not give a useful rate.</summary>
     public static readonly Duration IntervalMin = Duration.FromMilliseconds(20);
@@ -71,29 +72,6 @@ public sealed class ProcessResourceMonitor(ResourceConfig config, Instant starte
         _memory.CheckInvariants();
         Invariant.Holds(Sample.CpuPercent >= 0);
         for (var i = 1; i < _last.Count; i++) Invariant.Holds(Compare(_last[i - 1], _last[i]) < 0);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _cpu.AddTo(ref fingerprint);
-        _memory.AddTo(ref fingerprint);
-        fingerprint.Add(Sample.At);
-        fingerprint.Add(Sample.CpuPercent);
-        fingerprint.Add(Sample.MemoryBytes);
-        fingerprint.Add((long)Sample.FileDescriptors);
-        fingerprint.Add((long)Sample.Processes);
-        fingerprint.Add(Metrics.MemoryPercent);
-        fingerprint.Add(CpuNanoseconds);
-        fingerprint.Add(PeakMemoryBytes);
-        fingerprint.Add(_groupCpu);
-        fingerprint.Add((long)_last.Count);
-        foreach (var process in _last)
-        {
-            fingerprint.Add((long)process.Pid);
-            fingerprint.Add(process.StartTime);
-            fingerprint.Add(process.CpuNanoseconds);
-            fingerprint.Add(process.ReapedCpuNanoseconds);
-        }
     }
 
     private long UsedBy(GroupReading group)

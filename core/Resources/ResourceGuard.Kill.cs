@@ -81,17 +81,4 @@ public sealed partial class ResourceGuard
         _signalAt = Instant.Never;
         return _killedAt is null ? GuardVerdict.Accepted : GuardVerdict.Ending;
     }
-
-    private void AddKillTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((ulong)_cause);
-        fingerprint.Add(_killedAt ?? Instant.Never);
-        fingerprint.Add(_signalAt);
-        fingerprint.Add(_isGone);
-        fingerprint.Add(_wasForced);
-        fingerprint.Add((long)_processesSeen);
-        fingerprint.Add(_memoryLimit);
-        fingerprint.Add((long)_killedAtLimit);
-        fingerprint.Add(_cpuAtEnd ?? -1);
-    }
 }

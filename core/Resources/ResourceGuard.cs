@@ -12,6 +12,7 @@ namespace Hyperscale.Det.Resources;
 /// target. It starts no more users instead. A kill sends SIGTERM, after 5 s SIGKILL, and repeats that until
 /// the tree has ended. If the kernel killed a process at the memory limit, the guard kills the rest at
 /// once.</remarks>
+[Fingerprinted]
 public sealed partial class ResourceGuard : IMachine<GuardInput, GuardEffect, GuardVerdict>
 {
     /// <summary>Target for a throttled tree, between the thresholds for throttle and kill. The tree then
@@ -105,22 +106,6 @@ public sealed partial class ResourceGuard : IMachine<GuardInput, GuardEffect, Gu
         // A kill continues until the tree has ended.
         Invariant.Holds((_signalAt != Instant.Never) == (_killedAt is not null && !_isGone));
         _record.CheckInvariants();
-    }
-
-    /// <inheritdoc/>
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _monitor.AddTo(ref fingerprint);
-        foreach (var dimension in _dimensions) dimension.AddTo(ref fingerprint);
-        _record.AddTo(ref fingerprint);
-        fingerprint.Add(_generatesLoad);
-        fingerprint.Add(_quota);
-        fingerprint.Add(_share);
-        fingerprint.Add((long?)_given?.CpuPercent ?? -1);
-        fingerprint.Add((long?)_given?.RunPermille ?? -1);
-        fingerprint.Add(_throttledAt);
-        fingerprint.Add(_isRampHeld);
-        AddKillTo(ref fingerprint);
     }
 
     private GuardVerdict OnSampled(GuardInput.Sampled sampled, Instant now, Outbox<GuardEffect> outbox)

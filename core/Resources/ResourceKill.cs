@@ -140,34 +140,6 @@ public sealed record ResourceKill(
             : null;
     }
 
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((ulong)Violation);
-        fingerprint.Add(Limit);
-        fingerprint.Add(WarnAt);
-        fingerprint.Add(ThrottleAt);
-        fingerprint.Add(KillAt);
-        foreach (var (age, raw, filtered, deviation) in Samples)
-        {
-            fingerprint.Add(age);
-            fingerprint.Add(raw);
-            fingerprint.Add(filtered);
-            fingerprint.Add(deviation);
-        }
-
-        foreach (var (from, to, age) in Moves)
-        {
-            fingerprint.Add((ulong)from);
-            fingerprint.Add((ulong)to);
-            fingerprint.Add(age);
-        }
-
-        fingerprint.Add((long)ProcessesKilled);
-        fingerprint.Add(WasForced);
-        fingerprint.Add(Enforcer);
-        fingerprint.Add(WasByKernel);
-    }
-
     private static long PeakOf(IReadOnlyList<KillSample> samples) => samples.Max(sample => sample.Raw);
 
     private static void Write(FieldWriter writer, KillSample sample)

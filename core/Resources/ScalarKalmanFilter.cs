@@ -1,3 +1,5 @@
+using Hyperscale.Det.Kernel;
+
 namespace Hyperscale.Det.Resources;
 
 /// <summary>A Kalman filter for one value that drifts randomly and is measured with noise (Kalman 1960, in
@@ -7,7 +9,8 @@ namespace Hyperscale.Det.Resources;
 /// <param name="processNoise">Q: variance of the drift between two samples, in the squared unit; above
 /// 0.</param>
 /// <param name="measurementNoise">R: variance of a measurement, in the squared unit; above 0.</param>
-public struct ScalarKalmanFilter(double processNoise, double measurementNoise)
+[Fingerprinted]
+public partial struct ScalarKalmanFilter(double processNoise, double measurementNoise)
 {
     private readonly double _processNoise = processNoise;
     private readonly double _measurementNoise = measurementNoise;

@@ -1,5 +1,3 @@
-using Hyperscale.Det.Kernel;
-
 namespace Hyperscale.Det.Resources;
 
 /// <summary>Orders the states of a node: first by life, then by number.</summary>
@@ -23,10 +21,4 @@ public readonly record struct StateVersion(long Life, long Number) : IComparable
     public static bool operator <=(StateVersion a, StateVersion b) => a.CompareTo(b) <= 0;
 
     public static bool operator >=(StateVersion a, StateVersion b) => a.CompareTo(b) >= 0;
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Life);
-        fingerprint.Add(Number);
-    }
 }

@@ -7,7 +7,8 @@ namespace Hyperscale.Det.Resources;
 /// if its workloads use more than its cores.</summary>
 /// <remarks>Uses <see cref="DimensionGuard"/> with the same grace period as for workloads, but without a
 /// kill.</remarks>
-public sealed class WorkerBudget
+[Fingerprinted]
+public sealed partial class WorkerBudget
 {
     /// <summary>Share of the machine's memory.</summary>
     private const double MemoryShare = 0.95;
@@ -61,18 +62,6 @@ public sealed class WorkerBudget
         _memoryGuard?.CheckInvariants();
         _memory.CheckInvariants();
         Invariant.Holds(OverBudget is null || IsKnown);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _cpuGuard.AddTo(ref fingerprint);
-        _memoryGuard?.AddTo(ref fingerprint);
-        _memory.AddTo(ref fingerprint);
-        Usage.AddTo(ref fingerprint);
-        fingerprint.Add(_memoryTotal);
-        fingerprint.Add(OverBudget);
-        fingerprint.Add(_last?.At ?? Instant.Never);
-        fingerprint.Add(_last?.CpuNanoseconds ?? 0);
     }
 
     private void Judge(NodeReading reading, Duration passed)

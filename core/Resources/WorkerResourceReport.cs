@@ -16,14 +16,6 @@ public readonly record struct ResourceUsage(
         Math.Sqrt((CpuDeviation * CpuDeviation) + (other.CpuDeviation * other.CpuDeviation)),
         MemoryBytes + other.MemoryBytes,
         Math.Sqrt((MemoryDeviation * MemoryDeviation) + (other.MemoryDeviation * other.MemoryDeviation)));
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(CpuPercent);
-        fingerprint.Add(CpuDeviation);
-        fingerprint.Add(MemoryBytes);
-        fingerprint.Add(MemoryDeviation);
-    }
 }
 
 /// <summary>A worker's resources in its heartbeats.</summary>
@@ -71,13 +63,5 @@ public sealed record WorkerResourceReport(
 
         for (var field = 1; field <= 3; field++) reader.Require(field, $"field {field}");
         return reader.Fault is null ? new WorkerResourceReport(cores, total, memory, reason) : null;
-    }
-
-    public static void AddTo(WorkerResourceReport report, ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)report.Cores);
-        report.Total.AddTo(ref fingerprint);
-        fingerprint.Add(report.MemoryTotalBytes);
-        fingerprint.Add(report.OverBudget);
     }
 }

@@ -35,10 +35,4 @@ public sealed record NoteCount(string Text, long Count)
         var notes = sums.Select(sum => new NoteCount(sum.Key, sum.Value));
         return sums.Count <= KindsMax ? [.. notes] : [.. notes.Take(KindsMax - 1), new(Surplus, 0)];
     }
-
-    internal void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Text);
-        fingerprint.Add(Count);
-    }
 }

@@ -116,16 +116,6 @@ public sealed record EarlierAttempt(
         RunStats.Sum(attempts.Where(attempt => attempt.Counts).Select(attempt => attempt.Stats));
 
     internal static string Clip(string reason) => ClippedText.Of(reason, ReasonLengthMax);
-
-    internal void AddTo(ref Kernel.Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)Attempt);
-        fingerprint.Add(Worker);
-        fingerprint.Add((long)State);
-        fingerprint.Add(Reason);
-        Stats.AddTo(ref fingerprint);
-        Kill?.AddTo(ref fingerprint);
-    }
 }
 
 public enum SlotState : byte { Completed, Failed, Cancelled }

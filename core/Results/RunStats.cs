@@ -13,7 +13,8 @@ namespace Hyperscale.Det.Results;
 /// <param name="Succeeded">Latencies of answers with an expected status.</param>
 /// <param name="ErrorKinds">Errors by kind, sorted by name; at most <see cref="JobLimits.ErrorKindsMax"/>.
 /// Limits of the load generator are listed too; their requests count as dropped, not as errors.</param>
-public sealed record RunStats(
+[Fingerprinted]
+public sealed partial record RunStats(
     long Requests,
     long Errors,
     long Dropped,
@@ -98,32 +99,6 @@ public sealed record RunStats(
     /// <summary>With at most so many samples of failures.</summary>
     public RunStats WithFailuresUpTo(int countMax) =>
         this with { Failures = FailureSample.Earliest(Failures, countMax) };
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Requests);
-        fingerprint.Add(Errors);
-        fingerprint.Add(Dropped);
-        fingerprint.Add(BytesReceived);
-        Succeeded.AddTo(ref fingerprint);
-        Failed.AddTo(ref fingerprint);
-        Lag.AddTo(ref fingerprint);
-        fingerprint.Add(Ran.Nanoseconds);
-        fingerprint.Add(CpuMilliseconds ?? -1);
-        fingerprint.Add(PeakMemoryBytes ?? -1);
-        Digest.AddTo(ref fingerprint);
-        foreach (var kind in ErrorKinds)
-        {
-            fingerprint.Add(kind.Kind);
-            fingerprint.Add(kind.Count);
-        }
-
-        foreach (var step in Steps) step.AddTo(ref fingerprint);
-        foreach (var check in Checks) check.AddTo(ref fingerprint);
-        Timeline.AddTo(ref fingerprint);
-        foreach (var note in Notes) note.AddTo(ref fingerprint);
-        foreach (var failure in Failures) failure.AddTo(ref fingerprint);
-    }
 
     // Data format 1 does not say which latencies were timeouts, so all count as successes.
     private RunStats With(RunStats other) => new(

@@ -27,16 +27,6 @@ public sealed record StepStats(
     internal StepStats Coarser(int times) =>
         this with { Succeeded = Succeeded.Coarser(times), Failed = Failed.Coarser(times) };
 
-    internal void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Name);
-        fingerprint.Add(Requests);
-        fingerprint.Add(Errors);
-        fingerprint.Add(BytesReceived);
-        Succeeded.AddTo(ref fingerprint);
-        Failed.AddTo(ref fingerprint);
-    }
-
     private StepStats Plus(StepStats other) => new(
         Name,
         Requests + other.Requests,
@@ -55,14 +45,6 @@ public sealed record CheckCount(string Step, string Name, long Passed, long Fail
         NamedSums.Of(
             a, b, check => $"{check.Step}\n{check.Name}", (sum, check) => sum.Plus(check),
             JobLimits.ChecksMax, check => check with { Step = NamedSums.Other, Name = NamedSums.Other });
-
-    internal void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Step);
-        fingerprint.Add(Name);
-        fingerprint.Add(Passed);
-        fingerprint.Add(Failed);
-    }
 
     private CheckCount Plus(CheckCount other) =>
         this with { Passed = Passed + other.Passed, Failed = Failed + other.Failed };

@@ -11,7 +11,8 @@ public readonly record struct RecordedDispatch(
 
 /// <summary>A gate's record of when it sent slots to datacenters; not a manager node. Results then show how
 /// much time a datacenter adds.</summary>
-public sealed class GateJobManager
+[Fingerprinted]
+public sealed partial class GateJobManager
 {
     /// <summary>How long a dispatch without a result is kept after its job's deadline.</summary>
     public static readonly Duration KeptAfterDeadline = Duration.FromSeconds(600);
@@ -78,21 +79,6 @@ public sealed class GateJobManager
         _dispatches.CheckInvariants();
         Invariant.Holds(_dispatches.Count <= DispatchesMax);
         Invariant.Holds(_deadlines.Count <= _dispatches.Count);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(_sequence);
-        foreach (var (key, dispatch) in _dispatches.In(0))
-        {
-            key.AddTo(ref fingerprint);
-            fingerprint.Add(dispatch.Datacenter.Text);
-            fingerprint.Add(dispatch.Sequence);
-            fingerprint.Add(dispatch.At);
-            fingerprint.Add(dispatch.Added?.Nanoseconds ?? -1);
-        }
-
-        _deadlines.AddTo(ref fingerprint, key => key.Hash);
     }
 
     private void Remove(int at)

@@ -7,6 +7,7 @@ namespace Hyperscale.Det.Routing;
 /// preference, spillover, latencies, fallback.</summary>
 /// <remarks>Equal inputs give equal decisions. A decision takes O(n log n) for n datacenters. The router
 /// remembers only classes of jobs, not single jobs.</remarks>
+[Fingerprinted]
 public sealed partial class GateJobRouter(
     CapacityConfig capacity, HysteresisConfig hysteresis, IBlendedLatencies latencies)
 {
@@ -47,15 +48,6 @@ public sealed partial class GateJobRouter(
         _classes.CheckInvariants();
         Invariant.Holds(_classes.Count <= ClassesMax);
         Invariant.Holds(_noIncumbents.Count == 0);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (name, incumbents) in _classes.In(0))
-        {
-            fingerprint.Add(name.Text);
-            incumbents.AddTo(ref fingerprint);
-        }
     }
 
     private Incumbents IncumbentsOf(JobClass jobClass)

@@ -16,7 +16,8 @@ public sealed record HysteresisConfig(Duration HoldDown, double SwitchBelow)
 }
 
 /// <summary>The datacenters that a class of jobs uses, in order, with the time of their choice.</summary>
-internal sealed class Incumbents
+[Fingerprinted]
+internal sealed partial class Incumbents
 {
     private readonly List<(DatacenterName Name, Instant SelectedAt)> _entries = [];
 
@@ -41,14 +42,5 @@ internal sealed class Incumbents
             next[i] = (chosen[i], IndexOf(chosen[i]) is var known and >= 0 ? SelectedAt(known) : now);
         _entries.Clear();
         _entries.AddRange(next);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (name, selectedAt) in _entries)
-        {
-            fingerprint.Add(name.Text);
-            fingerprint.Add(selectedAt);
-        }
     }
 }

@@ -16,7 +16,8 @@ public enum CircuitState : byte
 /// <summary>A gate's circuit breaker for a manager. Three errors within 30 s open it. After 10 s, requests
 /// test whether the manager works again.</summary>
 /// <remarks>"Pending" and "no capacity" are answers, not errors.</remarks>
-public sealed class ManagerCircuit
+[Fingerprinted]
+public sealed partial class ManagerCircuit
 {
     public const int ErrorsMax = 3;
 
@@ -62,13 +63,6 @@ public sealed class ManagerCircuit
     {
         Invariant.Holds(_errors.Count < ErrorsMax);
         Invariant.Holds(_openedAt is null || _errors.Count == 0);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(_openedAt ?? Instant.Never);
-        fingerprint.Add(_busyUntil);
-        foreach (var at in _errors) fingerprint.Add(at);
     }
 
     private void Open(Instant now)

@@ -21,13 +21,4 @@ public readonly record struct ObservedLatencyState(
             now,
             sequence);
     }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(EwmaMs);
-        fingerprint.Add(Variance);
-        fingerprint.Add(SampleCount);
-        fingerprint.Add(LastUpdate);
-        fingerprint.Add(LastSequence);
-    }
 }

@@ -27,7 +27,8 @@ public interface IBlendedLatencies
 /// the datacenter had the job.</summary>
 /// <remarks>Waiting for cores and running do not count. They depend on the jobs, not on the
 /// datacenter.</remarks>
-public sealed class ObservedLatencyTracker(AdaptiveRoutingConfig config) : IBlendedLatencies
+[Fingerprinted]
+public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config) : IBlendedLatencies
 {
     /// <summary>How many datacenters are kept; the least recently updated is dropped.</summary>
     public const int DatacentersMax = 10_000;
@@ -77,15 +78,6 @@ public sealed class ObservedLatencyTracker(AdaptiveRoutingConfig config) : IBlen
         {
             Invariant.Holds(state.EwmaMs >= 0 && state.EwmaMs < config.LatencyCapMs + 1);
             Invariant.Holds(state.Variance >= 0 && state.SampleCount > 0);
-        }
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (datacenter, state) in _states.In(0))
-        {
-            fingerprint.Add(datacenter.Text);
-            state.AddTo(ref fingerprint);
         }
     }
 

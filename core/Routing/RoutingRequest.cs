@@ -7,7 +7,8 @@ namespace Hyperscale.Det.Routing;
 
 /// <summary>A class of jobs that are routed alike: the same number of datacenters, about the same cores, and
 /// the same datacenter names.</summary>
-public readonly record struct JobClass : IHashed
+[Fingerprinted]
+public readonly partial record struct JobClass : IHashed
 {
     private readonly string? _text;
 
@@ -44,7 +45,8 @@ public readonly record struct JobClass : IHashed
 }
 
 /// <summary>What the router must know of a job.</summary>
-public sealed class RoutingRequest
+[Fingerprinted]
+public sealed partial class RoutingRequest
 {
     private readonly DatacenterName[] _preferred;
     private readonly DatacenterName[] _only;

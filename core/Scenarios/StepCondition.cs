@@ -1,8 +1,12 @@
+using Hyperscale.Det.Kernel;
+
 namespace Hyperscale.Det.Scenarios;
 
 /// <summary>Whether a step runs, such as <c>${kind} == premium and ${run} % 10 == 0</c>.</summary>
-public sealed class StepCondition
+[Fingerprinted]
+public sealed partial class StepCondition
 {
+    [NotInFingerprint("follows from Written")]
     private readonly ConditionTerm _term;
 
     private StepCondition(string written, ConditionTerm term) => (Written, _term) = (written, term);

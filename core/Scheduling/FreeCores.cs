@@ -22,7 +22,8 @@ public readonly record struct Seat(NodeId Worker, CoreNeed Need);
 /// <remarks>Work goes to the workers with the most free cores, then by name. This spreads load generators
 /// over hosts, because they disturb each other's measurements. Workers under pressure come last.</remarks>
 /// <param name="workers">In the order of their names.</param>
-public sealed class FreeCores(IEnumerable<WorkerCores> workers)
+[Fingerprinted]
+public sealed partial class FreeCores(IEnumerable<WorkerCores> workers)
 {
     private readonly WorkerCores[] _workers = [.. workers];
 
@@ -102,15 +103,6 @@ public sealed class FreeCores(IEnumerable<WorkerCores> workers)
             var at = IndexOf(seat.Worker);
             var spare = Math.Min(_workers[at].Spare, then._workers[at].Free);
             _workers[at] = _workers[at] with { Spare = spare - seat.Need.Cores };
-        }
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var worker in _workers)
-        {
-            fingerprint.Add((long)worker.Free);
-            fingerprint.Add((long)worker.Unkept);
         }
     }
 

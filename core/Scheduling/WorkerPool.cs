@@ -29,7 +29,8 @@ public enum WorkerStanding : byte
 
 /// <summary>The workers of a primary manager and their free cores.</summary>
 /// <remarks>Workers that drain or are over their budget get no work.</remarks>
-internal sealed class WorkerPool
+[Fingerprinted]
+internal sealed partial class WorkerPool
 {
     private readonly SortedMap<NodeId, Member> _members = [];
     [NotInFingerprint("follows from _members")]
@@ -126,19 +127,6 @@ internal sealed class WorkerPool
         Invariant.Holds(CoresTotal == _members.Values.Sum(m => m.Cores));
         Invariant.Holds(LargestCores == _members.Values.Select(m => m.Cores).DefaultIfEmpty(0).Max());
         Invariant.Holds(_members.Values.All(member => member.Used >= 0));
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)_members.Count);
-        foreach (var (id, member) in _members)
-        {
-            fingerprint.Add(id);
-            fingerprint.Add(member.Boot.Value);
-            fingerprint.Add((long)member.Cores);
-            fingerprint.Add((long)member.Used);
-            fingerprint.Add((ulong)member.Standing);
-        }
     }
 
     private sealed class Member(BootId boot, int cores)

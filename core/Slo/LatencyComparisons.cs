@@ -24,7 +24,8 @@ public enum TargetStanding : byte
 /// <summary>Finds slow datacenters. Comparing the same request between datacenters shows whether the
 /// datacenter or the target is slow.</summary>
 /// <remarks>A result is valid for <see cref="HoldsFor"/> after its latencies were measured.</remarks>
-public sealed class LatencyComparisons(SloConfig config)
+[Fingerprinted]
+public sealed partial class LatencyComparisons(SloConfig config)
 {
     public static readonly Duration HoldsFor = Duration.FromMinutes(30);
 
@@ -110,37 +111,6 @@ public sealed class LatencyComparisons(SloConfig config)
         {
             Invariant.Holds(known.Targets.Count <= TargetsMax);
             Invariant.Holds(known.Wanted.Count <= RequestsMax);
-        }
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (datacenter, known) in _known)
-        {
-            fingerprint.Add(datacenter);
-            fingerprint.Add(known.HeardAt);
-            known.Slo?.Summary.AddTo(ref fingerprint);
-            known.Health.AddTo(ref fingerprint);
-            foreach (var target in known.ToldSlow) fingerprint.Add(target);
-            foreach (var (target, judged) in known.Targets)
-            {
-                fingerprint.Add(target);
-                fingerprint.Add((long)judged.Standing);
-                fingerprint.Add(judged.At);
-                fingerprint.Add(judged.Ratios.P50);
-                fingerprint.Add(judged.Ratios.P95);
-                fingerprint.Add(judged.Ratios.P99);
-                fingerprint.Add(judged.AskedAt ?? Instant.Never);
-            }
-
-            foreach (var (request, wanted) in known.Wanted)
-            {
-                fingerprint.Add(request);
-                fingerprint.Add(wanted.Target.P50Ms ?? 0);
-                fingerprint.Add(wanted.Target.P95Ms ?? 0);
-                fingerprint.Add(wanted.Target.P99Ms ?? 0);
-                fingerprint.Add(wanted.At);
-            }
         }
     }
 

@@ -8,7 +8,8 @@ namespace Hyperscale.Det.Slo;
 /// <remarks>It uses only integers, so that ledgers can store it. Latencies above <see cref="LatencyMax"/>
 /// count as that. Merging keeps exact counts. Quantiles of up to <see cref="ExactMax"/> latencies are
 /// exact.</remarks>
-public sealed class LatencyDigest
+[Fingerprinted]
+public sealed partial class LatencyDigest
 {
     /// <summary>About 19 hours.</summary>
     public static readonly Duration LatencyMax = Duration.FromMicroseconds((1L << 36) - 1);
@@ -111,18 +112,6 @@ public sealed class LatencyDigest
     public void AddTo(TDigest digest)
     {
         if (Count > 0) digest.Merge(Centroids, Min.Nanoseconds, Max.Nanoseconds);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Count);
-        fingerprint.Add(Min.Nanoseconds);
-        fingerprint.Add(Max.Nanoseconds);
-        foreach (var centroid in Centroids)
-        {
-            fingerprint.Add(centroid.MeanNanoseconds);
-            fingerprint.Add(centroid.Weight);
-        }
     }
 
     private static long Whole(double nanoseconds) =>

@@ -4,7 +4,8 @@ namespace Hyperscale.Det.Slo;
 
 /// <summary>Recent latencies in a datacenter by request, for jobs with targets. Only the datacenter's primary
 /// keeps them.</summary>
-public sealed class RequestLatencies(SloConfig config)
+[Fingerprinted]
+public sealed partial class RequestLatencies(SloConfig config)
 {
     // The current bucket may have started in the last window.
     private const int WindowsMin = 2;
@@ -73,19 +74,6 @@ public sealed class RequestLatencies(SloConfig config)
         foreach (var request in _requests.Values) request.Recent.CheckInvariants();
     }
 
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)_requests.Count);
-        foreach (var (name, request) in _requests)
-        {
-            fingerprint.Add(name);
-            fingerprint.Add(request.Target.P50Ms ?? 0);
-            fingerprint.Add(request.Target.P95Ms ?? 0);
-            fingerprint.Add(request.Target.P99Ms ?? 0);
-            request.Recent.AddTo(ref fingerprint, owner => owner.Hash);
-        }
-    }
-
     /// <summary>Uses only as many recent windows as needed, so that datacenters are compared for the same
     /// time.</summary>
     private RequestLatency Newest(string name, Request request, Instant now)
@@ -117,7 +105,7 @@ public sealed class RequestLatencies(SloConfig config)
 
     private sealed class Request(WindowedDigest<LatencyOwner> recent)
     {
-        public WindowedDigest<LatencyOwner> Recent => recent;
+        public WindowedDigest<LatencyOwner> Recent { get; } = recent;
 
         /// <summary>The strictest target of its jobs.</summary>
         public LatencySlo Target { get; set; }

@@ -8,7 +8,8 @@ namespace Hyperscale.Det.Slo;
 /// <remarks>A ratio must last for some time before it counts, and be gone for as long before the datacenter
 /// recovers. Each rule has its own timer, so a p99 that is just bad lends no time to a terrible
 /// one.</remarks>
-public sealed class SloHealthClassifier(SloConfig config)
+[Fingerprinted]
+public sealed partial class SloHealthClassifier(SloConfig config)
 {
     // By rule, as SloRule numbers them: whether it is broken, and since when its ratio says otherwise.
     private readonly (bool IsBroken, Instant? OtherwiseSince)[] _rules =
@@ -34,15 +35,6 @@ public sealed class SloHealthClassifier(SloConfig config)
         SloRule.P95Degraded or SloRule.P99Degraded => DatacenterHealth.Degraded,
         SloRule.P99Unhealthy => DatacenterHealth.Unhealthy,
     };
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (isBroken, since) in _rules)
-        {
-            fingerprint.Add(isBroken);
-            fingerprint.Add(since ?? Instant.Never);
-        }
-    }
 
     private void Observe(SloRule rule, bool isOver, Duration sustained, Instant now)
     {

@@ -65,16 +65,6 @@ public readonly record struct SloSummary(
         return reader.Fault is null ? Unpack(ref reader, packed, name) : default;
     }
 
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((double)P50Ms);
-        fingerprint.Add((double)P95Ms);
-        fingerprint.Add((double)P99Ms);
-        fingerprint.Add((ulong)Samples);
-        fingerprint.Add((double)Score);
-        fingerprint.Add(Age.Nanoseconds);
-    }
-
     private static void Pack(Span<byte> packed, float p50, float p95, float p99)
     {
         BinaryPrimitives.WriteSingleLittleEndian(packed, p50);

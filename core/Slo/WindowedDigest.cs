@@ -24,7 +24,8 @@ public enum BucketVerdict : byte
 /// revision). So a repeated or late report replaces an earlier one and never adds to it. A bucket belongs to
 /// the time of its first report, because the owners' clocks may differ. Buckets older than the last
 /// <c>MaxWindows</c> are dropped and not accepted again.</remarks>
-public sealed class WindowedDigest<TOwner>(SloConfig config)
+[Fingerprinted]
+public sealed partial class WindowedDigest<TOwner>(SloConfig config)
     where TOwner : IComparable<TOwner>
 {
     private readonly SortedMap<TOwner, Owner> _owners = [];
@@ -106,17 +107,6 @@ public sealed class WindowedDigest<TOwner>(SloConfig config)
         foreach (var owner in _owners.Values) owner.CheckInvariants(_window, config.MaxWindows);
     }
 
-    public void AddTo(ref Fingerprint fingerprint, Func<TOwner, ulong> hash)
-    {
-        fingerprint.Add(_window);
-        fingerprint.Add((long)_owners.Count);
-        foreach (var (name, owner) in _owners)
-        {
-            fingerprint.Add(hash(name));
-            owner.AddTo(ref fingerprint);
-        }
-    }
-
     private LatencyDigest Of(long window)
     {
         if (_windows.TryGetValue(window, out var known)) return known;
@@ -128,7 +118,8 @@ public sealed class WindowedDigest<TOwner>(SloConfig config)
     }
 
     /// <summary>The buckets of one owner.</summary>
-    private sealed class Owner(long incarnation)
+    [Fingerprinted]
+    private sealed partial class Owner(long incarnation)
     {
         private readonly SortedMap<(long Incarnation, long Number), Kept> _buckets = [];
 
@@ -191,21 +182,6 @@ public sealed class WindowedDigest<TOwner>(SloConfig config)
             Invariant.Holds(_buckets.Count <= 2 * bucketsMax);
             foreach (var kept in _buckets.Values)
                 Invariant.Holds(kept.Window <= window && kept.Window > window - bucketsMax);
-        }
-
-        public void AddTo(ref Fingerprint fingerprint)
-        {
-            fingerprint.Add(Incarnation);
-            fingerprint.Add(HeardIn);
-            fingerprint.Add(_forgotten);
-            foreach (var ((incarnation, number), kept) in _buckets)
-            {
-                fingerprint.Add(incarnation);
-                fingerprint.Add(number);
-                fingerprint.Add(kept.Window);
-                fingerprint.Add(kept.Revision);
-                kept.Latency.AddTo(ref fingerprint);
-            }
         }
 
         private void Forget((long Incarnation, long Number) bucket)

@@ -12,6 +12,9 @@ public static class MutantCompiler
     private static readonly Lazy<CSharpCompilation> Unchanged =
         new(() => CoreCompiler.Prepare(MutantShelf.Sources));
 
+    private static readonly Lazy<Compilation> Whole =
+        new(() => CoreCompiler.WithGenerated(Unchanged.Value, out _));
+
     /// <summary>Core's files as they are written.</summary>
     internal static IEnumerable<SyntaxTree> Files => Unchanged.Value.SyntaxTrees
         .Where(file => file.FilePath.StartsWith("core/", StringComparison.Ordinal));
@@ -25,7 +28,7 @@ public static class MutantCompiler
             .Replace(mutant.At.Value, mutant.Find.Length, mutant.Replace));
         var member = body.Ancestors().OfType<MemberDeclarationSyntax>().First().Span;
         var span = new TextSpan(member.Start, member.Length + mutant.Replace.Length - mutant.Find.Length);
-        return Unchanged.Value.ReplaceSyntaxTree(original, mutated).GetSemanticModel(mutated)
+        return Whole.Value.ReplaceSyntaxTree(original, mutated).GetSemanticModel(mutated)
             .GetDiagnostics(span).All(one => one.Severity != DiagnosticSeverity.Error);
     }
 

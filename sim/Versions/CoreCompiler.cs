@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Hyperscale.Det.Generators;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 
@@ -33,9 +35,23 @@ internal static class CoreCompiler
                 nullableContextOptions: NullableContextOptions.Annotations,
                 deterministic: true));
 
-    /// <summary>The assembly; null, with the errors, if the sources do not compile.</summary>
-    public static byte[]? Emit(CSharpCompilation compilation, out string fault)
+    /// <summary>The sources with what core's generator writes for them. Sources of a build from before the
+    /// generator get nothing.</summary>
+    public static Compilation WithGenerated(CSharpCompilation sources, out ImmutableArray<Diagnostic> faults)
     {
+        CSharpGeneratorDriver.Create([new CoreGenerator().AsSourceGenerator()], parseOptions: Parsing)
+            .RunGeneratorsAndUpdateCompilation(sources, out var whole, out faults);
+        return whole;
+    }
+
+    /// <summary>The assembly; null, with the errors, if the sources do not compile.</summary>
+    /// <remarks>The generator runs each time, because a mutant may change a declaration that it
+    /// reads.</remarks>
+    public static byte[]? Emit(CSharpCompilation sources, out string fault)
+    {
+        var compilation = WithGenerated(sources, out var refused);
+        fault = string.Join('\n', refused);
+        if (!refused.IsEmpty) return null;
         using var image = new MemoryStream();
         var result = compilation.Emit(image);
         fault = string.Join('\n', result.Diagnostics.Where(one => one.Severity == DiagnosticSeverity.Error));

@@ -18,6 +18,7 @@ internal static class GitSources
         while (archive.GetNextEntry() is { } entry)
         {
             if (entry.DataStream is null || !entry.Name.EndsWith(".cs", StringComparison.Ordinal)) continue;
+            if (entry.Name.StartsWith("core/Generators/", StringComparison.Ordinal)) continue;
             using var text = new StreamReader(entry.DataStream, leaveOpen: true);
             sources.Add(entry.Name, text.ReadToEnd());
         }

@@ -25,7 +25,8 @@ public sealed class CoreReferencesTests
     {
         var project = XDocument.Load(Path.Combine(Repository.Root, "core/Hyperscale.Det.Core.csproj"));
 
-        Assert.Empty(project.Descendants("ProjectReference"));
+        Assert.All(project.Descendants("ProjectReference"), generator =>
+            Assert.Equal("false", (string?)generator.Attribute("ReferenceOutputAssembly")));
         Assert.Empty(project.Descendants("Reference"));
         Assert.All(project.Descendants("PackageReference"), package =>
         {

@@ -6,7 +6,7 @@ namespace Hyperscale.Det.Tests.Architecture;
 public sealed class FingerprintTests
 {
     [Fact]
-    public void Every_fingerprint_of_core_covers_every_field() =>
+    public void Every_hand_written_fingerprint_of_core_covers_every_field() =>
         Rule.IsKept(FingerprintGaps.In(typeof(Kernel.Fingerprint).Assembly)
             .Select(gap =>
                 $"{gap} is not in the fingerprint. Add it in AddTo of its type. If it follows from other "
@@ -36,19 +36,11 @@ public sealed class FingerprintTests
             "print.Add((long)_parts.Count);")), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("readonly int _max; public C(int max) => _max = max;")]
+    [InlineData("record SomeConfig; readonly SomeConfig _config = new();")]
     [InlineData("[NotInFingerprint(\"a test\")] int _count; public void Step() => _count++;")]
     [InlineData("[field: NotInFingerprint(\"a test\")] public int Count { get; set; }")]
-    public void A_setting_or_a_marked_field_may_be_left_out(string members) =>
+    public void A_config_or_a_marked_field_may_be_left_out(string members) =>
         Assert.Empty(GapsOf(members, ""));
-
-    [Fact]
-    public void A_machine_that_the_constructor_was_given_is_covered_by_its_owner() =>
-        Assert.Empty(FingerprintGaps.In(Assembly.Load(Snippet.Compile("""
-            using Hyperscale.Det.Kernel;
-            public class A { public void AddTo(ref Fingerprint print) { } }
-            public class B(A a) { public A Given() => a; public void AddTo(ref Fingerprint print) { } }
-            """))));
 
     private static IReadOnlyList<string> GapsOf(string members, string body) =>
         FingerprintGaps.In(Assembly.Load(Snippet.Compile($$"""

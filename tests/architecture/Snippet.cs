@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Hyperscale.Det.Generators;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 
@@ -18,6 +20,17 @@ internal static class Snippet
     /// <summary>The assembly's bytes; compile errors fail the test, for then it would test nothing.</summary>
     public static byte[] Compile(string source)
     {
+        var compilation = Generate(source, out var refused);
+        Assert.Empty(refused);
+        using var image = new MemoryStream();
+        var result = compilation.Emit(image);
+        Assert.True(result.Success, string.Join(Environment.NewLine, result.Diagnostics));
+        return image.ToArray();
+    }
+
+    /// <summary>The source with what core's generator writes for it.</summary>
+    public static Compilation Generate(string source, out ImmutableArray<Diagnostic> refused)
+    {
         var trusted = (string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!;
         var references = trusted.Split(Path.PathSeparator)
             .Where(path => Path.GetFileName(path).StartsWith("System.", StringComparison.Ordinal))
@@ -29,9 +42,8 @@ internal static class Snippet
             references,
             new CSharpCompilationOptions(
                 OutputKind.DynamicallyLinkedLibrary, optimizationLevel: OptimizationLevel.Release));
-        using var image = new MemoryStream();
-        var result = compilation.Emit(image);
-        Assert.True(result.Success, string.Join(Environment.NewLine, result.Diagnostics));
-        return image.ToArray();
+        CSharpGeneratorDriver.Create(new CoreGenerator())
+            .RunGeneratorsAndUpdateCompilation(compilation, out var whole, out refused);
+        return whole;
     }
 }

@@ -10,7 +10,8 @@ namespace Hyperscale.Det.Ledgers.Gate;
 /// <param name="Ops">The ops in the ids of its jobs, rising. The file has the jobs in this order.</param>
 /// <param name="Ended">When the last of its jobs ended.</param>
 /// <param name="Summaries">Encoded; empty once no list of jobs reaches so far back.</param>
-internal sealed record ArchiveFile(FileId Id, long[] Ops, WallTime Ended, byte[] Summaries)
+internal sealed record ArchiveFile(
+    FileId Id, long[] Ops, WallTime Ended, [field: NotInFingerprint("follows from Id")] byte[] Summaries)
 {
     public const int JobsMax = 1024;
 

@@ -6,7 +6,8 @@ using Hyperscale.Det.Wire;
 namespace Hyperscale.Det.Ledgers.Gate;
 
 /// <summary>The archive files of a ledger group, and which jobs each of them has.</summary>
-public sealed class ArchiveIndex
+[Fingerprinted]
+public sealed partial class ArchiveIndex
 {
     /// <summary>How many of the newest jobs can be listed without reading a file.</summary>
     public const int ListedMax = 1000;
@@ -102,12 +103,6 @@ public sealed class ArchiveIndex
         Invariant.Holds(Bytes == Files.Sum(file => file.Bytes));
         Invariant.Holds(Files.All(file => file.SealedOp < ChangedOp));
         Invariant.Holds(_files.SelectMany(file => file.Ops).Distinct().Count() == JobCount);
-    }
-
-    internal void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(ChangedOp);
-        foreach (var file in _files) file.Id.AddTo(ref fingerprint);
     }
 
     // Only later files count, because they outlive this one.

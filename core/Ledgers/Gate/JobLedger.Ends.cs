@@ -30,21 +30,6 @@ public sealed partial class JobLedger
         }
     }
 
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (number, group) in _groups)
-        {
-            fingerprint.Add((long)number);
-            fingerprint.Add(group.AppliedOp);
-            fingerprint.Add(group.LateOutcomes);
-            foreach (var ended in group.Ended) ended.AddTo(ref fingerprint);
-            fingerprint.Add((long)group.Jobs.Count);
-            foreach (var job in group.Jobs.Values) job.AddTo(ref fingerprint);
-            group.Keys.AddTo(ref fingerprint);
-            group.Archive?.AddTo(ref fingerprint);
-        }
-    }
-
     private void CheckInvariants(LedgerJob job)
     {
         Invariant.Holds(job.IsEnded == job.Ended is not null);

@@ -18,6 +18,7 @@ namespace Hyperscale.Det.Ledgers.Gate;
 /// dropped first. The limit is per group, because replicas of one group need not share the others.</param>
 /// <param name="endedBytesPerGroupMax">Size limit for a group's ended jobs; the newest is always
 /// kept.</param>
+[Fingerprinted]
 public sealed partial class JobLedger(
     int endedPerGroupMax, long endedBytesPerGroupMax = JobLedger.EndedBytesPerGroupDefault)
 {

@@ -112,25 +112,6 @@ public sealed record LedgerJob(
         Since = State == state ? Since : stamp,
     };
 
-    internal void AddTo(ref Fingerprint fingerprint)
-    {
-        Id.AddTo(ref fingerprint);
-        fingerprint.Add(Stored.Digest);
-        fingerprint.Add(Submitted.UnixMilliseconds);
-        fingerprint.Add((long)State);
-        fingerprint.Add(Reason);
-        fingerprint.Add(Since.UnixMilliseconds);
-        fingerprint.Add(CancelledAt?.UnixMilliseconds ?? -1);
-        fingerprint.Add(Ended?.UnixMilliseconds ?? -1);
-        fingerprint.Add(Crossed);
-        fingerprint.Add(ChangedOp);
-        fingerprint.Add(Key?.Hash ?? 0);
-        Terms.AddTo(ref fingerprint);
-        fingerprint.Add((long)Completion);
-        foreach (var retry in Retries) retry.AddTo(ref fingerprint);
-        foreach (var slot in Slots) slot.AddTo(ref fingerprint);
-    }
-
     private sealed record KnownEnding(long Op, JobEnding? Ending);
 }
 
@@ -163,7 +144,7 @@ public sealed partial record LedgerSlot(
     int Epoch,
     SlotStage Stage,
     string Datacenter,
-    SlotOutcome? Outcome,
+    [field: NotInFingerprint("OutcomeDigest replaces it")] SlotOutcome? Outcome,
     ulong OutcomeDigest,
     IReadOnlyList<SlotRefusal> Refusals)
 {
@@ -186,23 +167,4 @@ public sealed partial record LedgerSlot(
     public SlotKey KeyIn(JobId job) => new(job, Slot, Epoch);
 
     internal LedgerSlot In(SlotStage stage, WallTime stamp) => this with { Stage = stage, Since = stamp };
-
-    internal void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)Slot);
-        fingerprint.Add((long)Epoch);
-        fingerprint.Add((long)Stage);
-        fingerprint.Add(Since.UnixMilliseconds);
-        fingerprint.Add(Datacenter);
-        fingerprint.Add(Outcome is not null);
-        fingerprint.Add(OutcomeDigest);
-        fingerprint.Add((long)Share);
-        fingerprint.Add(ShareRevision);
-        fingerprint.Add((long)Refusals.Count);
-        foreach (var refusal in Refusals)
-        {
-            fingerprint.Add(refusal.Datacenter);
-            fingerprint.Add(refusal.Reason);
-        }
-    }
 }

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Ledgers.Gate;
 
@@ -14,12 +15,15 @@ public sealed class StoredSpec
     /// <summary>Replaces the spec in fingerprints.</summary>
     public ulong Digest { get; }
 
+    [field: NotInFingerprint("Digest replaces it")]
     internal byte[] Bytes { get; }
 
+    [field: NotInFingerprint("follows from Bytes")]
     internal FileId[] Files { get; }
 
     internal JobSpec Spec => Decoded ?? _cache.Decode(this);
 
     /// <summary>Null unless the spec is in the cache.</summary>
+    [field: NotInFingerprint("follows from Bytes")]
     internal JobSpec? Decoded { get; set; }
 }

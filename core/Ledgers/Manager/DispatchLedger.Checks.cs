@@ -43,32 +43,6 @@ public sealed partial class DispatchLedger
         CheckKeys();
     }
 
-    /// <summary>Mixes the whole state into <paramref name="fingerprint"/>.</summary>
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(_sequence);
-        fingerprint.Add((long)_jobs.Count);
-        foreach (var (id, job) in _jobs)
-        {
-            id.AddTo(ref fingerprint);
-            fingerprint.Add(job.Fence);
-            fingerprint.Add(job.Gate);
-            fingerprint.Add((long)job.Places.Count);
-            foreach (var (slot, place) in job.Places)
-            {
-                fingerprint.Add((long)slot);
-                fingerprint.Add((long)place.NewestEpoch);
-                fingerprint.Add(place.EverStarted);
-                fingerprint.Add(place.ClosedBecause);
-                fingerprint.Add(place.ClosedSequence);
-            }
-        }
-
-        fingerprint.Add((long)_slots.Count);
-        foreach (var slot in _slots.Values) slot.AddTo(ref fingerprint);
-        _keys.AddTo(ref fingerprint);
-    }
-
     private void CheckPlaces()
     {
         var held = 0;

@@ -12,6 +12,7 @@ namespace Hyperscale.Det.Ledgers.Manager;
 /// nothing runs or counts twice, even if messages are lost, repeated or late.</remarks>
 /// <param name="closedMax">How many released places are remembered; at least 1. They reveal late copies of
 /// commands.</param>
+[Fingerprinted]
 public sealed partial class DispatchLedger(int closedMax = DispatchLedger.ClosedMaxDefault)
 {
     public const int ClosedMaxDefault = 32_768;

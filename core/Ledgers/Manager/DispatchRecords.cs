@@ -29,7 +29,8 @@ public enum WorkflowState : byte
 }
 
 /// <summary>A workflow of a slot in the dispatch ledger.</summary>
-public sealed class WorkflowRecord
+[Fingerprinted]
+public sealed partial class WorkflowRecord
 {
     [NotInFingerprint("follows from Outcome")]
     private long _outcomeBytes;
@@ -87,41 +88,13 @@ public sealed class WorkflowRecord
     public RunStats Done => RunStats.Sum(
         [EarlierAttempt.Sum(Earlier), Failure?.Stats ?? RunStats.None, Outcome?.Stats ?? RunStats.None]);
 
-    internal void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)State);
-        fingerprint.Add(ReadySequence);
-        fingerprint.Add(WaitingSince.UnixMilliseconds);
-        fingerprint.Add((long)Attempts);
-        fingerprint.Add(Worker);
-        fingerprint.Add(Boot.Value);
-        fingerprint.Add(StartedAt.UnixMilliseconds);
-        fingerprint.Add(RetryAt.UnixMilliseconds);
-        Add(Outcome, ref fingerprint);
-        Add(Failure, ref fingerprint);
-        foreach (var earlier in Earlier) earlier.AddTo(ref fingerprint);
-    }
-
     private static long BytesOf(AttemptOutcome? outcome) =>
         outcome is null ? 0 : JobFields.Measure(outcome, JobFields.Write).Bytes;
-
-    private static void Add(AttemptOutcome? outcome, ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(outcome is not null);
-        if (outcome is null) return;
-        fingerprint.Add((long)outcome.State);
-        fingerprint.Add(outcome.Reason);
-        fingerprint.Add(outcome.ExitCode ?? long.MinValue);
-        outcome.Stats.AddTo(ref fingerprint);
-        fingerprint.Add(outcome.Output.Span);
-        outcome.Kill?.AddTo(ref fingerprint);
-        fingerprint.Add(outcome.IsUntouched);
-        fingerprint.Add(outcome.IsJudged);
-    }
 }
 
 /// <summary>A slot in this datacenter: reserved, running, or ended and not yet forgotten.</summary>
-public sealed class SlotRecord
+[Fingerprinted]
+public sealed partial class SlotRecord
 {
     [NotInFingerprint("follows from Spec")]
     private readonly long _specBytes;
@@ -188,24 +161,6 @@ public sealed class SlotRecord
 
     /// <summary>Whether its running workflows must be stopped.</summary>
     public bool IsCancelling => CancelReason is not null && Outcome is null;
-
-    internal void AddTo(ref Fingerprint fingerprint)
-    {
-        Key.AddTo(ref fingerprint);
-        fingerprint.Add(_specDigest);
-        fingerprint.Add(ReservedAt.UnixMilliseconds);
-        fingerprint.Add(ReservedSequence);
-        fingerprint.Add(Submitted?.UnixMilliseconds ?? long.MinValue);
-        fingerprint.Add(StartedAt?.UnixMilliseconds ?? long.MinValue);
-        fingerprint.Add(CancelReason);
-        fingerprint.Add(FirstFailure ?? -1L);
-        Budget.AddTo(ref fingerprint);
-        foreach (var workflow in Workflows) workflow.AddTo(ref fingerprint);
-        fingerprint.Add(Outcome is not null);
-        if (Outcome is null) return;
-        fingerprint.Add((long)Outcome.State);
-        fingerprint.Add(Outcome.Reason);
-    }
 }
 
 /// <summary>A workflow that waits for a core. The lowest sequence has waited longest.</summary>

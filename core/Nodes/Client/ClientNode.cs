@@ -7,7 +7,8 @@ namespace Hyperscale.Det.Nodes.Client;
 
 /// <summary>Asks gates for the clients of its process, as <see cref="GateTries"/> decides. Each request gets
 /// one answer.</summary>
-public sealed class ClientNode(NodeId id, Topology topology, ClientConfig config) : INode
+[Fingerprinted]
+public sealed partial class ClientNode(NodeId id, Topology topology, ClientConfig config) : INode
 {
     private readonly SortedMap<long, PendingRequest> _pending = [];
     [NotInFingerprint("follows from _pending")]
@@ -66,30 +67,6 @@ public sealed class ClientNode(NodeId id, Topology topology, ClientConfig config
             Invariant.Holds(request.Tries.IsAsking == request.Call is not null);
             Invariant.Holds(_deadlines.TryGet(requestId, out var due) && due != Instant.Never);
         }
-    }
-
-    /// <inheritdoc/>
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Id);
-        foreach (var request in _pending.Values)
-        {
-            fingerprint.Add(request.RequestId);
-            fingerprint.Add(request.Request.GetType().Name);
-            request.Tries.AddTo(ref fingerprint);
-            fingerprint.Add(request.Call?.CallId ?? -1);
-            fingerprint.Add(request.LastFault?.Reason);
-        }
-
-        foreach (var (file, gate) in _gateOfFile)
-        {
-            file.AddTo(ref fingerprint);
-            fingerprint.Add((long)gate);
-        }
-
-        _deadlines.AddTo(ref fingerprint, requestId => (ulong)requestId);
-        _rng.AddTo(ref fingerprint);
-        fingerprint.Add(_nextCallId);
     }
 
     private NodeVerdict OnStarted(NodeInput.Started started)

@@ -7,7 +7,8 @@ namespace Hyperscale.Det.Nodes.Client;
 /// <remarks>The gates are asked in rounds. Within a round there is no pause, because one gate's trouble says
 /// nothing about the next. A round is never cut short, so a gate that hangs cannot hide one that works. The
 /// last round begins when the time is up.</remarks>
-public sealed class GateTries
+[Fingerprinted]
+public sealed partial class GateTries
 {
     /// <summary>How often the pause can double: up to a million times the shortest one.</summary>
     private const int DoublingsMax = 20;
@@ -95,20 +96,6 @@ public sealed class GateTries
         _turnsLeft = _restsUntil.Length;
         Invariant.Holds(TakeTurn(Instant.Sooner(nextRound, GiveUpAt)));
         return true;
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)_effect);
-        foreach (var until in _restsUntil) fingerprint.Add(until);
-        fingerprint.Add(_since);
-        fingerprint.Add((long)_rounds);
-        fingerprint.Add((long)_turnsLeft);
-        fingerprint.Add(_isAnybodyThere);
-        fingerprint.Add(_mayBeDone);
-        fingerprint.Add((long)Gate);
-        fingerprint.Add(AskAt);
-        fingerprint.Add(IsAsking);
     }
 
     /// <summary>Goes to the round's next gate that does not rest. In the last round none rests.</summary>

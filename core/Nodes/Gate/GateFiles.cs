@@ -10,7 +10,8 @@ namespace Hyperscale.Det.Nodes.Gate;
 
 /// <summary>The files of jobs at a gate: what it keeps, what clients send, and what submissions wait
 /// for.</summary>
-internal sealed class GateFiles
+[Fingerprinted]
+internal sealed partial class GateFiles
 {
     private readonly Topology _topology;
     private readonly NodeFiles _kept;
@@ -68,13 +69,6 @@ internal sealed class GateFiles
         _kept.CheckInvariants();
         Uploads.CheckInvariants();
         OfJobs.CheckInvariants();
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _kept.AddTo(ref fingerprint);
-        Uploads.AddTo(ref fingerprint);
-        OfJobs.AddTo(ref fingerprint);
     }
 
     private void OnSettled(FileEffect.Settle settled, Turn turn)

@@ -20,7 +20,8 @@ namespace Hyperscale.Det.Nodes.Gate;
 /// <remarks>This type only says which part handles what comes in. The ledger holds the truth, and only
 /// committed entries change it. All else that the parts know can be lost and is found again from the
 /// ledger.</remarks>
-public sealed class GateNode : IReplicaNode
+[Fingerprinted]
+public sealed partial class GateNode : IReplicaNode
 {
     private readonly Topology _topology;
     private readonly NodeReplicas _replicas;
@@ -361,29 +362,5 @@ public sealed class GateNode : IReplicaNode
             + _archive.Moves.Proposed + _works.All.Sum(work => work.Proposed));
         foreach (var job in Ledger.Live)
             if (_replicas.Leads(job.Id.Group)) _slots.CheckInvariants(job);
-    }
-
-    /// <inheritdoc/>
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Id);
-        _replicas.AddTo(ref fingerprint);
-        _membership.AddTo(ref fingerprint);
-        Ledger.AddTo(ref fingerprint);
-        _board.AddTo(ref fingerprint);
-        _routing.AddTo(ref fingerprint);
-        _works.AddTo(ref fingerprint);
-        _deadlines.AddTo(ref fingerprint);
-        _moves.AddTo(ref fingerprint);
-        _forwarding.AddTo(ref fingerprint);
-        _submissions.AddTo(ref fingerprint);
-        _keys.AddTo(ref fingerprint);
-        _expiry.AddTo(ref fingerprint);
-        _keyed.AddTo(ref fingerprint);
-        _ofJobs.AddTo(ref fingerprint);
-        _files.AddTo(ref fingerprint);
-        _archive.AddTo(ref fingerprint);
-        _drain.AddTo(ref fingerprint);
-        _releases.AddTo(ref fingerprint);
     }
 }

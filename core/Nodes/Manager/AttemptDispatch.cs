@@ -15,7 +15,8 @@ namespace Hyperscale.Det.Nodes.Manager;
 /// <see cref="ManagerConfig.DeadAfter"/>. If a late copy starts it all the same, the worker's next heartbeat
 /// shows that and it is stopped. While no gate confirms the slot, the manager does not send the start, and
 /// that time does not count.</remarks>
-internal sealed class AttemptDispatch(
+[Fingerprinted]
+internal sealed partial class AttemptDispatch(
     DispatchContext context,
     WorkerPool workers,
     WorkerWatch watch,
@@ -239,24 +240,6 @@ internal sealed class AttemptDispatch(
         }
 
         foreach (var attempt in _ending.Keys) Invariant.Holds(context.Ledger.IsLive(attempt));
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)_ending.Count);
-        foreach (var (attempt, isAwaited) in _ending)
-        {
-            attempt.AddTo(ref fingerprint);
-            fingerprint.Add(isAwaited);
-        }
-
-        _sendAt.AddTo(ref fingerprint, attempt => attempt.Hash());
-        fingerprint.Add((long)_tracks.Count);
-        foreach (var (attempt, track) in _tracks)
-        {
-            attempt.AddTo(ref fingerprint);
-            track.AddTo(ref fingerprint);
-        }
     }
 
     /// <summary>The worker restarted or is not registered.</summary>

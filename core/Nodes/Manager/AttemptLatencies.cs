@@ -5,7 +5,8 @@ using Hyperscale.Det.Slo;
 namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Latencies of jobs with targets, by which the gates compare datacenters.</summary>
-internal sealed class AttemptLatencies(DispatchContext context)
+[Fingerprinted]
+internal sealed partial class AttemptLatencies(DispatchContext context)
 {
     private readonly RequestLatencies _latencies = new(context.Config.Slo);
 
@@ -34,6 +35,4 @@ internal sealed class AttemptLatencies(DispatchContext context)
     public DatacenterSlo? Report() => context.Config.Slo.IsEnabled ? _latencies.Report(context.Now) : null;
 
     public void CheckInvariants() => _latencies.CheckInvariants();
-
-    public void AddTo(ref Fingerprint fingerprint) => _latencies.AddTo(ref fingerprint);
 }

@@ -4,7 +4,8 @@ using Hyperscale.Det.Results;
 namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>What a manager knows of a live attempt besides the ledger.</summary>
-internal sealed class AttemptTrack
+[Fingerprinted]
+internal sealed partial class AttemptTrack
 {
     /// <summary>Whether the worker is known to have it.</summary>
     public bool IsAccepted { get; set; }
@@ -25,15 +26,4 @@ internal sealed class AttemptTrack
     public long Revision { get; set; } = long.MinValue;
 
     public RunStats Stats { get; set; } = RunStats.None;
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(IsAccepted);
-        fingerprint.Add(IsHeldBack);
-        fingerprint.Add(IsTouched);
-        fingerprint.Add(FirstSentAt ?? Instant.Never);
-        fingerprint.Add(Refusal);
-        fingerprint.Add(Revision);
-        Stats.AddTo(ref fingerprint);
-    }
 }

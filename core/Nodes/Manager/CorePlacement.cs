@@ -10,7 +10,8 @@ namespace Hyperscale.Det.Nodes.Manager;
 /// <summary>Makes a <see cref="CorePlan"/> whenever something changed, and carries it out: ready workflows
 /// start, and reserved slots get their cores held.</summary>
 /// <remarks>A restart loses all holds. A started slot then waits for cores, ahead of reserved ones.</remarks>
-internal sealed class CorePlacement(
+[Fingerprinted]
+internal sealed partial class CorePlacement(
     DispatchContext context, WorkerPool workers, ProposedStarts starts, Pauses pauses)
 {
     // Ready workflows that may be placed now.
@@ -162,29 +163,6 @@ internal sealed class CorePlacement(
         // No core is held twice, or held while work runs on it.
         List<Seat> seats = [.. _held.Values.Concat(_offered.Values).SelectMany(hold => hold)];
         Invariant.Holds(_isDue || workers.Free().TryTake(seats));
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(_isDue);
-        _placeable.AddTo(ref fingerprint);
-        Left.AddTo(ref fingerprint);
-        fingerprint.Add((long)_held.Count);
-        foreach (var (slot, seats) in _held.Concat(_offered))
-        {
-            slot.AddTo(ref fingerprint);
-            foreach (var seat in seats) fingerprint.Add(seat.Worker);
-        }
-
-        foreach (var (slot, at) in _othersAt)
-        {
-            slot.AddTo(ref fingerprint);
-            fingerprint.Add(at);
-        }
-
-        Kept?.For.AddTo(ref fingerprint);
-        fingerprint.Add(Kept?.At ?? Instant.Never);
-        foreach (var seat in Kept?.Seats ?? []) fingerprint.Add(seat.Worker);
     }
 
     private Instant? OthersAt(SlotRecord slot) =>

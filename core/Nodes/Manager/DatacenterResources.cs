@@ -6,7 +6,8 @@ namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>What a manager knows of the resources in its datacenter: its workers by their heartbeats, other
 /// managers' views by gossip. Every manager keeps this, leading or not, and a restart loses it.</summary>
-internal sealed class DatacenterResources
+[Fingerprinted]
+internal sealed partial class DatacenterResources
 {
     private readonly NodeId _self;
     private readonly IReadOnlyList<NodeId> _managers;
@@ -79,14 +80,6 @@ internal sealed class DatacenterResources
     {
         _workers.CheckInvariants();
         _view.CheckInvariants();
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _workers.AddTo(ref fingerprint, WorkerResourceReport.AddTo);
-        _view.AddTo(ref fingerprint);
-        _gossip.AddTo(ref fingerprint);
-        _version.AddTo(ref fingerprint);
     }
 
     private void Refresh(Instant now)

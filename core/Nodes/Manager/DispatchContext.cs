@@ -7,7 +7,8 @@ namespace Hyperscale.Det.Nodes.Manager;
 /// <summary>What all parts of a <see cref="DispatchPrimary"/> may read and do: look at the committed ledger,
 /// propose entries for it, and send messages.</summary>
 /// <remarks>Only the <see cref="Turn"/> changes, and with it the time.</remarks>
-internal sealed class DispatchContext(NodeReplicas replicas)
+[Fingerprinted]
+internal sealed partial class DispatchContext(NodeReplicas replicas)
 {
     [field: NotInFingerprint("a setting")]
     public required string Datacenter { get; init; }
@@ -61,10 +62,4 @@ internal sealed class DispatchContext(NodeReplicas replicas)
     public void Send(NodeId to, Message message) => Turn.Send(to, message);
 
     public void Tell(TelemetryEvent telemetry) => Turn.Tell(telemetry);
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Fence);
-        fingerprint.Add(GatheredAt);
-    }
 }

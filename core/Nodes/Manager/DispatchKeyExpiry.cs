@@ -5,7 +5,8 @@ using Hyperscale.Det.Ledgers.Manager;
 namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Lets the datacenter forget the keys of jobs that ended long ago.</summary>
-internal sealed class DispatchKeyExpiry(DispatchContext context)
+[Fingerprinted]
+internal sealed partial class DispatchKeyExpiry(DispatchContext context)
 {
     // A datacenter has one ledger.
     [NotInFingerprint("a setting")]
@@ -45,12 +46,5 @@ internal sealed class DispatchKeyExpiry(DispatchContext context)
         if (evicted > 0)
             context.Tell(new TelemetryEvent.KeysEvicted(ManagerNode.DispatchGroup, evicted, Forgotten: 0));
         Follow();
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(NextDeadline);
-        fingerprint.Add(_isProposed);
-        fingerprint.Add(_evictedTold);
     }
 }

@@ -14,7 +14,8 @@ namespace Hyperscale.Det.Nodes.Manager;
 /// <see cref="SlotCommands"/>, <see cref="CorePlacement"/>, <see cref="AttemptDispatch"/> and
 /// <see cref="SlotOutcomes"/>. Each part uses only those that are created before it.
 /// </remarks>
-internal sealed class DispatchPrimary
+[Fingerprinted]
+internal sealed partial class DispatchPrimary
 {
     private readonly WorkerPool _workers = new();
     private readonly ProposedStarts _starts;
@@ -204,26 +205,6 @@ internal sealed class DispatchPrimary
         _latencies.CheckInvariants();
         _attempts.CheckInvariants();
         _slots.CheckInvariants();
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        Context.AddTo(ref fingerprint);
-        _workers.AddTo(ref fingerprint);
-        _starts.AddTo(ref fingerprint);
-        _pauses.AddTo(ref fingerprint);
-        _waits.AddTo(ref fingerprint);
-        _answers.AddTo(ref fingerprint);
-        _placement.AddTo(ref fingerprint);
-        _watch.AddTo(ref fingerprint);
-        _progress.AddTo(ref fingerprint);
-        _contacts.AddTo(ref fingerprint);
-        _outcomes.AddTo(ref fingerprint);
-        _retries.AddTo(ref fingerprint);
-        _latencies.AddTo(ref fingerprint);
-        _attempts.AddTo(ref fingerprint);
-        _slots.AddTo(ref fingerprint);
-        _keys.AddTo(ref fingerprint);
     }
 
     private void OnPauseEnded(SlotKey slot)

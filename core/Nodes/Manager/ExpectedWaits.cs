@@ -8,7 +8,8 @@ using Hyperscale.Det.Scheduling;
 namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>How long reserved slots wait for cores, and how much work waits in all.</summary>
-internal sealed class ExpectedWaits(
+[Fingerprinted]
+internal sealed partial class ExpectedWaits(
     DispatchContext context,
     WorkerPool workers,
     ProposedStarts starts,
@@ -66,20 +67,6 @@ internal sealed class ExpectedWaits(
 
     /// <summary>The slot lost its cores, so the last forecast no longer holds for it.</summary>
     public void Forget(SlotKey slot) => _expected.Remove(slot);
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(_madeAt);
-        fingerprint.Add(_end);
-        fingerprint.Add((long)_workflows);
-        fingerprint.Add((long)_items);
-        foreach (var (slot, (at, ahead)) in _expected)
-        {
-            slot.AddTo(ref fingerprint);
-            fingerprint.Add(at);
-            fingerprint.Add((long)ahead);
-        }
-    }
 
     private void Forecast()
     {

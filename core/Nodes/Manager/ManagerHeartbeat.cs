@@ -8,7 +8,8 @@ namespace Hyperscale.Det.Nodes.Manager;
 /// <summary>Sends a manager's heartbeats to the gates, and measures the round trips to them.</summary>
 /// <remarks>A heartbeat is sent at an interval, and early when something changed that routing depends
 /// on.</remarks>
-internal sealed class ManagerHeartbeat(NodeId self, IReadOnlyList<NodeId> gates, Duration interval)
+[Fingerprinted]
+internal sealed partial class ManagerHeartbeat(NodeId self, IReadOnlyList<NodeId> gates, Duration interval)
 {
     /// <summary>How soon the gates are told about changed capacity.</summary>
     private static readonly Duration Soon = Duration.FromMilliseconds(100);
@@ -71,23 +72,6 @@ internal sealed class ManagerHeartbeat(NodeId self, IReadOnlyList<NodeId> gates,
             return NodeVerdict.Refused;
         _rtts[from] = rtt;
         return NodeVerdict.Accepted;
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(NextDeadline);
-        fingerprint.Add(_boot.Value);
-        fingerprint.Add(_version);
-        fingerprint.Add(_sentAt);
-        fingerprint.Add((long)_toldFree);
-        fingerprint.Add(_tellFreeFrom);
-        _vivaldi.AddTo(ref fingerprint);
-        fingerprint.Add((long)_rtts.Count);
-        foreach (var (gate, rtt) in _rtts)
-        {
-            fingerprint.Add(gate);
-            fingerprint.Add(rtt.Nanoseconds);
-        }
     }
 
     private static int FreeIn(Message.ManagerHeartbeat message) =>

@@ -16,7 +16,8 @@ namespace Hyperscale.Det.Nodes.Manager;
 /// Every promise and every start depends on a committed entry of the <see cref="DispatchLedger"/>. A restart
 /// loses all other state, which only costs time. What only the primary does is in
 /// <see cref="DispatchPrimary"/>.</remarks>
-public sealed class ManagerNode : IReplicaNode, IReplicatedState
+[Fingerprinted]
+public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
 {
     /// <summary>The ledger group of a datacenter.</summary>
     public const int DispatchGroup = 0;
@@ -164,24 +165,6 @@ public sealed class ManagerNode : IReplicaNode, IReplicatedState
         _files.CheckInvariants();
         _drain.CheckInvariants();
         _primary?.CheckInvariants();
-    }
-
-    /// <inheritdoc/>
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Id);
-        fingerprint.Add(_progressRevision);
-        _backoffRng.AddTo(ref fingerprint);
-        Ledger.AddTo(ref fingerprint);
-        _replicas.AddTo(ref fingerprint);
-        _membership.AddTo(ref fingerprint);
-        _resources.AddTo(ref fingerprint);
-        _heartbeat.AddTo(ref fingerprint);
-        _files.AddTo(ref fingerprint);
-        _drain.AddTo(ref fingerprint);
-        _releases.AddTo(ref fingerprint);
-        fingerprint.Add(Leads);
-        _primary?.AddTo(ref fingerprint);
     }
 
     private NodeVerdict OnStarted(NodeInput.Started started)

@@ -7,7 +7,8 @@ namespace Hyperscale.Det.Nodes.Manager;
 /// <summary>Ready workflows that pause after the workflows that they depend on.</summary>
 /// <remarks>A pause counts from the entry that made the workflow ready, so a new primary continues it. Its
 /// end is set once, so that a jump of the wall clock does not move it.</remarks>
-internal sealed class Pauses(DispatchContext context)
+[Fingerprinted]
+internal sealed partial class Pauses(DispatchContext context)
 {
     private readonly DeadlineQueue<AttemptKey> _endsAt = new();
 
@@ -64,12 +65,5 @@ internal sealed class Pauses(DispatchContext context)
             var workflow = context.Ledger.Find(paused.Slot)!.Workflows[paused.Workflow];
             Invariant.Holds(workflow.State == WorkflowState.Ready);
         }
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _endsAt.AddTo(ref fingerprint, attempt => attempt.Hash());
-        fingerprint.Add((long)_known.Count);
-        foreach (var attempt in _known) attempt.AddTo(ref fingerprint);
     }
 }

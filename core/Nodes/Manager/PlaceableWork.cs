@@ -5,7 +5,8 @@ using Hyperscale.Det.Ledgers.Manager;
 namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Ready workflows whose slots are still wanted. Only these are considered for placement.</summary>
-internal sealed class PlaceableWork
+[Fingerprinted]
+internal sealed partial class PlaceableWork
 {
     private readonly SortedMap<long, ReadyWorkflow> _inOrder = [];
     [NotInFingerprint("follows from _inOrder")]
@@ -56,16 +57,5 @@ internal sealed class PlaceableWork
     {
         Invariant.Holds(_inOrder.Count == _bySlot.Values.Sum(ready => ready.Count));
         Invariant.Holds(_until.Count == _bySlot.Count);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (sequence, ready) in _inOrder)
-        {
-            fingerprint.Add(sequence);
-            ready.Key.AddTo(ref fingerprint);
-            _until.TryGet(ready.Slot, out var until);
-            fingerprint.Add(until);
-        }
     }
 }

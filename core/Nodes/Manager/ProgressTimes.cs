@@ -4,7 +4,8 @@ using Hyperscale.Det.Kernel;
 namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>When the gates are told about the progress of each started slot.</summary>
-internal sealed class ProgressTimes(DispatchContext context)
+[Fingerprinted]
+internal sealed partial class ProgressTimes(DispatchContext context)
 {
     private readonly DeadlineQueue<SlotKey> _dueAt = new();
     private readonly SortedMap<SlotKey, Instant> _toldAt = [];
@@ -34,16 +35,5 @@ internal sealed class ProgressTimes(DispatchContext context)
     {
         _dueAt.Remove(slot);
         _toldAt.Remove(slot);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _dueAt.AddTo(ref fingerprint, slot => slot.Hash());
-        fingerprint.Add((long)_toldAt.Count);
-        foreach (var (slot, at) in _toldAt)
-        {
-            slot.AddTo(ref fingerprint);
-            fingerprint.Add(at);
-        }
     }
 }

@@ -5,7 +5,8 @@ namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Slots for which one kind of entry is proposed and not yet committed, with the fences of the
 /// commands.</summary>
-internal sealed class ProposedFences
+[Fingerprinted]
+internal sealed partial class ProposedFences
 {
     private readonly SortedMap<SlotKey, long> _fences = [];
 
@@ -23,15 +24,5 @@ internal sealed class ProposedFences
     public void Commit(SlotKey slot, long fence)
     {
         if (_fences.TryGetValue(slot, out var known) && known <= fence) _fences.Remove(slot);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)_fences.Count);
-        foreach (var (slot, fence) in _fences)
-        {
-            slot.AddTo(ref fingerprint);
-            fingerprint.Add(fence);
-        }
     }
 }

@@ -6,7 +6,8 @@ using Hyperscale.Det.Scheduling;
 namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Attempts whose start is proposed and not yet committed. Their cores count as used.</summary>
-internal sealed class ProposedStarts(DispatchContext context, WorkerPool workers)
+[Fingerprinted]
+internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool workers)
 {
     private readonly SortedMap<AttemptKey, Placing> _placing = [];
 
@@ -76,17 +77,6 @@ internal sealed class ProposedStarts(DispatchContext context, WorkerPool workers
         {
             Invariant.Holds(CoresGiven(worker.Id, worker.Boot) <= worker.Cores);
             Invariant.Holds(workers.UsedOn(worker.Id) == CoresGiven(worker.Id));
-        }
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)_placing.Count);
-        foreach (var (attempt, placing) in _placing)
-        {
-            attempt.AddTo(ref fingerprint);
-            fingerprint.Add(placing.Worker);
-            fingerprint.Add(placing.Boot.Value);
         }
     }
 

@@ -6,7 +6,8 @@ namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Tells gates whether their reserved slots have cores, or how long they wait for some.</summary>
 /// <remarks>The answer depends on the cores that are free at the end of a step, so it is sent then.</remarks>
-internal sealed class ReservationAnswers(
+[Fingerprinted]
+internal sealed partial class ReservationAnswers(
     DispatchContext context, CorePlacement placement, ExpectedWaits waits)
 {
     // Gates that get the state of a reservation at the end of the step.
@@ -41,18 +42,5 @@ internal sealed class ReservationAnswers(
         }
 
         _unanswered.Clear();
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)_unanswered.Count);
-        foreach (var (slot, gate) in _unanswered)
-        {
-            slot.AddTo(ref fingerprint);
-            fingerprint.Add(gate);
-        }
-
-        fingerprint.Add((long)_toldHeld.Count);
-        foreach (var slot in _toldHeld) slot.AddTo(ref fingerprint);
     }
 }

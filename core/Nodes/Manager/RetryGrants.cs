@@ -11,7 +11,8 @@ namespace Hyperscale.Det.Nodes.Manager;
 /// <remarks>The entry that ends an attempt also holds the backoff before the next one, so every manager knows
 /// when it is due. Then the manager asks the job's gate for a retry until it gets an answer, and records the
 /// answer in an entry. A granted attempt waits for a core like any other.</remarks>
-internal sealed class RetryGrants(
+[Fingerprinted]
+internal sealed partial class RetryGrants(
     DispatchContext context, SlotOutcomes outcomes, ProgressTimes progress, Rng rng)
 {
     // When to look at each waiting retry, by its attempt.
@@ -93,21 +94,6 @@ internal sealed class RetryGrants(
         foreach (var slot in context.Ledger.Slots)
             foreach (var next in DispatchLedger.RetriesOf(slot))
                 Invariant.Holds(_lookAt.TryGet(next, out _));
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _lookAt.AddTo(ref fingerprint, next => next.Hash());
-        fingerprint.Add((long)_proposed.Count);
-        foreach (var (next, (decision, left)) in _proposed)
-        {
-            next.AddTo(ref fingerprint);
-            fingerprint.Add((ulong)decision);
-            fingerprint.Add((long)left);
-        }
-
-        fingerprint.Add((long)_asked.Count);
-        foreach (var next in _asked) next.AddTo(ref fingerprint);
     }
 
     private void OnRetryDue(AttemptKey next)

@@ -9,7 +9,8 @@ namespace Hyperscale.Det.Nodes.Manager;
 /// <summary>Reserves, starts and cancels slots for the gates.</summary>
 /// <remarks>Each command is proposed, and answered when its entry is committed. A repeated command gets the
 /// same answer. A reservation expires if no gate confirms it for a while.</remarks>
-internal sealed class SlotCommands(
+[Fingerprinted]
+internal sealed partial class SlotCommands(
     DispatchContext context,
     WorkerPool workers,
     ReservationAnswers answers,
@@ -227,23 +228,6 @@ internal sealed class SlotCommands(
     public void CheckInvariants()
     {
         foreach (var slot in context.Ledger.Reserved) Invariant.Holds(_expireAt.TryGet(slot.Key, out _));
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _reserving.AddTo(ref fingerprint);
-        _starting.AddTo(ref fingerprint);
-        _cancelling.AddTo(ref fingerprint);
-        fingerprint.Add((long)_expiring.Count);
-        foreach (var slot in _expiring) slot.AddTo(ref fingerprint);
-        fingerprint.Add((long)_startAskedAt.Count);
-        foreach (var (slot, at) in _startAskedAt)
-        {
-            slot.AddTo(ref fingerprint);
-            fingerprint.Add(at);
-        }
-
-        _expireAt.AddTo(ref fingerprint, slot => slot.Hash());
     }
 
     private void Renew(SlotKey slot) => _expireAt.Set(slot, context.Now + context.Config.ReservationTerm);

@@ -9,7 +9,8 @@ namespace Hyperscale.Det.Nodes.Manager;
 /// <remarks>A gate sends a cancellation only for a limited time, and the job's group may get a new leader
 /// meanwhile. So the manager keeps asking while a slot may run: first the gate that last commanded the job,
 /// then all gates of the group. The answer confirms the slot or cancels it.</remarks>
-internal sealed class SlotContacts(
+[Fingerprinted]
+internal sealed partial class SlotContacts(
     DispatchContext context,
     ExpectedWaits waits,
     ReservationAnswers answers,
@@ -129,18 +130,6 @@ internal sealed class SlotContacts(
         }
 
         Invariant.Holds(_contacts.Keys.Count(key => context.Ledger.Find(key) is not null) == asked);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _askAt.AddTo(ref fingerprint, slot => slot.Hash());
-        fingerprint.Add(_asksFrom);
-        fingerprint.Add((long)_contacts.Count);
-        foreach (var (slot, contact) in _contacts)
-        {
-            slot.AddTo(ref fingerprint);
-            contact.AddTo(ref fingerprint);
-        }
     }
 
     private void Ask(SlotKey slot)

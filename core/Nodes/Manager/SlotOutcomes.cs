@@ -7,7 +7,9 @@ using Hyperscale.Det.Results;
 namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Sends the outcomes of ended slots until a gate confirms that they are committed.</summary>
-internal sealed class SlotOutcomes(DispatchContext context, SlotContacts contacts, ProgressTimes progress)
+[Fingerprinted]
+internal sealed partial class SlotOutcomes(
+    DispatchContext context, SlotContacts contacts, ProgressTimes progress)
 {
     // When to send each outcome again.
     private readonly DeadlineQueue<SlotKey> _sendAt = new();
@@ -67,12 +69,6 @@ internal sealed class SlotOutcomes(DispatchContext context, SlotContacts contact
     {
         foreach (var slot in context.Ledger.Slots)
             if (slot.Outcome is not null) Invariant.Holds(_sendAt.TryGet(slot.Key, out _));
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _sendAt.AddTo(ref fingerprint, slot => slot.Hash());
-        _forgetting.AddTo(ref fingerprint);
     }
 
     private void Send(SlotKey key, IReadOnlyList<NodeId> gates, Duration again)

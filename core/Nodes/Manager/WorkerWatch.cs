@@ -7,7 +7,8 @@ using Hyperscale.Det.Scheduling;
 namespace Hyperscale.Det.Nodes.Manager;
 
 /// <summary>Registers workers by their heartbeats, renews their leases, and notices lost ones.</summary>
-internal sealed class WorkerWatch(
+[Fingerprinted]
+internal sealed partial class WorkerWatch(
     DispatchContext context,
     WorkerPool workers,
     ProposedStarts starts,
@@ -93,23 +94,6 @@ internal sealed class WorkerWatch(
         }
 
         Invariant.Holds(_draining.Keys.All(_heard.ContainsKey));
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)_heard.Count);
-        foreach (var (worker, sequence) in _heard)
-        {
-            fingerprint.Add(worker);
-            fingerprint.Add(sequence);
-        }
-
-        _deadAt.AddTo(ref fingerprint, worker => Rng.HashText(worker.Name));
-        foreach (var (worker, rest) in _draining)
-        {
-            fingerprint.Add(worker);
-            fingerprint.Add(rest);
-        }
     }
 
     private void Register(NodeId worker, Message.WorkerHeartbeat heartbeat)

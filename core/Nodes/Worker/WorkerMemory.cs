@@ -5,7 +5,8 @@ namespace Hyperscale.Det.Nodes.Worker;
 
 /// <summary>Remembers finished attempts, so that late copies of their commands do nothing. The oldest are
 /// forgotten first.</summary>
-internal sealed class WorkerMemory(int attemptsMax)
+[Fingerprinted]
+internal sealed partial class WorkerMemory(int attemptsMax)
 {
     [NotInFingerprint("follows from _attemptOrder")]
     private readonly SortedKeys<AttemptKey> _attempts = [];
@@ -24,11 +25,5 @@ internal sealed class WorkerMemory(int attemptsMax)
     {
         Invariant.Holds(_attempts.Count == _attemptOrder.Count);
         Invariant.Holds(_attempts.Count <= attemptsMax);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)_attemptOrder.Count);
-        foreach (var attempt in _attemptOrder) attempt.AddTo(ref fingerprint);
     }
 }

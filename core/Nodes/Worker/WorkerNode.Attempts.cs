@@ -294,55 +294,6 @@ public sealed partial class WorkerNode
     private static string WithFault(string reason, string? fault) =>
         fault is null ? reason : $"{reason}; {fault}";
 
-    private void AddAttemptsTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)_running.Count);
-        foreach (var (attempt, workload) in _running)
-        {
-            attempt.AddTo(ref fingerprint);
-            fingerprint.Add(workload.Spec.Name);
-            fingerprint.Add((long)workload.Spec.Cores);
-            fingerprint.Add((long?)workload.Cause ?? -1L);
-            fingerprint.Add(workload.StopReason);
-            fingerprint.Add(workload.Revision);
-            fingerprint.Add(workload.ProgressAfter);
-            workload.Stats.AddTo(ref fingerprint);
-            workload.Guard?.AddTo(ref fingerprint);
-            workload.Bucket.AddTo(ref fingerprint);
-            fingerprint.Add(workload.BucketEndsAt);
-            workload.Earlier.AddTo(ref fingerprint);
-            fingerprint.Add(workload.EarlierEndsAt);
-            fingerprint.Add(workload.IsBucketUntold);
-        }
-
-        fingerprint.Add((long)_finished.Count);
-        foreach (var (attempt, finished) in _finished)
-        {
-            var outcome = finished.Outcome;
-            attempt.AddTo(ref fingerprint);
-            fingerprint.Add(finished.Revision);
-            finished.Bucket.AddTo(ref fingerprint);
-            finished.Earlier.AddTo(ref fingerprint);
-            fingerprint.Add((long)outcome.State);
-            fingerprint.Add(outcome.Reason);
-            fingerprint.Add(outcome.ExitCode ?? long.MinValue);
-            outcome.Stats.AddTo(ref fingerprint);
-            fingerprint.Add(outcome.Output.Span);
-            outcome.Kill?.AddTo(ref fingerprint);
-        }
-
-        _stopAt.AddTo(ref fingerprint, HashOf);
-        _reportAt.AddTo(ref fingerprint, HashOf);
-        _progressAt.AddTo(ref fingerprint, HashOf);
-    }
-
-    private static ulong HashOf(AttemptKey attempt)
-    {
-        var fingerprint = new Fingerprint();
-        attempt.AddTo(ref fingerprint);
-        return fingerprint.Value;
-    }
-
     private sealed class Workload(WorkflowSpec spec, ResourceGuard? guard)
     {
         public WorkflowSpec Spec { get; } = spec;

@@ -79,14 +79,4 @@ public sealed partial class WorkerNode
             Invariant.Holds(missing.Count > 0 || _running[attempt].Cause is not null);
         }
     }
-
-    private void AddFilesTo(ref Fingerprint fingerprint)
-    {
-        _files.AddTo(ref fingerprint);
-        foreach (var (attempt, missing) in _awaited)
-        {
-            attempt.AddTo(ref fingerprint);
-            foreach (var file in missing) file.AddTo(ref fingerprint);
-        }
-    }
 }

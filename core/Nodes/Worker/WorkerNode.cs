@@ -10,6 +10,7 @@ namespace Hyperscale.Det.Nodes.Worker;
 /// <remarks>A worker starts each attempt at most once, runs nothing without a lease, and keeps every outcome
 /// until a manager has it. The lease counts from when the answered heartbeat was sent, on the worker's own
 /// clock, so it ends before the manager gives the worker up.</remarks>
+[Fingerprinted]
 public sealed partial class WorkerNode : INode
 {
     /// <summary>How many sent heartbeats are remembered. Answers to older ones do not renew the
@@ -140,33 +141,6 @@ public sealed partial class WorkerNode : INode
         _drain.CheckInvariants();
         CheckGuards();
         CheckFiles();
-    }
-
-    /// <inheritdoc/>
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(Id);
-        fingerprint.Add(_manager);
-        fingerprint.Add(_boot.Value);
-        fingerprint.Add(_sequence);
-        fingerprint.Add(_fence);
-        fingerprint.Add(_heartbeatAt);
-        fingerprint.Add(_leaseUntil);
-        fingerprint.Add(_hasLease);
-        fingerprint.Add(_isStopping);
-        foreach (var (sequence, sentAt) in _heartbeats)
-        {
-            fingerprint.Add(sequence);
-            fingerprint.Add(sentAt);
-        }
-
-        _memory.AddTo(ref fingerprint);
-        _drain.AddTo(ref fingerprint);
-        AddAttemptsTo(ref fingerprint);
-        _budget.AddTo(ref fingerprint);
-        fingerprint.Add(_toldOver);
-        fingerprint.Add(_enforcer);
-        AddFilesTo(ref fingerprint);
     }
 
     private NodeVerdict OnStarted(NodeInput.Started started)

@@ -110,7 +110,7 @@ public sealed class DeadlineQueueTests
     private static ulong Fingerprint(DeadlineQueue<int> queue)
     {
         var fingerprint = new Fingerprint();
-        queue.AddTo(ref fingerprint, key => (ulong)key);
+        queue.AddTo(ref fingerprint, (key, ref print) => print.Add((long)key));
         return fingerprint.Value;
     }
 }

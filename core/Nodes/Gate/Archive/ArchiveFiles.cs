@@ -11,7 +11,8 @@ namespace Hyperscale.Det.Nodes.Gate.Archive;
 /// not deleted: the fault may pass, and it may be the only copy.</remarks>
 /// <param name="onLoaded">Gets the checked content; null if no gate sent it.</param>
 /// <param name="onKept">Learns that a gate, maybe this one, has a file on disk.</param>
-internal sealed class ArchiveFiles(
+[Fingerprinted]
+internal sealed partial class ArchiveFiles(
     NodeId self,
     Topology topology,
     Action<FileId, byte[]?, Turn> onLoaded,
@@ -139,31 +140,6 @@ internal sealed class ArchiveFiles(
         Invariant.Holds(_deadlines.Count == _loads.Count);
         Invariant.Holds(_loads.Count <= BusyMax);
         Invariant.Holds(_reads is >= 0 and <= FileLimits.ReadsMax);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (file, isGood) in _onDisk.Values.SelectMany(copies => copies))
-        {
-            file.AddTo(ref fingerprint);
-            fingerprint.Add(isGood);
-        }
-
-        foreach (var load in _loads.Values)
-        {
-            foreach (var source in load.Sources) fingerprint.Add(source);
-            fingerprint.Add(load.Content.AsSpan(0, load.Next));
-        }
-
-        foreach (var (file, from) in _writes)
-        {
-            file.AddTo(ref fingerprint);
-            fingerprint.Add(from);
-        }
-
-        _deadlines.AddTo(ref fingerprint, file => Rng.HashText(file.Name));
-        fingerprint.Add(_helper);
-        fingerprint.Add((long)_reads);
     }
 
     private NodeVerdict OnPiece(NodeId from, FileMessage told, Turn turn)

@@ -8,7 +8,8 @@ namespace Hyperscale.Det.Nodes.Gate.Archive;
 /// <summary>Moves ended jobs of the groups that this gate leads to files, and lets old ones expire.</summary>
 /// <remarks>Jobs leave the ledger only after a quorum of the group has their file on disk.</remarks>
 /// <param name="config">Null if this gate moves nothing.</param>
-internal sealed class ArchiveMoves(
+[Fingerprinted]
+internal sealed partial class ArchiveMoves(
     NodeId self,
     Topology topology,
     ArchiveConfig? config,
@@ -78,17 +79,6 @@ internal sealed class ArchiveMoves(
     {
         Invariant.Holds(_proposed.Concat(_drafts.Keys).All(replicas.Leads));
         Invariant.Holds(_drafts.Keys.All(group => _lookAt.TryGet(group, out _)));
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _lookAt.AddTo(ref fingerprint, group => (ulong)group);
-        foreach (var group in _proposed) fingerprint.Add((long)group);
-        foreach (var draft in _drafts.Values)
-        {
-            draft.Jobs.Entry.File.AddTo(ref fingerprint);
-            foreach (var gate in draft.Keepers) fingerprint.Add(gate);
-        }
     }
 
     private void OnDue(int group, ArchiveConfig limits, Turn turn)

@@ -6,7 +6,8 @@ namespace Hyperscale.Det.Nodes.Gate.Archive;
 
 /// <summary>Makes this gate's archive files match the ledger: it fetches missing ones, deletes those that
 /// are not needed, and reads one after the other to find damage.</summary>
-internal sealed class ArchiveUpkeep(Topology topology, JobLedger jobs, ArchiveFiles files)
+[Fingerprinted]
+internal sealed partial class ArchiveUpkeep(Topology topology, JobLedger jobs, ArchiveFiles files)
 {
     // Repairs leave room for the files that clients wait for.
     private const int BusyMax = 4;
@@ -52,21 +53,6 @@ internal sealed class ArchiveUpkeep(Topology topology, JobLedger jobs, ArchiveFi
         }
 
         if (_checkAt <= turn.Now) CheckNext(turn);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _compareAt.AddTo(ref fingerprint, group => (ulong)group);
-        foreach (var file in _inTurn) file.AddTo(ref fingerprint);
-        foreach (var group in _incomplete) fingerprint.Add((long)group);
-        foreach (var (group, count) in _missing)
-        {
-            fingerprint.Add((long)group);
-            fingerprint.Add((long)count);
-        }
-
-        fingerprint.Add(_checkAt);
-        fingerprint.Add(_checks);
     }
 
     private void Compare(int group, Turn turn)

@@ -10,7 +10,8 @@ namespace Hyperscale.Det.Nodes.Gate.Archive;
 
 /// <summary>The archive of a gate: it connects the parts that keep ended jobs in files, and reads a job for
 /// whoever asks.</summary>
-internal sealed class GateArchive
+[Fingerprinted]
+internal sealed partial class GateArchive
 {
     [NotInFingerprint("the gate covers it")]
     private readonly JobLedger _jobs;
@@ -114,18 +115,6 @@ internal sealed class GateArchive
         Moves.CheckInvariants();
         Invariant.Holds(Waiters == _readers.Values.Sum(readers => readers.Count));
         Invariant.Holds(_readers.Keys.All(_files.IsBusy));
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _files.AddTo(ref fingerprint);
-        _upkeep.AddTo(ref fingerprint);
-        Moves.AddTo(ref fingerprint);
-        foreach (var reader in _readers.Values.SelectMany(readers => readers))
-        {
-            reader.Asked.AddTo(ref fingerprint);
-            reader.Job.AddTo(ref fingerprint);
-        }
     }
 
     private void OnKept(FileId file, NodeId gate, Turn turn)

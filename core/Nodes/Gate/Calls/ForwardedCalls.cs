@@ -15,7 +15,8 @@ internal sealed record ForwardedCall(Asked Asked, NodeId To, Message.ClientCall 
 }
 
 /// <summary>Calls to other gates that are not answered yet.</summary>
-internal sealed class ForwardedCalls
+[Fingerprinted]
+internal sealed partial class ForwardedCalls
 {
     private readonly SortedMap<long, ForwardedCall> _calls = [];
     private readonly DeadlineQueue<long> _deadlines = new();
@@ -63,19 +64,6 @@ internal sealed class ForwardedCalls
     {
         Invariant.Holds(_deadlines.Count == _calls.Count);
         Invariant.Holds(Submissions == _calls.Values.Count(call => call.IsSubmission));
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (callId, call) in _calls)
-        {
-            fingerprint.Add(callId);
-            call.Asked.AddTo(ref fingerprint);
-            fingerprint.Add(call.To);
-            _deadlines.TryGet(callId, out var deadline);
-            fingerprint.Add(deadline);
-            call.Gather?.AddTo(ref fingerprint);
-        }
     }
 
     private void Remove(ForwardedCall call)

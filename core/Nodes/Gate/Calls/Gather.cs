@@ -7,7 +7,8 @@ namespace Hyperscale.Det.Nodes.Gate.Calls;
 /// <summary>Combines the answers of several gates.</summary>
 /// <param name="request">What it answers.</param>
 /// <param name="asked">The other gates.</param>
-internal abstract class Gather(Asked request, IEnumerable<NodeId> asked)
+[Fingerprinted]
+internal abstract partial class Gather(Asked request, IEnumerable<NodeId> asked)
 {
     private readonly SortedKeys<NodeId> _open = [.. asked];
     private readonly SortedKeys<NodeId> _missing = [];
@@ -35,18 +36,8 @@ internal abstract class Gather(Asked request, IEnumerable<NodeId> asked)
         if (_open.Remove(gate)) _missing.Add(gate);
     }
 
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        request.AddTo(ref fingerprint);
-        fingerprint.Add((long)_open.Count);
-        foreach (var gate in _open.Concat(_missing)) fingerprint.Add(gate);
-        AddContentTo(ref fingerprint);
-    }
-
     /// <summary>Adds another gate's part; false if the answer has the wrong type.</summary>
     protected abstract bool TryAdd(ClientResponse response);
-
-    protected abstract void AddContentTo(ref Fingerprint fingerprint);
 }
 
 /// <summary>Collects the state of all gates' replicas.</summary>
@@ -54,7 +45,8 @@ internal abstract class Gather(Asked request, IEnumerable<NodeId> asked)
 /// <param name="own">What this gate says.</param>
 /// <param name="draining">The draining nodes that this gate knows.</param>
 /// <param name="asked">The other gates.</param>
-internal sealed class ClusterGather(
+[Fingerprinted]
+internal sealed partial class ClusterGather(
     Asked request, GateReplicas own, IReadOnlyList<DrainingNode> draining, IEnumerable<NodeId> asked)
     : Gather(request, asked)
 {
@@ -78,16 +70,6 @@ internal sealed class ClusterGather(
             && _draining.All(known => known.Node != node.Node)));
         return true;
     }
-
-    protected override void AddContentTo(ref Fingerprint fingerprint)
-    {
-        foreach (var gate in _gates.Keys) fingerprint.Add(gate);
-        foreach (var node in _draining)
-        {
-            fingerprint.Add(node.Node);
-            fingerprint.Add(node.Rest);
-        }
-    }
 }
 
 /// <summary>Collects the jobs of all gates.</summary>
@@ -96,7 +78,8 @@ internal sealed class ClusterGather(
 /// <param name="asked">The other gates.</param>
 /// <param name="limit">Most jobs of the list.</param>
 /// <param name="groups">How many ledger groups the list must cover; 0 for any number.</param>
-internal sealed class ListGather(
+[Fingerprinted]
+internal sealed partial class ListGather(
     Asked request, ClientResponse.Jobs own, IEnumerable<NodeId> asked, int limit, int groups)
     : Gather(request, asked)
 {
@@ -138,14 +121,6 @@ internal sealed class ListGather(
         foreach (var job in jobs.List)
             if (!_jobs.TryGetValue(job.Id, out var known) || !known.IsTerminal) _jobs[job.Id] = job;
         return true;
-    }
-
-    protected override void AddContentTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add((long)limit);
-        fingerprint.Add((long)groups);
-        foreach (var group in _led) fingerprint.Add((long)group);
-        foreach (var job in _jobs.Keys) job.AddTo(ref fingerprint);
     }
 
     private static SortedMap<JobId, JobSummary> ById(IEnumerable<JobSummary> jobs)

@@ -10,20 +10,12 @@ internal sealed record Asked(Caller Caller, int Hops, ClientRequest Request, Ins
 {
     /// <summary>Whether another gate was asked and never answered, and may have carried it out.</summary>
     public bool MayBeDone { get; init; }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        Caller.AddTo(ref fingerprint);
-        fingerprint.Add((long)Hops);
-        fingerprint.Add(MayBeDone);
-        fingerprint.Add(Request.GetType().Name);
-        fingerprint.Add(Until);
-    }
 }
 
 /// <summary>Requests that wait for a gate that can answer them. All are tried again when a leader changes,
 /// and at an interval.</summary>
-internal sealed class PostponedRequests(Duration retryInterval)
+[Fingerprinted]
+internal sealed partial class PostponedRequests(Duration retryInterval)
 {
     private readonly SortedMap<long, Asked> _requests = [];
     [NotInFingerprint("follows from _requests")]
@@ -67,16 +59,5 @@ internal sealed class PostponedRequests(Duration retryInterval)
     {
         Invariant.Holds(_deadlines.Count == _requests.Count);
         Invariant.Holds(_requests.Count == 0 == (_retryAt == Instant.Never));
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(_retryAt);
-        fingerprint.Add(_added);
-        foreach (var (number, request) in _requests)
-        {
-            fingerprint.Add(number);
-            request.AddTo(ref fingerprint);
-        }
     }
 }

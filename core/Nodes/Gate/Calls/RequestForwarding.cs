@@ -6,7 +6,8 @@ namespace Hyperscale.Det.Nodes.Gate.Calls;
 
 /// <summary>Forwards requests to the gate that leads the ledger group, or keeps them until there is
 /// one.</summary>
-internal sealed class RequestForwarding(
+[Fingerprinted]
+internal sealed partial class RequestForwarding(
     NodeId self, Topology topology, GateConfig config, NodeReplicas replicas, GateLoad load)
 {
     /// <summary>How many gates a request may pass. During a view change, two gates may each take the other
@@ -146,14 +147,6 @@ internal sealed class RequestForwarding(
     {
         _calls.CheckInvariants();
         _postponed.CheckInvariants();
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _calls.AddTo(ref fingerprint);
-        _postponed.AddTo(ref fingerprint);
-        foreach (var guess in _guesses) fingerprint.Add((long)guess);
-        fingerprint.Add(_nextCallId);
     }
 
     private void Call(Asked asked, NodeId to, Gather? gather, Turn turn)

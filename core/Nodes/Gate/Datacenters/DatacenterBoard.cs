@@ -19,7 +19,8 @@ public sealed record DatacenterView(
 }
 
 /// <summary>The newest heartbeat of every datacenter.</summary>
-public sealed class DatacenterBoard(Topology topology, Duration staleness)
+[Fingerprinted]
+public sealed partial class DatacenterBoard(Topology topology, Duration staleness)
 {
     private readonly SortedMap<string, Heard> _heard = [];
 
@@ -106,43 +107,6 @@ public sealed class DatacenterBoard(Topology topology, Duration staleness)
 
     public IReadOnlyList<DatacenterView> Views(Instant now) =>
         [.. topology.Datacenters.Select(datacenter => View(datacenter.Name, now))];
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (manager, at) in _aliveAt)
-        {
-            fingerprint.Add(manager);
-            fingerprint.Add(at);
-        }
-
-        foreach (var node in _draining.Values.SelectMany(nodes => nodes))
-        {
-            fingerprint.Add(node.Node);
-            fingerprint.Add(node.Rest);
-        }
-
-        foreach (var (name, heard) in _heard)
-        {
-            fingerprint.Add(name);
-            fingerprint.Add(heard.At);
-            fingerprint.Add(heard.Primary);
-            fingerprint.Add(heard.View);
-            fingerprint.Add(heard.ViewTold);
-            heard.Order.AddTo(ref fingerprint);
-            if (heard.Heartbeat is not { } told) continue;
-            fingerprint.Add(told.Capacity is null);
-            fingerprint.Add((long)told.Workers);
-            fingerprint.Add((long)told.LargestWorkerCores);
-            fingerprint.Add((long)(told.LargestFree ?? -1));
-            told.Sizes?.AddTo(ref fingerprint);
-            told.Free?.AddTo(ref fingerprint);
-            told.Held?.Idle?.AddTo(ref fingerprint);
-            fingerprint.Add((long)told.Offered.Count);
-            heard.Room?.AddTo(ref fingerprint);
-            fingerprint.Add(told.Held?.NeededIn.Nanoseconds ?? -1);
-            fingerprint.Add(told.Held?.Submitted.UnixMilliseconds ?? 0);
-        }
-    }
 
     private Heard HeardOf(DatacenterTopology datacenter)
     {

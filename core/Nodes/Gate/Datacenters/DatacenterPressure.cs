@@ -7,7 +7,8 @@ namespace Hyperscale.Det.Nodes.Gate.Datacenters;
 /// <remarks>Of two managers' views it takes the newer one. If each has news that the other lacks, it takes
 /// the one with the higher pressure. A datacenter under high pressure ranks behind the others until its
 /// pressure is well below the limit.</remarks>
-internal sealed class DatacenterPressure
+[Fingerprinted]
+internal sealed partial class DatacenterPressure
 {
     // By manager, so that an outdated view of a dead manager can be ignored.
     private readonly SortedMap<NodeId, (ClusterResources Resources, Instant At)> _told = [];
@@ -33,17 +34,5 @@ internal sealed class DatacenterPressure
         }
 
         return known;
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (manager, (resources, at)) in _told)
-        {
-            fingerprint.Add(manager);
-            resources.AddTo(ref fingerprint);
-            fingerprint.Add(at);
-        }
-
-        fingerprint.Add(IsPressed);
     }
 }

@@ -5,7 +5,8 @@ using Hyperscale.Det.Scheduling;
 namespace Hyperscale.Det.Nodes.Gate.Datacenters;
 
 /// <summary>The idle cores of a datacenter by its last heartbeat, less what this gate moved there.</summary>
-internal sealed class DatacenterRoom
+[Fingerprinted]
+internal sealed partial class DatacenterRoom
 {
     [NotInFingerprint("the board adds it")]
     private readonly Message.ManagerHeartbeat _told;
@@ -67,12 +68,6 @@ internal sealed class DatacenterRoom
     {
         if (_free.TryTake(needs, MayUseKept(needs, submitted, now)) is not null)
             Left -= CoreAsk.CoresOf(needs);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(At);
-        _free.AddTo(ref fingerprint);
     }
 
     private bool MayUseKept(IReadOnlyList<CoreNeed> needs, WallTime submitted, Instant now) =>

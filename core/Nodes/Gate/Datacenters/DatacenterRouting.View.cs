@@ -203,21 +203,6 @@ public sealed partial class DatacenterRouting
             : DatacenterCandidate.AbsentRttMs;
     }
 
-    private void AddDecisionsTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (job, decision) in _decisions.In(0))
-        {
-            job.AddTo(ref fingerprint);
-            fingerprint.Add(decision.At);
-            fingerprint.Add((long)decision.Reason);
-            foreach (var score in decision.Ranking)
-            {
-                fingerprint.Add(score.Datacenter);
-                fingerprint.Add(score.Score);
-            }
-        }
-    }
-
     private void CheckDecisions()
     {
         _decisions.CheckInvariants();

@@ -11,6 +11,7 @@ namespace Hyperscale.Det.Nodes.Gate.Datacenters;
 
 /// <summary>What a gate knows of datacenters, and where it sends jobs because of that. All of this only
 /// improves placement; the ledger does not depend on it.</summary>
+[Fingerprinted]
 public sealed partial class DatacenterRouting
 {
     /// <summary>How often the other gates are told which cores this gate's dispatches need.</summary>
@@ -255,32 +256,6 @@ public sealed partial class DatacenterRouting
         _slo.CheckInvariants();
         foreach (var circuit in _circuits.Values) circuit.CheckInvariants();
         CheckDecisions();
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _capacity.AddTo(ref fingerprint);
-        _latencies.AddTo(ref fingerprint);
-        _dispatches.AddTo(ref fingerprint);
-        _router.AddTo(ref fingerprint);
-        _vivaldi.AddTo(ref fingerprint);
-        foreach (var circuit in _circuits.Values) circuit.AddTo(ref fingerprint);
-        foreach (var pressure in _pressures.Values) pressure.AddTo(ref fingerprint);
-        foreach (var (manager, place) in _places)
-        {
-            fingerprint.Add(manager);
-            foreach (var axis in place.Axes) fingerprint.Add(axis);
-            fingerprint.Add(place.Height);
-        }
-
-        foreach (var datacenter in _observed) fingerprint.Add(datacenter);
-        AddDecisionsTo(ref fingerprint);
-        fingerprint.Add(_self);
-        fingerprint.Add(_incarnation);
-        fingerprint.Add(_toldRevision);
-        fingerprint.Add(_startedAt);
-        fingerprint.Add(_tellAt);
-        _slo.AddTo(ref fingerprint);
     }
 }
 

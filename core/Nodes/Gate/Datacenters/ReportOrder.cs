@@ -4,7 +4,8 @@ namespace Hyperscale.Det.Nodes.Gate.Datacenters;
 
 /// <summary>Accepts only reports that are newer than the last one, even after the source restarted.</summary>
 /// <remarks>After a restart of the source, reports of its earlier life are old.</remarks>
-internal sealed class ReportOrder
+[Fingerprinted]
+internal sealed partial class ReportOrder
 {
     private const int EarlierMax = 8;
 
@@ -25,12 +26,5 @@ internal sealed class ReportOrder
         _boot = boot;
         _revision = revision;
         return true;
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(_boot?.Value ?? 0);
-        fingerprint.Add(_revision);
-        foreach (var boot in _earlier) fingerprint.Add(boot.Value);
     }
 }

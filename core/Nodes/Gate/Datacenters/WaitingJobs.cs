@@ -8,7 +8,8 @@ namespace Hyperscale.Det.Nodes.Gate.Datacenters;
 internal sealed record WaitingJob(JobId Id, WallTime Submitted, JobSpec Spec, JobNeeds Needs);
 
 /// <summary>Jobs that wait for cores, ordered by their submission.</summary>
-internal sealed class WaitingJobs
+[Fingerprinted]
+internal sealed partial class WaitingJobs
 {
     private readonly SortedMap<(WallTime Submitted, JobId Id), WaitingJob> _inOrder = [];
     [NotInFingerprint("follows from _inOrder")]
@@ -24,10 +25,5 @@ internal sealed class WaitingJobs
     public void Remove(JobId job)
     {
         if (_submitted.Remove(job, out var submitted)) _inOrder.Remove((submitted, job));
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var job in _inOrder.Values) job.Id.AddTo(ref fingerprint);
     }
 }

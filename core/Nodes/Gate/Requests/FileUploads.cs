@@ -7,7 +7,8 @@ namespace Hyperscale.Det.Nodes.Gate.Requests;
 
 /// <summary>Takes files from clients. A client gets its answer once most gates have the file on
 /// disk.</summary>
-internal sealed class FileUploads(
+[Fingerprinted]
+internal sealed partial class FileUploads(
     NodeId self, Topology topology, GateConfig config, GateLoad load, NodeFiles files)
 {
     /// <summary>How long an upload waits for the other gates, in units of the interval between two
@@ -84,19 +85,6 @@ internal sealed class FileUploads(
     {
         Invariant.Holds(_offerAt.Count <= _uploads.Count);
         Invariant.Holds(_uploads.Values.All(upload => upload.Callers.Count > 0));
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (file, upload) in _uploads)
-        {
-            file.AddTo(ref fingerprint);
-            foreach (var caller in upload.Callers) caller.AddTo(ref fingerprint);
-            foreach (var gate in upload.Copies) fingerprint.Add(gate);
-            fingerprint.Add((long)upload.Offers);
-        }
-
-        _offerAt.AddTo(ref fingerprint, file => Rng.HashText(file.Sha256));
     }
 
     private NodeVerdict Await(Caller caller, FileId file, Turn turn)

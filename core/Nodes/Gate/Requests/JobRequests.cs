@@ -9,7 +9,8 @@ using Hyperscale.Det.Protocol;
 namespace Hyperscale.Det.Nodes.Gate.Requests;
 
 /// <summary>Handles requests about one job: its status, an explanation, a watch, a cancellation.</summary>
-internal sealed class JobRequests(
+[Fingerprinted]
+internal sealed partial class JobRequests(
     Topology topology,
     GateConfig config,
     JobLedger jobs,
@@ -108,8 +109,6 @@ internal sealed class JobRequests(
         foreach (var work in works.All)
             Invariant.Holds(work.IsCancelProposed || work.CancelCallers.Count == 0);
     }
-
-    public void AddTo(ref Fingerprint fingerprint) => _watches.AddTo(ref fingerprint);
 
     private NodeVerdict OnFound(Asked asked, LedgerJob job, Turn turn) => asked.Request switch
     {

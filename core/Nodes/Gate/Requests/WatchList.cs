@@ -3,7 +3,8 @@ using Hyperscale.Det.Kernel;
 namespace Hyperscale.Det.Nodes.Gate.Requests;
 
 /// <summary>Callers that wait for a change of a job, with their deadlines.</summary>
-internal sealed class WatchList
+[Fingerprinted]
+internal sealed partial class WatchList
 {
     private readonly SortedMap<Caller, JobId> _jobs = [];
     [NotInFingerprint("follows from _jobs")]
@@ -50,17 +51,6 @@ internal sealed class WatchList
         Invariant.Holds(_deadlines.Count == _jobs.Count);
         Invariant.Holds(_callers.Values.Sum(callers => callers.Count) == _jobs.Count);
         foreach (var (caller, job) in _jobs) Invariant.Holds(_callers[job].Contains(caller));
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (caller, job) in _jobs)
-        {
-            caller.AddTo(ref fingerprint);
-            job.AddTo(ref fingerprint);
-            _deadlines.TryGet(caller, out var deadline);
-            fingerprint.Add(deadline);
-        }
     }
 
     private void Remove(Caller caller)

@@ -8,7 +8,9 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 /// <summary>How long a job may wait and run, and when one that no datacenter took is withdrawn.</summary>
 /// <remarks>Waiting for cores does not count as running time. Deadlines use this gate's monotonic clock, so a
 /// jump of the wall clock does not move them.</remarks>
-internal sealed class JobDeadlines(GateConfig config, JobLedger jobs, NodeReplicas replicas, JobWorks works)
+[Fingerprinted]
+internal sealed partial class JobDeadlines(
+    GateConfig config, JobLedger jobs, NodeReplicas replicas, JobWorks works)
 {
     /// <summary>How long a datacenter may take to acknowledge that its slot was cancelled.</summary>
     public static readonly Duration CancelTerm = Duration.FromSeconds(30);
@@ -115,12 +117,6 @@ internal sealed class JobDeadlines(GateConfig config, JobLedger jobs, NodeReplic
         Invariant.Holds(_deadlines.TryGet(job.Id, out _) != work.IsDeadlineProposed);
         Invariant.Holds(job.IsCancelling || !IsPending(job)
             || _withdrawAt.TryGet(job.Id, out _) || work.IsWithdrawProposed);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _deadlines.AddTo(ref fingerprint, id => id.Hash);
-        _withdrawAt.AddTo(ref fingerprint, id => id.Hash);
     }
 
     /// <summary>The deadline counts from when enough datacenters have started.</summary>

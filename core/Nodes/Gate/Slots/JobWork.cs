@@ -6,7 +6,8 @@ using Hyperscale.Det.Scheduling;
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 
 /// <summary>A gate's work on a job. It can be lost and rebuilt from the ledger.</summary>
-internal sealed class JobWork(int slots)
+[Fingerprinted]
+internal sealed partial class JobWork(int slots)
 {
     [NotInFingerprint("follows from the job's workflows")]
     private JobShape? _shape;
@@ -79,27 +80,5 @@ internal sealed class JobWork(int slots)
         }
 
         return used;
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(WaitsUntil ?? Instant.Never);
-        fingerprint.Add(CancelDeadline ?? Instant.Never);
-        fingerprint.Add(WithdrawUntil ?? Instant.Never);
-        fingerprint.Add(IsCancelProposed);
-        fingerprint.Add(JudgeAfter);
-        fingerprint.Add(IsDeadlineProposed);
-        fingerprint.Add(IsUnplaceableProposed);
-        fingerprint.Add(IsWithdrawProposed);
-        fingerprint.Add(Changes);
-        fingerprint.Add(_cancelCallers?.Count ?? 0L);
-        foreach (var caller in _cancelCallers ?? []) caller.AddTo(ref fingerprint);
-        foreach (var (attempt, asker) in _retryAskers ?? [])
-        {
-            attempt.AddTo(ref fingerprint);
-            fingerprint.Add(asker);
-        }
-
-        foreach (var slot in Slots) slot.AddTo(ref fingerprint);
     }
 }

@@ -6,7 +6,8 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 
 /// <summary>What a gate is doing about the jobs of the groups that it leads. It can be lost and rebuilt from
 /// the ledger.</summary>
-internal sealed class JobWorks(GateConfig config, NodeReplicas replicas)
+[Fingerprinted]
+internal sealed partial class JobWorks(GateConfig config, NodeReplicas replicas)
 {
     private readonly ArrivalTable<JobId, JobWork> _works = new();
 
@@ -98,16 +99,5 @@ internal sealed class JobWorks(GateConfig config, NodeReplicas replicas)
         Timers.CheckInvariants();
         Invariant.Holds(_changed.Count == 0);
         Invariant.Holds(_works.Keys.All(job => replicas.Leads(job.Group)));
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (id, work) in _works.Entries)
-        {
-            id.AddTo(ref fingerprint);
-            work.AddTo(ref fingerprint);
-        }
-
-        Timers.AddTo(ref fingerprint);
     }
 }

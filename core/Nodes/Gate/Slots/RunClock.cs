@@ -6,7 +6,8 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 /// ready waits for cores. The slot itself waits only while nothing of it runs.</summary>
 /// <param name="now">When this gate first knew of the start.</param>
 /// <param name="startedAt">When the slot started.</param>
-internal sealed class RunClock(Instant now, Instant startedAt)
+[Fingerprinted]
+internal sealed partial class RunClock(Instant now, Instant startedAt)
 {
     // Running time up to the last report.
     private Duration _ran;
@@ -45,15 +46,5 @@ internal sealed class RunClock(Instant now, Instant startedAt)
         if (_runs) return _heardAt + left;
         var silent = _heardAt + Duration.Longer(left, SlotContact.SilentAfter);
         return _works ? silent : Instant.Sooner(waitsUntil + _worked, silent);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(_ran.Nanoseconds);
-        fingerprint.Add(_heardAt);
-        fingerprint.Add(_runs);
-        fingerprint.Add(_worked.Nanoseconds);
-        fingerprint.Add(_works);
-        fingerprint.Add(StartedAt);
     }
 }

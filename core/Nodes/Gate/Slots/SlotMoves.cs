@@ -10,7 +10,8 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 /// <summary>Moves slots that wait for cores to datacenters where they start at once, oldest first.</summary>
 /// <remarks>All gates hear of the same free cores. So a gate first tells the others which ones it wants, and
 /// then takes only those that no older job bid for.</remarks>
-internal sealed class SlotMoves(
+[Fingerprinted]
+internal sealed partial class SlotMoves(
     NodeId self,
     Topology topology,
     JobLedger jobs,
@@ -102,19 +103,6 @@ internal sealed class SlotMoves(
 
     public void CheckInvariants() =>
         Invariant.Holds(_waiting.InOrder.All(job => works.Find(job.Id) is not null));
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _waiting.AddTo(ref fingerprint);
-        fingerprint.Add(NextDeadline);
-        foreach (var place in _own.Keys) place.AddTo(ref fingerprint);
-        foreach (var (gate, (bids, until)) in _bids)
-        {
-            fingerprint.Add(gate);
-            fingerprint.Add(until);
-            foreach (var bid in bids) fingerprint.Add(bid.Submitted.UnixMilliseconds);
-        }
-    }
 
     private void Look(Turn turn)
     {

@@ -6,7 +6,8 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 /// <remarks>Each slot has at most one timer, so at most one command in flight. A new leader or a broken
 /// connection makes many slots due at once. A step takes only a few, so that new submissions do not wait for
 /// all of them.</remarks>
-internal sealed class SlotTimers(GateConfig config)
+[Fingerprinted]
+internal sealed partial class SlotTimers(GateConfig config)
 {
     private readonly DeadlineQueue<SlotPlace> _due = new();
     private readonly ArrivalTable<SlotPlace, NodeId> _askedOf = new();
@@ -67,22 +68,6 @@ internal sealed class SlotTimers(GateConfig config)
         {
             Invariant.Holds(_due.TryGet(place, out _));
             Invariant.Holds(_asked[manager].ContainsKey(place));
-        }
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        fingerprint.Add(_pausedUntil);
-        _due.AddTo(ref fingerprint, place =>
-        {
-            var hash = default(Fingerprint);
-            place.AddTo(ref hash);
-            return hash.Value;
-        });
-        foreach (var (place, manager) in _askedOf.Entries)
-        {
-            place.AddTo(ref fingerprint);
-            fingerprint.Add(manager);
         }
     }
 }

@@ -46,7 +46,8 @@ internal enum SlotProposal : byte { None, Assign, Wait, Move, Start, Release, Re
 internal enum SlotCommand : byte { None, Reserve, Start, Cancel }
 
 /// <summary>What a gate does about a slot.</summary>
-internal sealed class SlotWork
+[Fingerprinted]
+internal sealed partial class SlotWork
 {
     private int _epoch;
     private SlotCommand _command;
@@ -102,35 +103,4 @@ internal sealed class SlotWork
 
     /// <summary>An earlier command may be lost: count from one again.</summary>
     public void ForgetSendings() => _command = SlotCommand.None;
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        var (phase, at, ahead) = Phase switch
-        {
-            Phase.Unplaced unplaced => (unplaced.Reason, unplaced.RetryAt, 0),
-            Phase.Asking asking => (nameof(Phase.Asking), asking.Since ?? Instant.Never, 0),
-            Phase.Queued queued => (nameof(Phase.Queued), queued.CoresAt, queued.Ahead),
-            _ => (Phase is Phase.Holding ? nameof(Phase.Holding) : nameof(Phase.Starting), Instant.Never, 0),
-        };
-        fingerprint.Add(phase);
-        fingerprint.Add(at);
-        fingerprint.Add((long)ahead);
-        fingerprint.Add((long)_epoch);
-        fingerprint.Add((long)_command);
-        fingerprint.Add((long)Proposed);
-        fingerprint.Add(ProposedDatacenter);
-        fingerprint.Add(Reporter);
-        fingerprint.Add((long)Sent);
-        fingerprint.Add(HeardAt);
-        fingerprint.Add(MovedAt ?? Instant.Never);
-        Run?.AddTo(ref fingerprint);
-        (Phase as Phase.Running)?.Reports.AddTo(ref fingerprint);
-        foreach (var workflow in Workflows)
-        {
-            fingerprint.Add((long)workflow.Workflow);
-            fingerprint.Add((long)workflow.Phase);
-            fingerprint.Add(workflow.Worker);
-            workflow.Stats.AddTo(ref fingerprint);
-        }
-    }
 }

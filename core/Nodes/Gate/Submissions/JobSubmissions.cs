@@ -8,7 +8,8 @@ using Hyperscale.Det.Protocol;
 namespace Hyperscale.Det.Nodes.Gate.Submissions;
 
 /// <summary>Submissions without a key: each makes a job, in any group that this gate leads.</summary>
-internal sealed class JobSubmissions(
+[Fingerprinted]
+internal sealed partial class JobSubmissions(
     NodeId self,
     Topology topology,
     GateConfig config,
@@ -90,18 +91,6 @@ internal sealed class JobSubmissions(
     }
 
     public void CheckInvariants() => _calls.CheckInvariants();
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (id, caller) in _creations.Entries)
-        {
-            id.AddTo(ref fingerprint);
-            caller.AddTo(ref fingerprint);
-        }
-
-        _calls.AddTo(ref fingerprint);
-        _rng.AddTo(ref fingerprint);
-    }
 
     private void Accept(Caller caller, JobId job, Turn turn) =>
         turn.Answer(caller, new ClientResponse.Accepted(job) { Notes = statuses.NotesOn(job, turn.Now) });

@@ -9,7 +9,8 @@ using Hyperscale.Det.Protocol;
 namespace Hyperscale.Det.Nodes.Gate.Submissions;
 
 /// <summary>Keys with a known answer, and callers who wait for the answer of others.</summary>
-internal sealed class KeyAnswers(GateConfig config, JobStatuses statuses)
+[Fingerprinted]
+internal sealed partial class KeyAnswers(GateConfig config, JobStatuses statuses)
 {
     // Repeats come soon, and the ledger answers the others.
     private const int CachedMax = 10_000;
@@ -132,9 +133,6 @@ internal sealed class KeyAnswers(GateConfig config, JobStatuses statuses)
         _keys.CheckInvariants();
         Invariant.Holds(_answered.Count == 0);
     }
-
-    public void AddTo(ref Fingerprint fingerprint) => _keys.AddTo(
-        ref fingerprint, caller => unchecked(Rng.HashText(caller.From.Name) ^ (ulong)caller.Id));
 
     private void Settle(
         IdempotencyKey key, PayloadFingerprint payload, JobId? job, string answer, Turn turn)

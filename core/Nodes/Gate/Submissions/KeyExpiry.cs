@@ -5,7 +5,8 @@ using Hyperscale.Det.Ledgers.Gate;
 namespace Hyperscale.Det.Nodes.Gate.Submissions;
 
 /// <summary>Has the ledger forget old keys of the groups that this gate leads.</summary>
-internal sealed class KeyExpiry(
+[Fingerprinted]
+internal sealed partial class KeyExpiry(
     Topology topology, IdempotencyConfig config, JobLedger jobs, NodeReplicas replicas)
 {
     private static readonly Duration Soon = Duration.FromMilliseconds(1);
@@ -48,12 +49,6 @@ internal sealed class KeyExpiry(
     }
 
     public void CheckInvariants() => Invariant.Holds(_proposed.All(replicas.Leads));
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var group in _proposed) fingerprint.Add((long)group);
-        _lookAt.AddTo(ref fingerprint, group => (ulong)group);
-    }
 
     private void OnDue(int group, Turn turn)
     {

@@ -14,7 +14,8 @@ namespace Hyperscale.Det.Nodes.Gate.Submissions;
 /// <remarks>The primary of the key's group decides in one step: it looks the key up, and then answers, waits
 /// or proposes the entry that takes the key. Other gates forward the submission, unless they have seen the
 /// answer.</remarks>
-internal sealed class KeyedSubmissions(
+[Fingerprinted]
+internal sealed partial class KeyedSubmissions(
     NodeId self,
     Topology topology,
     JobLedger jobs,
@@ -130,17 +131,6 @@ internal sealed class KeyedSubmissions(
         Invariant.Holds(keys.Pending.All(key => replicas.Leads(topology.GroupOfKey(key))));
         Invariant.Holds(_reserving.Values.All(keys.IsPending));
         Invariant.Holds(_rejecting.All(keys.IsPending));
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var (id, key) in _reserving.Entries)
-        {
-            id.AddTo(ref fingerprint);
-            fingerprint.Add(key.Hash);
-        }
-
-        foreach (var key in _rejecting) fingerprint.Add(key.Hash);
     }
 
     /// <summary>Looks the key up in a group that this gate leads. A settled key can be answered at once; a

@@ -4,7 +4,8 @@ namespace Hyperscale.Det.Nodes.Gate.Submissions;
 
 /// <summary>Remembers the newest submissions from other nodes, so that a repeated call is carried out only
 /// once.</summary>
-internal sealed class SubmissionCalls(int countMax)
+[Fingerprinted]
+internal sealed partial class SubmissionCalls(int countMax)
 {
     /// <summary>A gate that lets few clients wait still remembers this many calls.</summary>
     public const int CountMin = 1000;
@@ -31,14 +32,5 @@ internal sealed class SubmissionCalls(int countMax)
     {
         Invariant.Holds(_order.Count <= countMax);
         Invariant.Holds(_order.Count == _jobs.Count);
-    }
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        foreach (var caller in _order)
-        {
-            caller.AddTo(ref fingerprint);
-            if (_jobs[caller] is { } job) job.AddTo(ref fingerprint);
-        }
     }
 }

@@ -8,7 +8,9 @@ namespace Hyperscale.Det.Nodes.Gate.Submissions;
 
 /// <summary>Has the files of jobs at this gate: a submission waits for them, and so does a gate that keeps an
 /// open job.</summary>
-internal sealed class SubmissionFiles(GateConfig config, JobLedger jobs, GateLoad load, NodeFiles files)
+[Fingerprinted]
+internal sealed partial class SubmissionFiles(
+    GateConfig config, JobLedger jobs, GateLoad load, NodeFiles files)
 {
     private readonly PostponedRequests _waiting = new(config.ResendInterval);
 
@@ -87,16 +89,4 @@ internal sealed class SubmissionFiles(GateConfig config, JobLedger jobs, GateLoa
     }
 
     public void CheckInvariants() => _waiting.CheckInvariants();
-
-    public void AddTo(ref Fingerprint fingerprint)
-    {
-        _waiting.AddTo(ref fingerprint);
-        fingerprint.Add(_isNews);
-        fingerprint.Add(_reviewAt);
-        foreach (var (file, fault) in _faults)
-        {
-            file.AddTo(ref fingerprint);
-            fingerprint.Add(fault);
-        }
-    }
 }
