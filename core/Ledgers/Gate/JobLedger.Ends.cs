@@ -58,6 +58,22 @@ public sealed partial class JobLedger
         }
     }
 
+    /// <summary>What no entry may do to a job, because others have acted on the earlier state.</summary>
+    private static void CheckChange(LedgerJob before, LedgerJob after)
+    {
+        // Clients were told how the job ended.
+        Invariant.Holds(!before.IsEnded || after.State == before.State);
+        Invariant.Holds(after.Slots.Count == before.Slots.Count);
+        for (var i = 0; i < before.Slots.Count; i++)
+        {
+            var (was, slot) = (before.Slots[i], after.Slots[i]);
+            // Datacenters refuse an epoch below the newest that they have seen.
+            Invariant.Holds(slot.Epoch >= was.Epoch);
+            // The datacenter was told that it may forget the outcome.
+            Invariant.Holds(was.Outcome is null || ReferenceEquals(slot.Outcome, was.Outcome));
+        }
+    }
+
     private static CompletionCheck Check(LedgerJob job, bool isDeadlineReached) =>
         BestEffortManager.CheckCompletion(job.BestEffort, isDeadlineReached);
 
@@ -169,7 +185,8 @@ public sealed partial class JobLedger
     private void Put(LedgerJob job)
     {
         var jobs = _groups[job.Id.Group].Jobs;
-        if (!jobs.TryGetValue(job.Id, out var before)) Count++;
+        if (jobs.TryGetValue(job.Id, out var before)) CheckChange(before, job);
+        else Count++;
         CountLive(before, job);
         jobs[job.Id] = job;
     }

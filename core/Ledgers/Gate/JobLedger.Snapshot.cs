@@ -29,6 +29,9 @@ public sealed partial class JobLedger
         var archive = state.Archive?.Freeze();
         return () =>
         {
+            // The log before a snapshot is deleted, so one that TryRestore refuses would lose the group.
+            Invariant.Holds(jobs.Count(job => job.IsEnded) == ended.Length);
+            Invariant.Holds(jobs.All(job => job.Id.Group == group && job.ChangedOp <= op));
             var writer = _writer;
             writer.Clear();
             writer.Number(1, group);
@@ -63,6 +66,7 @@ public sealed partial class JobLedger
         Count += state.Jobs.Count;
         // The limits may be lower than when the snapshot was taken.
         Trim(state);
+        Invariant.Holds(LiveCount + _groups.Values.Sum(other => other.Ended.Count) == Count);
         return true;
     }
 

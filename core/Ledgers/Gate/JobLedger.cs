@@ -153,6 +153,7 @@ public sealed partial class JobLedger(
             return slot.Datacenter == assigned.Datacenter ? JobVerdict.Duplicate : JobVerdict.Conflict;
         if (job.IsEnded) return JobVerdict.Late;
         if (job.IsCancelling) return JobVerdict.Cancelling;
+        // The slot must be free first, or two datacenters could run it.
         if (key.Epoch != slot.Epoch + 1 || slot.Stage != SlotStage.Unassigned) return JobVerdict.Conflict;
         if (key.Epoch > JobLimits.EpochMax || assigned.Datacenter.Length == 0) return JobVerdict.Conflict;
         if (job.Slots.Any(other => other.Datacenter == assigned.Datacenter)) return JobVerdict.Conflict;
@@ -256,7 +257,8 @@ public sealed partial class JobLedger(
         return JobVerdict.Applied;
     }
 
-    /// <summary>Finds the slot of a key; returns a verdict if the key is invalid or outdated.</summary>
+    /// <summary>Finds the slot of a key; returns a verdict if the key is invalid or outdated. An entry is
+    /// judged here and not by its proposer, because others may be committed before it.</summary>
     private JobVerdict? Locate(SlotKey key, Position entry, out LedgerJob job, out LedgerSlot slot)
     {
         slot = null!;
@@ -266,7 +268,7 @@ public sealed partial class JobLedger(
         return key.Epoch < slot.Epoch ? JobVerdict.Stale : null;
     }
 
-    // An entry can only change jobs of its own group.
+    // An entry can only change jobs of its own group, because the group's replicas may not have the others.
     private bool TryGet(JobId id, Position entry, [NotNullWhen(true)] out LedgerJob? job)
     {
         job = null;

@@ -43,6 +43,18 @@ public sealed partial class DispatchLedger
         CheckKeys();
     }
 
+    /// <summary>What the primary promises to a gate or a worker once the entry is accepted.</summary>
+    private void CheckAccepted(DispatchCommand command) => Invariant.Holds(command switch
+    {
+        DispatchCommand.SlotReserved reserved => Find(reserved.Slot) is { IsReserved: true },
+        // The gate gives the slot to another datacenter, so it must never start here.
+        DispatchCommand.SlotRefused refused => Find(refused.Slot) is null,
+        DispatchCommand.AttemptStarted started => IsLive(started.Attempt),
+        // The worker's cores go to other work.
+        DispatchCommand.AttemptEnded ended => !LiveOn(ended.Worker).Contains(ended.Attempt),
+        _ => true,
+    });
+
     private void CheckPlaces()
     {
         var held = 0;

@@ -12,6 +12,8 @@ public sealed partial class DispatchLedger
     /// <summary>Encodes the whole state, without what can be computed from the rest.</summary>
     public byte[] Encode()
     {
+        // Slots are written with their places, so one without a place would be lost with the log.
+        Invariant.Holds(_slots.Values.All(slot => PlaceOf(slot.Key)?.Held == slot));
         var writer = new FieldWriter();
         writer.Number(1, _sequence);
         foreach (var (id, job) in _jobs)

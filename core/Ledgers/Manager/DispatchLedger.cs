@@ -98,7 +98,14 @@ public sealed partial class DispatchLedger(int closedMax = DispatchLedger.Closed
 
     /// <summary>Applies one committed entry.</summary>
     /// <param name="stamp">The entry's stamp.</param>
-    public DispatchVerdict Apply(WallTime stamp, DispatchCommand command) => command switch
+    public DispatchVerdict Apply(WallTime stamp, DispatchCommand command)
+    {
+        var verdict = Dispatch(stamp, command);
+        if (verdict == DispatchVerdict.Accepted) CheckAccepted(command);
+        return verdict;
+    }
+
+    private DispatchVerdict Dispatch(WallTime stamp, DispatchCommand command) => command switch
     {
         DispatchCommand.SlotReserved reserved => OnSlotReserved(stamp, reserved),
         DispatchCommand.SlotRefused refused => OnSlotRefused(refused),
@@ -129,7 +136,8 @@ public sealed partial class DispatchLedger(int closedMax = DispatchLedger.Closed
             return verdict;
         }
 
-        // A newer epoch replaces one that never started.
+        // A newer epoch replaces one that never started: the gate has given that one up, and its
+        // cancellation may be lost.
         if (place?.Held is { } older) Drop(older);
         place ??= Open(reserved.Slot, reserved.Fence, reserved.Gate);
         _closed.Remove(place.ClosedSequence);
@@ -224,6 +232,7 @@ public sealed partial class DispatchLedger(int closedMax = DispatchLedger.Closed
         return DispatchVerdict.Accepted;
     }
 
+    // A lower fence comes from a gate that no longer leads the job's group, and may not know of its end.
     private bool IsStale(SlotKey slot, long fence) => fence < FenceOf(slot.Job);
 
     private void Raise(SlotKey slot, long fence, NodeId gate)

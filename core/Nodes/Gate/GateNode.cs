@@ -27,17 +27,10 @@ public sealed partial class GateNode : IReplicaNode
     private readonly NodeReplicas _replicas;
     private readonly NodeMembership _membership;
     private readonly DatacenterRouting _routing;
-    private readonly JobWorks _works;
-    private readonly JobDeadlines _deadlines;
-    private readonly SlotMoves _moves;
-    private readonly SlotDriver _slots;
-    private readonly ManagerReports _reports;
+    private readonly GateSlots _slots;
     private readonly GateLoad _load;
     private readonly RequestForwarding _forwarding;
-    private readonly JobSubmissions _submissions;
-    private readonly KeyAnswers _keys;
-    private readonly KeyExpiry _expiry;
-    private readonly KeyedSubmissions _keyed;
+    private readonly GateSubmissions _submissions;
     private readonly JobRequests _ofJobs;
     private readonly ClientRequests _requests;
     private readonly GateLedger _ledger;
@@ -64,38 +57,25 @@ public sealed partial class GateNode : IReplicaNode
         _membership = new NodeMembership(id, topology.Gates, _replicas);
         _board = new DatacenterBoard(topology, config.ManagerStaleness);
         _routing = new DatacenterRouting(topology, config, _board);
-        _works = new JobWorks(config, _replicas);
-        _deadlines = new JobDeadlines(config, Ledger, _replicas, _works);
-        _moves = new SlotMoves(id, topology, Ledger, _replicas, _works, _board, _routing);
-        var starts = new SlotStarts(config, _works, _routing);
-        _slots = new SlotDriver(
-            topology, config, Ledger, _replicas, _works, _deadlines, _moves, starts, _board, _routing);
-        _reports = new ManagerReports(
-            topology, config, Ledger, _replicas, _works, _deadlines, _moves, starts, _slots, _board, _routing,
-            new ThresholdWatch(_replicas, _works));
-        var statuses = new JobStatuses(Ledger, _replicas, _works, _deadlines, _board, _routing);
-        var placement = new JobPlacement(config, _board, _routing);
-        (_keys, _archive) = (new(config, statuses), new(id, topology, config, Ledger, _replicas, _releases));
-        _load = new GateLoad(config, Ledger, _replicas, () => Waiters, () => ProposedJobs);
+        _slots = new GateSlots(id, topology, config, Ledger, _replicas, _board, _routing);
+        _archive = new GateArchive(id, topology, config, Ledger, _replicas, _releases);
+        _load = new GateLoad(config, Ledger, _replicas, () => Waiters, () => _submissions!.ProposedJobs);
         _forwarding = new RequestForwarding(id, topology, config, _replicas, _load);
         _files = new GateFiles(id, topology, config, Ledger, _load);
-        _submissions = new JobSubmissions(
-            id, topology, config, _replicas, _load, _forwarding, placement, statuses, _files.OfJobs);
-        _expiry = new KeyExpiry(topology, config.Idempotency, Ledger, _replicas);
-        _keyed = new KeyedSubmissions(
-            id, topology, Ledger, _replicas, _load, _forwarding, _deadlines, placement, _keys, _expiry,
-            _files.OfJobs);
+        var (works, deadlines) = (_slots.Works, _slots.Deadlines);
+        var statuses = new JobStatuses(Ledger, _replicas, works, deadlines, _board, _routing);
+        _submissions = new GateSubmissions(
+            id, topology, config, Ledger, _replicas, _load, _forwarding, _files.OfJobs,
+            new JobPlacement(config, _board, _routing), deadlines, statuses);
         _ofJobs = new JobRequests(
-            topology, config, Ledger, _replicas, _load, _forwarding, _works, statuses,
-            new JobExplanations(_works, _deadlines, statuses, _board, _routing), _archive);
+            topology, config, Ledger, _replicas, _load, _forwarding, works, statuses,
+            new JobExplanations(works, deadlines, statuses, _board, _routing), _archive);
+        var ofCluster = new ClusterRequests(
+            id, topology, Ledger, _replicas, _load, _forwarding, _routing, _board, _drain);
         _requests = new ClientRequests(
-            config, _forwarding, _submissions, _keyed, _keys, _ofJobs,
-            new ClusterRequests(
-                id, topology, Ledger, _replicas, _load, _forwarding, _routing, _board, _drain),
-            _files.OfJobs, _files.Uploads, _releases);
-        _ledger = new GateLedger(
-            id, topology, Ledger, _replicas, _works, _deadlines, _moves, _slots, _reports, _ofJobs,
-            _submissions, _keyed, _expiry, _routing, _files.OfJobs, _archive);
+            config, _forwarding, _submissions, _ofJobs, ofCluster, _files.OfJobs, _files.Uploads, _releases);
+        var ends = new JobEnds(id, topology, Ledger, _replicas, _routing);
+        _ledger = new GateLedger(Ledger, _replicas, _submissions, _slots, _ofJobs, _archive, ends);
     }
 
     public NodeId Id { get; }
@@ -128,17 +108,12 @@ public sealed partial class GateNode : IReplicaNode
                     Instant.Sooner(_routing.NextDeadline, _drain.NextDeadline),
                     Instant.Sooner(_slots.NextDeadline, _archive.NextDeadline))),
             Instant.Sooner(
-                Instant.Sooner(_deadlines.NextDeadline, _forwarding.NextDeadline),
-                Instant.Sooner(
-                    Instant.Sooner(_ofJobs.NextDeadline, _files.NextDeadline),
-                    Instant.Sooner(_keys.NextDeadline, _expiry.NextDeadline))));
+                Instant.Sooner(_submissions.NextDeadline, _forwarding.NextDeadline),
+                Instant.Sooner(_ofJobs.NextDeadline, _files.NextDeadline)));
 
     /// <summary>Callers that wait for an answer of this gate.</summary>
-    private int Waiters => _ofJobs.Waiters + _forwarding.Count + _submissions.Proposed + _keys.Waiters
-        + _files.Waiters + _archive.Waiters;
-
-    /// <summary>Jobs whose entry is not committed yet.</summary>
-    private int ProposedJobs => _submissions.Proposed + _keyed.Proposed;
+    private int Waiters =>
+        _ofJobs.Waiters + _forwarding.Count + _submissions.Waiters + _files.Waiters + _archive.Waiters;
 
     /// <summary>The fence of commands about the jobs of a group; 0 while this gate does not lead
     /// it.</summary>
@@ -205,15 +180,15 @@ public sealed partial class GateNode : IReplicaNode
         Message.ClientAnswer answer => _requests.OnAnswer(from, answer, turn),
         Message.ManagerHeartbeat heartbeat => OnManagerHeartbeat(from, heartbeat, turn),
         Message.DebitsTold told => OnDebitsTold(from, told, turn),
-        Message.SlotReserved reserved => _reports.OnSlotReserved(from, reserved, turn),
-        Message.SlotRefused refused => _reports.OnSlotRefused(from, refused, turn),
-        Message.SlotDeferred deferred => _reports.OnSlotDeferred(from, deferred, turn),
-        Message.SlotStarted started => _reports.OnSlotStarted(from, started, turn),
-        Message.SlotProgressed progressed => _reports.OnSlotProgressed(from, progressed, turn),
-        Message.SlotFinished finished => _reports.OnSlotFinished(from, finished, turn),
-        Message.RetryAsked asked => _reports.OnRetryAsked(from, asked, turn),
-        Message.SlotHeld held => _reports.OnSlotHeld(from, held, turn),
-        Message.NotPrimary notPrimary => _reports.OnNotPrimary(from, notPrimary, turn),
+        Message.SlotReserved reserved => _slots.Reports.OnSlotReserved(from, reserved, turn),
+        Message.SlotRefused refused => _slots.Reports.OnSlotRefused(from, refused, turn),
+        Message.SlotDeferred deferred => _slots.Reports.OnSlotDeferred(from, deferred, turn),
+        Message.SlotStarted started => _slots.Reports.OnSlotStarted(from, started, turn),
+        Message.SlotProgressed progressed => _slots.Reports.OnSlotProgressed(from, progressed, turn),
+        Message.SlotFinished finished => _slots.Reports.OnSlotFinished(from, finished, turn),
+        Message.RetryAsked asked => _slots.Reports.OnRetryAsked(from, asked, turn),
+        Message.SlotHeld held => _slots.Reports.OnSlotHeld(from, held, turn),
+        Message.NotPrimary notPrimary => _slots.Reports.OnNotPrimary(from, notPrimary, turn),
         Message.Replication or Message.ReplicaHeartbeat or Message.ReplicaHeartbeatAnswered =>
             OnReplication(from, message, turn),
         Message.Membership membership => _membership.Receive(from, membership, turn),
@@ -254,7 +229,7 @@ public sealed partial class GateNode : IReplicaNode
 
     private NodeVerdict OnManagerHeartbeat(NodeId from, Message.ManagerHeartbeat heartbeat, Turn turn)
     {
-        var verdict = _reports.OnHeartbeat(from, heartbeat, turn);
+        var verdict = _slots.Reports.OnHeartbeat(from, heartbeat, turn);
         if (verdict == NodeVerdict.Accepted) _releases.Hear(from, heartbeat.Minor);
         return verdict;
     }
@@ -271,7 +246,7 @@ public sealed partial class GateNode : IReplicaNode
     {
         if (from != told.Debits.Gate || !_topology.Gates.Contains(from))
             return turn.Ignore(from, told, NodeVerdict.Unknown);
-        if (told.Bids.Count > 0) _moves.OnBids(from, told.Bids, turn.Now);
+        if (told.Bids.Count > 0) _slots.OnBids(from, told.Bids, turn.Now);
         return _routing.Merge(told.Debits, turn.Now) ? NodeVerdict.Accepted : NodeVerdict.Stale;
     }
 
@@ -288,7 +263,7 @@ public sealed partial class GateNode : IReplicaNode
     {
         _ofJobs.Stop(turn);
         _forwarding.Stop(turn);
-        _keys.Stop(turn);
+        _submissions.Stop(turn);
         _files.Stop(turn);
         _archive.Stop(turn);
         return NodeVerdict.Accepted;
@@ -299,10 +274,7 @@ public sealed partial class GateNode : IReplicaNode
     {
         _replicas.Settle(_ledger, turn);
         _slots.FireDue(turn);
-        _deadlines.FireDeadlines(turn);
-        _deadlines.FireWithdrawals(turn);
-        _expiry.FireDue(turn);
-        _keys.FireDue(turn);
+        _submissions.FireDue(turn);
         _ofJobs.FireDue(turn);
         _forwarding.FireDue(turn);
         _files.FireDue(turn);
@@ -345,22 +317,16 @@ public sealed partial class GateNode : IReplicaNode
         _membership.CheckInvariants();
         Ledger.CheckInvariants();
         _routing.CheckInvariants();
-        _works.CheckInvariants();
-        _moves.CheckInvariants();
+        _slots.CheckInvariants(_replicas.Led);
         _load.CheckInvariants();
         _forwarding.CheckInvariants();
         _submissions.CheckInvariants();
-        _keys.CheckInvariants();
-        _expiry.CheckInvariants();
-        _keyed.CheckInvariants();
         _ofJobs.CheckInvariants();
         _files.CheckInvariants();
         _archive.CheckInvariants();
         _drain.CheckInvariants();
         // Every entry in flight has exactly one owner.
-        Invariant.Holds(_replicas.InFlight == ProposedJobs + _keyed.ProposedRefusals + _expiry.Proposed
-            + _archive.Moves.Proposed + _works.All.Sum(work => work.Proposed));
-        foreach (var job in Ledger.Live)
-            if (_replicas.Leads(job.Id.Group)) _slots.CheckInvariants(job);
+        Invariant.Holds(_replicas.InFlight
+            == _submissions.Proposed + _archive.Moves.Proposed + _slots.Works.All.Sum(work => work.Proposed));
     }
 }

@@ -57,7 +57,12 @@ internal sealed partial class DispatchContext(NodeReplicas replicas)
     public bool Propose(DispatchCommand command) => Propose(DispatchCommandCodec.Encode(command));
 
     /// <inheritdoc cref="Propose(DispatchCommand)"/>
-    public bool Propose(byte[] command) => replicas.Propose(ManagerNode.DispatchGroup, command, Turn);
+    public bool Propose(byte[] command)
+    {
+        // What a primary of an earlier view knows of workers and slots may be outdated.
+        Invariant.Holds(replicas.Leads(ManagerNode.DispatchGroup));
+        return replicas.Propose(ManagerNode.DispatchGroup, command, Turn);
+    }
 
     public void Send(NodeId to, Message message) => Turn.Send(to, message);
 

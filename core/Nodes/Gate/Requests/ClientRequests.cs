@@ -10,9 +10,7 @@ namespace Hyperscale.Det.Nodes.Gate.Requests;
 internal sealed class ClientRequests(
     GateConfig config,
     RequestForwarding forwarding,
-    JobSubmissions submissions,
-    KeyedSubmissions keyed,
-    KeyAnswers keys,
+    GateSubmissions submissions,
     JobRequests ofJobs,
     ClusterRequests ofCluster,
     SubmissionFiles files,
@@ -24,8 +22,8 @@ internal sealed class ClientRequests(
         if (request is ClientRequest.SubmitJob submitted && WhyWait(submitted, hops) is { } reason)
             return turn.TurnAway(caller, reason);
         var asked = new Asked(caller, hops, request, turn.Now + config.ForwardDeadline);
-        return request is ClientRequest.SubmitJob { Key: null } submit
-            ? submissions.OnSubmit(asked, submit.Spec, turn)
+        return request is ClientRequest.SubmitJob submit
+            ? submissions.OnSubmit(asked, submit, turn)
             : OnAsked(asked, turn);
     }
 
@@ -34,9 +32,7 @@ internal sealed class ClientRequests(
     {
         var verdict = forwarding.Take(from, answer, turn, out var call);
         if (call is null) return verdict;
-        keys.Learn(call.Asked.Request, answer.Response, turn);
-        if (answer.Response is ClientResponse.Accepted accepted)
-            submissions.OnCreatedElsewhere(call.Asked.Caller, accepted.Job);
+        submissions.Learn(call.Asked, answer.Response, turn);
         turn.Answer(call.Asked.Caller, answer.Response);
         return verdict;
     }
@@ -54,8 +50,7 @@ internal sealed class ClientRequests(
     /// <summary>Handles a request, the first time or again.</summary>
     private NodeVerdict OnAsked(Asked asked, Turn turn) => asked.Request switch
     {
-        ClientRequest.SubmitJob { Key: { } key } submit => keyed.OnSubmit(asked, submit, key, turn),
-        ClientRequest.SubmitJob submit => submissions.Place(asked, submit.Spec, turn),
+        ClientRequest.SubmitJob submit => submissions.Resume(asked, submit, turn),
         ClientRequest.GetJob get => ofJobs.OnAsked(asked, get.Job, turn),
         ClientRequest.ExplainJob explain => ofJobs.OnAsked(asked, explain.Job, turn),
         ClientRequest.WatchJob watch => ofJobs.OnAsked(asked, watch.Job, turn),
@@ -68,15 +63,9 @@ internal sealed class ClientRequests(
         _ => throw new UnreachableException($"unhandled {asked.Request}"),
     };
 
-    /// <summary>Why a submission cannot begin now; null if it can. One that another gate has begun goes on,
-    /// and so does a repeat that this gate can answer.</summary>
-    private string? WhyWait(ClientRequest.SubmitJob submit, int hops)
-    {
-        var isBusy = keys.Waiters + submissions.Proposed + forwarding.Submissions >= config.SubmissionsMax;
-        return isBusy && hops == 0 && !(submit.Key is { } key && keys.Knows(key))
-            ? Refusals.TooManySubmissions
-            : releases.WhyWait(submit.Spec);
-    }
+    /// <summary>Why a submission cannot begin now; null if it can.</summary>
+    private string? WhyWait(ClientRequest.SubmitJob submit, int hops) =>
+        submissions.IsTooBusyFor(submit, hops) ? Refusals.TooManySubmissions : releases.WhyWait(submit.Spec);
 
     private void Repeat(Asked asked, Turn turn)
     {

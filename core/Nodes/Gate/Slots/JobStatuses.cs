@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Ledgers.Gate;
@@ -90,7 +91,7 @@ internal sealed class JobStatuses(
         if (job.IsEnded || slot.Outcome is not null) return null;
         if (job.IsCancelling && slot.IsOpen)
             return new Wait(WaitReason.Stop, job.Since, deadlines.At(job, now));
-        if (work is { Phase: Phase.Running } && work.IsSilent(now))
+        if (IsOutOfContact(work, now))
         {
             var silence = Duration.Zero - (now - work.HeardAt);
             return new Wait(WaitReason.Contact, replicas.Clock.At(now) + silence, deadlines.At(job, now));
@@ -140,7 +141,7 @@ internal sealed class JobStatuses(
         if (slot.Outcome is { } outcome) return (phase, outcome.Reason);
         if (job.IsEnded) return (phase, "the job ended before a result came");
         if (job.IsCancelling && slot.IsOpen) return (phase, $"waiting for {slot.Datacenter} to stop");
-        if (work is { Phase: Phase.Running } && work.IsSilent(now))
+        if (IsOutOfContact(work, now))
             return (phase,
                 $"{slot.Datacenter} does not answer; it starts no new work until a gate reaches it");
         return (phase, phase switch
@@ -167,6 +168,10 @@ internal sealed class JobStatuses(
         .Where(other => other != slot && other.Stage <= SlotStage.Assigned)
         .Where(other => works.Of(job, other).Phase is not Phase.Holding)
         .Select(other => other.Datacenter.Length > 0 ? other.Datacenter : "a datacenter not yet chosen");
+
+    /// <summary>Whether the slot runs in a datacenter that has fallen silent.</summary>
+    private static bool IsOutOfContact([NotNullWhen(true)] SlotWork? work, Instant now) =>
+        work is { Phase: Phase.Running } && work.IsSilent(now);
 
     private static bool IsQueued(SlotWork work) => work.Workflows.Count > 0
         && work.Workflows.All(workflow => workflow.Phase is WorkflowPhase.Waiting or WorkflowPhase.Queued);

@@ -51,8 +51,14 @@ internal sealed partial class JobWorks(GateConfig config, NodeReplicas replicas)
     }
 
     /// <summary>Proposes an entry about a job. False if too many are waiting for the disk.</summary>
-    public bool Propose(JobId job, JobCommand command, Turn turn) =>
-        replicas.Propose(job.Group, JobCommandCodec.Encode(command), turn);
+    public bool Propose(JobId job, JobCommand command, Turn turn)
+    {
+        // The ledger refuses an entry in another job's group, and the proposer would wait for ever.
+        Invariant.Holds(AppliedEntry.JobOf(command) == job);
+        // Only the leader's ledger is current, and only the leader concludes an entry.
+        Invariant.Holds(replicas.Leads(job.Group));
+        return replicas.Propose(job.Group, JobCommandCodec.Encode(command), turn);
+    }
 
     /// <summary>Proposes an entry about a slot. The slot has no other one, and its timer stops until this one
     /// is committed.</summary>
@@ -60,6 +66,7 @@ internal sealed partial class JobWorks(GateConfig config, NodeReplicas replicas)
     {
         var work = Of(job, slot);
         Invariant.Holds(work.Proposed == SlotProposal.None);
+        Invariant.Holds(command is IAboutSlot about && about.Slot == slot.KeyIn(job.Id));
         if (!Propose(job.Id, command, turn)) return false;
         work.Proposed = kind;
         Timers.Remove(new SlotPlace(job.Id, slot.Slot));

@@ -1,0 +1,117 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Protocol;
+
+namespace Hyperscale.Det.Nodes.Gate.Slots;
+
+/// <summary>The slots of a gate: it connects the parts that have datacenters run them, and tells those parts
+/// what a committed entry or a change of leader means for them.</summary>
+[Fingerprinted]
+internal sealed partial class GateSlots
+{
+    [NotInFingerprint("the gate covers it")]
+    private readonly JobLedger _jobs;
+    private readonly SlotMoves _moves;
+    [NotInFingerprint("has no state")]
+    private readonly SlotDriver _driver;
+
+    public GateSlots(
+        NodeId id, Topology topology, GateConfig config, JobLedger jobs, NodeReplicas replicas,
+        DatacenterBoard board, DatacenterRouting routing)
+    {
+        _jobs = jobs;
+        Works = new JobWorks(config, replicas);
+        Deadlines = new JobDeadlines(config, jobs, replicas, Works);
+        _moves = new SlotMoves(id, topology, jobs, replicas, Works, board, routing);
+        var starts = new SlotStarts(config, Works, routing);
+        _driver = new SlotDriver(
+            topology, config, jobs, replicas, Works, Deadlines, _moves, starts, board, routing);
+        Reports = new ManagerReports(
+            topology, config, jobs, replicas, Works, Deadlines, _moves, starts, _driver, board, routing,
+            new ThresholdWatch(replicas, Works));
+    }
+
+    public JobWorks Works { get; }
+
+    public JobDeadlines Deadlines { get; }
+
+    [field: NotInFingerprint("has no state")]
+    public ManagerReports Reports { get; }
+
+    public Instant NextDeadline => Instant.Sooner(_driver.NextDeadline, Deadlines.NextDeadline);
+
+    /// <summary>This gate now leads the group. A job that has ended is taken over too while a datacenter may
+    /// still hold cores for it.</summary>
+    public void Lead(int group, Instant now)
+    {
+        foreach (var job in _jobs.In(group))
+            if (!job.IsEnded || job.Slots.Any(slot => slot.IsOpen)) _driver.Inherit(job, now);
+    }
+
+    /// <summary>Another gate leads the group. Returns the work that this one leaves undone.</summary>
+    public List<(JobId Job, JobWork Work)> Leave(int group) =>
+        [.. Works.Jobs.Where(id => id.Group == group).ToList().Select(id => (id, _driver.Release(id)))];
+
+    /// <summary>The part that proposed the entry stops waiting for it, whatever its verdict.</summary>
+    public void Conclude(AppliedEntry applied, Turn turn)
+    {
+        var (id, command, verdict, before, after) = applied;
+        switch (command)
+        {
+            case JobCommand.SlotAssigned assigned:
+                if (verdict == JobVerdict.Applied)
+                    turn.Tell(new TelemetryEvent.SlotAssigned(assigned.Slot, assigned.Datacenter));
+                Works.EndProposal(assigned.Slot);
+                break;
+            case JobCommand.SlotWaiting or JobCommand.SlotStarting:
+                Works.EndProposal(applied.Slot!.Value);
+                break;
+            case JobCommand.SlotMoved moved: _moves.ConcludeMove(moved, verdict, before, turn); break;
+            case JobCommand.SlotReleased gone: _driver.ConcludeRelease(gone, verdict, before, turn); break;
+            case JobCommand.SlotReported report: Reports.ConcludeReport(report, verdict, before, turn); break;
+            case JobCommand.RetryCounted counted: Reports.ConcludeRetry(counted.Attempt, turn); break;
+            case JobCommand.DeadlineReached: Works.Find(id)?.IsDeadlineProposed = false; break;
+            case JobCommand.JobUnplaceable: Works.Find(id)?.IsUnplaceableProposed = false; break;
+            case JobCommand.JobWithdrawn: Works.Find(id)?.IsWithdrawProposed = false; break;
+            default: break;
+        }
+
+        if (applied.HasChanged) Works.NoteEntry(id, after);
+    }
+
+    /// <summary>Takes the next step of the entry's slot, or of all slots if the whole job changed.</summary>
+    public void Drive(AppliedEntry applied, Turn turn)
+    {
+        if (applied.After is not { } job) _driver.Forget(applied.Job);
+        else if (applied.Slot is { } slot && !job.IsEnded)
+        {
+            Deadlines.FollowDeadline(job, turn.Now);
+            _driver.Drive(new SlotPlace(job.Id, slot.Slot), turn);
+        }
+        else _driver.Resume(job, turn);
+    }
+
+    /// <inheritdoc cref="SlotDriver.OnPeerLost"/>
+    public void OnPeerLost(NodeId peer, Turn turn) => _driver.OnPeerLost(peer, turn);
+
+    /// <inheritdoc cref="SlotMoves.OnBids"/>
+    public void OnBids(NodeId gate, IReadOnlyList<CoreBid> bids, Instant now) =>
+        _moves.OnBids(gate, bids, now);
+
+    public void FireDue(Turn turn)
+    {
+        _driver.FireDue(turn);
+        Deadlines.FireDeadlines(turn);
+        Deadlines.FireWithdrawals(turn);
+    }
+
+    /// <param name="led">The groups that this gate leads.</param>
+    public void CheckInvariants(IEnumerable<int> led)
+    {
+        Works.CheckInvariants();
+        _moves.CheckInvariants();
+        foreach (var job in led.SelectMany(_jobs.In).Where(job => !job.IsEnded)) _driver.CheckInvariants(job);
+    }
+}
