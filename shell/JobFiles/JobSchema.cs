@@ -18,8 +18,6 @@ internal sealed class JobSchema(Utf8JsonWriter json)
     // As long as a text may be a duration, the reader says what is wrong with it.
     private const string DurationPattern = "^\\s*[0-9.][0-9.a-zA-Z ]*$";
 
-    private readonly JobFilePage _page = new();
-
     public static string Write()
     {
         var buffer = new ArrayBufferWriter<byte>();
@@ -82,7 +80,7 @@ internal sealed class JobSchema(Utf8JsonWriter json)
         foreach (var name in shape.Known)
         {
             json.WriteStartObject(name);
-            if (_page.MeaningOf(place, name) is { } meaning) json.WriteString("description", meaning);
+            if (FieldTexts.Of(place, name) is { } text) json.WriteString("description", text);
             WriteValue(shape.Field(name)!, name, shape.IsRequired(name));
             json.WriteEndObject();
         }

@@ -32,6 +32,25 @@ public sealed class JobFileReferenceTests
         Page.Names(table, known);
     }
 
+    [Fact]
+    public void The_schema_has_texts_for_the_objects_that_have_tables() =>
+        Assert.Equal(
+            Objects.Select(known => PlaceOf(known.Key)).Order(StringComparer.Ordinal),
+            FieldTexts.ByPlace.Keys.Order(StringComparer.Ordinal));
+
+    [Theory]
+    [MemberData(nameof(Tables))]
+    public void A_table_names_the_fields_that_the_schema_has_texts_for(string table) =>
+        Page.Names(table, FieldTexts.ByPlace[PlaceOf(table)].Keys);
+
+    [Theory]
+    [MemberData(nameof(Tables))]
+    public void A_default_in_the_schema_begins_like_that_in_the_table(string table) => Page.HasNo(
+        from row in Page.RowsBelow(table)
+        let parts = FieldTexts.Of(PlaceOf(table), row.Name)?.Split("Default: ") ?? []
+        where parts.Length == 2 && parts[1].Split(',')[0] != row.Cells[1].Split(',')[0].Trim('`')
+        select $"the schema says that the default of {row.Name} is {parts[1]}");
+
     [Theory]
     [MemberData(nameof(Tables))]
     public void Every_example_in_a_table_is_valid(string table) => Page.HasNo(
@@ -62,6 +81,8 @@ public sealed class JobFileReferenceTests
                     Tool = new ToolSpec(LoadTool.Wrk, null, "http://t", []),
                 })
             .Select(variable => variable.Split('=')[0]));
+
+    private static string PlaceOf(string table) => table == "Job" ? "" : table;
 
     // A table has the name of the field whose objects it describes.
     private static IEnumerable<(string Table, JobFileShape Shape, string Path)> ObjectsIn(

@@ -1,0 +1,207 @@
+namespace Hyperscale.Det.Shell.JobFiles;
+
+/// <summary>What an editor shows for each field of a job file.</summary>
+/// <remarks>An editor shows one text alone, so none refers to another or to the manual.</remarks>
+internal static class FieldTexts
+{
+    /// <summary>By the field whose object has them, which is empty for the job; then by name.</summary>
+    public static readonly Dictionary<string, Dictionary<string, string>> ByPlace = new()
+    {
+        [""] = new()
+        {
+            ["name"] = "The job's name in lists and reports",
+            ["datacenters"] = "How many datacenters run the job, and which",
+            ["retryBudget"] = "Retries of the whole job, over all its datacenters. Default: 20",
+            ["retryBudgetPerWorkflow"] = "Retries of one workflow, over all datacenters. Default: 3",
+            ["bestEffort"] = "Lets the job complete without its slow datacenters",
+            ["maxWait"] = "How long the job may wait for cores. Default: 1d",
+            ["slo"] = "Latency targets, by which gates avoid slow datacenters",
+            ["thresholds"] = "Conditions on the result, such as p95Ms < 200. A crossed one gives exit code 6",
+            ["workflows"] = "The parts of the job, each with its own load and duration",
+            ["variables"] = "Names and values for ${name}",
+            ["data"] = "Names and files with rows for ${name.column}",
+            ["seed"] = "The same seed draws the same random values. Default: 1, but new UUIDs in every job",
+            ["failureSamples"] = "Whether the result keeps samples of failed requests. Default: true",
+            ["files"] = "Files that commands need",
+        },
+        ["thresholds"] = new()
+        {
+            ["condition"] = "A metric, one of <, <=, > and >=, and a number",
+            ["workflow"] = "Judges only this workflow",
+            ["step"] = "Judges only this step",
+            ["check"] = "Judges only this check, with checkRate",
+            ["abort"] = "Ends the job as soon as the condition can no longer hold. Default: false",
+        },
+        ["files"] = new()
+        {
+            ["name"] = "The file's name, as the job uses it",
+            ["sha256"] = "The file's SHA-256 in hexadecimal digits",
+            ["bytes"] = "The file's length",
+        },
+        ["datacenters"] = new()
+        {
+            ["count"] = "How many datacenters run the job. Each makes the whole load. Default: 1",
+            ["preferred"] = "Datacenters that are used if they have free cores and are not degraded",
+            ["only"] = "The job uses no other datacenters",
+        },
+        ["bestEffort"] = new()
+        {
+            ["enabled"] = "With false, the job waits for all its datacenters. Default: true",
+            ["minDcs"] = "How many datacenters must complete. Default: 1",
+            ["deadline"] = "How long the job may run once minDcs datacenters have started",
+            ["waitForAll"] = "Waits for the other datacenters until the deadline. Default: false",
+        },
+        ["slo"] = new()
+        {
+            ["p50Ms"] = "Target for the median latency, in milliseconds",
+            ["p95Ms"] = "Target for the 95th percentile, in milliseconds",
+            ["p99Ms"] = "Target for the 99th percentile, in milliseconds",
+        },
+        ["variables"] = new()
+        {
+            ["random"] = "Draws a whole number from the first to the second of these",
+            ["oneOf"] = "Draws one of these texts",
+            ["counter"] = "Counts up from this number; each run of the job gets another one",
+            ["uuid"] = "With true, draws a random UUID",
+        },
+        ["data"] = new()
+        {
+            ["file"] = "A CSV or JSON Lines file",
+            ["pick"] = "Which row a run gets; unique uses each row at most once. Default: inOrder",
+        },
+        ["workflows"] = new()
+        {
+            ["name"] = "The workflow's name, unique in the job",
+            ["kind"] = "What makes the load: http, exec, or a load tool such as k6",
+            ["cores"] = "Cores that the workflow takes on each of its workers. Default: 1",
+            ["workers"] = "Workers in each datacenter that share the load. Default: 1",
+            ["duration"] = "How long the workflow runs. Required without stages",
+            ["timeout"] =
+                "Extra time before it counts as hung. Default: 30s, or the request's timeout if longer",
+            ["vus"] = "Virtual users in each datacenter",
+            ["ramp"] = "Time over which the virtual users start",
+            ["rate"] = "Requests, or runs through the steps, a second in each datacenter",
+            ["stages"] = "How vus or rate changes over time",
+            ["maxVus"] = "The most users at once with rate; further requests are dropped. Default: 4096",
+            ["warmUp"] = "Time at the beginning that does not count in the result",
+            ["dependsOn"] = "Workflows that must complete first",
+            ["pause"] = "Time to wait after the workflows in dependsOn have completed",
+            ["http"] = "The request, or what all steps share",
+            ["steps"] = "Requests that a user sends in order",
+            ["exec"] = "The command of a workflow of kind exec",
+            ["tool"] = "The script, URL and arguments of a load tool",
+            ["budget"] = "Limits for the workflow's processes",
+        },
+        ["stages"] = new()
+        {
+            ["duration"] = "How long the stage lasts; 0 jumps to the new value at once",
+            ["vus"] = "Virtual users at the end of the stage",
+            ["rate"] = "Requests or runs a second at the end of the stage",
+        },
+        ["http"] = new()
+        {
+            ["method"] = "Default: GET, or POST with a form, a file, or a body in a job with steps",
+            ["url"] = "An http or https URL; --target replaces ${TARGET}",
+            ["headers"] = "Names and values of the request's headers",
+            ["body"] = "The request's body. An object or a list is sent as JSON",
+            ["bodyFile"] = "A file that is sent as the body",
+            ["form"] = "Names and values that are sent as a web form",
+            ["multipart"] = "The parts of a form with files",
+            ["auth"] = "A user and password, or a token",
+            ["expect"] = "Statuses that count as success. Default: 200 to 399",
+            ["timeout"] = "Time limit of one request. Default: 10s, or the workflow's timeout if shorter",
+            ["redirects"] = "How many redirects are followed. Default: 0",
+            ["version"] = "The version of HTTP. Default: 1.1",
+            ["tls"] = "Certificates for https",
+        },
+        ["steps"] = new()
+        {
+            ["webSocket"] = "Opens a WebSocket or uses it, in place of a request",
+            ["name"] = "The step's name, unique in the workflow. Default: method and path",
+            ["extract"] = "Names for later steps, and where their values are in the answer",
+            ["check"] = "Names and conditions on the answer. A failed check is an error",
+            ["think"] = "Time to wait after the step, or the shortest and the longest time",
+            ["if"] = "A condition, such as ${vu} == 1. If it does not hold, the step is left out",
+            ["repeat"] = "How often the step is done. Default: 1",
+        },
+        ["webSocket"] = new()
+        {
+            ["url"] = "Opens a new WebSocket at this URL. Without it, the step uses the open one",
+            ["headers"] = "Headers that are sent when the WebSocket opens",
+            ["auth"] = "A user and password, or a token, sent when the WebSocket opens",
+            ["subprotocol"] = "The subprotocol to ask for",
+            ["send"] = "A message or a list of messages. An object is sent as JSON",
+            ["await"] = "A text that the awaited message contains, an object, or true for any message",
+            ["timeout"] = "Time limit to open the WebSocket, and then to get the awaited message",
+        },
+        ["await"] = new()
+        {
+            ["text"] = "The message contains this text",
+            ["json"] = "The message has a value at this JSON path",
+            ["regex"] = "The message matches this regular expression",
+            ["is"] = "The value of json or regex is this text",
+            ["contains"] = "The value of json or regex contains this text",
+        },
+        ["extract"] = new()
+        {
+            ["json"] = "Takes the value at this JSON path, such as $.items[0].id",
+            ["header"] = "Takes the value of this header",
+            ["regex"] = "Takes the first group of this regular expression",
+            ["cookie"] = "Takes the value of this cookie",
+        },
+        ["check"] = new()
+        {
+            ["status"] = "The answer has this status, or one of this list",
+            ["text"] = "The body contains this text",
+            ["latency"] = "The answer takes at most this long",
+            ["json"] = "The body has a value at this JSON path",
+            ["header"] = "The answer has this header",
+            ["regex"] = "The body matches this regular expression",
+            ["cookie"] = "The step's answers set this cookie",
+            ["is"] = "The value of json, header, regex or cookie is this text",
+            ["contains"] = "The value of json, header, regex or cookie contains this text",
+        },
+        ["multipart"] = new()
+        {
+            ["name"] = "The name of the form's field",
+            ["text"] = "The text of the part",
+            ["file"] = "A file that is sent as the part",
+            ["type"] = "The part's media type, such as image/png",
+        },
+        ["auth"] = new()
+        {
+            ["basic"] = "User name and password, as user:password",
+            ["bearer"] = "A bearer token",
+        },
+        ["tls"] = new()
+        {
+            ["ca"] = "A file with the certificates to trust, in place of the system's",
+            ["certificate"] = "A file with the client's certificate",
+            ["key"] = "A file with the client's private key",
+            ["unchecked"] = "Accepts any certificate of the target. Default: false",
+        },
+        ["exec"] = new()
+        {
+            ["command"] = "The program and its arguments",
+            ["results"] = "A file with results that the command writes",
+        },
+        ["tool"] = new()
+        {
+            ["script"] = "The tool's script",
+            ["url"] = "The URL that the tool puts load on",
+            ["arguments"] = "Further arguments of the tool",
+        },
+        ["budget"] = new()
+        {
+            ["cpuPercent"] = "CPU limit; 100 is one core. Default: 800",
+            ["memoryBytes"] = "Memory limit in bytes. Default: 17179869184 (16 GiB)",
+            ["fileDescriptors"] = "Limit of open files and sockets. Default: 10000",
+            ["retryKilled"] = "Whether a workflow is tried again after its guard killed it. Default: false",
+        },
+    };
+
+    /// <summary>The text of a field; null if it has none. A step also has the fields of http.</summary>
+    public static string? Of(string place, string field) =>
+        ByPlace.GetValueOrDefault(place)?.GetValueOrDefault(field)
+        ?? (place == "steps" ? Of("http", field) : null);
+}
