@@ -12,7 +12,6 @@ public sealed class ExecutionTimeEstimator
     private static readonly Duration Soonest = Duration.FromMilliseconds(1);
 
     private readonly List<(long At, int Free)> _profile = [];
-    private readonly Duration?[] _starts;
 
     private ExecutionTimeEstimator(
         int total, IReadOnlyList<ActiveDispatch> active, IReadOnlyList<PendingWorkflow> pending, Instant now)
@@ -29,14 +28,11 @@ public sealed class ExecutionTimeEstimator
         // A worker that restarted with fewer cores may have more work than cores.
         var owed = (int)Math.Max(0, held - total);
         FreeNow = (int)Math.Max(0, total - held);
-        _starts = new Duration?[pending.Count];
         var rest = StartWhatFits(pending, ends);
         var (at, free) = (0L, FreeNow);
-        foreach (var index in rest)
+        foreach (var workflow in rest)
         {
-            var workflow = pending[index];
             while (free < workflow.Cores) (at, free) = Next(ends, free, ref owed);
-            _starts[index] = new Duration(at);
             free -= workflow.Cores;
             ends.Add(Bounded(at + Bounded(workflow.Duration.Nanoseconds)), workflow.Cores);
         }
@@ -53,9 +49,6 @@ public sealed class ExecutionTimeEstimator
     }
 
     public int Total { get; }
-
-    /// <summary>When each waiting workflow starts; null if it needs more cores than there are.</summary>
-    public IReadOnlyList<Duration?> Starts => _starts;
 
     /// <summary>Free cores that no waiting work can use now.</summary>
     public int FreeNow { get; private set; }
@@ -91,20 +84,18 @@ public sealed class ExecutionTimeEstimator
         return new Duration(_profile[low].At);
     }
 
-    private List<int> StartWhatFits(IReadOnlyList<PendingWorkflow> pending, CoreEnds ends)
+    private List<PendingWorkflow> StartWhatFits(IReadOnlyList<PendingWorkflow> pending, CoreEnds ends)
     {
-        var rest = new List<int>();
-        for (var i = 0; i < pending.Count; i++)
+        var rest = new List<PendingWorkflow>();
+        foreach (var workflow in pending)
         {
-            var workflow = pending[i];
             if (workflow.Cores > Total) continue;
             if (workflow.Cores > FreeNow)
             {
-                rest.Add(i);
+                rest.Add(workflow);
                 continue;
             }
 
-            _starts[i] = Duration.Zero;
             FreeNow -= workflow.Cores;
             ends.Add(Bounded(workflow.Duration.Nanoseconds), workflow.Cores);
         }

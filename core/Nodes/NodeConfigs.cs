@@ -42,6 +42,9 @@ public sealed record GateConfig(
     /// <inheritdoc cref="LedgerReplicas.SnapshotStepBytesDefault"/>
     public int SnapshotStepBytes { get; init; } = LedgerReplicas.SnapshotStepBytesDefault;
 
+    /// <inheritdoc cref="Replication.ReplicaLimits"/>
+    public ReplicaLimits ReplicaLimits { get; init; } = ReplicaLimits.Default;
+
     /// <summary>While a gate works on so many submissions, its own and those of other gates, it refuses new
     /// ones at once. More would only wait longer.</summary>
     public int SubmissionsMax { get; init; } = 2048;
@@ -127,6 +130,13 @@ public sealed record ManagerConfig(
 
     /// <inheritdoc cref="LedgerReplicas.LogBytesMaxDefault"/>
     public long LogBytesMax { get; init; } = LedgerReplicas.LogBytesMaxDefault;
+
+    /// <inheritdoc cref="Replication.ReplicaLimits"/>
+    public ReplicaLimits ReplicaLimits { get; init; } = ReplicaLimits.Default;
+
+    /// <summary>How many items of the queue the forecast plays. Each further one adds its share of all
+    /// cores.</summary>
+    public int ForecastMax { get; init; } = 256;
 
     /// <summary>Settings of remembered job keys.</summary>
     public IdempotencyConfig Idempotency { get; init; } = IdempotencyConfig.Default;

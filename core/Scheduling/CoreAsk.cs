@@ -8,6 +8,9 @@ namespace Hyperscale.Det.Scheduling;
 /// <param name="OthersAt">When the job's other datacenters expect cores; null if it waits for none.</param>
 public readonly record struct CoreAsk(AttemptKey Key, IReadOnlyList<CoreNeed> Needs, Instant? OthersAt = null)
 {
+    /// <summary>For a part that is tried again alone, the index of its workflow's first part.</summary>
+    public int? PartOf { get; init; }
+
     public bool IsBeginning => Key.Attempt == 0;
 
     /// <summary>How many workflows start with it.</summary>

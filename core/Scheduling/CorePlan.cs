@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Scheduling;
@@ -29,7 +30,7 @@ public sealed record CorePlan(
             {
                 together.Add(ask);
             }
-            else if (free.TryTake(ask.Needs, MayUseKept(ask, kept, now)) is { } seats)
+            else if (free.TryTake(Apart(ask, grants), MayUseKept(ask, kept, now)) is { } seats)
             {
                 grants.Add(new CoreGrant(ask, seats));
                 busy.Add(seats, now);
@@ -42,6 +43,16 @@ public sealed record CorePlan(
         }
 
         return new CorePlan(grants, together.Count == 0 ? [] : Offer(together, free.Copy(), kept, now), kept);
+    }
+
+    /// <summary>A part that is tried again also avoids the workers that this plan gave to other
+    /// parts.</summary>
+    private static IReadOnlyList<CoreNeed> Apart(CoreAsk ask, List<CoreGrant> grants)
+    {
+        if (ask.PartOf is null) return ask.Needs;
+        var given = grants.Where(one => one.Ask.PartOf == ask.PartOf && one.Ask.Key.Slot == ask.Key.Slot);
+        var need = ask.Needs.Single();
+        return [need with { Except = [.. need.Except, .. given.Select(one => one.Seats[0].Worker)] }];
     }
 
     private static bool MayUseKept(CoreAsk ask, KeptCores? kept, Instant now) =>
@@ -85,9 +96,11 @@ public sealed record CorePlan(
         List<CoreGrant> offers = [];
         foreach (var ask in together)
         {
-            var seats = kept?.For == ask.Key && left.TryTake(kept.Seats)
+            // A slot whose other datacenters have no cores yet cannot start, so it blocks no later slot.
+            var free = ask.OthersAt > now ? left.Copy() : left;
+            var seats = kept?.For == ask.Key && free.TryTake(kept.Seats)
                 ? kept.Seats
-                : left.TryTake(ask.Needs, MayUseKept(ask, kept, now));
+                : free.TryTake(ask.Needs, MayUseKept(ask, kept, now));
             if (seats is not null) offers.Add(new CoreGrant(ask, seats));
         }
 

@@ -17,9 +17,10 @@ internal sealed partial class CorePlacement(
     // Ready workflows that may be placed now.
     private readonly PlaceableWork _placeable = new();
 
-    // Cores of reserved slots. Those in _offered stay free for work that can start at once.
+    // Cores of reserved slots. Those in _offered stay free for work that can start at once. An offer is due
+    // if the job's other datacenters have cores too; only due offers exclude each other.
     private readonly SortedMap<SlotKey, IReadOnlyList<Seat>> _held = [];
-    private readonly SortedMap<SlotKey, IReadOnlyList<Seat>> _offered = [];
+    private readonly SortedMap<SlotKey, (IReadOnlyList<Seat> Seats, bool IsDue)> _offered = [];
 
     // When the other datacenters of a reserved slot's job expect cores, if a gate has told.
     private readonly SortedMap<SlotKey, Instant> _othersAt = [];
@@ -59,8 +60,10 @@ internal sealed partial class CorePlacement(
     {
         if (OthersAt(slot) is not { } known) return;
         _othersAt[slot.Key] = at;
-        // The time only matters to the slot that keeps cores, and to one that may keep them again.
-        if (Kept?.For.Slot == slot.Key || (known == Instant.Never && at != known)) SetDue();
+        // The time matters to the slot that keeps cores, to one that may keep them again, and to an offer.
+        var isOfferChanged =
+            _offered.TryGetValue(slot.Key, out var offer) && offer.IsDue != at <= context.Now;
+        if (Kept?.For.Slot == slot.Key || (known == Instant.Never && at != known) || isOfferChanged) SetDue();
     }
 
     /// <summary>Makes and carries out a new plan. False if nothing changed since the last one.</summary>
@@ -73,12 +76,11 @@ internal sealed partial class CorePlacement(
         RenewHolds();
         var plan = CorePlan.Schedule(Left, Busy(), Queue(), Kept, context.Now);
         Kept = plan.Kept;
-        foreach (var (ask, seats) in plan.Offers) _offered.Add(ask.Key.Slot, seats);
+        foreach (var (ask, seats) in plan.Offers)
+            _offered.Add(ask.Key.Slot, (seats, ask.OthersAt <= context.Now));
         foreach (var (ask, seats) in plan.Grants)
         {
             if (ask.IsBeginning) _held.Add(ask.Key.Slot, seats);
-            // This plan gave the worker to another retried part of the workflow. The next plan knows that.
-            else if (starts.NeedOf(ask.Key).Except.Contains(seats[0].Worker)) _isDue = true;
             else Start(ask.Key.Slot, ask.Key.Attempt, seats);
         }
 
@@ -92,9 +94,13 @@ internal sealed partial class CorePlacement(
         foreach (var ready in _placeable.InOrder)
         {
             if (starts.Placings.ContainsKey(ready.Key)) continue;
+            var part = context.Ledger.SpecOf(ready.Key).Part;
             // The first part of a workflow starts the others with it.
-            if (ready.Attempt == 1 && context.Ledger.SpecOf(ready.Key).Part.Index > 0) continue;
-            yield return new CoreAsk(ready.Key, [starts.NeedOf(ready.Key)]);
+            if (ready.Attempt == 1 && part.Index > 0) continue;
+            yield return new CoreAsk(ready.Key, [starts.NeedOf(ready.Key)])
+            {
+                PartOf = ready.Attempt > 1 && part.Count > 1 ? ready.Key.Workflow - part.Index : null,
+            };
         }
 
         foreach (var slot in context.Ledger.Reserved)
@@ -147,7 +153,7 @@ internal sealed partial class CorePlacement(
 
     /// <summary>The free cores that are offered to slots which wait for other datacenters.</summary>
     public IEnumerable<CoreBid> Offered() => _offered.SelectMany(offer =>
-        context.Ledger.Find(offer.Key) is { } slot
+        offer.Value.IsDue && context.Ledger.Find(offer.Key) is { } slot
             ? CoreBid.For(context.Datacenter, slot.Turn.Submitted, AskOf(slot).Needs)
             : []);
 
@@ -161,7 +167,8 @@ internal sealed partial class CorePlacement(
             if (isWanted(ready.Slot))
                 Invariant.Holds(_placeable.Contains(ready) != pauses.IsPaused(ready.Key));
         // No core is held twice, or held while work runs on it.
-        List<Seat> seats = [.. _held.Values.Concat(_offered.Values).SelectMany(hold => hold)];
+        var due = _offered.Values.Where(offer => offer.IsDue).Select(offer => offer.Seats);
+        List<Seat> seats = [.. _held.Values.Concat(due).SelectMany(hold => hold)];
         Invariant.Holds(_isDue || workers.Free().TryTake(seats));
     }
 
@@ -171,7 +178,7 @@ internal sealed partial class CorePlacement(
     /// <summary>Holds stay while their slots and workers do. A started slot begins on its cores.</summary>
     private void RenewHolds()
     {
-        foreach (var (key, seats) in _offered)
+        foreach (var (key, (seats, _)) in _offered)
             if (context.Ledger.Find(key) is { IsStarted: true }) _held.Add(key, seats);
         _offered.Clear();
         foreach (var (key, seats) in _held.ToList())

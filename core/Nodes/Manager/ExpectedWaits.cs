@@ -16,10 +16,6 @@ internal sealed partial class ExpectedWaits(
     CorePlacement placement,
     Pauses pauses)
 {
-    /// <summary>How many items of the queue are played forward. Each further one adds its share of all
-    /// cores.</summary>
-    private const int PlayedMax = 256;
-
     /// <summary>How old a forecast may be.</summary>
     private static readonly Duration AgeMax = Duration.FromSeconds(2);
 
@@ -30,6 +26,8 @@ internal sealed partial class ExpectedWaits(
     private Instant _end;
     private int _workflows;
     private int _items;
+
+    private int PlayedMax => context.Config.ForecastMax;
 
     /// <summary>Workflows of started slots that wait for cores, without those being placed.</summary>
     public int Queued => context.Ledger.Ready.Count - pauses.Count - starts.Placings.Keys.Count(attempt =>
@@ -54,7 +52,7 @@ internal sealed partial class ExpectedWaits(
     {
         if (!slot.IsReserved || placement.HasCores(slot.Key)) return default;
         var isKnown = _expected.ContainsKey(slot.Key);
-        if (context.Now - _madeAt > AgeMax || (!isKnown && _items < PlayedMax)) Forecast();
+        if (context.Now - _madeAt > AgeMax || (!isKnown && IsPlayed(slot))) Forecast();
         else if (!isKnown) Append(placement.AskOf(slot), at: null);
         var (at, ahead) = _expected[slot.Key];
         // Kept cores keep their time. Other datacenters let work pass until then, so it must not slip.
@@ -67,6 +65,11 @@ internal sealed partial class ExpectedWaits(
 
     /// <summary>The slot lost its cores, so the last forecast no longer holds for it.</summary>
     public void Forget(SlotKey slot) => _expected.Remove(slot);
+
+    /// <summary>Whether the slot is near the front. It may be, also in a long queue: if it has lost its
+    /// cores, or has moved here with its age.</summary>
+    private bool IsPlayed(SlotRecord slot) =>
+        _items < PlayedMax || context.Ledger.Reserved.Take(PlayedMax).Any(one => one.Key == slot.Key);
 
     private void Forecast()
     {

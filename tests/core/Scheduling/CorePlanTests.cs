@@ -50,6 +50,31 @@ public sealed class CorePlanTests
         Assert.Empty(plan.Grants);
     }
 
+    [Theory]
+    [InlineData(0, new long[] { 1 })]
+    [InlineData(60, new long[] { 1, 2 })]
+    public void An_offer_blocks_later_slots_only_if_its_other_datacenters_are_ready(int othersAt, long[] jobs)
+    {
+        var plan = BesideAMinute(
+            4,
+            Ask(1, cores: 2, seconds: 10) with { OthersAt = At(othersAt) },
+            Ask(2, cores: 2, seconds: 10) with { OthersAt = At(0) });
+
+        Assert.Equal(jobs, plan.Offers.Select(offer => offer.Ask.Key.Slot.Job.Op));
+    }
+
+    [Fact]
+    public void Parts_that_are_tried_again_together_get_different_workers()
+    {
+        var part = Ask(1, cores: 1, seconds: 10) with { PartOf = 0 };
+        var free = new FreeCores([new(Worker1, 4, Free: 4), new(Worker2, 1, Free: 1)]);
+
+        var plan = CorePlan.Schedule(
+            free, new BusyCores([]), [part, part with { Key = part.Key with { Workflow = 1 } }], null, At(0));
+
+        Assert.Equal([Worker1, Worker2], plan.Grants.Select(grant => grant.Seats[0].Worker));
+    }
+
     [Fact]
     public void A_workflow_counts_as_long_as_the_chain_that_follows_it_without_a_pause()
     {

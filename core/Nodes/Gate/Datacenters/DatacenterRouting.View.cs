@@ -18,7 +18,7 @@ public sealed partial class DatacenterRouting
 
     /// <summary>After two missed heartbeats, the last known health of a datacenter no longer
     /// counts.</summary>
-    private Duration SilenceMax => _config.Capacity.HeartbeatInterval * 2;
+    public Duration SilenceMax => _config.Capacity.HeartbeatInterval * 2;
 
     /// <summary>Keeps the routing decision of a job.</summary>
     public void Remember(JobId job, RoutingDecision decision)

@@ -157,9 +157,10 @@ internal sealed class SlotDriver(
     public void CheckInvariants(LedgerJob job)
     {
         var work = works.Find(job.Id);
-        // An inherited job has no deadline until its first timer is due.
-        var hasTimers = job.Slots.All(slot => works.Timers.Has(new SlotPlace(job.Id, slot.Slot)));
-        if (hasTimers && !deadlines.Knows(job)) return;
+        // An inherited job has no deadline until its first timer is due. No command was sent for it yet.
+        var isUntouched = job.Slots.All(slot =>
+            works.Timers.Has(new SlotPlace(job.Id, slot.Slot)) && work?.Slots[slot.Slot].Sent is null or 0);
+        if (isUntouched && !deadlines.Knows(job)) return;
         Invariant.Holds(work is not null);
         deadlines.CheckInvariants(job, work);
         foreach (var slot in job.Slots)
@@ -249,7 +250,7 @@ internal sealed class SlotDriver(
         work.Phase = new Phase.Asking(since);
         // Nothing was started there, so a silent datacenter does not keep the slot. Its last heartbeat may
         // have crossed the question, so that one counts only until two more are missing.
-        var lately = Instant.Later(since, turn.Now - (config.Capacity.HeartbeatInterval * 2));
+        var lately = Instant.Later(since, turn.Now - routing.SilenceMax);
         var isSilent = turn.Now - since >= ReservationPatience
             && !board.IsAnyHeardSince(topology.Datacenter(slot.Datacenter)!, lately);
         if (isSilent && moves.TryLeave(job, slot, turn)) return;
