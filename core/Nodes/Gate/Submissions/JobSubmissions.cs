@@ -30,18 +30,20 @@ internal sealed partial class JobSubmissions(
 
     public void Start(ulong seed) => _rng = Rng.Stream(seed, "submission-group", self.Name);
 
+    /// <summary>Remembers the call, and tells whether it came before. A repeat gets the call's job.</summary>
+    public bool IsRepeat(Caller caller, Turn turn)
+    {
+        if (caller.IsLocal) return false;
+        var isKnown = _calls.TryGet(caller, out var known);
+        if (!isKnown) _calls.Add(caller);
+        if (known is { } job) Accept(caller, job, turn);
+        return isKnown;
+    }
+
     public NodeVerdict OnSubmit(Asked asked, JobSpec spec, Turn turn)
     {
-        var caller = asked.Caller;
-        if (!caller.IsLocal && _calls.TryGet(caller, out var known))
-        {
-            if (known is { } job) Accept(caller, job, turn);
-            return NodeVerdict.Duplicate;
-        }
-
-        if (!caller.IsLocal) _calls.Add(caller);
         var faults = SubmissionCheck.Faults(spec, topology);
-        return faults.Count > 0 ? turn.RefuseJob(caller, spec, faults) : Place(asked, spec, turn);
+        return faults.Count > 0 ? turn.RefuseJob(asked.Caller, spec, faults) : Place(asked, spec, turn);
     }
 
     /// <summary>Creates a job in a group that this gate leads, or forwards the request.</summary>
