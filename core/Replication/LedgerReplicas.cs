@@ -19,13 +19,12 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
     // with its last part.
     private const int PartOfRecord = -1;
 
-    /// <summary>Messages of groups are sent together up to about this many bytes.</summary>
-    private const int BatchBytesMax = 1024 * 1024;
-
     private readonly SortedMap<int, VsrReplica> _replicas = [];
     [NotInFingerprint("a setting")]
     private readonly SortedMap<int, IReadOnlyList<NodeId>> _members = [];
     private readonly NodeId _self;
+    [NotInFingerprint("a setting")]
+    private readonly ReplicaLimits _limits;
     private readonly ReplicaPeers _peers;
     [NotInFingerprint("follows from _replicas")]
     private readonly VsrReplica?[] _byGroup;
@@ -44,9 +43,12 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
     /// <param name="groups">The groups of this node, each with its members, first leader first.</param>
     /// <param name="times">Times of failure detection and leases.</param>
     public LedgerReplicas(
-        NodeId self, IEnumerable<(int Group, IReadOnlyList<NodeId> Replicas)> groups, ReplicaTimes times)
+        NodeId self,
+        IEnumerable<(int Group, IReadOnlyList<NodeId> Replicas)> groups,
+        ReplicaTimes times,
+        ReplicaLimits? limits = null)
     {
-        _self = self;
+        (_self, _limits) = (self, limits ?? ReplicaLimits.Default);
         var all = groups.ToList();
         foreach (var (group, replicas) in all)
         {
@@ -54,8 +56,9 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
             Invariant.Holds(index >= 0);
             _replicas.Add(group, new VsrReplica(VsrConfig.Default(group, replicas, index) with
             {
-                KeptEntries = Math.Min(VsrConfig.KeptEntriesMax, VsrConfig.KeptEntriesOfNode / all.Count),
-                KeptBytes = VsrConfig.KeptBytesOfNode / all.Count,
+                Limits = _limits,
+                KeptEntries = Math.Clamp(_limits.KeptEntries / all.Count, 1, VsrConfig.KeptEntriesMax),
+                KeptBytes = _limits.KeptBytes / all.Count,
                 KeptTimesForSlow = Math.Min(all.Count, KeptTimesForSlowMax),
             }));
             _members.Add(group, replicas);
@@ -299,7 +302,7 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
             for (var i = 0; i < messages.Count; i++)
             {
                 var more = messages[i].CommandBytes;
-                if (bytes > 0 && bytes + more > BatchBytesMax)
+                if (bytes > 0 && bytes + more > _limits.BatchBytesMax)
                 {
                     outbox.Emit(new ReplicaEffect.Send(to, messages[first..i], afterPersist));
                     (first, bytes) = (i, 0);
@@ -320,7 +323,7 @@ public sealed partial class LedgerReplicas : IMachine<ReplicaInput, ReplicaEffec
         GroupRecord.Write(_writer, new GroupRecord(group, record));
         _bytesSinceSnapshot += _writer.Length;
         _logBytes += _writer.Length;
-        var pieces = RecordPiece.Split(_writer.ToArray());
+        var pieces = RecordPiece.Split(_writer.ToArray(), _limits.RecordBytesMax);
         for (var i = 0; i < pieces.Count; i++)
         {
             AppendedLsn++;

@@ -23,20 +23,22 @@ public readonly record struct RecordPiece(int Part, int Count, ReadOnlyMemory<by
     private const int BytesField = 5;
 
     /// <summary>Splits a record into records for the log.</summary>
-    public static IReadOnlyList<ReadOnlyMemory<byte>> Split(ReadOnlyMemory<byte> whole)
+    public static IReadOnlyList<ReadOnlyMemory<byte>> Split(
+        ReadOnlyMemory<byte> whole, int bytesMax = WholeBytesMax)
     {
-        if (whole.Length <= WholeBytesMax) return [whole];
-        var count = (whole.Length + PieceBytesMax - 1) / PieceBytesMax;
-        Invariant.Holds(count <= CountMax);
+        if (whole.Length <= bytesMax) return [whole];
+        var size = Math.Max(bytesMax / 2, ((whole.Length - 1) / CountMax) + 1);
+        var count = ((whole.Length - 1) / size) + 1;
+        Invariant.Holds(size <= PieceBytesMax);
         var pieces = new ReadOnlyMemory<byte>[count];
         var writer = new FieldWriter();
         for (var part = 0; part < count; part++)
         {
-            var at = part * PieceBytesMax;
+            var at = part * size;
             writer.Clear();
             writer.Number(PartField, part);
             writer.Number(CountField, count);
-            writer.Bytes(BytesField, whole.Span.Slice(at, Math.Min(PieceBytesMax, whole.Length - at)));
+            writer.Bytes(BytesField, whole.Span.Slice(at, Math.Min(size, whole.Length - at)));
             pieces[part] = writer.ToArray();
         }
 

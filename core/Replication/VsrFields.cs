@@ -14,6 +14,9 @@ public static class VsrFields
     /// <summary>Largest command of an entry: 4 MiB.</summary>
     public const int CommandBytesMax = 4 * 1024 * 1024;
 
+    /// <summary>Largest piece of a state: 1 MiB.</summary>
+    public const int PieceBytesMax = 1024 * 1024;
+
     /// <summary>The highest accepted incarnation or op, so that there is always a higher one.</summary>
     public const long NumberMax = long.MaxValue / 2;
 
@@ -31,6 +34,7 @@ public static class VsrFields
     private const int Nonce = 12;
     private const int Asker = 13;
     private const int PeerLife = 14;
+    private const int IsPartial = 15;
     private const int LivesMax = 1024;
 
     private enum MessageKind : byte
@@ -101,7 +105,7 @@ public static class VsrFields
     {
         var kind = MessageKind.Prepare;
         long view = 0, life = 0, op = 0, lastNormal = 0, stamp = 0, asker = 0;
-        var (part, flag, position) = (0, false, default(LogPosition));
+        var (part, flag, isPartial, position) = (0, false, false, default(LogPosition));
         ReadOnlyMemory<byte>? piece = null;
         ulong nonce = 0;
         var entries = new List<VsrEntry>();
@@ -116,12 +120,13 @@ public static class VsrFields
                 case Op: op = reader.Number("op", 0, NumberMax); break;
                 case LastNormal: lastNormal = reader.Number("lastNormalView", 0); break;
                 case Entry: reader.Element("entries", entries, EntriesMax, ReadEntry); break;
-                case Piece: piece = reader.Bytes("piece", VsrConfig.BatchBytesMax).ToArray(); break;
+                case Piece: piece = reader.Bytes("piece", PieceBytesMax).ToArray(); break;
                 case Stamp: stamp = reader.Number("stamp"); break;
                 case Part: part = reader.Integer("part", 0); break;
                 case Flag: flag = reader.Flag("flag"); break;
                 case Nonce: nonce = reader.Bits("nonce"); break;
                 case Asker: asker = reader.Number("asker", 0); break;
+                case IsPartial: isPartial = reader.Flag("hasMorePieces"); break;
                 case PeerLife: reader.Element("lives", lives ??= [], LivesMax, ReadLife); break;
                 default: break;
             }
@@ -141,7 +146,8 @@ public static class VsrFields
             MessageKind.NewerView => new VsrMessage.NewerView(view, life),
             MessageKind.GetState => new VsrMessage.GetState(view, life, position, part),
             MessageKind.NewState => new VsrMessage.NewState(
-                view, life, part, lastNormal, op, position, new WallTime(stamp), piece, entries, flag, asker),
+                view, life, part, lastNormal, op, position, new WallTime(stamp), piece, entries, flag, asker,
+                isPartial),
             MessageKind.Recovery => new VsrMessage.Recovery(view, life, nonce),
             MessageKind.RecoveryResponse => new VsrMessage.RecoveryResponse(view, life, nonce, op, flag),
             MessageKind.LaterLife => new VsrMessage.LaterLife(view, life, op),
@@ -237,6 +243,7 @@ public static class VsrFields
         writer.Flag(Flag, state.IsLast);
         writer.Number(Asker, state.Asker);
         if (state.Piece is { } piece) writer.Bytes(Piece, piece.Span);
+        if (state.HasMorePieces) writer.Flag(IsPartial, true);
     }
 
     private static MessageKind KindOf(VsrMessage message) => message switch

@@ -65,6 +65,7 @@ public abstract record VsrMessage(long View, long Incarnation)
     /// <param name="Piece">A piece of the state; null if entries are enough.</param>
     /// <param name="IsLast">Whether this part completes the log.</param>
     /// <param name="Asker">Incarnation of the receiver when it asked.</param>
+    /// <param name="HasMorePieces">Whether the state goes on after this piece.</param>
     public sealed record NewState(
         long View,
         long Incarnation,
@@ -76,7 +77,8 @@ public abstract record VsrMessage(long View, long Incarnation)
         ReadOnlyMemory<byte>? Piece,
         IReadOnlyList<VsrEntry> Entries,
         bool IsLast,
-        long Asker = 0)
+        long Asker = 0,
+        bool HasMorePieces = false)
         : VsrMessage(View, Incarnation);
 
     /// <summary>The sender's disk lost data. It has a new incarnation now.</summary>

@@ -13,7 +13,6 @@ namespace Hyperscale.Det.Replication;
 /// next view. It doubles with every failed view, up to 8 times.</param>
 /// <param name="CommitDelay">The longest time that a commit waits for a message with entries before it is
 /// sent alone.</param>
-/// <param name="InFlightMax">Limit for uncommitted entries.</param>
 /// <param name="KeptEntries">How many applied entries are kept for slow replicas.</param>
 public sealed record VsrConfig(
     int Group,
@@ -22,33 +21,15 @@ public sealed record VsrConfig(
     Duration Resend,
     Duration Escalation,
     Duration CommitDelay,
-    int InFlightMax,
     int KeptEntries)
 {
-    /// <summary>Limit for the entries of a message.</summary>
-    public const int BatchEntriesMax = 256;
-
-    /// <summary>Limit for the command bytes of a message, and for a piece of a state.</summary>
-    public const int BatchBytesMax = 1024 * 1024;
-
-    /// <summary>Limit for uncommitted command bytes, except for a single larger command. A view change sends
-    /// all of them in one message.</summary>
-    public const long InFlightBytesMax = 8 * 1024 * 1024;
-
-    /// <summary>Limit for unanswered messages with entries to one backup.</summary>
-    public const int WindowMax = 4;
-
     /// <summary>Applied entries of one group.</summary>
     public const int KeptEntriesMax = 1024;
 
-    /// <summary>Applied entries for all groups of a node.</summary>
-    public const int KeptEntriesOfNode = 8192;
-
-    /// <summary>16 MiB of applied entries for all groups of a node.</summary>
-    public const long KeptBytesOfNode = 16 * 1024 * 1024;
+    public ReplicaLimits Limits { get; init; } = ReplicaLimits.Default;
 
     /// <summary>Fewer than <see cref="KeptEntries"/> are kept if they have more bytes than this.</summary>
-    public long KeptBytes { get; init; } = KeptBytesOfNode;
+    public long KeptBytes { get; init; } = ReplicaLimits.Default.KeptBytes;
 
     /// <summary>A primary keeps so many times more while a backup lacks them. Otherwise a backup that fetches
     /// the state would be too far behind again when it has it.</summary>
@@ -61,7 +42,6 @@ public sealed record VsrConfig(
         Resend: Duration.FromMilliseconds(500),
         Escalation: Duration.FromMilliseconds(2500),
         CommitDelay: Duration.FromMilliseconds(25),
-        InFlightMax: 4096,
         KeptEntries: KeptEntriesMax);
 
     public int PrimaryOf(long view) => (int)(view % Replicas.Count);

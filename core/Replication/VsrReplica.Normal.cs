@@ -5,8 +5,6 @@ namespace Hyperscale.Det.Replication;
 // Normal operation: VSR Revisited, section 4.1. tla/PerJobVsr.tla: ClientOp, RecvPrepare, AdvanceCommit.
 public sealed partial class VsrReplica
 {
-    private const int HintEvery = 64;
-    private const long HintEveryBytes = 1024 * 1024;
     private const int BackoffMax = 4;
 
     private readonly Backup[] _backups = [.. config.Replicas.Select(_ => new Backup())];
@@ -29,6 +27,9 @@ public sealed partial class VsrReplica
         }
     }
 
+    /// <summary>As primary, the last op that it counts as being on a backup's disk.</summary>
+    public long AcknowledgedBy(NodeId backup) => _backups[IndexOf(backup)].Match;
+
     private void CheckBackups()
     {
         if (!IsPrimary) return;
@@ -36,7 +37,7 @@ public sealed partial class VsrReplica
         {
             Invariant.Holds(backup.Match <= backup.Sent || backup.Sent == 0);
             Invariant.Holds(backup.Sent <= _log.Op);
-            Invariant.Holds(backup.InFlight.Count <= VsrConfig.WindowMax);
+            Invariant.Holds(backup.InFlight.Count <= Limits.WindowMax);
         }
     }
 
@@ -81,8 +82,8 @@ public sealed partial class VsrReplica
     private VsrVerdict OnProposed(VsrInput.Proposed proposed, Instant now, Outbox<VsrEffect> outbox)
     {
         if (!IsPrimary) return VsrVerdict.NotPrimary;
-        if (_log.Op - Commit >= config.InFlightMax) return VsrVerdict.Overloaded;
-        if (_inFlightBytes + proposed.Command.Length > VsrConfig.InFlightBytesMax && _log.Op > Commit)
+        if (_log.Op - Commit >= Limits.InFlightMax) return VsrVerdict.Overloaded;
+        if (_inFlightBytes + proposed.Command.Length > Limits.InFlightBytesMax && _log.Op > Commit)
             return VsrVerdict.Overloaded;
 
         AppendAsPrimary(proposed.Command, proposed.Stamp, now, outbox);
@@ -92,6 +93,9 @@ public sealed partial class VsrReplica
     private void AppendAsPrimary(
         ReadOnlyMemory<byte> command, WallTime stamp, Instant now, Outbox<VsrEffect> outbox)
     {
+        Invariant.Holds(IsPrimary);
+        Invariant.Holds(LastNormalView == View);
+        // Ledgers expire keys by stamps, so a primary whose clock is behind must not turn time back.
         if (stamp < _log.LastStamp) stamp = _log.LastStamp;
         var entry = VsrEntry.After(_log.End, View, stamp, command);
         _log.Append(entry);
@@ -112,8 +116,10 @@ public sealed partial class VsrReplica
         }
 
         if (Status != VsrStatus.Normal) return VsrVerdict.NotNormal;
+        Invariant.Holds(LastNormalView == prepare.View);
         if (prepare.Previous.Op > _log.Op)
         {
+            // An old acknowledgement makes the primary go back, sooner than its timer would.
             AnswerPrepareOk(outbox);
             return VsrVerdict.Gap;
         }
@@ -140,6 +146,7 @@ public sealed partial class VsrReplica
             }
 
             Invariant.Holds(entry.Follows(_log.End));
+            Invariant.Holds(entry.View <= View);
             _log.Append(entry);
             fresh.Add(entry);
         }
@@ -150,7 +157,9 @@ public sealed partial class VsrReplica
     private void AnswerPrepareOk(Outbox<VsrEffect> outbox)
     {
         Invariant.Holds(Status == VsrStatus.Normal && !_isDiskLost);
+        Invariant.Holds(!IsOwnView);
         var ok = new VsrMessage.PrepareOk(View, _incarnation, _log.End, Commit);
+        // The primary commits on this promise, so it must survive a crash.
         Send(config.PrimaryOf(View), ok, afterPersist: true, outbox);
     }
 
@@ -165,14 +174,17 @@ public sealed partial class VsrReplica
         var backup = _backups[from];
         backup.IsInView = true;
         backup.Silence = 0;
+        // A backup also answers a message that only tells the commit.
+        var isRepeat = ok.End.Op == backup.Match && ok.Committed <= backup.Committed;
         backup.Committed = ok.Committed;
         while (backup.InFlight.TryPeek(out var end) && end <= ok.End.Op) backup.InFlight.Dequeue();
         var isNews = ok.End.Op > backup.Match;
-        if (isNews) backup.WentBack = false;
+        // The wait for an answer begins again. Otherwise steady traffic would be sent twice.
+        if (isNews) (backup.WentBack, backup.Deadline) = (false, Instant.Never);
         backup.Match = Math.Max(backup.Match, ok.End.Op);
         backup.Sent = Math.Max(backup.Sent, backup.Match);
         // An old answer although newer entries were sent: one of them was lost. Go back once.
-        if (!isNews && ok.End.Op == backup.Match && backup.InFlight.Count > 0 && !backup.WentBack)
+        if (isRepeat && backup.InFlight.Count > 0 && !backup.WentBack)
         {
             backup.WentBack = true;
             backup.GoBack();
@@ -237,8 +249,10 @@ public sealed partial class VsrReplica
             held.Add(i == config.Self ? _ownDurable : _backups[i].Match);
         held.Sort();
         var committed = held[^config.Quorum];
+        Invariant.Holds(committed <= _log.Op);
         if (committed <= Commit) return;
         for (var op = Commit + 1; op <= committed; op++) _inFlightBytes -= _log[op].Command.Length;
+        Invariant.Holds(_inFlightBytes >= 0);
         AdvanceCommit(committed, outbox);
         if (HasCommittedInView) _escalations = 0;
         HintCommit(outbox);
@@ -249,7 +263,7 @@ public sealed partial class VsrReplica
     /// <summary>Storing the commit keeps the tail of a later view change short.</summary>
     private void HintCommit(Outbox<VsrEffect> outbox)
     {
-        if (Commit - _hinted < HintEvery && _unhintedBytes < HintEveryBytes) return;
+        if (Commit - _hinted < Limits.HintEvery && _unhintedBytes < Limits.BatchBytesMax) return;
         (_hinted, _unhintedBytes) = (Commit, 0);
         Persist(new VsrRecord.Committed(Commit), outbox);
     }
@@ -271,13 +285,17 @@ public sealed partial class VsrReplica
     /// state.</summary>
     private bool CanSend(Backup backup) =>
         backup.Sent >= _log.Base.Op && backup.Sent < _log.Op
-        && backup.InFlight.Count < VsrConfig.WindowMax;
+        && backup.InFlight.Count < Limits.WindowMax;
 
     private void SendPrepare(int to, Backup backup, Outbox<VsrEffect> outbox)
     {
-        var entries = _log.After(backup.Sent, VsrConfig.BatchEntriesMax, VsrConfig.BatchBytesMax);
+        Invariant.Holds(IsPrimary);
+        Invariant.Holds(backup.Match <= backup.Sent);
+        var entries = _log.After(backup.Sent, Limits.BatchEntriesMax, Limits.BatchBytesMax);
         var prepare = new VsrMessage.Prepare(
             View, _incarnation, _log.At(backup.Sent), Commit, entries);
+        // The message tells the commit too, so the short wait for that is over. Now it waits for an answer.
+        if (backup.InFlight.Count == 0) backup.Deadline = Instant.Never;
         backup.Sent = entries[^1].Op;
         backup.InFlight.Enqueue(backup.Sent);
         backup.CommitTold = Commit;

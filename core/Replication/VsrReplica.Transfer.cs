@@ -111,7 +111,7 @@ public sealed partial class VsrReplica
 
     private void SendEntries(int to, VsrMessage.GetState get, Outbox<VsrEffect> outbox)
     {
-        var entries = _log.After(get.From.Op, VsrConfig.BatchEntriesMax, VsrConfig.BatchBytesMax);
+        var entries = _log.After(get.From.Op, Limits.BatchEntriesMax, Limits.BatchBytesMax);
         var end = entries.Count == 0 ? get.From.Op : entries[^1].Op;
         var state = new VsrMessage.NewState(
             View, _incarnation, get.Part, LastNormalView, Commit, get.From, StampAt(get.From.Op),
@@ -131,27 +131,30 @@ public sealed partial class VsrReplica
 
     private void SendPiece(int to, StateAt capture, int part, Outbox<VsrEffect> outbox)
     {
-        var offset = part * VsrConfig.BatchBytesMax;
-        var length = Math.Min(VsrConfig.BatchBytesMax, capture.Bytes.Length - offset);
+        Invariant.Holds(part < PiecesOf(capture));
+        Invariant.Holds(capture.Position.Op <= Commit);
+        var offset = part * Limits.BatchBytesMax;
+        var length = Math.Min(Limits.BatchBytesMax, capture.Bytes.Length - offset);
         // The log may have moved on since the capture; the rest is asked for separately.
-        var isWhole = part == PiecesOf(capture) - 1 && capture.Position == _log.End;
+        var hasMore = part < PiecesOf(capture) - 1;
+        var isWhole = !hasMore && capture.Position == _log.End;
         var state = new VsrMessage.NewState(
             View, _incarnation, part, LastNormalView, Commit, capture.Position, capture.Stamp,
-            capture.Bytes.Slice(offset, length), [], isWhole, LifeOf(to));
+            capture.Bytes.Slice(offset, length), [], isWhole, LifeOf(to), hasMore);
         Send(to, state, afterPersist: true, outbox);
     }
 
     private long LifeOf(int peer) => _peerIncarnations.GetValueOrDefault(peer);
 
-    /// <summary>From five replicas on, a lost disk can recover without the next primary, which may hold its
-    /// old vote. So a quorum keeps and tells each new life (crash vectors, Michael et al. 2017).</summary>
-    private (int Replica, long Life)[] KnownLives => config.Replicas.Count - 1 > config.Quorum
-        ? [.. _peerIncarnations.Select(peer => (peer.Key, peer.Value))]
-        : [];
+    /// <summary>A replica that missed a recovery, or has lost its own disk since, would count the votes of
+    /// the earlier life. So a quorum keeps and tells each new life (crash vectors, Michael et al.
+    /// 2017).</summary>
+    private (int Replica, long Life)[] KnownLives =>
+        [.. _peerIncarnations.Select(one => (one.Key, one.Value))];
 
     // An empty state is also sent as one piece, because it contains the position.
-    private static int PiecesOf(StateAt capture) =>
-        Math.Max(1, ((capture.Bytes.Length - 1) / VsrConfig.BatchBytesMax) + 1);
+    private int PiecesOf(StateAt capture) =>
+        Math.Max(1, ((capture.Bytes.Length - 1) / Limits.BatchBytesMax) + 1);
 
     private VsrVerdict OnNewState(
         int from, VsrMessage.NewState state, Instant now, Outbox<VsrEffect> outbox)
@@ -245,6 +248,8 @@ public sealed partial class VsrReplica
         var newest = _recoveries.Values.Max(r => r.View);
         var hasPrimary = _recoveries.Any(
             r => r.Value.View == newest && r.Value.IsPrimary && r.Key == config.PrimaryOf(newest));
+        // A quorum of the others knows every view that the lost disk had joined. Only the primary of the
+        // newest one is sure to have all that it had acknowledged there.
         if (_recoveries.Count < config.Quorum || !hasPrimary) return VsrVerdict.Accepted;
         _recoveries.Clear();
         Status = VsrStatus.CatchingUp;
@@ -268,6 +273,8 @@ public sealed partial class VsrReplica
         private readonly List<byte> _bytes = [];
         [NotInFingerprint("follows from End and Part")]
         private (LogPosition Position, WallTime Stamp)? _stateAt;
+        [NotInFingerprint("follows from End and Part")]
+        private bool _lacksPieces;
 
         public int Source { get; } = source;
 
@@ -287,7 +294,8 @@ public sealed partial class VsrReplica
         public bool TryTake(VsrMessage.NewState state)
         {
             if (state.Piece is { } piece) return TryTakePiece(state, piece);
-            if (state.Previous != End || !IsChain(End, state.Entries)) return false;
+            // A source that has restarted no longer knows that it was sending a state.
+            if (_lacksPieces || state.Previous != End || !IsChain(End, state.Entries)) return false;
             _entries.AddRange(state.Entries);
             Part++;
             return true;
@@ -300,7 +308,7 @@ public sealed partial class VsrReplica
             if (Part == 0) _stateAt = (state.Previous, state.PreviousStamp);
             if (_stateAt is not { } at || at.Position != state.Previous) return false;
             _bytes.AddRange(piece.Span);
-            From = state.Previous;
+            (From, _lacksPieces) = (state.Previous, state.HasMorePieces);
             Part++;
             return true;
         }

@@ -90,7 +90,6 @@ public sealed partial class VsrReplica
     /// <summary>Joins a higher view, with the log of the last normal one.</summary>
     private void JoinView(long view, Instant now, Outbox<VsrEffect> outbox)
     {
-        Invariant.Holds(view > View);
         Invariant.Holds(!_isDiskLost);
         LeaveView(view, outbox);
         BeginViewChange(now, outbox);
@@ -99,6 +98,7 @@ public sealed partial class VsrReplica
     /// <summary>Stores the higher view. The log and the last normal view stay.</summary>
     private void LeaveView(long view, Outbox<VsrEffect> outbox)
     {
+        Invariant.Holds(view > View);
         GiveViewUp(outbox);
         View = view;
         Persist(new VsrRecord.ViewJoined(view), outbox);
@@ -130,6 +130,8 @@ public sealed partial class VsrReplica
 
     private void SendDoViewChange(Instant now, Outbox<VsrEffect> outbox)
     {
+        // A lost disk may have held the only copy of a committed entry in this quorum.
+        Invariant.Holds(!_isDiskLost);
         var change = new VsrMessage.DoViewChange(
             View, _incarnation, LastNormalView, _log.At(Commit),
             _log.After(Commit, int.MaxValue, int.MaxValue))
@@ -164,7 +166,11 @@ public sealed partial class VsrReplica
     private void Vote(int from, VsrMessage.DoViewChange vote, Instant now, Outbox<VsrEffect> outbox)
     {
         _votes[from] = vote;
+        Invariant.Holds(IsOwnView);
+        Invariant.Holds(vote.View == View);
         if (_votes.Count < config.Quorum || IsFetching) return;
+        // Each committed entry is on a quorum, so one voter has it. A log of a later normal view began with
+        // it, and of logs of one view the longest has all that the others have.
         var (best, log) = _votes.Select(v => (v.Key, v.Value))
             .OrderByDescending(v => v.Value.LastNormalView)
             .ThenByDescending(v => v.Value.End.Op)
@@ -178,6 +184,8 @@ public sealed partial class VsrReplica
     private void StartViewWith(
         LogPosition from, IReadOnlyList<VsrEntry> tail, StateAt? state, Instant now, Outbox<VsrEffect> outbox)
     {
+        Invariant.Holds(Status == VsrStatus.ViewChange);
+        Invariant.Holds(_votes.Count >= config.Quorum);
         if (_wantsExit)
         {
             // The others may act on its request to leave at any time, so it must not lead this view.
@@ -189,6 +197,7 @@ public sealed partial class VsrReplica
         Install(from, tail, state, commit, outbox);
         CommittedBeforeView = Commit;
         _viewRecord = _records;
+        // Acknowledgements of an earlier view may be for entries that this log has replaced.
         for (var i = 0; i < _backups.Length; i++) _backups[i] = new Backup();
         _inFlightBytes = 0;
         for (var op = Commit + 1; op <= _log.Op; op++) _inFlightBytes += _log[op].Command.Length;
@@ -271,6 +280,8 @@ public sealed partial class VsrReplica
         }
 
         foreach (var entry in tail) _log.Append(entry);
+        Invariant.Holds(_log.LastView <= View);
+        // What the disk has after this op is another log, until the record is written.
         _ownDurable = Math.Min(_ownDurable, from.Op);
         _appends.Clear();
         LastNormalView = View;
@@ -307,6 +318,7 @@ public sealed partial class VsrReplica
 
     private void EnterNormal(Instant now, Outbox<VsrEffect> outbox)
     {
+        Invariant.Holds(LastNormalView == View);
         Status = VsrStatus.Normal;
         // If the view ends again at once, the next one gets more time.
         if (!_wantsExit) _escalations = 0;

@@ -73,6 +73,8 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
     /// <summary>Whether this replica leads and has applied everything from earlier views.</summary>
     public bool HasCommittedInView => IsPrimary && Commit >= _viewOp;
 
+    private ReplicaLimits Limits => config.Limits;
+
     private bool IsOwnView => config.PrimaryOf(View) == config.Self;
 
     /// <inheritdoc/>
@@ -185,6 +187,9 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
     private VsrVerdict OnRecovered(VsrInput.Recovered recovered, Instant now, Outbox<VsrEffect> outbox)
     {
         var durable = recovered.Durable;
+        Invariant.Holds(_records == 0);
+        Invariant.Holds(durable.LastNormalView <= durable.View);
+        Invariant.Holds(durable.Commit >= durable.Log.Base.Op);
         _rng = Rng.Stream(recovered.Seed, "vsr", n: (ulong)config.Group);
         (View, LastNormalView, _log) = (durable.View, durable.LastNormalView, durable.Log);
         (_incarnation, _diskLife, _isDiskLost) = (durable.Incarnation, durable.DiskLife, durable.IsDiskLost);
@@ -212,6 +217,7 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
         var message = received.Message;
         if (message is VsrMessage.LaterLife later) return OnLaterLife(later, now, outbox);
         var known = _peerIncarnations.GetValueOrDefault(from);
+        // A later life has forgotten what an earlier one promised, so no message of the earlier one counts.
         if (message.Incarnation < known)
         {
             Send(from, new VsrMessage.LaterLife(View, _incarnation, known), afterPersist: false, outbox);
@@ -246,6 +252,7 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
     private VsrVerdict OnPersisted(VsrInput.Persisted persisted, Instant now, Outbox<VsrEffect> outbox)
     {
         Invariant.Holds(persisted.Count <= _records);
+        Invariant.Holds(persisted.Count >= _persisted);
         _persisted = persisted.Count;
         while (_appends.TryPeek(out var append) && append.Record <= persisted.Count)
             _ownDurable = _appends.Dequeue().Op;
@@ -266,7 +273,8 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
     {
         _peerIncarnations[peer] = incarnation;
         Persist(new VsrRecord.PeerIncarnation(peer, incarnation), outbox);
-        _votes.Remove(peer);
+        // The log that this replica is fetching was chosen by a quorum that no longer exists.
+        if (_votes.Remove(peer) && IsFetching) EndTransfer();
         _exits.Remove(peer);
         _recoveries.Remove(peer);
         _captures.Remove(peer);
@@ -295,6 +303,7 @@ public sealed partial class VsrReplica(VsrConfig config) : IMachine<VsrInput, Vs
 
     private void AdvanceCommit(long to, Outbox<VsrEffect> outbox)
     {
+        Invariant.Holds(to <= _log.Op);
         while (Commit < to)
         {
             Commit++;

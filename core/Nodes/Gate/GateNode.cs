@@ -48,7 +48,8 @@ public sealed partial class GateNode : IReplicaNode
         // Must be equal on every replica of a group, or their ledgers would differ.
         var groups = topology.LedgerGroups;
         Ledger = new JobLedger(Math.Max(1, config.EndedJobsMax / groups), GateLoad.EndedBytesMax / groups);
-        var replicas = new LedgerReplicas(id, GroupsOf(id, topology), config.ReplicaTimes)
+        var replicas = new LedgerReplicas(
+            id, GroupsOf(id, topology), config.ReplicaTimes, config.ReplicaLimits)
         {
             LogBytesMax = config.LogBytesMax,
             SnapshotStepBytes = config.SnapshotStepBytes,

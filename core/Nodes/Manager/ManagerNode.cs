@@ -52,7 +52,8 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         _topology = topology;
         _config = config;
         var managers = topology.Datacenter(datacenter)!.Managers;
-        var replicas = new LedgerReplicas(id, [(DispatchGroup, managers)], config.ReplicaTimes)
+        var replicas = new LedgerReplicas(
+            id, [(DispatchGroup, managers)], config.ReplicaTimes, config.ReplicaLimits)
         {
             LogBytesMax = config.LogBytesMax,
         };
