@@ -15,7 +15,8 @@ public sealed class AcknowledgedJobs() : Checker(
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
     {
-        if (host.Place.Role == NodeRole.Gate) _disks[host.Place.Index] = new ReplicaDisk(host, recovered);
+        if (host.Place.Role == NodeRole.Gate)
+            _disks[host.Place.Index] = new ReplicaDisk(recovered, host.LivesBeforeOlderDisk);
     }
 
     public override void OnDurable(SimHost host, long lsn)

@@ -17,7 +17,7 @@ public sealed class CommittedSurvives() : ReplicaChecker("committed-survives", C
     public override void OnStarted(SimHost host, RecoveredLog recovered)
     {
         if (!host.Place.HasDisk) return;
-        _disks[host.Place.Index] = new ReplicaDisk(host, recovered);
+        _disks[host.Place.Index] = new ReplicaDisk(recovered, host.LivesBeforeOlderDisk);
         foreach (var (home, group) in _committed.Keys)
             if (home == host.Place.Datacenter) IsOnQuorum(host, group, "starts");
     }

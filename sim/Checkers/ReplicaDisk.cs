@@ -10,24 +10,26 @@ internal sealed class ReplicaDisk
 {
     private readonly SortedMap<int, VsrDurable> _groups;
     private readonly Queue<(long Lsn, GroupRecord Record)> _unsynced = new();
+    private readonly RecordReader _reader = new();
     private readonly long _life;
     private readonly IReadOnlyDictionary<int, long>? _outdatedLives;
     private long _appended;
 
-    public ReplicaDisk(SimHost host, RecoveredLog recovered)
+    /// <param name="outdatedLives">The lives of each group before an older disk came back.</param>
+    public ReplicaDisk(RecoveredLog recovered, IReadOnlyDictionary<int, long>? outdatedLives = null)
     {
-        _outdatedLives = host.LivesBeforeOlderDisk;
+        _outdatedLives = outdatedLives;
         _groups = ReplicaSnapshot.Decode(recovered.Snapshot.Span) ?? [];
         _life = recovered.NewLife ?? 0;
         _appended = recovered.LastLsn;
         foreach (var record in recovered.Records)
-            if (GroupRecord.Decode(record.Payload.Span) is { } decoded) Fold(decoded);
+            if (Read(record) is { } decoded) Fold(decoded);
     }
 
     public void Append(WalRecord record)
     {
         _appended++;
-        if (GroupRecord.Decode(record.Payload.Span) is { } decoded) _unsynced.Enqueue((_appended, decoded));
+        if (Read(record) is { } decoded) _unsynced.Enqueue((_appended, decoded));
     }
 
     /// <summary>All records up to this LSN are on disk. Returns the groups whose log was replaced.</summary>
@@ -56,6 +58,9 @@ internal sealed class ReplicaDisk
     public bool IsLost(int group) => !_groups.TryGetValue(group, out var durable)
         ? _life > 0 || _outdatedLives is not null
         : durable.IsDiskLost || durable.DiskLife != _life || durable.Incarnation <= _outdatedLives?[group];
+
+    private GroupRecord? Read(WalRecord record) =>
+        _reader.TryTake(record.Payload.Span, out var whole) ? whole : null;
 
     private void Fold(GroupRecord record)
     {

@@ -29,6 +29,10 @@ internal sealed class CoyoteOptions(string? active)
         Description = "Coyote: plants the bugs of each suite, and fails if one is not found.",
     };
 
+    private readonly Option<int> _complete = SimCommands.NumberOption(
+        "--complete", 0, "Coyote: runs all schedules of a small cluster with up to so many deviations.", 0,
+        Suite.DeviationsMax);
+
     private readonly Option<DirectoryInfo> _folder = new("--schedules")
     {
         Description = "Coyote: the folder for schedules that break a rule.",
@@ -41,7 +45,7 @@ internal sealed class CoyoteOptions(string? active)
     }.AcceptExistingOnly();
 
     /// <summary>All options but <see cref="Replay"/>.</summary>
-    public Option[] OfSearch => [_suite, _strategy, _iterations, _seed, _planted, _folder];
+    public Option[] OfSearch => [_suite, _strategy, _iterations, _seed, _planted, _complete, _folder];
 
     /// <summary>Returns the exit code.</summary>
     public int Run(ParseResult parsed)
@@ -49,14 +53,21 @@ internal sealed class CoyoteOptions(string? active)
         if (parsed.GetValue(Replay) is { } file) return Follow(file);
         // A bad folder must not cost the result of a long search.
         parsed.GetRequiredValue(_folder).Create();
+        var isComplete = IsGiven(_complete);
+        Option[] ofSuites = [_suite, _strategy, _iterations, _seed];
+        if (isComplete && Array.Find(ofSuites, IsGiven) is { } unused)
+            return RunCommand.Refuse($"{unused.Name} has no effect with --complete; leave it out");
         var passes = true;
-        foreach (var suite in Suite.All.Where(suite => suite.Name == (parsed.GetValue(_suite) ?? suite.Name)))
+        var suites = isComplete ? [Suite.Complete(parsed.GetValue(_complete))] : Suite.All;
+        foreach (var suite in suites.Where(suite => suite.Name == (parsed.GetValue(_suite) ?? suite.Name)))
         {
             if (!parsed.GetValue(_planted)) passes &= Check(parsed, suite);
             else foreach (var bug in suite.Bugs) passes &= Hunt(parsed, suite, bug);
         }
 
         return passes ? SimCommands.Ok : SimCommands.Failed;
+
+        bool IsGiven(Option option) => parsed.GetResult(option) is { Implicit: false };
     }
 
     private bool Check(ParseResult parsed, Suite suite)
@@ -87,9 +98,12 @@ internal sealed class CoyoteOptions(string? active)
         return isFound;
     }
 
-    private SuiteResult Explore(ParseResult parsed, Suite suite, PlantedBug? bug) => SuiteRunner.Explore(
-        suite, bug, Strategy.All.Single(strategy => strategy.Name == parsed.GetValue(_strategy)),
-        parsed.GetValue(_iterations), parsed.GetValue(_seed));
+    private SuiteResult Explore(ParseResult parsed, Suite suite, PlantedBug? bug) =>
+        suite.Name == Suite.CompleteName
+            ? SuiteRunner.Explore(suite, bug, Strategy.DepthFirst, int.MaxValue, seed: 0)
+            : SuiteRunner.Explore(
+                suite, bug, Strategy.All.Single(strategy => strategy.Name == parsed.GetValue(_strategy)),
+                parsed.GetValue(_iterations), parsed.GetValue(_seed));
 
     private void Save(ParseResult parsed, SuiteResult result, string name)
     {

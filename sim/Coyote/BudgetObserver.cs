@@ -36,6 +36,10 @@ internal sealed class BudgetObserver
 
     public bool HasEnded(JobId job) => _ends.ContainsKey(job);
 
+    /// <summary>What an attempt reports as its result. No two attempts of a workflow report the
+    /// same.</summary>
+    public static long BytesOf(AttemptKey attempt) => (attempt.Workflow * 100) + attempt.Attempt;
+
     /// <summary>Told by a manager of the first datacenter, the only one whose primary changes.</summary>
     public void OnTold(TelemetryEvent told)
     {
@@ -98,6 +102,27 @@ internal sealed class BudgetObserver
         Observer.Holds(
             job.State != JobState.Completed || job.BestEffort.Completed >= job.Terms.MinDcs,
             $"job {job.Id} succeeds with {job.BestEffort.Completed} of {job.Terms.MinDcs} datacenters");
+        foreach (var slot in job.Slots)
+        {
+            foreach (var result in slot.Outcome?.Workflows ?? [])
+                Judge(new AttemptKey(slot.KeyIn(job.Id), result.Workflow, result.Attempts), result, job);
+        }
+    }
+
+    private void Judge(AttemptKey last, WorkflowResult result, LedgerJob job)
+    {
+        var (state, bytes) = (result.Outcome.State, result.Outcome.Stats.BytesReceived);
+        if (state is not (AttemptState.Completed or AttemptState.Failed)) return;
+        Observer.Holds(
+            _started.Contains(last) && bytes == BytesOf(last),
+            $"the result of {last} is not what it reported");
+        if (state == AttemptState.Completed || job.Completion != CompletionReason.AllDcsReported) return;
+        // With several datacenters, the gates may have counted a retry that is not granted yet.
+        var used = _granted.Where(entry => entry.Key.Slot == last.Slot).Sum(entry => entry.Value);
+        Observer.Holds(
+            job.Slots.Count > 1 || used >= job.Terms.RetryBudget
+                || last.Attempt > job.Terms.RetryBudgetPerWorkflow,
+            $"{last} fails for good, although its job has retries left");
     }
 
     private void Judge(JobId job)

@@ -11,6 +11,7 @@ namespace Hyperscale.Det.Sim.Coyote;
 internal sealed class ClockActor : Actor
 {
     private const int TurnsPerDrift = 8;
+    private const int TurnsPerCut = 16;
 
     private Cluster _cluster = null!;
 
@@ -31,6 +32,12 @@ internal sealed class ClockActor : Actor
             _cluster.CrashesLeft--;
             var victim = _cluster.Victims[RandomInteger(_cluster.Victims.Count)];
             SendEvent(_cluster.Actors[victim], new NodeEvents.Crashed());
+        }
+
+        if (_cluster.Setup.CutTicks > 0 && !_cluster.IsHealed && RandomInteger(TurnsPerCut) == 0)
+        {
+            var victim = _cluster.Victims[RandomInteger(_cluster.Victims.Count)];
+            _cluster.Cut(victim, RandomInteger(_cluster.Setup.CutTicks));
         }
 
         var latest = _cluster.Due.Values.Min() + _cluster.Setup.DriftMax;

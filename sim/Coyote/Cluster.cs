@@ -1,4 +1,3 @@
-using Hyperscale.Det.Durability;
 using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
@@ -22,6 +21,7 @@ internal sealed class Cluster(ClusterSetup setup, PlantedBug? bug)
     private readonly Topology _topology = setup.Topology;
     private readonly Dictionary<NodeId, ActorId> _actors = [];
     private readonly PriorityQueue<(NodeId To, Event Event), (int Tick, int Order)> _later = new();
+    private (NodeId Node, int Until) _cut;
     private int _delayed;
     private int _requests;
     private int _lastTick = setup.TicksMax;
@@ -35,8 +35,14 @@ internal sealed class Cluster(ClusterSetup setup, PlantedBug? bug)
 
     public IReadOnlyDictionary<NodeId, ActorId> Actors => _actors;
 
-    /// <summary>Each node's records that are on disk; they outlive the process.</summary>
-    public Dictionary<NodeId, List<WalRecord>> Disks { get; } = [];
+    public Dictionary<NodeId, NodeDisk> Disks { get; } = [];
+
+    public int DisksLost { get; set; }
+
+    public ReplicaObserver Replicas => field ??= new ReplicaObserver(_topology, Disks);
+
+    /// <summary>Whether a late event is still to come.</summary>
+    public bool HasDelayed => _later.Count > 0;
 
     /// <summary>When each node wants to be woken.</summary>
     public SortedDictionary<NodeId, Instant> Due { get; } = [];
@@ -62,10 +68,12 @@ internal sealed class Cluster(ClusterSetup setup, PlantedBug? bug)
 
     public Observer Observer { get; } = new();
 
+    private bool IsDone => !HasOpenRequest && !Observer.HasOpenJob && !Replicas.AreApart;
+
     public INode Create(NodeId id) => RoleOf(id) switch
     {
-        NodeRole.Gate => new GateNode(id, _topology, GateConfig.Default),
-        NodeRole.Manager => new ManagerNode(id, DatacenterOf(id), _topology, ManagerConfig.Default),
+        NodeRole.Gate => new GateNode(id, _topology, setup.Gate),
+        NodeRole.Manager => new ManagerNode(id, DatacenterOf(id), _topology, ClusterSetup.Manager),
         NodeRole.Worker => new WorkerNode(id, DatacenterOf(id), _topology, WorkerConfig.Default(cores: 1)),
         _ => new ClientNode(id, _topology, ClientConfig.Default),
     };
@@ -77,11 +85,20 @@ internal sealed class Cluster(ClusterSetup setup, PlantedBug? bug)
         var workers = _topology.Datacenters.Select(dc => NodeId.Of($"{dc.Name}/worker-1"));
         NodeId[] nodes = [.. _topology.Members.Select(member => member.Node), .. workers, Client];
         Victims.AddRange(nodes.Where(node => setup.Victims.Contains(RoleOf(node))));
-        foreach (var node in nodes) (Disks[node], Due[node]) = ([], Instant.Zero);
+        foreach (var node in nodes) (Disks[node], Due[node]) = (new NodeDisk(), Instant.Zero);
+        if (setup.Deviations is not null)
+        {
+            // Each repeat comes later than the one before, when the cluster has formed.
+            var ticks = 0;
+            for (var job = 1; job <= setup.Jobs; job++) Submit(job, _ => ticks += setup.LateTicks);
+            runtime.CreateActor(typeof(BoundedActor), new ClockActor.Begun(this));
+            return;
+        }
+
         foreach (var node in nodes)
             _actors[node] = runtime.CreateActor(typeof(NodeActor), new NodeEvents.Begun(this, node));
         foreach (var node in nodes) runtime.SendEvent(_actors[node], new NodeEvents.Started());
-        for (var job = 1; job <= setup.Jobs; job++) Submit(runtime, job);
+        for (var job = 1; job <= setup.Jobs; job++) Submit(job, runtime.RandomInteger);
         runtime.CreateActor(typeof(ClockActor), new ClockActor.Begun(this));
     }
 
@@ -96,9 +113,16 @@ internal sealed class Cluster(ClusterSetup setup, PlantedBug? bug)
     public void Delay(NodeId to, Event late, int ticks) =>
         _later.Enqueue((to, late), (Ticks + ticks, _delayed++));
 
+    /// <summary>Cuts a node off from all others, unless one is cut off already.</summary>
+    public void Cut(NodeId node, int ticks)
+    {
+        if (Ticks >= _cut.Until) _cut = (node, Ticks + ticks);
+    }
+
+    public bool IsCut(NodeId node) => node == _cut.Node && Ticks < _cut.Until && !IsHealed;
+
     /// <summary>Ends a healed run that has done its work, or has had enough time for it.</summary>
-    public bool TryEnd() => IsOver =
-        IsHealed && (!(HasOpenRequest || Observer.HasOpenJob) || Ticks >= _lastTick + HealedTicksMax);
+    public bool TryEnd() => IsOver = IsHealed && (IsDone || Ticks >= _lastTick + HealedTicksMax);
 
     /// <summary>Counts a tick, and returns the events whose delay is over.</summary>
     public List<(NodeId To, Event Event)> Tick()
@@ -112,15 +136,20 @@ internal sealed class Cluster(ClusterSetup setup, PlantedBug? bug)
         return due;
     }
 
-    private void Submit(IActorRuntime runtime, int job)
+    private void Submit(int job, Func<int, int> choose)
     {
         IdempotencyKey? key = setup.Repeats > 0 ? IdempotencyKey.Of("client-1", job, nonce: 7) : null;
         var submit = new ClientRequest.SubmitJob(setup.JobOf($"job-{job}"), key);
         for (var repeat = 0; repeat <= setup.Repeats; repeat++)
         {
             if (repeat > 0 && setup.RepeatsInLaterViews) LaterRepeats.Enqueue(Ask(submit));
-            else Delay(Client, Ask(submit), runtime.RandomInteger(setup.TicksMax / 8));
+            else Delay(Client, Ask(submit), choose(setup.TicksMax / 8));
         }
+
+        if (!setup.ReusesKeys) return;
+        // The same key for another job. Either of the two may come first.
+        var other = submit with { Spec = submit.Spec with { RetryBudget = setup.RetryBudget + 1 } };
+        Delay(Client, Ask(other), choose(setup.TicksMax / 4));
     }
 
     private NodeRole RoleOf(NodeId id) => id == Client

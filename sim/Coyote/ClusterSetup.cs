@@ -1,7 +1,10 @@
+using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Replication;
+using Hyperscale.Det.Sim.Checkers;
 
 namespace Hyperscale.Det.Sim.Coyote;
 
@@ -9,6 +12,8 @@ namespace Hyperscale.Det.Sim.Coyote;
 /// <param name="Managers">How many each datacenter has. Each also has one worker.</param>
 internal sealed record ClusterSetup(string Name, int Gates, IReadOnlyList<int> Managers, int TicksMax)
 {
+    private const int SnapshotEvery = 6;
+
     public int Jobs { get; init; } = 1;
 
     /// <summary>Workflows of a job. Each waits for the one before, and all run in every datacenter.</summary>
@@ -53,6 +58,41 @@ internal sealed record ClusterSetup(string Name, int Gates, IReadOnlyList<int> M
 
     /// <summary>A victim also crashes soon after such an effect.</summary>
     public Func<NodeEffect, bool> CrashesAfter { get; init; } = _ => false;
+
+    /// <summary>Whether a crash may lose the disk, if the ledger survives that.</summary>
+    public bool LosesDisks { get; init; }
+
+    /// <summary>The longest time for which a victim is cut off; 0 for never.</summary>
+    public int CutTicks { get; init; }
+
+    /// <summary>Whether each key also comes with another job.</summary>
+    public bool ReusesKeys { get; init; }
+
+    /// <summary>How long the answer to a key is kept.</summary>
+    public Duration KeysLast { get; init; } = IdempotencyConfig.Default.CommittedTtl;
+
+    /// <summary>For a complete search: how many messages of a schedule are lost, come again, or crash their
+    /// receiver. Null if Coyote chooses everything.</summary>
+    public int? Deviations { get; init; }
+
+    public GateConfig Gate => GateConfig.Default with
+    {
+        SnapshotEveryRecords = SnapshotEvery,
+        ReplicaLimits = Small,
+        Idempotency = IdempotencyConfig.Default with { CommittedTtl = KeysLast, CleanupInterval = KeysLast },
+    };
+
+    public static ManagerConfig Manager { get; } =
+        ManagerConfig.Default with { SnapshotEveryRecords = SnapshotEvery, ReplicaLimits = Small };
+
+    // Short runs then take snapshots, and send states in pieces.
+    private static ReplicaLimits Small => ReplicaLimits.Default with
+    {
+        KeptEntries = 1,
+        BatchEntriesMax = 2,
+        BatchBytesMax = 400,
+        HintEvery = 2,
+    };
 
     public Topology Topology => new(
         "coyote",

@@ -25,6 +25,9 @@ internal static class NodeEvents
         public NodeId From { get; } = from;
 
         public byte[] Bytes { get; } = bytes;
+
+        /// <summary>Whether such a message is sent again and again.</summary>
+        public bool IsPeriodic { get; init; }
     }
 
     /// <summary>The disk has written what was appended before <paramref name="life"/> ended.</summary>

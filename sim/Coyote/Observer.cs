@@ -16,7 +16,9 @@ internal sealed class Observer
     private readonly SortedSet<JobId> _accepted = [];
     private readonly SortedDictionary<JobId, JobState> _ended = [];
     private readonly SortedSet<long> _answered = [];
-    private readonly SortedDictionary<long, IdempotencyKey> _keyOf = [];
+    private readonly SortedDictionary<long, (IdempotencyKey Key, JobSpec Spec)> _keyOf = [];
+    private readonly SortedDictionary<IdempotencyKey, HashSet<int?>> _specsOf = [];
+    private readonly SortedDictionary<IdempotencyKey, JobSpec> _specOf = [];
     private readonly SortedDictionary<IdempotencyKey, JobId> _jobOf = [];
     private readonly SortedSet<IdempotencyKey> _firsts = [];
     private readonly SortedDictionary<IdempotencyKey, long> _answeredIn = [];
@@ -43,6 +45,9 @@ internal sealed class Observer
     /// <summary>Whether a repeat came while its key was pending.</summary>
     public bool HasWaited { get; private set; }
 
+    /// <summary>Whether a repeat came after its key had expired.</summary>
+    public bool HasExpired { get; private set; }
+
     /// <summary>Whether a member was suspected. Nodes restart at once, so it was running.</summary>
     public bool HasSuspected { get; private set; }
 
@@ -58,16 +63,26 @@ internal sealed class Observer
     public void OnReply(long requestId, ClientResponse response)
     {
         Holds(_answered.Add(requestId), $"request {requestId} is answered twice");
+        HasExpired |= response is ClientResponse.KeyExpired;
+        if (response is ClientResponse.KeyReused)
+            Holds(_specsOf[_keyOf[requestId].Key].Count > 1,
+                $"the key of request {requestId} has one job file");
         if (response is not ClientResponse.Accepted accepted) return;
         _accepted.Add(accepted.Job);
-        if (_keyOf.TryGetValue(requestId, out var key)) OnAccepted(key, accepted);
+        if (!_keyOf.TryGetValue(requestId, out var asked)) return;
+        _specOf.TryAdd(asked.Key, asked.Spec);
+        Holds(ReferenceEquals(_specOf[asked.Key], asked.Spec), $"{asked.Key} is accepted for two job files");
+        OnAccepted(asked.Key, accepted);
     }
 
     /// <summary>The request is about to be asked.</summary>
     public void Expect(long requestId, ClientRequest request)
     {
         if (request is not ClientRequest.SubmitJob { Key: { } key } submit) return;
-        _keyOf.Add(requestId, key);
+        _keyOf.Add(requestId, (key, submit.Spec));
+        _specsOf.TryAdd(key, []);
+        // The job files of a key differ in their budgets.
+        _specsOf[key].Add(submit.Spec.RetryBudget);
         _keyedNames.Add(submit.Spec.Name);
     }
 

@@ -2,8 +2,8 @@ using Monitor = Microsoft.Coyote.Specifications.Monitor;
 
 namespace Hyperscale.Det.Sim.Coyote;
 
-/// <summary>Liveness: every request gets an answer, and every accepted job ends. Coyote reports a schedule
-/// that ends in a hot state.</summary>
+/// <summary>Liveness: every request gets an answer, every accepted job ends, and replicas catch up. Coyote
+/// reports a schedule that ends in a hot state.</summary>
 internal sealed class ProgressMonitor : Monitor
 {
     private void OnLooked(Event e)
@@ -11,6 +11,7 @@ internal sealed class ProgressMonitor : Monitor
         var cluster = ((Looked)e).Cluster;
         if (cluster.HasOpenRequest) RaiseGotoStateEvent<RequestHasNoAnswer>();
         else if (cluster.Observer.HasOpenJob) RaiseGotoStateEvent<JobHasNotEnded>();
+        else if (cluster.Replicas.AreApart) RaiseGotoStateEvent<ReplicasAreApart>();
         else RaiseGotoStateEvent<Done>();
     }
 
@@ -31,4 +32,8 @@ internal sealed class ProgressMonitor : Monitor
     [Hot]
     [OnEventDoAction(typeof(Looked), nameof(OnLooked))]
     private sealed class JobHasNotEnded : State;
+
+    [Hot]
+    [OnEventDoAction(typeof(Looked), nameof(OnLooked))]
+    private sealed class ReplicasAreApart : State;
 }

@@ -23,7 +23,8 @@ internal sealed record Schedule(ClusterSetup Setup, PlantedBug? Bug, string Trac
         if (head != HeadOf(body)) return null;
         if (body.Split('\n', 3) is not [var name, var planted, var trace]) return null;
 
-        var setup = Suite.All.SelectMany(suite => suite.Setups).SingleOrDefault(one => one.Name == name);
+        var setup = Suite.All.Concat(Enumerable.Range(0, Suite.DeviationsMax + 1).Select(Suite.Complete))
+            .SelectMany(suite => suite.Setups).SingleOrDefault(one => one.Name == name);
         var bug = Suite.All.SelectMany(suite => suite.Bugs).SingleOrDefault(one => one.Name == planted);
         fault = $"no suite has '{name}' with '{planted}'; use the version that saved the schedule";
         if (setup is null || (bug is null && planted != NoBug)) return null;

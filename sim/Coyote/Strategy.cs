@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Coyote;
 
 namespace Hyperscale.Det.Sim.Coyote;
@@ -21,6 +22,13 @@ internal sealed record Strategy(string Name, Func<Configuration, Configuration> 
         new("fair-pct", settings => Fair(settings).WithPrioritizationStrategy(isFair: true)),
         new("q-learning", settings => settings.WithQLearningStrategy()),
     ];
+
+    /// <summary>Tries every choice once, and then ends.</summary>
+    public static readonly Strategy DepthFirst = new("depth-first", WithDFSStrategy);
+
+    // Coyote offers this strategy on its command line, and keeps the method internal.
+    [UnsafeAccessor(UnsafeAccessorKind.Method)]
+    private static extern Configuration WithDFSStrategy(Configuration settings);
 
     private static Configuration Fair(Configuration settings) =>
         settings.WithMaxSchedulingSteps(UnfairStepsMax, StepsMax);

@@ -16,6 +16,10 @@ internal sealed record Suite(
     IReadOnlyList<PlantedBug> Bugs,
     IReadOnlyList<SuiteGoal> Goals)
 {
+    public const string CompleteName = "complete";
+
+    public const int DeviationsMax = 2;
+
     private static readonly SuiteGoal[] GoalsOfAll =
     [
         new("a job ends", run => run.Observer.Ended > 0),
@@ -33,6 +37,17 @@ internal sealed record Suite(
                 Repeats = 2,
                 CrashesMax = 3,
                 Victims = [NodeRole.Gate],
+            },
+            new("a key is reused and expires", Gates: 2, Managers: [1], TicksMax: 400)
+            {
+                Repeats = 2,
+                ReusesKeys = true,
+                KeysLast = Duration.FromSeconds(1),
+                LateCopies = 6,
+                LateTicks = 200,
+                CrashesMax = 2,
+                Victims = [NodeRole.Gate],
+                TicksPerCrash = 100,
             },
         ],
         [PlantedBug.HastyGate],
@@ -68,10 +83,29 @@ internal sealed record Suite(
                 Victims = [NodeRole.Gate],
                 LateTicks = 40,
             },
+            new("gates are cut off and lose disks", Gates: 3, Managers: [1], TicksMax: 400)
+            {
+                Jobs = 2,
+                CutTicks = 80,
+                CrashesMax = 4,
+                LosesDisks = true,
+                Victims = [NodeRole.Gate],
+                TicksPerCrash = 60,
+            },
+            new("five managers do so", Gates: 1, Managers: [5], TicksMax: 500)
+            {
+                CutTicks = 120,
+                CrashesMax = 4,
+                LosesDisks = true,
+                Victims = [NodeRole.Manager],
+                TicksPerCrash = 60,
+            },
         ],
         [PlantedBug.ForgetfulLeader, PlantedBug.DeafGate],
         [
             .. GoalsOfAll,
+            new("a disk is lost", run => run.DisksLost > 0),
+            new("a replica gets a whole state", run => run.Replicas.HasTransferred),
             new("several gates lead in turn", run => run.Observer is { Accepted: > 0, Leaders: > 1 }),
             new("a repeat is answered in a later view", run => run.Observer.DuplicatesOverViews > 0),
             new("several retries are granted", run => run.Observer.Budgets.Granted > 1),
@@ -142,6 +176,19 @@ internal sealed record Suite(
 
     public static readonly IReadOnlyList<Suite> All =
         [DuplicateSubmissions, ViewChanges, Failures, GossipDelays];
+
+    /// <summary>A cluster so small that all its schedules with so many deviations can be run.</summary>
+    public static Suite Complete(int deviations) => new(
+        CompleteName,
+        [
+            new($"{CompleteName} {deviations}", Gates: 3, Managers: [1], TicksMax: 0)
+            {
+                Deviations = deviations,
+                LateTicks = 20,
+            },
+        ],
+        [PlantedBug.ForgetfulLeader],
+        GoalsOfAll[..2]);
 
     private static IEnumerable<JobState> Ends(Cluster run) =>
         run.Observer.Budgets.Ends.Select(end => end.State);

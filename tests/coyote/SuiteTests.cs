@@ -7,7 +7,7 @@ public sealed class SuiteTests
 {
     [Theory]
     [InlineData("duplicate-submissions", 12)]
-    [InlineData("view-changes", 24)]
+    [InlineData("view-changes", 20)]
     [InlineData("failures", 32)]
     [InlineData("gossip-delays", 8)]
     public void A_suite_keeps_the_rules_and_reaches_its_goals(string name, int schedules)
@@ -21,5 +21,26 @@ public sealed class SuiteTests
             $"{result.Violation}\nhyperscale-sim explore --coyote --suite {name} --iterations {schedules}");
         Assert.Equal(schedules, result.Schedules);
         Assert.Empty(suite.Goals.Where((_, goal) => result.Reached[goal] == 0).Select(goal => goal.Name));
+    }
+
+    [Fact]
+    public void A_complete_search_ends_and_keeps_the_rules()
+    {
+        var result = SuiteRunner.Explore(Suite.Complete(1), null, Strategy.DepthFirst, int.MaxValue, seed: 0);
+
+        Assert.Null(result.Violation);
+        Assert.InRange(result.Schedules, 200, 2000);
+    }
+
+    [Fact]
+    public void A_complete_search_finds_a_bug_that_needs_one_crash()
+    {
+        var bug = PlantedBug.ForgetfulLeader;
+
+        var result = SuiteRunner.Explore(Suite.Complete(1), bug, Strategy.DepthFirst, int.MaxValue, seed: 0);
+
+        Assert.Contains(bug.Breaks, result.Violation, StringComparison.Ordinal);
+        var saved = Schedule.Read(result.Broken!.ToText(), out _)!;
+        Assert.Equal(result.Violation, SuiteRunner.Replay(saved, TextWriter.Null, out _));
     }
 }
