@@ -19,15 +19,14 @@ public static class AllCheckers
         new ResourceGuards(),
         new FencesRise(),
         .. OfStoredData(),
-        new OnePrimary(),
-        new OneLease(),
-        new ReplicasRise(),
+        .. OfReplicas(),
         new FullDiskLeadsNobody(),
         new DisksAgree(),
         new OneJobPerSubmission(),
         new OneJobPerKey(),
         new OneCompletion(),
         new RetryBudgets(),
+        new Backoff(),
         new BestEffort(),
         new ResultsConserved(),
         new TargetCounts(),
@@ -40,6 +39,7 @@ public static class AllCheckers
         new OneAnswer(),
         new NodeInvariants(),
         new MembersAgree(),
+        new FairSuspicion(),
         new ViewsAgree(),
         new HealthAgrees(),
         .. OfTurns(),
@@ -55,7 +55,13 @@ public static class AllCheckers
     private static Checker[] OfStoredData() =>
     [
         new LogSurvives(), new AcknowledgedJobs(), new ArchivedJobs(), new OneHistory(),
-        new CommittedSurvives(),
+        new CommittedSurvives(), new DirectoryWhole(), new SnapshotsWhole(),
+    ];
+
+    private static Checker[] OfReplicas() =>
+    [
+        new OnePrimary(), new OneLease(), new ReplicasRise(), new RealAcknowledgements(), new SteadyIsQuiet(),
+        new QuickRecovery(), new ReplicasRest(),
     ];
 
     private static Checker[] OfTurns() =>

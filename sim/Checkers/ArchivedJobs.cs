@@ -4,6 +4,7 @@ using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Versions;
 
@@ -31,8 +32,8 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
     private WallTime _first;
     private WallTime _latest;
 
-    // A gate of another build ran when jobs could expire. This checker cannot see its ledger.
-    private bool _mayExpireUnseen;
+    // Until when a gate of another build ran that lets jobs expire. This checker cannot see its ledger.
+    private WallTime _unseenUntil;
 
     /// <inheritdoc/>
     public override bool IsAtRest =>
@@ -63,8 +64,7 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
                 _contents.TryAdd(write.File, write.Piece);
         if (host.Node is not GateNode gate)
         {
-            _mayExpireUnseen |= Config.Retention > Duration.Zero && _first + Config.Retention <= Latest
-                && host.IsOtherBuild && CoreBuild.Named(World.Plan.Build!).SharesData;
+            if (host.IsOtherBuild && CoreBuild.Named(World.Plan.Build!).SharesData) _unseenUntil = Latest;
             return;
         }
 
@@ -83,15 +83,14 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
-        if (Config is null || _mayExpireUnseen) return;
+        if (Config is null) return;
         if (response is ClientResponse.NotFound missing && World.Clients.Accepted.ContainsKey(missing.Job))
-            Require(_expired.Contains(missing.Job), $"{missing.Job} has not expired and is not found");
+            Require(MayBeGone(missing.Job), $"{missing.Job} has not expired and is not found");
         if (request is not ClientRequest.ListJobs { LocalOnly: false } list) return;
         if (response is not ClientResponse.Jobs { Missing.Count: 0, List: var listed }) return;
         foreach (var job in World.Clients.Accepted.Values.Where(job => job.AcceptedAt <= askedAt))
         {
-            if (listed.Count >= list.Limit || _expired.Contains(job.Id)) continue;
-            Require(listed.Any(one => one.Id == job.Id),
+            Require(listed.Count >= list.Limit || listed.Any(one => one.Id == job.Id) || MayBeGone(job.Id),
                 $"{job.Id} has not expired and is not in a list asked for at {askedAt}");
         }
     }
@@ -102,6 +101,15 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
     }
 
     private static bool HasCopy(World world, FileId file) => world.Hosts.Any(one => one.Files.IsWhole(file));
+
+    /// <summary>Whether the job has expired, or its retention may have ended under another build.</summary>
+    private bool MayBeGone(JobId id)
+    {
+        if (_expired.Contains(id)) return true;
+        var since = _jobs.TryGetValue(id, out var job) ? job.Ended ?? job.Since : _first;
+        return Config!.Retention > Duration.Zero && since + Config.Retention <= _unseenUntil
+            && Excuse(Probe.ExcusedJobExpiredUnseen);
+    }
 
     private void Follow(JobLedger ledger, int group)
     {

@@ -17,6 +17,8 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// <param name="views">The events that it watches.</param>
 public abstract class Checker(string name, CheckerViews views)
 {
+    private bool? _isSteady;
+
     public string Name { get; } = name;
 
     public CheckerViews Views { get; } = views;
@@ -31,6 +33,34 @@ public abstract class Checker(string name, CheckerViews views)
     /// health.</summary>
     protected bool IsCalm => World.Plan.Options.Families.All(family => family == FaultFamily.SlowTarget)
         && World.Plan.Faults.All(fault => fault.Family == FaultFamily.SlowTarget);
+
+    /// <summary>Whether only targets and workloads misbehave. Nodes, disks and the network work.</summary>
+    protected bool IsSteady => _isSteady ??= World.Plan.Options.Families
+        .Concat(World.Plan.Faults.Select(fault => fault.Family))
+        .All(FaultFamilies.OfWorkloads.Contains);
+
+    /// <summary>The world's only fault; null if it has none, or more.</summary>
+    protected PlannedFault? OnlyFault =>
+        World.Plan is { Faults: [var fault], Options.Families: [var family] } && fault.Family == family
+            ? fault
+            : null;
+
+    /// <summary>Whether the wall clock of a gate has jumped so far. Keys expire by these clocks.</summary>
+    protected bool HasGateClockJumped => World.Plan.Faults.OfType<PlannedFault.WallJump>()
+        .Any(jump => Instant.Zero + jump.At <= World.Now && IsGate(jump.Node));
+
+    /// <summary>The shortest real time in which gates can count so much.</summary>
+    protected Duration ByFastestGate(Duration time) =>
+        World.Plan.Faults.OfType<PlannedFault.ClockRate>().Any(rate => IsGate(rate.Node))
+            ? time * 9 / 10
+            : time;
+
+    /// <summary>Counts that a rule was not demanded. Returns true.</summary>
+    protected bool Excuse(Probe why)
+    {
+        World.Coverage.Sometimes(why);
+        return true;
+    }
 
     /// <summary>A process starts with this data on its disk.</summary>
     public virtual void OnStarted(SimHost host, RecoveredLog recovered)
@@ -114,6 +144,8 @@ public abstract class Checker(string name, CheckerViews views)
         host.Node is GateNode gate && (gate.Ledger.TryGet(job, out var found)
             ? found.IsEnded || found.IsCancelling
             : gate.Ledger.ArchiveOf(job.Group)?.ChangedOp > job.Op));
+
+    private bool IsGate(string node) => World.HostOf(node).Place.Role == NodeRole.Gate;
 }
 
 /// <summary>The events that a checker watches, besides starts, ends, requests and the end of the

@@ -17,6 +17,7 @@ public sealed class FencesRise() : Checker(
     private readonly SortedMap<int, Commands> _commands = [];
     private readonly SortedMap<(int Place, int Group), VsrDurable> _logs = [];
     private readonly SortedMap<(int Place, int Group), long> _viewsBefore = [];
+    private readonly SortedMap<int, RecordReader> _readers = [];
     private readonly SortedMap<int, long> _lives = [];
     private readonly SortedMap<(int Place, int Life), long> _obeyed = [];
 
@@ -31,6 +32,7 @@ public sealed class FencesRise() : Checker(
             foreach (var key in _viewsBefore.Keys.Where(key => key.Place == place).ToList())
                 _viewsBefore.Remove(key);
         _lives[place] = recovered.Incarnation;
+        _readers[place] = new RecordReader();
         var snapshot = ReplicaSnapshot.Decode(recovered.Snapshot.Span);
         Require(snapshot is not null, $"{host.Id} recovers a snapshot that cannot be read");
         foreach (var (group, log) in snapshot!) _logs.Add((place, group), log);
@@ -48,7 +50,7 @@ public sealed class FencesRise() : Checker(
     {
         if (effect is not NodeEffect.Append append) return;
         var record = Replay(host, append.Record, "appends");
-        if (record.Record is not VsrRecord.Appended appended) return;
+        if (record?.Record is not VsrRecord.Appended appended) return;
         var before = _viewsBefore.GetValueOrDefault((host.Place.Index, record.Group));
         foreach (var entry in appended.Entries)
         {
@@ -99,11 +101,13 @@ public sealed class FencesRise() : Checker(
     }
 
     /// <summary>Adds a record to its log. The log refuses a falling view, op or stamp.</summary>
-    private GroupRecord Replay(SimHost host, WalRecord record, string what)
+    private GroupRecord? Replay(SimHost host, WalRecord record, string what)
     {
-        var decoded = GroupRecord.Decode(record.Payload.Span);
-        Require(decoded is not null, $"{host.Id} {what} a record that cannot be read");
-        var key = (host.Place.Index, decoded!.Group);
+        var isValid = _readers[host.Place.Index].TryTake(record.Payload.Span, out var decoded);
+        Require(isValid, $"{host.Id} {what} a record that cannot be read");
+        // More pieces follow.
+        if (decoded is null) return null;
+        var key = (host.Place.Index, decoded.Group);
         if (!_logs.TryGetValue(key, out var log)) _logs.Add(key, log = new VsrDurable());
         Require(log.TryReplay(decoded.Record),
             $"{host.Id} {what} {decoded.Record} of group {decoded.Group}; the log is in view {log.View} "

@@ -66,7 +66,7 @@ public sealed class LinearizableKeys() : Checker("linearizable-keys", CheckerVie
         if (_hasEvicted || _keysOfGroup[group] > kept.EntriesMax) return true;
         if (key.TryGetSequence(out _, out _)) return false;
         var ttl = kept.CommittedTtl < kept.RejectedTtl ? kept.CommittedTtl : kept.RejectedTtl;
-        return World.Coverage.Count(FaultFamily.Clock) > 0 || World.Now >= firstAsked + (ttl * 2);
+        return HasGateClockJumped || World.Now >= firstAsked + ByFastestGate(ttl * 2);
     }
 
     private static string Describe(TimedCall<KeyOperation> call) =>

@@ -10,7 +10,7 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// <remarks>Each hash includes all earlier entries, so equal hashes mean equal histories.</remarks>
 public sealed class OneHistory() : ReplicaChecker("one-history", CheckerViews.None)
 {
-    // The hash of each committed op. Op 0 is the empty log. Null if only nodes of another build committed it.
+    // The hash of each committed op. Op 0 is the empty log. Null if no log showed it so far.
     private readonly SortedMap<(string Home, int Group), List<ulong?>> _histories = [];
 
     protected override void OnMoved(SimHost host, VsrReplica replica, Outbox<NodeEffect> effects)
@@ -19,7 +19,8 @@ public sealed class OneHistory() : ReplicaChecker("one-history", CheckerViews.No
         if (!_histories.TryGetValue(key, out var history))
             _histories.Add(key, history = [LogPosition.Start.Hash]);
         var log = replica.Log;
-        if (World.Plan.Build is not null)
+        // A primary with a short log can commit entries and drop them in one step.
+        if (World.Plan.Build is not null || replica.IsPrimary)
             while (history.Count <= log.Base.Op) history.Add(null);
         Require(log.Base.Op < history.Count,
             $"{host.Id} has a state of group {replica.Group} up to op {log.Base.Op}; "

@@ -19,9 +19,9 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
     private readonly SortedMap<int, List<KeyHistory>> _ofGroup = [];
     private bool _hasForgottenEarly;
 
-    private bool IsClockSteady => !World.Plan.Options.Has(FaultFamily.Clock);
-
     private IdempotencyConfig Config => World.Plan.Options.Gate.Idempotency;
+
+    private Duration TtlMin => ByFastestGate(Duration.Shorter(Config.CommittedTtl, Config.RejectedTtl));
 
     public override void OnAsked(SimHost host, long requestId, ClientRequest request)
     {
@@ -86,11 +86,19 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
                     history.EndedAt, World.Now - Duration.FromMilliseconds(since));
             }
 
-            // One step can apply a rejection and its expiry. The key did not end before it was first used.
-            if (found.Standing == KeyStanding.Expired && history.EndedAt == Instant.Never)
-                history.EndedAt = history.FirstAskedAt;
+            if (found.Standing == KeyStanding.Expired) OnSeenExpired(history);
             if (found.Entry is { Job: { } job } entry) IsOnlyJob(host, history, entry, job);
         }
+    }
+
+    /// <summary>One step can apply a key's end and its expiry. But a key that counts as expired before its
+    /// time to live has passed since its first use has not ended itself.</summary>
+    private void OnSeenExpired(KeyHistory history)
+    {
+        if (history.EndedAt != Instant.Never || history.WasExpiredEarly) return;
+        history.WasExpiredEarly = World.Now < history.FirstAskedAt + TtlMin && !HasGateClockJumped;
+        if (!history.WasExpiredEarly && Excuse(Probe.ExcusedKeyEndUnseen))
+            history.EndedAt = history.FirstAskedAt;
     }
 
     // A new primary may commit the end and the expiry in one step.
@@ -144,24 +152,27 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
     /// ago.</summary>
     private bool MayBeExpired(KeyHistory history)
     {
-        if (!IsClockSteady || _hasForgottenEarly) return true;
-        var ttl = Config.CommittedTtl < Config.RejectedTtl ? Config.CommittedTtl : Config.RejectedTtl;
         if (World.Now >= history.EndedAt + TtlOf(history)) return true;
-        return history.Key.TryGetSequence(out var series, out var sequence) && _histories.Values.Any(
-            other => World.Now >= other.EndedAt + ttl && other.Key.TryGetSequence(out var its, out var later)
+        var isCovered = history.Key.TryGetSequence(out var series, out var sequence) && _histories.Values.Any(
+            other =>
+                World.Now >= other.EndedAt + TtlMin && other.Key.TryGetSequence(out var its, out var later)
                 && its == series && later > sequence);
+        return isCovered || (_hasForgottenEarly && Excuse(Probe.ExcusedKeyEvicted))
+            || (HasGateClockJumped && Excuse(Probe.ExcusedKeyClockJumped));
     }
 
     private Duration TtlOf(KeyHistory history) =>
-        history.Job is null ? Config.RejectedTtl : Config.CommittedTtl;
+        ByFastestGate(history.Job is null ? Config.RejectedTtl : Config.CommittedTtl);
 
     /// <summary>Whether a ledger may have forgotten an expired key. It remembers the expiry for the time to
     /// live once more, and for good if the key has a sequence.</summary>
     private bool IsForgettable(KeyHistory history)
     {
-        if (_hasForgottenEarly) return true;
-        if (history.Key.TryGetSequence(out _, out _)) return false;
-        return !IsClockSteady || World.Now >= history.EndedAt + (TtlOf(history) * 2);
+        if (_hasForgottenEarly) return Excuse(Probe.ExcusedKeyEvicted);
+        // Whatever clocks do, a key stays while its job lives.
+        if (history.Key.TryGetSequence(out _, out _) || history.EndedAt == Instant.Never) return false;
+        return World.Now >= history.EndedAt + (TtlOf(history) * 2)
+            || (HasGateClockJumped && Excuse(Probe.ExcusedKeyClockJumped));
     }
 
     /// <summary>The first final answer for a key.</summary>
@@ -180,6 +191,9 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
 
         /// <summary>When the job's end, or the key's rejection, was first seen in a ledger.</summary>
         public Instant EndedAt { get; set; } = Instant.Never;
+
+        /// <summary>Whether it counted as expired before it can have ended and expired itself.</summary>
+        public bool WasExpiredEarly { get; set; }
 
         public bool WasFirstTold { get; set; }
 

@@ -12,8 +12,9 @@ using Hyperscale.Det.Sim.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
-/// <summary>Guards kill workloads that exceed their budget for long enough, in time, and no others. No
-/// process survives a kill, and killed workloads are only retried if the job wants that.</summary>
+/// <summary>Guards warn, throttle and kill workloads that use too much for long enough, in time, and no
+/// others. A throttle ends when the use falls. No process survives a kill, and killed workloads are only
+/// retried if the job wants that.</summary>
 /// <remarks>Uses the unfiltered samples that arrived. For paused or slow workers, the time starts when they
 /// continue.</remarks>
 /// <param name="lastOf">How the attempt before this one ended, according to a manager; null if
@@ -28,6 +29,9 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
     private const int KillSamples = 3;
     private const int CpuGraces = 2;
     private const int CpuSamples = 6;
+
+    // How long the filter remembers a high use.
+    private const int FilterSamples = 5;
 
     // A throttle works from the next sample on, and may be slightly late.
     private const int HotMax = 2;
@@ -60,8 +64,7 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
     {
         if (host.Place.Role != NodeRole.Worker) return;
         var sampled = input as NodeInput.ResourcesSampled;
-        if (sampled is not null)
-            foreach (var workload in sampled.Workloads) Note(workload);
+        foreach (var workload in sampled?.Workloads ?? []) Note(workload);
         foreach (var effect in effects)
             if (effect is NodeEffect.Emit { Event: var told }) OnTold(host, told);
         if (sampled is null) return;
@@ -95,8 +98,35 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
 
     private void Note(WorkloadReading workload)
     {
-        if (_watched.TryGetValue(workload.Attempt, out var watched))
-            watched.Note(workload.Reading.At, Config);
+        if (!_watched.TryGetValue(workload.Attempt, out var watched)) return;
+        // By now the host has carried out what the guard made of the last sample.
+        if (!watched.Process.IsStopped && watched.KilledAt is null) JudgeHost(watched);
+        watched.Note(workload.Reading.At, Config);
+    }
+
+    /// <summary>Compares what the host does to the workload with what the workload uses. What its worker
+    /// tells does not count here.</summary>
+    private void JudgeHost(WatchedWorkload watched)
+    {
+        var (process, all) = (watched.Process, Enum.GetValues<GuardDimension>());
+        var (isHeld, isLoad) =
+            (process.HeldSince != Instant.Never, process.Workflow.Kind == WorkflowKind.Http);
+        var within = Config.GracePeriod + (Config.SampleInterval * KillSamples);
+        foreach (var dimension in all)
+        {
+            var over = watched.UnbrokenOf(dimension, GuardLevel.Throttle);
+            Require(
+                over < within || (isLoad && dimension != GuardDimension.Cpu ? process.IsRampHeld : isHeld),
+                $"{process.Attempt} has been near its budget of {dimension} for {over}, and runs freely");
+            over = watched.UnbrokenOf(dimension, GuardLevel.Warn);
+            Require(over < within || watched.Levels.GetValueOrDefault(dimension) >= GuardLevel.Warn,
+                $"{process.Attempt} has used much of its budget of {dimension} for {over}, without a "
+                + $"warning");
+        }
+
+        var low = all.Min(watched.LowOf);
+        Require(low < within + (Config.SampleInterval * FilterSamples) || !(isHeld || process.IsRampHeld),
+            $"{process.Attempt} has been far below its budget for {low}, and is still held back");
     }
 
     private void Judge(AttemptKey attempt, WatchedWorkload watched)
@@ -117,7 +147,7 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
     private void EndsWithin(
         AttemptKey attempt, WatchedWorkload watched, GuardDimension dimension, Duration within)
     {
-        var held = watched.UnbrokenOf(dimension);
+        var held = watched.UnbrokenOf(dimension, GuardLevel.Kill);
         Require(held < within,
             $"{attempt} has been over its budget of {dimension} for {held}, and its guard is at level "
             + $"{watched.Levels.GetValueOrDefault(dimension)}");
@@ -159,16 +189,17 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
             + $"{changed.To}; it was at {at}");
         watched.Levels[changed.Dimension] = changed.To;
         if (changed.To == GuardLevel.Warn) World.Coverage.Sometimes(Probe.GuardWarned);
+        if (changed.To < changed.From) return;
+        var held = watched.ViolatedOf(changed.Dimension, changed.To);
+        Require(held >= Config.GracePeriod,
+            $"the guard of {changed.Attempt} goes to {changed.To}; it was over that share of its budget of "
+            + $"{changed.Dimension} for {held}");
         if (changed.To != GuardLevel.Kill) return;
         World.Coverage.Sometimes(Probe.GuardKilled);
         watched.KilledAt ??= host.LocalNow;
-        var held = watched.ViolatedOf(changed.Dimension);
-        Require(held >= Config.GracePeriod,
-            $"the guard of {changed.Attempt} kills it; it was over its budget of {changed.Dimension} "
-            + $"for {held}");
         if (changed.Dimension != GuardDimension.Cpu) return;
         World.Coverage.Sometimes(Probe.GuardKilledForCpu);
-        Require(!IsFirm(watched.Process) || watched.Process.Shape.Shape != RunawayShape.Hog,
+        Require(!IsFirm(watched.Process) || !IsHog(watched.Process),
             $"the guard of {changed.Attempt} kills it for its use of the processor, which {host.Id} can hold "
             + $"to its budget");
     }
@@ -217,7 +248,10 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
     }
 
     private bool IsHeldHog(SimProcess process) =>
-        process.Shape.Shape == RunawayShape.Hog && process.HeldSince != Instant.Never && IsFirm(process);
+        IsHog(process) && process.HeldSince != Instant.Never && IsFirm(process);
+
+    private static bool IsHog(SimProcess process) =>
+        process.Shape.Shape is RunawayShape.Hog or RunawayShape.Burst;
 
     private bool IsFirm(SimProcess process) =>
         World.Processes.EnforcerOf(process.Host.Place.Index).LeakPermille == 0;

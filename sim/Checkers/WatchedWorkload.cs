@@ -12,7 +12,8 @@ internal sealed class WatchedWorkload(SimProcess process, Instant startedAt)
     /// wrong by this share of the budget, in percent.</summary>
     private const int CpuTolerance = 10;
 
-    private readonly Run[] _runs = new Run[6];
+    private readonly Run[] _runs = new Run[3 * 3 * 2];
+    private readonly Duration[] _low = new Duration[3];
     private Instant _at = startedAt;
     private long _cpu;
 
@@ -30,11 +31,16 @@ internal sealed class WatchedWorkload(SimProcess process, Instant startedAt)
     /// throttle.</summary>
     public int HotWhileHeld { get; private set; }
 
-    /// <summary>The longest time for which it may count as over budget.</summary>
-    public Duration ViolatedOf(GuardDimension dimension) => _runs[(int)dimension * 2].Held;
+    /// <summary>The longest time for which it may count as above the level's threshold.</summary>
+    public Duration ViolatedOf(GuardDimension dimension, GuardLevel level) =>
+        _runs[IndexOf(dimension, level)].Held;
 
-    /// <summary>How long it was certainly over budget, without a lower sample.</summary>
-    public Duration UnbrokenOf(GuardDimension dimension) => _runs[((int)dimension * 2) + 1].Clean;
+    /// <summary>How long it was certainly above the level's threshold, without a lower sample.</summary>
+    public Duration UnbrokenOf(GuardDimension dimension, GuardLevel level) =>
+        _runs[IndexOf(dimension, level) + 1].Clean;
+
+    /// <summary>How long it has used far less than what a warning needs.</summary>
+    public Duration LowOf(GuardDimension dimension) => _low[(int)dimension];
 
     public void Note(Instant at, ResourceConfig config)
     {
@@ -47,7 +53,8 @@ internal sealed class WatchedWorkload(SimProcess process, Instant startedAt)
             ? Instant.Never
             : Process.Host.Clock.LocalAt(Process.HeldSince);
         // Ignore CPU time from before the throttle, even if the sample arrived late.
-        if (held != Instant.Never && held > _at) _runs[((int)GuardDimension.Cpu * 2) + 1] = default;
+        if (held != Instant.Never && held > _at)
+            _runs[IndexOf(GuardDimension.Cpu, GuardLevel.Kill) + 1] = default;
         HotWhileHeld = isHot && held <= _at ? HotWhileHeld + 1 : 0;
         Note(GuardDimension.Memory, truth.Group.MemoryBytes, 0, elapsed, config);
         Note(GuardDimension.FileDescriptors, truth.Group.FileDescriptors, 0, elapsed, config);
@@ -59,14 +66,27 @@ internal sealed class WatchedWorkload(SimProcess process, Instant startedAt)
     private bool Note(
         GuardDimension dimension, double used, int tolerance, Duration elapsed, ResourceConfig config)
     {
-        var limit = Process.Limits.Of(dimension) * config.KillThreshold;
-        ref var may = ref _runs[(int)dimension * 2];
-        ref var must = ref _runs[((int)dimension * 2) + 1];
-        may = may.With(used >= limit * (100 - tolerance) / 100, elapsed, config.SampleInterval);
-        var isOver = used >= limit * (100 + tolerance) / 100;
-        must = must.With(isOver, elapsed, config.SampleInterval);
+        var (budget, isOver) = (Process.Limits.Of(dimension), false);
+        _low[(int)dimension] = used < budget * config.WarnThreshold * 3 / 4
+            ? LowOf(dimension) + Duration.Shorter(elapsed, config.SampleInterval)
+            : Duration.Zero;
+        double[] thresholds = [config.WarnThreshold, config.ThrottleThreshold, config.KillThreshold];
+        for (var level = GuardLevel.Warn; level <= GuardLevel.Kill; level++)
+        {
+            var limit = budget * thresholds[level - GuardLevel.Warn];
+            ref var may = ref _runs[IndexOf(dimension, level)];
+            ref var must = ref _runs[IndexOf(dimension, level) + 1];
+            may = may.With(used >= limit * (100 - tolerance) / 100, elapsed, config.SampleInterval);
+            isOver = used >= limit * (100 + tolerance) / 100;
+            must = must.With(isOver, elapsed, config.SampleInterval);
+        }
+
         return isOver;
     }
+
+    // The run that may have been above the level. The next one certainly was.
+    private static int IndexOf(GuardDimension dimension, GuardLevel level) =>
+        (((int)dimension * 3) + (level - GuardLevel.Warn)) * 2;
 
     /// <summary>A series of high samples.</summary>
     /// <param name="Due">One interval for each sample after the first.</param>

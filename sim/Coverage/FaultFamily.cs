@@ -184,6 +184,16 @@ public enum FaultFamily : byte
     /// <summary>A client reads its answers slowly.</summary>
     SlowReader,
 
+    /// <summary>The members of a ledger are cut off one after the other, so each leads again.</summary>
+    Elections,
+
     /// <summary>More disks are lost than the ledger survives. This is beyond the fault budget.</summary>
     QuorumLoss,
+}
+
+internal static class FaultFamilies
+{
+    /// <summary>Those that leave nodes, disks and the network alone.</summary>
+    public static readonly FaultFamily[] OfWorkloads =
+        [FaultFamily.SlowTarget, FaultFamily.Workload, FaultFamily.Runaway];
 }

@@ -162,11 +162,15 @@ public enum Probe : byte
     KeyPending,
     KeyWithdrawn,
 
-    // What the rule "liveness" did not demand, and why. A run need not meet these, and they come last.
+    // What a rule did not demand, and why. A run need not meet these, and they come last.
     ExcusedJobFitsNowhere,
     ExcusedKeyFitsNowhere,
     ExcusedKeyAbandoned,
     ExcusedReplicaNeeded,
     ExcusedStartRefused,
     ExcusedQuorumLost,
+    ExcusedKeyEndUnseen,
+    ExcusedKeyClockJumped,
+    ExcusedKeyEvicted,
+    ExcusedJobExpiredUnseen,
 }

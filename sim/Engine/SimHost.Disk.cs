@@ -60,6 +60,8 @@ public sealed partial class SimHost
         End(CrashExtent.Process, Duration.FromSeconds(1));
     }
 
+    internal SimDirectory Directory => _directory;
+
     internal IEnumerable<VsrReplica> Replicas => (_node as IReplicaNode)?.Replicas ?? [];
 
     /// <summary>The process ends and finds its disk empty or damaged at the next start.</summary>

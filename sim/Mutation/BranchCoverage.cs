@@ -12,13 +12,14 @@ internal static class BranchCoverage
     public static IReadOnlyList<Branch> Of(IEnumerable<Trial> trials, int jobs)
     {
         var branches = new List<Branch>();
-        var core = MutantCompiler.Rewritten(file => Counted(file, branches), () => branches.Count, out var fault)
+        var core =
+            MutantCompiler.Rewritten(file => Counted(file, branches), () => branches.Count, out var fault)
             ?? throw new InvalidDataException($"core does not compile with counters: {fault}");
         var simulators = Enumerable.Range(0, jobs).Select(_ => new MutatedSimulator(core)).ToList();
-        MutatedSimulator.Share(
-            simulators, trials, (simulator, trial) => simulator.Run(trial, Timeout.InfiniteTimeSpan));
+        MutatedSimulator.Share(simulators, trials, (simulator, trial) => simulator.Run(trial));
         var hits = simulators.ConvertAll(simulator => simulator.TakeHits());
-        return [.. branches.Select((branch, i) => branch with { IsTaken = hits.Exists(one => one[i + 1] > 0) })];
+        return [.. branches.Select(
+            (branch, i) => branch with { IsTaken = hits.Exists(one => one[i + 1] > 0) })];
     }
 
     private static string Counted(SyntaxTree file, List<Branch> branches)
@@ -47,7 +48,8 @@ internal static class BranchCoverage
 
         string Hit(SyntaxNode node, string way)
         {
-            branches.Add(new Branch(file.FilePath, file.GetLineSpan(node.Span).StartLinePosition.Line + 1, way));
+            branches.Add(
+                new Branch(file.FilePath, file.GetLineSpan(node.Span).StartLinePosition.Line + 1, way));
             return MutantSwitches.Hit(branches.Count);
         }
     }

@@ -12,10 +12,9 @@ internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan bud
     // Enough to tell which suites reach a mutant.
     private const int CoyoteRounds = 2;
 
-    // A run that takes so many times longer than without the mutant does not end.
-    private const int HangsTimes = 10;
-
-    private static readonly TimeSpan HangsAfterMin = TimeSpan.FromSeconds(3);
+    // A run whose loops take so many more rounds than without the mutant does not end.
+    private const int HangsTimes = 30;
+    private const long HangsAfterMin = 5_000_000;
 
     private readonly ConcurrentDictionary<Trial, (TrialResult Result, long[] Hits)> _unmutated = [];
 
@@ -57,7 +56,7 @@ internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan bud
     private void Measure(MutatedSimulator simulator, Trial trial)
     {
         simulator.TakeHits();
-        var result = simulator.SwitchTo(0).Run(trial, Timeout.InfiniteTimeSpan);
+        var result = simulator.SwitchTo(0).Run(trial);
         _unmutated[trial] = (result, simulator.TakeHits());
     }
 
@@ -67,7 +66,7 @@ internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan bud
         foreach (var (trial, usual) in Reaching(number, kind))
         {
             if (spent >= budget) break;
-            var result = simulator.SwitchTo(number).Run(trial, HangsAfterMin + (usual.Took * HangsTimes));
+            var result = simulator.SwitchTo(number).Run(trial, HangsAfterMin + (usual.Rounds * HangsTimes));
             spent += result.Took;
             if (result.Broken is { } rule && IsToBlame(simulator, trial))
                 return new Catch(Outcome.Caught, spent, $"{trial}: {rule.Split('\n')[0]}");
@@ -81,18 +80,20 @@ internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan bud
     /// <summary>Later rounds of Coyote were not measured, and a mutant can damage a test's static
     /// data.</summary>
     private static bool IsToBlame(MutatedSimulator simulator, Trial trial) => trial.Kind == TrialKind.Seeds
-        || simulator.SwitchTo(0).Run(trial, Timeout.InfiniteTimeSpan).Broken is null;
+        || simulator.SwitchTo(0).Run(trial).Broken is null;
 
     private IEnumerable<(Trial Trial, TrialResult Usual)> Reaching(int number, TrialKind kind)
     {
         var reaching = _unmutated
-            .Where(one => one.Key.Kind == kind && one.Value.Result.Broken is null && one.Value.Hits[number] > 0)
+            .Where(
+                one => one.Key.Kind == kind && one.Value.Result.Broken is null && one.Value.Hits[number] > 0)
             .OrderByDescending(one => one.Value.Hits[number] / one.Value.Result.Took.TotalSeconds)
             .Select(one => (Trial: one.Key, Usual: one.Value.Result)).ToList();
         if (kind != TrialKind.Coyote || reaching.Count == 0) return reaching;
         var suites = reaching.DistinctBy(one => one.Trial.Name).ToDictionary(one => one.Trial.Name);
         return Enumerable.Range(0, short.MaxValue).SelectMany(Trial.OfCoyote)
-            .Where(trial => suites.ContainsKey(trial.Name)).Select(trial => (trial, suites[trial.Name].Usual));
+            .Where(trial => suites.ContainsKey(trial.Name))
+            .Select(trial => (trial, suites[trial.Name].Usual));
     }
 }
 

@@ -20,8 +20,8 @@ internal static class MutantSwitches
     /// <summary>Counts by the number of a mutant or branch.</summary>
     public const string Hits = "Hits";
 
-    /// <summary>Once it is set, every loop of core throws. A mutant can make a loop endless.</summary>
-    public const string IsOver = "IsOver";
+    /// <summary>How many more rounds core's loops may take. A mutant can make a loop endless.</summary>
+    public const string Fuel = "Fuel";
 
     private const string Check = $"{Type}.Check();";
 
@@ -30,10 +30,10 @@ internal static class MutantSwitches
         public static class {{Type}}
         {
             public static int {{Field}};
-            public static volatile bool {{IsOver}};
+            public static long {{Fuel}} = long.MaxValue;
             public static readonly long[] {{Hits}} = new long[{{count + 1}}];
             public static bool Hit(int number) => ++{{Hits}}[number] > 0;
-            public static void Check() { if ({{IsOver}}) throw new TimeoutException("it does not end"); }
+            public static void Check() { if (--{{Fuel}} < 0) throw new TimeoutException("it does not end"); }
             public static void Enter()
             {
                 Check();
@@ -62,7 +62,7 @@ internal static class MutantSwitches
         return file.GetText().WithChanges(changes).ToString();
     }
 
-    /// <summary>The file's text with a check of <see cref="IsOver"/> in each loop.</summary>
+    /// <summary>The file's text with a check of <see cref="Fuel"/> in each loop.</summary>
     public static string WithEndingLoops(SyntaxTree file) => Inserted(
         file.GetText().ToString(),
         0,
@@ -95,7 +95,8 @@ internal static class MutantSwitches
     {
         var source = file.GetText().ToString();
         if (mutant.Apply(source, out _) is not { } changed) return null;
-        var place = file.GetRoot().FindToken(mutant.At ?? source.AsSpan().CommonPrefixLength(changed)).Parent!;
+        var place =
+            file.GetRoot().FindToken(mutant.At ?? source.AsSpan().CommonPrefixLength(changed)).Parent!;
         if (BodyAround(place) is not { } body) return null;
         var before = source[..body.GetFirstToken().GetPreviousToken().Span.End];
         var after = source[body.Span.End..];
@@ -127,7 +128,8 @@ internal static class MutantSwitches
         var counted = Inserted(body.ToString(), body.SpanStart, variants.SelectMany(variant =>
             variant.Statement is { } statement ? Before(statement, $"{Hit(variant.Number)};") : []));
         return "{ "
-            + string.Concat(variants.Where(one => one.Statement is null).Select(one => $"{Hit(one.Number)}; "))
+            + string.Concat(
+                variants.Where(one => one.Statement is null).Select(one => $"{Hit(one.Number)}; "))
             + string.Concat(variants.Select(variant =>
                 $"if ({Type}.{Field} == {variant.Number}) "
                 + $"{{ {Type}.Enter(); {string.Format(null, form, variant.Text)} }} else "))

@@ -60,17 +60,17 @@ public sealed class MutatedSimulator
         });
     }
 
-    /// <param name="limit">After this time, core's loops throw.</param>
-    internal TrialResult Run(Trial trial, TimeSpan limit)
+    /// <param name="roundsMax">After so many rounds, core's loops throw.</param>
+    internal TrialResult Run(Trial trial, long roundsMax = long.MaxValue)
     {
-        var isOver = _switches!.GetField(MutantSwitches.IsOver)!;
-        isOver.SetValue(null, false);
-        using var timer = new CancellationTokenSource(limit);
-        using var ending = timer.Token.Register(() => isOver.SetValue(null, true));
+        var fuel = _switches!.GetField(MutantSwitches.Fuel)!;
+        fuel.SetValue(null, roundsMax);
         var started = Stopwatch.GetTimestamp();
         var (broken, hash) = Judge(trial);
-        if (broken is not null && timer.IsCancellationRequested) broken = "it does not end";
-        return new TrialResult(broken, hash, Stopwatch.GetElapsedTime(started));
+        var left = (long)fuel.GetValue(null)!;
+        return new TrialResult(
+            left < 0 ? "it does not end" : broken, hash, roundsMax - Math.Max(0, left),
+            Stopwatch.GetElapsedTime(started));
     }
 
     /// <summary>How often each switch or branch was reached since the last call.</summary>

@@ -32,7 +32,8 @@ internal sealed record Trial(TrialKind Kind, string Name, int Seed = 0)
 
     /// <summary>The broken rule; null if there is none.</summary>
     public static string? RunSchedules(string suite, int seed) => SuiteRunner.Explore(
-        Suite.All.Single(one => one.Name == suite), null, Strategy.Portfolio, SchedulesAtOnce, seed).Violation;
+        Suite.All.Single(one => one.Name == suite), null, Strategy.Portfolio, SchedulesAtOnce, seed)
+            .Violation;
 
     public override string ToString() =>
         Kind == TrialKind.Tests ? Name : string.Create(CultureInfo.InvariantCulture, $"{Name} {Seed}");
@@ -40,4 +41,5 @@ internal sealed record Trial(TrialKind Kind, string Name, int Seed = 0)
 
 /// <param name="Broken">The rule or assertion that failed; null if none did.</param>
 /// <param name="Hash">Of a seed's run; 0 for other trials.</param>
-internal sealed record TrialResult(string? Broken, ulong Hash, TimeSpan Took);
+/// <param name="Rounds">Of core's loops.</param>
+internal sealed record TrialResult(string? Broken, ulong Hash, long Rounds, TimeSpan Took);

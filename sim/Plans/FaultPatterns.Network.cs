@@ -22,6 +22,7 @@ internal sealed partial class FaultPatterns
         FaultFamily.RolePartition =>
             [_rng.Pick([Cut(Gates, Managers), Cut(Managers, Workers), Cut(Clients, Gates)])],
         FaultFamily.Flapping => Flap(_rng.Pick(Servers), (int)_rng.Between(3, 6)),
+        FaultFamily.Elections => Elect(Ledger(copiesMin: 3)),
         FaultFamily.SlowReader => ReadSlowly(_rng.Pick(Clients)),
         _ => [],
     };
@@ -66,6 +67,19 @@ internal sealed partial class FaultPatterns
         var cut = Cut([node], _all.Where(other => other != node));
         return Enumerable.Range(0, times).Select(i =>
             cut with { At = _at + (length * 2 * i), Until = _at + (length * ((2 * i) + 1)) });
+    }
+
+    /// <summary>The largest minority moves through the ledger's nodes, as the lead does.</summary>
+    private IEnumerable<PlannedFault> Elect(List<string> nodes)
+    {
+        var length = _rng.Between(Second * 3, Second * 4);
+        for (var turn = 0; turn < nodes.Count + 2 && nodes.Count > 2; turn++)
+        {
+            var at = (_at / 3) + (length * turn);
+            List<string> minority =
+                [.. Enumerable.Range(turn, (nodes.Count - 1) / 2).Select(i => nodes[i % nodes.Count])];
+            yield return Cut(minority, nodes.Except(minority)) with { At = at, Until = at + length };
+        }
     }
 
     private IEnumerable<PlannedFault> ReadSlowly(string client) =>

@@ -3,6 +3,7 @@ using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Reliability;
+using Hyperscale.Det.Replication;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Routing;
 using Hyperscale.Det.Sim.Coverage;
@@ -47,6 +48,34 @@ internal static class OptionsGenerator
             },
             Worker = options.Worker with { FinishedMax = Tight(options.Worker.FinishedMax, 4, 8) },
             Client = options.Client with { PendingMax = Tight(options.Client.PendingMax, 4, 12) },
+        };
+    }
+
+    /// <summary>Shrinks the sizes at which nodes split, wait and forget, so that small worlds get
+    /// there.</summary>
+    public static PlanOptions WithSmallSizes(ulong seed, PlanOptions options)
+    {
+        var rng = Rng.Stream(seed, "small sizes");
+        int Small(long usual, int min, int max) => (int)(rng.Chance(1, 2) ? rng.Between(min, max) : usual);
+        var usual = ReplicaLimits.Default;
+        var limits = new ReplicaLimits(
+            Small(usual.BatchEntriesMax, 1, 4),
+            Small(usual.BatchBytesMax, 400, 4000),
+            Small(usual.WindowMax, 1, 2),
+            Small(usual.InFlightMax, 3, 16),
+            Small(usual.InFlightBytesMax, 1000, 8000),
+            Small(usual.KeptEntries, 1, 16),
+            Small(usual.KeptBytes, 500, 8000),
+            Small(usual.HintEvery, 1, 8),
+            Small(usual.RecordBytesMax, 300, 3000));
+        return options with
+        {
+            Gate = options.Gate with { ReplicaLimits = limits },
+            Manager = options.Manager with
+            {
+                ReplicaLimits = limits,
+                ForecastMax = Small(options.Manager.ForecastMax, 1, 4),
+            },
         };
     }
 

@@ -21,6 +21,8 @@ public static class PlanGenerator
             Host = options.Host with { InvariantsEvery = profile.InvariantsEvery },
         };
         if (!profile.HasShortLogs) options = WithUsualLogs(options);
+        else if (families.Keys.Except(FaultFamilies.OfWorkloads).Any())
+            options = OptionsGenerator.WithSmallSizes(seed, options);
         // Small ledgers then need many steps for a snapshot, as large ones do, and crash between them.
         if (options.Has(FaultFamily.StepCrash))
             options = options with { Gate = options.Gate with { SnapshotStepBytes = 200 } };
@@ -48,6 +50,7 @@ public static class PlanGenerator
             Targets = TargetGenerator.Generate(seed, profile, topology),
         };
         if (profile.StreamEvery is { } every) plan = JobStream.AddTo(plan, every, profile.DemandsGoodput);
+        if (profile.HasSingleFault) plan = SingleFault.AddTo(plan);
         if (profile.HasMixedCrowd) plan = MixedCrowd.AddTo(plan);
         plan = ClientPatterns.AddTo(FaultPatterns.AddTo(plan, families));
         return profile.HasArchive ? ArchivePlans.AddTo(plan) : plan;
@@ -68,15 +71,13 @@ public static class PlanGenerator
         for (var i = 0; i < count; i++)
         {
             var one = Rng.Stream(seed, "datacenter", "", (ulong)i);
-            var managers = profile.Name == Profile.Performance.Name
-                ? profile.ManagersMax
-                : (int)one.Between(1, profile.ManagersMax);
+            var managers = (int)one.Between(profile.ManagersMin, profile.ManagersMax);
             var workers = Enumerable.Range(0, (int)one.Between(profile.WorkersMin, profile.WorkersMax))
                 .Select(_ => (int)one.Between(1, profile.WorkerCoresMax));
             datacenters.Add(new PlanDatacenter($"dc-{(char)('a' + i)}", managers, [.. workers]));
         }
 
-        var groups = rng.Pick([1, 4, 64]);
+        var groups = rng.Pick(profile.LedgerGroups);
         return new PlanTopology(gates, groups, datacenters, (int)rng.Between(1, profile.ClientsMax));
     }
 

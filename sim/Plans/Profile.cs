@@ -26,6 +26,15 @@ public sealed record Profile(
     IReadOnlyList<FaultFamily> AlwaysOff,
     int IntensityMax)
 {
+    /// <summary>The fewest managers of a datacenter.</summary>
+    public int ManagersMin { get; init; } = 1;
+
+    /// <summary>The gates' ledger has one of these numbers of groups.</summary>
+    public IReadOnlyList<int> LedgerGroups { get; init; } = [1, 4, 64];
+
+    /// <summary>Whether the world gets exactly one fault.</summary>
+    public bool HasSingleFault { get; init; }
+
     /// <summary>Limit for the targets in a world.</summary>
     public int TargetsMax { get; init; } = 3;
 
@@ -148,6 +157,7 @@ public sealed record Profile(
         Enum.GetValues<FaultFamily>(),
         IntensityMax: 1)
     {
+        ManagersMin = 5,
         TargetsMax = 1,
         InvariantsEvery = 1024,
         HasShortLogs = false,
@@ -247,6 +257,53 @@ public sealed record Profile(
         HasArchive = true,
     };
 
+    public static readonly Profile Ledgers = Smoke with
+    {
+        Name = "ledgers",
+        About = "ledgers of three to five replicas that lose leaders and disks all the time",
+        GatesMin = 3,
+        GatesMax = 5,
+        DatacentersMax = 1,
+        ManagersMin = 3,
+        ManagersMax = 5,
+        WorkersMax = 2,
+        JobsMin = 6,
+        JobsMax = 12,
+        LedgerGroups = [1, 1, 2],
+        Beat = Duration.FromSeconds(8),
+        Families =
+        [
+            FaultFamily.Loss, FaultFamily.Duplication, FaultFamily.Reordering, FaultFamily.Partition,
+            FaultFamily.Crash, FaultFamily.DiskStall, FaultFamily.DiskLoss, FaultFamily.DiskFull,
+            FaultFamily.Stop, FaultFamily.Replay, FaultFamily.StepCrash, FaultFamily.CrashLoop,
+            FaultFamily.DiskDamage, FaultFamily.OlderDisk, FaultFamily.Elections, FaultFamily.Hedge,
+            FaultFamily.ExpiryRace, FaultFamily.SkewedKeys,
+        ],
+    };
+
+    public static readonly Profile OneFault = Ledgers with
+    {
+        Name = "one-fault",
+        About = "healthy clusters that meet one fault, and must be well again within seconds",
+        FaultsEnd = Duration.FromSeconds(60),
+        Families = [],
+        HasSingleFault = true,
+    };
+
+    public static readonly Profile Guards = Smoke with
+    {
+        Name = "guards",
+        About = "healthy clusters whose workloads fail and run away",
+        GatesMax = 1,
+        ManagersMax = 1,
+        JobsMin = 10,
+        JobsMax = 16,
+        LedgerGroups = [1],
+        IntensityMax = 6,
+        Families = [FaultFamily.Workload],
+        AlwaysOn = [FaultFamily.Runaway],
+    };
+
     public static readonly Profile Beyond = Smoke with
     {
         Name = "beyond",
@@ -296,12 +353,15 @@ public sealed record Profile(
     public static IReadOnlyList<Profile> All =>
     [
         Smoke, Swarm, Liveness, Performance, Users, Files, Upgrade, Rollback, Harsh, Beyond, Metastable,
-        Large, Archive,
+        Large, Archive, Ledgers, OneFault, Guards,
     ];
 
     /// <summary>The seeds that CI runs, each from 1.</summary>
     public static IReadOnlyList<(Profile Profile, int Seeds)> InCi =>
-        [(Smoke, 200), (Swarm, 50), (Users, 50), (Harsh, 50)];
+    [
+        (Smoke, 100), (Swarm, 30), (Users, 40), (Harsh, 40), (Archive, 10), (Ledgers, 80), (OneFault, 60),
+        (Guards, 60),
+    ];
 
     /// <summary>The variant of a seed, with this profile's name and families.</summary>
     internal Profile VariantOf(ulong seed) => Variants.Count == 0

@@ -94,7 +94,9 @@ public sealed class ProcessTable(World world)
 
     internal void HoldRamp(SimHost host, AttemptKey attempt, bool isHeld)
     {
-        if (Find(host, attempt) is { } process) _resources.HoldRamp(process, isHeld);
+        if (Find(host, attempt) is not { } process) return;
+        process.IsRampHeld = isHeld;
+        _resources.HoldRamp(process, isHeld);
     }
 
     /// <summary>A node's process has started.</summary>

@@ -36,6 +36,12 @@ public enum RunawayShape : byte
 
     /// <summary>Memory rises close to the budget and stays there.</summary>
     Plateau,
+
+    /// <summary>Memory stays close to the budget for a while, and then falls.</summary>
+    Wave,
+
+    /// <summary>A child uses as much CPU as it can get for a while, and ends.</summary>
+    Burst,
 }
 
 /// <summary>What a workload's processes do. Depends only on the seed and the attempt.</summary>
@@ -75,9 +81,12 @@ public sealed record ResourceShape(
         return new ResourceShape(
             shape,
             rng.Between(Duration.Zero, Duration.FromMilliseconds(500)),
-            shape == RunawayShape.Spike
-                ? new Duration(rng.Between(grace.Nanoseconds / 4, grace.Nanoseconds * 3 / 4))
-                : rng.Between(Duration.FromMilliseconds(300), Duration.FromMilliseconds(1500)),
+            shape switch
+            {
+                RunawayShape.Spike => rng.Between(grace / 4, grace * 3 / 4),
+                RunawayShape.Wave or RunawayShape.Burst => rng.Between(grace * 3 / 2, grace * 2),
+                _ => rng.Between(Duration.FromMilliseconds(300), Duration.FromMilliseconds(1500)),
+            },
             (int)rng.Between(130, 400),
             (int)rng.Between(5, 40),
             (int)rng.Between(2, 80) * cores);
@@ -101,6 +110,9 @@ public sealed record ResourceShape(
             RunawayShape.ForkStorm => With(calm, Storm(limits)),
             RunawayShape.Plateau => With(
                 calm with { Memory = leak with { High = Percent(limits.MemoryBytes, NearPercent) } }, Small),
+            RunawayShape.Wave => With(calm with { Memory = Wave(limits, low) }, Small),
+            RunawayShape.Burst =>
+                With(calm, Small with { CpuPercent = limits.CpuPercent * Peak / 100, Length = Step }),
             RunawayShape.Orphan => With(calm, ForkedTwice(leak)),
             RunawayShape.Hog => With(calm, Small with
             {
@@ -115,6 +127,9 @@ public sealed record ResourceShape(
 
     private ProcessProgram With(ProcessProgram program, ProcessProgram child) =>
         program with { Births = [new Birth(Begins, child)] };
+
+    private MemoryCurve Wave(ResourceLimits limits, long low) =>
+        new(MemoryShape.Spike, low, Percent(limits.MemoryBytes, NearPercent), Begins, Step);
 
     private MemoryCurve Teeth(ResourceLimits limits) => new(
         MemoryShape.Sawtooth, Percent(limits.MemoryBytes, 55), Percent(limits.MemoryBytes, NearPercent),

@@ -57,6 +57,9 @@ public sealed class SimProcess(
     /// <summary>Since when the current throttle applies; never if there is none.</summary>
     public Instant HeldSince { get; set; } = Instant.Never;
 
+    /// <summary>Whether it may start no more users.</summary>
+    public bool IsRampHeld { get; set; }
+
     /// <summary>Its target; null if it sends no requests.</summary>
     public SystemUnderTest? Target { get; } = target;
 

@@ -59,8 +59,8 @@ public sealed class TraceFile(TextWriter writer) : ITrace
         NodeEffect.Snapshot snapshot => $"Snapshot at {snapshot.Lsn}, {snapshot.State.Length} bytes",
         NodeEffect.Reply reply => $"Reply {reply.RequestId}: {Describe(reply.Response)}",
         NodeEffect.StartWorkload start => $"StartWorkload {start.Attempt}",
-        NodeEffect.Emit emit => $"Emit {emit.Event}",
-        _ => $"{effect}",
+        NodeEffect.Emit emit => $"Emit {TextOf(emit.Event)}",
+        _ => TextOf(effect),
     };
 
     private static string Describe(Message message) => message switch
@@ -81,19 +81,21 @@ public sealed class TraceFile(TextWriter writer) : ITrace
         Message.AttemptFinished finished =>
             $"AttemptFinished {finished.Attempt} {finished.Outcome.State} ({finished.Outcome.Reason}) "
             + Of(finished.Outcome.Stats),
-        _ => $"{message}",
+        _ => TextOf(message),
     };
 
     private static string Describe(ClientRequest request) =>
-        request is ClientRequest.SubmitJob submit ? $"SubmitJob {submit.Spec.Name}" : $"{request}";
+        request is ClientRequest.SubmitJob submit ? $"SubmitJob {submit.Spec.Name}" : TextOf(request);
 
     private static string Describe(ClientResponse response) => response switch
     {
         ClientResponse.Status status => $"Status {Of(status.Job)}",
         ClientResponse.CancelAccepted cancelled => $"CancelAccepted {Of(cancelled.Job)}",
         ClientResponse.Jobs jobs => $"Jobs {jobs.List.Count}, {jobs.Missing.Count} gates missing",
-        _ => $"{response}",
+        _ => TextOf(response),
     };
+
+    private static string TextOf(object value) => RecordText.Of(value, LineMax);
 
     private static string When(Barrier barrier) => barrier == Barrier.Durable ? " once durable" : "";
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Runs;
 
@@ -37,12 +38,14 @@ public sealed class PlanShrinker(TimeSpan within, Func<Plan, RunResult>? run = n
     /// <summary>The smallest plan that was found; null if the plan breaks no rule.</summary>
     public ShrunkPlan? Shrink(Plan plan)
     {
-        if (Run(plan, Instant.Never) is not { Failure: { } failure } first) return null;
-        (_smallest, _failsAt) = (new ShrunkPlan(plan, failure), first.Simulated);
+        if (Run(plan, Instant.Never) is not { Failure: not null } first) return null;
+        Keep(first);
+        DropAroundNamedJobs();
         DropTime(parts: 2);
         DropNodes(PlanParts.MuchSmallerThan);
         DropItems(partsMax: 2);
         DropTime(parts: 4);
+        DropAroundNamedJobs();
         DropAtRandom();
         int before;
         do
@@ -57,6 +60,32 @@ public sealed class PlanShrinker(TimeSpan within, Func<Plan, RunResult>? run = n
 
         ShortenDelays();
         return _smallest;
+    }
+
+    /// <summary>A job that waits needs the few jobs before it, all at once. Halves and random cuts nearly
+    /// always take one of those away. So this keeps the jobs that the failure names, and ever more of the
+    /// jobs just before them.</summary>
+    private void DropAroundNamedJobs()
+    {
+        var (plan, message) = (Smallest, _smallest!.Failure.Message);
+        var submits =
+            plan.Operations.OfType<PlannedOperation.Submit>().OrderByDescending(one => one.At).ToList();
+        var named = submits.FindAll(one => message.Contains($"({one.Job.Name})", StringComparison.Ordinal));
+        if (named.Count == 0) return;
+        var before = submits.FindAll(one => one.At <= named[0].At && !named.Contains(one));
+        // A job that runs for long may be in the way, however early it came.
+        var longest = before.OrderByDescending(one => one.Job.Workflows.Max(work => work.Duration)).Take(2);
+        // Without faults, the rules about waits hold from the start, so runs are much shorter.
+        Plan[] worlds = [plan.Options.Families.Aggregate(plan, PlanParts.Without), plan];
+        for (var count = 0; count <= before.Count; count += 1 + (count / 2))
+        {
+            var kept = named.Concat(before.Take(count)).Concat(count > 0 ? longest : []).ToList();
+            foreach (var world in worlds.DistinctBy(one => one.Faults.Count))
+            {
+                var some = PlanParts.WithOperations(plan, [.. plan.Operations.Where(kept.Contains)]);
+                if (StillFails(world with { Operations = some.Operations })) return;
+            }
+        }
     }
 
     private void DropTime(int parts)
@@ -135,8 +164,15 @@ public sealed class PlanShrinker(TimeSpan within, Func<Plan, RunResult>? run = n
         Runs++;
         var result = Run(candidate, Instant.Zero + _failsAt + LaterMax);
         if (result.Failure is not { } found || found.Checker != _smallest!.Failure.Checker) return false;
-        (_smallest, _failsAt) = (new ShrunkPlan(candidate, found), result.Simulated);
+        Keep(result);
         return true;
+    }
+
+    private void Keep(RunResult failed)
+    {
+        var met = Enum.GetValues<Probe>().Where(probe => failed.Coverage.Count(probe) > 0);
+        _smallest = new ShrunkPlan(failed.Plan, failed.Failure!) { Situations = [.. met] };
+        _failsAt = failed.Simulated;
     }
 
     private RunResult Run(Plan plan, Instant giveUpAt) =>
@@ -151,6 +187,9 @@ public sealed class PlanShrinker(TimeSpan within, Func<Plan, RunResult>? run = n
 /// <summary>A small plan and the rule that it breaks.</summary>
 public sealed record ShrunkPlan(Plan Plan, RunFailure Failure)
 {
+    /// <summary>What its run meets before it fails.</summary>
+    public IReadOnlyList<Probe> Situations { get; init; } = [];
+
     /// <summary>Faults, operations and overrides.</summary>
     public int Items => PlanParts.CountOf(Plan);
 }

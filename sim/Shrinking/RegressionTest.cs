@@ -2,13 +2,15 @@ using Hyperscale.Det.Sim.Plans;
 
 namespace Hyperscale.Det.Sim.Shrinking;
 
-/// <summary>The source of a test that runs a plan and expects that no rule is broken.</summary>
+/// <summary>The source of a test that runs a plan. It expects that no rule is broken, and that the run still
+/// meets its situations: a world that has drifted away from the bug proves nothing.</summary>
 internal static class RegressionTest
 {
     private const int LineMax = 110;
 
     /// <param name="name">Of the class.</param>
     public static string Write(string name, ShrunkPlan shrunk) => $$""""
+        using Hyperscale.Det.Sim.Coverage;
         using Hyperscale.Det.Sim.Plans;
         using Hyperscale.Det.Sim.Runs;
 
@@ -21,13 +23,22 @@ internal static class RegressionTest
         {{Packed(PlanFile.Write(shrunk.Plan).TrimEnd())}}
                 """;
 
+            // What the run met before it failed. Keep those that the bug needs.
+            private static readonly Probe[] Situations =
+            [
+        {{string.Join('\n', shrunk.Situations.Select(probe => $"        Probe.{probe},"))}}
+            ];
+
             [Fact]
             public void The_rule_{{Identifier(shrunk.Failure.Checker)}}_holds()
             {
                 var plan = PlanFile.Read(World, out var fault);
-
                 Assert.Equal("", fault);
-                if (PlanRunner.Run(plan!).Failure is { } failure) Assert.Fail(failure.Message);
+
+                var run = PlanRunner.Run(plan!);
+
+                Assert.Null(run.Failure?.Message);
+                Assert.DoesNotContain(Situations, situation => run.Coverage.Count(situation) == 0);
             }
         }
 

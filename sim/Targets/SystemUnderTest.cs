@@ -16,6 +16,7 @@ public sealed class SystemUnderTest(PlannedTarget plan)
 
     private readonly SortedMap<AttemptKey, TargetCount> _counts = [];
     private readonly SortedMap<string, List<SeenLatency>> _seen = [];
+    private readonly SortedMap<string, long> _answered = [];
     private readonly SortedMap<string, int> _slowFrom = [];
 
     public PlannedTarget Plan { get; } = plan;
@@ -78,10 +79,13 @@ public sealed class SystemUnderTest(PlannedTarget plan)
             .Where(distance => distance.Datacenter == datacenter)
             .Sum(distance => distance.RoundTrip.Nanoseconds / 1000);
         var times = TimesFor(datacenter, now);
+        // A datacenter's attempts go on in one cycle. Otherwise short ones would all get its first latencies.
+        var before = _answered.GetValueOrDefault(datacenter);
+        _answered[datacenter] = before + requests - silent - refused;
         var most = timeout.Nanoseconds / 1000;
         List<(long Microseconds, long Count)> answers =
         [
-            .. AnswerTimes.Of(known.Requests, requests - silent - refused)
+            .. AnswerTimes.Of(before, requests - silent - refused)
                 .Select(answer => (Latency(answer.Microseconds), answer.Count)),
         ];
         if (answers.Count > 0)

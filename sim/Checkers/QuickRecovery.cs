@@ -1,0 +1,78 @@
+using Hyperscale.Det.Durability;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Replication;
+using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Plans;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>One fault costs a ledger of three or more replicas a few seconds and a few views. A replica that
+/// comes back soon has all entries.</summary>
+/// <remarks>In the end, repeats and further views mend nearly everything. So only a time limit shows that the
+/// first way works.</remarks>
+public sealed class QuickRecovery() : Checker("quick-recovery", CheckerViews.Sent)
+{
+    // Time to suspect a silent primary, to change the view, and to get a lease.
+    private static readonly Duration LeaderlessMax = Duration.FromSeconds(5);
+
+    // Time to connect again, to recover a lost disk, and to fetch the log.
+    private static readonly Duration BehindMax = Duration.FromSeconds(12);
+
+    private static readonly Duration LookEvery = Duration.FromMilliseconds(500);
+
+    private readonly SortedMap<(string Home, int Group), (Instant LedAt, long FirstView)> _led = [];
+    private readonly SortedMap<(int Place, int Group), (Instant At, long Op)> _owed = [];
+    private Instant _lookedAt = Instant.Zero;
+
+    public override void OnSent(SimHost host, NodeId to, Message message)
+    {
+        if (World.Now < _lookedAt + LookEvery || OnlyFault is not { } fault) return;
+        _lookedAt = World.Now;
+        if (World.Now < Instant.Zero + fault.At - Duration.FromSeconds(1)) return;
+        var groups = World.Hosts
+            .SelectMany(one => one.Replicas.Select(replica => (Host: one, Replica: replica)))
+            .Where(one => World.Topology.CopiesOf(one.Host.Id) >= 3)
+            .GroupBy(one => (one.Host.Place.Datacenter, one.Replica.Group));
+        foreach (var group in groups)
+        {
+            JudgeLeader(group.Key, [.. group]);
+            var commit = group.Max(one => one.Replica.Commit);
+            foreach (var (member, replica) in group) JudgeMember(member, replica, commit, fault);
+        }
+    }
+
+    private void JudgeLeader((string Home, int Group) key, List<(SimHost Host, VsrReplica Replica)> members)
+    {
+        var view = members.Max(one => one.Replica.View);
+        var (ledAt, firstView) = _led.GetValueOrDefault(key, (World.Now, view));
+        var isLed = members.Exists(one => one.Replica.View == view && one.Replica.HasCommittedInView
+            && (one.Host.Node as GateNode)?.HasLease(key.Group, one.Host.LocalNow) != false);
+        _led[key] = (isLed ? World.Now : ledAt, firstView);
+        Require(isLed || World.Now - ledAt <= LeaderlessMax,
+            $"group {key.Group} of {members[0].Host.Id} has had no leader since {ledAt}");
+        // The fault may end a view, and so may its end.
+        Require(view <= firstView + 2,
+            $"one fault took group {key.Group} of {members[0].Host.Id} from view {firstView} to {view}");
+    }
+
+    private void JudgeMember(SimHost host, VsrReplica replica, long commit, PlannedFault fault)
+    {
+        var key = (host.Place.Index, replica.Group);
+        var isHampered = World.Now < Instant.Zero + (FaultDriver.EndOf(fault) ?? Duration.Zero);
+        var isLevel = !_owed.TryGetValue(key, out var owed)
+            || (replica.Status == VsrStatus.Normal && replica.Commit >= owed.Op);
+        if (isLevel || isHampered) _owed[key] = (World.Now, commit);
+        else
+            Require(World.Now - owed.At <= BehindMax,
+                $"{host.Id} is {replica.Status} in group {replica.Group} with op {replica.Commit}; "
+                + $"op {owed.Op} was committed at {owed.At}");
+    }
+
+    public override void OnStarted(SimHost host, RecoveredLog recovered)
+    {
+        foreach (var key in _owed.Keys.Where(key => key.Place == host.Place.Index).ToList())
+            _owed.Remove(key);
+    }
+}

@@ -1,0 +1,64 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using System.Reflection;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>Compares two states of core field by field. It shares no code with codecs or
+/// fingerprints.</summary>
+internal static class StateDifference
+{
+    private const BindingFlags Any = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+
+    private static readonly ConcurrentDictionary<Type, FieldInfo[]> Fields = [];
+
+    /// <summary>The path to the first difference, with both values; null if there is none.</summary>
+    public static string? Of(object? one, object? other)
+    {
+        if (ReferenceEquals(one, other)) return null;
+        if (one is null || other is null || one is string or Enum || one.GetType().IsPrimitive)
+            return Equals(one, other) ? null : $" from {one ?? "null"} to {other ?? "null"}";
+        // A spec is kept as its bytes, and decoded only when somebody needs it.
+        if (one is StoredSpec spec) return spec.Digest == ((StoredSpec)other).Digest ? null : " in bytes";
+        if (one is ReadOnlyMemory<byte> bytes)
+            return bytes.Span.SequenceEqual(((ReadOnlyMemory<byte>)other).Span) ? null : " in bytes";
+        if (one is IEnumerable items) return OfLists([.. items.Cast<object?>()], (IEnumerable)other);
+        // Where a table keeps its entries depends on its history.
+        if (one.GetType().Name == typeof(LaneTable<,>).Name) return Of(LanesOf(one), LanesOf(other));
+        if (one.GetType() != other.GetType()) return $" from {one} to {other}";
+        if (one is IHashed or JobSpec && one.Equals(other)) return null;
+        foreach (var field in Fields.GetOrAdd(one.GetType(), StateOf))
+            if (Of(field.GetValue(one), field.GetValue(other)) is { } path) return $".{NameOf(field)}{path}";
+        return null;
+    }
+
+    private static string? OfLists(List<object?> one, IEnumerable others)
+    {
+        List<object?> other = [.. others.Cast<object?>()];
+        if (one.Count != other.Count) return $" from {one.Count} to {other.Count} items";
+        return one.Select((item, i) => Of(item, other[i]) is { } path ? $"[{i}]{path}" : null)
+            .FirstOrDefault(path => path is not null);
+    }
+
+    private static IEnumerable<object?> LanesOf(object table)
+    {
+        var lanes = (Array)table.GetType().GetField("_lanes", Any)!.GetValue(table)!;
+        var entriesIn = table.GetType().GetMethod(nameof(LaneTable<,>.In))!;
+        return Enumerable.Range(0, lanes.Length).Select(lane => entriesIn.Invoke(table, [lane]));
+    }
+
+    private static FieldInfo[] StateOf(Type type) =>
+    [
+        .. type.GetFields(Any).Where(field =>
+            !field.IsDefined(typeof(NotInFingerprintAttribute))
+            && !field.FieldType.IsDefined(typeof(NotInFingerprintAttribute))
+            && !typeof(Delegate).IsAssignableFrom(field.FieldType)
+            // The compiler names the fields for a constructor's parameters so. They are settings.
+            && !field.Name.EndsWith(">P", StringComparison.Ordinal)),
+    ];
+
+    private static string NameOf(FieldInfo field) => field.Name.TrimStart('<').Split('>')[0];
+}

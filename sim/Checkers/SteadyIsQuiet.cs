@@ -1,0 +1,72 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Membership;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Replication;
+using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Runs;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>While nodes, disks and the network work, no view changes, no entry is sent twice, and nobody is
+/// suspected.</summary>
+/// <remarks>Repeats and view changes hide many bugs, because the cluster still gets its work done.</remarks>
+public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Sent | CheckerViews.Effects)
+{
+    private static readonly Instant Formed = Instant.Zero + Duration.FromSeconds(8);
+
+    private readonly Dictionary<(int Place, string To, int Group), long> _sent = [];
+    private readonly Dictionary<(int Place, string To, int Group), long> _told = [];
+
+    private bool IsJudged => IsSteady && World.Now >= Formed && World.Plan.Overrides.Count == 0;
+
+    public override void OnSent(SimHost host, NodeId to, Message message)
+    {
+        if (!IsJudged) return;
+        Require(message is not Message.Membership { Told: SwimMessage.Nack },
+            $"{host.Id} tells {to} that a member does not answer");
+        if (message is not Message.Replication batch) return;
+        foreach (var (group, told) in batch.Messages)
+        {
+            var path = (host.Place.Index, to.Name, group);
+            var isNeeded = told switch
+            {
+                VsrMessage.Prepare prepare =>
+                    Rises(_sent, path, prepare.Previous.Op + 1, prepare.Entries[^1].Op),
+                VsrMessage.Commit commit => Rises(_told, path, commit.Op, commit.Op),
+                _ => told is VsrMessage.PrepareOk,
+            };
+            Require(isNeeded,
+                $"nothing is lost, and {host.Id} sends {to} for group {group}: {RecordText.Of(told, 200)}");
+        }
+    }
+
+    public override void OnEffect(SimHost host, NodeEffect effect)
+    {
+        if (effect is NodeEffect.Emit { Event: TelemetryEvent.MemberSuspected suspected })
+            Require(!IsJudged, $"{host.Id} tells {suspected}, although nothing is lost");
+    }
+
+    private static bool Rises(
+        Dictionary<(int, string, int), long> newest, (int, string, int) path, long first, long last)
+    {
+        var isNew = first > newest.GetValueOrDefault(path);
+        newest[path] = last;
+        return isNew;
+    }
+}
+
+/// <summary>When all work is done, no replica goes on sending.</summary>
+public sealed class ReplicasRest() : HealedAgreement("replicas-rest", CheckerViews.None, Bound)
+{
+    private static readonly Duration Bound = Duration.FromMinutes(4);
+
+    /// <inheritdoc/>
+    protected override string? Disagreement() => (
+        from host in World.Hosts
+        where World.Clients.IsSettled
+        from replica in host.Replicas
+        where replica.NextDeadline != Instant.Never
+        select $"{host.Id} has a timer for group {replica.Group}, which is {replica.Status}")
+            .FirstOrDefault();
+}

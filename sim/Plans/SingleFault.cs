@@ -1,0 +1,64 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Sim.Plans;
+
+/// <summary>Gives a healthy cluster one fault. The rules can then say how soon it must be mended.</summary>
+internal static class SingleFault
+{
+    private static readonly Duration Second = Duration.FromSeconds(1);
+
+    public static Plan AddTo(Plan plan)
+    {
+        var rng = Rng.Stream(plan.Seed, "single fault");
+        var all = WorldNames.Of(plan.Topology).ToList();
+        var role = rng.Pick(["gate-", "dc-a/manager-"]);
+        List<string> ledger =
+            [.. all.Where(name => name.StartsWith(role, StringComparison.Ordinal)).OrderBy(_ => rng.Next())];
+        var (node, at) = (ledger[0], rng.Between(Second * 10, Second * 14));
+        var length = rng.Pick([Second / 10, Second * 4, Second * 34]);
+        var kind = rng.Below(7);
+        if (kind == 4) plan = WithCancelledChain(plan, at);
+        PlannedFault fault = kind switch
+        {
+            0 => new PlannedFault.Partition(at, at + length, [node], [.. all.Except([node])], OneWay: false),
+            1 => new PlannedFault.Partition(at, at + length, [node], [ledger[1]], OneWay: false),
+            2 => new PlannedFault.DiskLoss(at, node, DiskLossKind.Everything, length),
+            3 => new PlannedFault.Stop(at, node, Second * 5, length),
+            4 => new PlannedFault.Partition(
+                at, at + (Second * 44), [.. all.Where(InDatacenter)],
+                [.. all.Where(one => !InDatacenter(one))],
+                OneWay: false),
+            _ => new PlannedFault.Crash(
+                at, node, CrashPoint.Anywhere, rng.Pick(Enum.GetValues<CrashExtent>()), length),
+        };
+        // A probe through another member takes two round trips, and has half a second for them.
+        var network = plan.Options.Network with { WanLatencyMax = Duration.FromMilliseconds(40) };
+        return plan with
+        {
+            Faults = [fault],
+            Options = plan.Options with { Families = [fault.Family], Network = network },
+        };
+    }
+
+    /// <summary>A long chain of workflows, which is cancelled just after its datacenter is cut off.</summary>
+    private static Plan WithCancelledChain(Plan plan, Duration cutAt)
+    {
+        var chain = Enumerable.Range(0, 14).Select(i =>
+            new PlannedWorkflow(WorkflowKind.Exec, Cores: 1, Second * 4, Second, i == 0 ? [] : [i - 1]));
+        var job = new PlannedJob(
+            "chain", Datacenters: 1, Preferred: [], Only: [], RetryBudget: null, RetryBudgetPerWorkflow: null,
+            BestEffort: null, [.. chain]);
+        return plan with
+        {
+            Operations =
+            [
+                .. plan.Operations,
+                new PlannedOperation.Submit(Second * 3, Client: 0, job, Watches: true),
+                new PlannedOperation.Cancel(cutAt + Second, Client: 0, plan.Operations.Count),
+            ],
+        };
+    }
+
+    private static bool InDatacenter(string node) => node.Contains('/', StringComparison.Ordinal);
+}
