@@ -60,7 +60,10 @@ internal sealed partial class GateSubmissions
         return isBusy && hops == 0 && !(submit.Key is { } key && _keys.Knows(key));
     }
 
-    /// <summary>A submission has arrived. The network may have repeated it.</summary>
+    /// <inheritdoc cref="JobSubmissions.IsRepeat"/>
+    public bool IsRepeat(Caller caller, Turn turn) => _keyless.IsRepeat(caller, turn);
+
+    /// <summary>A submission has arrived.</summary>
     public NodeVerdict OnSubmit(Asked asked, ClientRequest.SubmitJob submit, Turn turn) =>
         submit.Key is null ? _keyless.OnSubmit(asked, submit.Spec, turn) : Resume(asked, submit, turn);
 
