@@ -4,7 +4,6 @@ using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Ledgers.Gate;
-using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Replication;
 using Hyperscale.Det.Resources;
