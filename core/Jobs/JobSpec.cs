@@ -1,5 +1,4 @@
 using Hyperscale.Det.Files;
-using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Scenarios;
@@ -94,7 +93,7 @@ public sealed record WorkflowSpec(
     public int Datacenters { get; init; } = 1;
 
     /// <summary>Its shares of the values that other workflows use too. Only its worker gets them
-    /// (<see cref="SharedValues"/>).</summary>
+    /// (<c>SharedValues</c>).</summary>
     public IReadOnlyList<ValueLane> Lanes { get; init; } = [];
 
     /// <summary>Whether its result keeps samples of failed requests.</summary>

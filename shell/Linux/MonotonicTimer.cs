@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Hyperscale.Det.Shell.Generator.Meters;
 
 namespace Hyperscale.Det.Shell.Linux;
 
@@ -21,7 +20,7 @@ internal sealed unsafe partial class MonotonicTimer : IDisposable
 
     public int Descriptor { get; }
 
-    /// <summary>Rings at an instant of the <see cref="MonotonicClock"/>, then at every interval.</summary>
+    /// <summary>Rings at an instant of the <c>MonotonicClock</c>, then at every interval.</summary>
     /// <param name="interval">Less than a second; 0 rings once.</param>
     public void Set(long at, long interval = 0)
     {

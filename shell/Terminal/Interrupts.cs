@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Hyperscale.Det.Shell.Client;
 
 namespace Hyperscale.Det.Shell.Terminal;
 

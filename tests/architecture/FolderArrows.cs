@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Text.RegularExpressions;
 
 namespace Hyperscale.Det.Tests.Architecture;
 
@@ -13,7 +14,7 @@ internal sealed record Arrow(string FromFolder, string ToFolder, string FromType
 /// compiler; the using directives of the source, checked beside this, show those.</remarks>
 internal static class FolderArrows
 {
-    private const BindingFlags Declared =
+    public const BindingFlags Declared =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly
         | BindingFlags.Static | BindingFlags.Instance;
 
@@ -29,10 +30,15 @@ internal static class FolderArrows
             select new Arrow(user, folder, type.FullName!, used.FullName ?? used.Name)).Distinct(),
     ];
 
-    /// <summary>The first part of the namespace after the root; null outside of it.</summary>
-    private static string? FolderOf(Type type, string root) =>
+    public static IEnumerable<Arrow> OfUsings(string folder, string path, string text, string root) =>
+        Regex.Matches(text, $@"^using {Regex.Escape(root)}\.([\w.]+);", RegexOptions.Multiline)
+            .Select(match => match.Groups[1].Value)
+            .Select(used => new Arrow(folder, used.Replace('.', '/'), path, $"{root}.{used}"));
+
+    /// <summary>The namespace after the root, as a path; null outside of the root.</summary>
+    public static string? FolderOf(Type type, string root) =>
         type.Namespace?.StartsWith(root + ".", StringComparison.Ordinal) == true
-            ? type.Namespace[(root.Length + 1)..].Split('.')[0]
+            ? type.Namespace[(root.Length + 1)..].Replace('.', '/')
             : null;
 
     public static IEnumerable<Type> TypesUsedBy(Type type)

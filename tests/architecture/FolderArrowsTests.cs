@@ -3,114 +3,129 @@ using System.Text.RegularExpressions;
 
 namespace Hyperscale.Det.Tests.Architecture;
 
-/// <summary>Core's folders know only those below them.</summary>
+/// <summary>The folders of core and shell use each other as the diagrams in their READMEs show.</summary>
 public sealed partial class FolderArrowsTests
 {
+    private const int FilesMax = 32;
+
     private const string Root = "Hyperscale.Det";
 
-    /// <summary>For each folder of core, the folders it may use.</summary>
-    private static readonly SortedDictionary<string, string[]> Allowed = new(StringComparer.Ordinal)
-    {
-        ["Kernel"] = [],
-        ["Wire"] = ["Kernel"],
-        ["Idempotency"] = ["Kernel", "Wire"],
-        ["Quotas"] = ["Kernel", "Idempotency"],
-        ["Reliability"] = ["Kernel"],
-        ["Resources"] = ["Kernel", "Wire"],
-        ["Measurement"] = ["Kernel", "Wire", "Slo"],
-        ["Scenarios"] = ["Kernel"],
-        ["Files"] = ["Kernel", "Wire"],
-        ["Targets"] = [],
-        ["Jobs"] =
-        [
-            "Kernel", "Wire", "Files", "Idempotency", "Reliability", "Resources", "Slo", "Measurement",
-            "Scenarios", "Targets",
-        ],
-        ["Durability"] = ["Kernel", "Wire", "Jobs"],
-        ["Replication"] = ["Kernel", "Wire"],
-        ["Membership"] = ["Kernel", "Wire", "Resources"],
-        ["Capacity"] = ["Kernel", "Wire"],
-        ["Slo"] = ["Kernel", "Wire", "Capacity"],
-        ["Routing"] = ["Kernel", "Wire", "Capacity", "Slo"],
-        ["Scheduling"] = ["Kernel", "Jobs", "Capacity"],
-        ["Protocol"] =
-        [
-            "Kernel", "Wire", "Files", "Idempotency", "Reliability", "Resources", "Jobs", "Replication",
-            "Membership", "Capacity", "Slo", "Routing",
-        ],
-        ["Nodes"] =
-        [
-            "Kernel", "Wire", "Files", "Idempotency", "Reliability", "Resources", "Jobs", "Protocol",
-            "Durability", "Replication", "Membership", "Capacity", "Slo", "Routing", "Scheduling",
-        ],
-        ["Journals"] =
-            ["Kernel", "Wire", "Files", "Resources", "Jobs", "Protocol", "Durability", "Slo", "Nodes"],
-    };
+    private static readonly Project Core = new("core", Root, typeof(Kernel.Instant).Assembly);
+
+    private static readonly Project Program =
+        new("shell", $"{Root}.Shell", typeof(Shell.Cli.CliProgram).Assembly);
 
     [Fact]
-    public void Every_folder_of_core_uses_only_the_folders_below_it() =>
-        Rule.IsKept(Forbidden(FolderArrows.Of(typeof(Kernel.Instant).Assembly, Root)));
+    public void The_diagrams_of_core_show_its_arrows() => Rule.IsKept(Core.Diagram.Faults(Core.Uses));
 
     [Fact]
-    public void The_arrows_form_no_circle()
-    {
-        var left = new SortedDictionary<string, string[]>(Allowed, StringComparer.Ordinal);
-        while (left.Count > 0)
-        {
-            var lowest = left.FirstOrDefault(folder => !folder.Value.Any(left.ContainsKey)).Key;
-            Assert.True(lowest is not null, $"a circle among {string.Join(", ", left.Keys)}");
-            left.Remove(lowest!);
-        }
-    }
+    public void The_diagrams_of_the_shell_show_its_arrows() =>
+        Rule.IsKept(Program.Diagram.Faults(Program.Uses));
+
+    // The diagrams allow these, because a way leads there through other folders.
+    [Theory]
+    [InlineData("Nodes", "JobFile")]
+    [InlineData("Nodes/Gate", "Ledgers/Manager")]
+    [InlineData("Nodes/Manager", "Ledgers/Gate")]
+    [InlineData("Nodes/Worker", "Ledgers")]
+    public void Nodes_use_neither_job_files_nor_the_ledger_of_another_role(string from, string to) =>
+        Rule.IsKept(Core.Uses.Where(use => IsIn(use.FromFolder, from) && IsIn(use.ToFolder, to)));
 
     [Fact]
-    public void Every_source_file_of_core_lies_in_the_folder_of_its_namespace() =>
-        Assert.All(CoreFiles(), file => Assert.Contains(
-            $"namespace {Root}.{FolderOf(file.Path)};", file.Text, StringComparison.Ordinal));
+    public void The_load_generator_uses_neither_the_web_server_nor_hosting() => Rule.IsKept(
+        from type in Program.Assembly.GetTypes()
+        where FolderArrows.FolderOf(type, Program.Root) is { } folder && IsIn(folder, "Generator")
+        from used in FolderArrows.TypesUsedBy(type).SelectMany(FolderArrows.Parts).Distinct()
+        where ServerNamespace().IsMatch(used.Namespace ?? "")
+        select $"{type} uses {used}");
 
     [Fact]
-    public void Every_using_directive_of_core_points_to_a_folder_below() =>
-        Assert.All(CoreFiles(), file => Assert.Empty(ForbiddenUsings(FolderOf(file.Path), file.Text)));
+    public void All_native_calls_lie_in_one_folder() => Assert.Equal(
+        ["Linux"],
+        Program.Assembly.GetTypes()
+            .Where(type => type.GetMethods(FolderArrows.Declared)
+                .Any(method => method.Attributes.HasFlag(MethodAttributes.PinvokeImpl)))
+            .Select(type => FolderArrows.FolderOf(type, Program.Root)).Distinct());
+
+    [Fact]
+    public void Every_namespace_follows_the_path_of_its_file() => Rule.IsKept(
+        from project in new[] { Core, Program }
+        from file in project.Files
+        let line = $"namespace {project.Root}.{file.Folder.Replace('/', '.')};"
+        where !file.Text.Contains(line, StringComparison.Ordinal)
+        select $"{file.Path} must have '{line}'");
+
+    [Fact]
+    public void No_folder_is_crowded() => Rule.IsKept(
+        from file in Core.Files.Concat(Program.Files)
+        group file by Path.GetDirectoryName(file.Path) into folder
+        where folder.Count() > FilesMax
+        select $"{folder.Key} has {folder.Count()} source files; at most {FilesMax} are allowed");
 
     [Theory]
     [InlineData("Kernel", "Nodes", "public sealed class Low { public High? Field; }")]
     [InlineData("Jobs", "Protocol", "public sealed class Low { public void M(List<High> highs) { } }")]
-    [InlineData("Protocol", "Durability", "public sealed class Low { public object M() => new High(); }")]
+    [InlineData("Nodes", "Nodes.Gate", "public sealed class Low { public object M() => new High(); }")]
     [InlineData("Wire", "Jobs", "public sealed class Low : High { }")]
     [InlineData("Wire", "Jobs", "public sealed class Low { public int M() => High.Twice(2); }")]
-    [InlineData("Kernel", "Novelty", "public sealed class Low { public High[]? Field; }")]
-    public void An_arrow_upwards_is_refused(string from, string to, string low)
+    [InlineData("Ledgers.Gate", "Ledgers.Manager", "public sealed class Low { public High[]? Field; }")]
+    public void A_use_of_another_folder_is_seen(string from, string to, string low)
     {
         var assembly = Assembly.Load(Snippet.Compile($$"""
             namespace {{Root}}.{{to}} { public class High { public static int Twice(int n) => n * 2; } }
             namespace {{Root}}.{{from}} { using {{Root}}.{{to}}; {{low}} }
             """));
 
-        var arrow = Assert.Single(Forbidden(FolderArrows.Of(assembly, Root)));
-        Assert.Equal((from, to), (arrow.FromFolder, arrow.ToFolder));
+        var arrow = Assert.Single(FolderArrows.Of(assembly, Root));
+        Assert.Equal((from.Replace('.', '/'), to.Replace('.', '/')), (arrow.FromFolder, arrow.ToFolder));
     }
 
     [Fact]
-    public void An_upward_using_directive_is_refused() =>
-        Assert.Equal(
-            ["Nodes"],
-            ForbiddenUsings("Jobs", "using Hyperscale.Det.Kernel;\nusing Hyperscale.Det.Nodes;"));
+    public void A_using_directive_is_seen() => Assert.Equal(
+        ["Kernel", "Nodes/Gate"],
+        FolderArrows.OfUsings("Jobs", "A.cs", $"using {Root}.Kernel;\nusing {Root}.Nodes.Gate;", Root)
+            .Select(arrow => arrow.ToFolder));
 
-    private static IEnumerable<Arrow> Forbidden(IEnumerable<Arrow> arrows) =>
-        arrows.Where(arrow => !MayUse(arrow.FromFolder, arrow.ToFolder));
+    [Theory]
+    [InlineData("A --> B --> C & D", "AB BC BD AC", null)]
+    [InlineData("A --> B & C", "AB AC BC", "add 'B --> C' to page")]
+    [InlineData("A --> B --> C", "AB BC CA", "makes a circle")]
+    [InlineData("A --> B --> A", "AB BA", "is part of a circle")]
+    [InlineData("A --> B & C", "AB", "'A --> C' in page is not in the code")]
+    [InlineData("A --> B & C\nB --> C", "AB AC BC", "'A --> C' in page follows from other arrows")]
+    public void A_diagram_that_differs_from_the_code_is_refused(string drawn, string uses, string? fault)
+    {
+        var faults = new FolderDiagram("page", $"```mermaid\nflowchart TD\n{drawn}\n```\n")
+            .Faults([.. uses.Split(' ').Select(use => new Arrow(use[..1], use[1..], "User", "Used"))]);
 
-    private static IEnumerable<string> ForbiddenUsings(string folder, string text) =>
-        UsingDirective().Matches(text).Select(match => match.Groups[1].Value)
-            .Where(used => used != folder && !MayUse(folder, used));
+        if (fault is null) Assert.Empty(faults);
+        else Assert.Contains(fault, faults.First(), StringComparison.Ordinal);
+    }
 
-    private static bool MayUse(string from, string to) =>
-        Allowed.TryGetValue(from, out var below) && below.Contains(to);
+    private static bool IsIn(string folder, string outer) =>
+        $"{folder}/".StartsWith($"{outer}/", StringComparison.Ordinal);
 
-    private static IEnumerable<(string Path, string Text)> CoreFiles() =>
-        Repository.Files(".cs").Where(file => file.Path.StartsWith("core/", StringComparison.Ordinal));
+    [GeneratedRegex(@"^Microsoft\.(AspNetCore|Extensions)|\.Shell\.(Hosting|Http|Serving)$")]
+    private static partial Regex ServerNamespace();
 
-    private static string FolderOf(string path) => path.Split('/')[1];
+    /// <summary>A top folder of the repository, with its root namespace.</summary>
+    private sealed record Project(string Top, string Root, Assembly Assembly)
+    {
+        public FolderDiagram Diagram =>
+            new($"{Top}/README.md", File.ReadAllText(Path.Combine(Repository.Root, Top, "README.md")));
 
-    [GeneratedRegex(@"^using Hyperscale\.Det\.(\w+)", RegexOptions.Multiline)]
-    private static partial Regex UsingDirective();
+        public IReadOnlyList<(string Folder, string Path, string Text)> Files => field ??=
+        [
+            .. from file in Repository.Files(".cs")
+               let parts = file.Path.Split('/')
+               where parts.Length > 2 && parts[0] == Top
+               select (string.Join('/', parts[1..^1]), file.Path, file.Text),
+        ];
+
+        public IReadOnlyList<Arrow> Uses => field ??=
+        [
+            .. FolderArrows.Of(Assembly, Root),
+            .. Files.SelectMany(file => FolderArrows.OfUsings(file.Folder, file.Path, file.Text, Root)),
+        ];
+    }
 }

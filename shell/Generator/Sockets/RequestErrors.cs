@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using Hyperscale.Det.Shell.Generator.Plans;
 using Hyperscale.Det.Shell.Linux;
 
 namespace Hyperscale.Det.Shell.Generator.Sockets;
@@ -73,7 +72,7 @@ internal static class RequestErrors
     public static string Shown(string word) =>
         string.Concat(word.Take(24).Select(c => c is >= ' ' and <= '~' ? c : '?'));
 
-    /// <summary>The name of the limit that <see cref="RatePlan"/> sets itself.</summary>
+    /// <summary>The name of the limit that <c>RatePlan</c> sets itself.</summary>
     public static string AllBusy(int connections) => $"{NotSent}all {connections} connections were busy";
 
     /// <summary>How much an error of one address says about why none could be reached.</summary>

@@ -2,6 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Generator.Sockets;
 
 namespace Hyperscale.Det.Shell.LoadTools.Counts;
 
@@ -14,7 +15,7 @@ internal sealed class ToolResults
         "timeouts are not in the latencies: the tool does not tell how long it waited";
 
     private const string OtherError = "other";
-    private const string NotSent = Generator.Sockets.RequestErrors.NotSent;
+    private const string NotSent = RequestErrors.NotSent;
     private const int ChecksMax = 256;
     private const int DetailLengthMax = 120;
     private const double SecondsLimit = JobLimits.DurationSecondsMax;

@@ -1,4 +1,4 @@
-namespace Hyperscale.Det.Shell.Client;
+namespace Hyperscale.Det.Shell.Terminal;
 
 /// <summary>A request was interrupted after a gate may have carried it out. The message tells the user what
 /// to do.</summary>
