@@ -5,7 +5,6 @@ using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
 using Hyperscale.Det.Sim.Cli;
 using Hyperscale.Det.Sim.Plans;
-using Hyperscale.Det.Sim.Versions;
 
 namespace Hyperscale.Det.Sim.Mutation;
 
@@ -121,7 +120,8 @@ public sealed class MutatedSimulator
 
     // The two copies have different types, so only common types can be passed.
     private object? Call(Type type, string method, params object[] arguments) =>
-        _simulator.Like(type).GetMethod(method, BindingFlags.Public | BindingFlags.Static)!
+        _simulator.GetType(type.FullName!, throwOnError: true)!
+            .GetMethod(method, BindingFlags.Public | BindingFlags.Static)!
             .Invoke(null, BindingFlags.DoNotWrapExceptions, null, arguments, null);
 
     private sealed class MutatedContext(string? tests) : AssemblyLoadContext("mutants")

@@ -43,14 +43,17 @@ public sealed class MutantTests
     }
 
     [Fact]
-    public void Nearly_all_mutants_compile_into_one_core()
+    public void Nearly_all_mutants_compile_into_one_core_whose_switches_work()
     {
         var switched = new List<string>();
 
-        MutantCompiler.Compile(MutantShelf.All, switched, out var fault);
+        var core = MutantCompiler.Compile(MutantShelf.All, switched, out var fault);
 
         Assert.True(fault.Length == 0, fault);
         Assert.InRange(switched.Count, MutantShelf.All.Count * 9 / 10, MutantShelf.All.Count);
+        var mutated =
+            new MutatedSimulator(core).SwitchTo(switched.IndexOf("a-throttle-is-only-said-to-end") + 1);
+        Assert.Equal("resource-guards", mutated.FirstFailure("guards", from: 1, count: 30)?.Checker);
     }
 
     [Fact(Explicit = true)]
