@@ -38,7 +38,9 @@ internal sealed partial class GateClient
                 {
                     if (response is not null)
                     {
-                        (var answer, miss) = await GateMiss.ReadAsync(_gates[at], response, type);
+                        // The answer has arrived in full, so an interrupt must not turn it into a doubt.
+                        (var answer, miss) =
+                            await GateMiss.ReadAsync(_gates[at], response, type, CancellationToken.None);
                         _current = at;
                         if (miss is null) return answer!;
                     }

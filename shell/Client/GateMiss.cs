@@ -48,8 +48,7 @@ internal sealed record GateMiss(TryFault Fault, CliException Error, Duration Ret
 
     /// <summary>The body of a response, or why it is not a gate's.</summary>
     public static async Task<(T? Body, GateMiss? Miss)> ReadAsync<T>(
-        Uri gate, HttpResponseMessage response, JsonTypeInfo<T> type,
-        CancellationToken cancellation = default)
+        Uri gate, HttpResponseMessage response, JsonTypeInfo<T> type, CancellationToken cancellation)
     {
         try
         {
