@@ -20,7 +20,9 @@ public static class CapacityLimits
     public const int NameLengthMax = 128;
 
     /// <summary>Longer waits are reported as ten years.</summary>
-    public static readonly Duration WaitMax = Duration.FromSeconds(10L * 366 * 24 * 3600);
+    public static readonly Duration WaitMax = Duration.FromMilliseconds(WaitMsMax);
+
+    public const long WaitMsMax = 10L * 366 * 24 * 3600 * 1000;
 
     /// <summary>The largest reported sum of durations or core-seconds.</summary>
     public const long SecondsMax = 1L << 56;

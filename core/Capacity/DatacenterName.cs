@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Capacity;
 
@@ -7,6 +8,12 @@ namespace Hyperscale.Det.Capacity;
 public readonly partial record struct DatacenterName : IComparable<DatacenterName>, IHashed
 {
     private readonly string? _text;
+
+    internal static void Write(FieldWriter writer, int field, DatacenterName name) =>
+        writer.Text(field, name.Text);
+
+    internal static DatacenterName Read(ref FieldReader reader, string name) =>
+        Of(reader.Text(name, CapacityLimits.NameLengthMax));
 
     private DatacenterName(string text)
     {

@@ -6,7 +6,10 @@ namespace Hyperscale.Det.Capacity;
 
 /// <summary>Cores that become free at the same time.</summary>
 /// <param name="Offset">Milliseconds since the schedule was made; independent of any clock.</param>
-public readonly record struct FreeingStep(Duration Offset, int Cores);
+[Encoded]
+public readonly partial record struct FreeingStep(
+    [Field(1, Max = CapacityLimits.WaitMsMax, InMilliseconds = true)] Duration Offset,
+    [Field(2, Min = 1, Max = CapacityLimits.CoresMax)] int Cores);
 
 /// <summary>When a manager's cores become free, in at most <see cref="CapacityLimits.StepsMax"/> steps. A
 /// step at offset zero has the cores that are free now.</summary>
@@ -68,12 +71,6 @@ public sealed partial class FreeingSchedule
         return Duration.Zero;
     }
 
-    public static void Write(FieldWriter writer, FreeingStep step)
-    {
-        writer.Number(1, step.Offset.Milliseconds);
-        writer.Number(2, step.Cores);
-    }
-
     /// <summary>Reads a schedule from another node. Null, with a fault, if its steps are invalid.</summary>
     public static FreeingSchedule? FromWire(ref FieldReader reader, List<FreeingStep> steps)
     {
@@ -86,24 +83,6 @@ public sealed partial class FreeingSchedule
 
         if (total > CapacityLimits.CoresMax) reader.Fail($"freeing has {total} cores");
         return reader.Fault is null ? new FreeingSchedule([.. steps]) : null;
-    }
-
-    public static FreeingStep ReadStep(ref FieldReader reader)
-    {
-        var (offset, cores) = (0L, 0);
-        while (reader.Next(out var field))
-        {
-            switch (field)
-            {
-                case 1: offset = reader.Number("offset", 0, CapacityLimits.WaitMax.Milliseconds); break;
-                case 2: cores = reader.Integer("cores", 1, CapacityLimits.CoresMax); break;
-                default: break;
-            }
-        }
-
-        reader.Require(1, "offset");
-        reader.Require(2, "cores");
-        return new FreeingStep(Duration.FromMilliseconds(offset), cores);
     }
 
     /// <summary>Keeps the first steps. Joins the rest into groups with about the same number of cores, each

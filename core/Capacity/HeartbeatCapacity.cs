@@ -54,7 +54,7 @@ public sealed record HeartbeatCapacity(
         writer.Number(4, capacity.ActiveRemainingSeconds);
         writer.Number(5, capacity.EstimatedCoresFreeAt.Milliseconds);
         writer.Number(6, capacity.EstimatedCoresFreeing);
-        foreach (var step in capacity.Freeing.Steps) writer.Nested(7, step, FreeingSchedule.Write);
+        foreach (var step in capacity.Freeing.Steps) writer.Nested(7, step, FreeingStep.Write);
     }
 
     public static HeartbeatCapacity? Read(ref FieldReader reader)
@@ -76,7 +76,7 @@ public sealed record HeartbeatCapacity(
                     break;
                 case 6: freeing = Cores(ref reader, "estimatedCoresFreeing"); break;
                 case 7:
-                    reader.Element("freeing", steps, CapacityLimits.StepsMax, FreeingSchedule.ReadStep);
+                    reader.Element("freeing", steps, CapacityLimits.StepsMax, FreeingStep.Read);
                     break;
                 default: break;
             }

@@ -1,17 +1,23 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Files;
 
 /// <summary>The content of a file.</summary>
 /// <param name="Sha256">In lower-case hexadecimal digits.</param>
-public readonly record struct FileId(string Sha256, long Bytes) : IComparable<FileId>
+[Encoded]
+public readonly partial record struct FileId(
+    [Field(1, Max = 64)] string Sha256,
+    [Field(2, Max = FileLimits.BytesMax)] long Bytes) : IComparable<FileId>
 {
     /// <summary>The ledger group of an archive file.</summary>
+    [Field(3, Max = JobId.GroupMax)]
     public int Group { get; init; }
 
     /// <summary>The group's applied op when the archive file was made; 0 for a file of a job.</summary>
+    [Field(4, Min = 1)]
     public long SealedOp { get; init; }
 
     /// <summary>Whether it holds ended jobs.</summary>
@@ -64,6 +70,27 @@ public readonly record struct FileId(string Sha256, long Bytes) : IComparable<Fi
         if (!IsArchive) return;
         fingerprint.Add((long)Group);
         fingerprint.Add(SealedOp);
+    }
+
+    // An archive file has both numbers, also in group 0.
+    public static void Write(FieldWriter writer, FileId file)
+    {
+        writer.Text(1, file.Sha256);
+        writer.Number(2, file.Bytes);
+        if (!file.IsArchive) return;
+        writer.Number(3, file.Group);
+        writer.Number(4, file.SealedOp);
+    }
+
+    internal static void CheckSha256(ref FieldReader reader, string text)
+    {
+        if (!IsSha256(text)) reader.Fail("sha256 is not 64 hexadecimal digits");
+    }
+
+    private void AfterRead(ref FieldReader reader)
+    {
+        CheckSha256(ref reader, Sha256);
+        reader.Require(Group == 0 || SealedOp > 0, "sealedOp");
     }
 
     private static string HashOf(ReadOnlySpan<byte> content) =>

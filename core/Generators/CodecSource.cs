@@ -27,6 +27,11 @@ internal sealed class CodecSource(Part part)
     private static IEnumerable<IParameterSymbol> ParametersOf(INamedTypeSymbol type) =>
         type.InstanceConstructors.FirstOrDefault(one => !one.IsImplicitlyDeclared)?.Parameters ?? [];
 
+    // A list is only made for its first element.
+    private static string ValueOf(Field field) => field.IsList
+        ? $"({field.Type.Code()}?)read{field.Member.Name} ?? []"
+        : $"read{field.Member.Name}";
+
     /// <summary>Writes the methods that choose among the records that derive from the type.</summary>
     private void WriteCases(INamedTypeSymbol kinds)
     {
@@ -75,7 +80,7 @@ internal sealed class CodecSource(Part part)
         if (HasOwn(type, "Read")) return;
         part.Open($"{access} static {type.Code()}{(type.IsValueType ? "" : "?")} Read{suffix}({Reader})");
         ReadFields(fields);
-        Construct(type, [.. fields.Select(one => one.field.Member)]);
+        Construct(type, [.. fields.Select(one => one.field)]);
         part.Close();
     }
 
@@ -128,7 +133,7 @@ internal sealed class CodecSource(Part part)
         {
             var local = $"read{field.Member.Name}";
             part.Line(field.IsList
-                ? $"var {local} = new System.Collections.Generic.List<{field.ValueType.Code()}>();"
+                ? $"System.Collections.Generic.List<{field.ValueType.Code()}>? {local} = null;"
                 : $"{field.Type.Code()} {local} = {(field.IsNullable ? "null" : code.Empty)};");
         }
 
@@ -138,8 +143,9 @@ internal sealed class CodecSource(Part part)
         {
             var (local, name, most) = ($"read{field.Member.Name}", $"\"{field.Name}\"", field.CountMax ?? 0);
             var read = !field.IsList ? $"{local} = {code.Read}"
-                : code.NestedReader is { } nested ? $"reader.Element({name}, {local}, {most}, {nested})"
-                : $"if (reader.HasRoom({name}, {local}.Count, {most})) {local}.Add({code.Read})";
+                : code.NestedReader is { } nested
+                ? $"reader.Element({name}, {local} ??= [], {most}, {nested})"
+                : $"if (reader.HasRoom({name}, ({local} ??= []).Count, {most})) {local}.Add({code.Read})";
             part.Line($"case {field.Number}: {read}; break;");
         }
 
@@ -151,12 +157,13 @@ internal sealed class CodecSource(Part part)
         part.Line("if (reader.Fault is not null) return default;");
     }
 
-    private void Construct(INamedTypeSymbol type, List<ISymbol> members)
+    private void Construct(INamedTypeSymbol type, List<Field> fields)
     {
-        var arguments = members.OfType<IParameterSymbol>().Select(one => $"@{one.Name}: read{one.Name}");
+        var arguments = fields.Where(field => field.Member is IParameterSymbol)
+            .Select(field => $"@{field.Member.Name}: {ValueOf(field)}");
         part.Open($"var value = new {type.Code()}({string.Join(", ", arguments)})");
-        foreach (var property in members.OfType<IPropertySymbol>())
-            part.Line($"{property.Name} = read{property.Name},");
+        foreach (var field in fields.Where(field => field.Member is IPropertySymbol))
+            part.Line($"{field.Member.Name} = {ValueOf(field)},");
         part.Close(";");
         if (type.GetMembers("AfterRead") is not [IMethodSymbol after])
         {

@@ -19,7 +19,7 @@ internal sealed class Field(ISymbol member, ITypeSymbol type, AttributeData mark
     public int Number => (int)marker.ConstructorArguments[0].Value!;
 
     /// <summary>The name in faults.</summary>
-    public string Name => char.ToLowerInvariant(member.Name[0]) + member.Name[1..];
+    public string Name => (string?)Option("Name") ?? char.ToLowerInvariant(member.Name[0]) + member.Name[1..];
 
     public bool IsList => type.Name == "IReadOnlyList" && !HasOwnLoop;
 

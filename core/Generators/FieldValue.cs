@@ -104,6 +104,7 @@ internal sealed record FieldValue(
 
         var writer = write is null ? $"{type.Code()}.Write" : $"{write.ContainingType.Code()}.{write.Name}";
         var reader = read is null ? $"{type.Code()}.Read" : $"{read.ContainingType.Code()}.{read.Name}";
+        var empty = type.GetMembers().FirstOrDefault(member => member.Name is "Empty" or "None");
         var isNested = read?.Parameters.Length != 2;
         var name = $"\"{field.Name}\"";
         return new(
@@ -112,7 +113,7 @@ internal sealed record FieldValue(
                 : $"{{ var at = writer.Begin({field.Number}); {writer}(writer, {value}); writer.End(at); }}",
             isNested ? $"reader.Nested({name}, {reader})" : $"{reader}(ref reader, {name})",
             value => $"!{value}.IsEmpty",
-            type.GetMembers("Empty").IsEmpty ? "default" : $"{type.Code()}.Empty")
+            empty is null ? "default" : $"{type.Code()}.{empty.Name}")
         {
             NestedReader = isNested ? reader : null,
         };

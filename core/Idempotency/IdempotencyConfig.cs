@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Idempotency;
 
@@ -67,7 +68,11 @@ public sealed record IdempotencyConfig(
 /// that a replay depends only on the log.</summary>
 /// <param name="EntriesMax">The limit for answers, for expired keys, and for clients' highest expired
 /// sequences.</param>
-public readonly record struct KeyRetention(Duration CommittedTtl, Duration RejectedTtl, int EntriesMax)
+[Encoded]
+public readonly partial record struct KeyRetention(
+    [Field(1, Min = 1)] Duration CommittedTtl,
+    [Field(2, Min = 1)] Duration RejectedTtl,
+    [Field(3, Min = 1)] int EntriesMax)
 {
     /// <summary>Whether there are so many keys of ended jobs that their expiry cannot wait for the next
     /// interval.</summary>

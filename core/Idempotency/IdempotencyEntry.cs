@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Idempotency;
 
@@ -23,20 +24,37 @@ public enum IdempotencyStatus : byte
 /// <param name="Created">When it was reserved.</param>
 /// <param name="Settled">When it was settled; null while pending.</param>
 /// <param name="Ended">When its job ended or it was rejected. Its time to live counts from here.</param>
-public sealed record IdempotencyEntry(
-    IdempotencyKey Key,
-    PayloadFingerprint Fingerprint,
-    IdempotencyStatus Status,
-    JobId? Job,
-    string Answer,
-    NodeId SourceGate,
-    WallTime Created,
-    WallTime? Settled,
-    WallTime? Ended);
+[Encoded]
+public sealed partial record IdempotencyEntry(
+    [Field(1)] IdempotencyKey Key,
+    [Field(2)] PayloadFingerprint Fingerprint,
+    [Field(3)] IdempotencyStatus Status,
+    [Field(4)] JobId? Job,
+    [Field(5, Presence.Optional, Max = IdempotencyEntry.AnswerLengthMax)] string Answer,
+    [Field(6)] NodeId SourceGate,
+    [Field(7, Min = long.MinValue)] WallTime Created,
+    [Field(8, Min = long.MinValue)] WallTime? Settled,
+    [Field(9, Min = long.MinValue)] WallTime? Ended)
+{
+    /// <summary>In characters.</summary>
+    public const int AnswerLengthMax = 1024;
+
+    private void AfterRead(ref FieldReader reader)
+    {
+        var isRejected = Status == IdempotencyStatus.Rejected;
+        reader.Require(isRejected == Job is null, "what its status goes with");
+        reader.Require(Status == IdempotencyStatus.Pending == Settled is null, "when it was settled");
+        reader.Require(Ended is not null || !isRejected, "when it was rejected");
+        reader.Require(Ended is null || Settled is not null, "when it was settled");
+    }
+}
 
 /// <summary>A submission takes a key. This is part of the entry that creates the job.</summary>
-public sealed record IdempotencyReservedEvent(
-    IdempotencyKey Key, PayloadFingerprint Fingerprint, NodeId SourceGate);
+[Encoded]
+public sealed partial record IdempotencyReservedEvent(
+    [Field(1)] IdempotencyKey Key,
+    [Field(2)] PayloadFingerprint Fingerprint,
+    [Field(3)] NodeId SourceGate);
 
 /// <summary>A key's job was accepted, because its first datacenter holds what it needs. This follows from
 /// another entry and has none of its own.</summary>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Idempotency;
 
@@ -20,6 +21,15 @@ public readonly partial record struct IdempotencyKey : IComparable<IdempotencyKe
     private const int NonceDigits = 16;
 
     private readonly string? _text;
+
+    internal static void Write(FieldWriter writer, int field, IdempotencyKey key) =>
+        writer.Text(field, key.Text);
+
+    internal static IdempotencyKey Read(ref FieldReader reader, string name)
+    {
+        if (!TryParse(reader.Text(name, LengthMax), out var key)) reader.Fail($"{name} has to be {Grammar}");
+        return key;
+    }
 
     private IdempotencyKey(string text)
     {

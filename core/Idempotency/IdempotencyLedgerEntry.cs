@@ -11,57 +11,20 @@ namespace Hyperscale.Det.Idempotency;
 /// <param name="Created">When it was reserved.</param>
 /// <param name="Settled">When it was settled; null while pending.</param>
 /// <param name="Ended">When the datacenter released its last slot. Its time to live counts from here.</param>
-public sealed record IdempotencyLedgerEntry(
-    IdempotencyKey? Key,
-    JobId Job,
-    IdempotencyStatus Status,
-    string Answer,
-    WallTime Created,
-    WallTime? Settled,
-    WallTime? Ended)
+[Encoded]
+public sealed partial record IdempotencyLedgerEntry(
+    [Field(1)] IdempotencyKey? Key,
+    [Field(2)] JobId Job,
+    [Field(3)] IdempotencyStatus Status,
+    [Field(4, Presence.Optional, Max = IdempotencyEntry.AnswerLengthMax)] string Answer,
+    [Field(5, Min = long.MinValue)] WallTime Created,
+    [Field(6, Min = long.MinValue)] WallTime? Settled,
+    [Field(7, Min = long.MinValue)] WallTime? Ended)
 {
-    public static void Write(FieldWriter writer, IdempotencyLedgerEntry entry)
+    private void AfterRead(ref FieldReader reader)
     {
-        if (entry.Key is { } key) writer.Text(1, key.Text);
-        writer.Nested(2, entry.Job, KeyFields.Write);
-        writer.Number(3, (long)entry.Status);
-        if (entry.Answer.Length > 0) writer.Text(4, entry.Answer);
-        writer.Number(5, entry.Created.UnixMilliseconds);
-        if (entry.Settled is { } settled) writer.Number(6, settled.UnixMilliseconds);
-        if (entry.Ended is { } ended) writer.Number(7, ended.UnixMilliseconds);
-    }
-
-    public static IdempotencyLedgerEntry? Read(ref FieldReader reader)
-    {
-        IdempotencyKey? key = null;
-        JobId job = default;
-        var status = IdempotencyStatus.Pending;
-        var answer = "";
-        WallTime created = default;
-        WallTime? settled = null, ended = null;
-        while (reader.Next(out var field))
-        {
-            switch (field)
-            {
-                case 1: key = KeyFields.ReadKey(ref reader); break;
-                case 2: job = reader.Nested("job", KeyFields.ReadJob); break;
-                case 3: status = reader.Choice("status", IdempotencyStatus.Rejected); break;
-                case 4: answer = reader.Text("answer", KeyFields.AnswerLengthMax); break;
-                case 5: created = new WallTime(reader.Number("created")); break;
-                case 6: settled = new WallTime(reader.Number("settled")); break;
-                case 7: ended = new WallTime(reader.Number("ended")); break;
-                default: break;
-            }
-        }
-
-        reader.Require(2, "job");
-        reader.Require(3, "status");
-        reader.Require(5, "created");
-        reader.Require(status == IdempotencyStatus.Pending == settled is null, "when it was settled");
-        reader.Require(status != IdempotencyStatus.Rejected || ended is not null, "when it was rejected");
-        reader.Require(status != IdempotencyStatus.Pending || ended is null, "what its status goes with");
-        return reader.Fault is null
-            ? new IdempotencyLedgerEntry(key, job, status, answer, created, settled, ended)
-            : null;
+        reader.Require(Status == IdempotencyStatus.Pending == Settled is null, "when it was settled");
+        reader.Require(Status != IdempotencyStatus.Rejected || Ended is not null, "when it was rejected");
+        reader.Require(Status != IdempotencyStatus.Pending || Ended is null, "what its status goes with");
     }
 }

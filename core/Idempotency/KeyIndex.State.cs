@@ -39,7 +39,8 @@ public sealed partial class KeyIndex
         {
             writer.Number(1, evicted);
             writer.Number(2, forgotten);
-            foreach (var entry in lanes.SelectMany(lane => lane)) writer.Nested(3, entry, KeyFields.Write);
+            foreach (var entry in lanes.SelectMany(lane => lane))
+                writer.Nested(3, entry, IdempotencyEntry.Write);
             WriteTombstones(writer, committed, areRejected: false);
             WriteTombstones(writer, rejected, areRejected: true);
             foreach (var (series, sequence) in watermarks)
@@ -61,7 +62,7 @@ public sealed partial class KeyIndex
             writer.Text(1, tombstone.Key);
             writer.Flag(2, areRejected);
             writer.Number(3, tombstone.ForgetAt.UnixMilliseconds);
-            if (tombstone.Job is { } job) writer.Nested(4, job, KeyFields.Write);
+            if (tombstone.Job is { } job) writer.Nested(4, job, JobIdFields.Write);
             writer.End(mark);
         }
     }
@@ -77,7 +78,7 @@ public sealed partial class KeyIndex
                 case 1: index.EvictedEarly = reader.Number("evictedEarly", 0); break;
                 case 2: index.ForgottenEarly = reader.Number("forgottenEarly", 0); break;
                 case 3:
-                    if (reader.Nested("entry", KeyFields.ReadEntry) is { } entry && !index.TryHold(entry))
+                    if (reader.Nested("entry", IdempotencyEntry.Read) is { } entry && !index.TryHold(entry))
                         reader.Fail($"{entry.Key} is there twice");
                     break;
                 case 4: index.ReadTombstone(ref reader); break;
@@ -113,10 +114,10 @@ public sealed partial class KeyIndex
         {
             switch (field)
             {
-                case 1: key = KeyFields.ReadKey(ref inner); break;
+                case 1: key = IdempotencyKey.Read(ref inner, "key"); break;
                 case 2: isRejected = inner.Flag("rejected"); break;
                 case 3: forgetAt = new WallTime(inner.Number("forgetAt")); break;
-                case 4: job = inner.Nested("job", KeyFields.ReadJob); break;
+                case 4: job = inner.Nested("job", JobIdFields.Read); break;
                 default: break;
             }
         }

@@ -144,7 +144,7 @@ public sealed partial class ManagerIdempotencyLedger
         {
             var mark = writer.Begin(3);
             writer.Text(1, key.Text);
-            writer.Nested(2, job, KeyFields.Write);
+            writer.Nested(2, job, JobIdFields.Write);
             writer.End(mark);
         }
     }
@@ -232,8 +232,8 @@ public sealed partial class ManagerIdempotencyLedger
         {
             switch (field)
             {
-                case 1: key = KeyFields.ReadKey(ref inner); break;
-                case 2: job = inner.Nested("job", KeyFields.ReadJob); break;
+                case 1: key = IdempotencyKey.Read(ref inner, "key"); break;
+                case 2: job = inner.Nested("job", JobIdFields.Read); break;
                 default: break;
             }
         }

@@ -9,7 +9,8 @@ namespace Hyperscale.Det.Idempotency;
 /// encoding.</summary>
 /// <remarks>A cryptographic hash, unlike <c>Kernel.Fingerprint</c>, because a client must not be able to make
 /// two payloads with the same fingerprint.</remarks>
-public readonly record struct PayloadFingerprint(ulong High, ulong Low)
+[Encoded]
+public readonly partial record struct PayloadFingerprint([Field(1)] ulong High, [Field(2)] ulong Low)
 {
     public static PayloadFingerprint Of(ReadOnlySpan<byte> canonical)
     {

@@ -26,12 +26,32 @@ public static partial class JobFields
     private static readonly ImmutableArray<Func<RunStats, RunStats>> Any =
         [.. Whole, stats => stats.Coarser(LatencyStep).WithoutParts(), Least];
 
+    /// <summary>Writes an outcome so that it fits a log entry. A long output keeps its end, which says more
+    /// than its start.</summary>
+    public static void Write(FieldWriter writer, AttemptOutcome outcome) =>
+        WriteWithin(writer, JobLimits.SlotOutcomeBytesMax, Any, change => AttemptOutcome.Write(
+            writer,
+            outcome.WithOutputWithin(JobLimits.OutputBytesMax) with { Stats = change(outcome.Stats) }));
+
+    /// <remarks>A result must fit an entry of the gates' log. If its outputs exceed
+    /// <see cref="JobLimits.SlotOutputBytesMax"/>, each keeps only its end. If its numbers take too much
+    /// space, they are stored less exactly.</remarks>
+    public static void Write(FieldWriter writer, SlotOutcome outcome) =>
+        WriteWithin(writer, JobLimits.SlotOutcomeBytesMax, Any, change =>
+        {
+            var outputBytesMax = JobLimits.SlotOutputBytesMax / (change == Least ? 2 : 1);
+            SlotOutcome.Write(writer, outcome.WithStats(change).WithOutputsWithin(outputBytesMax));
+        });
+
     /// <summary>Writes the progress of a slot; less exactly if it would take too much space.</summary>
     public static void Write(FieldWriter writer, int field, IReadOnlyList<WorkflowProgress> workflows) =>
         WriteWithin(writer, JobLimits.SlotProgressBytesMax, Any, change =>
         {
             foreach (var workflow in workflows)
-                writer.Nested(field, workflow with { Stats = change(workflow.Stats) }, Write);
+            {
+                var changed = workflow with { Stats = change(workflow.Stats) };
+                writer.Nested(field, changed, WorkflowProgress.Write);
+            }
         });
 
     /// <summary>Writes the most exact numbers that fit.</summary>

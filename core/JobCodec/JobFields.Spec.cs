@@ -11,12 +11,12 @@ public static partial class JobFields
     public static void Write(FieldWriter writer, JobSpec spec)
     {
         writer.Text(1, spec.Name);
-        writer.Nested(2, spec.Datacenters, Write);
+        writer.Nested(2, spec.Datacenters, DatacenterChoice.Write);
         if (spec.RetryBudget is { } budget) writer.Number(3, budget);
         if (spec.RetryBudgetPerWorkflow is { } each) writer.Number(4, each);
-        if (spec.BestEffort is { } bestEffort) writer.Nested(5, bestEffort, Write);
-        if (spec.Slo is { } slo) writer.Nested(6, slo, Write);
-        foreach (var threshold in spec.Thresholds) writer.Nested(7, threshold, Write);
+        if (spec.BestEffort is { } bestEffort) writer.Nested(5, bestEffort, BestEffortSpec.Write);
+        if (spec.Slo is { } slo) writer.Nested(6, slo, SloSpec.Write);
+        foreach (var threshold in spec.Thresholds) writer.Nested(7, threshold, Threshold.Write);
         foreach (var workflow in spec.Workflows) writer.Nested(8, workflow, Write);
         if (spec.MaxWait is { } wait) writer.Number(9, wait.Nanoseconds);
     }
@@ -36,15 +36,15 @@ public static partial class JobFields
             switch (field)
             {
                 case 1: name = reader.Text("name", JobLimits.NameLengthMax); break;
-                case 2: datacenters = reader.Nested("datacenters", ReadDatacenterChoice); break;
+                case 2: datacenters = reader.Nested("datacenters", DatacenterChoice.Read); break;
                 case 3: budget = reader.Integer("retryBudget", 0, JobLimits.RetryBudgetMax); break;
                 case 4:
                     each = reader.Integer("retryBudgetPerWorkflow", 0, JobLimits.RetryBudgetPerWorkflowMax);
                     break;
-                case 5: bestEffort = reader.Nested("bestEffort", ReadBestEffort); break;
-                case 6: slo = reader.Nested("slo", ReadSlo); break;
+                case 5: bestEffort = reader.Nested("bestEffort", BestEffortSpec.Read); break;
+                case 6: slo = reader.Nested("slo", SloSpec.Read); break;
                 case 7:
-                    reader.Element("thresholds", thresholds, JobLimits.ThresholdsMax, ReadThreshold);
+                    reader.Element("thresholds", thresholds, JobLimits.ThresholdsMax, Threshold.Read);
                     break;
                 case 8:
                     reader.Element("workflows", workflows, JobLimits.WorkflowsMax, ReadWorkflowSpec);
@@ -77,20 +77,20 @@ public static partial class JobFields
         if (workflow.Vus is { } vus) writer.Number(6, vus);
         if (workflow.Rate is { IsWhole: true } rate) writer.Number(7, rate.Thousandths / 1000);
         foreach (var index in workflow.DependsOn) writer.Number(8, index);
-        if (workflow.Http is { } http) writer.Nested(9, http, Write);
-        if (workflow.Exec is { } exec) writer.Nested(10, exec, Write);
-        if (workflow.Budget is { } budget) writer.Nested(11, budget, Write);
+        if (workflow.Http is { } http) writer.Nested(9, http, HttpSpec.Write);
+        if (workflow.Exec is { } exec) writer.Nested(10, exec, ExecSpec.Write);
+        if (workflow.Budget is { } budget) writer.Nested(11, budget, ResourceBudget.Write);
         if (workflow.Ramp is { } ramp) writer.Number(12, ramp.Nanoseconds);
         // Field 7 holds whole rates only.
         if (workflow.Rate is { IsWhole: false } decimals) writer.Number(13, decimals.Thousandths);
         if (workflow.Scenario is { } scenario) Write(writer, scenario);
-        foreach (var stage in workflow.Stages) writer.Nested(15, stage, Write);
+        foreach (var stage in workflow.Stages) writer.Nested(15, stage, LoadStage.Write);
         if (workflow.MaxVus is { } most) writer.Number(16, most);
         if (workflow.WarmUp is { } warmUp) writer.Number(17, warmUp.Nanoseconds);
         if (workflow.Pause is { } pause) writer.Number(18, pause.Nanoseconds);
         if (workflow.Datacenters > 1) writer.Number(21, workflow.Datacenters);
-        if (workflow.Tool is { } tool) writer.Nested(30, tool, Write);
-        foreach (var file in workflow.Files) writer.Nested(22, file, Write);
+        if (workflow.Tool is { } tool) writer.Nested(30, tool, ToolSpec.Write);
+        foreach (var file in workflow.Files) writer.Nested(22, file, JobFileRef.Write);
         if (!workflow.KeepsFailures) writer.Flag(25, false);
         foreach (var lane in workflow.Lanes) writer.Nested(26, lane, Write);
         if (workflow.Part.Count == 1) return;
@@ -114,19 +114,6 @@ public static partial class JobFields
         writer.Number(2, lane.Offset);
         writer.Number(3, lane.Width);
         writer.Number(4, lane.Period);
-    }
-
-    private static void Write(FieldWriter writer, JobFileRef file)
-    {
-        writer.Text(1, file.Name);
-        writer.Text(2, file.Sha256);
-        writer.Number(3, file.Bytes);
-    }
-
-    private static void Write(FieldWriter writer, LoadStage stage)
-    {
-        writer.Number(1, stage.Duration.Nanoseconds);
-        writer.Number(2, stage.Level);
     }
 
     public static WorkflowSpec? ReadWorkflowSpec(ref FieldReader reader)
@@ -157,9 +144,9 @@ public static partial class JobFields
                 case 8 when reader.HasRoom("dependsOn", dependsOn.Count, JobLimits.WorkflowsMax):
                     dependsOn.Add(reader.Integer("dependsOn", 0, JobLimits.WorkflowsMax - 1));
                     break;
-                case 9: http = reader.Nested("http", ReadHttp); break;
-                case 10: exec = reader.Nested("exec", ReadExec); break;
-                case 11: budget = reader.Nested("budget", ReadResourceBudget); break;
+                case 9: http = reader.Nested("http", HttpSpec.Read); break;
+                case 10: exec = reader.Nested("exec", ExecSpec.Read); break;
+                case 11: budget = reader.Nested("budget", ResourceBudget.Read); break;
                 case 12: ramp = ReadDuration(ref reader, "ramp"); break;
                 case 13: rate = new(reader.Number("rate", 1, RequestRate.ThousandthsMax)); break;
                 default: more.Read(ref reader, field); break;

@@ -29,7 +29,7 @@ internal sealed class WorkflowExtras
         switch (field)
         {
             case 14: _scenario = ReadScenario(ref reader); break;
-            case 15: reader.Element("stages", _stages, JobLimits.StagesMax, ReadStage); break;
+            case 15: reader.Element("stages", _stages, JobLimits.StagesMax, LoadStage.Read); break;
             case 16: _maxVus = reader.Integer("maxVus", 1, JobLimits.VusMax); break;
             case 17: _warmUp = JobFields.ReadDuration(ref reader, "warmUp"); break;
             case 18: _pause = JobFields.ReadDuration(ref reader, "pause"); break;
@@ -38,8 +38,8 @@ internal sealed class WorkflowExtras
                 break;
             case 20: _part = _part with { Count = reader.Integer("parts", 1, JobLimits.WorkflowsMax) }; break;
             case 21: _datacenters = reader.Integer("datacenters", 1, JobLimits.DatacentersMax); break;
-            case 30: _tool = reader.Nested("tool", JobFields.ReadTool); break;
-            case 22: reader.Element("files", _files, FileLimits.FilesMax, ReadFile); break;
+            case 30: _tool = reader.Nested("tool", ToolSpec.Read); break;
+            case 22: reader.Element("files", _files, FileLimits.FilesMax, JobFileRef.Read); break;
             case 23: _newerScenario = ReadScenario(ref reader); break;
             case 24: _repeatsUuids = reader.Flag("repeatsUuids"); break;
             case 25: _keepsFailures = reader.Flag("failureSamples"); break;
@@ -94,46 +94,5 @@ internal sealed class WorkflowExtras
         reader.Require(4, "period");
         if (reader.Fault is null && offset + width > period) reader.Fail("the lane is wider than its period");
         return reader.Fault is null ? new ValueLane(name, offset, width, period) : null;
-    }
-
-    private static JobFileRef? ReadFile(ref FieldReader reader)
-    {
-        var (name, sha256, bytes) = ("", "", 0L);
-        while (reader.Next(out var field))
-        {
-            switch (field)
-            {
-                case 1: name = reader.Text("name", JobLimits.FileNameLengthMax); break;
-                case 2: sha256 = FileMessage.ReadSha256(ref reader); break;
-                case 3: bytes = reader.Number("bytes", 0, FileLimits.BytesMax); break;
-                default: break;
-            }
-        }
-
-        reader.Require(1, "name");
-        reader.Require(2, "sha256");
-        reader.Require(3, "bytes");
-        // It becomes a path in the workload's directory.
-        if (reader.Fault is null && JobFileName.Of(name) != name) reader.Fail($"'{name}' is not a file name");
-        return reader.Fault is null ? new JobFileRef(name, sha256, bytes) : null;
-    }
-
-    private static LoadStage ReadStage(ref FieldReader reader)
-    {
-        var duration = Duration.Zero;
-        var level = 0L;
-        while (reader.Next(out var field))
-        {
-            switch (field)
-            {
-                case 1: duration = JobFields.ReadDuration(ref reader, "duration"); break;
-                case 2: level = reader.Number("level", 0, RequestRate.ThousandthsMax); break;
-                default: break;
-            }
-        }
-
-        reader.Require(1, "duration");
-        reader.Require(2, "level");
-        return new LoadStage(duration, level);
     }
 }

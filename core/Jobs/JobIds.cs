@@ -1,9 +1,14 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Jobs;
 
 /// <summary>A slot of a job under one epoch. Each assignment to a datacenter has its own epoch.</summary>
-public readonly record struct SlotKey(JobId Job, int Slot, int Epoch) : IComparable<SlotKey>
+[Encoded]
+public readonly partial record struct SlotKey(
+    [Field(1)] JobId Job,
+    [Field(2, Max = JobLimits.DatacentersMax - 1)] int Slot,
+    [Field(3, Max = JobLimits.EpochMax)] int Epoch) : IComparable<SlotKey>
 {
     public int CompareTo(SlotKey other)
     {
@@ -40,7 +45,11 @@ public readonly record struct SlotKey(JobId Job, int Slot, int Epoch) : ICompara
 
 /// <summary>An attempt to run a workflow of a slot. <paramref name="Workflow"/> is its index in the job;
 /// attempts count from 1.</summary>
-public readonly record struct AttemptKey(SlotKey Slot, int Workflow, int Attempt) : IComparable<AttemptKey>
+[Encoded]
+public readonly partial record struct AttemptKey(
+    [Field(1)] SlotKey Slot,
+    [Field(2, Max = JobLimits.WorkflowsMax - 1)] int Workflow,
+    [Field(3, Min = 1, Max = JobLimits.AttemptMax)] int Attempt) : IComparable<AttemptKey>
 {
     public int CompareTo(AttemptKey other)
     {

@@ -96,6 +96,12 @@ public static class JobLimits
     /// <summary>Longest duration, wait for cores and deadline: 30 days.</summary>
     public const long DurationSecondsMax = 30L * 24 * 3600;
 
+    /// <summary><see cref="DurationSecondsMax"/> as it is sent.</summary>
+    public const long NanosecondsMax = DurationSecondsMax * 1_000_000_000;
+
+    /// <summary>The year 9999 in Unix milliseconds, so that times can be shown and added.</summary>
+    public const long WallTimeMax = 253_402_300_799_999;
+
     /// <summary>Longest time limit of one request: a day.</summary>
     public const long RequestTimeoutSecondsMax = 24L * 3600;
 

@@ -2,6 +2,7 @@ using Hyperscale.Det.Files;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Jobs;
 
@@ -30,22 +31,48 @@ public sealed record JobSpec(
 /// <summary>A file that comes with a job.</summary>
 /// <param name="Name">Relative to the job file.</param>
 /// <param name="Sha256">In lower-case hexadecimal digits.</param>
-public sealed record JobFileRef(string Name, string Sha256, long Bytes)
+[Encoded]
+public sealed partial record JobFileRef(
+    [Field(1, Max = JobLimits.FileNameLengthMax)] string Name,
+    [Field(2, Max = 64)] string Sha256,
+    [Field(3, Max = FileLimits.BytesMax)] long Bytes)
 {
     public FileId Id => new(Sha256, Bytes);
+
+    private void AfterRead(ref FieldReader reader)
+    {
+        FileId.CheckSha256(ref reader, Sha256);
+        // It becomes a path in the workload's directory.
+        if (JobFileName.Of(Name) != Name) reader.Fail($"'{Name}' is not a file name");
+    }
 }
 
 /// <summary>How many datacenters to use. <paramref name="Only"/> excludes all others if it is not
 /// empty.</summary>
-public sealed record DatacenterChoice(int Count, IReadOnlyList<string> Preferred, IReadOnlyList<string> Only);
+[Encoded]
+public sealed partial record DatacenterChoice(
+    [Field(1, Min = 1, Max = JobLimits.DatacentersMax)] int Count,
+    [Field(2, CountMax = JobLimits.DatacentersMax, Max = JobLimits.NameLengthMax)]
+    IReadOnlyList<string> Preferred,
+    [Field(3, CountMax = JobLimits.DatacentersMax, Max = JobLimits.NameLengthMax)]
+    IReadOnlyList<string> Only);
 
 /// <summary>Best effort: the job may end without slow datacenters. The deadline counts from when enough of
 /// them have started.</summary>
 /// <param name="MinDcs">Null for the gates' default.</param>
-public sealed record BestEffortSpec(bool Enabled, int? MinDcs, Duration? Deadline, bool WaitForAll);
+[Encoded]
+public sealed partial record BestEffortSpec(
+    [Field(1)] bool Enabled,
+    [Field(2, Max = JobLimits.DatacentersMax)] int? MinDcs,
+    [Field(3, Max = JobLimits.NanosecondsMax)] Duration? Deadline,
+    [Field(4)] bool WaitForAll);
 
 /// <summary>Latency targets of the job, in milliseconds.</summary>
-public sealed record SloSpec(int? P50Ms, int? P95Ms, int? P99Ms);
+[Encoded]
+public sealed partial record SloSpec(
+    [Field(1, Min = 1, Max = JobLimits.SloMillisecondsMax)] int? P50Ms,
+    [Field(2, Min = 1, Max = JobLimits.SloMillisecondsMax)] int? P95Ms,
+    [Field(3, Min = 1, Max = JobLimits.SloMillisecondsMax)] int? P99Ms);
 
 public enum WorkflowKind : byte { Http, Exec, Tool }
 
@@ -150,26 +177,38 @@ public readonly record struct WorkflowPart(int Index, int Count)
     public long Of(long all) => all <= Index ? 0 : ((all - Index - 1) / Count) + 1;
 }
 
-public sealed record HttpSpec(
-    string Method,
-    string Url,
-    IReadOnlyList<HttpHeader> Headers,
-    string? Body,
-    IReadOnlyList<int> Expect,
-    Duration Timeout);
+[Encoded]
+public sealed partial record HttpSpec(
+    [Field(1, Max = JobLimits.MethodLengthMax)] string Method,
+    [Field(2, Max = JobLimits.UrlLengthMax)] string Url,
+    [Field(3, CountMax = JobLimits.HeadersMax)] IReadOnlyList<HttpHeader> Headers,
+    [Field(4, Max = JobLimits.BodyLengthMax)] string? Body,
+    [Field(5, CountMax = JobLimits.ExpectMax, Max = JobLimits.StatusCodeMax)] IReadOnlyList<int> Expect,
+    [Field(6, Max = JobLimits.NanosecondsMax)] Duration Timeout);
 
-public sealed record HttpHeader(string Name, string Value);
+[Encoded]
+public sealed partial record HttpHeader(
+    [Field(1, Max = JobLimits.HeaderLengthMax)] string Name,
+    [Field(2, Max = JobLimits.HeaderLengthMax)] string Value);
 
 /// <param name="Results">File to which the command writes what it has measured; null if it measures
 /// nothing.</param>
-public sealed record ExecSpec(IReadOnlyList<string> Command, string? Results = null);
+[Encoded]
+public sealed partial record ExecSpec(
+    [Field(1, Presence.Required, CountMax = JobLimits.CommandPartsMax, Max = JobLimits.CommandPartLengthMax)]
+    IReadOnlyList<string> Command,
+    [Field(2, Max = JobLimits.FileNameLengthMax)] string? Results = null);
 
 /// <summary>Resource limits for a workload's process tree.</summary>
 /// <param name="CpuPercent">100 is one core; null means the default, here and below.</param>
 /// <param name="RetryKilled">Whether to retry an attempt that its guard killed. Off by default, because the
 /// next attempt would probably be killed as well.</param>
-public sealed record ResourceBudget(
-    int? CpuPercent, long? MemoryBytes, int? FileDescriptors, bool RetryKilled = false)
+[Encoded]
+public sealed partial record ResourceBudget(
+    [Field(1, Min = 1)] int? CpuPercent,
+    [Field(2, Min = 1)] long? MemoryBytes,
+    [Field(3, Min = 1)] int? FileDescriptors,
+    [Field(4, Presence.Optional)] bool RetryKilled = false)
 {
     /// <summary>Fills in the defaults.</summary>
     public static ResourceLimits LimitsOf(ResourceBudget? budget) => new(

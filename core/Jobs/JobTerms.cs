@@ -1,5 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Reliability;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Jobs;
 
@@ -12,14 +13,16 @@ namespace Hyperscale.Det.Jobs;
 /// <param name="Deadline">Best-effort deadline, counted from when enough datacenters have started; null
 /// without one.</param>
 /// <param name="LateResults">What happens to results after the job's end.</param>
-public sealed record JobTerms(
-    int RetryBudget,
-    int RetryBudgetPerWorkflow,
-    int MinDcs,
-    Duration? Deadline,
-    LateResultPolicy LateResults)
+[Encoded]
+public sealed partial record JobTerms(
+    [Field(1, Max = JobLimits.RetryBudgetMax)] int RetryBudget,
+    [Field(2, Max = JobLimits.RetryBudgetPerWorkflowMax)] int RetryBudgetPerWorkflow,
+    [Field(3, Min = 1, Max = JobLimits.DatacentersMax)] int MinDcs,
+    [Field(4)] Duration? Deadline,
+    [Field(5)] LateResultPolicy LateResults)
 {
     /// <summary>How long the job may wait for cores; null in older entries.</summary>
+    [Field(6, Max = JobLimits.NanosecondsMax)]
     public Duration? MaxWait { get; init; }
 
     public static JobTerms Of(JobSpec spec, RetryBudgetConfig retries, BestEffortConfig bestEffort)
@@ -58,5 +61,11 @@ public sealed record JobTerms(
 
         void Lowered(string path, object? wanted, object? effective) =>
             notes.Add(new JobNote(path, $"is {wanted}; lowered to {effective}, the maximum"));
+    }
+
+    private void AfterRead(ref FieldReader reader)
+    {
+        if (RetryBudgetPerWorkflow <= RetryBudget) return;
+        reader.Fail($"retryBudgetPerWorkflow is {RetryBudgetPerWorkflow}; at most {RetryBudget} is allowed");
     }
 }

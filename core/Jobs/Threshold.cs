@@ -1,3 +1,5 @@
+using Hyperscale.Det.Wire;
+
 namespace Hyperscale.Det.Jobs;
 
 /// <summary>What a threshold is about. New ones are added at the end, because jobs are stored with
@@ -33,22 +35,31 @@ public enum ThresholdOperator : byte { Below, AtMost, Above, AtLeast }
 
 /// <summary>A condition on the merged result, such as <c>p95Ms &lt; 200</c>. The limit is in millionths of
 /// the metric's unit, which avoids floating point.</summary>
-public sealed record Threshold(
-    ThresholdMetric Metric, ThresholdOperator Operator, long LimitMillionths, string Text)
+[Encoded]
+public sealed partial record Threshold(
+    [Field(1)] ThresholdMetric Metric,
+    [Field(2)] ThresholdOperator Operator,
+    [Field(3, Min = long.MinValue)] long LimitMillionths,
+    [Field(4, Max = JobLimits.ThresholdLengthMax)] string Text)
 {
     /// <summary>The percentile of <see cref="ThresholdMetric.PercentileMs"/>: 99.9 is 999000.</summary>
+    [Field(5, Max = 1_000_000)]
     public int PerMillion { get; init; }
 
     /// <summary>The workflow that it is about; null for all.</summary>
+    [Field(6, Max = JobLimits.NameLengthMax)]
     public string? Workflow { get; init; }
 
     /// <summary>The step that it is about; null for all.</summary>
+    [Field(7, Max = JobLimits.NameLengthMax)]
     public string? Step { get; init; }
 
     /// <summary>The check that it is about; null for all.</summary>
+    [Field(8, Max = JobLimits.NameLengthMax)]
     public string? Check { get; init; }
 
     /// <summary>Whether the job ends as soon as it can no longer hold.</summary>
+    [Field(9)]
     public bool Abort { get; init; }
 
     /// <summary>Whether a lower value is better.</summary>

@@ -34,10 +34,10 @@ internal static class InputFields
             case NodeInput.WorkloadExited i: WorkloadFields.Write(As(Kind.WorkloadExited), i); break;
             case NodeInput.ResourcesSampled i: WorkloadFields.Write(As(Kind.ResourcesSampled), i); break;
             case NodeInput.FileUsed { Told: FileInput.Stored i }:
-                As(Kind.FileStored).Nested(1, i.File, FileMessage.WriteId);
+                As(Kind.FileStored).Nested(1, i.File, FileId.Write);
                 break;
             case NodeInput.FileUsed { Told: FileInput.Lost i }:
-                As(Kind.FileLost).Nested(1, i.File, FileMessage.WriteId);
+                As(Kind.FileLost).Nested(1, i.File, FileId.Write);
                 writer.Text(2, i.Reason);
                 break;
             case NodeInput.FileUsed { Told: FileInput.PieceRead i }: Write(As(Kind.PieceRead), i); break;
@@ -118,7 +118,7 @@ internal static class InputFields
         writer.Bits(5, started.Seed);
         writer.Bits(6, started.Boot.Value);
         writer.Number(7, started.Wall.UnixMilliseconds);
-        foreach (var file in started.Files) writer.Nested(8, file, FileMessage.WriteId);
+        foreach (var file in started.Files) writer.Nested(8, file, FileId.Write);
     }
 
     private static NodeInput.Started ReadStarted(ref FieldReader reader)
@@ -136,7 +136,7 @@ internal static class InputFields
             new BootId(reader.At(6).Bits("boot")),
             new WallTime(reader.At(7).Number("wall")))
         {
-            Files = reader.All(8, "files", FileMessage.ReadId),
+            Files = reader.All(8, "files", FileId.Read),
         };
     }
 
@@ -153,7 +153,7 @@ internal static class InputFields
     private static void Write(FieldWriter writer, FileInput.PieceRead read)
     {
         writer.Text(1, read.Reader.Name);
-        writer.Nested(2, read.File, FileMessage.WriteId);
+        writer.Nested(2, read.File, FileId.Write);
         writer.Number(3, read.Offset);
         if (read.Piece is { } piece) writer.Bytes(4, piece.Span);
     }
@@ -166,5 +166,5 @@ internal static class InputFields
     }
 
     private static FileId ReadFile(ref FieldReader reader, int field) =>
-        reader.At(field).Nested("file", FileMessage.ReadId);
+        reader.At(field).Nested("file", FileId.Read);
 }

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Files;
 using Hyperscale.Det.JobCodec;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
@@ -74,7 +75,7 @@ public sealed class StepFingerprints
                 break;
             case NodeEffect.StartWorkload start:
                 fingerprint.Add(start.MemoryLimit ?? -1);
-                JobFields.Write(_writer, start.Attempt);
+                AttemptKey.Write(_writer, start.Attempt);
                 JobFields.Write(_writer, start.Workflow);
                 break;
             case NodeEffect.Emit emit:

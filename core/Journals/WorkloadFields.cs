@@ -1,7 +1,8 @@
-using Hyperscale.Det.JobCodec;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Resources;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Slo;
 using Hyperscale.Det.Wire;
 
@@ -12,23 +13,23 @@ internal static class WorkloadFields
 {
     public static void Write(FieldWriter writer, NodeInput.WorkloadReported reported)
     {
-        writer.Nested(1, reported.Attempt, JobFields.Write);
-        writer.Nested(2, reported.Stats, JobFields.Write);
+        writer.Nested(1, reported.Attempt, AttemptKey.Write);
+        writer.Nested(2, reported.Stats, RunStats.Write);
         if (reported.Recent.Count > 0) writer.Nested(3, reported.Recent, LatencyDigestFields.Write);
     }
 
     public static NodeInput.WorkloadReported ReadReported(ref FieldReader reader) => new(
-        reader.At(1).Nested("attempt", JobFields.ReadAttemptKey),
-        reader.At(2).Nested("stats", JobFields.ReadRunStats)!)
+        reader.At(1).Nested("attempt", AttemptKey.Read),
+        reader.At(2).Nested("stats", RunStats.Read)!)
     {
         Recent = ReadRecent(ref reader, 3),
     };
 
     public static void Write(FieldWriter writer, NodeInput.WorkloadExited exited)
     {
-        writer.Nested(1, exited.Attempt, JobFields.Write);
+        writer.Nested(1, exited.Attempt, AttemptKey.Write);
         if (exited.ExitCode is { } code) writer.Number(2, code);
-        writer.Nested(3, exited.Stats, JobFields.Write);
+        writer.Nested(3, exited.Stats, RunStats.Write);
         writer.Bytes(4, exited.Output.Span);
         if (exited.Fault is { } fault) writer.Text(5, fault);
         if (exited.Recent.Count > 0) writer.Nested(6, exited.Recent, LatencyDigestFields.Write);
@@ -39,9 +40,9 @@ internal static class WorkloadFields
     }
 
     public static NodeInput.WorkloadExited ReadExited(ref FieldReader reader) => new(
-        reader.At(1).Nested("attempt", JobFields.ReadAttemptKey),
+        reader.At(1).Nested("attempt", AttemptKey.Read),
         reader.Has(2) ? reader.Integer("exitCode") : null,
-        reader.At(3).Nested("stats", JobFields.ReadRunStats)!,
+        reader.At(3).Nested("stats", RunStats.Read)!,
         reader.At(4).Bytes("output", int.MaxValue).ToArray(),
         reader.Has(5) ? reader.Text("fault", JournalCodec.TextLengthMax) : null)
     {
@@ -68,14 +69,14 @@ internal static class WorkloadFields
 
     private static void Write(FieldWriter writer, WorkloadReading workload)
     {
-        writer.Nested(1, workload.Attempt, JobFields.Write);
+        writer.Nested(1, workload.Attempt, AttemptKey.Write);
         writer.Number(2, workload.Reading.At.Nanoseconds);
         foreach (var process in workload.Reading.Processes) writer.Nested(3, process, Write);
         if (workload.Reading.Group is { } group) writer.Nested(4, group, Write);
     }
 
     private static WorkloadReading ReadWorkload(ref FieldReader reader) => new(
-        reader.At(1).Nested("attempt", JobFields.ReadAttemptKey),
+        reader.At(1).Nested("attempt", AttemptKey.Read),
         new TreeReading(
             new Instant(reader.At(2).Number("at")),
             reader.All(3, "processes", ReadProcess),

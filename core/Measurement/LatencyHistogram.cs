@@ -28,6 +28,8 @@ public sealed partial class LatencyHistogram
     /// <summary>Zero when empty.</summary>
     public Duration Max { get; }
 
+    internal bool IsEmpty => Count == 0;
+
     /// <summary>From (microseconds, count) pairs in any order.</summary>
     public static LatencyHistogram From(IEnumerable<(long Microseconds, long Count)> latencies)
     {

@@ -29,6 +29,8 @@ public sealed partial class Timeline
     /// <summary>Without gaps: an interval in which nothing happened is there.</summary>
     public ImmutableArray<TimelineInterval> Intervals { get; }
 
+    internal bool IsEmpty => Intervals.IsEmpty;
+
     /// <summary>When the first interval begins.</summary>
     public WallTime Start => new(First * Seconds * 1000);
 

@@ -7,7 +7,12 @@ namespace Hyperscale.Det.Protocol;
 
 /// <summary>Free cores of a datacenter that a workflow of a waiting job is about to get.</summary>
 /// <param name="Cores">On each of the workers.</param>
-public readonly record struct CoreBid(string Datacenter, WallTime Submitted, int Cores, int Workers)
+[Encoded]
+public readonly partial record struct CoreBid(
+    [Field(1, Max = JobLimits.NameLengthMax)] string Datacenter,
+    [Field(2, Min = long.MinValue)] WallTime Submitted,
+    [Field(3, Min = 1, Max = JobLimits.CoresMax)] int Cores,
+    [Field(4, Min = 1, Max = ProtocolLimits.WorkersMax)] int Workers)
 {
     /// <summary>Limit for the bids in one message.</summary>
     public const int CountMax = 1024;
@@ -17,30 +22,4 @@ public readonly record struct CoreBid(string Datacenter, WallTime Submitted, int
     public static IEnumerable<CoreBid> For(
         string datacenter, WallTime submitted, IEnumerable<CoreNeed> needs) =>
         needs.Select(need => new CoreBid(datacenter, submitted, need.Cores, need.Workers));
-
-    public static void Write(FieldWriter writer, CoreBid bid)
-    {
-        writer.Text(1, bid.Datacenter);
-        writer.Number(2, bid.Submitted.UnixMilliseconds);
-        writer.Number(3, bid.Cores);
-        writer.Number(4, bid.Workers);
-    }
-
-    public static CoreBid Read(ref FieldReader reader)
-    {
-        var bid = new CoreBid("", default, Cores: 1, Workers: 1);
-        while (reader.Next(out var field))
-        {
-            bid = field switch
-            {
-                1 => bid with { Datacenter = reader.Text("datacenter", JobLimits.NameLengthMax) },
-                2 => bid with { Submitted = new WallTime(reader.Number("submitted")) },
-                3 => bid with { Cores = reader.Integer("cores", 1, JobLimits.CoresMax) },
-                4 => bid with { Workers = reader.Integer("workers", 1, ProtocolLimits.WorkersMax) },
-                _ => bid,
-            };
-        }
-
-        return bid;
-    }
 }

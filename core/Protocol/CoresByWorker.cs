@@ -6,7 +6,9 @@ namespace Hyperscale.Det.Protocol;
 /// <summary>How many workers of a datacenter have how many cores. Tells where the parts of a workflow find a
 /// worker each.</summary>
 /// <param name="Sizes">Largest first. The last one stands for all smaller workers.</param>
-public sealed record CoresByWorker(IReadOnlyList<CoresByWorker.Size> Sizes)
+[Encoded]
+public sealed partial record CoresByWorker(
+    [Field(1, CountMax = CoresByWorker.SizesMax)] IReadOnlyList<CoresByWorker.Size> Sizes)
 {
     public const int SizesMax = 32;
 
@@ -28,47 +30,9 @@ public sealed record CoresByWorker(IReadOnlyList<CoresByWorker.Size> Sizes)
     /// <summary>How many workers have at least this many cores.</summary>
     public int CountWith(int cores) => Sizes.Where(size => size.Cores >= cores).Sum(size => size.Workers);
 
-    public static void Write(FieldWriter writer, CoresByWorker told)
-    {
-        foreach (var size in told.Sizes) writer.Nested(1, size, Write);
-    }
-
-    public static CoresByWorker? Read(ref FieldReader reader)
-    {
-        var sizes = new List<Size>();
-        while (reader.Next(out var field))
-            if (field == 1) reader.Element("sizes", sizes, SizesMax, ReadSize);
-        return reader.Fault is null ? new CoresByWorker(sizes) : null;
-    }
-
-    private static void Write(FieldWriter writer, Size size)
-    {
-        writer.Number(1, size.Cores);
-        writer.Number(2, size.Workers);
-    }
-
-    private static Size ReadSize(ref FieldReader reader)
-    {
-        var size = default(Size);
-        while (reader.Next(out var field))
-        {
-            switch (field)
-            {
-                case 1:
-                    size = size with { Cores = reader.Integer("cores", 1, CapacityLimits.CoresMax) };
-                    break;
-                case 2:
-                    size = size with { Workers = reader.Integer("workers", 1, ProtocolLimits.WorkersMax) };
-                    break;
-                default: break;
-            }
-        }
-
-        reader.Require(1, "cores");
-        reader.Require(2, "workers");
-        return size;
-    }
-
     /// <summary>Some workers with equally many cores.</summary>
-    public readonly record struct Size(int Cores, int Workers);
+    [Encoded]
+    public readonly partial record struct Size(
+        [Field(1, Min = 1, Max = CapacityLimits.CoresMax)] int Cores,
+        [Field(2, Min = 1, Max = ProtocolLimits.WorkersMax)] int Workers);
 }

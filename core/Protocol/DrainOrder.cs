@@ -1,14 +1,19 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Protocol;
 
 /// <summary>An operator wants a node to drain, or no longer. Gates pass it on to managers, and managers to
 /// workers.</summary>
-public sealed record DrainOrder(NodeId Node, bool IsDraining);
+[Encoded]
+public sealed partial record DrainOrder([Field(1)] NodeId Node, [Field(2)] bool IsDraining);
 
 /// <summary>A node that gets no new work.</summary>
 /// <param name="Rest">What it still has to do or to wait for; empty if it may stop.</param>
-public sealed record DrainingNode(NodeId Node, string Rest)
+[Encoded]
+public sealed partial record DrainingNode(
+    [Field(1)] NodeId Node,
+    [Field(2, Presence.Optional, Max = DrainingNode.RestLengthMax, IsClipped = true)] string Rest)
 {
     /// <summary>Longest <see cref="Rest"/>.</summary>
     public const int RestLengthMax = 512;

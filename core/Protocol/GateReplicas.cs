@@ -1,10 +1,14 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Replication;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Protocol;
 
 /// <summary>The ledger groups of a gate, as it sees them.</summary>
-public sealed record GateReplicas(NodeId Gate, IReadOnlyList<ReplicaState> Groups);
+[Encoded]
+public sealed partial record GateReplicas(
+    [Field(1)] NodeId Gate,
+    [Field(2, CountMax = ProtocolLimits.GroupsMax)] IReadOnlyList<ReplicaState> Groups);
 
 /// <summary>One replica of a ledger group.</summary>
 /// <param name="Primary">The leader of <paramref name="View"/>, the newest view that the gate knows.</param>
@@ -12,13 +16,14 @@ public sealed record GateReplicas(NodeId Gate, IReadOnlyList<ReplicaState> Group
 /// <param name="HasLease">Whether it may answer reads without asking the others.</param>
 /// <param name="Op">End of the log.</param>
 /// <param name="Life">Incarnation of the replica's disk, from 1. It rises after data loss.</param>
-public sealed record ReplicaState(
-    int Group,
-    VsrStatus Status,
-    long View,
-    NodeId Primary,
-    bool IsPrimary,
-    bool HasLease,
-    long Commit,
-    long Op,
-    long Life);
+[Encoded]
+public sealed partial record ReplicaState(
+    [Field(1, Max = ProtocolLimits.GroupsMax - 1)] int Group,
+    [Field(2)] VsrStatus Status,
+    [Field(3)] long View,
+    [Field(4)] NodeId Primary,
+    [Field(5)] bool IsPrimary,
+    [Field(6)] bool HasLease,
+    [Field(7)] long Commit,
+    [Field(8)] long Op,
+    [Field(9, Min = 1)] long Life);

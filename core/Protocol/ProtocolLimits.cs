@@ -12,7 +12,7 @@ public static class ProtocolLimits
     public const int GatesMax = 256;
 
     /// <summary>Ledger groups of a cluster.</summary>
-    public const int GroupsMax = 1024;
+    public const int GroupsMax = Replication.GroupMessage.GroupsMax;
 
     /// <summary>Attempts that a worker can know.</summary>
     public const int InventoryMax = 16_384;
@@ -24,4 +24,8 @@ public static class ProtocolLimits
 
     /// <summary>The longest time in a message: ten years.</summary>
     public const long SecondsMax = 10L * 366 * 24 * 3600;
+
+    /// <summary><see cref="SecondsMax"/> as it is sent. Writers clip to it, because a value from a peer's
+    /// clock or estimate may be out of range.</summary>
+    public const long NanosecondsMax = SecondsMax * 1_000_000_000;
 }

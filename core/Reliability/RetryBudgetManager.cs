@@ -28,7 +28,9 @@ public enum RetryDecision : byte
 public static class RetryBudgetManager
 {
     public static readonly Duration BackoffMin = Duration.FromSeconds(1);
-    public static readonly Duration BackoffMax = Duration.FromSeconds(60);
+    public static readonly Duration BackoffMax = new(BackoffNanosecondsMax);
+
+    public const long BackoffNanosecondsMax = 60_000_000_000;
 
     /// <summary>The datacenter's own decision about a workflow's next retry.</summary>
     public static RetryDecision Decide(RetryBudgetState state, int workflow)

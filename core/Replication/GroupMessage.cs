@@ -3,8 +3,14 @@ using Hyperscale.Det.Wire;
 namespace Hyperscale.Det.Replication;
 
 /// <summary>A replica's message with its ledger group. Many are sent together.</summary>
-public sealed record GroupMessage(int Group, VsrMessage Message)
+[Encoded]
+public sealed partial record GroupMessage(
+    [Field(1)] int Group,
+    [Field(2, Codec = typeof(VsrFields))] VsrMessage Message)
 {
+    /// <summary>Most ledger groups of a cluster.</summary>
+    public const int GroupsMax = 1024;
+
     /// <summary>Limit for one message between nodes.</summary>
     public const int CountMax = 16_384;
 
@@ -17,31 +23,6 @@ public sealed record GroupMessage(int Group, VsrMessage Message)
         VsrMessage.NewState state => Sum(state.Entries) + (state.Piece?.Length ?? 0),
         _ => 0,
     };
-
-    public static void Write(FieldWriter writer, GroupMessage message)
-    {
-        writer.Number(1, message.Group);
-        writer.Nested(2, message.Message, VsrFields.Write);
-    }
-
-    public static GroupMessage? Read(ref FieldReader reader)
-    {
-        var group = 0;
-        VsrMessage? message = null;
-        while (reader.Next(out var field))
-        {
-            switch (field)
-            {
-                case 1: group = reader.Integer("group", 0); break;
-                case 2: message = reader.Nested("message", VsrFields.ReadMessage); break;
-                default: break;
-            }
-        }
-
-        reader.Require(1, "group");
-        reader.Require(2, "message");
-        return reader.Fault is null && message is not null ? new GroupMessage(group, message) : null;
-    }
 
     private static long Sum(IReadOnlyList<VsrEntry> entries)
     {

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Replication;
 
@@ -24,7 +25,12 @@ public sealed record ReplicaTimes(Duration HeartbeatInterval, Duration SuspectAf
 /// <param name="Committed">The sender has committed entries up to this op.</param>
 /// <param name="WantsExit">Whether it asked to leave the view, or may have before a restart. Then it supports
 /// no lease.</param>
-public readonly record struct FollowedView(int Group, long View, long Committed, bool WantsExit);
+[Encoded]
+public readonly partial record struct FollowedView(
+    [Field(1, Max = GroupMessage.GroupsMax - 1)] int Group,
+    [Field(2)] long View,
+    [Field(3)] long Committed,
+    [Field(4, Presence.Optional)] bool WantsExit);
 
 /// <summary>The nodes that share ledger groups: when each was heard, and until when it follows this node. One
 /// heartbeat between two nodes covers all their groups.</summary>

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Replication;
 
@@ -9,8 +10,13 @@ namespace Hyperscale.Det.Replication;
 /// <param name="Command">Empty in the first entry of a view.</param>
 /// <param name="Hash">Hash over this entry and all before it. If it is equal in two logs, they are equal up
 /// to this op.</param>
-public sealed record VsrEntry(
-    long Op, long View, WallTime Stamp, ReadOnlyMemory<byte> Command, ulong Hash)
+[Encoded]
+public sealed partial record VsrEntry(
+    [Field(1, Min = 1)] long Op,
+    [Field(2)] long View,
+    [Field(3, Min = long.MinValue)] WallTime Stamp,
+    [Field(4, Max = VsrFields.CommandBytesMax)] ReadOnlyMemory<byte> Command,
+    [Field(5)] ulong Hash)
 {
     public bool IsNoop => Command.IsEmpty;
 
@@ -37,7 +43,8 @@ public sealed record VsrEntry(
 }
 
 /// <summary>A position in a log: an op and the hash up to it.</summary>
-public readonly record struct LogPosition(long Op, ulong Hash)
+[Encoded]
+public readonly partial record struct LogPosition([Field(1)] long Op, [Field(2)] ulong Hash)
 {
     /// <summary>Before the first entry.</summary>
     public static readonly LogPosition Start = new(0, 0);

@@ -33,7 +33,7 @@ public static class VsrRecordFields
         {
             case VsrRecord.Appended appended:
                 writer.Number(Kind, (long)RecordKind.Appended);
-                foreach (var entry in appended.Entries) writer.Nested(Entry, entry, VsrFields.Write);
+                foreach (var entry in appended.Entries) writer.Nested(Entry, entry, VsrEntry.Write);
                 break;
             case VsrRecord.ViewJoined joined:
                 writer.Number(Kind, (long)RecordKind.ViewJoined);
@@ -43,10 +43,10 @@ public static class VsrRecordFields
                 writer.Number(Kind, (long)RecordKind.LogInstalled);
                 writer.Number(View, installed.View);
                 writer.Number(Number, installed.Commit);
-                writer.Nested(Position, installed.From, VsrFields.Write);
+                writer.Nested(Position, installed.From, LogPosition.Write);
                 writer.Number(Stamp, installed.FromStamp.UnixMilliseconds);
                 if (installed.State is { } state) writer.Bytes(State, state.Span);
-                foreach (var entry in installed.Tail) writer.Nested(Entry, entry, VsrFields.Write);
+                foreach (var entry in installed.Tail) writer.Nested(Entry, entry, VsrEntry.Write);
                 break;
             case VsrRecord.Committed committed:
                 writer.Number(Kind, (long)RecordKind.Committed);
@@ -83,10 +83,10 @@ public static class VsrRecordFields
                 case Kind: kind = reader.Choice("kind", RecordKind.DiskLost); break;
                 case View: view = reader.Number("view", 0); break;
                 case Number: number = reader.Number("number", 0); break;
-                case Position: position = reader.Nested("position", VsrFields.ReadPosition); break;
+                case Position: position = reader.Nested("position", LogPosition.Read); break;
                 case Stamp: stamp = reader.Number("stamp"); break;
                 case State: state = reader.Bytes("state", StateBytesMax).ToArray(); break;
-                case Entry: reader.Element("entries", entries, TailMax, VsrFields.ReadEntry); break;
+                case Entry: reader.Element("entries", entries, TailMax, VsrEntry.Read); break;
                 case Peer: peer = reader.Integer("peer", 0); break;
                 case DiskLife: diskLife = reader.Number("diskLife", 0); break;
                 default: break;
@@ -120,7 +120,7 @@ public static class VsrRecordFields
         writer.Number(Number, head.Incarnation);
         writer.Number(DiskLife, head.DiskLife);
         writer.Flag(IsLost, head.IsDiskLost);
-        writer.Nested(Position, head.Position, VsrFields.Write);
+        writer.Nested(Position, head.Position, LogPosition.Write);
         writer.Number(Stamp, head.Stamp.UnixMilliseconds);
         writer.Bytes(State, state);
         foreach (var (replica, life) in head.PeerIncarnations)
@@ -131,7 +131,7 @@ public static class VsrRecordFields
             writer.End(mark);
         }
 
-        foreach (var entry in tail) writer.Nested(Entry, entry, VsrFields.Write);
+        foreach (var entry in tail) writer.Nested(Entry, entry, VsrEntry.Write);
     }
 
     public static VsrDurable? ReadSnapshot(ref FieldReader reader)
@@ -152,10 +152,10 @@ public static class VsrRecordFields
                 case Number: life = reader.Number("incarnation", 0); break;
                 case DiskLife: diskLife = reader.Number("diskLife", 0); break;
                 case IsLost: isLost = reader.Flag("isDiskLost"); break;
-                case Position: position = reader.Nested("position", VsrFields.ReadPosition); break;
+                case Position: position = reader.Nested("position", LogPosition.Read); break;
                 case Stamp: stamp = reader.Number("stamp"); break;
                 case State: state = reader.Bytes("state", StateBytesMax).ToArray(); break;
-                case Entry: reader.Element("entries", tail, TailMax, VsrFields.ReadEntry); break;
+                case Entry: reader.Element("entries", tail, TailMax, VsrEntry.Read); break;
                 case Peer:
                     var (replica, known) = reader.Nested("peer", ReadPeer);
                     peers[replica] = known;

@@ -7,13 +7,14 @@ namespace Hyperscale.Det.Resources;
 /// <param name="Workers">Workers that have reported.</param>
 /// <param name="OverBudget">How many of them take no work.</param>
 /// <param name="Cores">All cores of the workers.</param>
-public sealed record ClusterResources(
-    VersionVector Versions,
-    int Workers,
-    int OverBudget,
-    long Cores,
-    ResourceUsage Used,
-    long MemoryTotalBytes)
+[Encoded]
+public sealed partial record ClusterResources(
+    [Field(1)] VersionVector Versions,
+    [Field(2, Max = ClusterResources.WorkersMax)] int Workers,
+    [Field(3, Max = ClusterResources.WorkersMax)] int OverBudget,
+    [Field(4, Max = ClusterResources.CoresMax)] long Cores,
+    [Field(5, Codec = typeof(ResourceFields))] ResourceUsage Used,
+    [Field(6, Max = ResourceFields.BytesMax, IsClipped = true)] long MemoryTotalBytes)
 {
     private const int WorkersMax = 1_000_000;
     private const long CoresMax = (long)WorkersMax * WorkerResourceReport.CoresMax;
@@ -37,42 +38,6 @@ public sealed record ClusterResources(
             VectorOrder.Concurrent =>
                 (IsWorse(b, a) ? b : a) with { Versions = a.Versions.Union(b.Versions) },
         };
-
-    public static void Write(FieldWriter writer, ClusterResources resources)
-    {
-        writer.Nested(1, resources.Versions, VersionVector.Write);
-        writer.Number(2, resources.Workers);
-        writer.Number(3, resources.OverBudget);
-        writer.Number(4, resources.Cores);
-        writer.Nested(5, resources.Used, ResourceFields.Write);
-        writer.Number(6, Math.Min(resources.MemoryTotalBytes, ResourceFields.BytesMax));
-    }
-
-    public static ClusterResources? Read(ref FieldReader reader)
-    {
-        var versions = VersionVector.Empty;
-        var (workers, over) = (0, 0);
-        long cores = 0, memory = 0;
-        ResourceUsage used = default;
-        while (reader.Next(out var field))
-        {
-            switch (field)
-            {
-                case 1: versions = reader.Nested("versions", VersionVector.Read) ?? versions; break;
-                case 2: workers = reader.Integer("workers", 0, WorkersMax); break;
-                case 3: over = reader.Integer("overBudget", 0, WorkersMax); break;
-                case 4: cores = reader.Number("cores", 0, CoresMax); break;
-                case 5: used = reader.Nested("used", ResourceFields.ReadUsage); break;
-                case 6: memory = reader.Number("memoryTotal", 0, ResourceFields.BytesMax); break;
-                default: break;
-            }
-        }
-
-        for (var field = 1; field <= 6; field++) reader.Require(field, $"field {field}");
-        return reader.Fault is null
-            ? new ClusterResources(versions, workers, over, cores, used, memory)
-            : null;
-    }
 
     // Compares all fields, so that the order of the arguments does not matter.
     private static bool IsWorse(ClusterResources a, ClusterResources b)

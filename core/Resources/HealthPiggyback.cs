@@ -7,8 +7,13 @@ namespace Hyperscale.Det.Resources;
 /// <param name="CpuPermille">Pressure, 0 to 1000.</param>
 /// <param name="MemoryPermille">Pressure, 0 to 1000.</param>
 /// <param name="Age">Age when it was sent. Only the receiver's clock is used.</param>
-public sealed record HealthRecord(
-    NodeId Node, StateVersion Version, int CpuPermille, int MemoryPermille, Duration Age)
+[Encoded]
+public sealed partial record HealthRecord(
+    [Field(1)] NodeId Node,
+    [Field(2)] StateVersion Version,
+    [Field(3, Max = 1000)] int CpuPermille,
+    [Field(4, Max = 1000)] int MemoryPermille,
+    [Field(5, Max = ResourceFields.AgeMsMax, InMilliseconds = true, IsClipped = true)] Duration Age)
 {
     /// <summary>The higher pressure of the two, 0 to 1.</summary>
     public double WorstPressure => Math.Max(CpuPermille, MemoryPermille) / 1000.0;
@@ -19,38 +24,6 @@ public sealed record HealthRecord(
     public static int BytesMaxOf(HealthRecord record) =>
         // Tag and length; the name; the version's two numbers; two pressures; the age.
         2 + 2 + record.Node.Name.Length + 2 + 1 + 5 + 1 + Varint.BytesMax + 3 + 3 + 1 + 4;
-
-    public static void Write(FieldWriter writer, HealthRecord record)
-    {
-        writer.Text(1, record.Node.Name);
-        writer.Nested(2, record.Version, ResourceFields.Write);
-        writer.Number(3, record.CpuPermille);
-        writer.Number(4, record.MemoryPermille);
-        ResourceFields.WriteAge(writer, 5, record.Age);
-    }
-
-    public static HealthRecord? Read(ref FieldReader reader)
-    {
-        NodeId node = default;
-        StateVersion version = default;
-        var (cpu, memory) = (0, 0);
-        var age = Duration.Zero;
-        while (reader.Next(out var field))
-        {
-            switch (field)
-            {
-                case 1: node = reader.Node("node"); break;
-                case 2: version = reader.Nested("version", ResourceFields.ReadVersion); break;
-                case 3: cpu = reader.Integer("cpu", 0, 1000); break;
-                case 4: memory = reader.Integer("memory", 0, 1000); break;
-                case 5: age = ResourceFields.ReadAge(ref reader); break;
-                default: break;
-            }
-        }
-
-        for (var field = 1; field <= 5; field++) reader.Require(field, $"field {field}");
-        return reader.Fault is null ? new HealthRecord(node, version, cpu, memory, age) : null;
-    }
 }
 
 /// <summary>Health records that are sent with membership messages: the sender's own first, then the least

@@ -1,4 +1,3 @@
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Resources;
@@ -8,6 +7,9 @@ public static class ResourceFields
 {
     /// <summary>The largest memory that can be sent: 2^60 bytes.</summary>
     public const long BytesMax = 1L << 60;
+
+    /// <summary>The largest age that can be sent: an hour.</summary>
+    public const long AgeMsMax = 3_600_000;
 
     /// <summary>The largest CPU use that can be sent: a million cores, in thousandths of a percent.</summary>
     private const long CpuMax = 100L * 1000 * 1_000_000;
@@ -38,38 +40,6 @@ public static class ResourceFields
         for (var field = 1; field <= 4; field++) reader.Require(field, $"field {field}");
         return new ResourceUsage(cpu / 1000.0, deviation / 1000.0, memory, spread);
     }
-
-    public static void Write(FieldWriter writer, StateVersion version)
-    {
-        writer.Number(1, version.Life);
-        writer.Number(2, version.Number);
-    }
-
-    public static StateVersion ReadVersion(ref FieldReader reader)
-    {
-        long life = 0, number = 0;
-        while (reader.Next(out var field))
-        {
-            switch (field)
-            {
-                case 1: life = reader.Number("life", 0, StateVersion.LifeMax); break;
-                case 2: number = reader.Number("number", 0); break;
-                default: break;
-            }
-        }
-
-        reader.Require(1, "life");
-        reader.Require(2, "number");
-        return new StateVersion(life, number);
-    }
-
-    internal static void WriteAge(FieldWriter writer, int field, Duration age) =>
-        writer.Number(field, Math.Clamp(age.Milliseconds, 0, AgeMsMax));
-
-    internal static Duration ReadAge(ref FieldReader reader) =>
-        Duration.FromMilliseconds(reader.Number("age", 0, AgeMsMax));
-
-    private const long AgeMsMax = 3_600_000;
 
     private static long Cpu(double percent) => (long)Math.Round(Math.Clamp(percent * 1000, 0, CpuMax));
 

@@ -1,8 +1,13 @@
+using Hyperscale.Det.Wire;
+
 namespace Hyperscale.Det.Resources;
 
 /// <summary>Orders the states of a node: first by life, then by number.</summary>
 /// <param name="Life">0 if the numbers continue across restarts.</param>
-public readonly record struct StateVersion(long Life, long Number) : IComparable<StateVersion>
+[Encoded]
+public readonly partial record struct StateVersion(
+    [Field(1, Max = StateVersion.LifeMax)] long Life,
+    [Field(2)] long Number) : IComparable<StateVersion>
 {
     public const long LifeMax = uint.MaxValue;
 

@@ -91,7 +91,7 @@ public sealed record VersionVector(IReadOnlyList<(NodeId Node, StateVersion Vers
     private static void Write(FieldWriter writer, (NodeId Node, StateVersion Version) entry)
     {
         writer.Text(1, entry.Node.Name);
-        writer.Nested(2, entry.Version, ResourceFields.Write);
+        writer.Nested(2, entry.Version, StateVersion.Write);
     }
 
     private static (NodeId Node, StateVersion Version) ReadEntry(ref FieldReader reader)
@@ -103,7 +103,7 @@ public sealed record VersionVector(IReadOnlyList<(NodeId Node, StateVersion Vers
             switch (field)
             {
                 case 1: node = reader.Node("node"); break;
-                case 2: version = reader.Nested("version", ResourceFields.ReadVersion); break;
+                case 2: version = reader.Nested("version", StateVersion.Read); break;
                 default: break;
             }
         }

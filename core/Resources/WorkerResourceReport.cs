@@ -1,4 +1,3 @@
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Resources;
@@ -22,8 +21,13 @@ public readonly record struct ResourceUsage(
 /// <param name="Total">CPU time of its workloads and its own process; memory of its machine.</param>
 /// <param name="MemoryTotalBytes">Memory of its machine; 0 if unknown.</param>
 /// <param name="OverBudget">Why it takes no work; null if it does.</param>
-public sealed record WorkerResourceReport(
-    int Cores, ResourceUsage Total, long MemoryTotalBytes, string? OverBudget)
+[Encoded]
+public sealed partial record WorkerResourceReport(
+    [Field(1, Min = 1, Max = WorkerResourceReport.CoresMax)] int Cores,
+    [Field(2, Codec = typeof(ResourceFields))] ResourceUsage Total,
+    [Field(3, Max = ResourceFields.BytesMax)] long MemoryTotalBytes,
+    // Older releases sent processes, workflows and the enforcer as fields 4, 5 and 7.
+    [Field(6, Max = WorkerResourceReport.ReasonLengthMax, IsClipped = true)] string? OverBudget)
 {
     public const int CoresMax = 4096;
     public const int ReasonLengthMax = 256;
@@ -33,35 +37,4 @@ public sealed record WorkerResourceReport(
 
     /// <summary>The used share of its machine's memory, 0 to 1; 0 if unknown.</summary>
     public double MemoryPressure => Pressure.Of(Total.MemoryBytes, MemoryTotalBytes);
-
-    public static void Write(FieldWriter writer, WorkerResourceReport report)
-    {
-        writer.Number(1, report.Cores);
-        writer.Nested(2, report.Total, ResourceFields.Write);
-        writer.Number(3, report.MemoryTotalBytes);
-        if (report.OverBudget is { } reason) writer.Text(6, ClippedText.Of(reason, ReasonLengthMax));
-    }
-
-    public static WorkerResourceReport? Read(ref FieldReader reader)
-    {
-        var cores = 0;
-        ResourceUsage total = default;
-        var memory = 0L;
-        string? reason = null;
-        while (reader.Next(out var field))
-        {
-            switch (field)
-            {
-                case 1: cores = reader.Integer("cores", 1, CoresMax); break;
-                case 2: total = reader.Nested("total", ResourceFields.ReadUsage); break;
-                case 3: memory = reader.Number("memoryTotal", 0, ResourceFields.BytesMax); break;
-                case 6: reason = reader.Text("overBudget", ReasonLengthMax); break;
-                // Older releases sent processes, workflows and the enforcer as fields 4, 5 and 7.
-                default: break;
-            }
-        }
-
-        for (var field = 1; field <= 3; field++) reader.Require(field, $"field {field}");
-        return reader.Fault is null ? new WorkerResourceReport(cores, total, memory, reason) : null;
-    }
 }

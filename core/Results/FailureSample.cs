@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Results;
 
@@ -9,7 +10,12 @@ namespace Hyperscale.Det.Results;
 /// <param name="Kind">The kind of error, as in <see cref="ErrorCount"/>.</param>
 /// <param name="After">Since the load began.</param>
 /// <param name="Request">Method and URL; empty if no request could be made.</param>
-public sealed record FailureSample(string Step, string Kind, Duration After, string Request)
+[Encoded]
+public sealed partial record FailureSample(
+    [Field(1, Max = JobLimits.NameLengthMax)] string Step,
+    [Field(2, Max = JobLimits.NameLengthMax)] string Kind,
+    [Field(3)] Duration After,
+    [Field(4, Max = FailureSample.LineLengthMax)] string Request)
 {
     /// <summary>Samples of one step and kind of error.</summary>
     public const int OfKindMax = 3;
@@ -24,19 +30,25 @@ public sealed record FailureSample(string Step, string Kind, Duration After, str
     /// <summary>Of the body, and of the headers of each side.</summary>
     public const int TextLengthMax = 1024;
 
+    [Field(5, Max = TextLengthMax)]
     public string RequestHeaders { get; init; } = "";
 
     /// <summary>Null without an answer.</summary>
+    [Field(6, Max = JobLimits.StatusCodeMax)]
     public int? Status { get; init; }
 
+    [Field(7, Max = TextLengthMax)]
     public string Headers { get; init; } = "";
 
     /// <summary>The beginning of the answer's body.</summary>
+    [Field(8, Max = TextLengthMax)]
     public string Body { get; init; } = "";
 
     /// <summary>What the failed check or extract wanted; null if none failed.</summary>
+    [Field(9, Max = LineLengthMax)]
     public string? Expected { get; init; }
 
+    [Field(10, Max = LineLengthMax)]
     public string? Actual { get; init; }
 
     /// <summary>The earliest samples of both, sorted by step, kind and time. The order of merges does not

@@ -1,4 +1,20 @@
+using Hyperscale.Det.Wire;
+
 namespace Hyperscale.Det.Results;
 
 /// <summary>What a list of jobs says about the result of an ended job. Its report says the same.</summary>
-public sealed record JobEnding(JobConclusion Conclusion, long Requests, long Errors);
+[Encoded]
+public sealed partial record JobEnding(
+    [Field(1, Max = byte.MaxValue)] JobConclusion Conclusion,
+    [Field(2)] long Requests,
+    [Field(3)] long Errors)
+{
+    private JobEnding? AfterRead(ref FieldReader reader)
+    {
+        if (Errors > Requests)
+            reader.Fail($"errors is {Errors}; at most the {Requests} requests are allowed");
+        // A conclusion of a later release leaves the job in the list, without one.
+        return Conclusion is JobConclusion.Passed or JobConclusion.Failed or JobConclusion.Cancelled
+            or JobConclusion.ThresholdCrossed ? this : null;
+    }
+}

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Reliability;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Results;
 
@@ -42,15 +43,27 @@ public sealed record JobExplanation(
 /// <param name="Grants">Retries with a known cause, by workflow and attempt.</param>
 /// <param name="Refusals">Datacenters that refused the slot, newest last; at most
 /// <see cref="JobLimits.RefusalsToldMax"/> are sent.</param>
-public sealed record SlotExplanation(
-    int Slot,
-    int Epoch,
-    int RetryShare,
-    int RetriesGranted,
-    bool IsHeard,
-    IReadOnlyList<RetryGrant> Grants,
-    IReadOnlyList<SlotRefusal> Refusals);
+[Encoded]
+public sealed partial record SlotExplanation(
+    [Field(1, Max = JobLimits.DatacentersMax - 1)] int Slot,
+    [Field(2, Max = JobLimits.EpochMax)] int Epoch,
+    [Field(3, Max = JobLimits.RetryBudgetMax)] int RetryShare,
+    [Field(6, Max = JobLimits.RetryBudgetMax)] int RetriesGranted,
+    [Field(7)] bool IsHeard,
+    [Field(4, CountMax = JobLimits.RetryBudgetMax, After = 7)] IReadOnlyList<RetryGrant> Grants,
+    [Field(5, CountMax = JobLimits.RefusalsToldMax, After = 7)] IReadOnlyList<SlotRefusal> Refusals)
+{
+    private void AfterRead(ref FieldReader reader)
+    {
+        if (RetriesGranted > RetryShare)
+            reader.Fail($"granted is {RetriesGranted}; at most {RetryShare}, the share, is allowed");
+    }
+}
 
 /// <param name="Attempt">The granted attempt; 2 or more.</param>
 /// <param name="Cause">How the last attempt ended.</param>
-public sealed record RetryGrant(int Workflow, int Attempt, string Cause);
+[Encoded]
+public sealed partial record RetryGrant(
+    [Field(1, Max = JobLimits.WorkflowsMax - 1)] int Workflow,
+    [Field(2, Min = 2, Max = JobLimits.AttemptMax)] int Attempt,
+    [Field(3, Max = EarlierAttempt.ReasonLengthMax, IsClipped = true)] string Cause);

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Results;
 
@@ -32,16 +33,18 @@ public enum SlotPhase : byte { Unassigned, Reserving, Starting, Queued, Running,
 
 /// <summary>A slot of a job. <paramref name="Workflows"/> has the newest numbers, which are final once
 /// <paramref name="Phase"/> is <see cref="SlotPhase.Reported"/>.</summary>
-public sealed record SlotStatus(
-    int Slot,
-    string Datacenter,
-    SlotPhase Phase,
-    string Reason,
-    SlotOutcome? Outcome,
-    IReadOnlyList<WorkflowProgress> Workflows)
+[Encoded]
+public sealed partial record SlotStatus(
+    [Field(1, Max = JobLimits.DatacentersMax - 1)] int Slot,
+    [Field(2, Max = JobLimits.NameLengthMax)] string Datacenter,
+    [Field(3)] SlotPhase Phase,
+    [Field(4, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason,
+    [Field(5)] SlotOutcome? Outcome,
+    [Field(6, CountMax = JobLimits.WorkflowsMax)] IReadOnlyList<WorkflowProgress> Workflows)
 {
     /// <summary>What the slot waits for; null at its end, or if its workflows run or wait by
     /// themselves.</summary>
+    [Field(7)]
     public Wait? Wait { get; init; }
 
     /// <summary>The same with changed numbers.</summary>
@@ -69,24 +72,37 @@ public enum WorkflowPhase : byte
 }
 
 /// <summary>The newest numbers of a workflow in a slot.</summary>
-public sealed record WorkflowProgress(int Workflow, WorkflowPhase Phase, string Worker, RunStats Stats)
+[Encoded]
+public sealed partial record WorkflowProgress(
+    [Field(1, Max = JobLimits.WorkflowsMax - 1)] int Workflow,
+    [Field(2)] WorkflowPhase Phase,
+    [Field(3, Max = JobLimits.NameLengthMax)] string Worker,
+    [Field(4)] RunStats Stats)
 {
     /// <summary>The attempt of these numbers, from 1; 0 before the first.</summary>
+    [Field(6, Min = 1, Max = JobLimits.AttemptMax)]
     public int Attempt { get; init; }
 
     /// <summary>When that attempt started; null before the first.</summary>
+    [Field(9, Max = JobLimits.WallTimeMax)]
     public WallTime? Started { get; init; }
 
     /// <summary>What it waits for or why it failed, as text; else empty.</summary>
+    [Field(5, Max = EarlierAttempt.ReasonLengthMax, IsClipped = true)]
     public string Reason { get; init; } = "";
 
     /// <summary>What it waits for; null while it runs or after its end.</summary>
+    [Field(7)]
     public Wait? Wait { get; init; }
 
     /// <summary>Retries that the datacenter's ledger granted.</summary>
+    [Field(10, Min = 1, Max = JobLimits.RetryBudgetPerWorkflowMax)]
     public int RetriesGranted { get; init; }
 
     /// <summary>Why each retry was granted, from attempt 2 on.</summary>
+    [Field(
+        8, CountMax = EarlierAttempt.CountMax, Max = EarlierAttempt.ReasonLengthMax, IsClipped = true,
+        After = 10)]
     public IReadOnlyList<string> RetryCauses { get; init; } = [];
 }
 
@@ -123,12 +139,23 @@ public enum WaitReason : byte
 }
 
 /// <param name="Until">When the wait should end; null if unknown.</param>
-public sealed record Wait(WaitReason For, WallTime Since, WallTime? Until = null);
+[Encoded]
+public sealed partial record Wait(
+    [Field(1)] WaitReason For,
+    [Field(2, Max = JobLimits.WallTimeMax)] WallTime Since,
+    [Field(3, Max = JobLimits.WallTimeMax)] WallTime? Until = null);
 
 /// <summary>A job in a list of jobs.</summary>
-public sealed record JobSummary(JobId Id, string Name, JobState State, string Reason, WallTime Submitted)
+[Encoded]
+public sealed partial record JobSummary(
+    [Field(1)] JobId Id,
+    [Field(2, Max = JobLimits.NameLengthMax)] string Name,
+    [Field(3)] JobState State,
+    [Field(4, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason,
+    [Field(5, Max = JobLimits.WallTimeMax)] WallTime Submitted)
 {
     /// <summary>Null while the job runs, and if an older release listed or archived it.</summary>
+    [Field(6)]
     public JobEnding? Ending { get; init; }
 
     public bool IsTerminal => State is JobState.Completed or JobState.Failed or JobState.Cancelled;

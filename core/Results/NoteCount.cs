@@ -1,12 +1,16 @@
 using System.Globalization;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Results;
 
 /// <summary>Something that a workload tells about its load, for the notes of the result.</summary>
 /// <param name="Count">How often it happened; 0 for a plain statement.</param>
-public sealed record NoteCount(string Text, long Count)
+[Encoded]
+public sealed partial record NoteCount(
+    [Field(1, Max = NoteCount.LengthMax)] string Text,
+    [Field(2, Max = JobLimits.CountMax)] long Count)
 {
     /// <summary>Different notes of one workflow.</summary>
     public const int KindsMax = 32;

@@ -2,6 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Results;
 
@@ -27,21 +28,29 @@ public enum AttemptState : byte
 /// reported.</summary>
 /// <param name="Output">The end of an exec workload's output, at most
 /// <see cref="JobLimits.OutputBytesMax"/>.</param>
-public sealed record AttemptOutcome(
-    AttemptState State, string Reason, int? ExitCode, RunStats Stats, ReadOnlyMemory<byte> Output)
+[Encoded]
+public sealed partial record AttemptOutcome(
+    [Field(1)] AttemptState State,
+    [Field(2, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason,
+    [Field(3, Min = int.MinValue)] int? ExitCode,
+    [Field(4)] RunStats Stats,
+    [Field(5, Presence.Optional, Max = JobLimits.OutputBytesMax)] ReadOnlyMemory<byte> Output)
 {
     /// <summary>The outcome with a shorter output.</summary>
     public AttemptOutcome WithOutputWithin(int bytesMax) =>
         Output.Length <= bytesMax ? this : this with { Output = Output[^bytesMax..] };
 
     /// <summary>Why its guard killed it; null if it did not.</summary>
+    [Field(6)]
     public ResourceKill? Kill { get; init; }
 
     /// <summary>Whether the workload surely never started: no worker was asked to, or its files did not
     /// arrive before its end.</summary>
+    [Field(7)]
     public bool IsUntouched { get; init; }
 
     /// <summary>Whether a load tool failed after it had made its load.</summary>
+    [Field(8)]
     public bool IsJudged { get; init; }
 
     /// <summary>Whether this workflow may be tried again: after a failure or loss, and after a kill if the
@@ -71,9 +80,15 @@ public sealed record AttemptOutcome(
 }
 
 /// <summary>The final outcome of a workflow in a slot.</summary>
-public sealed record WorkflowResult(int Workflow, int Attempts, string Worker, AttemptOutcome Outcome)
+[Encoded]
+public sealed partial record WorkflowResult(
+    [Field(1, Max = JobLimits.WorkflowsMax - 1)] int Workflow,
+    [Field(2, Max = JobLimits.AttemptMax)] int Attempts,
+    [Field(3, Max = JobLimits.NameLengthMax)] string Worker,
+    [Field(4)] AttemptOutcome Outcome)
 {
     /// <summary>Attempts before the last one, by number.</summary>
+    [Field(5, CountMax = EarlierAttempt.CountMax)]
     public IReadOnlyList<EarlierAttempt> Earlier { get; init; } = [];
 
     /// <summary>The numbers of the earlier attempts together. They count, because the target has seen their
@@ -86,12 +101,18 @@ public sealed record WorkflowResult(int Workflow, int Attempts, string Worker, A
 
 /// <summary>An attempt that another one followed.</summary>
 /// <param name="Stats">Its numbers at its end, or the last that were reported.</param>
-public sealed record EarlierAttempt(
-    int Attempt, string Worker, AttemptState State, string Reason, RunStats Stats)
+[Encoded]
+public sealed partial record EarlierAttempt(
+    [Field(1, Min = 1, Max = JobLimits.AttemptMax)] int Attempt,
+    [Field(2, Max = JobLimits.NameLengthMax)] string Worker,
+    [Field(3)] AttemptState State,
+    [Field(4, Max = EarlierAttempt.ReasonLengthMax, IsClipped = true)] string Reason,
+    [Field(5)] RunStats Stats)
 {
     public const int ReasonLengthMax = 256;
 
     /// <summary>Why its guard killed it; null if it did not.</summary>
+    [Field(6)]
     public ResourceKill? Kill { get; init; }
 
     /// <summary>Limit for the earlier attempts of a workflow.</summary>
@@ -121,16 +142,23 @@ public sealed record EarlierAttempt(
 public enum SlotState : byte { Completed, Failed, Cancelled }
 
 /// <summary>How a slot ended, with a result for each workflow that was tried.</summary>
-public sealed record SlotOutcome(SlotState State, string Reason, IReadOnlyList<WorkflowResult> Workflows)
+[Encoded]
+public sealed partial record SlotOutcome(
+    [Field(1)] SlotState State,
+    [Field(2, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason,
+    [Field(3, CountMax = JobLimits.WorkflowsMax)] IReadOnlyList<WorkflowResult> Workflows)
 {
     /// <summary>Used retries of the job's budget. The rest of the slot's share is returned.</summary>
+    [Field(4, Max = JobLimits.RetryBudgetMax)]
     public int RetriesGranted { get; init; }
 
     /// <summary>The outcome with outputs within a limit. If they exceed it, each keeps only its
     /// end.</summary>
-    public SlotOutcome WithOutputsWithin(int bytesMax)
+    public SlotOutcome WithOutputsWithin(int bytesMax) => WithOutputShare(OutputShare([this], bytesMax));
+
+    /// <summary>The outcome with at most <paramref name="share"/> bytes of each output.</summary>
+    internal SlotOutcome WithOutputShare(int share)
     {
-        var share = OutputShare([this], bytesMax);
         if (Workflows.All(result => result.Outcome.Output.Length <= share)) return this;
         return this with
         {
@@ -169,6 +197,15 @@ public sealed record SlotOutcome(SlotState State, string Reason, IReadOnlyList<W
         }
 
         return total <= bytesMax ? JobLimits.OutputBytesMax : bytesMax / count;
+    }
+
+    private void AfterRead(ref FieldReader reader)
+    {
+        for (var i = 1; i < Workflows.Count; i++)
+        {
+            if (Workflows[i - 1].Workflow >= Workflows[i].Workflow)
+                reader.Fail($"workflows[{i}] is out of order");
+        }
     }
 }
 

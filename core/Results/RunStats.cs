@@ -1,7 +1,9 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Resources;
 using Hyperscale.Det.Slo;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Results;
 
@@ -14,49 +16,62 @@ namespace Hyperscale.Det.Results;
 /// <param name="ErrorKinds">Errors by kind, sorted by name; at most <see cref="JobLimits.ErrorKindsMax"/>.
 /// Limits of the load generator are listed too; their requests count as dropped, not as errors.</param>
 [Fingerprinted]
+[Encoded]
 public sealed partial record RunStats(
-    long Requests,
-    long Errors,
-    long Dropped,
-    long BytesReceived,
-    LatencyHistogram Succeeded,
-    IReadOnlyList<ErrorCount> ErrorKinds)
+    [Field(1, Max = JobLimits.CountMax)] long Requests,
+    [Field(2, Max = JobLimits.CountMax)] long Errors,
+    [Field(3, Max = JobLimits.CountMax)] long Dropped,
+    [Field(4, Max = JobLimits.BytesReceivedMax)] long BytesReceived,
+    // Field 5 must not be used again.
+    [Field(8, Presence.Optional)] LatencyHistogram Succeeded,
+    [Field(6, CountMax = JobLimits.ErrorKindsMax, After = 13)] IReadOnlyList<ErrorCount> ErrorKinds)
 {
     public static readonly RunStats None = new(0, 0, 0, 0, LatencyHistogram.Empty, []);
 
     /// <summary>Latencies of answers with another status, and the waiting times of timeouts. Requests that
     /// failed without an answer have no latency.</summary>
+    [Field(9)]
     public LatencyHistogram Failed { get; init; } = LatencyHistogram.Empty;
 
     /// <summary>How late the load generator was in starting requests and reading answers.</summary>
+    [Field(10)]
     public LatencyHistogram Lag { get; init; } = LatencyHistogram.Empty;
 
     /// <summary>How long it made load; a sum adds all parts.</summary>
+    [Field(11)]
     public Duration Ran { get; init; }
 
     /// <summary>CPU time of its processes; null if it was not measured.</summary>
+    [Field(12, Max = JobLimits.CountMax)]
     public long? CpuMilliseconds { get; init; }
 
     /// <summary>Peak memory of its processes together; null if it was not measured. A sum has the largest
     /// part.</summary>
+    [Field(13, Max = ResourceFields.BytesMax)]
     public long? PeakMemoryBytes { get; init; }
 
     /// <summary>By step, in the order of the steps; empty for a workflow without steps.</summary>
+    [Field(14, CountMax = JobLimits.StepsMax)]
     public IReadOnlyList<StepStats> Steps { get; init; } = [];
 
     /// <summary>The checks of the steps, in their order.</summary>
+    [Field(15, CountMax = JobLimits.ChecksMax)]
     public IReadOnlyList<CheckCount> Checks { get; init; } = [];
 
     /// <summary>What happened when; empty if it was not recorded.</summary>
+    [Field(16)]
     public Timeline Timeline { get; init; } = Timeline.Empty;
 
     /// <summary>What the workload tells about its load, sorted by text.</summary>
+    [Field(17, CountMax = NoteCount.KindsMax)]
     public IReadOnlyList<NoteCount> Notes { get; init; } = [];
 
     /// <summary>The first failures of each step and kind of error.</summary>
+    [Field(18, CountMax = FailureSample.CountMax)]
     public IReadOnlyList<FailureSample> Failures { get; init; } = [];
 
     /// <summary>Latencies from data format 1; empty in newer data.</summary>
+    [Field(7, Name = "latency")]
     public LatencyDigest Digest { get; init; } = LatencyDigest.Empty;
 
     /// <summary>Latencies of all answers and timeouts.</summary>
@@ -151,6 +166,29 @@ public sealed partial record RunStats(
     }
 
     private const string OtherKind = "other";
+
+    private void AfterRead(ref FieldReader reader)
+    {
+        if (Errors > Requests)
+            reader.Fail($"errors is {Errors}; at most the {Requests} requests are allowed");
+        if ((Int128)Succeeded.Count + Failed.Count + Digest.Count > Requests)
+            reader.Fail($"there are more latencies than the {Requests} requests");
+        for (var i = 1; i < ErrorKinds.Count; i++)
+        {
+            if (string.CompareOrdinal(ErrorKinds[i - 1].Kind, ErrorKinds[i].Kind) >= 0)
+                reader.Fail($"errorKinds[{i}] is out of order");
+        }
+
+        // Sums over a whole job must fit 64 bits.
+        if (Steps.Sum(step => step.Requests) > JobLimits.CountMax)
+            reader.Fail("steps have too many requests");
+        if (Checks.Sum(check => check.Passed) > JobLimits.CountMax
+            || Checks.Sum(check => check.Failed) > JobLimits.CountMax)
+            reader.Fail("checks have too large counts");
+    }
 }
 
-public sealed record ErrorCount(string Kind, long Count);
+[Encoded]
+public sealed partial record ErrorCount(
+    [Field(1, Max = JobLimits.NameLengthMax)] string Kind,
+    [Field(2, Min = 1, Max = JobLimits.CountMax)] long Count);

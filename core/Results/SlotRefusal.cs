@@ -1,4 +1,10 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Wire;
+
 namespace Hyperscale.Det.Results;
 
 /// <summary>A datacenter's refusal of a slot.</summary>
-public sealed record SlotRefusal(string Datacenter, string Reason);
+[Encoded]
+public sealed partial record SlotRefusal(
+    [Field(1, Presence.Written, Max = JobLimits.NameLengthMax)] string Datacenter,
+    [Field(2, Presence.Written, Max = JobLimits.ReasonLengthMax)] string Reason);

@@ -1,18 +1,20 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Results;
 
 /// <summary>The numbers of one step of a workflow.</summary>
 /// <param name="Requests">As in <see cref="RunStats"/>, like the rest.</param>
-public sealed record StepStats(
-    string Name,
-    long Requests,
-    long Errors,
-    long BytesReceived,
-    LatencyHistogram Succeeded,
-    LatencyHistogram Failed)
+[Encoded]
+public sealed partial record StepStats(
+    [Field(1, Max = JobLimits.NameLengthMax)] string Name,
+    [Field(2, Max = JobLimits.CountMax)] long Requests,
+    [Field(3, Max = JobLimits.CountMax)] long Errors,
+    [Field(4, Max = JobLimits.BytesReceivedMax)] long BytesReceived,
+    [Field(5, Presence.Optional)] LatencyHistogram Succeeded,
+    [Field(6, Presence.Optional)] LatencyHistogram Failed)
 {
     /// <summary>Latencies of all answers and timeouts.</summary>
     public LatencyHistogram Latency => Succeeded.Merge(Failed);
@@ -27,6 +29,12 @@ public sealed record StepStats(
     internal StepStats Coarser(int times) =>
         this with { Succeeded = Succeeded.Coarser(times), Failed = Failed.Coarser(times) };
 
+    private void AfterRead(ref FieldReader reader)
+    {
+        if (Errors > Requests || (Int128)Succeeded.Count + Failed.Count > Requests)
+            reader.Fail($"there are more errors or latencies than the {Requests} requests");
+    }
+
     private StepStats Plus(StepStats other) => new(
         Name,
         Requests + other.Requests,
@@ -37,7 +45,12 @@ public sealed record StepStats(
 }
 
 /// <summary>How often a check of a step passed and failed.</summary>
-public sealed record CheckCount(string Step, string Name, long Passed, long Failed)
+[Encoded]
+public sealed partial record CheckCount(
+    [Field(1, Max = JobLimits.NameLengthMax)] string Step,
+    [Field(2, Max = JobLimits.NameLengthMax)] string Name,
+    [Field(3, Max = JobLimits.CountMax)] long Passed,
+    [Field(4, Max = JobLimits.CountMax)] long Failed)
 {
     /// <summary>Adds the counts of the same checks. They keep their order.</summary>
     /// <remarks>Those beyond <see cref="JobLimits.ChecksMax"/> are summed as <c>other</c>.</remarks>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Hyperscale.Det.Capacity;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Routing;
 
@@ -15,7 +16,11 @@ public enum ExclusionReason : byte
 }
 
 /// <summary>A datacenter that a job cannot go to.</summary>
-public readonly record struct Exclusion(string Datacenter, ExclusionReason Reason, HealthReason Health)
+[Encoded]
+public readonly partial record struct Exclusion(
+    [Field(1, Max = CapacityLimits.NameLengthMax)] string Datacenter,
+    [Field(2)] ExclusionReason Reason,
+    [Field(3)] HealthReason Health)
 {
     /// <summary>For example <c>unhealthy: no_worker</c>.</summary>
     public string Text => Reason == ExclusionReason.Unhealthy

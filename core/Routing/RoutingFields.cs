@@ -6,8 +6,8 @@ using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Routing;
 
-/// <summary>Encodes routing reports.</summary>
-public static class RoutingFields
+/// <summary>Encodes the parts of a routing report that need more than a declaration.</summary>
+internal static class RoutingFields
 {
     // How many numbers a score has.
     private const int Parts = 12;
@@ -16,67 +16,13 @@ public static class RoutingFields
     private const double NoFactor = 1;
     private const double NoQueue = 0;
 
-    public static void Write(FieldWriter writer, RoutingReport report)
-    {
-        writer.Number(1, (long)report.Outcome);
-        writer.Number(2, (long)report.Reason);
-        writer.Number(3, report.PrimaryCount);
-        foreach (var score in report.Ranking) writer.Nested(4, score, Write);
-        foreach (var excluded in report.Excluded) writer.Nested(5, excluded, Write);
-        foreach (var spillover in report.Spillovers) writer.Nested(6, spillover, Write);
-        foreach (var alternative in report.Alternatives) writer.Text(7, alternative);
-        foreach (var wait in report.Waits) writer.Number(8, wait?.Nanoseconds ?? -1);
-        foreach (var signals in report.Signals) writer.Text(9, signals);
-    }
+    public static void Write(FieldWriter writer, int field, Duration? wait) =>
+        writer.Number(field, wait?.Nanoseconds ?? -1);
 
-    public static RoutingReport? Read(ref FieldReader reader)
-    {
-        var (outcome, reason, primaries) = (RoutingOutcome.Failed, RoutingReason.NoneEligible, 0);
-        var ranking = new List<DatacenterRoutingScore>();
-        var excluded = new List<Exclusion>();
-        var spillovers = new List<SpilloverDecision>();
-        List<string> alternatives = [], signals = [];
-        var waits = new List<Duration?>();
-        while (reader.Next(out var field))
-        {
-            switch (field)
-            {
-                case 1: outcome = reader.Choice("outcome", RoutingOutcome.Failed); break;
-                case 2: reason = reader.Choice("reason", RoutingReason.Preferred); break;
-                case 3: primaries = reader.Integer("primaries", 0, RoutingReport.DatacentersMax); break;
-                case 4: reader.Element("ranking", ranking, RoutingReport.DatacentersMax, ReadScore); break;
-                case 5:
-                    reader.Element("excluded", excluded, RoutingReport.DatacentersMax, ReadExclusion);
-                    break;
-                case 6:
-                    reader.Element("spillovers", spillovers, RoutingReport.DatacentersMax, ReadSpillover);
-                    break;
-                case 7 when reader.HasRoom("alternatives", alternatives.Count, RoutingReport.DatacentersMax):
-                    alternatives.Add(reader.Text("alternatives", RoutingReport.TextLengthMax));
-                    break;
-                case 8 when reader.HasRoom("waits", waits.Count, RoutingReport.DatacentersMax):
-                    var wait = reader.Number("wait", -1);
-                    waits.Add(wait < 0 ? null : new Duration(wait));
-                    break;
-                case 9 when reader.HasRoom("signals", signals.Count, RoutingReport.DatacentersMax):
-                    signals.Add(reader.Text("signals", RoutingReport.TextLengthMax));
-                    break;
-                default: break;
-            }
-        }
+    public static Duration? ReadWait(ref FieldReader reader, string name) =>
+        reader.Number(name, -1) is >= 0 and var wait ? new Duration(wait) : null;
 
-        for (var field = 1; field <= 3; field++) reader.Require(field, $"field {field}");
-        if (primaries > ranking.Count) reader.Fail($"{primaries} primaries of {ranking.Count} datacenters");
-        return reader.Fault is null
-            ? new RoutingReport(outcome, reason, ranking, primaries, excluded, spillovers, alternatives)
-            {
-                Waits = waits,
-                Signals = signals,
-            }
-            : null;
-    }
-
-    private static void Write(FieldWriter writer, DatacenterRoutingScore score)
+    public static void Write(FieldWriter writer, DatacenterRoutingScore score)
     {
         writer.Text(1, score.Datacenter);
         writer.Number(2, (long)score.Bucket);
@@ -91,7 +37,7 @@ public static class RoutingFields
         if (score.SloLevel is { } level) writer.Number(5, (long)level);
     }
 
-    private static DatacenterRoutingScore ReadScore(ref FieldReader reader)
+    public static DatacenterRoutingScore ReadScore(ref FieldReader reader)
     {
         var (datacenter, bucket, reason) = ("", DatacenterHealth.Unhealthy, HealthReason.None);
         SloLevel? level = null;
@@ -119,32 +65,7 @@ public static class RoutingFields
         };
     }
 
-    private static void Write(FieldWriter writer, Exclusion excluded)
-    {
-        writer.Text(1, excluded.Datacenter);
-        writer.Number(2, (long)excluded.Reason);
-        writer.Number(3, (long)excluded.Health);
-    }
-
-    private static Exclusion ReadExclusion(ref FieldReader reader)
-    {
-        var (datacenter, reason, health) = ("", ExclusionReason.None, HealthReason.None);
-        while (reader.Next(out var field))
-        {
-            switch (field)
-            {
-                case 1: datacenter = reader.Text("datacenter", CapacityLimits.NameLengthMax); break;
-                case 2: reason = reader.Choice("reason", ExclusionReason.Unhealthy); break;
-                case 3: health = reader.Choice("health", HealthReason.Resources); break;
-                default: break;
-            }
-        }
-
-        for (var field = 1; field <= 3; field++) reader.Require(field, $"field {field}");
-        return new Exclusion(datacenter, reason, health);
-    }
-
-    private static void Write(FieldWriter writer, SpilloverDecision spillover)
+    public static void Write(FieldWriter writer, SpilloverDecision spillover)
     {
         writer.Flag(1, spillover.ShouldSpill);
         writer.Number(2, (long)spillover.Reason);
@@ -155,7 +76,7 @@ public static class RoutingFields
         WriteReals(writer, 7, [spillover.LatencyPenaltyMs]);
     }
 
-    private static SpilloverDecision ReadSpillover(ref FieldReader reader)
+    public static SpilloverDecision ReadSpillover(ref FieldReader reader)
     {
         var (shouldSpill, reason, primary) = (false, SpilloverReason.Disabled, "");
         string? other = null;

@@ -1,24 +1,31 @@
 using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Routing;
 
 /// <summary>A routing decision as clients get it, with all parts of every score.</summary>
 /// <param name="Ranking">Primaries, then fallbacks.</param>
 /// <param name="Alternatives">For every other datacenter, what would have made it a primary.</param>
-public sealed record RoutingReport(
-    RoutingOutcome Outcome,
-    RoutingReason Reason,
+[Encoded]
+public sealed partial record RoutingReport(
+    [Field(1)] RoutingOutcome Outcome,
+    [Field(2)] RoutingReason Reason,
+    [Field(4, CountMax = RoutingReport.DatacentersMax, Codec = typeof(RoutingFields))]
     IReadOnlyList<DatacenterRoutingScore> Ranking,
-    int PrimaryCount,
-    IReadOnlyList<Exclusion> Excluded,
+    [Field(3, Max = RoutingReport.DatacentersMax)] int PrimaryCount,
+    [Field(5, CountMax = RoutingReport.DatacentersMax)] IReadOnlyList<Exclusion> Excluded,
+    [Field(6, CountMax = RoutingReport.DatacentersMax, Codec = typeof(RoutingFields))]
     IReadOnlyList<SpilloverDecision> Spillovers,
+    [Field(7, CountMax = RoutingReport.DatacentersMax, Max = RoutingReport.TextLengthMax)]
     IReadOnlyList<string> Alternatives)
 {
     /// <summary>The wait for cores in each datacenter of the ranking; null if unknown.</summary>
+    [Field(8, CountMax = DatacentersMax, Codec = typeof(RoutingFields))]
     public IReadOnlyList<Duration?> Waits { get; init; } = [];
 
     /// <summary>The health signals and the prediction of each datacenter, in words.</summary>
+    [Field(9, CountMax = DatacentersMax, Max = TextLengthMax)]
     public IReadOnlyList<string> Signals { get; init; } = [];
 
     public const int DatacentersMax = 1024;
@@ -43,6 +50,12 @@ public sealed record RoutingReport(
         ],
         Signals = [.. RoutingExplanation.Signals(decision).Take(DatacentersMax)],
     };
+
+    private void AfterRead(ref FieldReader reader)
+    {
+        if (PrimaryCount > Ranking.Count)
+            reader.Fail($"{PrimaryCount} primaries of {Ranking.Count} datacenters");
+    }
 
     private static Duration? WaitIn(RoutingDecision decision, string datacenter)
     {

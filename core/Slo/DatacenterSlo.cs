@@ -73,7 +73,10 @@ public sealed record RequestLatency(
 /// <summary>The latencies that a datacenter's manager reports.</summary>
 /// <param name="Summary">Over all jobs with targets.</param>
 /// <param name="Requests">The busiest requests, at most <see cref="SloLimits.RequestsMax"/>.</param>
-public sealed record DatacenterSlo(SloSummary Summary, IReadOnlyList<RequestLatency> Requests)
+[Encoded]
+public sealed partial record DatacenterSlo(
+    [Field(1)] SloSummary Summary,
+    [Field(2, CountMax = SloLimits.RequestsMax)] IReadOnlyList<RequestLatency> Requests)
 {
     /// <summary>The latencies of a request; null if there are none.</summary>
     public RequestLatency? Find(string request)
@@ -81,31 +84,5 @@ public sealed record DatacenterSlo(SloSummary Summary, IReadOnlyList<RequestLate
         foreach (var told in Requests)
             if (told.Request == request) return told;
         return null;
-    }
-
-    public static void Write(FieldWriter writer, DatacenterSlo slo)
-    {
-        slo.Summary.Write(writer, 1);
-        foreach (var request in slo.Requests) writer.Nested(2, request, RequestLatency.Write);
-    }
-
-    public static DatacenterSlo? Read(ref FieldReader reader)
-    {
-        SloSummary summary = default;
-        var requests = new List<RequestLatency>();
-        while (reader.Next(out var field))
-        {
-            switch (field)
-            {
-                case 1: summary = SloSummary.Read(ref reader, "summary"); break;
-                case 2:
-                    reader.Element("requests", requests, SloLimits.RequestsMax, RequestLatency.Read);
-                    break;
-                default: break;
-            }
-        }
-
-        reader.Require(1, "summary");
-        return reader.Fault is null ? new DatacenterSlo(summary, requests) : null;
     }
 }

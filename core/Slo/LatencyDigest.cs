@@ -36,6 +36,8 @@ public sealed partial class LatencyDigest
     /// <summary>Zero when empty.</summary>
     public Duration Max { get; }
 
+    internal bool IsEmpty => Count == 0;
+
     /// <summary>From (microseconds, count) pairs in any order. Throws for negative latencies.</summary>
     public static LatencyDigest From(IEnumerable<(long Microseconds, long Count)> latencies)
     {

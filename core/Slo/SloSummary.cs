@@ -25,12 +25,12 @@ public readonly record struct SloSummary(
         (float)score.Score,
         Duration.Zero);
 
-    public void Write(FieldWriter writer, int field)
+    public static void Write(FieldWriter writer, int field, SloSummary summary)
     {
         Span<byte> packed = stackalloc byte[Bytes];
-        Pack(packed, P50Ms, P95Ms, P99Ms);
-        BinaryPrimitives.WriteUInt32LittleEndian(packed[12..], Samples);
-        BinaryPrimitives.WriteSingleLittleEndian(packed[16..], Score);
+        Pack(packed, summary.P50Ms, summary.P95Ms, summary.P99Ms);
+        BinaryPrimitives.WriteUInt32LittleEndian(packed[12..], summary.Samples);
+        BinaryPrimitives.WriteSingleLittleEndian(packed[16..], summary.Score);
         writer.Bytes(field, packed);
     }
 

@@ -9,11 +9,14 @@ public sealed class FieldAttribute(int number, Presence presence = Presence.Usua
 
     public Presence Presence { get; } = presence;
 
+    /// <summary>What faults call the field; by default the name of its member.</summary>
+    public string? Name { get; set; }
+
     /// <summary>The smallest number that a reader accepts; 0 by default.</summary>
     public long Min { get; set; }
 
     /// <summary>The largest number or length that a reader accepts. Texts and bytes must have one. By default
-    /// a number may be as large as its type allows.</summary>
+    /// a number may be as large as its type allows, and an enum may be any of its members.</summary>
     public long Max { get; set; }
 
     /// <summary>The most elements that a reader accepts. A list must have it.</summary>

@@ -51,6 +51,19 @@ public ref struct FieldReader(ReadOnlySpan<byte> bytes)
         return 0;
     }
 
+    /// <summary>Looks ahead for the field that says what kind of value the other fields make.</summary>
+    public TEnum Kind<TEnum>(int field, TEnum last)
+        where TEnum : struct, Enum
+    {
+        var ahead = this;
+        var isFound = false;
+        while (!isFound && ahead.Next(out var next)) isFound = next == field;
+        ahead.Require(isFound, "kind");
+        var kind = ahead.Choice("kind", last);
+        Fault = ahead.Fault;
+        return kind;
+    }
+
     /// <summary>A number from <paramref name="min"/> to <paramref name="max"/>.</summary>
     public long Number(string name, long min = long.MinValue, long max = long.MaxValue)
     {

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
@@ -63,7 +62,7 @@ internal sealed record WorkloadNumbers(byte[] Stats, DigestNumbers Recent)
     public static WorkloadNumbers Of(MeasuredLoad load)
     {
         var writer = new FieldWriter();
-        JobFields.Write(writer, load.Stats);
+        RunStats.Write(writer, load.Stats);
         return new WorkloadNumbers(writer.ToArray(), DigestNumbers.Of(load.Recent));
     }
 
@@ -71,7 +70,7 @@ internal sealed record WorkloadNumbers(byte[] Stats, DigestNumbers Recent)
     {
         load = null;
         var reader = new FieldReader(Stats);
-        var stats = JobFields.ReadRunStats(ref reader);
+        var stats = RunStats.Read(ref reader);
         error = reader.Fault ?? "";
         if (stats is null) return false;
         if (!Recent.TryRead(out var recent) || recent.Count > stats.Timed)

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
-using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Config;
@@ -111,7 +110,7 @@ internal sealed class GrowthRuns(string program, OwnedDirectory owned, Goals goa
     private static int BytesOf(RunStats stats)
     {
         var writer = new FieldWriter();
-        JobFields.Write(writer, stats);
+        RunStats.Write(writer, stats);
         return writer.Length;
     }
 

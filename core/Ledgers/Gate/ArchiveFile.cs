@@ -1,5 +1,4 @@
 using Hyperscale.Det.Files;
-using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Wire;
@@ -18,7 +17,7 @@ internal sealed record ArchiveFile(
     public static ArchiveFile Of(FileId id, IReadOnlyList<LedgerJob> jobs)
     {
         var writer = new FieldWriter();
-        foreach (var job in jobs) writer.Nested(1, job.ToSummary(), JobFields.Write);
+        foreach (var job in jobs) writer.Nested(1, job.ToSummary(), JobSummary.Write);
         return new ArchiveFile(
             id, [.. jobs.Select(job => job.Id.Op)], jobs.Max(job => job.Ended!.Value), writer.ToArray());
     }
@@ -29,13 +28,13 @@ internal sealed record ArchiveFile(
     {
         var reader = new FieldReader(Summaries);
         var summaries = new List<JobSummary>();
-        while (reader.Next(out _)) reader.Element("summaries", summaries, JobsMax, JobFields.ReadJobSummary);
+        while (reader.Next(out _)) reader.Element("summaries", summaries, JobsMax, JobSummary.Read);
         return summaries;
     }
 
     public static void Write(FieldWriter writer, ArchiveFile file)
     {
-        writer.Nested(1, file.Id, FileMessage.WriteId);
+        writer.Nested(1, file.Id, FileId.Write);
         WriteOps(writer, 2, file.Ops);
         writer.Number(3, file.Ended.UnixMilliseconds);
         writer.Bytes(4, file.Summaries);
@@ -48,8 +47,8 @@ internal sealed record ArchiveFile(
         {
             file = field switch
             {
-                1 => file with { Id = reader.Nested("file", FileMessage.ReadId) },
-                2 => file with { Ops = ReadOps(ref reader) },
+                1 => file with { Id = reader.Nested("file", FileId.Read) },
+                2 => file with { Ops = [.. ReadOps(ref reader, "jobs")] },
                 3 => file with { Ended = new WallTime(reader.Number("ended")) },
                 4 => file with { Summaries = reader.Bytes("summaries", int.MaxValue).ToArray() },
                 _ => file,
@@ -67,25 +66,25 @@ internal sealed record ArchiveFile(
     }
 
     /// <summary>Writes rising ops, each as its distance from the one before.</summary>
-    public static void WriteOps(FieldWriter writer, int field, ReadOnlySpan<long> ops)
+    public static void WriteOps(FieldWriter writer, int field, IReadOnlyList<long> ops)
     {
         var mark = writer.Begin(field);
-        for (var i = 0; i < ops.Length; i++) writer.Packed((ulong)(ops[i] - (i == 0 ? 0 : ops[i - 1])));
+        for (var i = 0; i < ops.Count; i++) writer.Packed((ulong)(ops[i] - (i == 0 ? 0 : ops[i - 1])));
         writer.End(mark);
     }
 
-    public static long[] ReadOps(ref FieldReader reader)
+    public static IReadOnlyList<long> ReadOps(ref FieldReader reader, string name)
     {
-        var rest = reader.Bytes("jobs", JobsMax * Varint.BytesMax);
+        var rest = reader.Bytes(name, JobsMax * Varint.BytesMax);
         var (ops, op) = (new List<long>(), 0L);
-        while (!rest.IsEmpty && reader.Fault is null && reader.HasRoom("jobs", ops.Count, JobsMax))
+        while (!rest.IsEmpty && reader.Fault is null && reader.HasRoom(name, ops.Count, JobsMax))
         {
             if (Varint.TryRead(ref rest, out var step) && step > 0 && step <= (ulong)(long.MaxValue - op))
                 ops.Add(op += (long)step);
-            else reader.Fail("jobs are not rising numbers");
+            else reader.Fail($"{name} are not rising numbers");
         }
 
-        reader.Require(ops.Count > 0, "jobs");
-        return [.. ops];
+        reader.Require(ops.Count > 0, name);
+        return ops;
     }
 }

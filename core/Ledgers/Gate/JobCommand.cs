@@ -1,13 +1,16 @@
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Ledgers.Gate;
 
 /// <summary>The entries of a job ledger. A job's id is the group and op of the entry that created
 /// it.</summary>
+[Encoded(typeof(JobCommandKind))]
 public abstract partial record JobCommand
 {
     private JobCommand() { }
@@ -25,23 +28,34 @@ public abstract partial record JobCommand
 
         /// <summary>The spec as the entry has it; null unless it was decoded with a cache.</summary>
         internal StoredSpec? Stored { get; init; }
+
+        // Its codec is written by hand, because the spec may come from a cache.
+        internal static void Write(FieldWriter writer, JobCreated created) =>
+            JobCommandCodec.WriteCreated(writer, created);
+
+        internal static JobCreated? Read(ref FieldReader reader) =>
+            JobCommandCodec.ReadCreated(ref reader, specs: null);
     }
 
     /// <summary>The submission is invalid. Its key is rejected.</summary>
-    public sealed record JobRefused(IdempotencyReservedEvent Reserved, string Reason) : JobCommand;
+    public sealed record JobRefused(
+        [Field(1)] IdempotencyReservedEvent Reserved,
+        [Field(2, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason) : JobCommand;
 
     /// <summary>Gives up a job with a pending key, because no datacenter took it in time. The job ends, and
     /// its key is free again.</summary>
-    public sealed record JobWithdrawn(JobId Job, string Reason) : JobCommand;
+    public sealed record JobWithdrawn(
+        [Field(1)] JobId Job,
+        [Field(2, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason) : JobCommand;
 
     /// <summary>Forgets old keys of the group.</summary>
-    public sealed record KeysExpired(KeyRetention Retention) : JobCommand;
+    public sealed record KeysExpired([Field(1)] KeyRetention Retention) : JobCommand;
 
     /// <summary>Forgets old ended jobs of the group. The first such entry gives the group an
     /// archive.</summary>
     /// <param name="Retention">How long a job is kept after its end; zero for no limit.</param>
     /// <param name="BytesMax">Most bytes of the group's archive files.</param>
-    public sealed record JobsExpired(Duration Retention, long BytesMax) : JobCommand
+    public sealed record JobsExpired([Field(1)] Duration Retention, [Field(2)] long BytesMax) : JobCommand
     {
         internal bool Covers(WallTime ended, WallTime stamp) =>
             Retention > Duration.Zero && KeyRetention.IsOver(Retention, ended, stamp);
@@ -49,44 +63,57 @@ public abstract partial record JobCommand
 
     /// <summary>A quorum has these ended jobs in a file, so they leave memory.</summary>
     /// <param name="Ops">The ops in their ids, rising.</param>
-    public sealed record JobsArchived(FileId File, IReadOnlyList<long> Ops) : JobCommand;
+    public sealed record JobsArchived(
+        [Field(1)] FileId File,
+        [Field(2, Codec = typeof(ArchiveFile))] IReadOnlyList<long> Ops) : JobCommand;
 
     /// <summary>Assigns the slot to a datacenter, under the next epoch.</summary>
-    public sealed record SlotAssigned(SlotKey Slot, string Datacenter) : JobCommand, IAboutSlot;
+    public sealed record SlotAssigned(
+        [Field(1)] SlotKey Slot,
+        [Field(2, Max = JobLimits.NameLengthMax)] string Datacenter) : JobCommand, IAboutSlot;
 
     /// <summary>The datacenter reserved the slot, which waits for cores. The client gets its answer now;
     /// nothing has started.</summary>
-    public sealed record SlotWaiting(SlotKey Slot) : JobCommand, IAboutSlot;
+    public sealed record SlotWaiting([Field(1)] SlotKey Slot) : JobCommand, IAboutSlot;
 
     /// <summary>Moves a waiting slot to another datacenter, under the next epoch. The slot was never
     /// started.</summary>
-    public sealed record SlotMoved(SlotKey Slot, string Datacenter) : JobCommand, IAboutSlot;
+    public sealed record SlotMoved(
+        [Field(1)] SlotKey Slot,
+        [Field(2, Max = JobLimits.NameLengthMax)] string Datacenter) : JobCommand, IAboutSlot;
 
     /// <summary>The datacenter holds the slot's cores and may now be told to start it.</summary>
-    public sealed record SlotStarting(SlotKey Slot) : JobCommand, IAboutSlot;
+    public sealed record SlotStarting([Field(1)] SlotKey Slot) : JobCommand, IAboutSlot;
 
     /// <summary>The datacenter will never run the slot under this epoch.</summary>
-    public sealed record SlotReleased(SlotKey Slot, string Reason) : JobCommand, IAboutSlot;
+    public sealed record SlotReleased(
+        [Field(1)] SlotKey Slot,
+        [Field(2, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason) : JobCommand, IAboutSlot;
 
-    public sealed record SlotReported(SlotKey Slot, SlotOutcome Outcome) : JobCommand, IAboutSlot;
+    public sealed record SlotReported(
+        [Field(1)] SlotKey Slot,
+        [Field(2, Codec = typeof(JobFields))] SlotOutcome Outcome) : JobCommand, IAboutSlot;
 
     /// <summary>Counts a retry for this attempt.</summary>
-    public sealed record RetryCounted(AttemptKey Attempt) : JobCommand, IAboutSlot
+    public sealed record RetryCounted([Field(1)] AttemptKey Attempt) : JobCommand, IAboutSlot
     {
         SlotKey IAboutSlot.Slot => Attempt.Slot;
     }
 
-    public sealed record CancelRequested(JobId Job) : JobCommand
+    public sealed record CancelRequested([Field(1)] JobId Job) : JobCommand
     {
         /// <summary>The threshold that can no longer hold, as text; null if a client cancels.</summary>
+        [Field(2, Max = JobLimits.ReasonLengthMax, IsClipped = true)]
         public string? Crossed { get; init; }
     }
 
     /// <summary>The job has reached its deadline.</summary>
-    public sealed record DeadlineReached(JobId Job) : JobCommand;
+    public sealed record DeadlineReached([Field(1)] JobId Job) : JobCommand;
 
     /// <summary>No datacenter can run the job. Nothing of it has started.</summary>
-    public sealed record JobUnplaceable(JobId Job, string Reason) : JobCommand;
+    public sealed record JobUnplaceable(
+        [Field(1)] JobId Job,
+        [Field(2, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason) : JobCommand;
 }
 
 /// <summary>An entry about one slot of a job.</summary>

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Files;
-using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Wire;
@@ -166,7 +165,7 @@ public sealed partial class JobLedger
             var inner = reader.Enter("job");
             // The id is the first field of a job.
             var ahead = inner;
-            if (ahead.Next(out _) && ahead.Nested("id", JobFields.ReadJobId) == id) job = ReadJob(ref inner);
+            if (ahead.Next(out _) && ahead.Nested("id", JobIdFields.Read) == id) job = ReadJob(ref inner);
             reader.Leave(inner, "job");
         }
 

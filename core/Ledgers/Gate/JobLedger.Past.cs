@@ -1,4 +1,4 @@
-using Hyperscale.Det.JobCodec;
+using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Wire;
@@ -20,7 +20,10 @@ public abstract partial record JobCommand
 
     /// <summary>Gives a slot retries of the job's budget. Only old logs have it.</summary>
     /// <param name="Revision">The slot's next revision, so that a repeated entry changes nothing.</param>
-    public sealed record BudgetShare(SlotKey Slot, int Amount, long Revision) : JobCommand, IAboutSlot;
+    public sealed record BudgetShare(
+        [Field(1)] SlotKey Slot,
+        [Field(2, Min = 1, Max = JobLimits.RetryBudgetMax)] int Amount,
+        [Field(3, Min = 1)] long Revision) : JobCommand, IAboutSlot;
 }
 
 public sealed partial record LedgerSlot
@@ -31,7 +34,7 @@ public sealed partial record LedgerSlot
 
 public static partial class JobCommandCodec
 {
-    private const int Share = 12;
+    private const int NewMark = 5;
 
     /// <summary>The terms of a job that was stored without any: its own wishes, and no retries.</summary>
     public static JobTerms TermsOfOld(JobSpec spec) =>
@@ -42,44 +45,20 @@ public static partial class JobCommandCodec
             : new JobTerms(0, 0, spec.Datacenters.Count, Deadline: null, LateResultPolicy.LogOnly);
 
     /// <summary>Fills in what an old entry lacks.</summary>
-    private static JobCommand.JobCreated CreatedOf(JobSpec spec, in Parts parts)
+    private static JobCommand.JobCreated CreatedOf(
+        JobSpec spec, IdempotencyReservedEvent? reserved, JobTerms? terms, bool isNew)
     {
-        var terms = parts.Terms ?? TermsOfOld(spec);
-        return new JobCommand.JobCreated(spec, parts.Reserved, terms)
+        terms ??= TermsOfOld(spec);
+        return new JobCommand.JobCreated(spec, reserved, terms)
         {
-            EvenShare = parts.AsksForRetries ? 0 : terms.RetryBudget / Math.Max(1, spec.Datacenters.Count),
+            EvenShare = isNew ? 0 : terms.RetryBudget / Math.Max(1, spec.Datacenters.Count),
         };
     }
 
     // Every release reads an entry without this flag as an old one.
     private static void MarkIfNew(FieldWriter writer, JobCommand.JobCreated created)
     {
-        if (created.EvenShare == 0) writer.Flag(5, true);
-    }
-
-    private static void Write(FieldWriter writer, JobCommand.BudgetShare share)
-    {
-        writer.Nested(1, share.Slot, JobFields.Write);
-        writer.Number(2, share.Amount);
-        writer.Number(3, share.Revision);
-    }
-
-    private static void ReadPast(int number, int field, ref FieldReader reader, ref Parts parts)
-    {
-        switch ((number, field))
-        {
-            case (Created, 5): parts.AsksForRetries = reader.Flag("asksForRetries"); break;
-            case (Share, 2): parts.Amount = reader.Integer("amount", 1, JobLimits.RetryBudgetMax); break;
-            case (Share, 3): parts.Revision = reader.Number("revision", 1); break;
-            default: break;
-        }
-    }
-
-    private static void RequirePast(int number, ref FieldReader reader)
-    {
-        if (number != Share) return;
-        reader.Require(2, "second part");
-        reader.Require(3, "revision");
+        if (created.EvenShare == 0) writer.Flag(NewMark, true);
     }
 }
 

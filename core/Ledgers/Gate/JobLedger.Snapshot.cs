@@ -137,7 +137,7 @@ public sealed partial class JobLedger
 
     private static void WriteJob(FieldWriter writer, LedgerJob job)
     {
-        writer.Nested(1, job.Id, JobFields.Write);
+        writer.Nested(1, job.Id, JobIdFields.Write);
         writer.Bytes(2, job.Stored.Bytes);
         writer.Number(3, job.Submitted.UnixMilliseconds);
         writer.Number(4, (long)job.State);
@@ -147,10 +147,10 @@ public sealed partial class JobLedger
         writer.Number(8, job.ChangedOp);
         foreach (var slot in job.Slots) writer.Nested(9, slot, WriteSlot);
         if (job.Key is { } key) writer.Text(10, key.Text);
-        writer.Nested(11, job.Terms, JobFields.Write);
+        writer.Nested(11, job.Terms, JobTerms.Write);
         writer.Number(12, (long)job.Completion);
         writer.Number(13, job.Since.UnixMilliseconds);
-        foreach (var retry in job.Retries) writer.Nested(14, retry, JobFields.Write);
+        foreach (var retry in job.Retries) writer.Nested(14, retry, AttemptKey.Write);
         if (job.Crossed is { } crossed) writer.Text(15, crossed);
     }
 
@@ -170,7 +170,7 @@ public sealed partial class JobLedger
         {
             switch (field)
             {
-                case 1: id = reader.Nested("id", JobFields.ReadJobId); break;
+                case 1: id = reader.Nested("id", JobIdFields.Read); break;
                 case 2: spec = Specs.Read(ref reader); break;
                 case 3: submitted = new WallTime(reader.Number("submitted")); break;
                 case 4: state = reader.Choice("state", JobState.Cancelled); break;
@@ -179,11 +179,11 @@ public sealed partial class JobLedger
                 case 7: ended = new WallTime(reader.Number("ended")); break;
                 case 8: changedOp = reader.Number("changedOp", 1); break;
                 case 9: reader.Element("slots", slots, JobLimits.DatacentersMax, ReadSlot); break;
-                case 10: key = KeyFields.ReadKey(ref reader); break;
-                case 11: terms = reader.Nested("terms", JobFields.ReadJobTerms); break;
+                case 10: key = IdempotencyKey.Read(ref reader, "key"); break;
+                case 11: terms = reader.Nested("terms", JobTerms.Read); break;
                 case 12: completion = reader.Choice("completion", CompletionReason.DeadlineExpired); break;
                 case 13: since = new WallTime(reader.Number("since")); break;
-                case 14: retries.Add(reader.Nested("retries", JobFields.ReadAttemptKey)); break;
+                case 14: retries.Add(reader.Nested("retries", AttemptKey.Read)); break;
                 case 15: crossed = reader.Text("crossed", JobLimits.ReasonLengthMax); break;
                 default: break;
             }
@@ -214,7 +214,7 @@ public sealed partial class JobLedger
         writer.Number(3, (long)slot.Stage);
         writer.Text(4, slot.Datacenter);
         if (slot.Outcome is { } outcome) writer.Nested(5, outcome, JobFields.Write);
-        foreach (var refusal in slot.Refusals) writer.Nested(6, refusal, JobFields.Write);
+        foreach (var refusal in slot.Refusals) writer.Nested(6, refusal, SlotRefusal.Write);
         if (slot.Share > 0) writer.Number(7, slot.Share);
         if (slot.ShareRevision > 0) writer.Number(8, slot.ShareRevision);
         writer.Number(9, slot.Since.UnixMilliseconds);
@@ -237,8 +237,8 @@ public sealed partial class JobLedger
                 case 2: epoch = reader.Integer("epoch", 0, JobLimits.EpochMax); break;
                 case 3: stage = reader.Choice("stage", SlotStage.Closed); break;
                 case 4: datacenter = reader.Text("datacenter", JobLimits.NameLengthMax); break;
-                case 5: outcome = reader.Nested("outcome", JobFields.ReadSlotOutcome); break;
-                case 6: reader.Element("refusals", refusals, StateMax, JobFields.ReadRefusal); break;
+                case 5: outcome = reader.Nested("outcome", SlotOutcome.Read); break;
+                case 6: reader.Element("refusals", refusals, StateMax, SlotRefusal.Read); break;
                 case 7: share = reader.Integer("share", 0, JobLimits.RetryBudgetMax); break;
                 case 8: shareRevision = reader.Number("shareRevision", 0); break;
                 case 9: since = new WallTime(reader.Number("since")); break;

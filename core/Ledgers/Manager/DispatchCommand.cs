@@ -1,14 +1,17 @@
 using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Ledgers.Manager;
 
 /// <summary>The entries of a datacenter's dispatch ledger.</summary>
 /// <remarks>Commands from a gate carry the fence of the job's ledger group, and the gate that gets answers
 /// and results.</remarks>
+[Encoded(typeof(DispatchCommandKind))]
 public abstract partial record DispatchCommand
 {
     private DispatchCommand() { }
@@ -17,36 +20,53 @@ public abstract partial record DispatchCommand
     /// <param name="Key">The idempotency key of the submission.</param>
     /// <param name="Retries">The slot's part of the job's retry budget; null for none.</param>
     public sealed partial record SlotReserved(
-        SlotKey Slot,
-        long Fence,
-        NodeId Gate,
-        JobSpec Spec,
-        IdempotencyKey? Key = null,
-        RetryShare? Retries = null) : DispatchCommand
+        [Field(2)] SlotKey Slot,
+        [Field(3, Min = long.MinValue)] long Fence,
+        [Field(4)] NodeId Gate,
+        [Field(5, Codec = typeof(JobFields))] JobSpec Spec,
+        [Field(11)] IdempotencyKey? Key = null,
+        [Field(13, Codec = typeof(JobFields))] RetryShare? Retries = null) : DispatchCommand
     {
         /// <summary>When the job was submitted; slots queue in that order. Null in older entries.</summary>
+        [Field(18, Min = long.MinValue)]
         public WallTime? Submitted { get; init; }
     }
 
     /// <summary>The datacenter refuses the slot for good, because the gate may give it to another datacenter.
     /// Nothing that arrives later can reserve or start this epoch.</summary>
-    public sealed record SlotRefused(SlotKey Slot, long Fence, NodeId Gate, string Reason) : DispatchCommand;
+    public sealed record SlotRefused(
+        [Field(2)] SlotKey Slot,
+        [Field(3, Min = long.MinValue)] long Fence,
+        [Field(4)] NodeId Gate,
+        [Field(6, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason) : DispatchCommand;
 
-    public sealed record SlotStarted(SlotKey Slot, long Fence, NodeId Gate) : DispatchCommand;
+    public sealed record SlotStarted(
+        [Field(2)] SlotKey Slot,
+        [Field(3, Min = long.MinValue)] long Fence,
+        [Field(4)] NodeId Gate) : DispatchCommand;
 
-    public sealed record SlotCancelled(SlotKey Slot, long Fence, NodeId Gate, string Reason)
-        : DispatchCommand;
+    public sealed record SlotCancelled(
+        [Field(2)] SlotKey Slot,
+        [Field(3, Min = long.MinValue)] long Fence,
+        [Field(4)] NodeId Gate,
+        [Field(6, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason) : DispatchCommand;
 
     /// <summary>The reservation was not started in time.</summary>
-    public sealed record ReservationExpired(SlotKey Slot) : DispatchCommand;
+    public sealed record ReservationExpired([Field(2)] SlotKey Slot) : DispatchCommand;
 
     /// <summary>The slot's outcome is committed in the job's ledger.</summary>
-    public sealed record SlotForgotten(SlotKey Slot, long Fence) : DispatchCommand;
+    public sealed record SlotForgotten(
+        [Field(2)] SlotKey Slot,
+        [Field(3, Min = long.MinValue)] long Fence) : DispatchCommand;
 
     /// <summary>Binds the attempt to one boot of one worker.</summary>
-    public sealed record AttemptStarted(AttemptKey Attempt, NodeId Worker, BootId Boot) : DispatchCommand
+    public sealed record AttemptStarted(
+        [Field(7)] AttemptKey Attempt,
+        [Field(8)] NodeId Worker,
+        [Field(9)] BootId Boot) : DispatchCommand
     {
         /// <summary>The workers of the parts after this one, which start with it.</summary>
+        [Field(21, CountMax = JobLimits.WorkflowsMax - 1)]
         public IReadOnlyList<BoundWorker> Others { get; init; } = [];
 
         /// <summary>The same as one entry for each attempt.</summary>
@@ -58,25 +78,34 @@ public abstract partial record DispatchCommand
 
     /// <param name="Backoff">The wait before the next attempt, if there is one.</param>
     public sealed record AttemptEnded(
-        AttemptKey Attempt, NodeId Worker, AttemptOutcome Outcome, Duration Backoff = default)
-        : DispatchCommand;
+        [Field(7)] AttemptKey Attempt,
+        [Field(8)] NodeId Worker,
+        [Field(10, Codec = typeof(JobFields))] AttemptOutcome Outcome,
+        [Field(14, Presence.Optional, Max = RetryBudgetManager.BackoffNanosecondsMax)]
+        Duration Backoff = default) : DispatchCommand;
 
     /// <summary>Grants the attempt, which uses one retry.</summary>
     /// <param name="Cause">Why the last attempt failed.</param>
     /// <param name="IsCounted">Whether the gates counted the retry. If not, it comes from the slot's
     /// share.</param>
-    public sealed record RetryGranted(AttemptKey Attempt, string Cause, bool IsCounted = false)
-        : DispatchCommand;
+    public sealed record RetryGranted(
+        [Field(7)] AttemptKey Attempt,
+        [Field(6, Max = JobLimits.ReasonLengthMax, IsClipped = true, After = 7)] string Cause,
+        [Field(19, Presence.Optional)] bool IsCounted = false) : DispatchCommand;
 
     /// <summary>Denies the attempt; the workflow has failed.</summary>
-    public sealed record RetryDenied(AttemptKey Attempt, string Reason) : DispatchCommand;
+    public sealed record RetryDenied(
+        [Field(7)] AttemptKey Attempt,
+        [Field(6, Max = JobLimits.ReasonLengthMax, IsClipped = true, After = 7)] string Reason)
+        : DispatchCommand;
 
     /// <summary>Forgets old keys of jobs that were dispatched here.</summary>
-    public sealed record KeysExpired(KeyRetention Retention) : DispatchCommand;
+    public sealed record KeysExpired([Field(12)] KeyRetention Retention) : DispatchCommand;
 }
 
 /// <summary>One boot of a worker, which gets an attempt.</summary>
-public readonly record struct BoundWorker(NodeId Worker, BootId Boot);
+[Encoded]
+public readonly partial record struct BoundWorker([Field(8)] NodeId Worker, [Field(9)] BootId Boot);
 
 /// <summary>What an entry did to a dispatch ledger.</summary>
 public enum DispatchVerdict : byte

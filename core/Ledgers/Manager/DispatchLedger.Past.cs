@@ -17,53 +17,25 @@ public abstract partial record DispatchCommand
         /// <summary>Whether a job that has ended here still holds its key. Only old entries say so. Gates
         /// decide about keys, and forget them early if there are too many.</summary>
         public bool NeverReusesKey { get; init; }
+
+        // Every release reads an entry without this flag as an old one.
+        [Field(20)]
+        internal bool MayReuseKey
+        {
+            get => !NeverReusesKey;
+            init => NeverReusesKey = !value;
+        }
     }
 
     /// <summary>Gates gave the slot a larger share of the retry budget. Only old logs have it.</summary>
     /// <param name="Share">Total retries that the slot may use.</param>
     /// <param name="IsFinal">Whether the slot gets no more.</param>
-    public sealed record BudgetShared(SlotKey Slot, long Fence, NodeId Gate, int Share, bool IsFinal)
-        : DispatchCommand;
-}
-
-public static partial class DispatchCommandCodec
-{
-    private const int Share = 15;
-    private const int Final = 17;
-    private const int MayReuseKey = 20;
-
-    // Every release reads an entry without this flag as an old one.
-    private static void MarkIfNew(FieldWriter writer, DispatchCommand.SlotReserved reserved)
-    {
-        if (!reserved.NeverReusesKey) writer.Flag(MayReuseKey, true);
-    }
-
-    private static void WriteShare(FieldWriter writer, DispatchCommand.BudgetShared shared)
-    {
-        WriteOfGate(writer, CommandKind.BudgetShared, shared.Slot, shared.Fence, shared.Gate);
-        writer.Number(Share, shared.Share);
-        writer.Flag(Final, shared.IsFinal);
-    }
-
-    private static void ReadPast(int field, ref FieldReader reader, ref Parts parts)
-    {
-        switch (field)
-        {
-            case Share: parts.Share = reader.Integer("share", 0, JobLimits.RetryBudgetMax); break;
-            case Final: parts.IsFinal = reader.Flag("final"); break;
-            case MayReuseKey: parts.MayReuseKey = reader.Flag("mayReuseKey"); break;
-            default: break;
-        }
-    }
-
-    private static DispatchCommand.BudgetShared ComposeShare(ref FieldReader reader, in Parts parts)
-    {
-        reader.Require(Gate, "gate");
-        reader.Require(Fence, "fence");
-        reader.Require(Share, "share");
-        reader.Require(Final, "final");
-        return new(parts.Slot, parts.Fence, parts.Gate, parts.Share, parts.IsFinal);
-    }
+    public sealed record BudgetShared(
+        [Field(2)] SlotKey Slot,
+        [Field(3, Min = long.MinValue)] long Fence,
+        [Field(4)] NodeId Gate,
+        [Field(15, Max = JobLimits.RetryBudgetMax)] int Share,
+        [Field(17)] bool IsFinal) : DispatchCommand;
 }
 
 public sealed partial class DispatchLedger

@@ -19,7 +19,7 @@ public sealed partial class DispatchLedger
         foreach (var (id, job) in _jobs)
         {
             var mark = writer.Begin(2);
-            writer.Nested(1, id, JobFields.Write);
+            writer.Nested(1, id, JobIdFields.Write);
             writer.Number(2, job.Fence);
             writer.Text(3, job.Gate.Name);
             foreach (var (slot, place) in job.Places) WritePlace(writer, slot, place);
@@ -96,7 +96,7 @@ public sealed partial class DispatchLedger
         if (workflow.Outcome is { } outcome) writer.Nested(7, outcome, JobFields.Write);
         if (workflow.Failure is { } failure) writer.Nested(8, failure, JobFields.Write);
         if (workflow.RetryAt != default) writer.Number(9, workflow.RetryAt.UnixMilliseconds);
-        foreach (var earlier in workflow.Earlier) writer.Nested(10, earlier, JobFields.Write);
+        foreach (var earlier in workflow.Earlier) writer.Nested(10, earlier, EarlierAttempt.Write);
     }
 
     private void ReadJob(ref FieldReader reader)
@@ -108,7 +108,7 @@ public sealed partial class DispatchLedger
         {
             switch (field)
             {
-                case 1: id = inner.Nested("id", JobFields.ReadJobId); break;
+                case 1: id = inner.Nested("id", JobIdFields.Read); break;
                 case 2: job.Fence = inner.Number("fence"); break;
                 case 3: job.Gate = inner.Node("gate"); break;
                 case 4: ReadPlace(ref inner, id, job); break;
@@ -229,12 +229,12 @@ public sealed partial class DispatchLedger
                 case 4: workflow.Worker = inner.Node("worker"); break;
                 case 5: workflow.Boot = new BootId(inner.Bits("boot")); break;
                 case 6: workflow.StartedAt = new WallTime(inner.Number("started")); break;
-                case 7: workflow.Outcome = inner.Nested("outcome", JobFields.ReadAttemptOutcome); break;
-                case 8: workflow.Failure = inner.Nested("failure", JobFields.ReadAttemptOutcome); break;
+                case 7: workflow.Outcome = inner.Nested("outcome", AttemptOutcome.Read); break;
+                case 8: workflow.Failure = inner.Nested("failure", AttemptOutcome.Read); break;
                 case 9: workflow.RetryAt = new WallTime(inner.Number("retryAt")); break;
                 case 10:
                     inner.Element(
-                        "earlier", earlier, EarlierAttempt.CountMax, JobFields.ReadEarlierAttempt);
+                        "earlier", earlier, EarlierAttempt.CountMax, EarlierAttempt.Read);
                     break;
                 case 11: workflow.WaitingSince = new WallTime(inner.Number("waitingSince")); break;
                 default: break;

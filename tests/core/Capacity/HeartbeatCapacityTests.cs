@@ -63,7 +63,7 @@ public sealed class HeartbeatCapacityTests
         for (var i = 0; i < steps; i++)
         {
             var offset = Duration.FromMilliseconds(i * apart);
-            writer.Nested(7, new FreeingStep(offset, cores), FreeingSchedule.Write);
+            writer.Nested(7, new FreeingStep(offset, cores), FreeingStep.Write);
         }
 
         Assert.Equal(fault, Read(writer.Written, out _));

@@ -66,10 +66,10 @@ public sealed class JobFieldsLimitsTests
     public void Numbers_that_contradict_each_other_are_refused(string what, string fault)
     {
         var writer = new FieldWriter();
-        JobFields.Write(writer, BadNumbers(what));
+        RunStats.Write(writer, BadNumbers(what));
         var reader = new FieldReader(writer.Written);
 
-        Assert.Null(JobFields.ReadRunStats(ref reader));
+        Assert.Null(RunStats.Read(ref reader));
         Assert.Equal(fault, reader.Fault);
     }
 
@@ -95,7 +95,7 @@ public sealed class JobFieldsLimitsTests
         writer.End(latency);
         var reader = new FieldReader(writer.Written);
 
-        Assert.Null(JobFields.ReadRunStats(ref reader));
+        Assert.Null(RunStats.Read(ref reader));
         Assert.Equal(fault, reader.Fault);
     }
 
@@ -129,10 +129,10 @@ public sealed class JobFieldsLimitsTests
     {
         var reason = new string('x', JobLimits.ReasonLengthMax - 1) + "\U0001F4A5 and more";
         var writer = new FieldWriter();
-        JobFields.Write(writer, new JobFault("$", reason));
+        JobFault.Write(writer, new JobFault("$", reason));
         var reader = new FieldReader(writer.Written);
 
-        var back = JobFields.ReadJobFault(ref reader);
+        var back = JobFault.Read(ref reader);
 
         Assert.Equal(new string('x', JobLimits.ReasonLengthMax - 1), back?.Message);
     }
@@ -150,7 +150,7 @@ public sealed class JobFieldsLimitsTests
         JobFields.Write(writer, new SlotOutcome(SlotState.Completed, "", [.. results]));
         var reader = new FieldReader(writer.Written);
 
-        var back = JobFields.ReadSlotOutcome(ref reader);
+        var back = SlotOutcome.Read(ref reader);
 
         Assert.All(back!.Workflows, r => Assert.Equal(output[^kept..], r.Outcome.Output.ToArray()));
     }

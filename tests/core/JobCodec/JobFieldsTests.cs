@@ -1,5 +1,7 @@
 using CsCheck;
 using Hyperscale.Det.JobCodec;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Tests.Core.Jobs;
 using Hyperscale.Det.Tests.Core.Wire;
 using Hyperscale.Det.Wire;
@@ -9,14 +11,14 @@ namespace Hyperscale.Det.Tests.Core.JobCodec;
 public sealed class JobFieldsTests
 {
     [Fact]
-    public void A_job_id_comes_back() => Check(JobGens.JobId, JobFields.Write, JobFields.ReadJobId);
+    public void A_job_id_comes_back() => Check(JobGens.JobId, JobIdFields.Write, JobIdFields.Read);
 
     [Fact]
-    public void A_slot_key_comes_back() => Check(JobGens.SlotKey, JobFields.Write, JobFields.ReadSlotKey);
+    public void A_slot_key_comes_back() => Check(JobGens.SlotKey, SlotKey.Write, SlotKey.Read);
 
     [Fact]
     public void An_attempt_key_comes_back() =>
-        Check(JobGens.AttemptKey, JobFields.Write, JobFields.ReadAttemptKey);
+        Check(JobGens.AttemptKey, AttemptKey.Write, AttemptKey.Read);
 
     [Fact]
     public void A_job_comes_back() => Check(JobGens.JobSpec, JobFields.Write, JobFields.ReadJobSpec);
@@ -31,33 +33,33 @@ public sealed class JobFieldsTests
 
     [Fact]
     public void Numbers_of_a_run_come_back() =>
-        Check(JobGens.RunStats, JobFields.Write, JobFields.ReadRunStats);
+        Check(JobGens.RunStats, RunStats.Write, RunStats.Read);
 
     [Fact]
     public void An_attempts_outcome_comes_back() =>
-        Check(JobGens.AttemptOutcome, JobFields.Write, JobFields.ReadAttemptOutcome);
+        Check(JobGens.AttemptOutcome, JobFields.Write, AttemptOutcome.Read);
 
     [Fact]
     public void A_workflows_result_comes_back() => Check(
         JobGens.SlotOutcome.Where(o => o.Workflows.Count > 0).Select(outcome => outcome.Workflows[0]),
-        JobFields.Write,
-        JobFields.ReadWorkflowResult);
+        WorkflowResult.Write,
+        WorkflowResult.Read);
 
     [Fact]
     public void A_slots_outcome_comes_back() =>
-        Check(JobGens.SlotOutcome, JobFields.Write, JobFields.ReadSlotOutcome);
+        Check(JobGens.SlotOutcome, JobFields.Write, SlotOutcome.Read);
 
     [Fact]
     public void A_slots_status_comes_back() => Check(
         JobGens.JobStatus.Where(s => s.Slots.Count > 0).Select(status => status.Slots[0]),
-        JobFields.Write,
-        JobFields.ReadSlotStatus);
+        SlotStatus.Write,
+        SlotStatus.Read);
 
     [Fact]
     public void Progress_comes_back() => Check(
         JobGens.Progress.Where(list => list.Count > 0).Select(list => list[0]),
-        JobFields.Write,
-        JobFields.ReadWorkflowProgress);
+        WorkflowProgress.Write,
+        WorkflowProgress.Read);
 
     [Fact]
     public void A_status_comes_back() =>
@@ -65,10 +67,10 @@ public sealed class JobFieldsTests
 
     [Fact]
     public void A_summary_comes_back() =>
-        Check(JobGens.JobSummary, JobFields.Write, JobFields.ReadJobSummary);
+        Check(JobGens.JobSummary, JobSummary.Write, JobSummary.Read);
 
     [Fact]
-    public void A_fault_comes_back() => Check(JobGens.JobFault, JobFields.Write, JobFields.ReadJobFault);
+    public void A_fault_comes_back() => Check(JobGens.JobFault, JobFault.Write, JobFault.Read);
 
     /// <summary>A value comes back; later versions may add fields; what is missing is named.</summary>
     private static void Check<T>(

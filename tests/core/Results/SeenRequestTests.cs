@@ -1,6 +1,5 @@
 using System.Text;
 using CsCheck;
-using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Wire;
@@ -81,8 +80,8 @@ public sealed class SeenRequestTests
                 Values = [("token", texts[2])],
             };
             var writer = new FieldWriter();
-            JobFields.Write(writer, RunStats.None with { Failures = [seen.ToSample("", default)] });
+            RunStats.Write(writer, RunStats.None with { Failures = [seen.ToSample("", default)] });
             var reader = new FieldReader(writer.Written);
-            Assert.NotNull(JobFields.ReadRunStats(ref reader));
+            Assert.NotNull(RunStats.Read(ref reader));
         });
 }

@@ -62,7 +62,7 @@ public sealed class JobCommandCodecTests
         var writer = new FieldWriter();
         var mark = writer.Begin(1);
         writer.Nested(1, spec, JobFields.Write);
-        if (hasTerms) writer.Nested(3, terms, JobFields.Write);
+        if (hasTerms) writer.Nested(3, terms, JobTerms.Write);
         writer.End(mark);
 
         var created = Assert.IsType<JobCommand.JobCreated>(JobCommandCodec.Decode(writer.ToArray(), out _));

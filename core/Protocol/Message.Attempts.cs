@@ -1,0 +1,132 @@
+using Hyperscale.Det.JobCodec;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Resources;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Slo;
+using Hyperscale.Det.Wire;
+
+namespace Hyperscale.Det.Protocol;
+
+// The messages between a manager and its workers.
+public abstract partial record Message
+{
+    // Manager to worker. Every command carries the fence of the datacenter's ledger.
+
+    /// <param name="Boot">The worker's boot. A later boot must not run the attempt.</param>
+    public sealed record StartAttempt(
+        [Field(1)] AttemptKey Attempt,
+        [Field(2)] long Fence,
+        [Field(3)] BootId Boot,
+        [Field(4, Codec = typeof(JobFields))] WorkflowSpec Workflow) : Message;
+
+    public sealed record StopAttempt(
+        [Field(1)] AttemptKey Attempt,
+        [Field(2)] long Fence,
+        [Field(3, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason) : Message;
+
+    /// <summary>The attempt's outcome is committed in the datacenter's ledger. The worker may forget
+    /// it.</summary>
+    public sealed record AttemptResultCommitted([Field(1)] AttemptKey Attempt) : Message;
+
+    /// <summary>Renews the worker's lease, counted from when it sent the heartbeat. From now on, the worker
+    /// ignores lower fences.</summary>
+    public sealed record HeartbeatAnswered(
+        [Field(1)] long Sequence,
+        [Field(2, Max = ProtocolLimits.NanosecondsMax, IsClipped = true)] Duration LeaseTerm,
+        [Field(3)] long Fence) : Message;
+
+    // Worker to manager.
+
+    public sealed record WorkerHeartbeat(
+        [Field(1)] BootId Boot,
+        [Field(2)] long Sequence,
+        [Field(3, Min = 1, Max = JobLimits.CoresMax)] int Cores,
+        [Field(4, CountMax = ProtocolLimits.InventoryMax)] IReadOnlyList<AttemptInventory> Attempts) : Message
+    {
+        /// <summary>The worker's resource use; null before the first measurement.</summary>
+        [Field(5)]
+        public WorkerResourceReport? Resources { get; init; }
+
+        /// <summary>What a draining worker still has to do; empty if it may stop, null if it does not
+        /// drain.</summary>
+        [Field(6, Max = DrainingNode.RestLengthMax, IsClipped = true)]
+        public string? Draining { get; init; }
+    }
+
+    public sealed record AttemptAccepted([Field(1)] AttemptKey Attempt) : Message;
+
+    public sealed record AttemptRefused(
+        [Field(1)] AttemptKey Attempt,
+        [Field(2, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason) : Message;
+
+    /// <param name="Revision">Rises with every report.</param>
+    public sealed record AttemptProgressed(
+        [Field(1)] AttemptKey Attempt,
+        [Field(2)] long Revision,
+        [Field(3)] RunStats Stats) : Message
+    {
+        /// <summary>Latencies of the current bucket, or of the one that has just ended.</summary>
+        [Field(4, Presence.Written)]
+        public LatencyBucket Bucket { get; init; } = LatencyBucket.None;
+
+        /// <summary>The final content of the bucket before, because its last report may have been
+        /// lost.</summary>
+        [Field(5)]
+        public LatencyBucket Earlier { get; init; } = LatencyBucket.None;
+
+        internal AttemptProgressed AfterRead(ref FieldReader reader)
+        {
+            CheckBuckets(ref reader, Bucket, Earlier, Stats);
+            var isBare = Earlier is { IsEmpty: true, Number: > 0 };
+            return isBare ? this with { Earlier = LatencyBucket.None } : this;
+        }
+    }
+
+    /// <summary>Repeated until <see cref="AttemptResultCommitted"/> arrives.</summary>
+    public sealed record AttemptFinished(
+        [Field(1)] AttemptKey Attempt,
+        [Field(2, Codec = typeof(JobFields))] AttemptOutcome Outcome) : Message
+    {
+        /// <summary>The last latency bucket, unless it ended long ago and was reported.</summary>
+        [Field(4)]
+        public LatencyBucket Bucket { get; init; } = LatencyBucket.None;
+
+        /// <summary>The bucket before, as in progress reports.</summary>
+        [Field(5)]
+        public LatencyBucket Earlier { get; init; } = LatencyBucket.None;
+
+        /// <summary>Revision of the buckets, above those of all progress reports; 0 without
+        /// buckets.</summary>
+        [Field(3)]
+        public long Revision { get; init; }
+
+        // The revision orders buckets, so it is only sent with one.
+        internal static void Write(FieldWriter writer, AttemptFinished finished)
+        {
+            writer.Nested(1, finished.Attempt, AttemptKey.Write);
+            writer.Nested(2, finished.Outcome, JobFields.Write);
+            if (finished.Bucket.IsEmpty && finished.Earlier.IsEmpty) return;
+            writer.Number(3, finished.Revision);
+            writer.Nested(4, finished.Bucket, LatencyBucket.Write);
+            if (!finished.Earlier.IsEmpty) writer.Nested(5, finished.Earlier, LatencyBucket.Write);
+        }
+
+        internal AttemptFinished AfterRead(ref FieldReader reader)
+        {
+            CheckBuckets(ref reader, Bucket, Earlier, Outcome.Stats);
+            if (!Earlier.IsEmpty) return this;
+            return this with { Earlier = LatencyBucket.None, Revision = Bucket.IsEmpty ? 0 : Revision };
+        }
+    }
+
+    /// <summary>Checks one message. The receiver compares it with earlier ones.</summary>
+    private static void CheckBuckets(
+        ref FieldReader reader, LatencyBucket bucket, LatencyBucket earlier, RunStats stats)
+    {
+        if (bucket.Latency.Count + earlier.Latency.Count > stats.Timed)
+            reader.Fail("its buckets count more latencies than the attempt has");
+        if (!bucket.IsEmpty && !earlier.IsEmpty && earlier.Number >= bucket.Number)
+            reader.Fail($"bucket {earlier.Number} is not earlier than {bucket.Number}");
+    }
+}
