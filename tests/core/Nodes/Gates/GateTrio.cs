@@ -30,8 +30,9 @@ internal sealed class GateTrio
     private ulong _boots;
     private long _heartbeats;
 
-    public GateTrio(GateConfig? config = null, int groups = 1)
+    public GateTrio(GateConfig? config = null, int groups = 1, bool areOlder = false)
     {
+        AreOlder = areOlder;
         Config = config ?? GateConfig.Default;
         Topology = new Topology("test", Gates, [new("east", [East])], groups);
         foreach (var gate in Gates) Start(gate);
@@ -47,6 +48,9 @@ internal sealed class GateTrio
 
     /// <summary>Whether the datacenter answers reservations alone.</summary>
     public bool StartsNothing { get; set; }
+
+    /// <summary>Whether the gates tell each other the lowest minor version.</summary>
+    public bool AreOlder { get; set; }
 
     /// <summary>A gate that nothing reaches and that reaches nobody.</summary>
     public NodeId? CutOff { get; set; }
@@ -167,6 +171,9 @@ internal sealed class GateTrio
     private WallTime WallOf(NodeId gate) =>
         new WallTime(1_000_000) + (_now - Instant.Zero) + Ahead.GetValueOrDefault(gate);
 
+    private Message AsTold(Message message) =>
+        AreOlder && message is Message.ReplicaHeartbeat heartbeat ? heartbeat with { Minor = 0 } : message;
+
     private void Settle()
     {
         while (_network.Count + _used.Count > 0)
@@ -215,7 +222,7 @@ internal sealed class GateTrio
             if (effect is NodeEffect.Emit emit) Events.Add((gate, emit.Event));
             if (effect is NodeEffect.Reply reply) _replies.Add((gate, reply.RequestId, reply.Response));
             // The disk is as fast as the step, so nothing that waits for it is held back.
-            if (effect is NodeEffect.Send send) _network.Enqueue((gate, send.To, send.Message));
+            if (effect is NodeEffect.Send send) _network.Enqueue((gate, send.To, AsTold(send.Message)));
         }
 
         if (life.Disk.Count > appended) Step(gate, new NodeInput.Durable(life.Disk.Count));

@@ -2,7 +2,10 @@ using System.Text;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Tests.Core.Idempotency;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates;
 
@@ -23,6 +26,19 @@ public sealed class GateUpgradeTests
 
         Hear(minor: 1, version: 2);
         Assert.IsType<ClientResponse.Accepted>(Submit(WithWebSocket()));
+    }
+
+    [Fact]
+    public void A_group_gets_its_archive_only_when_all_its_gates_can_read_it()
+    {
+        var trio = new GateTrio(GateConfig.Default with { Archive = ArchiveConfig.Default }, areOlder: true);
+        trio.Submit(trio.PrimaryOf(0), KeyGens.Opaque("order-1"));
+        trio.Pass(Duration.FromSeconds(5));
+        Assert.All(GateTrio.Gates, gate => Assert.Null(trio.LedgerOf(gate).ArchiveOf(0)));
+
+        trio.AreOlder = false;
+        trio.Pass(Duration.FromSeconds(5));
+        Assert.All(GateTrio.Gates, gate => Assert.NotNull(trio.LedgerOf(gate).ArchiveOf(0)));
     }
 
     private ClientResponse Submit(JobSpec spec)
