@@ -17,6 +17,7 @@ public static class AllCheckers
         new FilesFirst(),
         new LeasedWork(),
         new ResourceGuards(),
+        new TrueReports(),
         new FencesRise(),
         .. OfStoredData(),
         .. OfReplicas(),
@@ -55,7 +56,7 @@ public static class AllCheckers
     private static Checker[] OfStoredData() =>
     [
         new LogSurvives(), new AcknowledgedJobs(), new ArchivedJobs(), new OneHistory(),
-        new CommittedSurvives(), new DirectoryWhole(), new SnapshotsWhole(),
+        new CommittedSurvives(), new DirectoryWhole(), new SnapshotsWhole(), new MessagesWhole(),
     ];
 
     private static Checker[] OfReplicas() =>

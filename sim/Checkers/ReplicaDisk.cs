@@ -50,6 +50,9 @@ internal sealed class ReplicaDisk
         _groups.TryGetValue(group, out var durable)
         && (durable.Log.Base.Op > position.Op || durable.Log.Holds(position));
 
+    /// <summary>The replica as a start would find it; null while records wait for the disk.</summary>
+    public VsrDurable? Settled(int group) => _unsynced.Count == 0 ? _groups.GetValueOrDefault(group) : null;
+
     /// <summary>Whether the disk has an entry at this op, with any content.</summary>
     public bool HasOp(int group, long op) =>
         _groups.TryGetValue(group, out var durable) && durable.Log.Op >= op;

@@ -19,6 +19,11 @@ internal static class StateDifference
     public static string? Of(object? one, object? other)
     {
         if (ReferenceEquals(one, other)) return null;
+        // Measurements and times travel with less precision.
+        if ((one, other) is (double real, double rounded) && Math.Abs(real - rounded) <= 0.5 + (real / 1000))
+            return null;
+        if ((one, other) is (Duration time, Duration cut) && time.Milliseconds == cut.Milliseconds)
+            return null;
         if (one is null || other is null || one is string or Enum || one.GetType().IsPrimitive)
             return Equals(one, other) ? null : $" from {one ?? "null"} to {other ?? "null"}";
         // A spec is kept as its bytes, and decoded only when somebody needs it.

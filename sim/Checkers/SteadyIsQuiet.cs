@@ -23,8 +23,8 @@ public sealed class SteadyIsQuiet() : Checker("steady-is-quiet", CheckerViews.Se
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
         if (!IsJudged) return;
-        Require(message is not Message.Membership { Told: SwimMessage.Nack },
-            $"{host.Id} tells {to} that a member does not answer");
+        Require(message is not Message.Membership { Told: SwimMessage.PingRequest },
+            $"{host.Id} asks {to} to probe a member, although nothing is lost");
         if (message is not Message.Replication batch) return;
         foreach (var (group, told) in batch.Messages)
         {

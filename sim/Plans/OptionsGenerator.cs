@@ -188,12 +188,11 @@ internal static class OptionsGenerator
             Routing = LearningOf(seed),
             Slo = SloOf(seed),
             Idempotency = KeysOf(seed),
-            BestEffort = BestEffortConfig.Standard with
-            {
-                LateResults = Rng.Stream(seed, "late results").Chance(1, 3)
+            RetryBudget = new OperatorSettings(Rng.Stream(seed, "retry settings")).RetryBudget(),
+            BestEffort = new OperatorSettings(Rng.Stream(seed, "best effort settings")).BestEffort(
+                Rng.Stream(seed, "late results").Chance(1, 3)
                     ? LateResultPolicy.UpdateResult
-                    : LateResultPolicy.LogOnly,
-            },
+                    : LateResultPolicy.LogOnly),
         };
     }
 

@@ -1,0 +1,94 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Resources;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Exhaustive;
+using Hyperscale.Det.Sim.Processes;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>A result tells the CPU time and the peak memory that the kernel counted. In a steady cluster, a
+/// datacenter reports the sums of what its workers report.</summary>
+public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps | CheckerViews.Sent)
+{
+    // Time for a worker's report to reach the gates through any manager.
+    private static readonly Duration Spreading = Duration.FromSeconds(10);
+
+    private readonly SortedMap<AttemptKey, (Instant At, long Cpu, long Peak)> _used = [];
+    private readonly SortedMap<NodeId, Queue<(Instant At, ResourceUsage Used)>> _reports = [];
+
+    public override void OnProcessStarted(SimProcess process) =>
+        _used[process.Attempt] = (process.Host.LocalNow, 0, 0);
+
+    public override void OnStep(
+        SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
+    {
+        foreach (var (attempt, reading) in (input as NodeInput.ResourcesSampled)?.Workloads ?? [])
+        {
+            var (process, used) = (World.Processes.Of(attempt)[^1], _used[attempt]);
+            if (!process.IsRunning || reading.At - used.At < ProcessResourceMonitor.IntervalMin) continue;
+            var truth = process.Tree.TruthAt(reading.At).Group;
+            _used[attempt] =
+                (reading.At, truth.CpuNanoseconds / 1_000_000, Math.Max(used.Peak, truth.MemoryBytes));
+        }
+    }
+
+    public override void OnSent(SimHost host, NodeId to, Message message)
+    {
+        if (!IsSteady) return;
+        if (message is Message.AttemptFinished { Outcome: { State: AttemptState.Completed } end } finished)
+            Judge(finished.Attempt, end.Stats);
+        if (message is Message.WorkerHeartbeat { Resources: { } report }) Note(host, report);
+        if (message is Message.ManagerHeartbeat { IsPrimary: true } beat && to == World.Topology.Gates[0])
+            Judge(host, beat.Resources);
+    }
+
+    private void Judge(AttemptKey attempt, RunStats stats)
+    {
+        var (_, cpu, peak) = _used[attempt];
+        // Clock ticks are 10 ms, and the time of processes that nobody waited for may be missing.
+        var isCounted = Math.Abs((stats.CpuMilliseconds ?? 0) - cpu) <= 100 + (cpu / 10);
+        Require(isCounted && (stats.PeakMemoryBytes ?? 0) == peak,
+            $"{attempt} used {cpu} ms and {peak} bytes; its result says {stats.CpuMilliseconds} ms and "
+            + $"{stats.PeakMemoryBytes} bytes");
+    }
+
+    private void Note(SimHost worker, WorkerResourceReport report)
+    {
+        Require(report.Cores == worker.Place.Cores && report.MemoryTotalBytes == ResourceTable.MachineBytes,
+            $"{worker.Id} reports {report.Cores} cores and {report.MemoryTotalBytes} bytes");
+        _reports.TryAdd(worker.Id, []);
+        var recent = _reports[worker.Id];
+        recent.Enqueue((World.Now, report.Total));
+        while (World.Now - recent.Peek().At > Spreading) recent.Dequeue();
+    }
+
+    private void Judge(SimHost manager, ClusterResources? told)
+    {
+        var workers = World.Places
+            .Where(place => place.Role == NodeRole.Worker && place.Datacenter == manager.Place.Datacenter)
+            .ToList();
+        var isKnown = workers.TrueForAll(worker =>
+            _reports.GetValueOrDefault(worker.Id) is { } recent
+                && World.Now - recent.Peek().At > Spreading / 2);
+        if (!isKnown) return;
+        Require(told?.Workers == workers.Count && told.Cores == workers.Sum(worker => worker.Cores)
+            && told.MemoryTotalBytes == workers.Count * ResourceTable.MachineBytes,
+            $"{manager.Id} tells of {told?.Workers} workers with {told?.Cores} cores");
+        IsSum("CPU", used => used.CpuPercent, slack: 1);
+        IsSum("memory", used => used.MemoryBytes, slack: 1 << 20);
+        IsSum("the variance of CPU", used => used.CpuDeviation * used.CpuDeviation, slack: 10);
+
+        void IsSum(string what, Func<ResourceUsage, double> of, double slack)
+        {
+            var least = workers.Sum(worker => _reports[worker.Id].Min(report => of(report.Used)));
+            var most = workers.Sum(worker => _reports[worker.Id].Max(report => of(report.Used)));
+            Require(of(told!.Used) >= (least * 0.99) - slack && of(told.Used) <= (most * 1.01) + slack,
+                $"{manager.Id} tells {of(told!.Used):F0} for {what}; its workers told {least:F0} to "
+                + $"{most:F0}");
+        }
+    }
+}
