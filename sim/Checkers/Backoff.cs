@@ -3,7 +3,6 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Exhaustive;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

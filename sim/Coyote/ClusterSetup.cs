@@ -4,7 +4,6 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Replication;
-using Hyperscale.Det.Sim.Checkers;
 
 namespace Hyperscale.Det.Sim.Coyote;
 

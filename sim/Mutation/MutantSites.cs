@@ -1,6 +1,5 @@
 using Hyperscale.Det.Kernel;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Hyperscale.Det.Sim.Mutation;

@@ -1,4 +1,3 @@
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Mutation;
 using Hyperscale.Det.Sim.Plans;
 using Microsoft.CodeAnalysis.CSharp;
