@@ -8,8 +8,7 @@ namespace Hyperscale.Det.Slo;
 /// <remarks>It uses only integers, so that ledgers can store it. Latencies above <see cref="LatencyMax"/>
 /// count as that. Merging keeps exact counts. Quantiles of up to <see cref="ExactMax"/> latencies are
 /// exact.</remarks>
-[Fingerprinted]
-public sealed partial class LatencyDigest
+public sealed class LatencyDigest
 {
     /// <summary>About 19 hours.</summary>
     public static readonly Duration LatencyMax = Duration.FromMicroseconds((1L << 36) - 1);
@@ -21,6 +20,19 @@ public sealed partial class LatencyDigest
     public const int CentroidsMax = (2 * ScaleK1.DeltaMax) - 1;
 
     public static readonly LatencyDigest Empty = new([], 0, Duration.Zero, Duration.Zero);
+
+    // Written by hand: recorded values of it show that digests are the same on every processor.
+    public void AddTo(ref Fingerprint fingerprint)
+    {
+        fingerprint.Add(Count);
+        fingerprint.Add(Min.Nanoseconds);
+        fingerprint.Add(Max.Nanoseconds);
+        foreach (var centroid in Centroids)
+        {
+            fingerprint.Add(centroid.MeanNanoseconds);
+            fingerprint.Add(centroid.Weight);
+        }
+    }
 
     private LatencyDigest(ImmutableArray<Centroid> centroids, long count, Duration min, Duration max) =>
         (Centroids, Count, Min, Max) = (centroids, count, min, max);
