@@ -75,7 +75,8 @@ internal sealed class MutantsCommand
         if (parsed.GetValue(_list)) return List(isScored ? _score.Sample(parsed, named) : chosen);
         if (isScored) return _score.Run(parsed, named, tests, jobs);
         var hunt = new MutantHunt(
-            parsed.GetRequiredValue(_profile), parsed.GetValue(_from), parsed.GetValue(_seeds), tests?.FullName);
+            parsed.GetRequiredValue(_profile), parsed.GetValue(_from), parsed.GetValue(_seeds),
+            tests?.FullName);
         return Run(hunt with { ShrinkWithin = TimeSpan.FromSeconds(parsed.GetValue(_shrink)) }, chosen, jobs);
     }
 

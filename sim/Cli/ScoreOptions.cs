@@ -76,7 +76,8 @@ internal sealed class ScoreOptions
         folder,
         $"{scores.Count}",
         .. kinds.Select(kind => Share(
-            scores.Count(score => score.IsCaughtBy(kind)), scores.Count(one => one.Catches.ContainsKey(kind)))),
+            scores.Count(score => score.IsCaughtBy(kind)),
+            scores.Count(one => one.Catches.ContainsKey(kind)))),
         Share(scores.Count(score => score.IsCaught), scores.Count),
     ];
 

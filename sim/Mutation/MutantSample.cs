@@ -21,7 +21,8 @@ internal static class MutantSample
 
     /// <summary>Null if no generated mutant has the name.</summary>
     public static Mutant? Named(string name) => MutantCompiler.Files
-        .Where(file => name.StartsWith(Path.GetFileNameWithoutExtension(file.FilePath), StringComparison.Ordinal))
+        .Where(file =>
+            name.StartsWith(Path.GetFileNameWithoutExtension(file.FilePath), StringComparison.Ordinal))
         .SelectMany(MutantSites.In).FirstOrDefault(mutant => mutant.Name == name);
 
     /// <summary>Fewer than <paramref name="count"/> only if the folders have no more.</summary>

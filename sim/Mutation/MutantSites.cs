@@ -18,7 +18,8 @@ internal static class MutantSites
         var seen = new Dictionary<string, int>();
         foreach (var node in file.GetRoot().DescendantNodes(node => !IsLeftOut(node)))
         {
-            if (IsLeftOut(node) || MutantSwitches.BodyAround(node)?.Span.Contains(node.Span) != true) continue;
+            if (IsLeftOut(node) || MutantSwitches.BodyAround(node)?.Span.Contains(node.Span) != true)
+                continue;
             foreach (var (part, replace) in ChangesOf(node))
             {
                 // The name stays the same while other code changes, and so do samples.

@@ -60,7 +60,8 @@ internal static class MutatedTest
         return
         [
             .. method.GetCustomAttributes().SelectMany(attribute => RowsOf(method, attribute))
-                .Select(row => row.Select((value, i) => Widened(value, types.ElementAtOrDefault(i))).ToArray()),
+                .Select(
+                    row => row.Select((value, i) => Widened(value, types.ElementAtOrDefault(i))).ToArray()),
         ];
     }
 
@@ -75,13 +76,15 @@ internal static class MutatedTest
         var rows = (IEnumerable)method.ReflectedType!.InvokeMember(
             (string)Get("MemberName"), any, null, null, [], null)!;
         return rows.Cast<object>().Select(row => row as object?[]
-            ?? (object?[])row.GetType().GetInterface("ITheoryDataRow")!.GetMethod("GetData")!.Invoke(row, [])!);
+            ?? (object?[])row.GetType()
+                .GetInterface("ITheoryDataRow")!.GetMethod("GetData")!.Invoke(row, [])!);
 
         object Get(string property) => type.GetProperty(property)!.GetValue(attribute)!;
     }
 
     private static object? Widened(object? value, Type? type) =>
-        value is int && (Nullable.GetUnderlyingType(type ?? typeof(int)) ?? type) is { IsPrimitive: true } number
+        value is int
+            && (Nullable.GetUnderlyingType(type ?? typeof(int)) ?? type) is { IsPrimitive: true } number
             ? Convert.ChangeType(value, number, null)
             : value;
 }
