@@ -48,7 +48,10 @@ internal static class SingleFault
             new PlannedWorkflow(WorkflowKind.Exec, Cores: 1, Second * 4, Second, i == 0 ? [] : [i - 1]));
         var job = new PlannedJob(
             "chain", Datacenters: 1, Preferred: [], Only: [], RetryBudget: null, RetryBudgetPerWorkflow: null,
-            BestEffort: null, [.. chain]);
+            BestEffort: null, [.. chain])
+        {
+            Target = plan.Targets[0].Host,
+        };
         return plan with
         {
             Operations =
