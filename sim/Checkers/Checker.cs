@@ -39,11 +39,9 @@ public abstract class Checker(string name, CheckerViews views)
         .Concat(World.Plan.Faults.Select(fault => fault.Family))
         .All(FaultFamilies.OfWorkloads.Contains);
 
-    /// <summary>The world's only fault; null if it has none, or more.</summary>
+    /// <summary>The fault of a world of <see cref="Profile.OneFault"/>; null in other worlds.</summary>
     protected PlannedFault? OnlyFault =>
-        World.Plan is { Faults: [var fault], Options.Families: [var family] } && fault.Family == family
-            ? fault
-            : null;
+        World.Plan is { Faults: [var fault] } plan && plan.Profile == Profile.OneFault.Name ? fault : null;
 
     /// <summary>Whether the wall clock of a gate has jumped so far. Keys expire by these clocks.</summary>
     protected bool HasGateClockJumped => World.Plan.Faults.OfType<PlannedFault.WallJump>()

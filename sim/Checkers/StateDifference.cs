@@ -20,7 +20,8 @@ internal static class StateDifference
     {
         if (ReferenceEquals(one, other)) return null;
         // Measurements and times travel with less precision.
-        if ((one, other) is (double real, double rounded) && Math.Abs(real - rounded) <= 0.5 + (real / 1000))
+        if ((one, other) is (double real, double rounded)
+            && Math.Abs(real - rounded) <= 0.5 + Math.Abs(real / 1000))
             return null;
         if ((one, other) is (Duration time, Duration cut) && time.Milliseconds == cut.Milliseconds)
             return null;

@@ -5,7 +5,6 @@ using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Exhaustive;
 using Hyperscale.Det.Sim.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Versions;
 
 namespace Hyperscale.Det.Sim.Mutation;
 
@@ -20,10 +21,10 @@ internal static class MutantSample
     public static string FolderOf(string file) => file.Split('/')[1];
 
     /// <summary>Null if no generated mutant has the name.</summary>
-    public static Mutant? Named(string name) => MutantCompiler.Files
-        .Where(file =>
-            name.StartsWith(Path.GetFileNameWithoutExtension(file.FilePath), StringComparison.Ordinal))
-        .SelectMany(MutantSites.In).FirstOrDefault(mutant => mutant.Name == name);
+    public static Mutant? Named(string name) => MutantShelf.Sources
+        .Where(file => Path.GetFileNameWithoutExtension(file.Key) == name.Split('-')[0])
+        .SelectMany(file => MutantSites.In(CoreCompiler.Parse(file.Key, file.Value)))
+        .FirstOrDefault(mutant => mutant.Name == name);
 
     /// <summary>Fewer than <paramref name="count"/> only if the folders have no more.</summary>
     public static IReadOnlyList<Mutant> Draw(int count, ulong seed, IReadOnlyCollection<string> folders)

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Reliability;
-using Hyperscale.Det.Sim.Checkers;
 
 namespace Hyperscale.Det.Sim.Plans;
 

@@ -36,12 +36,12 @@ public sealed class ResourceGuardsTests
     }
 
     [Fact]
-    public void A_hog_that_nobody_holds_is_noticed_after_two_graces()
+    public void A_hog_that_nobody_holds_is_noticed_after_a_grace()
     {
         var (bench, _) = Running(RunawayShape.Hog, (_, _) => []);
 
-        bench.Run(seconds: 12);
-        Assert.Contains("over its budget of Cpu", bench.BreaksWhenRun(10), StringComparison.Ordinal);
+        bench.Run(seconds: 7);
+        Assert.Contains("and runs freely", bench.BreaksWhenRun(10), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class ResourceGuardsTests
         var (bench, _) = Running(RunawayShape.Leak, (attempt, sample) =>
             sample == 4 ? Killing(attempt, GuardDimension.Memory) : []);
 
-        Assert.Contains("kills it; it was over", bench.BreaksWhenRun(30), StringComparison.Ordinal);
+        Assert.Contains("it was over that share", bench.BreaksWhenRun(30), StringComparison.Ordinal);
     }
 
     [Fact]

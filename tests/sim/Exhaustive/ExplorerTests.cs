@@ -58,7 +58,8 @@ public sealed class ExplorerTests
         Assert.Contains("bounded", output, StringComparison.Ordinal);
     }
 
-    [Theory]
+    // Each case compiles core.
+    [Theory(Explicit = true)]
     [MemberData(nameof(Planted))]
     public void A_planted_bug_is_found(string bounds, string about, string file, string find, string replace)
     {

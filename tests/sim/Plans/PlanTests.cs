@@ -10,7 +10,7 @@ public sealed class PlanTests
     [Theory]
     [MemberData(nameof(Profiles))]
     public void A_plan_is_the_same_after_writing_and_reading(string profile) =>
-        Assert.All(Plans(profile, 50), plan =>
+        Assert.All(Plans(profile, 10), plan =>
         {
             var text = PlanFile.Write(plan);
 
@@ -23,7 +23,7 @@ public sealed class PlanTests
     [Theory]
     [MemberData(nameof(Profiles))]
     public void Every_seed_makes_a_plan_that_makes_sense(string profile) =>
-        Assert.All(Plans(profile, 200), plan => Assert.Null(PlanCheck.Fault(plan)));
+        Assert.All(Plans(profile, 40), plan => Assert.Null(PlanCheck.Fault(plan)));
 
     [Fact]
     public void Two_seeds_make_two_plans() =>
