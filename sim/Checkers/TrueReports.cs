@@ -17,6 +17,7 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
     private static readonly Duration Spreading = Duration.FromSeconds(10);
 
     private readonly SortedMap<AttemptKey, (Instant At, long Cpu, long Peak)> _used = [];
+    private readonly SortedKeys<AttemptKey> _exited = [];
     private readonly SortedMap<NodeId, Queue<(Instant At, ResourceUsage Used)>> _reports = [];
 
     public override void OnProcessStarted(SimProcess process) =>
@@ -25,10 +26,12 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {
+        if (input is NodeInput.WorkloadExited exited) _exited.Add(exited.Attempt);
         foreach (var (attempt, reading) in (input as NodeInput.ResourcesSampled)?.Workloads ?? [])
         {
             var (process, used) = (World.Processes.Of(attempt)[^1], _used[attempt]);
-            if (!process.IsRunning || reading.At - used.At < ProcessResourceMonitor.IntervalMin) continue;
+            if (_exited.Contains(attempt) || reading.At - used.At < ProcessResourceMonitor.IntervalMin)
+                continue;
             var truth = process.Tree.TruthAt(reading.At).Group;
             _used[attempt] =
                 (reading.At, truth.CpuNanoseconds / 1_000_000, Math.Max(used.Peak, truth.MemoryBytes));
