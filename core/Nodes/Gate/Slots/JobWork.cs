@@ -13,8 +13,6 @@ internal sealed partial class JobWork(int slots)
     private JobShape? _shape;
     [NotInFingerprint("follows from the job's workflows")]
     private JobNeeds? _needs;
-    private SortedMap<AttemptKey, NodeId>? _retryAskers;
-    private List<Caller>? _cancelCallers;
 
     public IReadOnlyList<SlotWork> Slots { get; } =
         Enumerable.Range(0, slots).Select(_ => new SlotWork()).ToArray();
@@ -52,14 +50,14 @@ internal sealed partial class JobWork(int slots)
     public long Changes { get; set; }
 
     /// <summary>Callers that wait for the cancellation to be committed.</summary>
-    public List<Caller> CancelCallers => _cancelCallers ??= [];
+    public List<Caller> CancelCallers { get; } = [];
 
     /// <summary>The managers that asked for retries whose entries are proposed and not committed.</summary>
-    public SortedMap<AttemptKey, NodeId> RetryAskers => _retryAskers ??= [];
+    public SortedMap<AttemptKey, NodeId> RetryAskers { get; } = [];
 
     /// <summary>How many entries about the job are proposed and not committed.</summary>
     public int Proposed => Slots.Count(slot => slot.Proposed != SlotProposal.None)
-        + (_retryAskers?.Count ?? 0) + (IsCancelProposed ? 1 : 0) + (IsDeadlineProposed ? 1 : 0)
+        + RetryAskers.Count + (IsCancelProposed ? 1 : 0) + (IsDeadlineProposed ? 1 : 0)
         + (IsUnplaceableProposed ? 1 : 0) + (IsWithdrawProposed ? 1 : 0);
 
     /// <inheritdoc cref="ShapeOf"/>
