@@ -138,7 +138,8 @@ internal sealed partial class GateClient : IDisposable
 
     /// <summary>What a user is told if a job may or may not have been cancelled.</summary>
     public static string CancellationDoubt(JobId job) =>
-        $"no gate could say whether job {job} was cancelled; to be sure, run 'hyperscale cancel {job}'";
+        $"no gate could say whether job {job} was cancelled; to be sure, run 'hyperscale cancel {job}' "
+        + "with the same gates";
 
     public void Dispose() => _http.Dispose();
 

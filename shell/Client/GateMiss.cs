@@ -58,7 +58,8 @@ internal sealed record GateMiss(TryFault Fault, CliException Error, Duration Ret
         }
         catch (Exception e) when (e is JsonException or IOException or HttpRequestException)
         {
-            return (default, NoGate(gate, $": {e.Message}"));
+            // A gate behind this server may have carried the request out.
+            return (default, NoGate(gate, TryFault.Crashed, $": {e.Message}"));
         }
     }
 
@@ -83,13 +84,12 @@ internal sealed record GateMiss(TryFault Fault, CliException Error, Duration Ret
     private static GateMiss OfOtherServer(Uri gate, HttpStatusCode status) => (int)status switch
     {
         429 => Of(gate, TryFault.Busy, "a proxy answered with status 429"),
-        409 or 502 or 503 or 504 =>
-            Of(gate, TryFault.Unanswered, $"a proxy answered with status {(int)status}"),
-        _ => NoGate(gate, $"; it answered with status {(int)status}"),
+        409 or >= 500 => Of(gate, TryFault.Unanswered, $"a proxy answered with status {(int)status}"),
+        _ => NoGate(gate, TryFault.Refused, $"; it answered with status {(int)status}"),
     };
 
-    private static GateMiss NoGate(Uri gate, string detail) => new(
-        TryFault.Refused,
+    private static GateMiss NoGate(Uri gate, TryFault fault, string detail) => new(
+        fault,
         new CliException(
             ExitCode.Unreachable, $"no cluster reachable: {GateClient.Name(gate)} is not a gate{detail}"));
 }

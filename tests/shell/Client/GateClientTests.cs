@@ -126,9 +126,11 @@ public sealed class GateClientTests
     }
 
     [Theory]
+    [InlineData(500)]
     [InlineData(502)]
     [InlineData(503)]
     [InlineData(504)]
+    [InlineData(520)]
     public async Task The_next_gate_is_asked_if_a_proxy_cannot_reach_its_gate(int status)
     {
         using var proxy = new Proxy($"{status} No Gate");
@@ -159,6 +161,22 @@ public sealed class GateClientTests
         Assert.Contains(advice, fault.Messages[0], StringComparison.Ordinal);
         Assert.EndsWith("a proxy answered with status 503", fault.Messages[1], StringComparison.Ordinal);
         Assert.Contains("does not know this token", fault.Messages[2], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, "add --idempotency-key")]
+    [InlineData(false, "run 'hyperscale cancel")]
+    public async Task A_success_that_cannot_be_read_is_a_doubt(bool isSubmission, string advice)
+    {
+        using var proxy = new Proxy("200 OK");
+        using var gates = new GateClient([proxy.Url], _time);
+
+        var fault = await Assert.ThrowsAsync<CliException>(
+            () => Change(gates, isSubmission, Api.Cancellation));
+
+        Assert.Equal(ExitCode.Unreachable, fault.Code);
+        Assert.Contains(advice, fault.Messages[0], StringComparison.Ordinal);
+        Assert.Contains("is not a gate", fault.Messages[1], StringComparison.Ordinal);
     }
 
     [Fact]
