@@ -19,6 +19,8 @@ internal sealed class PlanChoice(string aboutSeed, string aboutPlan)
         if (instead is not null) command.Add(instead);
         command.Validators.Add(result =>
         {
+            if (result.GetResult(_seed) is null && result.GetResult(_profile) is { Implicit: false })
+                result.AddError("--profile needs --seed");
             Option?[] choices = [_seed, _plan, instead];
             if (choices.Count(one => one is not null && result.GetResult(one) is not null) == 1) return;
             result.AddError(

@@ -8,6 +8,8 @@ namespace Hyperscale.Det.Sim.Cli;
 /// <summary>The options of <c>mutants --generate</c>, and the score that it prints.</summary>
 internal sealed class ScoreOptions
 {
+    private static readonly string[] KindNames = [.. Enum.GetValues<TrialKind>().Select(NameOf)];
+
     private readonly Option<int> _seed =
         SimCommands.NumberOption("--seed", 1, "Generated: chooses the sample.", 0, int.MaxValue);
 
@@ -17,16 +19,17 @@ internal sealed class ScoreOptions
     private readonly Option<string[]> _folders = new Option<string[]>("--in")
     {
         Description = "Generated: the folders of core to draw from.",
+        HelpName = "folder",
         AllowMultipleArgumentsPerToken = true,
         DefaultValueFactory = _ => MutantSample.Usual,
     }.AcceptOnlyFromAmong([.. MutantSample.Folders]);
 
-    private readonly Option<TrialKind[]> _kinds = new("--by")
+    private readonly Option<string[]> _kinds = new Option<string[]>("--by")
     {
         Description = "Generated: the kinds of checks to try.",
         AllowMultipleArgumentsPerToken = true,
-        DefaultValueFactory = _ => Enum.GetValues<TrialKind>(),
-    };
+        DefaultValueFactory = _ => KindNames,
+    }.AcceptOnlyFromAmong(KindNames);
 
     public Option<int> Count { get; } = SimCommands.NumberOption(
         "--generate", 0, "Makes so many mutants, and shows which checks catch them.", 1, 100_000);
@@ -43,7 +46,8 @@ internal sealed class ScoreOptions
     /// <summary>Returns the exit code. Survivors are a result, and no failure.</summary>
     public int Run(ParseResult parsed, IReadOnlyList<Mutant> named, FileInfo? tests, int jobs)
     {
-        TrialKind[] kinds = [.. parsed.GetRequiredValue(_kinds).Distinct().Order()];
+        TrialKind[] kinds =
+            [.. Enum.GetValues<TrialKind>().IntersectBy(parsed.GetRequiredValue(_kinds), NameOf)];
         if (kinds.Contains(TrialKind.Tests) && tests is not { Exists: true })
             return RunCommand.Refuse("core's tests are missing; build tests/core, or use --tests or --by");
         var started = Stopwatch.GetTimestamp();

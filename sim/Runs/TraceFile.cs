@@ -11,7 +11,7 @@ namespace Hyperscale.Det.Sim.Runs;
 /// <summary>Writes a run as text: events, and the inputs, verdicts and effects of nodes.</summary>
 public sealed class TraceFile(TextWriter writer) : ITrace
 {
-    private const int LineMax = 240;
+    private const int LineMax = 2000;
 
     private string _event = "";
 
