@@ -12,6 +12,7 @@ internal static class CoverageCommand
         var folders = new Option<string[]>("--missed")
         {
             Description = "Lists the branches of these folders that no seed takes.",
+            HelpName = "folder",
             AllowMultipleArgumentsPerToken = true,
         }.AcceptOnlyFromAmong([.. MutantSample.Folders]);
         var jobs = SimCommands.JobsOption();
