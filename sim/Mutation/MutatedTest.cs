@@ -8,10 +8,13 @@ internal static class MutatedTest
 {
     private const string Namespace = "Hyperscale.Det.Tests.Core.";
 
-    /// <summary>The tests that are neither explicit nor asynchronous.</summary>
+    // How xunit marks the exception of a test that skips itself.
+    private const string Skipped = "$XunitDynamicSkip$";
+
+    /// <summary>The tests that are neither explicit nor asynchronous, and need nothing from xunit.</summary>
     public static IEnumerable<string> NamesIn(Assembly tests) =>
         from type in tests.GetExportedTypes()
-        where !type.IsAbstract
+        where !type.IsAbstract && type.GetConstructor(Type.EmptyTypes) is not null
         from method in type.GetMethods()
         where method.ReturnType == typeof(void) && method.GetCustomAttributesData().Any(attribute =>
             attribute.AttributeType.Name is "FactAttribute" or "TheoryAttribute"
@@ -36,13 +39,15 @@ internal static class MutatedTest
         try
         {
             test = Activator.CreateInstance(type);
-            // Unlike MethodInfo.Invoke, this fills a params array.
-            type.InvokeMember(method.Name, BindingFlags.InvokeMethod, null, test, arguments, null);
+            // Unlike MethodInfo.Invoke, this fills a params array and optional parameters.
+            const BindingFlags call = BindingFlags.InvokeMethod | BindingFlags.OptionalParamBinding;
+            type.InvokeMember(method.Name, call, null, test, arguments, null);
             return null;
         }
         catch (TargetInvocationException failed)
         {
-            return failed.InnerException!.Message;
+            var message = failed.InnerException!.Message;
+            return message.StartsWith(Skipped, StringComparison.Ordinal) ? null : message;
         }
         finally
         {

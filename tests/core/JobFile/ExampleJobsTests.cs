@@ -7,7 +7,9 @@ namespace Hyperscale.Det.Tests.Core.JobFile;
 /// <summary>The job files that are there to be tried.</summary>
 public sealed class ExampleJobsTests
 {
-    private static readonly string Folder = Path.Combine(AppContext.BaseDirectory, "examples");
+    // Not the program's folder, because the simulator also runs these tests.
+    private static readonly string Folder =
+        Path.Combine(Path.GetDirectoryName(typeof(ExampleJobsTests).Assembly.Location)!, "examples");
 
     [Fact]
     public void Each_example_is_one_of_those_tested() =>
