@@ -14,6 +14,10 @@ internal static class WarmUp
     private const long DurationNanoseconds = 40_000_000;
     private const int Vus = 2;
     private const long RateMillis = 2_000_000;
+
+    // Both ends of a connection are files of this process, and the limit of open files may be low.
+    private const int ConnectionsMax = 8;
+
     private const byte CloseFrame = 0x88;
     private const string KeyHeader = "Sec-WebSocket-Key: ";
 
@@ -23,7 +27,10 @@ internal static class WarmUp
         listener.Start();
         var own = new HttpOrder(
             "GET", $"http://{listener.LocalEndpoint}/", [], null, [], 1_000_000_000, DurationNanoseconds,
-            order.Vus is null ? null : Vus, null, order.RateMillis is null ? null : RateMillis);
+            order.Vus is null ? null : Vus, null, order.RateMillis is null ? null : RateMillis)
+        {
+            MaxVus = ConnectionsMax,
+        };
         using var done = new CancellationTokenSource();
         var accepting = AcceptAsync(listener, done.Token);
         await LoadAsync(own);

@@ -51,7 +51,7 @@ public sealed class OpenFilesTests
         {
             await using var attempts = new Attempts(new WorkloadProgram(program));
             var exited = await attempts.RunAsync(workflow);
-            Assert.Null(exited.Fault);
+            Assert.True(exited.Fault is null, exited.Fault);
             return exited.Stats;
         }
         finally
