@@ -4,7 +4,7 @@ using Hyperscale.Det.Files;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
 
 namespace Hyperscale.Det.Shell.Access;
 
@@ -66,7 +66,7 @@ internal static class TokensFile
         // A copy has the same permissions.
         if (File.Exists(file)) File.Copy(file, part, overwrite: true);
         File.WriteAllText(part, text.ToJsonString(Indented) + "\n");
-        FileOwner.Keep(part, file);
+        Os.Files.KeepOwner(part, file);
         File.Move(part, file, overwrite: true);
     }
 

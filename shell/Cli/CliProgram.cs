@@ -9,7 +9,7 @@ using Hyperscale.Det.Shell.Cli.Commands.Operations;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Http;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.Terminal;
 using Hyperscale.Det.Shell.Transport;
 

@@ -3,7 +3,8 @@ using System.Security.Cryptography;
 using System.Text;
 using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Client;
 
@@ -42,7 +43,7 @@ internal sealed class ClientKeys(string directory)
         {
             Directory.CreateDirectory(directory);
             var path = Path.Combine(directory, "client.lock");
-            var descriptor = NativeDisk.OpenOrCreateFile(path);
+            var descriptor = Os.Files.OpenOrCreateFile(path);
             try
             {
                 Lock(descriptor, path);
@@ -50,7 +51,7 @@ internal sealed class ClientKeys(string directory)
             }
             finally
             {
-                NativeDisk.Close(descriptor, path);
+                Os.Files.Close(descriptor, path);
             }
         }
         catch (Exception e) when (e is DiskFailureException or IOException or UnauthorizedAccessException)
@@ -93,7 +94,7 @@ internal sealed class ClientKeys(string directory)
     private static void Lock(int descriptor, string path)
     {
         var began = TimeProvider.System.GetTimestamp();
-        while (!NativeDisk.TryLock(descriptor, path))
+        while (!Os.Files.TryLock(descriptor, path))
         {
             if (TimeProvider.System.GetElapsedTime(began) > LockPatience)
                 throw new IOException($"another process has locked {path}");

@@ -1,6 +1,6 @@
 using System.Text;
 using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Cluster;
 

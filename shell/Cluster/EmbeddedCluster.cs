@@ -5,7 +5,8 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Hosting;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.Telemetry;
 using Hyperscale.Det.Shell.Transport;
 
@@ -37,7 +38,7 @@ public sealed class EmbeddedCluster : IAsyncDisposable
     {
         _options = options;
         Metrics = new MetricsRegistry();
-        _services = new NodeServices(Metrics, new BeatClock(BootClock.Instance), logger)
+        _services = new NodeServices(Metrics, new BeatClock(Os.Clock), logger)
         {
             Log = LogOptions,
             EmptyDisk = EmptyDisk.LostDisk,
@@ -87,7 +88,7 @@ public sealed class EmbeddedCluster : IAsyncDisposable
     /// <summary>Starts all nodes and waits until every worker is known to every gate.</summary>
     /// <exception cref="TimeoutException">The cluster did not get ready in time; the message says what is
     /// missing.</exception>
-    /// <exception cref="Linux.DataDirectoryException">The data directory may not be used.</exception>
+    /// <exception cref="DataDirectoryException">The data directory may not be used.</exception>
     public static async Task<EmbeddedCluster> StartAsync(
         EmbeddedClusterOptions options, ILogger logger, CancellationToken cancellation)
     {

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Durability;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Disk;
 
@@ -45,10 +46,10 @@ public sealed class DataDirectory : IDisk, IDisposable
         try
         {
             MakeDurably(path, isPrivate: true);
-            var held = NativeDisk.OpenOrCreateFile(lockPath);
-            if (NativeDisk.TryLock(held, lockPath))
-                return new DataDirectory(path, held, NativeDisk.OpenDirectory(path));
-            NativeDisk.Close(held, lockPath);
+            var held = Os.Files.OpenOrCreateFile(lockPath);
+            if (Os.Files.TryLock(held, lockPath))
+                return new DataDirectory(path, held, Os.Files.OpenDirectory(path));
+            Os.Files.Close(held, lockPath);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -137,19 +138,19 @@ public sealed class DataDirectory : IDisk, IDisposable
                 Write(write);
                 break;
             case DiskCommand.SyncFile sync:
-                NativeDisk.SyncData(Descriptor(sync.Name), PathOf(sync.Name));
+                Os.Files.SyncData(Descriptor(sync.Name), PathOf(sync.Name));
                 break;
             case DiskCommand.SyncDirectory:
-                NativeDisk.Sync(_directory, _path);
+                Os.Files.Sync(_directory, _path);
                 break;
             case DiskCommand.Rename rename:
                 CloseFile(rename.From);
                 CloseFile(rename.To);
-                NativeDisk.Rename(PathOf(rename.From), PathOf(rename.To));
+                Os.Files.Rename(PathOf(rename.From), PathOf(rename.To));
                 break;
             case DiskCommand.Delete delete:
                 CloseFile(delete.Name);
-                NativeDisk.Delete(PathOf(delete.Name));
+                Os.Files.Delete(PathOf(delete.Name));
                 break;
             case DiskCommand.SetAside aside:
                 SetAside(aside);
@@ -168,8 +169,8 @@ public sealed class DataDirectory : IDisk, IDisposable
         if (_isDisposed) return;
         _isDisposed = true;
         foreach (var name in _open.Keys.ToArray()) CloseFile(name);
-        NativeDisk.Close(_directory, _path);
-        NativeDisk.Close(_lock, PathOf(LockFile));
+        Os.Files.Close(_directory, _path);
+        Os.Files.Close(_lock, PathOf(LockFile));
     }
 
     /// <summary>Makes the directory and those above it, each with its name on disk.</summary>
@@ -179,9 +180,9 @@ public sealed class DataDirectory : IDisk, IDisposable
         if (Directory.Exists(path)) return;
         var parent = Path.GetDirectoryName(path);
         if (parent is not null) MakeDurably(parent, isPrivate: false);
-        if (isPrivate) NativeDisk.MakeDirectory(path);
+        if (isPrivate) Os.Files.MakeDirectory(path);
         else Directory.CreateDirectory(path);
-        if (parent is not null) NativeDisk.SyncNames(parent);
+        if (parent is not null) Os.Files.SyncNames(parent);
     }
 
     /// <summary>What the system cannot read is a failure of the disk, not damage that it would report.
@@ -202,9 +203,9 @@ public sealed class DataDirectory : IDisk, IDisposable
     {
         CloseFile(aside.Name);
         var into = PathOf(aside.Into);
-        NativeDisk.MakeDirectory(into);
-        NativeDisk.Rename(PathOf(aside.Name), Path.Combine(into, aside.Name));
-        NativeDisk.SyncNames(into);
+        Os.Files.MakeDirectory(into);
+        Os.Files.Rename(PathOf(aside.Name), Path.Combine(into, aside.Name));
+        Os.Files.SyncNames(into);
     }
 
     private DiskShortage? Create(DiskCommand.CreateFile create)
@@ -215,14 +216,14 @@ public sealed class DataDirectory : IDisk, IDisposable
         var path = PathOf(create.Name);
         try
         {
-            _open.Add(create.Name, NativeDisk.CreateFile(path));
+            _open.Add(create.Name, Os.Files.CreateFile(path));
             WriteZeros(create.Name, 0, create.Length);
             return null;
         }
-        catch (DiskFailureException e) when (NativeDisk.IsFull(e.ErrorNumber))
+        catch (DiskFailureException e) when (DiskFailureException.IsFull(e.ErrorNumber))
         {
             CloseFile(create.Name);
-            if (File.Exists(path)) NativeDisk.Delete(path);
+            if (File.Exists(path)) Os.Files.Delete(path);
             return ShortageOf(create.Length);
         }
     }
@@ -235,7 +236,7 @@ public sealed class DataDirectory : IDisk, IDisposable
             WriteZeros(grow.Name, grow.Offset, grow.Length);
             return null;
         }
-        catch (DiskFailureException e) when (NativeDisk.IsFull(e.ErrorNumber))
+        catch (DiskFailureException e) when (DiskFailureException.IsFull(e.ErrorNumber))
         {
             return ShortageOf(grow.Length);
         }
@@ -248,7 +249,7 @@ public sealed class DataDirectory : IDisk, IDisposable
         for (var done = 0L; done < length; done += ZeroBytes)
         {
             var count = (int)Math.Min(ZeroBytes, length - done);
-            NativeDisk.Write(Descriptor(name), PathOf(name), offset + done, Zeros.AsSpan(0, count));
+            Os.Files.Write(Descriptor(name), PathOf(name), offset + done, Zeros.AsSpan(0, count));
         }
     }
 
@@ -259,21 +260,21 @@ public sealed class DataDirectory : IDisk, IDisposable
         for (var done = 0; done < write.Bytes.Length; done += WriteBytesMax)
         {
             var count = Math.Min(WriteBytesMax, write.Bytes.Length - done);
-            NativeDisk.Write(descriptor, path, write.Offset + done, write.Bytes.Span.Slice(done, count));
+            Os.Files.Write(descriptor, path, write.Offset + done, write.Bytes.Span.Slice(done, count));
         }
     }
 
     private int Descriptor(string name)
     {
         if (_open.TryGetValue(name, out var descriptor)) return descriptor;
-        descriptor = NativeDisk.OpenFile(PathOf(name));
+        descriptor = Os.Files.OpenFile(PathOf(name));
         _open.Add(name, descriptor);
         return descriptor;
     }
 
     private void CloseFile(string name)
     {
-        if (_open.Remove(name, out var descriptor)) NativeDisk.Close(descriptor, PathOf(name));
+        if (_open.Remove(name, out var descriptor)) Os.Files.Close(descriptor, PathOf(name));
     }
 
     private string PathOf(string name) => Path.Combine(_path, name);

@@ -1,4 +1,5 @@
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Disk;
 
@@ -11,18 +12,18 @@ internal static class DurableFile
     {
         var path = Path.Combine(directory, name);
         var temporary = $"{path}.tmp";
-        var file = NativeDisk.CreateFile(temporary);
+        var file = Os.Files.CreateFile(temporary);
         try
         {
-            NativeDisk.Write(file, temporary, 0, bytes);
-            NativeDisk.SyncData(file, temporary);
+            Os.Files.Write(file, temporary, 0, bytes);
+            Os.Files.SyncData(file, temporary);
         }
         finally
         {
-            NativeDisk.Close(file, temporary);
+            Os.Files.Close(file, temporary);
         }
 
-        NativeDisk.Rename(temporary, path);
-        NativeDisk.SyncNames(directory);
+        Os.Files.Rename(temporary, path);
+        Os.Files.SyncNames(directory);
     }
 }

@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Disk;
 
@@ -62,16 +63,16 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
         lock (_making)
         {
             if (Directory.Exists(path)) return;
-            NativeDisk.MakePrivateDirectory(path);
+            Os.Files.MakePrivateDirectory(path);
             if (!isTemporary)
             {
-                NativeDisk.SyncNames(Path.GetDirectoryName(path)!);
+                Os.Files.SyncNames(Path.GetDirectoryName(path)!);
                 return;
             }
 
             var lockPath = Path.Combine(path, LockFile);
-            _lock = NativeDisk.OpenOrCreateFile(lockPath);
-            NativeDisk.TryLock(_lock.Value, lockPath);
+            _lock = Os.Files.OpenOrCreateFile(lockPath);
+            Os.Files.TryLock(_lock.Value, lockPath);
             var parent = Path.GetDirectoryName(path)!;
             foreach (var left in Directory.EnumerateDirectories(parent, $"{TemporaryPrefix}*"))
                 if (left != path) DeleteIfLeft(left);
@@ -87,12 +88,12 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
     {
         Make();
         var work = Path.Combine(path, $"work-{RandomNumberGenerator.GetHexString(16, lowercase: true)}");
-        NativeDisk.MakePrivateDirectory(work);
+        Os.Files.MakePrivateDirectory(work);
         foreach (var file in files)
         {
             var place = Path.Combine(work, file.Name);
             Directory.CreateDirectory(Path.GetDirectoryName(place)!);
-            if (areCopies || !NativeDisk.TryLink(PathOf(file.Id), place)) File.Copy(PathOf(file.Id), place);
+            if (areCopies || !Os.Files.TryLink(PathOf(file.Id), place)) File.Copy(PathOf(file.Id), place);
         }
 
         if (owner is not null) Give(work, owner);
@@ -148,7 +149,7 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
         if (_lock is not { } held) return;
         _lock = null;
         Delete(path);
-        NativeDisk.Close(held, path);
+        Os.Files.Close(held, path);
     }
 
     private static FileId? IdOf(FileInfo file) =>
@@ -159,10 +160,10 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
     // The owner has to pass the directory of this node, which it still cannot list.
     private void Give(string work, ProcessUser owner)
     {
-        NativeDisk.LetOthersPass(path);
+        Os.Files.LetOthersPass(path);
         foreach (var part in Directory.GetFileSystemEntries(work, "*", SearchOption.AllDirectories))
-            owner.Own(part);
-        owner.Own(work);
+            Os.Files.GiveTo(owner, part);
+        Os.Files.GiveTo(owner, work);
     }
 
     // Its process was killed if nobody holds the lock.
@@ -172,9 +173,9 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
         if (DateTime.UtcNow - Directory.GetLastWriteTimeUtc(directory) < YouthMax) return;
         try
         {
-            var held = NativeDisk.OpenOrCreateFile(lockPath);
-            if (NativeDisk.TryLock(held, lockPath)) Delete(directory);
-            NativeDisk.Close(held, lockPath);
+            var held = Os.Files.OpenOrCreateFile(lockPath);
+            if (Os.Files.TryLock(held, lockPath)) Delete(directory);
+            Os.Files.Close(held, lockPath);
         }
         // Another user's, or another process deletes it too.
         catch (DiskFailureException)

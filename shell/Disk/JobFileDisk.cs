@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using Hyperscale.Det.Files;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
 
 namespace Hyperscale.Det.Shell.Disk;
 
@@ -83,9 +83,9 @@ public sealed class JobFileDisk(JobFileDirectory directory, Action<FileInput> te
             _writing.Remove(file);
             writing.Dispose();
             // Scripts can be executed.
-            NativeDisk.MakeReadOnly(directory.PartialPathOf(file));
-            NativeDisk.Rename(directory.PartialPathOf(file), directory.PathOf(file));
-            NativeDisk.SyncNames(Path.GetDirectoryName(directory.PathOf(file))!);
+            Os.Files.MakeReadOnly(directory.PartialPathOf(file));
+            Os.Files.Rename(directory.PartialPathOf(file), directory.PathOf(file));
+            Os.Files.SyncNames(Path.GetDirectoryName(directory.PathOf(file))!);
             tell(new FileInput.Stored(file));
         }
         // The job can wait or run elsewhere; the node's own log has its own room.
@@ -120,25 +120,25 @@ public sealed class JobFileDisk(JobFileDirectory directory, Action<FileInput> te
 
     private sealed class Writing(string path) : IDisposable
     {
-        private readonly int _descriptor = NativeDisk.CreateFile(path);
+        private readonly int _descriptor = Os.Files.CreateFile(path);
         private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
 
         public void Append(long offset, ReadOnlySpan<byte> piece)
         {
-            NativeDisk.Write(_descriptor, path, offset, piece);
+            Os.Files.Write(_descriptor, path, offset, piece);
             _hash.AppendData(piece);
         }
 
         /// <summary>Forces it to disk, and gives the SHA-256 of its content.</summary>
         public string Finish()
         {
-            NativeDisk.SyncData(_descriptor, path);
+            Os.Files.SyncData(_descriptor, path);
             return Convert.ToHexStringLower(_hash.GetHashAndReset());
         }
 
         public void Dispose()
         {
-            NativeDisk.Close(_descriptor, path);
+            Os.Files.Close(_descriptor, path);
             _hash.Dispose();
         }
     }

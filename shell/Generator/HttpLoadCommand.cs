@@ -1,6 +1,6 @@
 using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Plans;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Generator;
@@ -8,11 +8,14 @@ namespace Hyperscale.Det.Shell.Generator;
 /// <summary>The hidden command that is an http workload's process.</summary>
 internal static class HttpLoadCommand
 {
+    // What a shell reports of a process that SIGTERM ended.
+    private const int Terminated = 143;
+
     private static readonly TimeSpan ReportInterval = TimeSpan.FromMilliseconds(500);
 
     public static async Task<int> RunAsync()
     {
-        NativeProcess.DieWithParent();
+        Os.Process.DieWithParent();
         using var control = new WorkloadControl();
         var order = control.ReadOrder(WorkloadJson.Default.HttpOrder);
         using var stopping = new CancellationTokenSource();
@@ -35,7 +38,7 @@ internal static class HttpLoadCommand
             reports.Join();
             var isOutOfLease = control.Lease.WasOver;
             var isCutOff = isOutOfLease || stopping.IsCancellationRequested;
-            var exitCode = isCutOff ? 128 + NativeProcess.SignalTerminate : 0;
+            var exitCode = isCutOff ? Terminated : 0;
             control.Report(new WorkloadReport(WorkloadNumbers.Of(load.Snapshot()), exitCode, null)
             {
                 IsOutOfLease = isOutOfLease,
@@ -48,7 +51,7 @@ internal static class HttpLoadCommand
     // To add up all numbers takes some milliseconds, in which requests must leave on time.
     private static void Report(HttpLoad load, Task run, WorkloadControl control)
     {
-        NativeProcess.GiveWay();
+        Os.Process.GiveWay();
         while (Task.WaitAny([run], ReportInterval) < 0)
             control.Report(new WorkloadReport(WorkloadNumbers.Of(load.Snapshot()), null, null));
     }
@@ -68,7 +71,7 @@ internal static class HttpLoadCommand
                 break;
             // The kernel's end is the only one that no busy thread pool can delay.
             default:
-                NativeProcess.Signal(Environment.ProcessId, NativeProcess.SignalKill);
+                Os.Process.Kill();
                 break;
         }
     }

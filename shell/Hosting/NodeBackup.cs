@@ -7,7 +7,8 @@ using Hyperscale.Det.Nodes.Layouts;
 using Hyperscale.Det.Replication;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Hosting;
 
@@ -137,10 +138,10 @@ public static class NodeBackup
             }
 
             // The copy has the mode of its source, which may have come from an archive or another host.
-            NativeDisk.MakeReadOnly(target.PartialPathOf(file));
+            Os.Files.MakeReadOnly(target.PartialPathOf(file));
             using (var copied = File.OpenHandle(target.PartialPathOf(file))) RandomAccess.FlushToDisk(copied);
             File.Move(target.PartialPathOf(file), place, overwrite: true);
-            NativeDisk.SyncNames(Path.GetDirectoryName(place)!);
+            Os.Files.SyncNames(Path.GetDirectoryName(place)!);
         }
     }
 }

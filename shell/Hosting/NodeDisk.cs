@@ -3,7 +3,8 @@ using Hyperscale.Det.Nodes.Layouts;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Hosting;
 
@@ -94,6 +95,6 @@ public static class NodeDisk
         PrivateData.Close(path);
         // Root may do this for the user of a service, who could not read root's private files.
         string?[] made = [WalFiles.Identity, WalFiles.Layout, DataDirectory.LockFile, plan.SetAside];
-        foreach (var name in made.OfType<string>()) FileOwner.Copy(path, Path.Combine(path, name));
+        foreach (var name in made.OfType<string>()) Os.Files.CopyOwner(path, Path.Combine(path, name));
     }
 }

@@ -5,7 +5,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Ports;
 using Hyperscale.Det.Shell.Resources;
 using Hyperscale.Det.Shell.Telemetry;
@@ -384,7 +384,7 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
     private long BootTimeOf(Instant instant)
     {
         // Read first: what stops this process between the two clocks makes a lease shorter, never longer.
-        var boot = BootClock.Nanoseconds;
+        var boot = Os.Clock.GetTimestamp();
         return boot + (instant - Now()).Nanoseconds;
     }
 

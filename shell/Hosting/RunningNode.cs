@@ -4,6 +4,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Config;
+using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.Security;
 using Hyperscale.Det.Shell.Telemetry;
 using Hyperscale.Det.Shell.Transport;
@@ -72,8 +73,8 @@ public sealed class RunningNode : IAsyncDisposable
     /// the node, also when the start fails.</param>
     /// <exception cref="ConfigException">The files of the node's TLS cannot be used.</exception>
     /// <exception cref="AddressException">The node's address cannot be listened at.</exception>
-    /// <exception cref="Linux.DataDirectoryException">The data directory may not be used.</exception>
-    /// <exception cref="Linux.DiskFailureException">The disk failed while opening.</exception>
+    /// <exception cref="DataDirectoryException">The data directory may not be used.</exception>
+    /// <exception cref="DiskFailureException">The disk failed while opening.</exception>
     public static RunningNode Start(
         NodeSettings settings, NodeServices services, PeerListener? listener = null)
     {

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Journals;
 using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Journals;
 
@@ -19,7 +19,7 @@ internal static class JournalFile
         {
             return OpenOrRename(path, bytesMax) ?? OpenOrRename(path, bytesMax);
         }
-        catch (IOException e) when (NativeDisk.IsFull(e.HResult))
+        catch (IOException e) when (DiskFailureException.IsFull(e.HResult))
         {
             return null;
         }

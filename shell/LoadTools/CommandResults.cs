@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.LoadTools;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Linux;
 using Hyperscale.Det.Shell.LoadTools.Counts;
+using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.WorkloadPipe;
 using Microsoft.Win32.SafeHandles;
 

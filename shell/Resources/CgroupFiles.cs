@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Hyperscale.Det.Resources;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Linux;
 
 namespace Hyperscale.Det.Shell.Resources;
 

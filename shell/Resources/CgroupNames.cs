@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Linux;
 
 namespace Hyperscale.Det.Shell.Resources;
 

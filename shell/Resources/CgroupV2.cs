@@ -1,6 +1,6 @@
 using System.Globalization;
 using Hyperscale.Det.Resources;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Linux;
 
 namespace Hyperscale.Det.Shell.Resources;
 

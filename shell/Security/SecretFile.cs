@@ -1,4 +1,4 @@
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
 
 namespace Hyperscale.Det.Shell.Security;
 
@@ -25,7 +25,7 @@ internal static class SecretFile
         try
         {
             using (var writer = new StreamWriter(draft, options)) writer.WriteLine(text);
-            FileOwner.Keep(draft, path);
+            Os.Files.KeepOwner(draft, path);
             File.Move(draft, path, mayReplace);
         }
         finally

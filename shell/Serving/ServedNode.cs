@@ -8,7 +8,7 @@ using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Hosting;
 using Hyperscale.Det.Shell.Http;
 using Hyperscale.Det.Shell.Journals;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Telemetry;
 
 namespace Hyperscale.Det.Shell.Serving;
@@ -49,7 +49,7 @@ internal sealed class ServedNode : IAsyncDisposable
         try
         {
             node = RunningNode.Start(
-                settings, new NodeServices(metrics, BootClock.Instance, logger) { Journal = journal });
+                settings, new NodeServices(metrics, Os.Clock, logger) { Journal = journal });
             var api = settings.HttpListen is { } endpoint
                 ? await ApiServer.StartAsync(
                     OptionsOf(endpoint, settings.Settings.Idempotency) with

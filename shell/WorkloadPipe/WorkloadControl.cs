@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
 using Microsoft.Win32.SafeHandles;
 
 namespace Hyperscale.Det.Shell.WorkloadPipe;
@@ -27,7 +27,7 @@ internal sealed class WorkloadControl : IDisposable
     private readonly FileStream _reports =
         new(new SafeFileHandle(ReportDescriptor, true), FileAccess.Write, 0);
 
-    public WorkloadControl() => NativeProcess.KeepFromChildren(ReportDescriptor);
+    public WorkloadControl() => Os.Process.KeepFromChildren(ReportDescriptor);
 
     /// <summary>Until when this process may make load.</summary>
     public WorkloadLease Lease { get; } = new(WorkloadLease.Endless);

@@ -1,8 +1,8 @@
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
 
 namespace Hyperscale.Det.Shell.WorkloadPipe;
 
-/// <summary>Until when a workload may run: its worker's lease, by <see cref="BootClock"/>.</summary>
+/// <summary>Until when a workload may run: its worker's lease, by <see cref="Os.Clock"/>.</summary>
 /// <remarks>The workload looks itself, since its worker may stand still. A lease that was found to be over
 /// stays so, even if it is renewed later: the work can be another worker's by then.</remarks>
 /// <param name="end">In nanoseconds; <see cref="Endless"/> when nobody gave one.</param>
@@ -18,7 +18,7 @@ internal sealed class WorkloadLease(long end)
     {
         get
         {
-            if (!_wasOver && BootClock.Nanoseconds >= Volatile.Read(ref _end)) _wasOver = true;
+            if (!_wasOver && Os.Clock.GetTimestamp() >= Volatile.Read(ref _end)) _wasOver = true;
             return _wasOver;
         }
     }

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Linux;
 using Hyperscale.Det.Shell.LoadTools;
+using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Workloads;
@@ -23,7 +23,7 @@ internal static class CommandSupervisor
         AppDomain.CurrentDomain.ProcessExit += (_, _) => KillAll();
         if (order.Directory is { } directory) Environment.CurrentDirectory = directory;
         // The pipe for the results must belong to this user, too.
-        order.User?.Become();
+        if (order.User is { } user) NativeUsers.Become(user);
         using var results = CommandResults.Of(order, control.Report);
         var command = Spawn.Start(
             order.Command, order.Environment, results.Descriptors, NativeProcess.SetGroup, out var error);

@@ -6,7 +6,8 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Resources;
 using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Slo;
@@ -120,7 +121,7 @@ internal sealed class WorkloadProcess
         }
     }
 
-    /// <summary>Says until when it may run, by <see cref="BootClock"/>.</summary>
+    /// <summary>Says until when it may run, by <see cref="Os.Clock"/>.</summary>
     public void RenewLease(long until)
     {
         lock (_lock)

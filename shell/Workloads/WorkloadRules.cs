@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Linux;
+using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Targets;
 
 namespace Hyperscale.Det.Shell.Workloads;
@@ -35,7 +36,7 @@ public sealed record WorkloadRules(AllowedTargets? Targets, CommandRules? Comman
             throw new ConfigException(
                 $"$.commands.user: only a worker that runs as root can run commands as '{name}'; start it as "
                 + "root, or remove this field");
-        return ProcessUser.Find(name) ?? throw new ConfigException(
+        return NativeUsers.Find(name) ?? throw new ConfigException(
             $"$.commands.user: this host has no user '{name}'; make one with: useradd --system {name}");
     }
 }

@@ -9,8 +9,9 @@ internal static class CodeNames
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance;
 
     private static readonly ILookup<string, Type> Types =
-        new[] { typeof(Kernel.Rng), typeof(Sim.Cli.SimCommands), typeof(Shell.Cli.CliProgram) }
+        new[] { typeof(Kernel.Rng), typeof(Sim.Cli.SimCommands) }
             .Select(type => type.Assembly)
+            .Concat(ShellAssemblies.All)
             .SelectMany(assembly => assembly.GetTypes())
             .ToLookup(type => type.Name.Split('`')[0], StringComparer.Ordinal);
 

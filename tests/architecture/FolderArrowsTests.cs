@@ -10,10 +10,9 @@ public sealed partial class FolderArrowsTests
 
     private const string Root = "Hyperscale.Det";
 
-    private static readonly Project Core = new("core", Root, typeof(Kernel.Instant).Assembly);
+    private static readonly Project Core = new("core", Root, [typeof(Kernel.Instant).Assembly]);
 
-    private static readonly Project Program =
-        new("shell", $"{Root}.Shell", typeof(Shell.Cli.CliProgram).Assembly);
+    private static readonly Project Program = new("shell", $"{Root}.Shell", ShellAssemblies.All);
 
     [Fact]
     public void The_diagrams_of_core_show_its_arrows() => Rule.IsKept(Core.Diagram.Faults(Core.Uses));
@@ -33,19 +32,24 @@ public sealed partial class FolderArrowsTests
 
     [Fact]
     public void The_load_generator_uses_neither_the_web_server_nor_hosting() => Rule.IsKept(
-        from type in Program.Assembly.GetTypes()
-        where FolderArrows.FolderOf(type, Program.Root) is { } folder && IsIn(folder, "Generator")
-        from used in FolderArrows.TypesUsedBy(type).SelectMany(FolderArrows.Parts).Distinct()
-        where ServerNamespace().IsMatch(used.Namespace ?? "")
-        select $"{type} uses {used}");
+        from library in ShellAssemblies.Libraries
+        from used in library.GetReferencedAssemblies()
+        where ServerAssembly().IsMatch(used.Name!)
+        select $"{library.GetName().Name} uses {used.Name}");
 
     [Fact]
     public void All_native_calls_lie_in_one_folder() => Assert.Equal(
-        ["Linux"],
-        Program.Assembly.GetTypes()
+        ["Platform/Linux"],
+        Program.Assemblies.SelectMany(assembly => assembly.GetTypes())
             .Where(type => type.GetMethods(FolderArrows.Declared)
                 .Any(method => method.Attributes.HasFlag(MethodAttributes.PinvokeImpl)))
             .Select(type => FolderArrows.FolderOf(type, Program.Root)).Distinct());
+
+    // The last three start and guard processes. The rest of the shell sees them through IWorkloadRunner.
+    [Fact]
+    public void Linux_is_behind_ports() => Rule.IsKept(Program.Uses.Where(use =>
+        use.ToFolder == "Platform/Linux"
+        && use.FromFolder is not ("Platform" or "Workloads" or "Resources" or "LoadTools")));
 
     [Fact]
     public void Every_namespace_follows_the_path_of_its_file() => Rule.IsKept(
@@ -105,11 +109,11 @@ public sealed partial class FolderArrowsTests
     private static bool IsIn(string folder, string outer) =>
         $"{folder}/".StartsWith($"{outer}/", StringComparison.Ordinal);
 
-    [GeneratedRegex(@"^Microsoft\.(AspNetCore|Extensions)|\.Shell\.(Hosting|Http|Serving)$")]
-    private static partial Regex ServerNamespace();
+    [GeneratedRegex(@"^Microsoft\.(AspNetCore|Extensions)|^hyperscale$")]
+    private static partial Regex ServerAssembly();
 
     /// <summary>A top folder of the repository, with its root namespace.</summary>
-    private sealed record Project(string Top, string Root, Assembly Assembly)
+    private sealed record Project(string Top, string Root, IReadOnlyList<Assembly> Assemblies)
     {
         public FolderDiagram Diagram =>
             new($"{Top}/README.md", File.ReadAllText(Path.Combine(Repository.Root, Top, "README.md")));
@@ -124,7 +128,7 @@ public sealed partial class FolderArrowsTests
 
         public IReadOnlyList<Arrow> Uses => field ??=
         [
-            .. FolderArrows.Of(Assembly, Root),
+            .. Assemblies.SelectMany(assembly => FolderArrows.Of(assembly, Root)),
             .. Files.SelectMany(file => FolderArrows.OfUsings(file.Folder, file.Path, file.Text, Root)),
         ];
     }

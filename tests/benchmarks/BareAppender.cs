@@ -1,4 +1,4 @@
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
 
 namespace Hyperscale.Det.Benchmarks;
 
@@ -18,10 +18,10 @@ internal sealed class BareAppender : IDisposable
     {
         _path = path;
         _fileBytes = fileBytes;
-        _descriptor = NativeDisk.CreateFile(path);
+        _descriptor = Os.Files.CreateFile(path);
         var zeros = new byte[FillBytes];
-        for (var at = 0L; at < fileBytes; at += FillBytes) NativeDisk.Write(_descriptor, path, at, zeros);
-        NativeDisk.Sync(_descriptor, path);
+        for (var at = 0L; at < fileBytes; at += FillBytes) Os.Files.Write(_descriptor, path, at, zeros);
+        Os.Files.Sync(_descriptor, path);
     }
 
     public void Append(int bytes)
@@ -35,11 +35,11 @@ internal sealed class BareAppender : IDisposable
     {
         if (_batch.Length != bytes) _batch = new byte[bytes];
         _batch.AsSpan().Fill((byte)(_position % 251));
-        NativeDisk.Write(_descriptor, _path, _position, _batch);
+        Os.Files.Write(_descriptor, _path, _position, _batch);
         _position += bytes;
     }
 
-    public void Sync() => NativeDisk.SyncData(_descriptor, _path);
+    public void Sync() => Os.Files.SyncData(_descriptor, _path);
 
-    public void Dispose() => NativeDisk.Close(_descriptor, _path);
+    public void Dispose() => Os.Files.Close(_descriptor, _path);
 }

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Linux;
 
 namespace Hyperscale.Det.Benchmarks;
 

@@ -1,7 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using Hyperscale.Det.Shell.Generator.Meters;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Linux;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Benchmarks;
 
@@ -58,7 +60,7 @@ internal sealed class FastTarget : IDisposable
             }
 
             while (_delayed.TryPeek(out var due) && due.Due <= MonotonicClock.Nanoseconds)
-                NativeSocket.Send(_delayed.Dequeue().Socket, Answer);
+                Os.Sockets.Send(_delayed.Dequeue().Socket, Answer);
         }
 
         foreach (var socket in sockets.Values) socket.Dispose();
@@ -75,10 +77,10 @@ internal sealed class FastTarget : IDisposable
 
     private bool TryAnswer(int socket, byte[] buffer)
     {
-        var received = NativeSocket.Receive(socket, buffer);
-        if (received == NativeSocket.WouldWait) return true;
+        var received = Os.Sockets.Receive(socket, buffer);
+        if (received == SocketResults.WouldWait) return true;
         if (received <= 0) return false;
-        if (_delay == 0) return NativeSocket.Send(socket, Answer) > 0;
+        if (_delay == 0) return Os.Sockets.Send(socket, Answer) > 0;
         _delayed.Enqueue((socket, MonotonicClock.Nanoseconds + _delay));
         return true;
     }

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Targets;
 
@@ -36,7 +37,7 @@ internal sealed class LoadLoop(
     private int _sockets;
     private volatile bool _isStopping;
 
-    public EventQueue Queue { get; } = new();
+    public IEventQueue Queue { get; } = Os.Sockets.NewQueue();
 
     /// <summary>What was received last, whoever received it.</summary>
     public byte[] Buffer { get; } = GC.AllocateUninitializedArray<byte>(BufferBytes, pinned: true);

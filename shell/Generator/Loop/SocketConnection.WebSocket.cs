@@ -2,7 +2,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Generator.WebSockets;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Loop;
 
@@ -108,7 +108,7 @@ internal sealed partial class SocketConnection
         while (reads-- > 0 && _channel is not null)
         {
             var received = Receive();
-            if (received == NativeSocket.WouldWait)
+            if (received == SocketResults.WouldWait)
             {
                 WatchUnsent();
                 return;

@@ -3,7 +3,8 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Generator.Http;
 using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Loop;
 
@@ -105,7 +106,7 @@ internal sealed partial class SocketConnection : LoadConnection
         Deadlines.Remove(Connecting);
         _known.Avoid(_endpoint!, now);
         if (_next == _endpoints.Count) return;
-        Note(NativeSocket.TimedOut);
+        Note(SocketResults.TimedOut);
         Connect();
     }
 
@@ -146,7 +147,7 @@ internal sealed partial class SocketConnection : LoadConnection
         _tls?.Dispose();
         _tls = null;
         Deadlines.Remove(Connecting);
-        if (_socket >= 0) NativeProcess.Close(_socket);
+        if (_socket >= 0) Os.Sockets.Close(_socket);
         _socket = -1;
         _key = -1;
     }
@@ -168,7 +169,7 @@ internal sealed partial class SocketConnection : LoadConnection
     private bool IsQuiet()
     {
         _tls?.Continue();
-        return Receive() == NativeSocket.WouldWait;
+        return Receive() == SocketResults.WouldWait;
     }
 
     // Tries one address after another.
@@ -178,9 +179,9 @@ internal sealed partial class SocketConnection : LoadConnection
         {
             Close();
             (_endpoint, _stage) = (_endpoints[_next++], Stage.Connecting);
-            _socket = NativeSocket.Open(_endpoint.AddressFamily);
-            var error = _socket < 0 ? _socket : NativeSocket.Connect(_socket, _endpoint.Serialize());
-            if (error is 0 or NativeSocket.InProgress)
+            _socket = Os.Sockets.Open(_endpoint.AddressFamily);
+            var error = _socket < 0 ? _socket : Os.Sockets.Connect(_socket, _endpoint.Serialize());
+            if (error is 0 or SocketResults.InProgress)
             {
                 _key = _loop.Watch(this, _socket, _watched = DescriptorEvents.Writable);
                 ConnectDeadline = MonotonicClock.Nanoseconds + _request.ConnectNanoseconds;
@@ -203,7 +204,7 @@ internal sealed partial class SocketConnection : LoadConnection
 
     private void OnConnected()
     {
-        var error = NativeSocket.ErrorOf(_socket);
+        var error = Os.Sockets.ErrorOf(_socket);
         if (error != 0)
         {
             Note(error);
@@ -249,10 +250,10 @@ internal sealed partial class SocketConnection : LoadConnection
 
     private void SendRest()
     {
-        var sent = NativeSocket.Send(_socket, _request.Bytes.Span[_sent..]);
+        var sent = Os.Sockets.Send(_socket, _request.Bytes.Span[_sent..]);
         if (sent > 0) _sent += sent;
         // After an error nothing more can be sent; there may be an answer all the same.
-        else if (sent != NativeSocket.WouldWait) _sent = _request.Bytes.Length;
+        else if (sent != SocketResults.WouldWait) _sent = _request.Bytes.Length;
         WatchUnsent();
     }
 
@@ -277,7 +278,7 @@ internal sealed partial class SocketConnection : LoadConnection
         while (reads-- > 0 && _stage == Stage.Asking)
         {
             var received = Receive();
-            if (received == NativeSocket.WouldWait) return;
+            if (received == SocketResults.WouldWait) return;
             if (received > 0) Take(received, now);
             else OnClosed(received, now);
         }
@@ -345,7 +346,7 @@ internal sealed partial class SocketConnection : LoadConnection
     }
 
     private int Receive() =>
-        _tls is null ? NativeSocket.Receive(_socket, _loop.Buffer) : _tls.Receive(_loop.Buffer);
+        _tls is null ? Os.Sockets.Receive(_socket, _loop.Buffer) : _tls.Receive(_loop.Buffer);
 
     private void WatchUnsent()
     {

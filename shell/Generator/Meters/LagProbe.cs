@@ -1,4 +1,5 @@
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Meters;
 
@@ -12,7 +13,7 @@ internal sealed class LagProbe : IDisposable
     // Of a stop longer than this, the rest tells nothing new.
     private const long SamplesMax = 10_000;
 
-    private readonly MonotonicTimer _timer = new();
+    private readonly IEventTimer _timer = Os.Sockets.NewTimer();
     private long _due;
 
     public int Descriptor => _timer.Descriptor;

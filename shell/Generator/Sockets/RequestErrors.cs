@@ -1,5 +1,6 @@
 using System.Net.Sockets;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Sockets;
 
@@ -56,9 +57,9 @@ internal static class RequestErrors
     /// and the network.</summary>
     public static string? OwnLimit(int error) => error switch
     {
-        NativeSocket.TooManyFiles => $"{NotSent}too many open files (limit {OpenFiles.Limit})",
-        NativeSocket.TooManyFilesInSystem => $"{NotSent}too many open files on this machine",
-        NativeSocket.NoPortFree => $"{NotSent}no local port free",
+        SocketResults.TooManyFiles => $"{NotSent}too many open files (limit {Os.Process.OpenFilesMax})",
+        SocketResults.TooManyFilesInSystem => $"{NotSent}too many open files on this machine",
+        SocketResults.NoPortFree => $"{NotSent}no local port free",
         _ => null,
     };
 
@@ -80,7 +81,7 @@ internal static class RequestErrors
     {
         0 => 0,
         // Also what a machine without IPv6 says of any IPv6 address.
-        NativeSocket.NoPortFree when family == AddressFamily.InterNetworkV6 => 1,
+        SocketResults.NoPortFree when family == AddressFamily.InterNetworkV6 => 1,
         // The target answered.
         Refused or Reset or Aborted => 4,
         _ => OwnLimit(error) is null ? 2 : 3,

@@ -1,4 +1,5 @@
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Sockets;
 
@@ -26,8 +27,8 @@ internal sealed class SocketStream(int socket) : LoopStream
         }
 
         if (!IsReading) return;
-        var received = NativeSocket.Receive(socket, Target.Span);
-        if (received != NativeSocket.WouldWait) Take(received);
+        var received = Os.Sockets.Receive(socket, Target.Span);
+        if (received != SocketResults.WouldWait) Take(received);
     }
 
     public override ValueTask<int> ReadAsync(
@@ -35,10 +36,10 @@ internal sealed class SocketStream(int socket) : LoopStream
     {
         // Asks whether there is something to read; the read that follows waits for it.
         if (buffer.IsEmpty) return new ValueTask<int>(0);
-        var received = NativeSocket.Receive(socket, buffer.Span);
+        var received = Os.Sockets.Receive(socket, buffer.Span);
         if (received >= 0) return new ValueTask<int>(received);
         var waiting = WaitFor(buffer);
-        if (received != NativeSocket.WouldWait) Take(received);
+        if (received != SocketResults.WouldWait) Take(received);
         return waiting;
     }
 
@@ -61,9 +62,9 @@ internal sealed class SocketStream(int socket) : LoopStream
     {
         if (!HasUnsent)
         {
-            var sent = NativeSocket.Send(socket, bytes);
+            var sent = Os.Sockets.Send(socket, bytes);
             // A connection that is broken shows so when it is read.
-            if (sent < 0 && sent != NativeSocket.WouldWait) return;
+            if (sent < 0 && sent != SocketResults.WouldWait) return;
             bytes = bytes[Math.Max(sent, 0)..];
         }
 

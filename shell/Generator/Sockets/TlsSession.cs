@@ -1,6 +1,6 @@
 using System.Net.Security;
 using System.Security.Authentication;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Sockets;
 
@@ -49,7 +49,7 @@ internal sealed class TlsSession : IDisposable
     {
         var read = _read ?? _tls.ReadAsync(_received).AsTask();
         _read = read.IsCompleted ? null : read;
-        if (_read is not null) return NativeSocket.WouldWait;
+        if (_read is not null) return SocketResults.WouldWait;
         try
         {
             var length = read.GetAwaiter().GetResult();

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Workloads;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;

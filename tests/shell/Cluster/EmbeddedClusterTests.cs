@@ -4,7 +4,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cluster;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Target;
 using Hyperscale.Det.Tests.Shell.Workloads;
 using Microsoft.Extensions.Logging.Abstractions;

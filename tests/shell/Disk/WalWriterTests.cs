@@ -1,7 +1,7 @@
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Tests.Shell.Disk;
 

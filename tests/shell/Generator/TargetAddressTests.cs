@@ -5,7 +5,7 @@ using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Plans;
 using Hyperscale.Det.Shell.Generator.Sockets;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Tests.Shell.Targets;
 
@@ -68,7 +68,7 @@ public sealed class TargetAddressTests
     [Fact]
     public void The_error_that_tells_most_names_why_no_address_could_be_reached()
     {
-        const int Refused = -111, Unreachable = -101, NoPort = NativeSocket.NoPortFree;
+        const int Refused = -111, Unreachable = -101, NoPort = SocketResults.NoPortFree;
         var (v4, v6) = (AddressFamily.InterNetwork, AddressFamily.InterNetworkV6);
         (int Error, AddressFamily Family)[] ranked =
         [

@@ -4,7 +4,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Hosting;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.Telemetry;
 using Hyperscale.Det.Shell.Transport;
 using Microsoft.Extensions.Logging.Abstractions;

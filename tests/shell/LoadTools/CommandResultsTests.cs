@@ -1,6 +1,6 @@
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Shell.Linux;
 using Hyperscale.Det.Shell.LoadTools;
+using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Tests.Shell.Workloads;
 

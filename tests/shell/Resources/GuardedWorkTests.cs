@@ -5,7 +5,7 @@ using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cluster;
 using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Resources;
 using Hyperscale.Det.Tests.Shell.Cluster;
 using Hyperscale.Det.Tests.Shell.Workloads;

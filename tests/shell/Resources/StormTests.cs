@@ -1,6 +1,6 @@
 using System.Globalization;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Tests.Shell.Workloads;
 
 namespace Hyperscale.Det.Tests.Shell.Resources;

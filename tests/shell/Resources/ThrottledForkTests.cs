@@ -1,5 +1,5 @@
 using Hyperscale.Det.Resources;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Resources;
 using Hyperscale.Det.Tests.Shell.Workloads;
 

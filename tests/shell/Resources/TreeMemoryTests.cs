@@ -1,5 +1,5 @@
 using CsCheck;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Resources;
 
 namespace Hyperscale.Det.Tests.Shell.Resources;

@@ -5,7 +5,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Resources;
 using Hyperscale.Det.Shell.Workloads;
 
@@ -43,7 +43,7 @@ internal sealed class Attempts : IAsyncDisposable
 
     /// <summary>Gives all workloads a lease from now on.</summary>
     public void RenewLease(TimeSpan term) =>
-        _runner.RenewLease(BootClock.Nanoseconds + ((long)term.TotalMilliseconds * 1_000_000));
+        _runner.RenewLease(Os.Clock.GetTimestamp() + ((long)term.TotalMilliseconds * 1_000_000));
 
     public void Stop(AttemptKey attempt, WorkloadSignal signal) => _runner.Stop(attempt, signal);
 

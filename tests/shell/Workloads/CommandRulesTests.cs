@@ -1,7 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Workloads;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;
@@ -73,7 +73,7 @@ public sealed class CommandRulesTests
     public async Task A_command_runs_as_the_user_that_the_operator_names()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, NotRoot);
-        var user = ProcessUser.Find("nobody")!;
+        var user = NativeUsers.Find("nobody")!;
         await using var attempts = new Attempts(rules: Rules(null) with { User = user });
         var exited = await attempts.RunAsync(Attempts.Shell(
             "id -u; id -G; echo $HOME; echo a > file && cat file; echo b > /dev/stdout; "
@@ -90,7 +90,7 @@ public sealed class CommandRulesTests
     public async Task A_command_of_another_user_can_be_killed()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, NotRoot);
-        var rules = Rules(null) with { User = ProcessUser.Find("nobody") };
+        var rules = Rules(null) with { User = NativeUsers.Find("nobody") };
         await using var attempts = new Attempts(rules: rules);
         var mark = $"6{Random.Shared.Next(100_000, 999_999)}";
         var attempt = attempts.Start(Attempts.Shell($"trap '' TERM; setsid sleep {mark} & sleep {mark}; :"));
@@ -104,7 +104,7 @@ public sealed class CommandRulesTests
 
     [Fact]
     public void A_user_that_the_host_does_not_have_is_not_found() =>
-        Assert.Null(ProcessUser.Find("no-such-user-of-a-test"));
+        Assert.Null(NativeUsers.Find("no-such-user-of-a-test"));
 
     private static WorkloadRules Rules(IReadOnlyList<string>? allowed) =>
         new(null, new CommandRules(allowed, null), null);

@@ -1,7 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Resources;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Resources;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;

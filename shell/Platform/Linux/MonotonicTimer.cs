@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
+using Hyperscale.Det.Shell.Platform.Ports;
 
-namespace Hyperscale.Det.Shell.Linux;
+namespace Hyperscale.Det.Shell.Platform.Linux;
 
-/// <summary>A timer that an <see cref="EventQueue"/> can watch: it is readable once it has rung (timerfd).
-/// </summary>
-internal sealed unsafe partial class MonotonicTimer : IDisposable
+/// <summary>The timer of Linux that epoll can watch (timerfd).</summary>
+internal sealed unsafe partial class MonotonicTimer : IEventTimer
 {
     private const int Monotonic = 1;
     private const int Absolute = 1;
@@ -20,8 +20,6 @@ internal sealed unsafe partial class MonotonicTimer : IDisposable
 
     public int Descriptor { get; }
 
-    /// <summary>Rings at an instant of the <c>MonotonicClock</c>, then at every interval.</summary>
-    /// <param name="interval">Less than a second; 0 rings once.</param>
     public void Set(long at, long interval = 0)
     {
         var setting = stackalloc long[] { 0, interval, at / Second, at % Second };
@@ -29,7 +27,6 @@ internal sealed unsafe partial class MonotonicTimer : IDisposable
             throw NativeProcess.Failure("timerfd_settime", Marshal.GetLastPInvokeError());
     }
 
-    /// <summary>How often it has rung since the last time.</summary>
     public long ReadRings()
     {
         long rings;

@@ -1,6 +1,6 @@
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Linux;
 
-namespace Hyperscale.Det.Tests.Shell.Linux;
+namespace Hyperscale.Det.Tests.Shell.Platform;
 
 public sealed class OwnChildrenTests
 {

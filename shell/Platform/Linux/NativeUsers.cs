@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
+using Hyperscale.Det.Shell.Platform.Ports;
 
-namespace Hyperscale.Det.Shell.Linux;
+namespace Hyperscale.Det.Shell.Platform.Linux;
 
-/// <summary>A user of this host, and what a process needs to become it.</summary>
-/// <param name="Groups">All groups of the user, also the first one.</param>
-public sealed partial record ProcessUser(uint Id, uint Group, IReadOnlyList<uint> Groups, string Home)
+/// <summary>Finds the users of this host, and lets a process become one.</summary>
+internal static partial class NativeUsers
 {
     private const int GroupsMax = 65_536;
     private const int NoNewPrivileges = 38;
@@ -28,20 +28,22 @@ public sealed partial record ProcessUser(uint Id, uint Group, IReadOnlyList<uint
 
     /// <summary>Makes this process, with all its threads, one of the user. It and its children cannot become
     /// another user any more.</summary>
-    public unsafe void Become()
+    public static unsafe void Become(ProcessUser user)
     {
+        var (id, group) = (user.Id, user.Group);
         // Programs such as those that open /dev/stdout need to own these pipes.
-        Check("fchown", ChangeOwnerOf(Output, Id, Group));
-        Check("fchown", ChangeOwnerOf(Errors, Id, Group));
-        uint[] groups = [.. Groups];
+        Check("fchown", ChangeOwnerOf(Output, id, group));
+        Check("fchown", ChangeOwnerOf(Errors, id, group));
+        uint[] groups = [.. user.Groups];
         fixed (uint* start = groups) Check("setgroups", SetGroups((nuint)groups.Length, start));
-        Check("setresgid", SetGroup(Group, Group, Group));
-        Check("setresuid", SetUser(Id, Id, Id));
+        Check("setresgid", SetGroup(group, group, group));
+        Check("setresuid", SetUser(id, id, id));
         Check("prctl", ProcessControl(NoNewPrivileges, 1, 0, 0, 0));
     }
 
     /// <summary>Gives a file or directory to the user.</summary>
-    public void Own(string path) => Check("lchown", ChangeOwner(path, Id, Group));
+    public static void Own(ProcessUser user, string path) =>
+        Check("lchown", ChangeOwner(path, user.Id, user.Group));
 
     private static void Check(string call, int result)
     {

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Hyperscale.Det.Shell.Linux;
+namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>Keeps the owner of a file that is replaced: root may write files for the user of a service.
 /// </summary>
@@ -12,14 +12,6 @@ internal static unsafe partial class FileOwner
     private const int UserAt = 20;
     private const int GroupAt = 24;
 
-    /// <summary>Gives a new file the owner of the one that it will replace or, if there is none, of the
-    /// directory. Who is not root keeps the file.</summary>
-    /// <param name="draft">The new file, in the directory of <paramref name="path"/>.</param>
-    public static void Keep(string draft, string path) =>
-        Copy(File.Exists(path) ? path : Path.GetDirectoryName(Path.GetFullPath(path))!, draft);
-
-    /// <summary>Gives a file the owner of another file or directory. Who is not root keeps the
-    /// file.</summary>
     public static void Copy(string like, string file)
     {
         var stat = stackalloc byte[StatBytes];

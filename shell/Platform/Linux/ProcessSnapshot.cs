@@ -1,4 +1,4 @@
-namespace Hyperscale.Det.Shell.Linux;
+namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>All processes of the machine at about one moment, with who is whose child.</summary>
 /// <param name="denied">Processes that are there and may not be read.</param>

@@ -1,12 +1,15 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 
-namespace Hyperscale.Det.Shell.Linux;
+namespace Hyperscale.Det.Shell.Platform.Ports;
 
 /// <summary>The system refused a disk operation. Never retried on the same file: after a failed sync nobody
 /// knows what is on disk.</summary>
 public sealed class DiskFailureException : IOException
 {
+    private const int NoSpace = 28;
+    private const int OverQuota = 122;
+
     public DiskFailureException(string file, string operation, int errorNumber)
         : this(file, operation, Describe(file, errorNumber)) => ErrorNumber = errorNumber;
 
@@ -24,11 +27,14 @@ public sealed class DiskFailureException : IOException
     /// <summary>The system's errno; 0 where the operation did less than asked without an error.</summary>
     public int ErrorNumber { get; }
 
+    /// <summary>Whether the system refused for want of room.</summary>
+    internal static bool IsFull(int errorNumber) => errorNumber is NoSpace or OverQuota;
+
     private static string Describe(string file, int number)
     {
         var cause = string.Create(
             CultureInfo.InvariantCulture, $"{Marshal.GetPInvokeErrorMessage(number)} (errno {number})");
-        return NativeDisk.IsFull(number)
+        return IsFull(number)
             ? $"{cause}. Free some space on the disk of {Path.GetDirectoryName(file)} and start again"
             : cause;
     }

@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Hyperscale.Det.Shell.Linux;
+using Hyperscale.Det.Shell.Platform.Linux;
 
-namespace Hyperscale.Det.Tests.Shell.Linux;
+namespace Hyperscale.Det.Tests.Shell.Platform;
 
 /// <summary>What is read of processes, and to whom signals go.</summary>
 public sealed class ProcessScanTests : IDisposable

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Hyperscale.Det.Shell.Linux;
+namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>How many files and sockets this process may have open (RLIMIT_NOFILE).</summary>
 internal static unsafe partial class OpenFiles

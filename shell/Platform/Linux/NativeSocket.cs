@@ -1,25 +1,14 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using Hyperscale.Det.Shell.Platform.Ports;
 
-namespace Hyperscale.Det.Shell.Linux;
+namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>TCP sockets that never make their caller wait.</summary>
-/// <remarks>Results below 0 are the system's error numbers, negated. The numbers are Linux's, equal on x86-64
-/// and arm64.</remarks>
-internal static partial class NativeSocket
+/// <remarks>The numbers are Linux's, equal on x86-64 and arm64.</remarks>
+internal sealed partial class NativeSocket : ISockets
 {
-    /// <summary>Nothing can be done now; the event queue tells when it can.</summary>
-    public const int WouldWait = -11;
-
-    /// <summary>The connection is being made.</summary>
-    public const int InProgress = -115;
-
-    public const int TooManyFiles = -24;
-    public const int TooManyFilesInSystem = -23;
-    public const int NoPortFree = -99;
-    public const int TimedOut = -110;
-
     private const int InternetV4 = 2;
     private const int InternetV6 = 10;
     private const int Stream = 1;
@@ -32,8 +21,7 @@ internal static partial class NativeSocket
     private const int NoSignal = 0x4000;
     private const int Interrupted = 4;
 
-    /// <summary>A new socket's descriptor.</summary>
-    public static unsafe int Open(AddressFamily family)
+    public unsafe int Open(AddressFamily family)
     {
         var domain = family == AddressFamily.InterNetworkV6 ? InternetV6 : InternetV4;
         var socket = OpenSocket(domain, Stream | NoWaiting | CloseOnExec, 0);
@@ -41,7 +29,7 @@ internal static partial class NativeSocket
         if (socket >= OpenFiles.ConnectionsEnd)
         {
             NativeProcess.Close(socket);
-            return TooManyFiles;
+            return SocketResults.TooManyFiles;
         }
 
         // A request leaves at once, whatever was not acknowledged yet.
@@ -50,15 +38,13 @@ internal static partial class NativeSocket
         return socket;
     }
 
-    /// <summary>Begins a connection; 0 when it is made already.</summary>
-    public static unsafe int Connect(int socket, SocketAddress address)
+    public unsafe int Connect(int socket, SocketAddress address)
     {
         fixed (byte* start = address.Buffer.Span)
             return Connect(socket, start, address.Size) == 0 ? 0 : -Marshal.GetLastPInvokeError();
     }
 
-    /// <summary>Why a connection was not made; 0 when it was.</summary>
-    public static unsafe int ErrorOf(int socket)
+    public unsafe int ErrorOf(int socket)
     {
         int error = 0, size = sizeof(int);
         return GetOption(socket, SocketLevel, ErrorOption, &error, &size) == 0
@@ -66,8 +52,7 @@ internal static partial class NativeSocket
             : -Marshal.GetLastPInvokeError();
     }
 
-    /// <summary>How many bytes were taken.</summary>
-    public static unsafe int Send(int socket, ReadOnlySpan<byte> bytes)
+    public unsafe int Send(int socket, ReadOnlySpan<byte> bytes)
     {
         fixed (byte* start = bytes)
         {
@@ -81,8 +66,7 @@ internal static partial class NativeSocket
         }
     }
 
-    /// <summary>How many bytes came; 0 when the other end has closed.</summary>
-    public static unsafe int Receive(int socket, Span<byte> buffer)
+    public unsafe int Receive(int socket, Span<byte> buffer)
     {
         fixed (byte* start = buffer)
         {
@@ -95,6 +79,12 @@ internal static partial class NativeSocket
             }
         }
     }
+
+    public void Close(int socket) => NativeProcess.Close(socket);
+
+    public IEventQueue NewQueue() => new EventQueue();
+
+    public IEventTimer NewTimer() => new MonotonicTimer();
 
     [LibraryImport("libc", EntryPoint = "socket", SetLastError = true)]
     private static partial int OpenSocket(int domain, int type, int protocol);

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Hyperscale.Det.Shell.Linux;
+namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>The system calls that workloads are started, signalled and awaited with.</summary>
 /// <remarks>.NET's own process class cannot start a session, pass a descriptor or wait for a child that it

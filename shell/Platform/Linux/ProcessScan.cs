@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Globalization;
 
-namespace Hyperscale.Det.Shell.Linux;
+namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>A process as <c>/proc/[pid]/stat</c> shows it; times in clock ticks.</summary>
 internal readonly record struct ProcessStat(

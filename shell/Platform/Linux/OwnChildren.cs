@@ -1,4 +1,4 @@
-namespace Hyperscale.Det.Shell.Linux;
+namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>The processes that this one started itself: every other child of it is an orphan that it
 /// adopted.</summary>

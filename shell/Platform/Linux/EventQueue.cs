@@ -1,27 +1,11 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
+using Hyperscale.Det.Shell.Platform.Ports;
 
-namespace Hyperscale.Det.Shell.Linux;
+namespace Hyperscale.Det.Shell.Platform.Linux;
 
-/// <summary>What can happen to a descriptor; several at once.</summary>
-[Flags]
-internal enum DescriptorEvents
-{
-    None = 0,
-    Readable = 1,
-    Writable = 4,
-    Failed = 8,
-    HungUp = 16,
-
-    /// <summary>The other end sends nothing more.</summary>
-    Ended = 0x2000,
-}
-
-/// <summary>Waits for events of many descriptors at once, or until an instant of the monotonic clock (epoll).
-/// </summary>
-/// <remarks>One thread waits and reads the events; any thread may <see cref="Wake"/> it. An event is told
-/// again until its reason is gone.</remarks>
-internal sealed unsafe partial class EventQueue : IDisposable
+/// <summary>The event queue of Linux (epoll).</summary>
+internal sealed unsafe partial class EventQueue : IEventQueue
 {
     private const int EventsMax = 256;
     private const int Add = 1;
@@ -49,21 +33,17 @@ internal sealed unsafe partial class EventQueue : IDisposable
         Watch(_wake, DescriptorEvents.Readable, -1, EdgeTriggered);
     }
 
-    /// <summary>Tells events of a descriptor until it is closed.</summary>
-    /// <param name="key">Comes with each event; not negative.</param>
     public void Watch(int descriptor, DescriptorEvents events, long key) => Watch(descriptor, events, key, 0);
 
     public void Change(int descriptor, DescriptorEvents events, long key) =>
         Control(Modify, descriptor, (uint)events, key);
 
-    /// <summary>Ends the present wait, or the next one.</summary>
     public void Wake()
     {
         var one = 1L;
         _ = Write(_wake, &one, sizeof(long));
     }
 
-    /// <summary>Waits for events, at most until an instant; how many there are.</summary>
     public int Wait(long until, long now)
     {
         if (until > now) SetAlarm(until, now);
@@ -76,8 +56,6 @@ internal sealed unsafe partial class EventQueue : IDisposable
         }
     }
 
-    /// <summary>An event of the last wait; a negative key stands for none of the watched
-    /// descriptors.</summary>
     public (long Key, DescriptorEvents Events) this[int index]
     {
         get

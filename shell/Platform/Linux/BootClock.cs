@@ -1,36 +1,24 @@
 using System.Runtime.InteropServices;
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Shell.Linux;
+namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>The system's time, with timestamps that go on while the machine sleeps (CLOCK_BOOTTIME).
 /// </summary>
 /// <remarks>All processes of a machine read the same ones. Its timers stand still meanwhile.</remarks>
 internal sealed partial class BootClock : TimeProvider
 {
-    public static readonly BootClock Instance = new();
-
     private const int BootTime = 7;
     private const long Second = 1_000_000_000;
 
-    private BootClock()
-    {
-    }
-
-    /// <summary>Since the machine started.</summary>
-    public static unsafe long Nanoseconds
-    {
-        get
-        {
-            var time = stackalloc long[2];
-            Invariant.Holds(GetTime(BootTime, time) == 0);
-            return (time[0] * Second) + time[1];
-        }
-    }
-
     public override long TimestampFrequency => Second;
 
-    public override long GetTimestamp() => Nanoseconds;
+    public override unsafe long GetTimestamp()
+    {
+        var time = stackalloc long[2];
+        Invariant.Holds(GetTime(BootTime, time) == 0);
+        return (time[0] * Second) + time[1];
+    }
 
     // It is read for every turn of a load's loop, and never waits.
     [SuppressGCTransition]

@@ -1,11 +1,12 @@
 using System.Runtime.InteropServices;
+using Hyperscale.Det.Shell.Platform.Ports;
 
-namespace Hyperscale.Det.Shell.Linux;
+namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>The few system calls that durability rests on, with their errors.</summary>
 /// <remarks>.NET's own flush returns normally on EROFS, EINVAL and ENOTSUP, and never syncs a directory;
 /// hence these. Only EINTR is retried. The flag values are Linux's, equal on x86-64 and arm64.</remarks>
-internal static partial class NativeDisk
+internal sealed partial class NativeDisk : IFiles
 {
     private const int Interrupted = 4;
     private const int WouldBlock = 11;
@@ -16,27 +17,19 @@ internal static partial class NativeDisk
     private const int CloseOnExec = 0x80000;
     private const int LockExclusive = 2;
     private const int LockNonBlocking = 4;
-    private const int NoSpace = 28;
-    private const int OverQuota = 122;
     private const int NotPermitted = 1;
     private const int TooManyLinks = 31;
     private const int NotSupported = 95;
 
-    public static int OpenFile(string path) => Open(path, ReadWrite | CloseOnExec);
+    public int OpenFile(string path) => Open(path, ReadWrite | CloseOnExec);
 
-    public static int OpenOrCreateFile(string path) => Open(path, ReadWrite | Create | CloseOnExec);
+    public int OpenOrCreateFile(string path) => Open(path, ReadWrite | Create | CloseOnExec);
 
-    public static int CreateFile(string path) => Open(path, ReadWrite | Create | Truncate | CloseOnExec);
+    public int CreateFile(string path) => Open(path, ReadWrite | Create | Truncate | CloseOnExec);
 
-    /// <summary>Opens a directory for syncing.</summary>
-    public static int OpenDirectory(string path) => Open(path, CloseOnExec);
+    public int OpenDirectory(string path) => Open(path, CloseOnExec);
 
-    /// <summary>Whether the system refused for want of room.</summary>
-    public static bool IsFull(int errorNumber) => errorNumber is NoSpace or OverQuota;
-
-    /// <summary>Writes all bytes. After a short write it goes on with the rest: that write tells what is
-    /// wrong.</summary>
-    public static unsafe void Write(int descriptor, string path, long offset, ReadOnlySpan<byte> bytes)
+    public unsafe void Write(int descriptor, string path, long offset, ReadOnlySpan<byte> bytes)
     {
         while (!bytes.IsEmpty)
         {
@@ -54,20 +47,17 @@ internal static partial class NativeDisk
         }
     }
 
-    /// <summary>Forces bytes and length to disk.</summary>
-    public static void SyncData(int descriptor, string path)
+    public void SyncData(int descriptor, string path)
     {
         while (FileDataSync(descriptor) != 0) ThrowUnlessInterrupted(path, "fdatasync");
     }
 
-    /// <summary>Forces everything to disk; for directories, their names.</summary>
-    public static void Sync(int descriptor, string path)
+    public void Sync(int descriptor, string path)
     {
         while (FileSync(descriptor) != 0) ThrowUnlessInterrupted(path, "fsync");
     }
 
-    /// <summary>Forces a directory's names to disk.</summary>
-    public static void SyncNames(string directory)
+    public void SyncNames(string directory)
     {
         var descriptor = OpenDirectory(directory);
         try
@@ -80,39 +70,33 @@ internal static partial class NativeDisk
         }
     }
 
-    /// <summary>Makes a directory that no other user can read, unless it exists.</summary>
-    public static void MakeDirectory(string path)
+    public void MakeDirectory(string path)
     {
         if (MakeNewDirectory(path, Convert.ToInt32("700", 8)) == 0) return;
         if (Marshal.GetLastPInvokeError() != Exists) throw Failure(path, "mkdir");
     }
 
-    /// <summary>Makes a new directory that no other user can read.</summary>
-    public static void MakePrivateDirectory(string path)
+    public void MakePrivateDirectory(string path)
     {
         if (MakeNewDirectory(path, Convert.ToInt32("700", 8)) != 0) throw Failure(path, "mkdir");
     }
 
-    /// <summary>Lets others use what they can name in a directory of this user. They still cannot list
-    /// it.</summary>
-    public static void LetOthersPass(string path)
+    public void LetOthersPass(string path)
     {
         if (ChangeMode(path, Convert.ToInt32("711", 8)) != 0) throw Failure(path, "chmod");
     }
 
-    /// <summary>Lets this user read and execute a file, and nobody else.</summary>
-    public static void MakeReadOnly(string path)
+    public void MakeReadOnly(string path)
     {
         if (ChangeMode(path, Convert.ToInt32("500", 8)) != 0) throw Failure(path, "chmod");
     }
 
-    public static void Rename(string from, string to)
+    public void Rename(string from, string to)
     {
         if (RenameFile(from, to) != 0) throw Failure($"{from} to {to}", "rename");
     }
 
-    /// <summary>Gives a file a second name. False where the file system has no such links.</summary>
-    public static bool TryLink(string from, string to)
+    public bool TryLink(string from, string to)
     {
         if (LinkFile(from, to) == 0) return true;
         return Marshal.GetLastPInvokeError() is NotPermitted or TooManyLinks or NotSupported
@@ -120,14 +104,12 @@ internal static partial class NativeDisk
             : throw Failure($"{from} to {to}", "link");
     }
 
-    public static void Delete(string path)
+    public void Delete(string path)
     {
         if (Unlink(path) != 0) throw Failure(path, "unlink");
     }
 
-    /// <summary>Takes the file's exclusive lock, which ends with the descriptor; false when another has it.
-    /// </summary>
-    public static bool TryLock(int descriptor, string path)
+    public bool TryLock(int descriptor, string path)
     {
         while (FileLock(descriptor, LockExclusive | LockNonBlocking) != 0)
         {
@@ -138,12 +120,18 @@ internal static partial class NativeDisk
         return true;
     }
 
-    /// <summary>Closes without retry: on Linux the descriptor is gone whatever close says.</summary>
-    public static void Close(int descriptor, string path)
+    public void Close(int descriptor, string path)
     {
         if (CloseDescriptor(descriptor) == 0) return;
         ThrowUnlessInterrupted(path, "close");
     }
+
+    public void KeepOwner(string draft, string path) =>
+        CopyOwner(File.Exists(path) ? path : Path.GetDirectoryName(Path.GetFullPath(path))!, draft);
+
+    public void CopyOwner(string like, string file) => FileOwner.Copy(like, file);
+
+    public void GiveTo(ProcessUser user, string path) => NativeUsers.Own(user, path);
 
     private static int Open(string path, int flags)
     {

@@ -1,4 +1,4 @@
-namespace Hyperscale.Det.Shell.Linux;
+namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>Signals what belongs to a process: its descendants and the members of its session.</summary>
 internal static class ProcessTree

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Hyperscale.Det.Shell.Linux;
+namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>How this process takes signals when it starts: a supervisor's ignored and blocked signals stay so
 /// in what it starts.</summary>

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 
-namespace Hyperscale.Det.Shell.Linux;
+namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>Starts a program with exactly the descriptors, signals and environment that it is
 /// given.</summary>

@@ -1,0 +1,30 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Hyperscale.Det.Shell.Platform.Ports;
+
+/// <summary>TCP sockets that never make their caller wait.</summary>
+/// <remarks>Results below 0 are <see cref="SocketResults"/>.</remarks>
+internal interface ISockets
+{
+    /// <summary>A new socket's descriptor.</summary>
+    int Open(AddressFamily family);
+
+    /// <summary>Begins a connection; 0 when it is made already.</summary>
+    int Connect(int socket, SocketAddress address);
+
+    /// <summary>Why a connection was not made; 0 when it was.</summary>
+    int ErrorOf(int socket);
+
+    /// <summary>How many bytes were taken.</summary>
+    int Send(int socket, ReadOnlySpan<byte> bytes);
+
+    /// <summary>How many bytes came; 0 when the other end has closed.</summary>
+    int Receive(int socket, Span<byte> buffer);
+
+    void Close(int socket);
+
+    IEventQueue NewQueue();
+
+    IEventTimer NewTimer();
+}

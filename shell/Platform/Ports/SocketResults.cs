@@ -1,0 +1,17 @@
+namespace Hyperscale.Det.Shell.Platform.Ports;
+
+/// <summary>What <see cref="ISockets"/> returns in place of a count: Linux's error numbers, negated.
+/// </summary>
+internal static class SocketResults
+{
+    /// <summary>Nothing can be done now; the event queue tells when it can.</summary>
+    public const int WouldWait = -11;
+
+    /// <summary>The connection is being made.</summary>
+    public const int InProgress = -115;
+
+    public const int TooManyFiles = -24;
+    public const int TooManyFilesInSystem = -23;
+    public const int NoPortFree = -99;
+    public const int TimedOut = -110;
+}
