@@ -28,6 +28,13 @@ public sealed record CapacityConfig(
     /// programs.</summary>
     public const string JobPrefix = "JOB_MAX_WAIT_";
 
+    /// <summary>The setting that stops jobs starts with this.</summary>
+    public const string JobStopPrefix = "JOB_STOP_WITHOUT_";
+
+    /// <summary>How long a datacenter goes on with any job while no gate answers it; null for no
+    /// limit.</summary>
+    public Duration? JobStopWithoutGate { get; init; }
+
     /// <summary>The default limit for a job's wait for cores.</summary>
     public Duration JobMaxWait { get; init; } = Duration.FromSeconds(24 * 3600);
 
@@ -50,6 +57,8 @@ public sealed record CapacityConfig(
         var spillover = new SettingsReader(SpilloverPrefix, all, faults);
         var capacity = new SettingsReader(CapacityPrefix, all, faults);
         var jobs = new SettingsReader(JobPrefix, all, faults);
+        var stops = new SettingsReader(JobStopPrefix, all, faults);
+        var stop = stops.Time("JOB_STOP_WITHOUT_GATE_SECONDS", Duration.Zero, Second * 15, Hour * 24 * 30);
         var staleness = capacity.Time(
             "CAPACITY_STALENESS_THRESHOLD_SECONDS", Default.StalenessThreshold, Second, Hour);
         // A report must not be outdated before the next one comes.
@@ -65,10 +74,12 @@ public sealed record CapacityConfig(
                 "CAPACITY_HEARTBEAT_INTERVAL_SECONDS", absent, Duration.FromMilliseconds(100), most))
         {
             JobMaxWait = jobs.Time("JOB_MAX_WAIT_SECONDS", Default.JobMaxWait, Second, Hour * 24 * 30),
+            JobStopWithoutGate = stop == Duration.Zero ? null : stop,
         };
         spillover.Done();
         capacity.Done();
         jobs.Done();
+        stops.Done();
         return config;
     }
 }

@@ -19,6 +19,7 @@ public static partial class JobFields
         foreach (var threshold in spec.Thresholds) writer.Nested(7, threshold, Threshold.Write);
         foreach (var workflow in spec.Workflows) writer.Nested(8, workflow, Write);
         if (spec.MaxWait is { } wait) writer.Number(9, wait.Nanoseconds);
+        if (spec.StopWithoutGate is { } silence) writer.Number(10, silence.Nanoseconds);
     }
 
     public static JobSpec? ReadJobSpec(ref FieldReader reader)
@@ -30,7 +31,7 @@ public static partial class JobFields
         SloSpec? slo = null;
         var thresholds = new List<Threshold>();
         var workflows = new List<WorkflowSpec>();
-        Duration? maxWait = null;
+        Duration? maxWait = null, silence = null;
         while (reader.Next(out var field))
         {
             switch (field)
@@ -50,6 +51,7 @@ public static partial class JobFields
                     reader.Element("workflows", workflows, JobLimits.WorkflowsMax, ReadWorkflowSpec);
                     break;
                 case 9: maxWait = ReadDuration(ref reader, "maxWait"); break;
+                case 10: silence = ReadDuration(ref reader, "stopWithoutGate"); break;
                 default: break;
             }
         }
@@ -63,6 +65,7 @@ public static partial class JobFields
             ? new JobSpec(name, datacenters!, budget, each, bestEffort, slo, thresholds, workflows)
             {
                 MaxWait = maxWait,
+                StopWithoutGate = silence,
             }
             : null;
     }

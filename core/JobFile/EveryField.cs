@@ -14,6 +14,7 @@ public static class EveryField
           "retryBudgetPerWorkflow": 1,
           "bestEffort": { "enabled": true, "minDcs": 1, "deadline": "1h", "waitForAll": false },
           "maxWait": "10m",
+          "stopWithoutGate": "1m",
           "slo": { "p50Ms": 50, "p95Ms": 200, "p99Ms": 500 },
           "thresholds": [
             "p95Ms < 200",

@@ -14,7 +14,7 @@ public static class JobSpecReader
     private static readonly ImmutableArray<string> Known =
     [
         "name", "datacenters", "retryBudget", "retryBudgetPerWorkflow", "bestEffort", "maxWait", "slo",
-        "thresholds", "workflows", "files", "failureSamples", .. JobValues.Known,
+        "thresholds", "workflows", "files", "failureSamples", "stopWithoutGate", .. JobValues.Known,
     ];
 
     /// <summary>The job; null if faults were added to <paramref name="faults"/>.</summary>
@@ -88,7 +88,16 @@ public static class JobSpecReader
                 : [])
         {
             MaxWait = fields.Find("maxWait")?.Duration(Duration.FromSeconds(JobLimits.DurationSecondsMax)),
+            StopWithoutGate = fields.Find("stopWithoutGate") is { } silence ? StopWithoutGate(silence) : null,
         };
+    }
+
+    private static Duration? StopWithoutGate(JsonValue at)
+    {
+        var shortest = Duration.FromSeconds(JobLimits.StopWithoutGateSecondsMin);
+        var silence = at.Duration(Duration.FromSeconds(JobLimits.DurationSecondsMax));
+        if (silence < shortest) at.Refuse($"at least {shortest}, so that one lost message stops no job");
+        return silence;
     }
 
     private static DatacenterChoice Datacenters(JsonValue block)

@@ -34,6 +34,7 @@ public static class JobSpecWriter
         Optional(writer, "retryBudgetPerWorkflow", spec.RetryBudgetPerWorkflow);
         if (spec.BestEffort is { } bestEffort) Write(writer, bestEffort);
         if (spec.MaxWait is { } wait) writer.WriteString("maxWait", wait.ToString());
+        if (spec.StopWithoutGate is { } silence) writer.WriteString("stopWithoutGate", silence.ToString());
         if (spec.Slo is { } slo) Write(writer, slo);
         writer.WriteStartArray("thresholds");
         foreach (var threshold in spec.Thresholds) Write(writer, threshold);

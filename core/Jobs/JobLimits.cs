@@ -99,6 +99,10 @@ public static class JobLimits
     /// <summary><see cref="DurationSecondsMax"/> as it is sent.</summary>
     public const long NanosecondsMax = DurationSecondsMax * 1_000_000_000;
 
+    /// <summary>Shortest <see cref="JobSpec.StopWithoutGate"/>. A datacenter asks the gates every 5 s, and
+    /// one lost answer must not stop a job.</summary>
+    public const long StopWithoutGateSecondsMin = 15;
+
     /// <summary>The year 9999 in Unix milliseconds, so that times can be shown and added.</summary>
     public const long WallTimeMax = 253_402_300_799_999;
 

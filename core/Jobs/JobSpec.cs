@@ -26,6 +26,10 @@ public sealed record JobSpec(
 
     /// <summary>How long the job may wait for cores; null for the gates' default.</summary>
     public Duration? MaxWait { get; init; }
+
+    /// <summary>How long a datacenter goes on with the job while no gate answers it; null for no
+    /// limit.</summary>
+    public Duration? StopWithoutGate { get; init; }
 }
 
 /// <summary>A file that comes with a job.</summary>

@@ -25,6 +25,10 @@ public sealed partial record JobTerms(
     [Field(6, Max = JobLimits.NanosecondsMax)]
     public Duration? MaxWait { get; init; }
 
+    /// <summary>How long a datacenter goes on while no gate answers it; null for no limit.</summary>
+    [Field(7, Max = JobLimits.NanosecondsMax)]
+    public Duration? StopWithoutGate { get; init; }
+
     public static JobTerms Of(JobSpec spec, RetryBudgetConfig retries, BestEffortConfig bestEffort)
     {
         var (total, each) = retries.EffectiveOf(spec.RetryBudget, spec.RetryBudgetPerWorkflow);
@@ -56,6 +60,8 @@ public sealed partial record JobTerms(
         if (effort?.Deadline > Deadline) Lowered("$.bestEffort.deadline", effort.Deadline, Deadline);
         if (Deadline is { } deadline && JobDeadline.Warning(spec.Workflows, deadline) is { } warning)
             notes.Add(new JobNote("$.bestEffort.deadline", warning));
+        if (spec.StopWithoutGate > StopWithoutGate)
+            Lowered("$.stopWithoutGate", spec.StopWithoutGate, StopWithoutGate);
         if (notes.Count == 0) return [];
         return notes;
 

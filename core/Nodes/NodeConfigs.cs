@@ -94,6 +94,9 @@ public sealed record GateConfig(
     public JobTerms TermsOf(JobSpec spec) => JobTerms.Of(spec, RetryBudget, BestEffort) with
     {
         MaxWait = spec.MaxWait ?? Capacity.JobMaxWait,
+        StopWithoutGate = spec.StopWithoutGate > Capacity.JobStopWithoutGate
+            ? Capacity.JobStopWithoutGate
+            : spec.StopWithoutGate ?? Capacity.JobStopWithoutGate,
     };
 
     public static readonly GateConfig Default = new(

@@ -34,7 +34,13 @@ public abstract partial record Message
     public sealed record HeartbeatAnswered(
         [Field(1)] long Sequence,
         [Field(2, Max = ProtocolLimits.NanosecondsMax, IsClipped = true)] Duration LeaseTerm,
-        [Field(3)] long Fence) : Message;
+        [Field(3)] long Fence) : Message
+    {
+        /// <summary>How long the worker's slots may still run without a gate, if their jobs limit
+        /// that.</summary>
+        [Field(4, CountMax = ProtocolLimits.InventoryMax, IsClipped = true)]
+        public IReadOnlyList<SlotTerm> Terms { get; init; } = [];
+    }
 
     // Worker to manager.
 

@@ -23,6 +23,7 @@ internal sealed class GivenSettings
         CapacityConfig.SpilloverPrefix, CapacityConfig.CapacityPrefix, CapacityConfig.JobPrefix,
         AdaptiveRoutingConfig.Prefix, AdaptiveRoutingConfig.OlderPrefix, ResourceConfig.Prefix,
         SloConfig.Prefix, FileConfig.Prefix, DrainConfig.Prefix, ArchiveConfig.Prefix,
+        CapacityConfig.JobStopPrefix,
     ];
 
     private readonly SortedDictionary<string, string> _environment = new(StringComparer.Ordinal);

@@ -15,6 +15,7 @@ internal static class FieldTexts
             ["retryBudgetPerWorkflow"] = "Retries of one workflow, over all datacenters. Default: 3",
             ["bestEffort"] = "Lets the job complete without its slow datacenters",
             ["maxWait"] = "How long the job may wait for cores. Default: 1d",
+            ["stopWithoutGate"] = "Stops the load in a datacenter that reaches no gate for this long",
             ["slo"] = "Latency targets, by which gates avoid slow datacenters",
             ["thresholds"] = "Conditions on the result, such as p95Ms < 200. A crossed one gives exit code 6",
             ["workflows"] = "The parts of the job, each with its own load and duration",

@@ -46,9 +46,9 @@ internal sealed partial class DispatchPrimary
         _placement = new CorePlacement(context, _workers, _starts, _pauses);
         _waits = new ExpectedWaits(context, _workers, _starts, _placement, _pauses);
         _answers = new ReservationAnswers(context, _placement, _waits);
-        _watch = new WorkerWatch(context, _workers, _starts, _placement, heartbeats);
         _progress = new ProgressTimes(context);
         _contacts = new SlotContacts(context, _waits, _answers, _placement, _progress);
+        _watch = new WorkerWatch(context, _workers, _starts, _placement, _contacts, heartbeats);
         _outcomes = new SlotOutcomes(context, _contacts, _progress);
         _retries = new RetryGrants(context, _outcomes, _progress, rng);
         _latencies = new AttemptLatencies(context);
@@ -106,6 +106,8 @@ internal sealed partial class DispatchPrimary
         _retries.AskDue();
         while (_pauses.TryTakeEnded(out var slot)) OnPauseEnded(slot);
         _contacts.AskDue();
+        while (_contacts.TryTakeAbandoned(out var slot))
+            _slots.Stop(slot, SlotTerm.ReasonOf(Context.Datacenter));
         _outcomes.SendDue();
         while (_progress.TryTake(out var slot)) _reports.Send(slot);
     }

@@ -158,6 +158,16 @@ internal sealed partial class SlotCommands(
         return NodeVerdict.Accepted;
     }
 
+    /// <summary>Cancels a running slot without a gate's command. The gate learns why from its
+    /// outcome.</summary>
+    public NodeVerdict Stop(SlotKey slot, string reason)
+    {
+        if (context.Ledger.Find(slot) is not { Outcome: null, CancelReason: null })
+            return NodeVerdict.Duplicate;
+        var cancel = new Message.CancelSlot(slot, context.Ledger.FenceOf(slot.Job), reason);
+        return OnCancelSlot(context.Ledger.GateOf(slot.Job)!.Value, cancel);
+    }
+
     public void OnSlotCancelled(DispatchCommand.SlotCancelled cancelled, DispatchVerdict verdict)
     {
         _cancelling.Commit(cancelled.Slot, cancelled.Fence);

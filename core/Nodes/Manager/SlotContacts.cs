@@ -31,10 +31,15 @@ internal sealed partial class SlotContacts(
     private readonly SortedMap<SlotKey, SlotContact> _contacts = [];
     private readonly DeadlineQueue<SlotKey> _askAt = new();
 
+    // When each started slot with a limit has been without a gate for too long.
+    private readonly DeadlineQueue<SlotKey> _stopAt = new();
+
     // When the next questions may be sent.
     private Instant _asksFrom = Instant.Zero;
 
-    public Instant NextDeadline => Instant.Later(_askAt.NextDeadline, _asksFrom);
+    public Instant NextDeadline => Instant.Sooner(AsksAt, _stopAt.NextDeadline);
+
+    private Instant AsksAt => Instant.Later(_askAt.NextDeadline, _asksFrom);
 
     /// <summary>Whether attempts of the slot may be started.</summary>
     public bool IsWanted(SlotKey slot) => WantedUntil(slot) is not null;
@@ -61,6 +66,7 @@ internal sealed partial class SlotContacts(
             if (!IsAskedAbout(slot)) continue;
             _contacts[slot.Key] = SlotContact.Unheard();
             _askAt.Set(slot.Key, context.Now);
+            SetStop(slot.Key);
         }
 
         AskDue();
@@ -71,6 +77,7 @@ internal sealed partial class SlotContacts(
     public void Follow(SlotKey slot, Instant? askedAt)
     {
         _contacts[slot] = askedAt is { } at ? SlotContact.Started(at) : SlotContact.Unheard();
+        SetStop(slot);
         if (askedAt is null) Ask(slot);
         else if (context.Ledger.Find(slot) is { IsReserved: true, Spec.Datacenters.Count: > 1 })
             _askAt.Set(slot, context.Now + OthersKnownAfter);
@@ -82,17 +89,39 @@ internal sealed partial class SlotContacts(
     {
         _contacts.Remove(slot);
         _askAt.Remove(slot);
+        _stopAt.Remove(slot);
         placement.Follow(slot, wantedUntil: null);
     }
 
     /// <summary>Asks about the slots whose questions are due.</summary>
     public void AskDue()
     {
-        if (context.Now < NextDeadline) return;
+        if (context.Now < AsksAt) return;
         for (var asked = 0; asked < AsksPerStepMax && _askAt.TryPop(context.Now, out var slot); asked++)
             Ask(slot);
         if (_askAt.NextDeadline <= context.Now) _asksFrom = context.Now + AskPause;
     }
+
+    /// <summary>Takes a slot that has been without a gate for as long as its job allows. It is taken again
+    /// until it ends, because the log may have no room.</summary>
+    public bool TryTakeAbandoned(out SlotKey slot)
+    {
+        if (!_stopAt.TryPop(context.Now, out slot)) return false;
+        _stopAt.Set(slot, context.Now + context.Config.ResendInterval);
+        return true;
+    }
+
+    /// <summary>How long the slots on a worker may still run without a gate. Leaves out those that no gate
+    /// has confirmed to this primary: the worker keeps what the last primary told it.</summary>
+    public IReadOnlyList<SlotTerm> TermsOn(NodeId worker) => _stopAt.Count == 0
+        ? []
+        :
+        [
+            .. from slot in context.Ledger.LiveOn(worker).Select(attempt => attempt.Slot).Distinct()
+               let end = ConfirmedUntil(slot)
+               where end is not null
+               select new SlotTerm(slot, Duration.Longer(end.Value - context.Now, Duration.Zero)),
+        ];
 
     /// <summary>A gate answered that it wants the slot.</summary>
     public NodeVerdict OnWanted(Message.SlotWanted wanted)
@@ -101,6 +130,7 @@ internal sealed partial class SlotContacts(
         var wasWanted = contact.IsWanted(context.Now);
         if (wanted.Boot != context.Boot || !contact.Answer(new Instant(wanted.Question)))
             return NodeVerdict.Stale;
+        SetStop(wanted.Slot);
         if (context.Ledger.Find(wanted.Slot) is { IsReserved: true } reserved)
         {
             placement.ExpectOthers(reserved, wanted.IsStuck ? Instant.Never : context.Now + wanted.OthersIn);
@@ -155,6 +185,17 @@ internal sealed partial class SlotContacts(
         // The gate may have missed that the cores are held.
         if (held.IsReserved && placement.HasCores(slot))
             answers.Owe(slot, context.Ledger.GateOf(slot.Job)!.Value);
+    }
+
+    private Duration? LimitOf(SlotKey slot) =>
+        context.Ledger.Find(slot) is { IsStarted: true } started ? started.Spec.StopWithoutGate : null;
+
+    private Instant? ConfirmedUntil(SlotKey slot) =>
+        _contacts.GetValueOrDefault(slot)?.WantedAt + LimitOf(slot);
+
+    private void SetStop(SlotKey slot)
+    {
+        if (LimitOf(slot) is { } limit) _stopAt.Set(slot, ConfirmedUntil(slot) ?? context.Now + limit);
     }
 
     private void AskLater(SlotKey slot) =>

@@ -13,6 +13,7 @@ internal sealed partial class WorkerWatch(
     WorkerPool workers,
     ProposedStarts starts,
     CorePlacement placement,
+    SlotContacts contacts,
     ManagerHeartbeat heartbeats)
 {
     // Number of the newest heartbeat of each registered worker.
@@ -136,8 +137,8 @@ internal sealed partial class WorkerWatch(
         var isSet = _deadAt.TryGet(worker, out var known);
         if (hasLease || !isSet) _deadAt.Set(worker, isSet ? Instant.Later(known, deadAt) : deadAt);
         if (!hasLease) return;
-        context.Send(
-            worker,
-            new Message.HeartbeatAnswered(heartbeat.Sequence, context.Config.LeaseTerm, context.Fence));
+        var answer = new Message.HeartbeatAnswered(
+            heartbeat.Sequence, context.Config.LeaseTerm, context.Fence);
+        context.Send(worker, answer with { Terms = contacts.TermsOn(worker) });
     }
 }

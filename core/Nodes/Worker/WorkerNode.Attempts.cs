@@ -305,6 +305,9 @@ public sealed partial class WorkerNode
 
         public string StopReason { get; set; } = "";
 
+        /// <summary>When it has been without a gate for as long as its job allows.</summary>
+        public Instant AbandonedAt { get; set; } = Instant.Never;
+
         public RunStats Stats { get; set; } = RunStats.None;
 
         public long Revision { get; set; }

@@ -175,7 +175,12 @@ public sealed partial class WorkerNode : INode
 
     private NodeVerdict OnTick()
     {
-        if (_heartbeatAt <= _now) Heartbeat();
+        if (_heartbeatAt <= _now)
+        {
+            StopAbandoned();
+            Heartbeat();
+        }
+
         while (_stopAt.TryPop(_now, out var attempt)) OnStopDue(attempt);
         while (TryTakeReport(_reportAt, out var attempt)) SendOutcome(attempt);
         while (TryTakeReport(_progressAt, out var attempt)) SendProgress(attempt);
@@ -204,6 +209,7 @@ public sealed partial class WorkerNode : INode
         while (_heartbeats.Count > 0 && _heartbeats.First().Key <= answered.Sequence)
             _heartbeats.Remove(_heartbeats.First().Key);
         _manager = from;
+        TakeTerms(answered.Terms);
         if (sentAt + answered.LeaseTerm <= _leaseUntil) return NodeVerdict.Duplicate;
         _leaseUntil = sentAt + answered.LeaseTerm;
         // The lease expired before the answer came. It ends at the end of this step.

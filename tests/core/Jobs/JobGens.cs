@@ -213,7 +213,8 @@ internal static class JobGens
         from deadline in Duration.Nullable()
         from late in Gen.Enum<LateResultPolicy>()
         from wait in Duration.Nullable()
-        select new JobTerms(total, each, min, deadline, late) { MaxWait = wait };
+        from silence in Duration.Nullable()
+        select new JobTerms(total, each, min, deadline, late) { MaxWait = wait, StopWithoutGate = silence };
 
     public static readonly Gen<RetryShare> RetryShare =
         from total in Gen.Int[0, JobLimits.RetryBudgetMax]
@@ -238,9 +239,11 @@ internal static class JobGens
         from thresholds in Threshold.List[0, 3]
         from workflows in Workflows(count)
         from wait in Duration.Nullable()
+        from silence in Duration.Nullable()
         select new JobSpec(name, datacenters, budget, each, bestEffort, slo, thresholds, workflows)
         {
             MaxWait = wait,
+            StopWithoutGate = silence,
         };
 
     public static readonly Gen<Wait> Wait = Gen.Select(

@@ -91,6 +91,8 @@ internal static class ValidJobs
         from bestEffort in BestEffort(datacenters.Count).Null()
         from slo in Slo.Null()
         from wait in DurationTo(JobLimits.DurationSecondsMax).Nullable()
+        from silence in Gen.Long[JobLimits.StopWithoutGateSecondsMin, 3600].Select(Duration.FromSeconds)
+            .Nullable()
         from thresholds in Threshold.List[0, 3]
         from names in Name.List[1, 5].Select(list => list.Distinct().ToList())
         from workflows in Workflows(names, names.Count)
@@ -98,6 +100,7 @@ internal static class ValidJobs
         select new JobSpec(name, datacenters, budget, each, bestEffort, slo, thresholds, placed)
         {
             MaxWait = wait,
+            StopWithoutGate = silence,
         };
 
     private static Gen<Duration> DurationTo(long seconds) =>

@@ -232,7 +232,10 @@ internal static class MessageGens
             Counter,
             Time,
             Counter,
-            (sequence, term, fence) => new Message.HeartbeatAnswered(sequence, term, fence)));
+            JobGens.AttemptKey.Select(attempt => new SlotTerm(attempt.Slot, Duration.FromSeconds(15)))
+                .List[0, 2],
+            (sequence, term, fence, terms) =>
+                new Message.HeartbeatAnswered(sequence, term, fence) { Terms = terms }));
 
     private static readonly Gen<Message> OfWorkers = Gen.OneOf<Message>(
         Gen.Select(

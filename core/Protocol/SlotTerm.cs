@@ -1,0 +1,18 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Wire;
+
+namespace Hyperscale.Det.Protocol;
+
+/// <summary>How long a slot may still run if no gate answers its datacenter.</summary>
+/// <remarks>The leading manager stops the slot then. Workers know the time too, so that a change of leader
+/// does not prolong it.</remarks>
+[Encoded]
+public readonly partial record struct SlotTerm(
+    [Field(1)] SlotKey Slot,
+    [Field(2, Max = JobLimits.NanosecondsMax, IsClipped = true)] Duration Left)
+{
+    /// <summary>Why the slot was stopped, for the job's result.</summary>
+    public static string ReasonOf(string datacenter) =>
+        $"{datacenter} stopped the load, because it reached no gate within the time of stopWithoutGate";
+}
