@@ -32,37 +32,21 @@ public static partial class JobFields
         writer.Number(9, status.Since.UnixMilliseconds);
         foreach (var line in status.Slo.Take(JobLimits.RoutingLinesMax))
             writer.Text(10, JobLimits.Clip(line));
+        if (status.Owner is { } owner) writer.Text(12, owner);
     }
 
     public static JobStatus? ReadJobStatus(ref FieldReader reader)
     {
-        JobId id = default;
-        JobSpec? spec = null;
-        var state = JobState.Accepted;
-        var reason = "";
-        var revision = 0L;
-        WallTime submitted = default;
-        WallTime? ended = null, since = null;
-        var (slots, slo, isAborted) = (new List<SlotStatus>(), new List<string>(), false);
+        var (slots, slo) = (new List<SlotStatus>(), new List<string>());
+        var job = new JobStatus(default, null!, JobState.Accepted, "", 0, default, null, slots) { Slo = slo };
+        WallTime? since = null;
         while (reader.Next(out var field))
         {
-            switch (field)
-            {
-                case 1: id = reader.Nested("id", JobIdFields.Read); break;
-                case 2: spec = reader.Nested("spec", ReadJobSpec); break;
-                case 3: state = reader.Choice("state", JobState.Cancelled); break;
-                case 4: reason = reader.Text("reason", JobLimits.ReasonLengthMax); break;
-                case 5: revision = reader.Number("revision"); break;
-                case 6: submitted = ReadWallTime(ref reader, "submitted"); break;
-                case 7: ended = ReadWallTime(ref reader, "ended"); break;
-                case 8: reader.Element("slots", slots, JobLimits.DatacentersMax, SlotStatus.Read); break;
-                case 9: since = ReadWallTime(ref reader, "since"); break;
-                case 10 when reader.HasRoom("slo", slo.Count, JobLimits.RoutingLinesMax):
-                    slo.Add(reader.Text("slo", JobLimits.ReasonLengthMax));
-                    break;
-                case 11: isAborted = reader.Flag("isAborted"); break;
-                default: break;
-            }
+            if (field == 8) reader.Element("slots", slots, JobLimits.DatacentersMax, SlotStatus.Read);
+            else if (field == 9) since = ReadWallTime(ref reader, "since");
+            else if (field != 10) job = WithField(ref reader, field, job);
+            else if (reader.HasRoom("slo", slo.Count, JobLimits.RoutingLinesMax))
+                slo.Add(reader.Text("slo", JobLimits.ReasonLengthMax));
         }
 
         reader.Require(1, "id");
@@ -71,16 +55,23 @@ public static partial class JobFields
         reader.Require(4, "reason");
         reader.Require(5, "revision");
         reader.Require(6, "submitted");
-        if (reader.Fault is null) CheckWorkflows(ref reader, spec!, slots);
-        return reader.Fault is null
-            ? new JobStatus(id, spec!, state, reason, revision, submitted, ended, slots)
-            {
-                Since = since ?? submitted,
-                Slo = slo,
-                IsAborted = isAborted,
-            }
-            : null;
+        if (reader.Fault is null) CheckWorkflows(ref reader, job.Spec, slots);
+        return reader.Fault is null ? job with { Since = since ?? job.Submitted } : null;
     }
+
+    private static JobStatus WithField(ref FieldReader reader, int field, JobStatus job) => field switch
+    {
+        1 => job with { Id = reader.Nested("id", JobIdFields.Read) },
+        2 => job with { Spec = reader.Nested("spec", ReadJobSpec)! },
+        3 => job with { State = reader.Choice("state", JobState.Cancelled) },
+        4 => job with { Reason = reader.Text("reason", JobLimits.ReasonLengthMax) },
+        5 => job with { Revision = reader.Number("revision") },
+        6 => job with { Submitted = ReadWallTime(ref reader, "submitted") },
+        7 => job with { Ended = ReadWallTime(ref reader, "ended") },
+        11 => job with { IsAborted = reader.Flag("isAborted") },
+        12 => job with { Owner = reader.Text("owner", JobLimits.NameLengthMax) },
+        _ => job,
+    };
 
     /// <summary>The status must match the job's workflows.</summary>
     private static void CheckWorkflows(ref FieldReader reader, JobSpec spec, List<SlotStatus> slots)

@@ -15,6 +15,9 @@ internal sealed partial class PeerReleases
     // The one that knows entries about the archive.
     private const int Archive = 2;
 
+    // The one that adds late numbers to a cancelled job.
+    private const int LateNumbers = 4;
+
     private readonly SortedMap<NodeId, int> _minors = [];
 
     private NodeId? AnyOlder => _minors.Where(release => release.Value < WebSockets)
@@ -26,6 +29,10 @@ internal sealed partial class PeerReleases
     /// <summary>Whether the gate can read entries about the archive. One that was not heard yet counts as
     /// older, because such an entry would stop it for good.</summary>
     public bool KnowsArchive(NodeId gate) => _minors.GetValueOrDefault(gate) >= Archive;
+
+    /// <summary>Whether the gate adds late numbers to a cancelled job. One that was not heard yet counts as
+    /// new: an older one would only lack these numbers, and waiting for it would lose them for all.</summary>
+    public bool JoinsLateNumbers(NodeId gate) => _minors.GetValueOrDefault(gate, LateNumbers) >= LateNumbers;
 
     /// <summary>Why the job has to wait for the end of the upgrade; null if it does not.</summary>
     public string? WhyWait(JobSpec spec)

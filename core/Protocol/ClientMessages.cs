@@ -34,7 +34,13 @@ public abstract partial record ClientRequest
     /// Without a key, every submission makes a job.</param>
     public sealed record SubmitJob(
         [Field(1, Codec = typeof(JobFields))] JobSpec Spec,
-        [Field(2)] IdempotencyKey? Key = null) : ClientRequest;
+        [Field(2)] IdempotencyKey? Key = null) : ClientRequest
+    {
+        /// <summary>The name of the submitter's token; null without one. A repeated key does not change the
+        /// owner.</summary>
+        [Field(3, Max = JobLimits.NameLengthMax)]
+        public string? Owner { get; init; }
+    }
 
     public sealed record GetJob([Field(1)] JobId Job) : ClientRequest;
 

@@ -26,6 +26,14 @@ public sealed record JobStatus(
     /// <summary>Whether it was ended early because a threshold could no longer hold.</summary>
     public bool IsAborted { get; init; }
 
+    /// <summary>The name of the token that submitted it; null without a token, and if an older release
+    /// stored the job.</summary>
+    public string? Owner { get; init; }
+
+    /// <summary>Whether it went through <see cref="JobMask"/>. Then <see cref="Spec"/> is only there to
+    /// compute with: its reader must not get it as it is.</summary>
+    public bool IsMasked { get; init; }
+
     public bool IsTerminal => State is JobState.Completed or JobState.Failed or JobState.Cancelled;
 }
 
@@ -157,6 +165,10 @@ public sealed partial record JobSummary(
     /// <summary>Null while the job runs, and if an older release listed or archived it.</summary>
     [Field(6)]
     public JobEnding? Ending { get; init; }
+
+    /// <inheritdoc cref="JobStatus.Owner"/>
+    [Field(7, Max = JobLimits.NameLengthMax)]
+    public string? Owner { get; init; }
 
     public bool IsTerminal => State is JobState.Completed or JobState.Failed or JobState.Cancelled;
 }

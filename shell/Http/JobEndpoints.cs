@@ -106,8 +106,8 @@ internal sealed class JobEndpoints(
         }
 
         var caller = RequestAccess.CallerOf(context);
-        if (await _quotas.SubmitAsync(
-            caller, new ClientRequest.SubmitJob(spec, key), context.RequestAborted) is not { } answer)
+        var submit = new ClientRequest.SubmitJob(spec, key) { Owner = caller?.Name };
+        if (await _quotas.SubmitAsync(caller, submit, context.RequestAborted) is not { } answer)
         {
             await Problems.WriteAsync(
                 context, Problems.TooManyOpenJobs(caller!.Name, caller.OpenJobs!.Value));
@@ -141,7 +141,7 @@ internal sealed class JobEndpoints(
             return;
         }
 
-        var answer = await gate.AskAsync(new ClientRequest.ListJobs(limit, false), context.RequestAborted);
+        var answer = await ReaderOf(context).AskAsync(new ClientRequest.ListJobs(limit, false));
         if (answer is ClientResponse.Jobs jobs)
         {
             await _json.WriteAsync(
@@ -155,7 +155,7 @@ internal sealed class JobEndpoints(
     private async Task GetAsync(HttpContext context)
     {
         if (await IdOf(context) is not { } id) return;
-        var answer = await gate.AskAsync(new ClientRequest.GetJob(id), context.RequestAborted);
+        var answer = await ReaderOf(context).AskAsync(new ClientRequest.GetJob(id));
         if (answer is ClientResponse.Status { Job: var job })
             await _json.WriteAsync(context, JobJson.Full(job), ApiJson.Compact.StatusJson);
         else
@@ -165,7 +165,7 @@ internal sealed class JobEndpoints(
     private async Task ExplainAsync(HttpContext context)
     {
         if (await IdOf(context) is not { } id) return;
-        var answer = await gate.AskAsync(new ClientRequest.ExplainJob(id), context.RequestAborted);
+        var answer = await ReaderOf(context).AskAsync(new ClientRequest.ExplainJob(id));
         if (answer is ClientResponse.Explained { Job: var job })
             await _json.WriteAsync(context, ExplanationJson.Of(job), ApiJson.Compact.ExplanationJson);
         else
@@ -184,9 +184,10 @@ internal sealed class JobEndpoints(
             return;
         }
 
-        var answer = await gate.AskAsync(new ClientRequest.GetJob(id), context.RequestAborted);
+        var reader = ReaderOf(context);
+        var answer = await reader.AskAsync(new ClientRequest.GetJob(id));
         if (answer is ClientResponse.Status { Job: var job })
-            await new JobEvents(gate, options, context, hasReport).RunAsync(job, stopping);
+            await new JobEvents(reader, options, context, hasReport).RunAsync(job, stopping);
         else
             await Problems.WriteAsync(context, answer, Problems.Unanswered);
     }
@@ -194,7 +195,7 @@ internal sealed class JobEndpoints(
     private async Task CancelAsync(HttpContext context)
     {
         if (await IdOf(context) is not { } id) return;
-        var answer = await gate.AskAsync(new ClientRequest.CancelJob(id), context.RequestAborted);
+        var answer = await ReaderOf(context).AskAsync(new ClientRequest.CancelJob(id));
         if (answer is ClientResponse.CancelAccepted { Job: var job })
         {
             context.Response.StatusCode =
@@ -205,6 +206,8 @@ internal sealed class JobEndpoints(
 
         await Problems.WriteAsync(context, answer, Problems.CancellationUnknown);
     }
+
+    private JobReader ReaderOf(HttpContext context) => new(gate, context);
 
     private static async Task<bool?> TryReportAsync(HttpContext context)
     {

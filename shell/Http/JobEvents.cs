@@ -14,7 +14,7 @@ namespace Hyperscale.Det.Shell.Http;
 /// <remarks>A reader that is slower than the job sees fewer states and never an older one: nothing is queued
 /// for it, the gate is asked for the newest state once the last event has left.</remarks>
 /// <param name="hasReport">Whether each event has the merged numbers so far.</param>
-internal sealed class JobEvents(GateCalls gate, ApiOptions options, HttpContext context, bool hasReport)
+internal sealed class JobEvents(JobReader gate, ApiOptions options, HttpContext context, bool hasReport)
 {
     private long _lastWrite;
     private LatencyHistogram? _latencies;

@@ -57,9 +57,14 @@ public sealed record SummaryJson(JobId Id, string Name, JobState State, string R
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public decimal? ErrorRate { get; init; }
 
+    /// <summary>The name of the token that submitted the job; absent if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Owner { get; init; }
+
     public static SummaryJson Of(JobSummary job) =>
         new(job.Id, job.Name, job.State, job.Reason, job.Submitted)
         {
+            Owner = job.Owner,
             Conclusion = job.Ending?.Conclusion,
             Requests = job.Ending?.Requests,
             Errors = job.Ending?.Errors,

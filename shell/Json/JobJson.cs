@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Measurement;
@@ -63,15 +64,20 @@ public static class JobJson
         [.. status.Slots.Select(slot => Slot(slot, status.Spec, hasDetails))],
         status.Slo,
         report,
-        hasDetails ? Spec(status.Spec) : null)
+        hasDetails ? Spec(status) : null)
     {
         Since = status.Since,
+        Owner = status.Owner,
+        IsMasked = status.IsMasked,
         Failures = hasDetails && report is null ? FailureJson.Of(WorkflowFailure.In(status)) : null,
     };
 
-    private static JsonElement Spec(JobSpec spec)
+    private static JsonElement Spec(JobStatus status)
     {
-        using var document = JsonDocument.Parse(JobSpecWriter.Canonical(spec));
+        var whole = JobSpecWriter.Canonical(status.Spec);
+        using var document = status.IsMasked
+            ? JsonDocument.Parse(MaskedSpec.Of(JsonNode.Parse(whole)!.AsObject()).ToJsonString())
+            : JsonDocument.Parse(whole);
         return document.RootElement.Clone();
     }
 

@@ -29,6 +29,13 @@ public sealed record ReportJson(
     IReadOnlyList<PartJson> Datacenters,
     IReadOnlyList<PartJson> Workers)
 {
+    private const string MaskNote =
+        "only the job's owner and operators see its secrets, outputs and failed requests; you see ***";
+
+    /// <summary>The name of the token that submitted the job; absent if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Owner { get; init; }
+
     /// <summary>How the job is to be taken.</summary>
     public JobConclusion? Conclusion { get; init; }
 
@@ -76,13 +83,14 @@ public sealed record ReportJson(
         [.. report.Datacenters.Select(DatacenterOf)],
         [.. report.Workers.Select(row => new PartJson(row.Worker!, NumbersJson.Of(row.Stats)))])
     {
+        Owner = status.Owner,
         Conclusion = report.Conclusion,
         Cells =
         [
             .. report.Cells.Select(row =>
                 new CellJson(row.Workflow!, row.Datacenter!, NumbersJson.Of(row.Stats))),
         ],
-        Notes = report.Notes,
+        Notes = [.. report.Notes, .. status.IsMasked ? [MaskNote] : Array.Empty<string>()],
         Repeats = [.. report.Runs.Where(run => run.Attempts > 1).Select(RepeatJson.Of)],
         Killed = KilledIn(report),
         Failures = FailureJson.Of(report.Failures),

@@ -30,6 +30,15 @@ public sealed record StatusJson(
     /// <summary>When it came to its state; a running job: when it began.</summary>
     public WallTime? Since { get; init; }
 
+    /// <summary>The name of the token that submitted the job; absent if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Owner { get; init; }
+
+    /// <summary>Whether secrets are replaced by <c>***</c>, because the reader is neither the owner nor an
+    /// operator; absent if not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsMasked { get; init; }
+
     /// <summary>The first failures of a job that has no report yet; absent when there are none, and in
     /// events.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

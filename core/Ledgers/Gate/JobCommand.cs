@@ -26,6 +26,9 @@ public abstract partial record JobCommand
         /// <see cref="SlotAssigned"/> for each. Other slots are assigned later.</summary>
         public IReadOnlyList<string> Datacenters { get; init; } = [];
 
+        /// <summary>The name of the token that submitted it; null without one.</summary>
+        public string? Owner { get; init; }
+
         /// <summary>The spec as the entry has it; null unless it was decoded with a cache.</summary>
         internal StoredSpec? Stored { get; init; }
 

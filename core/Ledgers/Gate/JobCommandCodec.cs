@@ -48,6 +48,7 @@ public static partial class JobCommandCodec
         writer.Nested(3, created.Terms, JobTerms.Write);
         foreach (var datacenter in created.Datacenters) writer.Text(4, datacenter);
         MarkIfNew(writer, created);
+        if (created.Owner is { } owner) writer.Text(6, owner);
     }
 
     internal static JobCommand.JobCreated? ReadCreated(ref FieldReader reader, SpecCache? specs)
@@ -58,6 +59,7 @@ public static partial class JobCommandCodec
         JobTerms? terms = null;
         var datacenters = new List<string>();
         var isNew = false;
+        string? owner = null;
         while (reader.Next(out var field))
         {
             switch (field)
@@ -70,6 +72,7 @@ public static partial class JobCommandCodec
                     datacenters.Add(reader.Text("datacenter", JobLimits.NameLengthMax));
                     break;
                 case NewMark: isNew = reader.Flag("asksForRetries"); break;
+                case 6: owner = reader.Text("owner", JobLimits.NameLengthMax); break;
                 default: break;
             }
         }
@@ -77,7 +80,7 @@ public static partial class JobCommandCodec
         reader.Require(1, "spec");
         if (reader.Fault is not null) return null;
         var created = CreatedOf(spec ?? stored!.Spec, reserved, terms, isNew);
-        return created with { Stored = stored, Datacenters = datacenters };
+        return created with { Stored = stored, Datacenters = datacenters, Owner = owner };
     }
 }
 

@@ -152,56 +152,56 @@ public sealed partial class JobLedger
         writer.Number(13, job.Since.UnixMilliseconds);
         foreach (var retry in job.Retries) writer.Nested(14, retry, AttemptKey.Write);
         if (job.Crossed is { } crossed) writer.Text(15, crossed);
+        if (job.Owner is { } owner) writer.Text(16, owner);
     }
 
     private LedgerJob? ReadJob(ref FieldReader reader)
     {
-        JobId id = default;
-        StoredSpec? spec = null;
-        WallTime submitted = default;
-        var (state, reason, changedOp) = (JobState.Accepted, "", 0L);
-        WallTime? cancelled = null, ended = null, since = null;
-        var (slots, retries) = (new List<LedgerSlot>(), new List<AttemptKey>());
-        IdempotencyKey? key = null;
-        JobTerms? terms = null;
-        var completion = CompletionReason.Waiting;
-        string? crossed = null;
-        while (reader.Next(out var field))
-        {
-            switch (field)
-            {
-                case 1: id = reader.Nested("id", JobIdFields.Read); break;
-                case 2: spec = Specs.Read(ref reader); break;
-                case 3: submitted = new WallTime(reader.Number("submitted")); break;
-                case 4: state = reader.Choice("state", JobState.Cancelled); break;
-                case 5: reason = reader.Text("reason", JobLimits.ReasonLengthMax); break;
-                case 6: cancelled = new WallTime(reader.Number("cancelled")); break;
-                case 7: ended = new WallTime(reader.Number("ended")); break;
-                case 8: changedOp = reader.Number("changedOp", 1); break;
-                case 9: reader.Element("slots", slots, JobLimits.DatacentersMax, ReadSlot); break;
-                case 10: key = IdempotencyKey.Read(ref reader, "key"); break;
-                case 11: terms = reader.Nested("terms", JobTerms.Read); break;
-                case 12: completion = reader.Choice("completion", CompletionReason.DeadlineExpired); break;
-                case 13: since = new WallTime(reader.Number("since")); break;
-                case 14: retries.Add(reader.Nested("retries", AttemptKey.Read)); break;
-                case 15: crossed = reader.Text("crossed", JobLimits.ReasonLengthMax); break;
-                default: break;
-            }
-        }
-
+        var job = new JobParts();
+        while (reader.Next(out var field)) ReadField(ref reader, field, job);
         reader.Require(1, "id");
         reader.Require(2, "spec");
         reader.Require(3, "submitted");
         reader.Require(4, "state");
         reader.Require(8, "changedOp");
+        var (spec, slots) = (job.Spec, job.Slots);
         for (var i = 0; i < slots.Count; i++) if (slots[i].Slot != i) reader.Fail($"slot {i} is missing");
         if (reader.Fault is not null) return null;
-        AttemptKey[] retried = retries.Count == 0 ? [] : [.. retries];
-        var bytes = spec!.Bytes.Length + slots.Sum(BytesOfOutcome);
         return new LedgerJob(
-            id, spec, submitted, state, _texts.Of(reason), cancelled, ended, changedOp, bytes,
-            slots.ToArray(), key, _terms.Of(terms ?? JobCommandCodec.TermsOfOld(spec.Spec)))
-        { Completion = completion, Since = since ?? submitted, Retries = retried, Crossed = crossed };
+            job.Id, spec!, job.Submitted, job.State, _texts.Of(job.Reason), job.Cancelled, job.Ended,
+            job.ChangedOp, spec!.Bytes.Length + slots.Sum(BytesOfOutcome), slots.ToArray(), job.Key,
+            _terms.Of(job.Terms ?? JobCommandCodec.TermsOfOld(spec.Spec)))
+        {
+            Completion = job.Completion,
+            Since = job.Since ?? job.Submitted,
+            Retries = job.Retries.Count == 0 ? [] : job.Retries.ToArray(),
+            Crossed = job.Crossed,
+            Owner = job.Owner,
+        };
+    }
+
+    private void ReadField(ref FieldReader reader, int field, JobParts job)
+    {
+        switch (field)
+        {
+            case 1: job.Id = reader.Nested("id", JobIdFields.Read); break;
+            case 2: job.Spec = Specs.Read(ref reader); break;
+            case 3: job.Submitted = new WallTime(reader.Number("submitted")); break;
+            case 4: job.State = reader.Choice("state", JobState.Cancelled); break;
+            case 5: job.Reason = reader.Text("reason", JobLimits.ReasonLengthMax); break;
+            case 6: job.Cancelled = new WallTime(reader.Number("cancelled")); break;
+            case 7: job.Ended = new WallTime(reader.Number("ended")); break;
+            case 8: job.ChangedOp = reader.Number("changedOp", 1); break;
+            case 9: reader.Element("slots", job.Slots, JobLimits.DatacentersMax, ReadSlot); break;
+            case 10: job.Key = IdempotencyKey.Read(ref reader, "key"); break;
+            case 11: job.Terms = reader.Nested("terms", JobTerms.Read); break;
+            case 12: job.Completion = reader.Choice("completion", CompletionReason.DeadlineExpired); break;
+            case 13: job.Since = new WallTime(reader.Number("since")); break;
+            case 14: job.Retries.Add(reader.Nested("retries", AttemptKey.Read)); break;
+            case 15: job.Crossed = reader.Text("crossed", JobLimits.ReasonLengthMax); break;
+            case 16: job.Owner = _texts.Of(reader.Text("owner", JobLimits.NameLengthMax)); break;
+            default: break;
+        }
     }
 
     private static long BytesOfOutcome(LedgerSlot slot) =>
@@ -258,5 +258,23 @@ public sealed partial class JobLedger
             ShareRevision = shareRevision,
             Since = since,
         };
+    }
+
+    /// <summary>The fields of a job that were read so far.</summary>
+    private sealed class JobParts
+    {
+        public JobId Id;
+        public StoredSpec? Spec;
+        public WallTime Submitted;
+        public JobState State;
+        public string Reason = "";
+        public WallTime? Cancelled, Ended, Since;
+        public long ChangedOp;
+        public readonly List<LedgerSlot> Slots = [];
+        public IdempotencyKey? Key;
+        public JobTerms? Terms;
+        public CompletionReason Completion = CompletionReason.Waiting;
+        public readonly List<AttemptKey> Retries = [];
+        public string? Crossed, Owner;
     }
 }

@@ -127,7 +127,7 @@ public sealed partial class JobLedger(
         Put(new LedgerJob(
             id, spec, entry.Stamp, JobState.Accepted, "waiting for datacenters", null, null,
             entry.Op, spec.Bytes.Length, slots, created.Reserved?.Key, terms)
-        { Since = entry.Stamp });
+        { Since = entry.Stamp, Owner = created.Owner is { } owner ? _texts.Of(owner) : null });
         return JobVerdict.Applied;
     }
 

@@ -36,6 +36,9 @@ public sealed record LedgerJob(
     /// <summary>When <see cref="State"/> last changed.</summary>
     public WallTime Since { get; init; }
 
+    /// <inheritdoc cref="JobStatus.Owner"/>
+    public string? Owner { get; init; }
+
     /// <summary>Why the job completed; <see cref="CompletionReason.Waiting"/> if it has not, or ended in
     /// another way.</summary>
     public CompletionReason Completion { get; init; }
@@ -95,7 +98,11 @@ public sealed record LedgerJob(
     {
         if (IsEnded && _ending?.Op != ChangedOp)
             _ending = new KnownEnding(ChangedOp, LedgerJobEnding.Of(this));
-        return new JobSummary(Id, Spec.Name, State, Reason, Submitted) { Ending = _ending?.Ending };
+        return new JobSummary(Id, Spec.Name, State, Reason, Submitted)
+        {
+            Ending = _ending?.Ending,
+            Owner = Owner,
+        };
     }
 
     internal LedgerJob With(LedgerSlot slot, long op)

@@ -1,4 +1,6 @@
 using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
@@ -19,7 +21,8 @@ internal sealed record JobPlan(IReadOnlyList<WorkflowSpec> Workflows)
     /// <summary>As the job that a status carries.</summary>
     public static JobPlan Of(StatusJson status) =>
         status.Spec is { } json
-        && JobSpecReader.Read(Encoding.UTF8.GetBytes(json.GetRawText()), null, []) is { } spec
+        && Encoding.UTF8.GetBytes(status.IsMasked ? TimesOf(json) : json.GetRawText()) is var file
+        && JobSpecReader.Read(file, null, []) is { } spec
             ? Of(spec)
             : new JobPlan([]);
 
@@ -35,6 +38,28 @@ internal sealed record JobPlan(IReadOnlyList<WorkflowSpec> Workflows)
             .Select(pair => pair.First)
             .ToHashSet(ReferenceEqualityComparer.Instance);
         return LongestChain(workflow => ahead.Contains(workflow) ? workflow.Duration : Duration.Zero);
+    }
+
+    /// <summary>A job file with the same times. A masked one cannot be read as it is.</summary>
+    private static string TimesOf(JsonElement masked)
+    {
+        var workflows = new JsonArray();
+        foreach (var workflow in masked.GetProperty("workflows").EnumerateArray())
+        {
+            var times = new JsonObject
+            {
+                ["kind"] = "http",
+                ["cores"] = 1,
+                ["http"] = new JsonObject { ["url"] = "http://masked.invalid/" },
+            };
+            foreach (var field in workflow.EnumerateObject())
+                if (field.Name is "name" or "workers" or "duration" or "stages" or "dependsOn" or "pause")
+                    times[field.Name] = JsonNode.Parse(field.Value.GetRawText());
+            if (!times.ContainsKey("stages")) times["rate"] = 1000;
+            workflows.Add((JsonNode)times);
+        }
+
+        return new JsonObject { ["name"] = "masked", ["workflows"] = workflows }.ToJsonString();
     }
 
     private static Duration LongestChain(

@@ -6,18 +6,24 @@ namespace Hyperscale.Det.Shell.Cli.Views;
 /// <summary>A list of jobs: one row each.</summary>
 internal static class JobsSheet
 {
-    public static Sheet Of(JobListJson list) => new(
-        [
-            new("id"), new("state"), new("conclusion"), new("errors", true), new("submitted"), new("name"),
-            new("reason"),
-        ],
-        [
-            .. list.Jobs.Select(job => (IReadOnlyList<string>)
+    public static Sheet Of(JobListJson list)
+    {
+        // A cluster without tokens has no owners.
+        string[] owner = list.Jobs.Any(job => job.Owner is not null) ? ["owner"] : [];
+        return new Sheet(
             [
-                job.Id.ToString(), Figures.Word(job.State),
-                job.Conclusion is { } known ? ConclusionText.Words(known, job.Errors ?? 0) : Figures.None,
-                ConclusionText.ErrorShare(job.Errors ?? 0, job.Requests ?? 0),
-                Figures.Time(job.Submitted), job.Name, job.Reason.Length > 0 ? job.Reason : Figures.None,
-            ]),
-        ]);
+                new("id"), new("state"), new("conclusion"), new("errors", true), new("submitted"),
+                new("name"), .. owner.Select(name => new SheetColumn(name)), new("reason"),
+            ],
+            [.. list.Jobs.Select(job => Row(job, hasOwner: owner.Length > 0))]);
+    }
+
+    private static IReadOnlyList<string> Row(SummaryJson job, bool hasOwner) =>
+    [
+        job.Id.ToString(), Figures.Word(job.State),
+        job.Conclusion is { } known ? ConclusionText.Words(known, job.Errors ?? 0) : Figures.None,
+        ConclusionText.ErrorShare(job.Errors ?? 0, job.Requests ?? 0),
+        Figures.Time(job.Submitted), job.Name, .. hasOwner ? [job.Owner ?? Figures.None] : (string[])[],
+        job.Reason.Length > 0 ? job.Reason : Figures.None,
+    ];
 }

@@ -54,7 +54,8 @@ internal static class ResultView
     public static void DrawEnd(StatusJson status, CliContext context)
     {
         var state = Figures.Word(status.State);
-        var line = $"job {status.Id} '{status.Name}' {Figures.WithReason(state, status.Reason)}";
+        var owner = status.Owner is { } name ? $" of {name}" : "";
+        var line = $"job {status.Id} '{status.Name}'{owner} {Figures.WithReason(state, status.Reason)}";
         Screen.Line(Figures.Clean(line), state, context);
     }
 

@@ -181,7 +181,8 @@ function reportHead(status) {
     el('h1', {}, status.name),
     el('p', { class: 'bar' }, badge(report?.conclusion ?? status.state, report?.totals.errors),
       status.reason && status.reason !== status.state ? el('span', {}, status.reason) : null),
-    el('p', { class: 'faint' }, [`job ${status.id}`, `submitted ${timeText(status.submitted)}`,
+    el('p', { class: 'faint' }, [`job ${status.id}`,
+      `submitted ${timeText(status.submitted)}${status.owner ? ` by ${status.owner}` : ''}`,
       seconds === null ? null : `ended after ${spanText(seconds)}`,
       report?.load ? `planned load: ${report.load.text}` : null].filter(Boolean).join(' · ')));
 }

@@ -26,6 +26,7 @@ internal sealed class JobStatuses(
             [.. job.Slots.Select(slot => StatusOf(job, slot, work?.Slots[slot.Slot], now))])
         {
             Since = job.Since,
+            Owner = job.Owner,
             IsAborted = job.Crossed is not null,
             Slo = routing.SloLines(job.Spec, DatacentersOf(job), now),
         };

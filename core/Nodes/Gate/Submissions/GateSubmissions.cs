@@ -65,12 +65,12 @@ internal sealed partial class GateSubmissions
 
     /// <summary>A submission has arrived.</summary>
     public NodeVerdict OnSubmit(Asked asked, ClientRequest.SubmitJob submit, Turn turn) =>
-        submit.Key is null ? _keyless.OnSubmit(asked, submit.Spec, turn) : Resume(asked, submit, turn);
+        submit.Key is null ? _keyless.OnSubmit(asked, submit, turn) : Resume(asked, submit, turn);
 
     /// <summary>Goes on with a submission that had to wait.</summary>
     public NodeVerdict Resume(Asked asked, ClientRequest.SubmitJob submit, Turn turn) => submit.Key is { } key
         ? _keyed.OnSubmit(asked, submit, key, turn)
-        : _keyless.Place(asked, submit.Spec, turn);
+        : _keyless.Place(asked, submit, turn);
 
     /// <summary>Another gate answered a forwarded request. A repeat of it can then be answered
     /// here.</summary>

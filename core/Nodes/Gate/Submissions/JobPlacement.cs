@@ -5,6 +5,7 @@ using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes.Gate.Calls;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Gate.Slots;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Routing;
 
 namespace Hyperscale.Det.Nodes.Gate.Submissions;
@@ -22,8 +23,10 @@ internal sealed class JobPlacement(GateConfig config, DatacenterBoard board, Dat
     /// already, because no datacenter can take the job.</summary>
     /// <param name="key">What the job takes; null without a key.</param>
     public PlacedJob? Place(
-        Caller caller, JobSpec spec, IdempotencyReservedEvent? key, Turn turn, out NodeVerdict refusal)
+        Caller caller, ClientRequest.SubmitJob submit, IdempotencyReservedEvent? key, Turn turn,
+        out NodeVerdict refusal)
     {
+        var spec = submit.Spec;
         var terms = config.TermsOf(spec);
         var views = board.Views(turn.Now);
         refusal = NodeVerdict.Accepted;
@@ -47,7 +50,7 @@ internal sealed class JobPlacement(GateConfig config, DatacenterBoard board, Dat
         var ranking = decision.Ranking.Select(score => score.Datacenter).ToList();
         var places = SlotPlacement.ChooseFirst(spec, views, ranking);
         return new PlacedJob(
-            SubmissionCheck.Encode(spec, key, terms, places, out var faults), faults, decision);
+            SubmissionCheck.Encode(spec, key, terms, places, out var faults, submit.Owner), faults, decision);
     }
 
     /// <summary>The entry that creates the job is proposed.</summary>

@@ -40,15 +40,17 @@ internal sealed partial class JobSubmissions(
         return isKnown;
     }
 
-    public NodeVerdict OnSubmit(Asked asked, JobSpec spec, Turn turn)
+    public NodeVerdict OnSubmit(Asked asked, ClientRequest.SubmitJob submit, Turn turn)
     {
-        var faults = SubmissionCheck.Faults(spec, topology);
-        return faults.Count > 0 ? turn.RefuseJob(asked.Caller, spec, faults) : Place(asked, spec, turn);
+        var faults = SubmissionCheck.Faults(submit.Spec, topology);
+        if (faults.Count > 0) return turn.RefuseJob(asked.Caller, submit.Spec, faults);
+        return Place(asked, submit, turn);
     }
 
     /// <summary>Creates a job in a group that this gate leads, or forwards the request.</summary>
-    public NodeVerdict Place(Asked asked, JobSpec spec, Turn turn)
+    public NodeVerdict Place(Asked asked, ClientRequest.SubmitJob submit, Turn turn)
     {
+        var spec = submit.Spec;
         if (replicas.Led.Count == 0)
             return forwarding.Pass(asked, (int)_rng.Below(topology.LedgerGroups), turn);
         if (files.Check(asked, spec, turn) is { } waits) return waits;
@@ -56,7 +58,8 @@ internal sealed partial class JobSubmissions(
         if (load.WhyFull(group) is { } full) return turn.TurnAway(asked.Caller, full);
         if (!load.HasRoom) return turn.TurnAway(asked.Caller, Refusals.TooManyRequests);
 
-        if (placement.Place(asked.Caller, spec, null, turn, out var refusal) is not { } job) return refusal;
+        if (placement.Place(asked.Caller, submit, null, turn, out var refusal) is not { } job)
+            return refusal;
         if (job.Entry is not { } entry) return turn.RefuseJob(asked.Caller, spec, job.Faults);
 
         var id = new JobId(group, replicas.NextOp(group));

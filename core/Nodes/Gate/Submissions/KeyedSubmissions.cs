@@ -181,7 +181,7 @@ internal sealed partial class KeyedSubmissions(
         {
             // A missing file or datacenter or a larger worker may come later, so the key stays free.
             if (files.Check(asked, submit.Spec, turn) is { } waits) return waits;
-            job = placement.Place(caller, submit.Spec, wanted, turn, out var refusal);
+            job = placement.Place(caller, submit, wanted, turn, out var refusal);
             if (job is null) return refusal;
             faults = job.Faults;
         }

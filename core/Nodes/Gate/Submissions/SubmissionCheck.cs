@@ -43,11 +43,12 @@ public static class SubmissionCheck
         IdempotencyReservedEvent? reserved,
         JobTerms terms,
         IReadOnlyList<string> datacenters,
-        out IReadOnlyList<JobFault> faults)
+        out IReadOnlyList<JobFault> faults,
+        string? owner = null)
     {
         faults = [];
         var bytes = JobCommandCodec.Encode(
-            new JobCommand.JobCreated(spec, reserved, terms) { Datacenters = datacenters });
+            new JobCommand.JobCreated(spec, reserved, terms) { Datacenters = datacenters, Owner = owner });
         if (bytes.Length > JobBytesMax)
             faults = [new JobFault("$", $"takes {bytes.Length} bytes; at most {JobBytesMax} are allowed")];
         // An entry that cannot be read back would make the ledger unusable.
