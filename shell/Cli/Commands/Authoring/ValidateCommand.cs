@@ -63,6 +63,7 @@ internal static class ValidateCommand
         var spec = job.Check(target, faults, notes);
         if (allowed is not null) faults.AddRange(JobUrlUse.Forbidden(job.Urls, allowed));
         if (faults.Count > 0) spec = null;
+        if (allowed is not null && spec is not null) notes.AddRange(Unchecked(spec));
         if (isJson) context.Out.WriteLine(Json(spec, faults, notes));
         else
         {
@@ -76,6 +77,19 @@ internal static class ValidateCommand
 
         return (int)(spec is null ? ExitCode.Usage : ExitCode.Ok);
     }
+
+    /// <summary>What the cluster's list of targets cannot hold back.</summary>
+    private static IEnumerable<JobNote> Unchecked(JobSpec spec) =>
+        from written in spec.Workflows.Where(workflow => workflow.Part.Index == 0).Index()
+        where written.Item.Kind != WorkflowKind.Http
+        select new JobNote($"$.workflows[{written.Index}]", written.Item.Tool switch
+        {
+            null => "allowedTargets cannot limit where a command connects",
+            { Script: not null } => "allowedTargets cannot limit where the tool's script connects",
+            { Arguments.Count: > 0 } =>
+                "allowedTargets holds for the url, but not for the tool's arguments and redirects",
+            _ => "allowedTargets holds for the url, but not for redirects that the tool follows",
+        });
 
     private static string Describe(JobSpec spec, bool needsTarget)
     {
