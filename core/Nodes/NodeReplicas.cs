@@ -33,6 +33,9 @@ internal interface IReplicatedState
 [Fingerprinted]
 internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshotEveryRecords)
 {
+    /// <summary>How long a node stays ready without a quorum. A change of leaders takes less.</summary>
+    private static readonly Duration QuorumGrace = Duration.FromSeconds(5);
+
     // A field, because the fingerprint leaves out the objects that the constructor was given.
     private readonly LedgerReplicas _replicas = replicas;
     private readonly Outbox<ReplicaEffect> _effects = new();
@@ -41,6 +44,7 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     private readonly SortedMap<int, long> _led = [];
     private bool _isSnapshotStoring;
     private bool _isLeadershipNews;
+    private Instant? _inQuorumAt;
 
     /// <summary>Stamps proposed entries.</summary>
     public StampClock Clock { get; } = new();
@@ -128,10 +132,27 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
 
     public NodeVerdict Receive(NodeId from, Message message, Turn turn)
     {
+        var verdict = ReplicaTraffic.VerdictOf(Step(ReplicaTraffic.InputOf(from, message), turn));
+        if (message is not Message.ReplicaHeartbeatAnswered) return verdict;
         // The answer may have renewed the lease that reads wait for.
-        if (message is Message.ReplicaHeartbeatAnswered) _isLeadershipNews = true;
-        return ReplicaTraffic.VerdictOf(Step(ReplicaTraffic.InputOf(from, message), turn));
+        _isLeadershipNews = true;
+        if (_replicas.IsInQuorum(turn.Now)) _inQuorumAt = turn.Now;
+        return verdict;
     }
+
+    /// <summary>Why none of this node's ledger groups works; null if one does, or did a moment ago.</summary>
+    public string? WhyNoQuorum(Instant now)
+    {
+        if (Fault is not null) return Fault;
+        if (HasNoPeers || now - _inQuorumAt < QuorumGrace) return null;
+        var silent = string.Join(", ", _replicas.Peers.Where(peer => !_replicas.Answers(peer, now)));
+        return silent.Length > 0
+            ? $"no answer from {silent}"
+            : "its ledger has no leader, or it still fetches its data";
+    }
+
+    /// <inheritdoc cref="LedgerReplicas.AnsweredAt"/>
+    public Instant? AnsweredAt(NodeId peer) => _replicas.AnsweredAt(peer);
 
     public void Tick(Turn turn) => Step(new ReplicaInput.Tick(), turn);
 

@@ -146,6 +146,15 @@ internal sealed partial class ReplicaPeers
 
     public bool IsSilent(NodeId node) => _peers[node].IsSuspect;
 
+    /// <summary>When this node sent the newest heartbeat that the other answered; null if there is
+    /// none.</summary>
+    public Instant? AnsweredAt(NodeId node) =>
+        _peers.TryGetValue(node, out var peer) && peer.SupportedAt.Nanoseconds != long.MinValue
+            ? peer.SupportedAt
+            : null;
+
+    public bool Answers(NodeId node, Instant now) => now - AnsweredAt(node) < _times.SuspectAfter;
+
     /// <summary>Ends all leases of this node. Heartbeats sent before now no longer renew them.</summary>
     public void EndLeases()
     {

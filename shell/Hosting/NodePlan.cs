@@ -39,6 +39,16 @@ internal sealed record NodePlan(
     /// <summary>Between two looks at the node's resources; null for none.</summary>
     public Duration? SampleInterval { get; init; }
 
+    /// <summary>Whether the node is ready; null on clients.</summary>
+    public NodeCondition? Condition { get; init; }
+
+    /// <summary>Lets those look at the node who tell operators about it.</summary>
+    public void Observe(NodeInput input, Instant now)
+    {
+        Cluster?.Observe(input, now);
+        Condition?.Observe(now);
+    }
+
     /// <summary>The node that a configuration describes.</summary>
     public static NodePlan Of(NodeSettings settings, NodeServices services)
     {
@@ -72,6 +82,7 @@ internal sealed record NodePlan(
                 : null)
         {
             Files = files,
+            Condition = new NodeCondition(node),
             SampleInterval = settings.Settings.Resources.SampleInterval,
         };
     }

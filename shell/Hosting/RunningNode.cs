@@ -27,12 +27,13 @@ public sealed class RunningNode : IAsyncDisposable
         _mailbox = mailbox;
         _transport = transport;
         Cluster = plan.Cluster;
+        Condition = plan.Condition;
         Certificates = plan.Certificates;
         INodeLog? log = null;
         _host = NodeHost.Start(new NodeHostParts(
             plan.Node, mailbox, transport, observer => log = plan.OpenLog(observer), plan.Workloads,
             new NodeTelemetry(services.Metrics.Meter, services.Logger),
-            plan.Cluster is null ? null : plan.Cluster.Observe,
+            plan.Observe,
             services.Time, services.Host, services.Logger)
         {
             SampleInterval = plan.SampleInterval,
@@ -60,6 +61,9 @@ public sealed class RunningNode : IAsyncDisposable
 
     /// <summary>What a gate hears of the datacenters; null on other nodes.</summary>
     public ClusterMonitor? Cluster { get; }
+
+    /// <summary>Whether the node is ready; null on clients.</summary>
+    public NodeCondition? Condition { get; }
 
     /// <summary>The node's certificate; null without TLS.</summary>
     internal NodeCertificates? Certificates { get; }

@@ -1,11 +1,9 @@
 using System.Diagnostics.Metrics;
-using Hyperscale.Det.Shell.Hosting;
 using Hyperscale.Det.Shell.Telemetry;
-using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Shell.Http;
 
-/// <summary>The API's metrics, and what its gate knows of the datacenters.</summary>
+/// <summary>The metrics of the API and of its process.</summary>
 /// <remarks>It has its own registry, because gates in one process may share theirs, and these metrics must
 /// end with their server.</remarks>
 internal sealed class ApiMetrics : IDisposable
@@ -13,32 +11,30 @@ internal sealed class ApiMetrics : IDisposable
     private readonly MetricsRegistry _registry = new();
     private readonly Counter<long> _requests;
     private readonly Counter<double> _seconds;
-    private readonly IGateApi _gate;
+    private readonly INodeApi _node;
     private int _streams;
 
-    public ApiMetrics(IGateApi gate)
+    public ApiMetrics(INodeApi node)
     {
-        _gate = gate;
+        _node = node;
         var meter = _registry.Meter;
         _requests = meter.CreateCounter<long>(
             "hyperscale.http.requests", null, "HTTP requests, by route and status");
         _seconds = meter.CreateCounter<double>(
             "hyperscale.http.request.time", "s", "Total time to answer requests, without event streams");
         meter.CreateObservableGauge(
+            "hyperscale.node.ready", () => Of(node.WhyNotServing is null ? 1 : 0), null,
+            "1 if the node answers /readyz with 200, else 0");
+        AddProcess(meter);
+        if (node is not IGateApi gate) return;
+        meter.CreateObservableGauge(
             "hyperscale.http.event.streams", () => Of(Volatile.Read(ref _streams)), null,
             "Clients that follow a job's events");
-        meter.CreateObservableGauge(
-            "hyperscale.gate.serving", () => Of(gate.WhyNotServing is null ? 1 : 0), null,
-            "1 if the gate takes requests, else 0");
-        AddDatacenters(meter);
-        AddPressure(meter);
-        AddHealth(meter);
-        AddLatencies(meter);
-        AddProcess(meter);
+        new GateMetrics(gate).AddTo(meter);
     }
 
-    /// <summary>Everything of the gate and of its API in the Prometheus text format.</summary>
-    public string Write() => _gate.Metrics.Write() + _registry.Write();
+    /// <summary>Everything of the node and of its API in the Prometheus text format.</summary>
+    public string Write() => _node.Metrics.Write() + _registry.Write();
 
     /// <param name="route">Method and pattern of the route, or one name for all unknown ones.</param>
     public void OnAnswered(string route, int status, TimeSpan? elapsed)
@@ -53,88 +49,9 @@ internal sealed class ApiMetrics : IDisposable
 
     public void Dispose() => _registry.Dispose();
 
-    private KeyValuePair<string, object?> Node => new("node", _gate.Id.Name);
+    private KeyValuePair<string, object?> Node => new("node", _node.Id.Name);
 
     private Measurement<int> Of(int value) => new(value, Node);
-
-    private void AddDatacenters(Meter meter)
-    {
-        void Add(string name, string help, Func<DatacenterStatus, double> value) =>
-            meter.CreateObservableGauge($"hyperscale.datacenter.{name}", () => Seen(value), null, help);
-
-        Add("workers", "Workers in the datacenter", dc => dc.Heartbeat!.Workers);
-        Add("cores", "Cores of the datacenter's workers", dc => dc.Heartbeat!.CoresTotal);
-        Add("cores.free", "Cores that are neither in use nor reserved", dc => dc.Heartbeat!.CoresFree);
-        Add("queued.workflows", "Workflows of started jobs that wait for cores",
-            dc => dc.Heartbeat!.QueuedWorkflows);
-        // The only metric that a silent datacenter keeps.
-        meter.CreateObservableGauge(
-            "hyperscale.datacenter.heartbeat.age",
-            () => from dc in _gate.Cluster.Datacenters
-                  where dc.Heartbeat is not null
-                  select Of(dc, dc.Age.TotalSeconds),
-            "s", "Time since the gate last heard from the datacenter");
-    }
-
-    private void AddPressure(Meter meter) => meter.CreateObservableGauge(
-        "datacenter_pressure",
-        () => from dc in _gate.Cluster.Datacenters
-              where dc.Heartbeat?.Resources is not null && !dc.IsSilent
-              from used in (IEnumerable<(string Resource, double Share)>)
-                  [
-                      ("cpu", dc.Heartbeat!.Resources!.CpuPressure),
-                      ("memory", dc.Heartbeat!.Resources!.MemoryPressure),
-                  ]
-              select new Measurement<double>(
-                  used.Share, Node, new("datacenter", dc.Name), new("resource", used.Resource)),
-        null, "Share of the cores or memory of a datacenter's workers that is in use, 0 to 1");
-
-    private void AddHealth(Meter meter)
-    {
-        meter.CreateObservableGauge(
-            "hyperscale.datacenter.health",
-            () => from dc in _gate.Cluster.Datacenters
-                  from signal in dc.Signals?.All ?? []
-                  select new Measurement<double>(
-                      (int)signal.Health, Node, new("datacenter", dc.Name), new("signal", signal.Name)),
-            null, "Health by managers, resources and latency: 0 healthy, 1 busy, 2 degraded, 3 unhealthy");
-        meter.CreateObservableGauge(
-            "hyperscale.slo.predicted.score",
-            () => from dc in _gate.Cluster.Datacenters
-                  where dc.Signals?.Prediction is not null
-                  select Of(dc, dc.Signals!.Prediction!.Score),
-            null, "The score that the pressure on a datacenter's workers predicts; 1 is the best");
-    }
-
-    private void AddLatencies(Meter meter)
-    {
-        void Add(string name, string help, Func<SloView, double> value) =>
-            meter.CreateObservableGauge(
-                $"slo_{name}",
-                () => from dc in _gate.Cluster.Datacenters
-                      where dc.Latencies is not null
-                      select new Measurement<double>(
-                          value(dc.Latencies!), Node, new("datacenter", dc.Name)),
-                null, help);
-
-        Add("p50_ms", "Median latency of the datacenter's recent requests", slo => slo.Summary.P50Ms);
-        Add("p95_ms", "95th percentile of the datacenter's recent latencies", slo => slo.Summary.P95Ms);
-        Add("p99_ms", "99th percentile of the datacenter's recent latencies", slo => slo.Summary.P99Ms);
-        Add("sample_count", "Number of recent latencies that were measured", slo => slo.Summary.Samples);
-        Add("score", "Recent latencies compared with their targets; 1 is on target, lower is better",
-            slo => slo.Summary.Score);
-        Add("routing_factor", "Always 1: latencies do not change the routing score", _ => 1);
-        Add("health", "2 if a target answers this datacenter slower than others, else 0",
-            slo => slo.SlowTargets.Count > 0 ? 2 : 0);
-    }
-
-    private IEnumerable<Measurement<double>> Seen(Func<DatacenterStatus, double> value) =>
-        from dc in _gate.Cluster.Datacenters
-        where dc.Heartbeat is not null && !dc.IsSilent
-        select Of(dc, value(dc));
-
-    private Measurement<double> Of(DatacenterStatus datacenter, double value) =>
-        new(value, Node, new("datacenter", datacenter.Name));
 
     private static void AddProcess(Meter meter)
     {

@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Shell.Http;
 
 /// <summary>Sends each request to its route, counts it, and turns every error into an answer.</summary>
 internal sealed class ApiPipeline(
-    IGateApi gate,
+    INodeApi node,
     RequestAccess access,
     ApiMetrics metrics,
     IReadOnlyList<ApiRoute> routes,
@@ -111,7 +111,7 @@ internal sealed class ApiPipeline(
         {
             // As it was sent: decoded, it could begin a new line of the log.
             var path = context.Request.Path.ToUriComponent();
-            ShellLog.RequestFailed(logger, gate.Id, context.Request.Method, path, cause);
+            ShellLog.RequestFailed(logger, node.Id, context.Request.Method, path, cause);
         }
 
         if (context.Response.HasStarted) context.Abort();
@@ -143,14 +143,14 @@ internal sealed class ApiPipeline(
     {
         context.Response.Headers.Vary = "Accept";
         var accepted = context.Request.Headers.Accept.ToString();
-        if (accepted.Contains("text/html", StringComparison.OrdinalIgnoreCase))
+        if (node is IGateApi && accepted.Contains("text/html", StringComparison.OrdinalIgnoreCase))
         {
             context.Response.Headers.ContentSecurityPolicy = $"{Page.Policy}; frame-ancestors 'none'";
             return TextAnswer.WriteAsync(context, Page.Text, "text/html; charset=utf-8");
         }
 
         var text = new StringBuilder("Hyperscale.Det: HTTP API of ");
-        text.Append($"{gate.Id} in cluster {gate.Topology.ClusterId}\n\n");
+        text.Append($"{node.Id} in cluster {node.Topology.ClusterId}\n\n");
         foreach (var route in routes) text.Append($"{route.Method,-6} {route.Pattern,-24} {route.Summary}\n");
         text.Append("\nErrors are application/problem+json (RFC 9457).\n");
         return TextAnswer.WriteAsync(context, text.ToString());

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Hyperscale.Det.Shell.Http;
 
-/// <summary>The HTTP/1.1 and JSON API of one gate.</summary>
+/// <summary>The HTTP/1.1 and JSON API of one gate, or the probes and metrics of another node.</summary>
 public sealed class ApiServer : IAsyncDisposable
 {
     private const int HeaderBytesMax = 16 * 1024;
@@ -23,10 +23,10 @@ public sealed class ApiServer : IAsyncDisposable
     private readonly ApiMetrics _metrics;
     private readonly ApiOptions _options;
 
-    private ApiServer(ApiOptions options, IGateApi gate, ILogger logger)
+    private ApiServer(ApiOptions options, INodeApi node, ILogger logger)
     {
         _options = options;
-        _metrics = new ApiMetrics(gate);
+        _metrics = new ApiMetrics(node);
         // An empty builder ignores settings for other web servers in files and variables, and starts faster.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => Configure(kestrel, options));
@@ -34,14 +34,10 @@ public sealed class ApiServer : IAsyncDisposable
         builder.Services.AddSingleton<IHostLifetime, NoSignals>();
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = options.StopWithin);
         _app = builder.Build();
-        var calls = new GateCalls(gate, options);
-        var jobs = new JobEndpoints(calls, options, _metrics, _app.Lifetime.ApplicationStopping);
-        var operators = new OperatorEndpoints(gate, calls, options, _metrics);
-        var files = new FileEndpoints(calls);
-        var access = new RequestAccess(gate, options.Tokens, logger);
-        new ApiPipeline(
-            gate, access, _metrics, [.. jobs.Routes, .. files.Routes, .. operators.Routes], logger)
-            .Build(_app);
+        var access = new RequestAccess(node, options.Tokens, logger);
+        var probes = new ProbeEndpoints(node, _metrics);
+        var ofGate = node is IGateApi gate ? RoutesOf(gate) : [];
+        new ApiPipeline(node, access, _metrics, [.. ofGate, .. probes.Routes], logger).Build(_app);
     }
 
     /// <summary>Where it listens, without a trailing slash.</summary>
@@ -50,9 +46,9 @@ public sealed class ApiServer : IAsyncDisposable
     /// <summary>Starts to listen.</summary>
     /// <exception cref="ApiListenException">The address is in use or not this host's.</exception>
     public static async Task<ApiServer> StartAsync(
-        ApiOptions options, IGateApi gate, ILogger logger, CancellationToken cancellation)
+        ApiOptions options, INodeApi node, ILogger logger, CancellationToken cancellation)
     {
-        var server = new ApiServer(options, gate, logger);
+        var server = new ApiServer(options, node, logger);
         try
         {
             await server._app.StartAsync(cancellation);
@@ -66,7 +62,7 @@ public sealed class ApiServer : IAsyncDisposable
 
         server.Url = server._app.Services.GetRequiredService<IServer>()
             .Features.GetRequiredFeature<IServerAddressesFeature>().Addresses.Single();
-        ShellLog.ApiStarted(logger, gate.Id, server.Url);
+        ShellLog.ApiStarted(logger, node.Id, server.Url);
         return server;
     }
 
@@ -78,6 +74,15 @@ public sealed class ApiServer : IAsyncDisposable
         await _app.StopAsync(late.Token);
         await _app.DisposeAsync();
         _metrics.Dispose();
+    }
+
+    private IReadOnlyList<ApiRoute> RoutesOf(IGateApi gate)
+    {
+        var calls = new GateCalls(gate, _options);
+        var jobs = new JobEndpoints(calls, _options, _metrics, _app.Lifetime.ApplicationStopping);
+        var operators = new OperatorEndpoints(gate, calls, _options);
+        var files = new FileEndpoints(calls);
+        return [.. jobs.Routes, .. files.Routes, .. operators.Routes];
     }
 
     private static void Configure(KestrelServerOptions kestrel, ApiOptions options)
@@ -120,7 +125,7 @@ public sealed class ApiServer : IAsyncDisposable
         return new ApiListenException($"the HTTP API cannot listen on {endpoint}: {advice}", cause);
     }
 
-    /// <summary>Leaves the process's signals to whoever runs the gate.</summary>
+    /// <summary>Leaves the process's signals to whoever runs the node.</summary>
     private sealed class NoSignals : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

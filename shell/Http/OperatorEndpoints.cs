@@ -7,9 +7,8 @@ using Hyperscale.Det.Shell.Json;
 
 namespace Hyperscale.Det.Shell.Http;
 
-/// <summary>The routes for operators and monitoring.</summary>
-internal sealed class OperatorEndpoints(
-    IGateApi gate, GateCalls calls, ApiOptions options, ApiMetrics metrics)
+/// <summary>The routes for operators.</summary>
+internal sealed class OperatorEndpoints(IGateApi gate, GateCalls calls, ApiOptions options)
 {
     private readonly JsonAnswer _json = new(options.ReadWithin);
 
@@ -29,12 +28,6 @@ internal sealed class OperatorEndpoints(
         new("GET", "/v1/routing",
             "which datacenters would run a job, and why; ?count=1&cores=1&prefer=a,b&only=c",
             ["count", "cores", "prefer", "only", "slo"], RoutingAsync),
-        new("GET", "/livez", "200 if the process is alive", [], LivezAsync) { Needs = null },
-        new("GET", "/readyz", "200 if this gate takes requests, else 503 and the reason", [], ReadyzAsync)
-        {
-            Needs = null,
-        },
-        new("GET", "/metrics", "metrics for Prometheus", [], MetricsAsync),
     ];
 
     private Task ClusterAsync(HttpContext context) => ClusterAsync(context, null);
@@ -141,15 +134,4 @@ internal sealed class OperatorEndpoints(
     {
         Health = seen.Signals is { } signals ? HealthJson.Of(signals) : null,
     };
-
-    private Task LivezAsync(HttpContext context) => TextAnswer.WriteAsync(context, "alive\n");
-
-    private Task ReadyzAsync(HttpContext context) => gate.WhyNotServing is { } reason
-        ? Problems.WriteAsync(context, Problems.NotReady(reason), RetryAfter.Soon)
-        : TextAnswer.WriteAsync(
-            context,
-            gate.DiskShortage is { } full ? $"ready, but {full}. Free some space on it\n" : "ready\n");
-
-    private Task MetricsAsync(HttpContext context) =>
-        TextAnswer.WriteAsync(context, metrics.Write(), "text/plain; version=0.0.4; charset=utf-8");
 }

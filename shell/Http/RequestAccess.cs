@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Shell.Http;
 
 /// <summary>Asks each request for its token, and logs who changed what.</summary>
 /// <param name="tokens">Null if everybody may use the API.</param>
-internal sealed class RequestAccess(IGateApi gate, AccessTokens? tokens, ILogger logger)
+internal sealed class RequestAccess(INodeApi node, AccessTokens? tokens, ILogger logger)
 {
     private const string Scheme = "Bearer ";
     private const string Nothing = "-";
@@ -47,7 +47,7 @@ internal sealed class RequestAccess(IGateApi gate, AccessTokens? tokens, ILogger
     {
         if (route?.Change is not { } change) return;
         ShellLog.Changed(
-            logger, gate.Id, change, CallerOf(context)?.Name ?? Nothing, AddressOf(context.Connection),
+            logger, node.Id, change, CallerOf(context)?.Name ?? Nothing, AddressOf(context.Connection),
             context.Features.Get<Subject>()?.Text ?? Nothing, ResultOf(context));
     }
 

@@ -52,6 +52,8 @@ internal sealed class ScriptedGate : IGateApi, IDisposable
 
     public ClusterMonitor Cluster { get; }
 
+    public int WaitingJobs { get; set; }
+
     /// <summary>What it routes by of dc-a's latencies.</summary>
     public SloView? Slo { get; set; }
 

@@ -39,6 +39,8 @@ internal sealed class GateTrio
         Pass(Duration.FromSeconds(1));
     }
 
+    public Instant Now => _now;
+
     public GateConfig Config { get; }
 
     public Topology Topology { get; }

@@ -1,0 +1,11 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Nodes.Manager;
+
+/// <content>What probes read of a manager.</content>
+public sealed partial class ManagerNode : IServingNode
+{
+    /// <inheritdoc/>
+    public string? WhyNotReady(Instant now) =>
+        _replicas.WhyNoQuorum(now) is { } why ? $"{Id} reaches no quorum: {why}" : null;
+}

@@ -1,0 +1,32 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
+
+namespace Hyperscale.Det.Shell.Hosting;
+
+/// <summary>Copies what probes and metrics want to know of a node, so that other threads can read
+/// it.</summary>
+/// <remarks>A probe then needs no place in the mailbox of a busy node.</remarks>
+public sealed class NodeCondition(INode node)
+{
+    // Counting looks at every job.
+    private static readonly Duration CountInterval = Duration.FromSeconds(1);
+
+    private volatile string? _whyNotReady;
+    private volatile int _waitingJobs;
+    private Instant _countAt = Instant.Zero;
+
+    /// <inheritdoc cref="IServingNode.WhyNotReady"/>
+    public string? WhyNotReady => _whyNotReady;
+
+    /// <inheritdoc cref="GateNode.WaitingJobs"/>
+    public int WaitingJobs => _waitingJobs;
+
+    /// <summary>Is called on the node's thread after each step.</summary>
+    public void Observe(Instant now)
+    {
+        _whyNotReady = (node as IServingNode)?.WhyNotReady(now);
+        if (node is not GateNode gate || now < _countAt) return;
+        (_waitingJobs, _countAt) = (gate.WaitingJobs, now + CountInterval);
+    }
+}
