@@ -240,5 +240,9 @@ public abstract partial record Message
         /// <summary>The sender's minor version of the protocol; 0 from 4.0, which does not tell it.</summary>
         [Field(21, Max = ProtocolVersion.NumberMax)]
         public int Minor { get; init; }
+
+        /// <summary>How the manager and its workers are; null before protocol 4.4.</summary>
+        [Field(23)]
+        public ManagerReport? Report { get; init; }
     }
 }

@@ -30,6 +30,11 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
     // What each manager last said of itself and its workers.
     private readonly SortedMap<NodeId, IReadOnlyList<DrainingNode>> _draining = [];
 
+    private readonly DatacenterNodes _nodes = new(topology);
+
+    /// <inheritdoc cref="DatacenterNodes.All"/>
+    public IEnumerable<NodeReport> Nodes(Duration silenceMax, Instant now) => _nodes.All(silenceMax, now);
+
     /// <summary>The managers and workers that drain.</summary>
     public IEnumerable<DrainingNode> Draining(Instant now) =>
         _draining.Where(told => now - _aliveAt[told.Key] <= staleness).SelectMany(told => told.Value);
@@ -57,6 +62,7 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
         var datacenter = topology.Datacenter(heartbeat.Datacenter);
         if (datacenter is null || !datacenter.Managers.Contains(from)) return NodeVerdict.Unknown;
         _aliveAt[from] = now;
+        _nodes.OnManagerHeard(from, heartbeat, now);
         if (heartbeat.Draining.Count > 0) _draining[from] = heartbeat.Draining;
         else _draining.Remove(from);
         // Only the primary knows all workers.
@@ -67,6 +73,7 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
         if (!heard.Order.Accept(heartbeat.Boot, heartbeat.Version)) return NodeVerdict.Stale;
 
         (heard.At, heard.Heartbeat, heard.Room) = (now, heartbeat, null);
+        _nodes.OnLeaderHeard(heartbeat, now);
         return NodeVerdict.Accepted;
     }
 

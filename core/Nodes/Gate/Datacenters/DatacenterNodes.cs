@@ -1,0 +1,54 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+
+namespace Hyperscale.Det.Nodes.Gate.Datacenters;
+
+/// <summary>What the managers last told a gate about themselves and their workers, for operators.</summary>
+[Fingerprinted]
+internal sealed partial class DatacenterNodes(Topology topology)
+{
+    private readonly SortedMap<NodeId, (NodeReport Report, Instant At)> _managers = [];
+    private readonly SortedMap<string, (IReadOnlyList<NodeReport> Reports, Instant At)> _workers = [];
+
+    public void OnManagerHeard(NodeId manager, Message.ManagerHeartbeat heartbeat, Instant now) =>
+        _managers[manager] = (heartbeat.Report?.Self ?? OfOlderRelease(manager, heartbeat), now);
+
+    /// <summary>Takes the newest heartbeat of a datacenter's leader.</summary>
+    public void OnLeaderHeard(Message.ManagerHeartbeat heartbeat, Instant now)
+    {
+        if (heartbeat.Report is not { } report) _workers.Remove(heartbeat.Datacenter);
+        else if (report.ListsWorkers) _workers[heartbeat.Datacenter] = (report.Workers, now);
+    }
+
+    /// <summary>Every configured manager, then the workers.</summary>
+    /// <param name="silenceMax">Older reports are not believed.</param>
+    public IEnumerable<NodeReport> All(Duration silenceMax, Instant now) =>
+    [
+        .. from datacenter in topology.Datacenters
+           from manager in datacenter.Managers
+           select ManagerAt(manager, silenceMax, now) with { Datacenter = datacenter.Name },
+        .. from told in _workers
+           let since = now - told.Value.At
+           from worker in told.Value.Reports
+           let aged = worker with { Datacenter = told.Key, Age = worker.Age + since }
+           select since > silenceMax ? aged.Outdated(NodeState.Unknown) : aged,
+    ];
+
+    private NodeReport ManagerAt(NodeId manager, Duration silenceMax, Instant now)
+    {
+        if (!_managers.TryGetValue(manager, out var told))
+            return new NodeReport(manager, NodeRole.Manager, NodeState.Silent);
+        var aged = told.Report with { Node = manager, Age = now - told.At };
+        return aged.Age > silenceMax ? aged.Outdated(NodeState.Silent) : aged;
+    }
+
+    private static NodeReport OfOlderRelease(NodeId manager, Message.ManagerHeartbeat heartbeat)
+    {
+        var rest = heartbeat.Draining.FirstOrDefault(draining => draining.Node == manager)?.Rest;
+        return new NodeReport(manager, NodeRole.Manager, rest is null ? NodeState.Up : NodeState.Draining)
+        {
+            Leads = heartbeat.IsPrimary,
+            Note = rest,
+        };
+    }
+}

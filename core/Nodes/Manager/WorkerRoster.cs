@@ -1,0 +1,73 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Resources;
+
+namespace Hyperscale.Det.Nodes.Manager;
+
+/// <summary>The workers that a manager has heard lately, for operators.</summary>
+/// <remarks>Backups keep it too, so a new leader can still name the workers that were lost before.</remarks>
+[Fingerprinted]
+internal sealed partial class WorkerRoster(ManagerConfig config)
+{
+    /// <summary>How long a worker is listed after its last heartbeat. Workers are in no topology, so nobody
+    /// knows whether it should come back.</summary>
+    public static readonly Duration ListedFor = Duration.FromMinutes(10);
+
+    private readonly SortedMap<NodeId, (NodeReport Report, Instant At)> _heard = [];
+    private Instant _listAt = Instant.Zero;
+
+    public void OnHeartbeat(NodeId worker, Message.WorkerHeartbeat heartbeat, Instant now)
+    {
+        var isKnown = _heard.TryGetValue(worker, out var known);
+        if (!isKnown && _heard.Count >= config.WorkersMax) return;
+        var used = heartbeat.Resources;
+        var report = new NodeReport(worker, NodeRole.Worker, StateOf(heartbeat))
+        {
+            Cores = heartbeat.Cores,
+            CpuPermille = used is null ? null : HealthRecord.Permille(used.CpuPressure),
+            MemoryPermille = used is null ? null : HealthRecord.Permille(used.MemoryPressure),
+            Note = heartbeat.Draining ?? used?.OverBudget,
+        };
+        if (!isKnown || IsSilent(known.At, now) || known.Report.State != report.State) _listAt = now;
+        _heard[worker] = (report, now);
+    }
+
+    /// <summary>The report for the next heartbeat. Busy datacenters send several a second, so it lists the
+    /// workers only from time to time, and when one has changed its state.</summary>
+    /// <param name="coresUsedOn">The cores that attempts have on a worker.</param>
+    public ManagerReport Take(NodeReport self, Func<NodeId, int> coresUsedOn, Instant now)
+    {
+        if (now < _listAt) return new ManagerReport(self);
+        foreach (var old in _heard.Where(one => now - one.Value.At > ListedFor).ToList())
+            _heard.Remove(old.Key);
+        if (!self.Leads) return new ManagerReport(self);
+
+        _listAt = now + (config.HeartbeatInterval / 2);
+        var workers = _heard.Values.Select(one => IsSilent(one.At, now)
+            ? Gone(one.Report) with { Age = now - one.At }
+            : one.Report with { Age = now - one.At, CoresUsed = coresUsedOn(one.Report.Node) });
+        return new ManagerReport(self)
+        {
+            ListsWorkers = true,
+            Workers =
+            [
+                .. workers.OrderBy(worker => worker.State is NodeState.Up or NodeState.Stopped)
+                    .Take(ManagerReport.WorkersMax),
+            ],
+        };
+    }
+
+    private bool IsSilent(Instant heardAt, Instant now) => now - heardAt > config.LeaseTerm / 2;
+
+    private static NodeReport Gone(NodeReport last) =>
+        last.Outdated(last.State == NodeState.Draining ? NodeState.Stopped : NodeState.Silent);
+
+    private static NodeState StateOf(Message.WorkerHeartbeat heartbeat) => heartbeat switch
+    {
+        { Draining: not null } => NodeState.Draining,
+        { Resources.OverBudget: not null } => NodeState.OverBudget,
+        { Resources: { CpuPressure: >= Pressure.High } or { MemoryPressure: >= Pressure.High } } =>
+            NodeState.Pressed,
+        _ => NodeState.Up,
+    };
+}
