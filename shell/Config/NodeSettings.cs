@@ -25,8 +25,14 @@ public sealed record NodeSettings(
     IReadOnlyDictionary<NodeId, PeerAddress> Addresses,
     ReadSettings Settings)
 {
+    /// <summary>What files and directories of a node are called in bundles.</summary>
+    public static string FileNameOf(string nodeId) => nodeId.Replace('/', '.');
+
     /// <summary>The files of the node's TLS; null without TLS.</summary>
     public TlsFiles? Tls { get; init; }
+
+    /// <summary>How workers join with a token; null if this node takes no part in that.</summary>
+    public JoinSettings? Join { get; init; }
 
     /// <summary>Whether the node may not start with an address that others can use unprotected.</summary>
     public bool IsSecurityRequired { get; init; }

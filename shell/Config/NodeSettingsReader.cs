@@ -85,6 +85,7 @@ public sealed class NodeSettingsReader
         var commands = Commands(fields);
         var topology = ReadTopology(fields, cluster);
         var tls = ReadTls(fields, directory);
+        var join = ReadJoin(fields, root, role, directory);
         var isSecurityRequired = IsSecurityRequired(fields);
         if (fields.Take("settings") is { } given) _settings.Add(given, _faults);
         var settings = _settings.Read(_faults);
@@ -95,7 +96,8 @@ public sealed class NodeSettingsReader
             data.Length == 0 ? "" : Path.GetFullPath(data, directory), cores, topology, _addresses,
             settings)
         {
-            Tls = tls,
+            Tls = tls is null ? null : tls.TrustingWorkersOf(join, role.Value, datacenter),
+            Join = join,
             IsSecurityRequired = isSecurityRequired,
             TokensFile = tokens.Length == 0 ? null : Path.GetFullPath(tokens, directory),
             AllowedTargets = targets,
@@ -119,6 +121,19 @@ public sealed class NodeSettingsReader
             var path = fields.Text(name, isRequired: true, $"a PEM file's path such as {example}");
             return path.Length == 0 ? "" : Path.GetFullPath(path, directory);
         }
+    }
+
+    private JoinSettings? ReadJoin(StrictObject node, JsonElement root, NodeRole? role, string directory)
+    {
+        if (node.Take("join") is not { } element) return null;
+        if (role is NodeRole.Worker)
+            node.Fault("join", "only gates and managers let workers join; remove this field");
+        else if (!root.TryGetProperty("tls", out _))
+            node.Fault("join", "workers can join only a cluster with certificates; add \"tls\"");
+        if (StrictObject.Open(element, "$.join", _faults) is not { } fields) return null;
+        var join = JoinSettings.Read(fields, root, role, directory, given => Commands(given));
+        fields.Done();
+        return join;
     }
 
     private static bool IsSecurityRequired(StrictObject node)

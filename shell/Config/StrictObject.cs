@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Hyperscale.Det.Shell.Config;
 
@@ -76,6 +77,18 @@ internal sealed class StrictObject
         return [];
     }
 
+    /// <summary>The members of an object whose names the user chooses, in their order.</summary>
+    public IReadOnlyList<(string Name, string Path, JsonElement Element)> Named(
+        string name, bool isRequired, string needed)
+    {
+        var value = Take(name);
+        if (value is { ValueKind: JsonValueKind.Object } named)
+            return [.. named.EnumerateObject().Select(m => (m.Name, $"{PathOf(name)}.{m.Name}", m.Value))];
+        if (isRequired || value is { ValueKind: not JsonValueKind.Null })
+            Fault(name, $"is {(value is null ? "missing" : Describe(value.Value))}; write {needed}");
+        return [];
+    }
+
     /// <summary>A list of texts, which may be empty; null when it is absent, or ill-typed, with a
     /// fault.</summary>
     public IReadOnlyList<string>? Texts(string name, string needed)
@@ -87,6 +100,26 @@ internal sealed class StrictObject
         Fault(name, $"is {Describe(value)}; {needed} is needed");
         return null;
     }
+
+    /// <summary>Takes all fields that are left, for an object whose fields another reader checks.</summary>
+    public JsonObject TakeRest()
+    {
+        var rest = new JsonObject();
+        foreach (var (name, value) in _fields) rest[name] = NodeOf(value);
+        _fields.Clear();
+        return rest;
+    }
+
+    /// <summary>A copy of a value that can be changed, and that outlives its document.</summary>
+    public static JsonNode? NodeOf(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Object => JsonObject.Create(value.Clone()),
+        JsonValueKind.Array => JsonArray.Create(value.Clone()),
+        JsonValueKind.Undefined or JsonValueKind.Null => null,
+        JsonValueKind.String or JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False =>
+            JsonValue.Create(value.Clone()),
+        _ => throw new System.Diagnostics.UnreachableException($"unhandled {value.ValueKind}"),
+    };
 
     /// <summary>Ends the object: what nobody took is unknown.</summary>
     public void Done()

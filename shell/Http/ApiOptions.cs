@@ -1,6 +1,7 @@
 using System.Net;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Access;
+using Hyperscale.Det.Shell.Joining;
 using Hyperscale.Det.Shell.Security;
 using Hyperscale.Det.Targets;
 
@@ -12,6 +13,9 @@ public sealed record ApiOptions(IPEndPoint Endpoint)
 {
     /// <summary>The gate's certificate for HTTPS; null for HTTP.</summary>
     internal NodeCertificates? Certificates { get; init; }
+
+    /// <summary>Lets workers join; null if none may.</summary>
+    internal WorkerAdmission? Admission { get; init; }
 
     /// <summary>Who may use the API; null for everybody.</summary>
     public AccessTokens? Tokens { get; init; }

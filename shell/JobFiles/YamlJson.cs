@@ -18,7 +18,7 @@ internal sealed partial class YamlJson
     /// <summary>The JSON. Null, with a fault that continues a sentence about the file, if it is too
     /// large.</summary>
     /// <param name="shape">What may stand in the file: whether <c>200</c> is a text, for example.</param>
-    public static byte[]? Of(YamlNode node, JobFileShape shape, out string fault)
+    public static byte[]? Of(YamlNode node, JobFileShape? shape, out string fault)
     {
         var json = new YamlJson();
         fault = json.Write(node, shape, 1) ? ""

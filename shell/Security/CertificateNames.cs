@@ -11,12 +11,23 @@ internal static class CertificateNames
 {
     private const string Scheme = "hyperscale:";
     private const string AlternativeNames = "2.5.29.17";
+    private const string Unit = "2.5.4.11";
 
     private static readonly Asn1Tag Uri = new(TagClass.ContextSpecific, 6);
 
     /// <summary>The name that a node's certificate needs.</summary>
     public static string Of(string cluster, NodeRole role, NodeId node) =>
         $"{Scheme}{System.Uri.EscapeDataString(cluster)}/{role.Word()}/{node}";
+
+    public static bool IsWorker(string name) => name.Split('/') is [_, "worker", _, ..];
+
+    public static bool IsGate(string name) => name.Split('/') is [_, "gate", _, ..];
+
+    /// <summary>The datacenter of a joined worker, which is the unit in its subject; else empty.</summary>
+    public static string DatacenterOf(X509Certificate2 certificate) =>
+        certificate.SubjectName.EnumerateRelativeDistinguishedNames()
+            .FirstOrDefault(part => !part.HasMultipleElements && part.GetSingleElementType().Value == Unit)
+            ?.GetSingleElementValue() ?? "";
 
     /// <summary>The nodes that a certificate is for.</summary>
     public static IReadOnlyList<string> NodesOf(X509Certificate2 certificate)

@@ -27,10 +27,18 @@ internal sealed class ClusterAuthority
     /// <summary>The key of the authority. Who has it can make certificates for any node.</summary>
     public string KeyPem => PemOf(_certificate);
 
-    public static ClusterAuthority New(string cluster, DateTimeOffset now)
+    public static ClusterAuthority New(string cluster, DateTimeOffset now) =>
+        Named($"hyperscale authority of {cluster}", now);
+
+    /// <summary>An authority for workers that join. Managers accept no other nodes from it.</summary>
+    public static ClusterAuthority NewForWorkers(string cluster, DateTimeOffset now) =>
+        Named($"hyperscale workers of {cluster}", now);
+
+    private static ClusterAuthority Named(string name, DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = RequestFor($"hyperscale authority of {cluster}", key);
+        var request = new CertificateRequest(SubjectOf(name, null), key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, true, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(
             X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
@@ -76,7 +84,28 @@ internal sealed class ClusterAuthority
     public NodePem Issue(string name, IReadOnlyList<string> hosts, DateTimeOffset now, TimeSpan validFor)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = RequestFor(name, key);
+        using var certificate = Sign(new PublicKey(key), name, hosts, null, now, validFor);
+        return new NodePem(
+            certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem(), certificate.NotAfter);
+    }
+
+    /// <summary>Whether a certificate is from this authority, and valid at that time.</summary>
+    public bool HasIssued(X509Certificate2 certificate, DateTimeOffset now)
+    {
+        using var chain = new X509Chain { ChainPolicy = CertificateFaults.PolicyOf([_certificate]) };
+        chain.ChainPolicy.VerificationTime = now.LocalDateTime;
+        chain.ChainPolicy.VerificationTimeIgnored = false;
+        return chain.Build(certificate);
+    }
+
+    /// <summary>Makes a certificate for a key that the node has.</summary>
+    /// <param name="datacenter">Of a joined worker; null for other nodes.</param>
+    public X509Certificate2 Sign(
+        PublicKey key, string name, IReadOnlyList<string> hosts, string? datacenter, DateTimeOffset now,
+        TimeSpan validFor)
+    {
+        var request = new CertificateRequest(SubjectOf(name, datacenter), key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(key, false));
         var names = new SubjectAlternativeNameBuilder();
         names.AddUri(new Uri(name));
         foreach (var host in hosts)
@@ -94,18 +123,15 @@ internal sealed class ClusterAuthority
         var end = now + validFor < last ? now + validFor : last;
         var first = new DateTimeOffset(_certificate.NotBefore);
         var start = now - Early > first ? now - Early : first;
-        using var certificate = request.Create(
-            _certificate, start, end, RandomNumberGenerator.GetBytes(SerialBytes));
-        return new NodePem(certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem(), end);
+        return request.Create(_certificate, start, end, RandomNumberGenerator.GetBytes(SerialBytes));
     }
 
-    private static CertificateRequest RequestFor(string name, ECDsa key)
+    private static X500DistinguishedName SubjectOf(string name, string? unit)
     {
         var subject = new X500DistinguishedNameBuilder();
         subject.AddCommonName(name);
-        var request = new CertificateRequest(subject.Build(), key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
-        return request;
+        if (unit is not null) subject.AddOrganizationalUnitName(unit);
+        return subject.Build();
     }
 
     private static string PemOf(X509Certificate2 certificate)

@@ -9,6 +9,23 @@ namespace Hyperscale.Det.Shell.Security;
 internal sealed record LoadedCertificate(
     X509Certificate2 Certificate, SslStreamCertificateContext Context, X509Certificate2Collection Authorities)
 {
+    /// <summary>Null if the node accepts no joined workers.</summary>
+    public WorkerTrust? Workers { get; private init; }
+
+    /// <summary>Accepts the certificates of other nodes. Ask <see cref="Overreach"/> as well.</summary>
+    public X509ChainPolicy PeerPolicy() =>
+        CertificateFaults.PolicyOf([.. Authorities, .. Workers?.Authorities ?? []]);
+
+    /// <summary>Why a certificate that <see cref="PeerPolicy"/> accepts is refused; null if it is
+    /// not.</summary>
+    public string? Overreach(X509Certificate? certificate, X509Chain? chain) =>
+        Workers?.Overreach((X509Certificate2)certificate!, chain!);
+
+    /// <summary>When the connection of a peer must end; null for never. A joined worker has to show a renewed
+    /// certificate, so that a revoked token shuts it out.</summary>
+    public DateTimeOffset? EndOf(X509Certificate2? peer) =>
+        peer is not null && Workers?.HasIssued(peer) == true ? peer.NotAfter : null;
+
     /// <summary>Reads a node's certificate and checks it as other nodes will.</summary>
     /// <param name="files">Where the texts are from.</param>
     /// <param name="name">The name that the certificate needs.</param>
@@ -21,15 +38,28 @@ internal sealed record LoadedCertificate(
         var (loaded, names) = (files.Certificate, CertificateNames.NodesOf(certificate));
         if (!names.Contains(name))
             throw new ConfigException(
-                $"{loaded} is for {CertificateNames.List(names)}; this node needs one for {name}");
-        using var chain = new X509Chain { ChainPolicy = CertificateFaults.PolicyOf(authorities) };
+                $"{loaded} is for {CertificateNames.List(names)}; this node needs one for {name}. "
+                + "'hyperscale certs --config FILE' says how to get it");
+        var result = new LoadedCertificate(
+            certificate, SslStreamCertificateContext.Create(certificate, given, offline: true), authorities)
+        {
+            Workers = files.Workers is { } workers
+                ? new WorkerTrust(Certificates(texts.Workers, workers.Certificate), workers.Datacenter)
+                : null,
+        };
+        if (result.Workers?.Authorities.Any(authorities.Contains) == true)
+            throw new ConfigException(
+                $"{files.Workers!.Certificate} and {files.Authority} have the same authority; workers that "
+                + "join need their own, which 'hyperscale certs' makes");
+        using var chain = new X509Chain { ChainPolicy = result.PeerPolicy() };
         chain.ChainPolicy.ExtraStore.AddRange(given);
         if (!chain.Build(certificate))
             throw new ConfigException(
                 $"{loaded} cannot be used with {files.Authority}: "
                 + CertificateFaults.Of(certificate, chain));
-        return new LoadedCertificate(
-            certificate, SslStreamCertificateContext.Create(certificate, given, offline: true), authorities);
+        return result.Overreach(certificate, chain) is { } fault
+            ? throw new ConfigException($"{loaded} cannot be used: {fault}")
+            : result;
     }
 
     /// <summary>All certificates of a PEM file; at least one.</summary>
@@ -67,11 +97,16 @@ internal sealed record LoadedCertificate(
 }
 
 /// <summary>What the files of a node's TLS say.</summary>
-internal sealed record TlsTexts(string Certificate, string Key, string Authority)
+internal sealed record TlsTexts(string Certificate, string Key, string Authority, string Workers = "")
 {
     /// <exception cref="ConfigException">A file cannot be read.</exception>
-    public static TlsTexts Read(TlsFiles files) =>
-        new(Read(files.Certificate), Read(files.Key), Read(files.Authority));
+    public static TlsTexts Read(TlsFiles files)
+    {
+        var read = files.InMemory ?? Read;
+        return new TlsTexts(
+            read(files.Certificate), read(files.Key), read(files.Authority),
+            files.Workers is { } workers ? read(workers.Certificate) : "");
+    }
 
     /// <exception cref="ConfigException">The file cannot be read.</exception>
     public static string Read(string file)

@@ -91,6 +91,8 @@ internal sealed class NodeCertificates
 
     private void WarnOfEnd()
     {
+        // A joined worker renews its certificate, and warns if it cannot.
+        if (_files.InMemory is not null) return;
         var (now, end) = (_time.GetUtcNow(), _current.Certificate.NotAfter);
         if (end - now > WarnBefore || now - _warned < WarnInterval) return;
         _warned = now;

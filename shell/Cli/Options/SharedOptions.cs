@@ -11,6 +11,7 @@ namespace Hyperscale.Det.Shell.Cli.Options;
 internal static class SharedOptions
 {
     private const int JobsOffered = 20;
+    private const string GatesVariable = "HYPERSCALE_GATE";
 
     /// <summary>How long a shell waits for the ids of jobs.</summary>
     private static readonly TimeSpan CompletionMax = TimeSpan.FromMilliseconds(300);
@@ -19,7 +20,7 @@ internal static class SharedOptions
 
     public static Option<Uri[]> Gates() => OptionParsers.Urls(
         "--gate", "URL of a gate. Repeat the option to name more gates; the next one is used if one does not "
-        + "answer [default: http://127.0.0.1:8400]");
+        + $"answer [default: {GatesVariable}, or http://127.0.0.1:8400]");
 
     /// <summary>Every command with <c>--gate</c> gets it.</summary>
     public static readonly Option<string?> Authority = new("--ca")
@@ -105,6 +106,18 @@ internal static class SharedOptions
         Client(parsed, parsed.GetValue(gates), context);
 
     private static GateClient Client(ParseResult parsed, Uri[]? gates, CliContext context) => new(
-        gates is { Length: > 0 } ? gates : [DefaultGate], context.Time,
+        gates is { Length: > 0 } ? gates : DefaultGates(), context.Time,
         GateTrust.Of(parsed.GetValue(Authority)), context.Token);
+
+    private static Uri[] DefaultGates() =>
+        Environment.GetEnvironmentVariable(GatesVariable)?.Split(',', StringSplitOptions.RemoveEmptyEntries)
+            is { Length: > 0 } texts
+            ? [.. texts.Select(GateOf)]
+            : [DefaultGate];
+
+    private static Uri GateOf(string text) =>
+        Uri.TryCreate(text.Trim(), UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
+            ? url
+            : throw new CliException(
+                ExitCode.Usage, $"{GatesVariable}: '{text}' is not a URL; use one such as {DefaultGate}");
 }

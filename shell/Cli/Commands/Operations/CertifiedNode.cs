@@ -1,6 +1,10 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Hyperscale.Det.JobFile.Json;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Config;
+using Hyperscale.Det.Shell.Security;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 
@@ -25,6 +29,59 @@ internal sealed record CertifiedNode(string File, NodeSettings Settings, TlsFile
         return new CertifiedNode(file, settings, settings.Tls ?? new TlsFiles(
             Path.ChangeExtension(path, ".crt"), Path.ChangeExtension(path, ".key"),
             Path.Combine(Path.GetDirectoryName(path)!, AuthorityName)));
+    }
+
+    /// <summary>Why new files could overwrite those of another node; null if they cannot. A copied node file
+    /// still names the files of its original.</summary>
+    public string? Clash()
+    {
+        var fault = Held() switch
+        {
+            null when !System.IO.File.Exists(Tls.Certificate) && System.IO.File.Exists(Tls.Key) =>
+                $"{Tls.Key} has no certificate here, so it may be the key of another node",
+            null => null,
+            var held when CertificateNames.NodesOf(held) is { Count: > 0 } names && !names.Any(IsOwn) =>
+                $"{Tls.Certificate} is for {CertificateNames.List(names)}",
+            var held => HasOtherKey(held) ? $"{Tls.Key} is not the key of {Tls.Certificate}" : null,
+        };
+        return fault is null
+            ? null
+            : $"{File}: {fault}. Nothing was changed. To give {Settings.Id} its own files, remove \"tls\" "
+                + $"from {File}, and run 'hyperscale certs --edit --config {File}'. If no node uses the old "
+                + "files, delete them";
+    }
+
+    /// <summary>The certificate that is there; null if it is missing or damaged.</summary>
+    public X509Certificate2? Held()
+    {
+        try
+        {
+            return LoadedCertificate.Certificates(TlsTexts.Read(Tls.Certificate), Tls.Certificate)[0];
+        }
+        catch (ConfigException)
+        {
+            return null;
+        }
+    }
+
+    // The cluster does not count: a restored one has a new id.
+    private bool IsOwn(string name) =>
+        name.Split('/', 2) is [_, var node] && node == $"{Settings.Role.Word()}/{Settings.Id}";
+
+    private bool HasOtherKey(X509Certificate2 held)
+    {
+        using var key = ECDsa.Create();
+        try
+        {
+            key.ImportFromPem(TlsTexts.Read(Tls.Key));
+            var certified = held.PublicKey.ExportSubjectPublicKeyInfo();
+            return !key.ExportSubjectPublicKeyInfo().SequenceEqual(certified);
+        }
+        // A key that is missing or damaged is of no use to any node.
+        catch (Exception e) when (e is ConfigException or CryptographicException or ArgumentException)
+        {
+            return false;
+        }
     }
 
     /// <summary>Adds the line at the beginning of the file and leaves the rest as it is.</summary>

@@ -17,7 +17,7 @@ internal static class CertsCommand
         the line that the command prints, or let --edit do it.
 
         Existing files are kept. To replace certificates before they expire, use --renew. Running nodes use
-        the new files within seconds.
+        the new files within seconds. The files of another node are never replaced.
 
         Who has ca.key can make a certificate for any node. Keep it off the nodes.
 
@@ -72,9 +72,12 @@ internal static class CertsCommand
     private static int Run(List<CertifiedNode> nodes, Wish wish, CliContext context)
     {
         CheckTogether(nodes);
+        if (nodes.Select(node => node.Clash()).OfType<string>().ToList() is { Count: > 0 } clashes)
+            throw new CliException(ExitCode.Usage, clashes);
         try
         {
             var authority = Authority(nodes[0], context);
+            MakeWorkerAuthority(nodes, context);
             foreach (var node in nodes) Make(node, authority, wish, context);
             foreach (var node in nodes.Where(node => node.Settings.Tls is null))
             {
@@ -106,10 +109,11 @@ internal static class CertsCommand
                     + $"{first.Tls.Authority}; all nodes of a cluster need the same one");
         }
 
-        if (nodes.GroupBy(node => node.Tls.Certificate).FirstOrDefault(same => same.Count() > 1) is { } twice)
+        var users = nodes.GroupBy(node => node.Tls.Certificate).Concat(nodes.GroupBy(node => node.Tls.Key));
+        if (users.FirstOrDefault(same => same.Count() > 1) is { } twice)
             throw new CliException(
                 ExitCode.Usage, $"{string.Join(" and ", twice.Select(node => node.File))} use the same file "
-                + $"{twice.Key}; every node needs its own certificate");
+                + $"{twice.Key}; every node needs its own certificate and key");
     }
 
     private static ClusterAuthority Authority(CertifiedNode node, CliContext context)
@@ -144,7 +148,9 @@ internal static class CertsCommand
         }
 
         var name = CertificateNames.Of(node.Cluster, settings.Role, settings.Id);
-        var hosts = NodeHosts.Of(settings, [.. wish.Hosts, .. OlderHosts(files.Certificate)]);
+        // A renewed certificate keeps the names that were given by hand.
+        var older = node.Held() is { } held ? CertificateNames.HostsOf(held) : [];
+        var hosts = NodeHosts.Of(settings, [.. wish.Hosts, .. older]);
         var made = authority.Issue(name, hosts, context.Time.GetUtcNow(), wish.ValidFor);
         SecretFile.Write(files.Key, made.Key, isSecret: true, wish.IsRenewal);
         SecretFile.Write(files.Certificate, made.Certificate, isSecret: false, wish.IsRenewal);
@@ -154,20 +160,18 @@ internal static class CertsCommand
             + $"{CertificateFaults.Date(made.End.UtcDateTime)}{served}");
     }
 
-    // A renewed certificate keeps the names that were given by hand.
-    private static IReadOnlyList<string> OlderHosts(string file)
+    /// <summary>Makes the authority for workers that join, where the first gate's file names one.</summary>
+    private static void MakeWorkerAuthority(List<CertifiedNode> nodes, CliContext context)
     {
-        try
-        {
-            return File.Exists(file)
-                ? CertificateNames.HostsOf(LoadedCertificate.Certificates(TlsTexts.Read(file), file)[0])
-                : [];
-        }
-        // A damaged file is replaced as well.
-        catch (ConfigException)
-        {
-            return [];
-        }
+        if (nodes.Select(node => node.Settings.Join).FirstOrDefault(join => join?.Key.Length > 0)
+            is not { } files || File.Exists(files.Authority) || File.Exists(files.Key))
+            return;
+        var authority = ClusterAuthority.NewForWorkers(nodes[0].Cluster, context.Time.GetUtcNow());
+        SecretFile.Write(files.Key, authority.KeyPem, isSecret: true, mayReplace: false);
+        SecretFile.Write(files.Authority, authority.CertificatePem, isSecret: false, mayReplace: false);
+        context.Out.WriteLine(
+            $"created {Shown(files.Authority)} for all gates and managers, and its key {Shown(files.Key)} "
+            + "for all gates");
     }
 
     private static string Shown(string path)

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Config;
+using Hyperscale.Det.Shell.Joining;
 using Hyperscale.Det.Shell.Journals;
 using Hyperscale.Det.Shell.Security;
 using Hyperscale.Det.Shell.Serving;
@@ -19,7 +20,7 @@ internal static class NodeCommand
         {
             HelpName = "FILE",
             Description = "The node's configuration file",
-            Required = true,
+            Required = role != NodeRole.Worker,
         };
         var journal = new Option<string?>("--journal")
         {
@@ -28,27 +29,45 @@ internal static class NodeCommand
         };
         var journalMax = OptionParsers.Whole(
             "--journal-max", 1, 1_000_000, 1024, "Stop recording when the journal has this many MiB");
-        var command = new DescribedCommand(name, $"Run one {name} of a cluster", $$"""
-            Runs until SIGINT or SIGTERM. Then it takes no new work, ends its work for at most the time of
-            DRAIN_TIMEOUT_SECONDS (5s by default), and stops. A second signal ends it at once; this loses no
-            data. It logs to standard error. Environment variables count before the settings in the file.
-
-            Examples:
-              hyperscale {{name}} --config shell/examples/cluster/{{name}}-1.json
-            """)
+        var command = new DescribedCommand(name, $"Run one {name} of a cluster", More(role, name))
         {
             config,
             journal,
             journalMax,
         };
-        command.SetAction((parsed, _) => RunAsync(
-            role, parsed.GetRequiredValue(config), (parsed.GetValue(journal), parsed.GetValue(journalMax)),
-            parsed.GetValue(verbose), context));
+        var join = role == NodeRole.Worker ? new JoinOptions() : null;
+        foreach (var option in join?.All ?? []) command.Add(option);
+        command.SetAction(async (parsed, _) =>
+        {
+            var file = parsed.GetValue(config);
+            var wish = join?.Read(parsed, hasFile: file is not null);
+            using var interrupts = Interrupts.Listen();
+            using var logs = NodeLogging.Create(parsed.GetValue(verbose), LogLevel.Information);
+            var run = new Run(
+                parsed.GetValue(journal), parsed.GetValue(journalMax), interrupts,
+                logs.CreateLogger("hyperscale"), context);
+            return wish is null
+                ? await ServeAsync(Read(file!, role, run.Logger), null, run)
+                : await JoinAsync(wish, run);
+        });
         return command;
     }
 
-    private static async Task<int> RunAsync(
-        NodeRole role, string file, (string? Path, int MibMax) journal, bool isVerbose, CliContext context)
+    public static void TellReady(NodeSettings settings, ServedNode node, CliContext context) =>
+        context.Out.WriteLine($"{settings.Id}: ready{(node.Url is { } url ? $", serving {url}" : "")}");
+
+    private static string More(NodeRole role, string name) => $$"""
+        Runs until SIGINT or SIGTERM. Then it takes no new work, ends its work for at most the time of
+        DRAIN_TIMEOUT_SECONDS (5s by default), and stops. A second signal ends it at once; this loses no
+        data. It logs to standard error. Environment variables count before the settings in the file.
+
+        Examples:
+          hyperscale {{name}} --config shell/examples/cluster/{{name}}-1.json
+        """ + (role == NodeRole.Worker
+            ? "\n  hyperscale worker --join https://gate-1.example:8400 --token hsj_..."
+            : "");
+
+    private static NodeSettings Read(string file, NodeRole role, ILogger logger)
     {
         var settings = NodeSettingsReader.Read(file);
         var (found, wanted) = (Figures.Word(settings.Role), Figures.Word(role));
@@ -56,18 +75,51 @@ internal static class NodeCommand
             throw new CliException(
                 ExitCode.Usage,
                 $"{file}: $.role: is '{found}', not '{wanted}'; use 'hyperscale {found}' for this file");
-        using var interrupts = Interrupts.Listen();
-        using var logs = NodeLogging.Create(isVerbose, LogLevel.Information);
-        var logger = logs.CreateLogger("hyperscale");
         Exposure.Check(settings, file, logger);
-        using var writer = journal.Path is { } path
-            ? JournalWriter.Open(path, journal.MibMax * 1024L * 1024, settings.Id, logger)
+        return settings;
+    }
+
+    private static async Task<int> JoinAsync(JoinWish wish, Run run)
+    {
+        JoinedWorker? worker = null;
+        using var ended = new CancellationTokenSource();
+        try
+        {
+            worker = await JoinedWorker.JoinAsync(wish, run.Context.Time, run.Logger, run.Interrupts.Asked);
+            return await ServeAsync(worker.Settings, worker.RenewAsync(ended.Token), run);
+        }
+        catch (OperationCanceledException) when (run.Interrupts.Asked.IsCancellationRequested)
+        {
+            return (int)ExitCode.Ok;
+        }
+        catch (JoinException e)
+        {
+            throw new CliException(
+                e.IsRefusal ? ExitCode.Usage : ExitCode.Unreachable,
+                $"{(worker is null ? "cannot join" : "the worker's certificate has expired")}: {e.Message}");
+        }
+        finally
+        {
+            await ended.CancelAsync();
+        }
+    }
+
+    /// <param name="renewal">Fails when a joined worker's certificate has expired; null for other
+    /// nodes.</param>
+    private static async Task<int> ServeAsync(NodeSettings settings, Task? renewal, Run run)
+    {
+        using var writer = run.Journal is { } path
+            ? JournalWriter.Open(path, run.JournalMibMax * 1024L * 1024, settings.Id, run.Logger)
             : null;
-        await using var node = await ServedNode.StartAsync(settings, logger, writer);
-        context.Out.WriteLine($"{settings.Id}: ready{(node.Url is { } url ? $", serving {url}" : "")}");
-        await Task.WhenAny(interrupts.UntilAskedAsync(), node.Completion);
+        await using var node = await ServedNode.StartAsync(settings, run.Logger, writer);
+        TellReady(settings, node, run.Context);
+        await Task.WhenAny(run.Interrupts.UntilAskedAsync(), node.Completion, renewal ?? node.Completion);
         await node.DrainAsync();
+        if (renewal is { IsFaulted: true }) await renewal;
         // A node that failed has said why in its log.
         return (int)(node.Completion.IsFaulted ? ExitCode.InternalError : ExitCode.Ok);
     }
+
+    private sealed record Run(
+        string? Journal, int JournalMibMax, Interrupts Interrupts, ILogger Logger, CliContext Context);
 }

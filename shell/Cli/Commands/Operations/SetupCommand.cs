@@ -1,0 +1,99 @@
+using System.CommandLine;
+using Hyperscale.Det.Shell.Bundles;
+using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Security;
+using Hyperscale.Det.Shell.Terminal;
+
+namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
+
+/// <summary>Makes a bundle for each host from the file that describes a cluster.</summary>
+internal static class SetupCommand
+{
+    private const string More = """
+        The cluster file names the hosts:
+
+          clusterId: shop
+          gates: { gate-1: 10.0.0.1, gate-2: 10.0.0.2, gate-3: 10.0.0.3 }
+          datacenters:
+            east:
+              managers: { manager-1: 10.0.1.1 }
+              workers: { worker-1: { host: 10.0.1.2, cores: 8 } }
+
+        Copy bundles/hosts/HOST to each host, and start it there with 'hyperscale up'. Clients read
+        bundles/clients/NAME/env. Keep bundles/private safe, and off the nodes.
+
+        Run it again after each change. It keeps the authority, all keys and all tokens, renews certificates
+        that end within 90 days, and says which bundles changed.
+
+        Examples:
+          hyperscale setup cluster.yaml
+        """;
+
+    public static Command Create(CliContext context)
+    {
+        var file = new Argument<string>("FILE") { Description = "The cluster file, in YAML or JSON" };
+        var into = new Option<string?>("--out")
+        {
+            HelpName = "DIR",
+            Description = "Where the bundles go [default: the folder bundles beside the cluster file]",
+        };
+        var command = new DescribedCommand("setup", "Make a bundle for each host of a cluster", More)
+        {
+            file, into,
+        };
+        command.SetAction(parsed =>
+        {
+            var path = parsed.GetRequiredValue(file);
+            var cluster = ClusterFileReader.Read(path);
+            var folder = parsed.GetValue(into) ?? Path.Combine(Path.GetDirectoryName(path)!, "bundles");
+            try
+            {
+                var changes = new BundleWriter(cluster, folder).Write(context.Time.GetUtcNow());
+                Tell(cluster, folder, changes, context);
+                return (int)ExitCode.Ok;
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+            {
+                throw new CliException(ExitCode.Usage, $"cannot write the bundles: {e.Message}");
+            }
+        });
+        return command;
+    }
+
+    private static void Tell(ClusterFile cluster, string folder, BundleChanges changes, CliContext context)
+    {
+        var hosts = cluster.Nodes.ToLookup(node => BundleWriter.FolderOf(node.Host));
+        foreach (var host in hosts)
+            context.Out.WriteLine(
+                $"{Shown(host.Key)} ({string.Join(", ", host.Select(node => node.Settings.Id))}): "
+                + StateOf(host.Key, changes));
+        foreach (var file in changes.Changed.Where(file => Path.GetFileName(file) == Bundle.Nodes))
+            if (Path.GetDirectoryName(file) is { } host && !hosts.Contains(host))
+                context.Out.WriteLine($"{Shown(host)}: has no nodes any more; drain and stop them there");
+        foreach (var (name, _) in cluster.Tokens)
+            context.Out.WriteLine($"client {name}: source {Shown($"clients/{name}/env")}");
+        foreach (var token in changes.JoinTokens)
+            context.Out.WriteLine(
+                $"join token {Shown($"join/{token.Name}.token")}: for {token.Datacenter}, "
+                + (token.Expires > context.Time.GetUtcNow() ? "valid until " : "expired on ")
+                + CertificateFaults.Date(token.Expires.UtcDateTime));
+        foreach (var name in changes.Revoked)
+            context.Out.WriteLine($"token {name}: is revoked once the gates have their new bundles");
+        context.Out.WriteLine($"keep {Shown(BundleWriter.Private)} safe, and off the nodes");
+
+        string Shown(string path) => Path.Combine(folder, path);
+    }
+
+    private static string StateOf(string host, BundleChanges changes)
+    {
+        if (changes.Added.Contains($"{host}/{Bundle.Nodes}"))
+            return "new; copy it to the host, and run 'hyperscale up' there";
+        var touched = changes.Added.Concat(changes.Changed)
+            .Where(file => file.StartsWith($"{host}/", StringComparison.Ordinal)).ToList();
+        if (touched.Count == 0) return "unchanged";
+        // Running nodes read certificates and tokens again, but not their node files.
+        return touched.Any(file => Path.GetDirectoryName(file) == host)
+            ? "changed; copy it to the host, and restart its nodes"
+            : "changed; copy it to the host, no restart is needed";
+    }
+}

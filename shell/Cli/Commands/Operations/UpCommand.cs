@@ -1,0 +1,67 @@
+using System.CommandLine;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Shell.Bundles;
+using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Config;
+using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Shell.Security;
+using Hyperscale.Det.Shell.Serving;
+using Hyperscale.Det.Shell.Terminal;
+
+namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
+
+/// <summary>Runs all nodes of one host's bundle.</summary>
+internal static class UpCommand
+{
+    private const string More = """
+        Runs the nodes in one process until SIGINT or SIGTERM, as 'hyperscale gate' runs one. If one node
+        fails, all stop.
+
+        Add --init at the first start of a new cluster or datacenter. It fails at later starts, so that a lost
+        disk is never taken for a new one.
+
+        Examples:
+          hyperscale up bundles/hosts/10.0.0.1 --init
+        """;
+
+    public static Command Create(CliContext context, Option<bool> verbose)
+    {
+        var folder = new Argument<string>("DIR") { Description = "The bundle that 'hyperscale setup' made" };
+        var init = new Option<bool>("--init") { Description = "Create the data directories first" };
+        var command = new DescribedCommand("up", "Run all nodes of a host's bundle", More) { folder, init };
+        command.SetAction((parsed, _) => RunAsync(
+            parsed.GetRequiredValue(folder), parsed.GetValue(init), parsed.GetValue(verbose), context));
+        return command;
+    }
+
+    private static async Task<int> RunAsync(string folder, bool isNew, bool isVerbose, CliContext context)
+    {
+        var files = Bundle.NodeFilesIn(folder);
+        List<NodeSettings> all = [.. files.Select(NodeSettingsReader.Read)];
+        using var interrupts = Interrupts.Listen();
+        using var logs = NodeLogging.Create(isVerbose, LogLevel.Information);
+        var logger = logs.CreateLogger("hyperscale");
+        foreach (var (settings, file) in all.Zip(files)) Exposure.Check(settings, file, logger);
+        foreach (var settings in all.Where(node => isNew && node.Role != NodeRole.Worker))
+            NodeDisk.Init(settings, ExistingDisk.KeepIfUnused);
+        var nodes = new List<ServedNode>();
+        try
+        {
+            foreach (var settings in all)
+            {
+                nodes.Add(await ServedNode.StartAsync(settings, logger));
+                NodeCommand.TellReady(settings, nodes[^1], context);
+            }
+
+            await Task.WhenAny([interrupts.UntilAskedAsync(), .. nodes.Select(node => node.Completion)]);
+            await Task.WhenAll(nodes.Select(node => node.DrainAsync()));
+            // A node that failed has said why in its log.
+            return (int)(nodes.Any(node => node.Completion.IsFaulted) ? ExitCode.InternalError : ExitCode.Ok);
+        }
+        finally
+        {
+            // Workers first: they still have something to tell their managers.
+            foreach (var node in Enumerable.Reverse(nodes)) await node.DisposeAsync();
+        }
+    }
+}
