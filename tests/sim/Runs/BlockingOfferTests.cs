@@ -1,6 +1,10 @@
-using Hyperscale.Det.Sim.Coverage;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Checkers;
+using Hyperscale.Det.Sim.Clients;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Runs;
+using Workload = Hyperscale.Det.Sim.Processes.SimProcess;
 
 namespace Hyperscale.Det.Tests.Sim.Runs;
 
@@ -136,21 +140,32 @@ public sealed class BlockingOfferTests
           "goodput": null }
         """;
 
-    // What the run met before it failed. Keep those that the bug needs.
-    private static readonly Probe[] Situations =
-    [
-        Probe.ConnectionRefused,
-    ];
-
     [Fact]
-    public void The_rule_jobs_start_holds()
+    public void A_younger_job_passes_one_that_waits_for_a_full_datacenter()
     {
         var plan = PlanFile.Read(World, out var fault);
         Assert.Equal("", fault);
+        var starts = new Starts();
 
-        var run = PlanRunner.Run(plan!);
+        var run = PlanRunner.Run(plan!, checkers: [.. AllCheckers.Create(), starts]);
 
         Assert.Null(run.Failure?.Message);
-        Assert.DoesNotContain(Situations, situation => run.Coverage.Count(situation) == 0);
+        var (waiter, younger) = (starts.Job("job-12"), starts.Job("job-1"));
+        Assert.True(waiter.AcceptedAt < younger.AcceptedAt);
+        Assert.True(starts.Of(younger) < waiter.EndedAt, "job-1 waited for the end of job-12");
+        Assert.True(starts.Of(younger) < starts.Of(waiter), "job-12 did not wait for the cores of 'uneven'");
+    }
+
+    private sealed class Starts() : Checker("starts", CheckerViews.None)
+    {
+        private readonly Dictionary<JobId, Instant> _first = [];
+
+        public override void OnProcessStarted(Workload process) =>
+            _first.TryAdd(process.Attempt.Slot.Job, process.StartedAt);
+
+        public AcceptedJob Job(string name) =>
+            World.Clients.Accepted.Values.Single(job => job.Spec.Name == name);
+
+        public Instant Of(AcceptedJob job) => _first.GetValueOrDefault(job.Id, Instant.Never);
     }
 }
