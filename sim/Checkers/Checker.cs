@@ -17,6 +17,7 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// <param name="views">The events that it watches.</param>
 public abstract class Checker(string name, CheckerViews views)
 {
+    private bool? _isCalm;
     private bool? _isSteady;
 
     public string Name { get; } = name;
@@ -31,15 +32,14 @@ public abstract class Checker(string name, CheckerViews views)
 
     /// <summary>Whether slow targets are the only faults. They must not affect the cluster's
     /// health.</summary>
-    protected bool IsCalm => World.Plan.Options.Families.All(family => family == FaultFamily.SlowTarget)
-        && World.Plan.Faults.All(fault => fault.Family == FaultFamily.SlowTarget);
+    protected bool IsCalm => _isCalm ??= HasOnly([FaultFamily.SlowTarget]);
 
     /// <summary>Whether only targets and workloads misbehave. Nodes, disks and the network work.</summary>
-    protected bool IsSteady => _isSteady ??= World.Plan.Options.Families
-        .Concat(World.Plan.Faults.Select(fault => fault.Family))
-        .All(FaultFamilies.OfWorkloads.Contains);
+    protected bool IsSteady => _isSteady ??= HasOnly(FaultFamilies.OfWorkloads);
 
     /// <summary>The fault of a world of <see cref="Profile.OneFault"/>; null in other worlds.</summary>
+    /// <remarks>One fault alone is not enough: that profile also keeps the network and the disks fast.
+    /// </remarks>
     protected PlannedFault? OnlyFault =>
         World.Plan is { Faults: [var fault] } plan && plan.Profile == Profile.OneFault.Name ? fault : null;
 
@@ -142,6 +142,9 @@ public abstract class Checker(string name, CheckerViews views)
         host.Node is GateNode gate && (gate.Ledger.TryGet(job, out var found)
             ? found.IsEnded || found.IsCancelling
             : gate.Ledger.ArchiveOf(job.Group)?.ChangedOp > job.Op));
+
+    private bool HasOnly(FaultFamily[] families) => World.Plan.Options.Families
+        .Concat(World.Plan.Faults.Select(fault => fault.Family)).All(families.Contains);
 
     private bool IsGate(string node) => World.HostOf(node).Place.Role == NodeRole.Gate;
 }
