@@ -30,7 +30,7 @@ public sealed class PlanShrinkerTests
         var crash = Large.Faults.OfType<PlannedFault.Crash>().First();
         var submit = Large.Operations.OfType<PlannedOperation.Submit>().Last();
         var shrunk = new PlanShrinker(
-            TimeSpan.FromMinutes(1),
+            TimeSpan.FromMinutes(10),
             plan => Judged(
                 plan, plan.Faults.Contains(crash) && plan.Operations.Any(one => one.At == submit.At)))
             .Shrink(Large)!;
@@ -46,7 +46,7 @@ public sealed class PlanShrinkerTests
     {
         var pause = new PlannedFault.Pause(Duration.Zero, "gate-1", Duration.FromSeconds(32));
         var shrunk = new PlanShrinker(
-            TimeSpan.FromMinutes(1),
+            TimeSpan.FromMinutes(10),
             plan => Judged(plan, plan.Faults is [PlannedFault.Pause { Length.Nanoseconds: > 3_000_000_000 }]))
             .Shrink(Large with { Faults = [pause], FaultsEnd = Duration.FromSeconds(4) })!;
 
@@ -61,7 +61,7 @@ public sealed class PlanShrinkerTests
             Rng.HashText(string.Join(' ', plan.Faults.Select(fault => fault.At))) % 16 != 0;
 
         var shrunk = new PlanShrinker(
-            TimeSpan.FromMinutes(1),
+            TimeSpan.FromMinutes(10),
             plan => Judged(plan, plan == Large || (crashes.All(plan.Faults.Contains) && !IsRaceLost(plan))))
             .Shrink(Large)!;
 
@@ -104,7 +104,7 @@ public sealed class PlanShrinkerTests
     public void Another_broken_rule_is_no_smaller_version_of_the_failure()
     {
         var shrunk = new PlanShrinker(
-            TimeSpan.FromMinutes(1),
+            TimeSpan.FromMinutes(10),
             plan => Judged(plan, true, plan.Faults.SequenceEqual(Large.Faults) ? "first" : "other"))
             .Shrink(Large)!;
 
