@@ -99,6 +99,9 @@ public sealed record GateConfig(
             : spec.StopWithoutGate ?? Capacity.JobStopWithoutGate,
     };
 
+    /// <summary>Version and commit of the program, for operators.</summary>
+    public string? Release { get; init; }
+
     public static readonly GateConfig Default = new(
         ResendInterval: Duration.FromMilliseconds(500),
         WatchDeadline: Duration.FromSeconds(10),
@@ -149,6 +152,9 @@ public sealed record ManagerConfig(
     /// <summary>Settings of the files of jobs.</summary>
     public FileConfig Files { get; init; } = FileConfig.Default;
 
+    /// <summary>Version and commit of the program, for operators.</summary>
+    public string? Release { get; init; }
+
     public static readonly ManagerConfig Default = new(
         LeaseTerm: Duration.FromSeconds(10),
         ResendInterval: Duration.FromMilliseconds(500),
@@ -188,6 +194,9 @@ public sealed record WorkerConfig(
 
     /// <summary>Settings of the files of jobs.</summary>
     public FileConfig Files { get; init; } = FileConfig.Default;
+
+    /// <summary>Version and commit of the program, for operators.</summary>
+    public string? Release { get; init; }
 
     public static WorkerConfig Default(int cores) => new(
         cores,

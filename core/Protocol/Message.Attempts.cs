@@ -58,6 +58,10 @@ public abstract partial record Message
         /// drain.</summary>
         [Field(6, Max = DrainingNode.RestLengthMax, IsClipped = true)]
         public string? Draining { get; init; }
+
+        /// <inheritdoc cref="NodeReport.Release"/>
+        [Field(7, Max = NodeReport.ReleaseLengthMax, IsClipped = true)]
+        public string? Release { get; init; }
     }
 
     public sealed record AttemptAccepted([Field(1)] AttemptKey Attempt) : Message;

@@ -13,7 +13,7 @@ using Hyperscale.Det.Shell.Telemetry;
 
 namespace Hyperscale.Det.Shell.Serving;
 
-/// <summary>The one node of this process; a gate serves HTTP as well.</summary>
+/// <summary>The one node of this process; it may serve HTTP as well.</summary>
 internal sealed class ServedNode : IAsyncDisposable
 {
     private readonly MetricsRegistry _metrics;
@@ -30,7 +30,7 @@ internal sealed class ServedNode : IAsyncDisposable
         _api = api;
     }
 
-    /// <summary>Where a gate serves HTTP; null on other nodes.</summary>
+    /// <summary>Where the node serves HTTP; null if it does not.</summary>
     public string? Url => _api?.Url;
 
     /// <summary>Ends with the node, faulted when it failed.</summary>
@@ -58,8 +58,10 @@ internal sealed class ServedNode : IAsyncDisposable
                         Tokens = tokens,
                         AllowedTargets = settings.AllowedTargets,
                     },
-                    GateOf(node, settings.Topology, metrics), logger,
-                    CancellationToken.None)
+                    settings.Role == NodeRole.Gate
+                        ? GateOf(node, settings.Topology, metrics)
+                        : new HostedNode(node, settings.Topology, metrics),
+                    logger, CancellationToken.None)
                 : null;
             return new ServedNode(metrics, node, api, settings.Settings.Drain.Timeout);
         }

@@ -1,5 +1,8 @@
+using System.Net;
+using System.Net.Sockets;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Config;
+using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Targets;
@@ -14,12 +17,38 @@ public sealed record WorkloadRules(AllowedTargets? Targets, CommandRules? Comman
 {
     public static readonly WorkloadRules None = new(null, null, null);
 
+    private static readonly TimeSpan LookUpMax = TimeSpan.FromSeconds(10);
+
     /// <exception cref="ConfigException">This worker cannot run commands as the user in its file.</exception>
     public static WorkloadRules Of(NodeSettings settings) =>
         new(settings.AllowedTargets, settings.Commands, UserOf(settings.Commands?.User));
 
-    /// <summary>Why a workload is not run; null if it is.</summary>
-    public string? FaultOf(WorkflowSpec workflow)
+    /// <summary>Why a workload is not run; null if it is. It may wait for a name server.</summary>
+    public string? FaultOf(WorkflowSpec workflow) =>
+        CommandFault(workflow) ?? (workflow.Tool?.Url is { } url ? TargetFault(new Uri(url)) : null);
+
+    /// <summary>A tool makes its own connections. So every address that it could choose must be
+    /// allowed.</summary>
+    private string? TargetFault(Uri url)
+    {
+        if (Targets is null) return null;
+        var (host, port) = (url.IdnHost, url.Port);
+        var refusal = $"target not allowed: this worker sends no load to {host}, port {port}";
+        if (!Targets.HasHost(host, port)) return refusal;
+        try
+        {
+            var found = Dns.GetHostAddressesAsync(host).WaitAsync(LookUpMax).GetAwaiter().GetResult();
+            return Array.Find(found, one => !TargetAddresses.IsAllowed(Targets, host, one, port)) is { } bad
+                ? $"{refusal}, because allowedTargets lacks its address {bad}"
+                : null;
+        }
+        catch (Exception e) when (e is SocketException or TimeoutException)
+        {
+            return $"the addresses of {host} could not be checked against allowedTargets: {e.Message}";
+        }
+    }
+
+    private string? CommandFault(WorkflowSpec workflow)
     {
         var program = workflow.Exec?.Command[0]
             ?? (workflow.Tool is { } tool ? ToolRules.Of(tool.Tool).Name : null);

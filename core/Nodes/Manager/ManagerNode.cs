@@ -29,6 +29,9 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
     private readonly NodeMembership _membership;
     private readonly DatacenterResources _resources;
     private readonly ManagerHeartbeat _heartbeat;
+    private readonly WorkerRoster _roster;
+    [NotInFingerprint("has no state")]
+    private readonly OwnReport _report;
     private readonly NodeFiles _files;
     private readonly NodeDrain _drain = new();
     private readonly PeerReleases _releases = new();
@@ -61,6 +64,8 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         _membership = new NodeMembership(id, managers, _replicas);
         _resources = new DatacenterResources(id, managers, config.WorkersMax);
         _heartbeat = new ManagerHeartbeat(id, topology.Gates, config.HeartbeatInterval);
+        _roster = new WorkerRoster(config);
+        _report = new OwnReport(id, NodeRole.Manager, config.Release, _replicas, _membership, _drain);
         _files = new NodeFiles(config.Files, topology.Gates, () => NeededFiles, (_, _) => { });
     }
 
@@ -184,6 +189,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
     {
         // Backups keep the workers' resources too, in case they become primary.
         if (message is Message.WorkerHeartbeat told) _resources.OnHeartbeat(from, told, _turn.Now);
+        if (message is Message.WorkerHeartbeat heard) _roster.OnHeartbeat(from, heard, _turn.Now);
         var verdict = message switch
         {
             ISlotCommand command => OnSlotCommand(from, command),
@@ -293,6 +299,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             Resources = _resources.Now(_turn.Now),
             Draining = [.. own, .. _primary?.Draining ?? []],
             Minor = ProtocolVersion.Current.Minor,
+            Report = _roster.Take(_report.At(_turn.Now) with { Leads = Leads }, Ledger.CoresOn, _turn.Now),
         };
         _heartbeat.Send(message, _turn);
         if (_primary is { Context: { IsGathering: true } context }) _heartbeat.SendBy(context.GatheredAt);

@@ -11,7 +11,7 @@ namespace Hyperscale.Det.Nodes.Worker;
 /// until a manager has it. The lease counts from when the answered heartbeat was sent, on the worker's own
 /// clock, so it ends before the manager gives the worker up.</remarks>
 [Fingerprinted]
-public sealed partial class WorkerNode : INode
+public sealed partial class WorkerNode : INode, IServingNode
 {
     /// <summary>How many sent heartbeats are remembered. Answers to older ones do not renew the
     /// lease.</summary>
@@ -86,6 +86,10 @@ public sealed partial class WorkerNode : INode
             return Instant.Sooner(next, _progressAt.NextDeadline);
         }
     }
+
+    /// <inheritdoc/>
+    public string? WhyNotReady(Instant now) =>
+        _leaseUntil > now ? null : $"{Id} has no lease: no manager that leads {_datacenter.Name} answers it";
 
     /// <inheritdoc/>
     public NodeVerdict Step(NodeInput input, Instant now, Outbox<NodeEffect> outbox)
@@ -281,6 +285,7 @@ public sealed partial class WorkerNode : INode
         {
             Resources = ReportNow(),
             Draining = _drain.Told,
+            Release = _config.Release,
         };
         foreach (var manager in _datacenter.Managers) Send(manager, message);
     }
