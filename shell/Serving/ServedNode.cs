@@ -7,6 +7,7 @@ using Hyperscale.Det.Shell.Access;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Hosting;
 using Hyperscale.Det.Shell.Http;
+using Hyperscale.Det.Shell.Joining;
 using Hyperscale.Det.Shell.Journals;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Telemetry;
@@ -55,6 +56,7 @@ internal sealed class ServedNode : IAsyncDisposable
                     OptionsOf(endpoint, settings.Settings.Idempotency) with
                     {
                         Certificates = node.Certificates,
+                        Admission = WorkerAdmission.Of(settings, TimeProvider.System),
                         Tokens = tokens,
                         AllowedTargets = settings.AllowedTargets,
                     },
