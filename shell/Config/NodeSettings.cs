@@ -10,7 +10,8 @@ namespace Hyperscale.Det.Shell.Config;
 /// <summary>What a configuration file says about one node and the cluster it belongs to.</summary>
 /// <param name="Datacenter">Empty on gates.</param>
 /// <param name="Listen">Where peers connect; null on workers that only dial.</param>
-/// <param name="HttpListen">Where clients connect; gates only.</param>
+/// <param name="HttpListen">Where clients connect. Managers and workers serve only probes and
+/// metrics there, and need none.</param>
 /// <param name="DataDirectory">Absolute path of the log's directory; empty on workers.</param>
 /// <param name="Cores">Cores that a worker offers; 0 on other nodes.</param>
 public sealed record NodeSettings(

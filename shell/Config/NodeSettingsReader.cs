@@ -269,10 +269,8 @@ public sealed class NodeSettingsReader
             fields.Fault("nodeId", $"gate '{id}' is not in $.topology.gates");
         if (isGate && node.Datacenter.Length > 0)
             fields.Fault("datacenter", "a gate is not in a datacenter; remove this field");
-        if (!isGate && node.HttpListen is not null)
-            fields.Fault("httpListen", "only gates serve HTTP; remove this field");
-        if (!isGate && node.AsksForTokens)
-            fields.Fault("tokens", "only gates ask for tokens; remove this field");
+        if (!isGate && node.AsksForTokens && node.HttpListen is null)
+            fields.Fault("tokens", "this node serves no HTTP; add httpListen, or remove this field");
         if (node.Role is NodeRole.Manager && node.AllowedTargets is not null)
             fields.Fault("allowedTargets", "only gates and workers check targets; remove this field");
         if (node.Role is not NodeRole.Worker && node.Commands is not null)

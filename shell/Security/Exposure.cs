@@ -1,4 +1,5 @@
 using System.Net;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Telemetry;
 
@@ -32,9 +33,10 @@ internal static class Exposure
         if (node.Tls is null)
             faults.Add(
                 $"$.httpListen: {node.HttpListen} speaks HTTP, which others can read and change; {Mend}");
+        var harm = node.Role == NodeRole.Gate ? "run jobs" : "read metrics";
         if (!node.AsksForTokens)
             faults.Add(
-                $"$.httpListen: everyone who reaches {node.HttpListen} can run jobs, because the HTTP API "
+                $"$.httpListen: everyone who reaches {node.HttpListen} can {harm}, because the HTTP API "
                 + "does not ask who they are; add \"tokens\" to the file ('hyperscale token' makes them), or "
                 + "listen on 127.0.0.1");
         return faults;

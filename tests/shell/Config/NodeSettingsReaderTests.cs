@@ -180,10 +180,10 @@ public class NodeSettingsReaderTests
     [InlineData("$.cores", null, "$.cores: is missing; a whole number from 1 to 4096 is needed")]
     [InlineData("$.cores", "0", "$.cores: is the number 0; a whole number from 1 to 4096 is needed")]
     [InlineData("$.dataDirectory", "\"d\"", "$.dataDirectory: a worker stores no data; remove this field")]
-    [InlineData(
-        "$.httpListen", "\"127.0.0.1:1\"", "$.httpListen: only gates serve HTTP; remove this field")]
     [InlineData("$.nodeId", "\"gate-1\"", "$.nodeId: 'gate-1' is already used at $.topology.gates[0].id")]
-    [InlineData("$.tokens", "\"tokens.json\"", "$.tokens: only gates ask for tokens; remove this field")]
+    [InlineData(
+        "$.tokens", "\"tokens.json\"",
+        "$.tokens: this node serves no HTTP; add httpListen, or remove this field")]
     [InlineData("$.commands", "{ \"user\": 1 }", "$.commands.user: is the number 1; a user's name is needed")]
     public void A_worker_out_of_place_is_told_so(string path, string? value, string expected) =>
         Assert.Contains(
