@@ -26,16 +26,15 @@ internal sealed class PeerTls(NodeCertificates certificates)
 
     /// <summary>Protects a connection that this node opened; null, or why that cannot be.</summary>
     public Task<string?> DialAsync(PeerConnection connection, CancellationToken cancellation) =>
-        ProtectAsync(connection, (tls, judge) =>
+        ProtectAsync(connection, (tls, current, judge) =>
         {
-            var current = certificates.Current;
             return tls.AuthenticateAsClientAsync(
                 new SslClientAuthenticationOptions
                 {
                     // Addresses of nodes may change; their names count.
                     TargetHost = "",
                     ClientCertificateContext = current.Context,
-                    CertificateChainPolicy = CertificateFaults.PolicyOf(current.Authorities),
+                    CertificateChainPolicy = current.PeerPolicy(),
                     RemoteCertificateValidationCallback = judge,
                     EnabledSslProtocols = SslProtocols.Tls13,
                     AllowTlsResume = false,
@@ -46,15 +45,14 @@ internal sealed class PeerTls(NodeCertificates certificates)
     /// <summary>Protects a connection that a peer opened; null, or why that cannot be.</summary>
     public async Task<string?> AcceptAsync(PeerConnection connection, CancellationToken cancellation)
     {
-        var fault = await ProtectAsync(connection, (tls, judge) =>
+        var fault = await ProtectAsync(connection, (tls, current, judge) =>
         {
-            var current = certificates.Current;
             return tls.AuthenticateAsServerAsync(
                 new SslServerAuthenticationOptions
                 {
                     ServerCertificateContext = current.Context,
                     ClientCertificateRequired = true,
-                    CertificateChainPolicy = CertificateFaults.PolicyOf(current.Authorities),
+                    CertificateChainPolicy = current.PeerPolicy(),
                     RemoteCertificateValidationCallback = judge,
                     EnabledSslProtocols = SslProtocols.Tls13,
                     AllowTlsResume = false,
@@ -75,18 +73,21 @@ internal sealed class PeerTls(NodeCertificates certificates)
             : $"its certificate is for {CertificateNames.List(names)}, not for {needed}";
     }
 
-    private static async Task<string?> ProtectAsync(
-        PeerConnection connection, Func<SslStream, RemoteCertificateValidationCallback, Task> authenticate)
+    private async Task<string?> ProtectAsync(
+        PeerConnection connection,
+        Func<SslStream, LoadedCertificate, RemoteCertificateValidationCallback, Task> authenticate)
     {
+        var current = certificates.Current;
         string? fault = null;
         var beginning = new BeginningStream(connection.Socket);
         var tls = new SslStream(beginning);
         connection.Protect(tls);
         try
         {
-            await authenticate(tls, (_, certificate, chain, errors) =>
+            await authenticate(tls, current, (_, certificate, chain, errors) =>
             {
-                fault = CertificateFaults.Of(certificate, chain, errors, host: null);
+                fault = CertificateFaults.Of(certificate, chain, errors, host: null)
+                    ?? current.Overreach(certificate, chain);
                 if (fault is not null && certificate is X509Certificate2 found)
                     fault += $" (it is for {CertificateNames.List(CertificateNames.NodesOf(found))})";
                 return fault is null;
