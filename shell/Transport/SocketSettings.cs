@@ -6,20 +6,19 @@ namespace Hyperscale.Det.Shell.Transport;
 internal static class SocketSettings
 {
     private const int UnconfirmedMax = 18;
-    private const int KeepAliveSeconds = 5;
+    private const int KeepAliveSeconds = 1;
 
     public static void Apply(Socket socket, TransportOptions options)
     {
         socket.NoDelay = true;
-        // A peer whose machine is gone says nothing: its silence ends the connection.
+        // So a connection with nothing to send also has something to confirm.
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
         socket.SetSocketOption(
             SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, KeepAliveSeconds);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 2);
-        // Linux's TCP_USER_TIMEOUT, in milliseconds: as long what is sent may go unconfirmed.
+        // Linux's TCP_USER_TIMEOUT, in milliseconds: how long data or those probes may go unconfirmed.
         socket.SetRawSocketOption(
             (int)SocketOptionLevel.Tcp, UnconfirmedMax,
-            BitConverter.GetBytes((int)options.StallMax.TotalMilliseconds));
+            BitConverter.GetBytes((int)options.SilenceMax.TotalMilliseconds));
     }
 }

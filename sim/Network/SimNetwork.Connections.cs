@@ -44,6 +44,15 @@ public sealed partial class SimNetwork
         return true;
     }
 
+    /// <summary>All open connections lose what is sent from now on, and nobody is told. Each end sends
+    /// something within a second, and gives up when that has stalled.</summary>
+    public void ForgetConnections()
+    {
+        var notice = Duration.FromSeconds(1) + _options.StallLimit;
+        foreach (var connection in _open.OfType<Connection>().Where(open => open.IsEstablished).Distinct())
+            Break(connection, notice, notice);
+    }
+
     /// <summary>A process ended, and its connections with it. If its machine still runs, it tells the
     /// peers.</summary>
     public void OnProcessEnded(int node, CrashExtent extent)
