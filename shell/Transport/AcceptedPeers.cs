@@ -8,11 +8,9 @@ namespace Hyperscale.Det.Shell.Transport;
 /// <summary>The peers that are connected here: one connection each, the newest.</summary>
 /// <remarks>A peer without an address is sent to over the connection that it opened. While there is none,
 /// what is sent to it is lost, and the node is told so as soon as there is one again.</remarks>
-/// <param name="isDialed">Whether a peer has an address, so that its connection here only brings
-/// messages.</param>
-/// <param name="onSeen">Told of every peer that connects.</param>
-internal sealed class AcceptedPeers(
-    TransportContext context, Func<NodeId, bool> isDialed, Action<NodeId> onSeen)
+/// <param name="dialed">The peers with an address. Each has its own queue, and is offered the
+/// connection.</param>
+internal sealed class AcceptedPeers(TransportContext context, IReadOnlyDictionary<NodeId, DialedPeer> dialed)
 {
     private const int MissedMax = 4096;
 
@@ -51,18 +49,20 @@ internal sealed class AcceptedPeers(
         var peer = hello.Node;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var options = context.Options;
-        var queue = isDialed(peer) ? null : new SendQueue(options.QueueMessagesMax, options.QueueBytesMax);
-        var entry = new Entry(queue, ending);
+        var known = dialed.GetValueOrDefault(peer);
+        var queue = known is null ? new SendQueue(options.QueueMessagesMax, options.QueueBytesMax) : null;
+        var session = new PeerSession(connection, frames, peer, context);
+        var entry = new Entry(queue, new WayBack(session), ending);
+        if (queue is not null) entry.Way.TryUse(queue);
         var (older, hasMissed) = Enter(peer, entry);
         try
         {
-            if (older is not null) await older.Ended.Task;
+            if (older is not null) await older.Way.Ended;
             if (hasMissed) context.Mailbox.Signal(new NodeInput.PeerLost(peer));
-            onSeen(peer);
+            known?.Offer(entry.Way);
             ShellLog.PeerAccepted(context.Logger, context.Self, peer, address, hello.Boot);
             context.Metrics.Connected(1);
-            var session = new PeerSession(connection, frames, peer, context);
-            var reason = await session.RunAsync(queue, ending.Token);
+            var reason = await session.RunAsync(entry.Way.Queue, ending.Token);
             context.Metrics.Connected(-1);
             ShellLog.PeerDisconnected(context.Logger, context.Self, peer.Name, address, reason);
             Leave(peer, entry);
@@ -71,7 +71,7 @@ internal sealed class AcceptedPeers(
         finally
         {
             Leave(peer, entry);
-            entry.Ended.SetResult();
+            entry.Way.End();
         }
     }
 
@@ -116,14 +116,12 @@ internal sealed class AcceptedPeers(
         entry.Queue?.Close();
     }
 
-    private sealed record Entry(SendQueue? Queue, CancellationTokenSource Ending)
+    private sealed record Entry(SendQueue? Queue, WayBack Way, CancellationTokenSource Ending)
     {
-        public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
         public void Close()
         {
             if (Queue is not null) Queue.Close();
-            else _ = Ending.CancelAsync();
+            else if (Way.TryWithdraw()) _ = Ending.CancelAsync();
         }
     }
 }

@@ -14,19 +14,24 @@ internal sealed class PeerSession(
 
     private int _received;
     private bool _isDeaf;
+    private long _heardAt = context.Time.GetTimestamp();
 
     /// <summary>Whether anything was given to the connection that the peer may not have received.</summary>
     public bool HasSent { get; private set; }
 
+    /// <summary>Since the peer's last message, or its hello.</summary>
+    public TimeSpan SilentFor => context.Time.GetElapsedTime(Volatile.Read(ref _heardAt));
+
     /// <summary>Exchanges messages until the connection ends; never throws.</summary>
-    /// <param name="queue">What to send; null where messages only come in. Once it is closed and empty, the
-    /// session ends as soon as the peer has read all.</param>
+    /// <param name="sending">What to send; messages only come in until it is known, or if it is null. Once
+    /// the queue is closed and empty, the session ends as soon as the peer has read all.</param>
     /// <returns>Why it ended.</returns>
-    public async Task<string> RunAsync(SendQueue? queue, CancellationToken cancellation)
+    public async Task<string> RunAsync(Task<SendQueue?> sending, CancellationToken cancellation)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var reading = ReadAsync(ending.Token);
-        if (queue is null) return await reading;
+        if (await Task.WhenAny(sending, reading) == reading || await sending is not { } queue)
+            return await reading;
         var writing = WriteAsync(queue, ending.Token);
         var first = await Task.WhenAny(reading, writing);
         // A flushed session goes on reading until the peer closes, so that nothing cuts what is under way.
@@ -41,6 +46,7 @@ internal sealed class PeerSession(
         {
             while (await frames.NextAsync(Frame.PayloadBytesMax, cancellation) is { } payload)
             {
+                Volatile.Write(ref _heardAt, context.Time.GetTimestamp());
                 if (_isDeaf) continue;
                 if (!MessageCodec.TryDecode(payload.Span, out var message, out var fault))
                     return $"the peer sent a message that cannot be read: {fault}";

@@ -15,8 +15,8 @@ namespace Hyperscale.Det.Shell.Transport;
 
 /// <summary>What a transport works with.</summary>
 /// <param name="Datacenter">Empty on gates and clients.</param>
-/// <param name="Addresses">The peers that are dialed; all others are sent to over connections they
-/// opened.</param>
+/// <param name="Addresses">The peers that can be dialed; all others are sent to over connections they
+/// opened. An address may change while the node runs.</param>
 /// <param name="Listener">Where peers connect; owned by the transport. Null on nodes that only dial.</param>
 /// <param name="Mailbox">Where what is received goes.</param>
 public sealed record PeerTransportParts(
@@ -66,8 +66,8 @@ public sealed class PeerTransport : IPeerTransport, IAsyncDisposable
             parts.Self, parts.Options, parts.Mailbox, new OpenSockets(),
             new TransportMetrics(parts.Meter, parts.Self), parts.Time, parts.Logger);
         _dialed = parts.Addresses.Where(peer => peer.Key != parts.Self)
-            .ToDictionary(peer => peer.Key, peer => new DialedPeer(peer.Key, peer.Value, _context));
-        _accepted = new AcceptedPeers(_context, _dialed.ContainsKey, OnSeen);
+            .ToDictionary(peer => peer.Key, peer => new DialedPeer(peer.Key, parts.Addresses, _context));
+        _accepted = new AcceptedPeers(_context, _dialed);
         // TLS protects only connections. Who could send datagrams could say that any node is dead.
         if (parts.Certificates is not null)
         {
@@ -191,11 +191,6 @@ public sealed class PeerTransport : IPeerTransport, IAsyncDisposable
     public async ValueTask DisposeAsync() => await StopAsync();
 
     private void Run(Func<Task> work) => _running.Add(Task.Run(() => _context.GuardAsync(work)));
-
-    private void OnSeen(NodeId peer)
-    {
-        if (_dialed.TryGetValue(peer, out var dialed)) dialed.OnSeen();
-    }
 
     private void OnTooLarge(NodeId to, Message message, int max)
     {
