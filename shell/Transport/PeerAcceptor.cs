@@ -1,13 +1,19 @@
 using System.Net.Sockets;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Telemetry;
+using Microsoft.Extensions.Logging;
 
 namespace Hyperscale.Det.Shell.Transport;
 
 /// <summary>Takes connections and hands those that pass the handshake on.</summary>
-internal sealed class PeerAcceptor(
+internal sealed partial class PeerAcceptor(
     Socket listener, PeerHandshake handshake, AcceptedPeers peers, TransportContext context)
 {
     private static readonly TimeSpan FaultPause = TimeSpan.FromMilliseconds(100);
+
+    // Timers cannot wait much longer. A peer that is cut off too early connects again.
+    private static readonly TimeSpan TermMax = TimeSpan.FromDays(40);
 
     /// <summary>Accepts until <paramref name="accepting"/> is cancelled; connections live on until
     /// <paramref name="serving"/> is. Never throws.</summary>
@@ -57,7 +63,7 @@ internal sealed class PeerAcceptor(
             SocketSettings.Apply(socket, context.Options);
             var greeting = await GreetAsync(connection, frames, serving);
             if (greeting.Hello is { } hello)
-                await peers.ServeAsync(connection, frames, hello, address, serving);
+                await ServeAsync(connection, frames, hello, address, serving);
             else Refuse(greeting.Name, address, greeting.Fault);
         }
         catch (SocketException e)
@@ -72,6 +78,19 @@ internal sealed class PeerAcceptor(
         {
             context.Sockets.Close(socket);
         }
+    }
+
+    /// <summary>Serves a peer that is welcome; a joined worker until its certificate ends.</summary>
+    private async Task ServeAsync(
+        PeerConnection connection, FrameReader frames, Hello hello, string address, CancellationToken serving)
+    {
+        var term = handshake.EndOf(connection) - context.Time.GetUtcNow() is { } left
+            ? TimeSpan.FromTicks(Math.Clamp(left.Ticks, 0, TermMax.Ticks))
+            : Timeout.InfiniteTimeSpan;
+        using var over = new CancellationTokenSource(term, context.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(over.Token, serving);
+        await peers.ServeAsync(connection, frames, hello, address, either.Token);
+        if (over.IsCancellationRequested) CertificateEnded(context.Logger, context.Self, hello.Node);
     }
 
     private async Task<Greeting> GreetAsync(
@@ -107,4 +126,8 @@ internal sealed class PeerAcceptor(
             return "?";
         }
     }
+
+    [LoggerMessage(72, LogLevel.Information,
+        "{Node}: the certificate that {Peer} connected with has ended; it must connect with a new one")]
+    private static partial void CertificateEnded(ILogger logger, NodeId node, NodeId peer);
 }

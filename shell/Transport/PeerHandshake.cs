@@ -56,6 +56,9 @@ internal sealed class PeerHandshake
         return greeting;
     }
 
+    /// <inheritdoc cref="PeerTls.EndOf"/>
+    public DateTimeOffset? EndOf(PeerConnection connection) => _tls?.EndOf(connection);
+
     private async Task<Greeting?> TryGreetAsync(
         PeerConnection connection, FrameReader frames, NodeId expected, CancellationToken cancellation)
     {

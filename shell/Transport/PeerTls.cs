@@ -63,6 +63,10 @@ internal sealed class PeerTls(NodeCertificates certificates)
         return fault;
     }
 
+    /// <inheritdoc cref="LoadedCertificate.EndOf"/>
+    public DateTimeOffset? EndOf(PeerConnection connection) =>
+        certificates.Current.EndOf(connection.Certificate);
+
     /// <summary>Why the peer's certificate does not fit its hello; null when it does.</summary>
     public static string? Refusal(PeerConnection connection, Hello peer)
     {
