@@ -33,6 +33,8 @@ public static partial class JobFields
         foreach (var line in status.Slo.Take(JobLimits.RoutingLinesMax))
             writer.Text(10, JobLimits.Clip(line));
         if (status.Owner is { } owner) writer.Text(12, owner);
+        if (status.IsRestored) writer.Flag(13, true);
+        if (status.IsHeld) writer.Flag(14, true);
     }
 
     public static JobStatus? ReadJobStatus(ref FieldReader reader)
@@ -70,6 +72,8 @@ public static partial class JobFields
         7 => job with { Ended = ReadWallTime(ref reader, "ended") },
         11 => job with { IsAborted = reader.Flag("isAborted") },
         12 => job with { Owner = reader.Text("owner", JobLimits.NameLengthMax) },
+        13 => job with { IsRestored = reader.Flag("isRestored") },
+        14 => job with { IsHeld = reader.Flag("isHeld") },
         _ => job,
     };
 

@@ -42,7 +42,12 @@ public abstract partial record ClientRequest
         public string? Owner { get; init; }
     }
 
-    public sealed record GetJob([Field(1)] JobId Job) : ClientRequest;
+    public sealed record GetJob([Field(1)] JobId Job) : ClientRequest
+    {
+        /// <summary>Ends the job's hold first. If the answer still has it as held, ask again.</summary>
+        [Field(2)]
+        public bool Resumes { get; init; }
+    }
 
     /// <summary>Like <see cref="GetJob"/>, with explanations.</summary>
     public sealed record ExplainJob([Field(1)] JobId Job) : ClientRequest;

@@ -37,6 +37,14 @@ public sealed class LedgerCopies
         return true;
     }
 
+    /// <summary>Adds a command to the log of a group. The entry follows from the copies alone, so every
+    /// restored node gets the same one.</summary>
+    public void Append(int group, ReadOnlyMemory<byte> command)
+    {
+        var replica = _newest[group];
+        replica.Log.Append(VsrEntry.After(replica.Log.End, replica.View, replica.Log.LastStamp, command));
+    }
+
     /// <summary>The records of a new log that begins with these groups.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> RecordsOf(IEnumerable<int> groups)
     {

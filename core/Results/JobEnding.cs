@@ -9,6 +9,10 @@ public sealed partial record JobEnding(
     [Field(2)] long Requests,
     [Field(3)] long Errors)
 {
+    /// <inheritdoc cref="ReportRow.IsUnknown"/>
+    [Field(4)]
+    public bool IsUnknown { get; init; }
+
     private JobEnding? AfterRead(ref FieldReader reader)
     {
         if (Errors > Requests)

@@ -52,7 +52,7 @@ public sealed record JobReport(
                     workflow.Item.Name,
                     runs.Where(run => run.Index - run.Part.Index == workflow.Index).ToList())),
         ];
-        return new JobReport(
+        var report = new JobReport(
             status.State,
             status.Reason,
             ReportCoverage.Of(status, runs),
@@ -70,6 +70,10 @@ public sealed record JobReport(
             Notes = ReportNotes.Of(status, runs, thresholds),
             Failures = WorkflowFailure.In(spec, runs),
             IsAborted = status.IsAborted,
+        };
+        return report.With(new UnknownLoad(status, runs)) with
+        {
+            Notes = [.. report.Notes, .. UnknownLoad.NotesOn(status)],
         };
     }
 
@@ -95,6 +99,20 @@ public sealed record JobReport(
         return outcome.Workflows.Select(result =>
             WorkflowRun.Of(slot.Datacenter, workflows[result.Workflow], result));
     }
+
+    private JobReport With(UnknownLoad unknown) => !unknown.Exists ? this : this with
+    {
+        Coverage = Coverage with
+        {
+            IsPartlyUnknown = true,
+            DoneRequests = Coverage.DoneRequests == 0 ? null : Coverage.DoneRequests,
+        },
+        Totals = unknown.Mark(Totals),
+        Workflows = [.. Workflows.Select(unknown.Mark)],
+        Datacenters = [.. Datacenters.Select(unknown.Mark)],
+        Cells = [.. Cells.Select(unknown.Mark)],
+        Workers = [.. Workers.Select(unknown.Mark)],
+    };
 
     private static List<ReportRow> WorkersOf(IEnumerable<WorkflowRun> runs) =>
     [

@@ -30,6 +30,13 @@ public sealed record JobStatus(
     /// stored the job.</summary>
     public string? Owner { get; init; }
 
+    /// <summary>Whether it was open in the backup from which the cluster was restored. What it sent in the
+    /// earlier cluster and had not reported is unknown.</summary>
+    public bool IsRestored { get; init; }
+
+    /// <summary>Whether it is restored and sends no load until an operator agrees.</summary>
+    public bool IsHeld { get; init; }
+
     /// <summary>Whether it went through <see cref="JobMask"/>. Then <see cref="Spec"/> is only there to
     /// compute with: its reader must not get it as it is.</summary>
     public bool IsMasked { get; init; }
@@ -54,6 +61,24 @@ public sealed partial record SlotStatus(
     /// themselves.</summary>
     [Field(7)]
     public Wait? Wait { get; init; }
+
+    /// <summary>How long its datacenter has said nothing about it; null if it answers, or if this gate does
+    /// not know.</summary>
+    [Field(8, Max = JobLimits.NanosecondsMax, IsClipped = true)]
+    public Duration? SilentFor { get; init; }
+
+    /// <summary>Until when its load may run if no gate reaches the datacenter. Null while the job runs and
+    /// the datacenter answers, and once the load has stopped.</summary>
+    [Field(9, Max = JobLimits.WallTimeMax)]
+    public WallTime? LoadUntil { get; init; }
+
+    /// <summary>Whether it may have sent load, and the status has no numbers of it.</summary>
+    [Field(10)]
+    public bool IsUnheard { get; init; }
+
+    /// <summary>Whether its outcome came after the job's end.</summary>
+    [Field(11)]
+    public bool IsLate { get; init; }
 
     /// <summary>The same with changed numbers.</summary>
     internal SlotStatus WithStats(Func<RunStats, RunStats> change) => this with
@@ -169,6 +194,10 @@ public sealed partial record JobSummary(
     /// <inheritdoc cref="JobStatus.Owner"/>
     [Field(7, Max = JobLimits.NameLengthMax)]
     public string? Owner { get; init; }
+
+    /// <inheritdoc cref="JobStatus.IsHeld"/>
+    [Field(8)]
+    public bool IsHeld { get; init; }
 
     public bool IsTerminal => State is JobState.Completed or JobState.Failed or JobState.Cancelled;
 }

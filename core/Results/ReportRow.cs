@@ -6,6 +6,10 @@ namespace Hyperscale.Det.Results;
 /// <summary>The merged numbers of a part of a job. A null name means all.</summary>
 public sealed record ReportRow(string? Workflow, string? Datacenter, string? Worker, RunStats Stats)
 {
+    /// <summary>Whether it has no requests only because none were reported. The target may have got
+    /// some.</summary>
+    public bool IsUnknown { get; init; }
+
     public long Requests => Stats.Requests;
 
     public long Errors => Stats.Errors;
@@ -52,6 +56,9 @@ public sealed record WorkflowRun(
 
     /// <summary>The numbers of the earlier attempts.</summary>
     public RunStats Repeated => EarlierAttempt.Sum(Earlier);
+
+    /// <summary>Whether it was lost before its first report.</summary>
+    internal bool IsUnheard => State == AttemptState.Lost && Stats is { Requests: 0, Ran.Nanoseconds: 0 };
 
     /// <summary>Its numbers by worker, one part for each attempt.</summary>
     internal IReadOnlyList<(string Worker, RunStats Stats)> Parts { get; private init; } = [];
@@ -102,7 +109,7 @@ public sealed record WorkflowRun(
 /// <param name="PlannedRequests">Planned requests of all workflows with a rate, in all wanted datacenters;
 /// null if there are none. With virtual users, the number cannot be planned.</param>
 /// <param name="DoneRequests">Requests that the last attempts of these workflows made. Missing ones were
-/// dropped, cut off or never started.</param>
+/// dropped, cut off or never started. Null if it is unknown.</param>
 public sealed record ReportCoverage(
     int Wanted,
     int Completed,
@@ -114,6 +121,9 @@ public sealed record ReportCoverage(
 {
     /// <summary>Requests of earlier attempts. The target got them in addition to the planned ones.</summary>
     public long RepeatedRequests { get; init; }
+
+    /// <summary>Whether a part of the job may have sent requests and reported none.</summary>
+    public bool IsPartlyUnknown { get; init; }
 
     internal static ReportCoverage Of(JobStatus status, IReadOnlyList<WorkflowRun> runs)
     {

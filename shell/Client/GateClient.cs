@@ -136,6 +136,14 @@ internal sealed partial class GateClient : IDisposable
             CancellationDoubt(job),
             cancellation);
 
+    /// <summary>Lets a held job run.</summary>
+    public Task<StatusJson> ResumeAsync(JobId job, CancellationToken cancellation) => AskAsync(
+        () => new HttpRequestMessage(HttpMethod.Delete, $"v1/jobs/{job}/hold"),
+        ApiJson.Compact.StatusJson,
+        NewTries(RequestEffect.RepeatableChange, TryLimits.OfCommands, isPatient: false),
+        $"no gate could say whether job {job} was resumed; to be sure, run 'hyperscale resume {job}' again",
+        cancellation);
+
     /// <summary>What a user is told if a job may or may not have been cancelled.</summary>
     public static string CancellationDoubt(JobId job) =>
         $"no gate could say whether job {job} was cancelled; to be sure, run 'hyperscale cancel {job}' "

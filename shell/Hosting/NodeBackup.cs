@@ -1,10 +1,12 @@
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Files;
+using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Nodes.Gate.Archive;
 using Hyperscale.Det.Nodes.Layouts;
 using Hyperscale.Det.Replication;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Disk;
 using Hyperscale.Det.Shell.Platform;
@@ -43,11 +45,13 @@ public static class NodeBackup
     }
 
     /// <summary>Makes the data directories of new gates from copies of an earlier cluster's gates.</summary>
+    /// <param name="onHeld">Is told of each open job. The new gates hold it.</param>
     /// <returns>A line for each file of ended jobs that is missing or damaged.</returns>
     /// <exception cref="DataDirectoryException">The copies are not enough, or a directory is in
     /// use.</exception>
     public static IReadOnlyList<string> Restore(
-        IReadOnlyList<NodeSettings> gates, IReadOnlyList<string> copies, Action<string>? warn = null)
+        IReadOnlyList<NodeSettings> gates, IReadOnlyList<string> copies, Action<string>? warn = null,
+        Action<JobSummary>? onHeld = null)
     {
         var ledgers = new LedgerCopies();
         var layouts = new LayoutCopies();
@@ -56,6 +60,8 @@ public static class NodeBackup
             throw new DataDirectoryException(refusal);
         if (layouts.Warning(gates[0].Topology, ledgers) is { } warning) warn?.Invoke(warning);
         var archive = ArchiveOf(ledgers, gates[0].Topology, string.Join(", ", copies));
+        var held = CopiedJobs.Hold(ledgers, () => LedgerOf(gates[0].Topology))
+            ?? throw Unreadable(string.Join(", ", copies));
         var faults = new List<string>();
         foreach (var gate in gates)
         {
@@ -75,6 +81,7 @@ public static class NodeBackup
             faults.AddRange(FaultsIn(gate.DataDirectory, archive.Where(one => groups.Contains(one.Group))));
         }
 
+        foreach (var job in held) onHeld?.Invoke(job);
         return [.. faults.Distinct()];
     }
 
@@ -102,12 +109,16 @@ public static class NodeBackup
         layouts?.Add(owner, files!);
     }
 
-    private static IReadOnlyList<FileId> ArchiveOf(LedgerCopies ledgers, Topology topology, string copies) =>
-        CopiedArchive.FilesOf(
-            ledgers, () => new GateNode(topology.Gates[0], topology, GateConfig.Default).Ledger)
-        ?? throw new DataDirectoryException($"this release cannot read the jobs in {copies}");
+    internal static IReadOnlyList<FileId> ArchiveOf(LedgerCopies ledgers, Topology topology, string copies) =>
+        CopiedArchive.FilesOf(ledgers, () => LedgerOf(topology)) ?? throw Unreadable(copies);
 
-    private static IEnumerable<string> FaultsIn(string directory, IEnumerable<FileId> needed)
+    private static JobLedger LedgerOf(Topology topology) =>
+        new GateNode(topology.Gates[0], topology, GateConfig.Default).Ledger;
+
+    private static DataDirectoryException Unreadable(string copies) =>
+        new($"this release cannot read the jobs in {copies}");
+
+    internal static IEnumerable<string> FaultsIn(string directory, IEnumerable<FileId> needed)
     {
         var files = JobFileDirectory.In(directory);
         foreach (var file in needed)
@@ -118,7 +129,7 @@ public static class NodeBackup
         }
     }
 
-    private static void CopyJobFiles(string from, string into, Func<FileId, bool> isWanted)
+    internal static void CopyJobFiles(string from, string into, Func<FileId, bool> isWanted)
     {
         var (source, target) = (JobFileDirectory.In(from), JobFileDirectory.In(into));
         foreach (var file in source.Kept().Where(isWanted))

@@ -45,6 +45,10 @@ internal sealed class JobEndpoints(
             Needs = AccessRole.Submit,
             Change = "cancel",
         },
+        new("DELETE", "/v1/jobs/{id}/hold", "let a job run that is held after a restore", [], ResumeAsync)
+        {
+            Change = "resume",
+        },
     ];
 
     private async Task SubmitAsync(HttpContext context)
@@ -205,6 +209,18 @@ internal sealed class JobEndpoints(
         }
 
         await Problems.WriteAsync(context, answer, Problems.CancellationUnknown);
+    }
+
+    private async Task ResumeAsync(HttpContext context)
+    {
+        if (await IdOf(context) is not { } id) return;
+        var answer = await ReaderOf(context).AskAsync(new ClientRequest.GetJob(id) { Resumes = true });
+        if (answer is ClientResponse.Status { Job: { IsHeld: false } job })
+            await _json.WriteAsync(context, JobJson.Full(job), ApiJson.Compact.StatusJson);
+        else if (answer is ClientResponse.Status)
+            await Problems.WriteAsync(context, Problems.Unanswered("the gates have not stored it yet"));
+        else
+            await Problems.WriteAsync(context, answer, Problems.Unanswered);
     }
 
     private JobReader ReaderOf(HttpContext context) => new(gate, context);

@@ -44,7 +44,7 @@ public sealed record JobListJson(IReadOnlyList<SummaryJson> Jobs, IReadOnlyList<
 public sealed record SummaryJson(JobId Id, string Name, JobState State, string Reason, WallTime Submitted)
 {
     /// <summary>As in the job's report. This and the following are absent while the job runs, and if an older
-    /// release listed or archived it.</summary>
+    /// release listed or archived it. The numbers are also absent if they are unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JobConclusion? Conclusion { get; init; }
 
@@ -61,14 +61,19 @@ public sealed record SummaryJson(JobId Id, string Name, JobState State, string R
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Owner { get; init; }
 
+    /// <summary>Whether it waits for an operator after a restore; absent if not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsHeld { get; init; }
+
     public static SummaryJson Of(JobSummary job) =>
         new(job.Id, job.Name, job.State, job.Reason, job.Submitted)
         {
             Owner = job.Owner,
             Conclusion = job.Ending?.Conclusion,
-            Requests = job.Ending?.Requests,
-            Errors = job.Ending?.Errors,
-            ErrorRate = job.Ending is { } ending
+            IsHeld = job.IsHeld,
+            Requests = job.Ending is { IsUnknown: false } ? job.Ending.Requests : null,
+            Errors = job.Ending is { IsUnknown: false } ? job.Ending.Errors : null,
+            ErrorRate = job.Ending is { IsUnknown: false } ending
                 ? ReportRow.Millionths(ending.Errors, ending.Requests) / 1_000_000m
                 : null,
         };

@@ -69,6 +69,7 @@ public static class JobJson
         Since = status.Since,
         Owner = status.Owner,
         IsMasked = status.IsMasked,
+        IsHeld = status.IsHeld,
         Failures = hasDetails && report is null ? FailureJson.Of(WorkflowFailure.In(status)) : null,
     };
 
@@ -87,12 +88,18 @@ public static class JobJson
         slot.Phase,
         slot.Outcome?.State,
         slot.Outcome?.Reason ?? slot.Reason,
-        [.. spec.Workflows.Select((workflow, i) => Workflow(slot, i, workflow, hasDetails))]);
+        [.. spec.Workflows.Select((workflow, i) => Workflow(slot, i, workflow, hasDetails))])
+    {
+        SilentSeconds = slot.SilentFor?.Milliseconds / 1000,
+        LoadUntil = slot.LoadUntil,
+    };
 
     private static WorkflowJson Workflow(SlotStatus slot, int index, WorkflowSpec spec, bool hasDetails)
     {
         var progress = slot.Workflows.FirstOrDefault(p => p.Workflow == index);
         var result = slot.Outcome?.Workflows.FirstOrDefault(r => r.Workflow == index);
+        var stats = result?.Stats ?? progress?.Stats ?? RunStats.None;
+        var isUnknown = slot.IsUnheard || (result?.Outcome.State == AttemptState.Lost && stats.Requests == 0);
         return new WorkflowJson(
             spec.Name,
             slot.Outcome is not null ? WorkflowPhase.Ended : progress?.Phase ?? WorkflowPhase.Waiting,
@@ -101,7 +108,7 @@ public static class JobJson
             result?.Worker ?? progress?.Worker ?? "",
             result?.Attempts ?? 0,
             result?.Outcome.ExitCode,
-            NumbersJson.Of(result?.Stats ?? progress?.Stats ?? RunStats.None),
+            NumbersJson.Of(stats) with { IsUnknown = isUnknown && spec.MakesLoad },
             hasDetails && result is not null ? Output(result.Outcome.Output.Span) : null)
         {
             Part = spec.Part.Count > 1 ? $"{spec.Part.Index + 1} of {spec.Part.Count}" : null,

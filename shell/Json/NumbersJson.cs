@@ -24,6 +24,11 @@ public sealed record NumbersJson(
     decimal? MaxMs,
     IReadOnlyList<ErrorKindJson> ErrorKinds)
 {
+    /// <summary>Whether nothing was reported, although load may have run. Then the counts mean nothing.
+    /// Absent if not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnknown { get; init; }
+
     /// <summary>For how long load was made, all attempts and datacenters together.</summary>
     public decimal LoadSeconds { get; init; }
 
@@ -45,6 +50,8 @@ public sealed record NumbersJson(
     /// <summary>How late the load generator itself was; absent when it was not measured.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LatencyJson? Lag { get; init; }
+
+    public static NumbersJson Of(ReportRow row) => Of(row.Stats) with { IsUnknown = row.IsUnknown };
 
     public static NumbersJson Of(RunStats stats)
     {

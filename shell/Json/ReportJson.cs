@@ -76,21 +76,26 @@ public sealed record ReportJson(
         status.Submitted,
         status.Ended,
         CoverageJson.Of(report.Coverage),
-        NumbersJson.Of(report.Totals.Stats),
+        NumbersJson.Of(report.Totals),
         report.Thresholds.All(threshold => !threshold.IsCrossed),
-        [.. report.Thresholds.Select(ThresholdJson.Of)],
+        [.. report.Thresholds.Select(verdict => ThresholdOf(verdict, report))],
         [.. report.Workflows.Select(WorkflowOf)],
         [.. report.Datacenters.Select(DatacenterOf)],
-        [.. report.Workers.Select(row => new PartJson(row.Worker!, NumbersJson.Of(row.Stats)))])
+        [.. report.Workers.Select(row => new PartJson(row.Worker!, NumbersJson.Of(row)))])
     {
         Owner = status.Owner,
         Conclusion = report.Conclusion,
         Cells =
         [
             .. report.Cells.Select(row =>
-                new CellJson(row.Workflow!, row.Datacenter!, NumbersJson.Of(row.Stats))),
+                new CellJson(row.Workflow!, row.Datacenter!, NumbersJson.Of(row))),
         ],
-        Notes = [.. report.Notes, .. status.IsMasked ? [MaskNote] : Array.Empty<string>()],
+        Notes =
+        [
+            .. status.Slots.Select(slot => SilenceText.Of(slot, status.State)).OfType<string>(),
+            .. report.Notes,
+            .. status.IsMasked ? [MaskNote] : Array.Empty<string>(),
+        ],
         Repeats = [.. report.Runs.Where(run => run.Attempts > 1).Select(RepeatJson.Of)],
         Killed = KilledIn(report),
         Failures = FailureJson.Of(report.Failures),
@@ -98,13 +103,21 @@ public sealed record ReportJson(
         Timeline = TimelineJson.Of(report.Totals.Stats.Timeline),
     };
 
-    private static PartJson WorkflowOf(ReportRow row) => new(row.Workflow!, NumbersJson.Of(row.Stats))
+    private static ThresholdJson ThresholdOf(ThresholdVerdict verdict, JobReport report)
+    {
+        var row = report.Workflows.FirstOrDefault(row => row.Workflow == verdict.Threshold.Workflow);
+        return (row ?? report.Totals).IsUnknown
+            ? ThresholdJson.Of(verdict) with { Value = null, IsUnknown = true }
+            : ThresholdJson.Of(verdict);
+    }
+
+    private static PartJson WorkflowOf(ReportRow row) => new(row.Workflow!, NumbersJson.Of(row))
     {
         Steps = row.Stats.Steps.Count == 0 ? null : [.. row.Stats.Steps.Select(StepJson.Of)],
         Checks = row.Stats.Checks.Count == 0 ? null : [.. row.Stats.Checks.Select(CheckJson.Of)],
     };
 
-    private static PartJson DatacenterOf(ReportRow row) => new(row.Datacenter!, NumbersJson.Of(row.Stats))
+    private static PartJson DatacenterOf(ReportRow row) => new(row.Datacenter!, NumbersJson.Of(row))
     {
         Timeline = TimelineJson.Of(row.Stats.Timeline),
     };
@@ -124,7 +137,8 @@ public sealed record ReportJson(
 /// <param name="Missing">Datacenters that were chosen and have not reported.</param>
 /// <param name="PlannedRequests">Arrivals that the job's open models are to start; null when it has
 /// none.</param>
-/// <param name="DoneRequests">Requests that the last attempts of these workflows made.</param>
+/// <param name="DoneRequests">Requests that the last attempts of these workflows made; null if that is
+/// unknown.</param>
 public sealed record CoverageJson(
     int Slots,
     int Completed,
@@ -138,6 +152,10 @@ public sealed record CoverageJson(
     /// well.</summary>
     public long RepeatedRequests { get; init; }
 
+    /// <summary>Whether a part of the job may have sent requests and reported none; absent if not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPartlyUnknown { get; init; }
+
     public static CoverageJson Of(ReportCoverage coverage) => new(
         coverage.Wanted,
         coverage.Completed,
@@ -148,6 +166,7 @@ public sealed record CoverageJson(
         coverage.DoneRequests)
     {
         RepeatedRequests = coverage.RepeatedRequests,
+        IsPartlyUnknown = coverage.IsPartlyUnknown,
     };
 }
 
@@ -164,6 +183,10 @@ public sealed record ThresholdJson(string Text, decimal? Value, bool Passed)
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Check { get; init; }
+
+    /// <summary>Whether the numbers that it is about were never reported; absent if not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnknown { get; init; }
 
     public static ThresholdJson Of(ThresholdVerdict verdict) => new(
         verdict.Threshold.Text,

@@ -7,7 +7,8 @@ namespace Hyperscale.Det.Shell.Json;
 
 /// <summary>A job as <c>GET /v1/jobs/{id}</c>, its events and a cancellation show it.</summary>
 /// <param name="Revision">Changes with every visible change; compare for equality only.</param>
-/// <param name="IsTerminal">Whether nothing more will change.</param>
+/// <param name="IsTerminal">Whether it has ended. Only the numbers of a late datacenter can still
+/// come.</param>
 /// <param name="Slo">How its latencies keep to their targets where it runs, in lines; empty where the gate
 /// that is asked heard nothing of them lately.</param>
 /// <param name="Report">The merged result, once the job has ended; before that, the numbers so far for those
@@ -39,6 +40,10 @@ public sealed record StatusJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsMasked { get; init; }
 
+    /// <summary>Whether it waits for an operator after a restore; absent if not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsHeld { get; init; }
+
     /// <summary>The first failures of a job that has no report yet; absent when there are none, and in
     /// events.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -58,7 +63,17 @@ public sealed record SlotJson(
     SlotPhase Phase,
     SlotState? State,
     string Reason,
-    IReadOnlyList<WorkflowJson> Workflows);
+    IReadOnlyList<WorkflowJson> Workflows)
+{
+    /// <summary>How long its datacenter has been silent; absent if it answers.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? SilentSeconds { get; init; }
+
+    /// <summary>Until when its load may run out of the gates' reach; absent if they reach it, or if it has
+    /// stopped.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public WallTime? LoadUntil { get; init; }
+}
 
 /// <summary>One workflow in one slot: live numbers while it runs, then the final ones.</summary>
 /// <param name="Worker">Where it runs or ran; empty as long as it has no worker.</param>

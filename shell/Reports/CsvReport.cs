@@ -53,7 +53,7 @@ internal static class CsvReport
         csv.NextRecord();
     }
 
-    private static object?[] Numbers(NumbersJson numbers) =>
+    private static object?[] Numbers(NumbersJson numbers) => numbers.IsUnknown ? new object?[8] :
     [
         numbers.Requests, numbers.Errors, numbers.Dropped, numbers.BytesReceived, numbers.P50Ms,
         numbers.P95Ms, numbers.P99Ms, numbers.MaxMs,

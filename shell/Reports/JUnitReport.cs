@@ -20,14 +20,15 @@ internal static class JUnitReport
         using (var xml = XmlWriter.Create(text, settings))
         {
             var hasCompleted = report.State == JobState.Completed;
-            var failures = report.Thresholds.Count(threshold => !threshold.Passed) + (hasCompleted ? 0 : 1);
+            var failures = report.Thresholds.Count(threshold => threshold is { Passed: false, IsUnknown: false })
+                + (hasCompleted ? 0 : 1);
             xml.WriteStartElement("testsuites");
             xml.WriteStartElement("testsuite");
             xml.WriteAttributeString("name", Figures.Clean(report.Name));
             xml.WriteAttributeString("tests", Number(report.Thresholds.Count + 1));
             xml.WriteAttributeString("failures", Number(failures));
             xml.WriteAttributeString("errors", "0");
-            xml.WriteAttributeString("skipped", "0");
+            xml.WriteAttributeString("skipped", Number(report.Thresholds.Count(one => one.IsUnknown)));
             xml.WriteAttributeString("timestamp", WallTimeConverter.Text(report.Submitted));
             xml.WriteAttributeString("time", Seconds(report));
             var samples = report.Failures ?? [];
@@ -41,7 +42,7 @@ internal static class JUnitReport
                 var failure = new Failure(
                     $"measured {Figures.Exact(threshold.Value)}",
                     samples.Where(sample => IsAbout(threshold, sample)));
-                Test(xml, report, name, "0", threshold.Passed ? null : failure);
+                Test(xml, report, name, "0", threshold.Passed ? null : failure, threshold.IsUnknown);
             }
 
             xml.WriteEndElement();
@@ -51,13 +52,15 @@ internal static class JUnitReport
         return $"<?xml version=\"1.0\" encoding=\"utf-8\"?>\n{text}\n";
     }
 
-    private static void Test(XmlWriter xml, ReportJson report, string name, string time, Failure? failure)
+    private static void Test(
+        XmlWriter xml, ReportJson report, string name, string time, Failure? failure, bool isUnknown = false)
     {
         xml.WriteStartElement("testcase");
         xml.WriteAttributeString("classname", Figures.Clean(report.Name));
         xml.WriteAttributeString("name", Figures.Clean(name));
         xml.WriteAttributeString("time", time);
-        if (failure is not null)
+        if (isUnknown) xml.WriteElementString("skipped", "no numbers were reported");
+        else if (failure is not null)
         {
             xml.WriteStartElement("failure");
             xml.WriteAttributeString("message", Figures.Clean(failure.Message));

@@ -22,6 +22,8 @@ internal readonly record struct AppliedEntry(
         JobCommand.DeadlineReached deadline => deadline.Job,
         JobCommand.JobUnplaceable unplaceable => unplaceable.Job,
         JobCommand.JobWithdrawn withdrawn => withdrawn.Job,
+        JobCommand.JobHeld held => held.Job,
+        JobCommand.JobResumed resumed => resumed.Job,
         _ => null,
     };
 }

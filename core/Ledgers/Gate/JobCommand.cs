@@ -95,7 +95,13 @@ public abstract partial record JobCommand
 
     public sealed record SlotReported(
         [Field(1)] SlotKey Slot,
-        [Field(2, Codec = typeof(JobFields))] SlotOutcome Outcome) : JobCommand, IAboutSlot;
+        [Field(2, Codec = typeof(JobFields))] SlotOutcome Outcome) : JobCommand, IAboutSlot
+    {
+        /// <summary>Whether the outcome also counts if the job has ended as cancelled. Older entries drop
+        /// it.</summary>
+        [Field(3)]
+        public bool JoinsCancelled { get; init; }
+    }
 
     /// <summary>Counts a retry for this attempt.</summary>
     public sealed record RetryCounted([Field(1)] AttemptKey Attempt) : JobCommand, IAboutSlot
@@ -109,6 +115,13 @@ public abstract partial record JobCommand
         [Field(2, Max = JobLimits.ReasonLengthMax, IsClipped = true)]
         public string? Crossed { get; init; }
     }
+
+    /// <summary>The job comes from a backup, so no datacenter has its slots. It gets none until
+    /// <see cref="JobResumed"/>. Only a restore writes this entry.</summary>
+    public sealed record JobHeld([Field(1)] JobId Job) : JobCommand;
+
+    /// <summary>An operator lets a held job run.</summary>
+    public sealed record JobResumed([Field(1)] JobId Job) : JobCommand;
 
     /// <summary>The job has reached its deadline.</summary>
     public sealed record DeadlineReached([Field(1)] JobId Job) : JobCommand;

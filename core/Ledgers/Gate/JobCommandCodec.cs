@@ -28,7 +28,7 @@ public static partial class JobCommandCodec
         while (reader.Next(out var number))
         {
             var kind = (JobCommandKind)number;
-            if (kind > JobCommandKind.JobsArchived) continue;
+            if (kind > JobCommandKind.JobResumed) continue;
             var inner = reader.Enter("command");
             command = kind == JobCommandKind.JobCreated
                 ? ReadCreated(ref inner, specs)
@@ -104,4 +104,6 @@ internal enum JobCommandKind
     RetryCounted = 15,
     JobsExpired = 16,
     JobsArchived = 17,
+    JobHeld = 18,
+    JobResumed = 19,
 }

@@ -42,6 +42,7 @@ public sealed partial class JobLedger
         Invariant.Holds(!job.IsCancelling || job.Slots.Any(slot => slot.IsOpen));
         Invariant.Holds(job.State != JobState.Completed
             || job.Slots.Any(slot => slot.Outcome?.State == SlotState.Completed));
+        Invariant.Holds(!job.IsHeld || !job.Slots.Any(slot => slot.IsOpen));
         // The slots' shares never exceed the job's retry budget.
         Invariant.Holds(job.RetryReserve >= 0);
         Invariant.Holds(job.Slots.All(slot => slot.Share >= 0));
@@ -125,6 +126,11 @@ public sealed partial class JobLedger
         && job.Completion != CompletionReason.Waiting
         && outcome.State != SlotState.Cancelled;
 
+    /// <summary>The target has seen the load of a datacenter that heard of the cancellation late. Its numbers
+    /// cannot change the conclusion.</summary>
+    private static bool JoinsCancelled(LedgerJob job, JobCommand.SlotReported reported) =>
+        reported.JoinsCancelled && job.State == JobState.Cancelled;
+
     private JobVerdict MergeLate(LedgerJob job, LedgerSlot slot, SlotOutcome outcome, Position entry)
     {
         var group = _groups[entry.Group];
@@ -155,6 +161,7 @@ public sealed partial class JobLedger
         Put(job.In(state, reason, entry.Stamp) with
         {
             Ended = entry.Stamp,
+            IsHeld = false,
             ChangedOp = entry.Op,
         });
         var group = _groups[entry.Group];

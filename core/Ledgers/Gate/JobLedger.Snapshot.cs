@@ -153,6 +153,9 @@ public sealed partial class JobLedger
         foreach (var retry in job.Retries) writer.Nested(14, retry, AttemptKey.Write);
         if (job.Crossed is { } crossed) writer.Text(15, crossed);
         if (job.Owner is { } owner) writer.Text(16, owner);
+        if (job.IsRestored) writer.Flag(17, true);
+        if (job.IsHeld) writer.Flag(18, true);
+        if (job.ResumedAt is { } resumed) writer.Number(19, resumed.UnixMilliseconds);
     }
 
     private LedgerJob? ReadJob(ref FieldReader reader)
@@ -177,6 +180,9 @@ public sealed partial class JobLedger
             Retries = job.Retries.Count == 0 ? [] : job.Retries.ToArray(),
             Crossed = job.Crossed,
             Owner = job.Owner,
+            IsRestored = job.IsRestored,
+            IsHeld = job.IsHeld,
+            ResumedAt = job.Resumed,
         };
     }
 
@@ -200,6 +206,9 @@ public sealed partial class JobLedger
             case 14: job.Retries.Add(reader.Nested("retries", AttemptKey.Read)); break;
             case 15: job.Crossed = reader.Text("crossed", JobLimits.ReasonLengthMax); break;
             case 16: job.Owner = _texts.Of(reader.Text("owner", JobLimits.NameLengthMax)); break;
+            case 17: job.IsRestored = reader.Flag("isRestored"); break;
+            case 18: job.IsHeld = reader.Flag("isHeld"); break;
+            case 19: job.Resumed = new WallTime(reader.Number("resumed")); break;
             default: break;
         }
     }
@@ -268,7 +277,8 @@ public sealed partial class JobLedger
         public WallTime Submitted;
         public JobState State;
         public string Reason = "";
-        public WallTime? Cancelled, Ended, Since;
+        public WallTime? Cancelled, Ended, Since, Resumed;
+        public bool IsRestored, IsHeld;
         public long ChangedOp;
         public readonly List<LedgerSlot> Slots = [];
         public IdempotencyKey? Key;

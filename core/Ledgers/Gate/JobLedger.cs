@@ -25,6 +25,8 @@ public sealed partial class JobLedger(
     /// <summary>64 MiB.</summary>
     public const long EndedBytesPerGroupDefault = 64 * 1024 * 1024;
 
+    private const string Unplaced = "waiting for datacenters";
+
     private readonly SortedMap<int, GroupState> _groups = [];
 
     // How many workflows of open jobs use each file.
@@ -95,6 +97,8 @@ public sealed partial class JobLedger(
             JobCommand.CancelRequested cancel => OnCancelRequested(cancel, entry),
             JobCommand.DeadlineReached deadline => OnDeadlineReached(deadline, entry),
             JobCommand.JobUnplaceable unplaceable => OnJobUnplaceable(unplaceable, entry),
+            JobCommand.JobHeld held => OnJobHeld(held, entry),
+            JobCommand.JobResumed resumed => OnJobResumed(resumed, entry),
             JobCommand.JobRefused refused => OnJobRefused(refused, entry),
             JobCommand.JobWithdrawn withdrawn => OnJobWithdrawn(withdrawn, entry),
             JobCommand.KeysExpired expired => OnKeysExpired(expired, entry),
@@ -125,7 +129,7 @@ public sealed partial class JobLedger(
         }
 
         Put(new LedgerJob(
-            id, spec, entry.Stamp, JobState.Accepted, "waiting for datacenters", null, null,
+            id, spec, entry.Stamp, JobState.Accepted, Unplaced, null, null,
             entry.Op, spec.Bytes.Length, slots, created.Reserved?.Key, terms)
         { Since = entry.Stamp, Owner = created.Owner is { } owner ? _texts.Of(owner) : null });
         return JobVerdict.Applied;
@@ -153,6 +157,7 @@ public sealed partial class JobLedger(
             return slot.Datacenter == assigned.Datacenter ? JobVerdict.Duplicate : JobVerdict.Conflict;
         if (job.IsEnded) return JobVerdict.Late;
         if (job.IsCancelling) return JobVerdict.Cancelling;
+        if (job.IsHeld) return JobVerdict.Conflict;
         // The slot must be free first, or two datacenters could run it.
         if (key.Epoch != slot.Epoch + 1 || slot.Stage != SlotStage.Unassigned) return JobVerdict.Conflict;
         if (key.Epoch > JobLimits.EpochMax || assigned.Datacenter.Length == 0) return JobVerdict.Conflict;
@@ -204,7 +209,7 @@ public sealed partial class JobLedger(
         if (slot.Stage == SlotStage.Unassigned) return JobVerdict.Stale;
         if (!slot.IsOpen) return JobVerdict.Duplicate;
         slot = WithoutUnusedShare(job, slot, reported.Outcome.RetriesGranted);
-        if (job.IsEnded && IsMergedLate(job, reported.Outcome))
+        if (job.IsEnded && (IsMergedLate(job, reported.Outcome) || JoinsCancelled(job, reported)))
             return MergeLate(job, slot, reported.Outcome, entry);
         if (job.IsEnded)
         {
@@ -229,6 +234,7 @@ public sealed partial class JobLedger(
             job.In(JobState.Cancelling, job.Reason, entry.Stamp) with
             {
                 CancelledAt = entry.Stamp,
+                IsHeld = false,
                 Crossed = cancel.Crossed,
                 ChangedOp = entry.Op,
             },

@@ -39,6 +39,15 @@ public sealed record LedgerJob(
     /// <inheritdoc cref="JobStatus.Owner"/>
     public string? Owner { get; init; }
 
+    /// <inheritdoc cref="JobStatus.IsRestored"/>
+    public bool IsRestored { get; init; }
+
+    /// <inheritdoc cref="JobStatus.IsHeld"/>
+    public bool IsHeld { get; init; }
+
+    /// <summary>When an operator ended its hold; its wait for cores counts from then.</summary>
+    public WallTime? ResumedAt { get; init; }
+
     /// <summary>Why the job completed; <see cref="CompletionReason.Waiting"/> if it has not, or ended in
     /// another way.</summary>
     public CompletionReason Completion { get; init; }
@@ -92,6 +101,12 @@ public sealed record LedgerJob(
             : null;
     }
 
+    /// <summary>Whether the slot may have sent load, and the ledger has no numbers of it.</summary>
+    public bool LacksNumbersOf(LedgerSlot slot) => slot.Stage == SlotStage.Starting
+        // Only a job that never started fails without a reason for its completion.
+        || (slot.Stage == SlotStage.Closed
+            && (State, Completion) != (JobState.Failed, CompletionReason.Waiting));
+
     public LedgerSlot? Slot(int slot) => slot >= 0 && slot < Slots.Count ? Slots[slot] : null;
 
     public JobSummary ToSummary()
@@ -102,6 +117,7 @@ public sealed record LedgerJob(
         {
             Ending = _ending?.Ending,
             Owner = Owner,
+            IsHeld = IsHeld,
         };
     }
 

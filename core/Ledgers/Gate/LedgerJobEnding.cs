@@ -26,7 +26,13 @@ internal static class LedgerJobEnding
             return new JobEnding(
                 JobConclusions.Of(job.State, verdicts, isAborted: job.Crossed is not null)!.Value,
                 runs.Sum(run => run.Stats.Requests),
-                runs.Sum(run => run.Stats.Errors));
+                runs.Sum(run => run.Stats.Errors))
+            {
+                IsUnknown = runs.All(run => run.Stats.Requests == 0)
+                    && spec.Workflows.Any(workflow => workflow.MakesLoad)
+                    && (job.IsRestored || job.Slots.Any(job.LacksNumbersOf)
+                        || runs.Any(run => run.IsUnheard)),
+            };
         }
         catch (OverflowException)
         {

@@ -40,6 +40,8 @@ internal sealed class PlainProgress(JobPlan plan, CliContext context) : IProgres
         if (context.Time.GetElapsedTime(_lastNumbers) < Interval) return;
         _lastNumbers = context.Time.GetTimestamp();
         context.Out.WriteLine($"{status.Id} progress {Numbers(status)}");
+        foreach (var line in ProgressSheet.Silences(status))
+            context.Out.WriteLine($"{status.Id} {Figures.Clean(line)}");
     }
 
     private void ShowSlot(StatusJson status, SlotJson slot)
@@ -59,12 +61,17 @@ internal sealed class PlainProgress(JobPlan plan, CliContext context) : IProgres
     {
         var all = status.Slots.SelectMany(slot => slot.Workflows.Select((workflow, i) => (
             workflow.Numbers, workflow.Phase, Rate: _rates.Of(slot.Slot, i) ?? 0))).ToList();
+        if (all.Any(w => w.Numbers.IsUnknown) && all.All(w => w.Numbers.Requests == 0))
+            return $"{JobClock.Text(status, plan, context.Time)}: numbers {NumbersText.Unknown}";
         var running = all.Where(w => w.Phase == WorkflowPhase.Running).ToList();
+        var rate = status.Slots.Any(slot => slot.SilentSeconds is not null)
+            ? $"rate {NumbersText.Unknown}"
+            : $"{Figures.Rate(running.Sum(w => w.Rate))}/s";
         var requests = Figures.Count(all.Sum(w => w.Numbers.Requests));
         var errors = Figures.Count(all.Sum(w => w.Numbers.Errors));
         var p95 = Figures.Milliseconds(running.Max(w => w.Numbers.P95Ms));
         return $"{JobClock.Text(status, plan, context.Time)}: {requests} requests, "
-            + $"{Figures.Rate(running.Sum(w => w.Rate))}/s, {errors} errors, highest p95 {p95} ms";
+            + $"{rate}, {errors} errors, highest p95 {p95} ms";
     }
 
     private void Tell(string subject, string state)

@@ -25,7 +25,12 @@ internal static class ProgressSheet
     public static IEnumerable<string> Reasons(StatusJson status) => status.Slots
         .Where(slot => slot.Phase != SlotPhase.Running && slot.State is not SlotState.Completed)
         .Where(slot => slot.Reason.Length > 0)
-        .Select(slot => $"{Place(slot)}: {slot.Reason}");
+        .Select(slot => $"{Place(slot)}: {slot.Reason}")
+        .Concat(Silences(status));
+
+    /// <summary>A line for each datacenter that is silent, or has not confirmed its stop.</summary>
+    public static IEnumerable<string> Silences(StatusJson status) =>
+        status.Slots.Select(slot => SilenceText.Of(slot, status.State)).OfType<string>();
 
     /// <summary>A slot's datacenter, or the slot's number as long as it has none.</summary>
     public static string Place(SlotJson slot) =>
@@ -50,16 +55,16 @@ internal static class ProgressSheet
     {
         var workflow = slot.Workflows[index];
         var isRunning = workflow.Phase == WorkflowPhase.Running;
-        var rate = isRunning ? rates?.Of(slot.Slot, index) : null;
+        var rate = isRunning && slot.SilentSeconds is null ? rates?.Of(slot.Slot, index) : null;
         return
         [
             Name(workflow),
             Place(slot),
             Phase(slot, workflow),
             workflow.Worker.Length > 0 ? workflow.Worker : Figures.None,
-            Figures.Count(workflow.Numbers.Requests),
+            NumbersText.Requests(workflow.Numbers),
             rate is { } known ? Figures.Rate(known) : Figures.None,
-            Figures.Count(workflow.Numbers.Errors),
+            NumbersText.Errors(workflow.Numbers),
             Figures.Milliseconds(workflow.Numbers.P95Ms),
         ];
     }

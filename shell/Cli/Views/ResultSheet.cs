@@ -66,8 +66,8 @@ internal static class ResultSheet
     [
         workflow,
         datacenter,
-        Figures.Count(numbers.Requests),
-        Figures.Count(numbers.Errors),
+        NumbersText.Requests(numbers),
+        NumbersText.Errors(numbers),
         rate > 0 ? Figures.Rate(rate) : Figures.None,
         Figures.Milliseconds(numbers.P50Ms),
         Figures.Milliseconds(numbers.P95Ms),

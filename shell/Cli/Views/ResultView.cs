@@ -73,7 +73,7 @@ internal static class ResultView
 
     private static void DrawThreshold(ThresholdJson threshold, CliContext context)
     {
-        var verdict = threshold.Passed ? "ok" : "crossed";
+        var verdict = threshold.IsUnknown ? NumbersText.Unknown : threshold.Passed ? "ok" : "crossed";
         var measured = Figures.Exact(threshold.Value);
         var what = Threshold.Describe(
             threshold.Text, threshold.Workflow, threshold.Step, threshold.Check);
@@ -118,9 +118,13 @@ internal static class ResultView
         if (coverage.Failed > 0) parts.Add($"{Figures.Count(coverage.Failed)} failed");
         if (coverage.Cancelled > 0) parts.Add($"{Figures.Count(coverage.Cancelled)} cancelled");
         if (coverage.Missing.Count > 0) parts.Add($"missing {string.Join(", ", coverage.Missing)}");
-        if (coverage is { PlannedRequests: { } planned, DoneRequests: { } done } && planned > 0)
-            parts.Add(
-                $"{Figures.Percent(done, planned)} of {Figures.Count(planned)} planned requests sent");
+        if (coverage.PlannedRequests is > 0 and var planned)
+        {
+            var share = coverage.DoneRequests is not { } done ? "an unknown share"
+                : $"{(coverage.IsPartlyUnknown ? "at least " : "")}{Figures.Percent(done, planned)}";
+            parts.Add($"{share} of {Figures.Count(planned)} planned requests sent");
+        }
+
         if (coverage.RepeatedRequests > 0)
             parts.Add($"{Figures.Count(coverage.RepeatedRequests)} more in attempts that were repeated");
         context.Out.WriteLine($"coverage: {string.Join(", ", parts)}");

@@ -30,7 +30,7 @@ class ReportView {
     const place = threshold => [
       threshold.check && `check ${threshold.check}`, threshold.step && `step ${threshold.step}`,
       threshold.workflow && `workflow ${threshold.workflow}`].filter(Boolean).join(', ') || 'whole job';
-    const verdict = threshold => threshold.passed
+    const verdict = threshold => threshold.isUnknown ? el('span', { class: 'warn' }, 'unknown') : threshold.passed
       ? el('span', { class: 'good' }, isFinal ? '✓ passed' : '✓ holds so far')
       : el('span', { class: 'bad' }, '✗ crossed');
     const rows = report.thresholds.map(threshold => [
@@ -43,7 +43,7 @@ class ReportView {
   static #figures(totals) {
     const figure = (name, text) => el('div', {}, el('dt', {}, name), el('dd', {}, text));
     return el('dl', { class: 'figures' },
-      figure('requests', numberText(totals.requests)), figure('errors', errorShareText(totals)),
+      figure('requests', countText(totals, 'requests')), figure('errors', errorShareText(totals)),
       figure('p50', msText(totals.p50Ms)), figure('p95', msText(totals.p95Ms)),
       figure('p99', msText(totals.p99Ms)), figure('longest', msText(totals.maxMs)),
       totals.dropped > 0 ? figure('never sent', numberText(totals.dropped)) : null);
@@ -97,7 +97,7 @@ class ReportView {
   }
 
   static #row = numbers => [
-    numberText(numbers.requests), numberText(numbers.errors), figureText(numbers.p50Ms),
+    countText(numbers, 'requests'), countText(numbers, 'errors'), figureText(numbers.p50Ms),
     figureText(numbers.p95Ms), figureText(numbers.p99Ms), figureText(numbers.maxMs)];
 
   static #cells(report) {
@@ -144,7 +144,7 @@ class ReportView {
 
   static #generator(report) {
     const rows = report.workers.map(({ name, numbers }) => [
-      name, numberText(numbers.requests),
+      name, countText(numbers, 'requests'),
       numbers.cpuSeconds === undefined || !numbers.loadSeconds ? '–'
         : numberText(numbers.cpuSeconds / numbers.loadSeconds, 2),
       numbers.peakMemoryBytes === undefined ? '–' : bytesText(numbers.peakMemoryBytes),
@@ -157,11 +157,16 @@ class ReportView {
   static #coverage(coverage) {
     const parts = [`${coverage.completed} of ${coverage.slots} datacenters completed`];
     if (coverage.missing.length > 0) parts.push(`no report from ${coverage.missing.join(', ')}`);
+    const done = coverage.doneRequests === null ? 'an unknown number'
+      : `${coverage.isPartlyUnknown ? 'at least ' : ''}${numberText(coverage.doneRequests)}`;
     if (coverage.plannedRequests)
-      parts.push(`${numberText(coverage.doneRequests)} of ${numberText(coverage.plannedRequests)} planned requests sent`);
+      parts.push(`${done} of ${numberText(coverage.plannedRequests)} planned requests sent`);
     return [el('h2', {}, 'Coverage'), el('p', {}, `${parts.join('; ')}.`)];
   }
 }
+
+// A count that was never reported is not 0.
+const countText = (numbers, name) => numbers.isUnknown ? 'unknown' : numberText(numbers[name]);
 
 // The values of one timeline at the intervals of another that includes it and may have longer intervals.
 function aligned(part, whole, valueOf) {
@@ -181,6 +186,9 @@ function reportHead(status) {
     el('h1', {}, status.name),
     el('p', { class: 'bar' }, badge(report?.conclusion ?? status.state, report?.totals.errors),
       status.reason && status.reason !== status.state ? el('span', {}, status.reason) : null),
+    status.slots.filter(slot => slot.loadUntil).map(slot => el('p', { class: 'warn', role: 'alert' },
+      `Load may still run in ${slot.datacenter} until ${timeText(slot.loadUntil)}.`
+      + (slot.silentSeconds ? ` It has been silent for ${spanText(slot.silentSeconds)}.` : ''))),
     el('p', { class: 'faint' }, [`job ${status.id}`,
       `submitted ${timeText(status.submitted)}${status.owner ? ` by ${status.owner}` : ''}`,
       seconds === null ? null : `ended after ${spanText(seconds)}`,

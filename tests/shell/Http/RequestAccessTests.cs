@@ -26,6 +26,7 @@ public sealed class RequestAccessTests : IDisposable
         ["POST /v1/jobs"] = AccessRole.Submit,
         ["DELETE /v1/jobs/{id}"] = AccessRole.Submit,
         ["PUT /v1/files/{sha256}"] = AccessRole.Submit,
+        ["DELETE /v1/jobs/{id}/hold"] = AccessRole.Operate,
         ["PUT /v1/drain"] = AccessRole.Operate,
         ["DELETE /v1/drain"] = AccessRole.Operate,
     };

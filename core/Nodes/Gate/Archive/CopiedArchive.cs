@@ -16,20 +16,28 @@ public static class CopiedArchive
         {
             // One ledger for each group keeps few jobs in memory.
             var jobs = newLedger();
-            var replica = LedgerCopies.Read(default, copies.RecordsOf([group]))?[group];
-            if (replica is null || !jobs.TryRestore(group, replica.State.Span, out _)) return null;
-            // A restored group commits its whole log.
-            foreach (var entry in replica.Log.After(replica.Log.Base.Op, int.MaxValue, int.MaxValue))
-            {
-                if (entry.IsNoop) continue;
-                var command = JobCommandCodec.Decode(entry.Command.Span, out _, jobs.Specs);
-                if (command is null) return null;
-                jobs.Apply(group, entry.Op, entry.Stamp, command);
-            }
-
+            if (!TryReplay(copies, group, jobs)) return null;
             files.AddRange(jobs.ArchiveOf(group)?.Files ?? []);
         }
 
         return files;
+    }
+
+    /// <summary>Gives an empty ledger the state that a restored group will have. False if it cannot be
+    /// read.</summary>
+    internal static bool TryReplay(LedgerCopies copies, int group, JobLedger jobs)
+    {
+        var replica = LedgerCopies.Read(default, copies.RecordsOf([group]))?[group];
+        if (replica is null || !jobs.TryRestore(group, replica.State.Span, out _)) return false;
+        // A restored group commits its whole log.
+        foreach (var entry in replica.Log.After(replica.Log.Base.Op, int.MaxValue, int.MaxValue))
+        {
+            if (entry.IsNoop) continue;
+            var command = JobCommandCodec.Decode(entry.Command.Span, out _, jobs.Specs);
+            if (command is null) return false;
+            jobs.Apply(group, entry.Op, entry.Stamp, command);
+        }
+
+        return true;
     }
 }

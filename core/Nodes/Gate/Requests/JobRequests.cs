@@ -112,6 +112,7 @@ internal sealed partial class JobRequests(
 
     private NodeVerdict OnFound(Asked asked, LedgerJob job, Turn turn) => asked.Request switch
     {
+        ClientRequest.GetJob { Resumes: true } when job.IsHeld => OnResumeJob(asked.Caller, job, turn),
         ClientRequest.GetJob => OnGetJob(asked.Caller, job, turn),
         ClientRequest.ExplainJob => OnExplainJob(asked.Caller, job, turn),
         ClientRequest.WatchJob watch => OnWatchJob(asked.Caller, job, watch.AfterRevision, turn),
@@ -133,10 +134,24 @@ internal sealed partial class JobRequests(
 
     private NodeVerdict OnWatchJob(Caller caller, LedgerJob job, long afterRevision, Turn turn)
     {
-        // An ended job never changes, so answer at once.
-        if (statuses.RevisionOf(job) != afterRevision || job.IsEnded) return OnGetJob(caller, job, turn);
+        // Watching ends with the job, so answer at once.
+        if (job.IsEnded || statuses.RevisionOf(job, turn.Now) != afterRevision)
+            return OnGetJob(caller, job, turn);
         if (!load.HasRoom) return turn.TurnAway(caller, Refusals.TooManyRequests);
 
+        _watches.Add(caller, job.Id, turn.Now + config.WatchDeadline);
+        return NodeVerdict.Accepted;
+    }
+
+    /// <summary>The entry changes the job, so the caller waits like one who watches it.</summary>
+    private NodeVerdict OnResumeJob(Caller caller, LedgerJob job, Turn turn)
+    {
+        if (!load.HasRoom) return turn.TurnAway(caller, Refusals.TooManyRequests);
+        var work = works.Of(job);
+        if (!work.IsResumeProposed && !works.Propose(job.Id, new JobCommand.JobResumed(job.Id), turn))
+            return turn.TurnAway(caller, Refusals.SlowDisk);
+
+        work.IsResumeProposed = true;
         _watches.Add(caller, job.Id, turn.Now + config.WatchDeadline);
         return NodeVerdict.Accepted;
     }

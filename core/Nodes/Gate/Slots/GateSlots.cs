@@ -18,7 +18,7 @@ internal sealed partial class GateSlots
 
     public GateSlots(
         NodeId id, Topology topology, GateConfig config, JobLedger jobs, NodeReplicas replicas,
-        DatacenterBoard board, DatacenterRouting routing)
+        DatacenterBoard board, DatacenterRouting routing, PeerReleases? releases = null)
     {
         _jobs = jobs;
         Works = new JobWorks(config, replicas);
@@ -29,7 +29,7 @@ internal sealed partial class GateSlots
             topology, config, jobs, replicas, Works, Deadlines, _moves, starts, board, routing);
         Reports = new ManagerReports(
             topology, config, jobs, replicas, Works, Deadlines, _moves, starts, _driver, board, routing,
-            new ThresholdWatch(replicas, Works));
+            new ThresholdWatch(replicas, Works), releases ?? new());
     }
 
     public JobWorks Works { get; }
@@ -74,10 +74,12 @@ internal sealed partial class GateSlots
             case JobCommand.DeadlineReached: Works.Find(id)?.IsDeadlineProposed = false; break;
             case JobCommand.JobUnplaceable: Works.Find(id)?.IsUnplaceableProposed = false; break;
             case JobCommand.JobWithdrawn: Works.Find(id)?.IsWithdrawProposed = false; break;
+            case JobCommand.JobResumed: Works.Find(id)?.IsResumeProposed = false; break;
             default: break;
         }
 
         if (applied.HasChanged) Works.NoteEntry(id, after);
+        if (after is { IsEnded: true }) Works.LoadEnds.Follow(after, Works.Find(id), turn.Now);
     }
 
     /// <summary>Takes the next step of the entry's slot, or of all slots if the whole job changed.</summary>

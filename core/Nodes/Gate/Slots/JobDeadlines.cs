@@ -56,7 +56,9 @@ internal sealed partial class JobDeadlines(
     {
         var work = works.Of(job);
         if (job.IsCancelling) return work.CancelDeadline ?? now + CancelTerm;
-        work.WaitsUntil ??= replicas.Clock.EndOf(job.Submitted, MaxWaitOf(job), now);
+        // Only an operator ends a hold.
+        if (job.IsHeld) return now + MaxWaitOf(job) + CancelTerm;
+        work.WaitsUntil ??= replicas.Clock.EndOf(job.ResumedAt ?? job.Submitted, MaxWaitOf(job), now);
         foreach (var slot in job.Slots)
         {
             if (slot.Stage is not (SlotStage.Starting or SlotStage.Reported)) continue;

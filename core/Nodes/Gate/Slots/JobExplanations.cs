@@ -62,6 +62,7 @@ internal sealed class JobExplanations(
                 : $"{slot.Datacenter} (does not answer)");
         var waited = $"waiting for {string.Join(", ", open)}";
         if (job.IsCancelling) return $"being cancelled; {waited}";
+        if (job.IsHeld) return "held after a restore, until an operator resumes it or somebody cancels it";
         var (state, slots) = (job.BestEffort, job.Slots.Count);
         var all = slots == 1 ? "its datacenter has reported" : $"all {slots} datacenters have reported";
         var when = state switch

@@ -22,11 +22,13 @@ internal sealed class JobStatuses(
     {
         var work = works.Find(job.Id);
         return new JobStatus(
-            job.Id, job.Spec, job.State, job.Reason, RevisionOf(job), job.Submitted, job.Ended,
+            job.Id, job.Spec, job.State, job.Reason, RevisionOf(job, now), job.Submitted, job.Ended,
             [.. job.Slots.Select(slot => StatusOf(job, slot, work?.Slots[slot.Slot], now))])
         {
             Since = job.Since,
             Owner = job.Owner,
+            IsRestored = job.IsRestored,
+            IsHeld = job.IsHeld,
             IsAborted = job.Crossed is not null,
             Slo = routing.SloLines(job.Spec, DatacentersOf(job), now),
         };
@@ -34,7 +36,7 @@ internal sealed class JobStatuses(
 
     /// <summary>Changes whenever something visible changes. It has 52 bits, so that every JSON reader keeps
     /// it exactly.</summary>
-    public long RevisionOf(LedgerJob job)
+    public long RevisionOf(LedgerJob job, Instant now)
     {
         var hash = default(Fingerprint);
         job.Id.AddTo(ref hash);
@@ -44,6 +46,10 @@ internal sealed class JobStatuses(
             // Changes outside the ledger are counted anew after each restart.
             hash.Add(replicas.Boot.Value);
             hash.Add(work.Changes);
+            // A silent datacenter sends nothing that would change it.
+            foreach (var slot in job.Slots)
+                if (works.LoadEnds.SilenceOf(job, slot, work.Slots[slot.Slot], now) is { } silence)
+                    hash.Add(silence.Milliseconds / SlotContact.AskInterval.Milliseconds);
         }
 
         return (long)(hash.Value >> 12);
@@ -81,9 +87,15 @@ internal sealed class JobStatuses(
         var workflows = slot.Outcome is { } outcome
             ? [.. outcome.Workflows.Select(FinalOf)]
             : job.IsEnded ? [] : work?.Workflows ?? [];
+        var silence = works.LoadEnds.SilenceOf(job, slot, work, now);
         return new SlotStatus(slot.Slot, slot.Datacenter, phase, reason, slot.Outcome, workflows)
         {
             Wait = WaitOf(job, slot, phase, work, now),
+            SilentFor = silence,
+            LoadUntil = works.LoadEnds.UntilOf(job, slot, work, now),
+            IsUnheard = job.LacksNumbersOf(slot) && workflows.Count == 0
+                && (job.IsEnded || job.IsCancelling || silence is not null || IsInherited(work)),
+            IsLate = slot.Outcome is not null && slot.Since > job.Ended,
         };
     }
 
@@ -141,6 +153,7 @@ internal sealed class JobStatuses(
         var phase = PhaseOf(job, slot, work);
         if (slot.Outcome is { } outcome) return (phase, outcome.Reason);
         if (job.IsEnded) return (phase, "the job ended before a result came");
+        if (job.IsHeld) return (phase, "held after a restore");
         if (job.IsCancelling && slot.IsOpen) return (phase, $"waiting for {slot.Datacenter} to stop");
         if (IsOutOfContact(work, now))
             return (phase,
@@ -173,6 +186,9 @@ internal sealed class JobStatuses(
     /// <summary>Whether the slot runs in a datacenter that has fallen silent.</summary>
     private static bool IsOutOfContact([NotNullWhen(true)] SlotWork? work, Instant now) =>
         work is { Phase: Phase.Running } && work.IsSilent(now);
+
+    /// <summary>Whether an earlier leader started the slot, and so got its reports.</summary>
+    private static bool IsInherited(SlotWork? work) => work?.Run is not { IsOwn: true };
 
     private static bool IsQueued(SlotWork work) => work.Workflows.Count > 0
         && work.Workflows.All(workflow => workflow.Phase is WorkflowPhase.Waiting or WorkflowPhase.Queued);

@@ -46,6 +46,9 @@ internal sealed partial class JobWork(int slots)
     /// <summary>A withdrawal is proposed and not committed.</summary>
     public bool IsWithdrawProposed { get; set; }
 
+    /// <summary>The end of its hold is proposed and not committed.</summary>
+    public bool IsResumeProposed { get; set; }
+
     /// <summary>Counts visible changes that are not in the ledger.</summary>
     public long Changes { get; set; }
 
@@ -58,7 +61,7 @@ internal sealed partial class JobWork(int slots)
     /// <summary>How many entries about the job are proposed and not committed.</summary>
     public int Proposed => Slots.Count(slot => slot.Proposed != SlotProposal.None)
         + RetryAskers.Count + (IsCancelProposed ? 1 : 0) + (IsDeadlineProposed ? 1 : 0)
-        + (IsUnplaceableProposed ? 1 : 0) + (IsWithdrawProposed ? 1 : 0);
+        + (IsUnplaceableProposed ? 1 : 0) + (IsWithdrawProposed ? 1 : 0) + (IsResumeProposed ? 1 : 0);
 
     /// <inheritdoc cref="ShapeOf"/>
     public JobNeeds NeedsOf(JobSpec spec) => _needs ??= new JobNeeds(spec.Workflows);

@@ -21,7 +21,8 @@ internal sealed class ManagerReports(
     SlotDriver slots,
     DatacenterBoard board,
     DatacenterRouting routing,
-    ThresholdWatch thresholds)
+    ThresholdWatch thresholds,
+    PeerReleases releases)
 {
     public NodeVerdict OnHeartbeat(NodeId from, Message.ManagerHeartbeat heartbeat, Turn turn)
     {
@@ -128,7 +129,7 @@ internal sealed class ManagerReports(
         // Before the start there is no result: the datacenter gave the reservation up.
         var isReport = slot.Stage == SlotStage.Starting || job.IsCancelling || job.IsEnded;
         JobCommand command = isReport
-            ? new JobCommand.SlotReported(key, finished.Outcome)
+            ? new JobCommand.SlotReported(key, finished.Outcome) { JoinsCancelled = MayJoin(job) }
             : new JobCommand.SlotReleased(key, finished.Outcome.Reason);
         var kind = isReport ? SlotProposal.Report : SlotProposal.Release;
         if (!works.Propose(kind, job, slot, command, turn)) return NodeVerdict.Overloaded;
@@ -283,6 +284,12 @@ internal sealed class ManagerReports(
             return turn.Ignore(from, message, NodeVerdict.Refused);
         return slot.IsOpen ? null : NodeVerdict.Duplicate;
     }
+
+    /// <summary>Whether the outcome may join the job after its end as cancelled. That end may be in the log
+    /// before it. A gate of an older release would drop the outcome, and then differ from the
+    /// others.</summary>
+    private bool MayJoin(LedgerJob job) =>
+        job.CancelledAt is not null && topology.ReplicasOfGroup(job.Id.Group).All(releases.JoinsLateNumbers);
 
     private void Acknowledge(NodeId manager, SlotKey slot, Turn turn) =>
         turn.Send(manager, new Message.SlotResultCommitted(slot, replicas.FenceOf(slot.Job.Group)));

@@ -20,6 +20,12 @@ internal sealed partial class RunClock(Instant now, Instant startedAt)
 
     public Instant StartedAt { get; } = startedAt;
 
+    /// <summary>Whether this gate knew of the start before the first report was due.</summary>
+    public bool IsOwn { get; } = now - startedAt < Duration.FromSeconds(1);
+
+    /// <summary>When this gate last heard of the slot, or first knew of its start.</summary>
+    public Instant HeardAt => _heardAt;
+
     /// <summary>The datacenter told of the slot.</summary>
     public void Hear(Instant now)
     {

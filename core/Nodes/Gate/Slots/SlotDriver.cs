@@ -96,7 +96,7 @@ internal sealed class SlotDriver(
         if (work.Proposed == SlotProposal.None)
         {
             if (isOver) Withdraw(job, slot, work, turn);
-            else if (slot.Outcome is null) Advance(job, slot, work, turn);
+            else if (slot.Outcome is null && !job.IsHeld) Advance(job, slot, work, turn);
         }
 
         if (job.IsEnded) Forget(job.Id);
@@ -168,9 +168,9 @@ internal sealed class SlotDriver(
             var isIdle = !works.Timers.Has(new SlotPlace(job.Id, slot.Slot))
                 && work.Slots[slot.Slot].Proposed == SlotProposal.None;
             if (!isIdle) continue;
-            // A slot without a timer runs, has ended, or is no longer wanted.
+            // A slot without a timer runs, has ended, is held, or is no longer wanted.
             Invariant.Holds(!slot.IsOpen || work.Slots[slot.Slot].Phase is Phase.Running);
-            Invariant.Holds(slot.IsOpen || slot.Outcome is not null || job.IsCancelling);
+            Invariant.Holds(slot.IsOpen || slot.Outcome is not null || job.IsCancelling || job.IsHeld);
         }
     }
 
@@ -303,7 +303,7 @@ internal sealed class SlotDriver(
         turn.Send(manager, command switch
         {
             SlotCommand.Reserve => new Message.ReserveSlot(
-                key, fence, job.Spec, job.Key, ShareOf(job, slot))
+                key, fence, SpecOf(job), job.Key, ShareOf(job, slot))
             {
                 Submitted = job.Submitted,
             },
@@ -313,6 +313,11 @@ internal sealed class SlotDriver(
         });
         works.Timers.Ask(place, manager, turn.Now + config.ResendAfter(work.Sent));
     }
+
+    /// <summary>Datacenters get no terms, so the spec carries the limit that applies.</summary>
+    private static JobSpec SpecOf(LedgerJob job) => job.Spec.StopWithoutGate == job.Terms.StopWithoutGate
+        ? job.Spec
+        : job.Spec with { StopWithoutGate = job.Terms.StopWithoutGate };
 
     private static RetryShare? ShareOf(LedgerJob job, LedgerSlot slot) => job.Terms.RetryBudget == 0
         ? null

@@ -71,6 +71,9 @@ internal sealed partial class SlotWork
     /// <summary>When the datacenter last reported on the slot, or asked about it.</summary>
     public Instant HeardAt { get; set; }
 
+    /// <summary>Since when this gate has heard nothing of the started slot; null before its start.</summary>
+    public Instant? SilentSince => Run is null ? null : Instant.Later(HeardAt, Run.HeardAt);
+
     /// <summary>When it last left a datacenter.</summary>
     public Instant? MovedAt { get; set; }
 

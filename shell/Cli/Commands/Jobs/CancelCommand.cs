@@ -2,19 +2,25 @@ using System.CommandLine;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Views;
+using Hyperscale.Det.Shell.Client;
+using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 
 internal static class CancelCommand
 {
+    private static readonly TimeSpan StopWithin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(100);
+
     public static Command Create(CliContext context)
     {
         var id = SharedOptions.JobId();
         var gates = SharedOptions.Gates();
         var command = new DescribedCommand("cancel", "Cancel a job", """
-            Returns as soon as the cluster has stored the cancellation. The workers then stop the job's
-            processes. Cancelling a job that has already ended changes nothing and is not an error.
+            Has the cluster store the cancellation, and waits up to 3 s until the datacenters have stopped
+            the job. If one has not, a warning says until when load may run there; the exit code is still 0.
+            Cancelling a job that has already ended changes nothing and is not an error.
 
             Examples:
               hyperscale cancel 012-0000000042
@@ -30,7 +36,33 @@ internal static class CancelCommand
                 ResultView.DrawEnd(status, context);
             else
                 context.Out.WriteLine($"job {status.Id} had already ended: {Figures.Word(status.State)}");
+            status = await AwaitStopAsync(client, status, context, cancellation);
+            foreach (var slot in status.Slots.Where(slot => slot.LoadUntil is not null))
+                context.Error.WriteLine(Figures.Clean($"warning: {SilenceText.Of(slot, status.State)}"));
         }, context));
         return command;
+    }
+
+    /// <summary>The newest status that a gate gave before the load had stopped or the time was
+    /// over.</summary>
+    private static async Task<StatusJson> AwaitStopAsync(
+        GateClient client, StatusJson status, CliContext context, CancellationToken cancellation)
+    {
+        using var patience = new CancellationTokenSource(StopWithin, context.Time);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellation, patience.Token);
+        try
+        {
+            while (status.Slots.Any(slot => slot is { LoadUntil: not null, SilentSeconds: null }))
+            {
+                await Task.Delay(AskInterval, context.Time, end.Token);
+                status = await client.GetAsync(status.Id, end.Token);
+            }
+        }
+        catch (Exception e) when (e is OperationCanceledException or CliException)
+        {
+            // The cancellation is stored. The last status has the warnings.
+        }
+
+        return status;
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Hosting;
@@ -66,7 +67,8 @@ internal static class BackupCommands
             gates have lost their data, use 'hyperscale recover' instead: it loses nothing.
 
             First write a new clusterId into the files of all nodes. Restore every gate, and run 'hyperscale
-            init' for the managers. Jobs that ran when the copies were made run again.
+            init' for the managers. Jobs that were open in the copies are listed and held: they send no load
+            until an operator runs 'hyperscale resume'.
 
             Examples:
               hyperscale restore --config gate-1.json gate-2.json gate-3.json -- /backups/gate-*-monday
@@ -74,20 +76,40 @@ internal static class BackupCommands
         {
             config, from,
         };
-        command.SetAction(parsed =>
-        {
-            List<NodeSettings> gates = [.. parsed.GetRequiredValue(config).Select(Gate)];
-            var faults = NodeBackup.Restore(
-                gates, parsed.GetRequiredValue(from), text => context.Error.WriteLine($"warning: {text}"));
-            foreach (var gate in gates) context.Out.WriteLine($"{gate.Id}: restored {gate.DataDirectory}");
-            foreach (var fault in faults) context.Error.WriteLine(fault);
-            if (faults.Count > 0)
-                context.Error.WriteLine(
-                    "warning: no copy has these files intact. The gates work, but cannot read the ended jobs "
-                    + "in them. If another backup has the files, copy them into 'files' of every gate");
-            return (int)ExitCode.Ok;
-        });
+        command.SetAction(parsed => (int)Restore(
+            [.. parsed.GetRequiredValue(config).Select(Gate)], parsed.GetRequiredValue(from), context));
         return command;
+    }
+
+    private static ExitCode Restore(List<NodeSettings> gates, string[] copies, CliContext context)
+    {
+        var held = new List<JobSummary>();
+        var faults = NodeBackup.Restore(
+            gates, copies, text => context.Error.WriteLine($"warning: {text}"), held.Add);
+        foreach (var gate in gates) context.Out.WriteLine($"{gate.Id}: restored {gate.DataDirectory}");
+        if (held.Count > 0) DrawHeld(held, context);
+        foreach (var fault in faults) context.Error.WriteLine(fault);
+        if (faults.Count > 0)
+            context.Error.WriteLine(
+                "warning: no copy has these files intact. The gates work, but cannot read the ended jobs "
+                + "in them. If another backup has the files, copy them into 'files' of every gate");
+        return ExitCode.Ok;
+    }
+
+    private static void DrawHeld(List<JobSummary> held, CliContext context)
+    {
+        context.Out.WriteLine("These jobs were open in the copies. They are held, and send no load:");
+        foreach (var job in held.OrderBy(job => job.Submitted))
+        {
+            var owner = job.Owner is { } name ? $" of {name}" : "";
+            context.Out.WriteLine(Figures.Clean(
+                $"  {job.Id} '{job.Name}'{owner}, submitted {Figures.Time(job.Submitted)}, "
+                + $"was {Figures.Word(job.State)}"));
+        }
+
+        context.Out.WriteLine(
+            "Once the cluster runs, use 'hyperscale resume ID' to run a job from its beginning, or "
+            + "'hyperscale cancel ID'.");
     }
 
     private static NodeSettings Gate(string file)

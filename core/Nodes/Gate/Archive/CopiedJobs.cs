@@ -1,0 +1,31 @@
+using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Replication;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Nodes.Gate.Archive;
+
+/// <summary>Holds the open jobs in copies of gates' logs, so that a restored cluster sends no load by
+/// itself.</summary>
+public static class CopiedJobs
+{
+    /// <summary>Adds an entry for each open job. One that was being cancelled ends with it.</summary>
+    /// <param name="newLedger">Makes an empty ledger with a gate's limits.</param>
+    /// <returns>The jobs that will be held, as they are in the copies; null if a ledger cannot be
+    /// read.</returns>
+    public static IReadOnlyList<JobSummary>? Hold(LedgerCopies copies, Func<JobLedger> newLedger)
+    {
+        var held = new List<JobSummary>();
+        foreach (var group in copies.Groups)
+        {
+            var jobs = newLedger();
+            if (!CopiedArchive.TryReplay(copies, group, jobs)) return null;
+            foreach (var job in jobs.Live)
+            {
+                copies.Append(group, JobCommandCodec.Encode(new JobCommand.JobHeld(job.Id)));
+                if (!job.IsCancelling) held.Add(job.ToSummary());
+            }
+        }
+
+        return held;
+    }
+}

@@ -1,0 +1,100 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Nodes.Gate.Slots;
+
+/// <summary>Until when load may run in a datacenter that no gate reaches.</summary>
+/// <remarks>Attempts start only within <see cref="SlotContact.Term"/> after the last contact, and a worker
+/// ends each one after its duration and timeout. The last report can prove an earlier end. A gate without it
+/// names a later time, never an earlier one.</remarks>
+[Fingerprinted]
+internal sealed partial class LoadEnds(NodeReplicas replicas)
+{
+    private const int KeptMax = 4096;
+
+    /// <summary>For the way to the worker, and for a workload that must be killed.</summary>
+    private static readonly Duration Margin = Duration.FromSeconds(3);
+
+    // The work on a job is dropped soon after its end, and its last reports with it.
+    private readonly SortedMap<SlotKey, (Instant? HeardAt, Instant Until)> _ofEndedJobs = [];
+
+    /// <summary>The ledger's state of an ended job changed.</summary>
+    public void Follow(LedgerJob job, JobWork? work, Instant now)
+    {
+        foreach (var slot in job.Slots)
+        {
+            var (key, its) = (slot.KeyIn(job.Id), work?.Slots[slot.Slot]);
+            if (slot.Stage != SlotStage.Starting) _ofEndedJobs.Remove(key);
+            else _ofEndedJobs.TryAdd(key, (its?.SilentSince, EndOf(job, slot, its, now)));
+        }
+
+        // The one that ends first is the least missed.
+        while (_ofEndedJobs.Count > KeptMax)
+            _ofEndedJobs.Remove(_ofEndedJobs.MinBy(kept => kept.Value.Until).Key);
+    }
+
+    /// <summary>How long the datacenter of a started slot has been silent; null if it is not.</summary>
+    public Duration? SilenceOf(LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)
+    {
+        if (slot.Stage != SlotStage.Starting) return null;
+        var since = _ofEndedJobs.TryGetValue(slot.KeyIn(job.Id), out var kept)
+            ? kept.HeardAt
+            : work?.SilentSince;
+        return since is { } at && now - at >= SlotContact.SilentAfter ? now - at : null;
+    }
+
+    /// <inheritdoc cref="SlotStatus.LoadUntil"/>
+    public WallTime? UntilOf(LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)
+    {
+        if (slot.Stage != SlotStage.Starting) return null;
+        if (!job.IsEnded && !job.IsCancelling && SilenceOf(job, slot, work, now) is null) return null;
+        var until = _ofEndedJobs.TryGetValue(slot.KeyIn(job.Id), out var kept)
+            ? kept.Until
+            : EndOf(job, slot, work, now);
+        return until > now ? replicas.Clock.At(now) + (until - now) : null;
+    }
+
+    private Instant EndOf(LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)
+    {
+        // Until a start is confirmed, the gate keeps sending it, and any copy may arrive.
+        var contact = work is { Phase: Phase.Running } ? work.HeardAt
+            : (job.CancelledAt ?? job.Ended) is { } over ? InstantOf(over, now)
+            : now;
+        var end = contact;
+        foreach (var (index, workflow) in job.Spec.Workflows.Index())
+        {
+            var told = work?.Workflows.FirstOrDefault(progress => progress.Workflow == index);
+            if (told?.Phase == WorkflowPhase.Ended) continue;
+            var begin = told is not null && !MayRetry(job, slot, told)
+                ? BeginOf(told, workflow, contact, now)
+                : null;
+            var latest = begin ?? (contact + SlotContact.Term);
+            end = Instant.Later(end, latest + workflow.Duration + workflow.Timeout);
+        }
+
+        return (job.Terms.StopWithoutGate is { } limit ? Instant.Sooner(end, contact + limit) : end) + Margin;
+    }
+
+    /// <summary>The latest moment from which the duration of a running attempt counts; null if the report
+    /// does not tell.</summary>
+    private Instant? BeginOf(WorkflowProgress told, WorkflowSpec workflow, Instant contact, Instant now)
+    {
+        if (told is not { Phase: WorkflowPhase.Running, Started: { } started }) return null;
+        // An attempt begins when its files have arrived.
+        var begin = workflow.Files.Count == 0 ? InstantOf(started, now)
+            : told.Attempt == 1 && told.Stats.Ran > Duration.Zero ? contact - told.Stats.Ran
+            : (Instant?)null;
+        // A worker that stops hands the rest of its load over, which delays the end.
+        return workflow.Kind == WorkflowKind.Http ? begin + SlotContact.Term : begin;
+    }
+
+    /// <summary>Whether the datacenter may hold a retry that the report does not show as running.</summary>
+    private static bool MayRetry(LedgerJob job, LedgerSlot slot, WorkflowProgress told) =>
+        slot.Share > job.RetriesIn(slot.Slot)
+        || job.Retries.Any(retry => retry.Slot == slot.KeyIn(job.Id) && retry.Workflow == told.Workflow
+            && retry.Attempt - 1 > told.RetriesGranted);
+
+    private Instant InstantOf(WallTime stamp, Instant now) => now - replicas.Clock.Since(stamp, now);
+}
