@@ -193,6 +193,11 @@ public abstract partial record ClientResponse
         /// <summary>The nodes that drain, as far as the answering gate knows.</summary>
         [Field(3, CountMax = DrainingNode.CountMax, IsClipped = true)]
         public IReadOnlyList<DrainingNode> Draining { get; init; } = [];
+
+        /// <summary>The gates, managers and workers. Asked only about itself, a gate lists only
+        /// itself.</summary>
+        [Field(4, CountMax = NodeReport.CountMax, IsClipped = true)]
+        public IReadOnlyList<NodeReport> Nodes { get; init; } = [];
     }
 
     /// <summary>The cancellation is committed, or the job had already ended.</summary>
