@@ -109,7 +109,7 @@ public static class NodeBackup
         layouts?.Add(owner, files!);
     }
 
-    internal static IReadOnlyList<FileId> ArchiveOf(LedgerCopies ledgers, Topology topology, string copies) =>
+    private static IReadOnlyList<FileId> ArchiveOf(LedgerCopies ledgers, Topology topology, string copies) =>
         CopiedArchive.FilesOf(ledgers, () => LedgerOf(topology)) ?? throw Unreadable(copies);
 
     private static JobLedger LedgerOf(Topology topology) =>
@@ -118,7 +118,7 @@ public static class NodeBackup
     private static DataDirectoryException Unreadable(string copies) =>
         new($"this release cannot read the jobs in {copies}");
 
-    internal static IEnumerable<string> FaultsIn(string directory, IEnumerable<FileId> needed)
+    private static IEnumerable<string> FaultsIn(string directory, IEnumerable<FileId> needed)
     {
         var files = JobFileDirectory.In(directory);
         foreach (var file in needed)
@@ -129,7 +129,7 @@ public static class NodeBackup
         }
     }
 
-    internal static void CopyJobFiles(string from, string into, Func<FileId, bool> isWanted)
+    private static void CopyJobFiles(string from, string into, Func<FileId, bool> isWanted)
     {
         var (source, target) = (JobFileDirectory.In(from), JobFileDirectory.In(into));
         foreach (var file in source.Kept().Where(isWanted))

@@ -20,7 +20,7 @@ internal static class JUnitReport
         using (var xml = XmlWriter.Create(text, settings))
         {
             var hasCompleted = report.State == JobState.Completed;
-            var failures = report.Thresholds.Count(threshold => threshold is { Passed: false, IsUnknown: false })
+            var failures = report.Thresholds.Count(one => one is { Passed: false, IsUnknown: false })
                 + (hasCompleted ? 0 : 1);
             xml.WriteStartElement("testsuites");
             xml.WriteStartElement("testsuite");

@@ -99,7 +99,7 @@ public sealed class OneCompletion() : Checker("one-completion", CheckerViews.Eff
     }
 
     /// <summary>A slot's results never change. New results after the job's end appear only if late results
-    /// are merged.</summary>
+    /// are merged, or if the job was cancelled.</summary>
     private void SameResults(
         JobId job,
         End end,
@@ -112,7 +112,7 @@ public sealed class OneCompletion() : Checker("one-completion", CheckerViews.Eff
             var digest = DigestOf(datacenter, outcome);
             if (end.Results.TryAdd(slot, digest))
             {
-                Require(!end.HasResults || IsMergingLate,
+                Require(!end.HasResults || IsMergingLate || end.State == JobState.Cancelled,
                     $"{who} results of slot {slot} of {job} that were not there at its end");
             }
 
