@@ -21,6 +21,7 @@ internal sealed partial class GateClient
     {
         var tries = NewTries(RequestEffect.Harmless, TryLimits.OfFollowing, isPatient: true);
         string? revision = null;
+        using var notice = new WaitNotice(OnWait, Patience);
         while (true)
         {
             await UntilAsync(tries.AskAt, cancellation);
@@ -28,11 +29,13 @@ internal sealed partial class GateClient
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, quiet.Token);
             var request = new HttpRequestMessage(HttpMethod.Get, $"v1/jobs/{job}/events");
             request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("text/event-stream"));
+            var gate = _gates[tries.Gate];
+            notice.OnAsked(gate);
             var (response, miss) = await TryAsync(
-                _gates[tries.Gate], request, tries.Ask(), HttpCompletionOption.ResponseHeadersRead,
-                cancellation);
+                gate, request, tries.Ask(), HttpCompletionOption.ResponseHeadersRead, cancellation);
+            if (miss is not null) notice.OnMissed(gate, miss.Error.Message);
             using var opened = response;
-            await using var events = Read(response, limit.Token);
+            await using var events = Read(response, () => notice.OnHeard(gate), limit.Token);
             while (true)
             {
                 quiet.CancelAfter(QuietMax);
@@ -56,11 +59,12 @@ internal sealed partial class GateClient
         + $"{SpanOf(TryLimits.OfFollowing.GiveUpAfter).TotalSeconds:0} s; it may still be running");
 
     private static async IAsyncEnumerator<StatusJson> Read(
-        HttpResponseMessage? response, CancellationToken cancellation)
+        HttpResponseMessage? response, Action onHeard, CancellationToken cancellation)
     {
         if (response is null) yield break;
         await using var body = await response.Content.ReadAsStreamAsync(cancellation);
-        var parser = SseParser.Create(body, (type, data) => type == "status"
+        await using var heard = new HeardStream(body, onHeard);
+        var parser = SseParser.Create(heard, (type, data) => type == "status"
             ? JsonSerializer.Deserialize(data, ApiJson.Compact.StatusJson)
             : null);
         await foreach (var item in parser.EnumerateAsync(cancellation))

@@ -8,6 +8,12 @@ namespace Hyperscale.Det.Shell.Client;
 /// <content>Carries out what <see cref="GateTries"/> decides.</content>
 internal sealed partial class GateClient
 {
+    /// <summary>Is told why a request takes long; null for nobody.</summary>
+    public Action<string>? OnWait { get; set; }
+
+    /// <summary>How long a request takes before <see cref="OnWait"/> is told.</summary>
+    public TimeSpan Patience { get; init; } = WaitNotice.UsualPatience;
+
     private GateTries NewTries(RequestEffect effect, TryLimits limits, bool isPatient) =>
         new(effect, limits, _gates.Count, _current, isPatient, Now);
 
@@ -25,12 +31,14 @@ internal sealed partial class GateClient
         CancellationToken cancellation)
     {
         var reasons = new string?[_gates.Count];
+        using var notice = new WaitNotice(OnWait, Patience);
         try
         {
             while (true)
             {
                 await UntilAsync(tries.AskAt, cancellation);
                 var at = tries.Gate;
+                notice.OnAsked(_gates[at]);
                 var (response, miss) = await TryAsync(
                     _gates[at], request(), tries.Ask(), HttpCompletionOption.ResponseContentRead,
                     cancellation);
@@ -47,6 +55,7 @@ internal sealed partial class GateClient
                 }
 
                 reasons[at] = miss!.Error.Message;
+                notice.OnMissed(_gates[at], miss.Error.Message);
                 if (!tries.Miss(miss.Fault, miss.RetryAfter, Now, _rng))
                     throw ErrorOf(miss, tries.IsOutcomeUnknown ? doubt : null, [.. reasons.OfType<string>()]);
             }

@@ -35,14 +35,14 @@ internal sealed class LiveProgress(JobPlan plan, CliContext context) : IProgress
                     next = source.MoveNextAsync().AsTask();
                 }
 
-                if (last is not null) frame.UpdateTarget(Picture(last));
+                frame.UpdateTarget(last is null ? new Text(_note) : Picture(last));
             }
         });
         return last;
     }
 
     // A line of its own would tear the table.
-    public void Note(string message) => _note = message;
+    public void Note(string message) => _note = Figures.Clean(message);
 
     /// <summary>What is drawn for one status.</summary>
     public IRenderable Picture(StatusJson status)

@@ -55,6 +55,25 @@ public sealed class AllowedTargetsOfGateTests : IDisposable
         Assert.Equal(0, await CliProgram.RunAsync(["validate", _file], context));
     }
 
+    [Theory]
+    [InlineData("shop.example", 0, "holds for the url, but not for redirects that the tool follows")]
+    [InlineData("evil.example", 2, "$.workflows[0].tool.url: sends load to \"evil.example\"")]
+    public async Task Validate_says_how_far_the_list_binds_a_tool(string host, int code, string told)
+    {
+        await using var api = await StartAsync();
+        var job = $$"""
+            { "name": "tool", "workflows": [ { "name": "hey", "kind": "hey", "vus": 1, "duration": "1s",
+              "tool": { "url": "http://{{host}}/" } } ] }
+            """;
+        await File.WriteAllTextAsync(_file, job, Api.Cancellation);
+        using var errors = new StringWriter();
+        var context = new CliContext(TextWriter.Null, errors, false, false, 120, TimeProvider.System);
+
+        Assert.Equal(
+            code, await CliProgram.RunAsync(["validate", _file, "--gate", api.Url.ToString()], context));
+        Assert.Contains(told, errors.ToString(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Without_a_list_the_cluster_names_none()
     {

@@ -20,6 +20,7 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
     /// <param name="key">Null for a new key.</param>
     public async Task<AcceptedJson> SubmitAsync(LocalJob file, string? target, IdempotencyKey? key)
     {
+        gates.OnWait = context.WriteError;
         try
         {
             await gates.SendFilesAsync(file.Files, interrupts.Asked);
@@ -42,10 +43,12 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
     public async Task<StatusJson> FollowAsync(JobId job, IProgressView view)
     {
         using var stop = new CancellationTokenSource();
+        gates.OnWait = view.Note;
         var following = view.FollowAsync(gates.FollowAsync(job, stop.Token));
         if (await Task.WhenAny(following, interrupts.UntilAskedAsync()) != following)
             await CancelAsync(job, view, following, stop);
         await following;
+        gates.OnWait = context.WriteError;
         return await gates.GetAsync(job, CancellationToken.None, isPatient: true);
     }
 

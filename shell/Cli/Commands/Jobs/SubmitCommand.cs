@@ -66,6 +66,7 @@ internal static class SubmitCommand
         Order order, JobSpec spec, GateClient client, CliContext context, CancellationToken cancellation)
     {
         var key = order.Key ?? ClientKeys.OfUser().Next(context.WriteError);
+        client.OnWait = context.WriteError;
         await client.SendFilesAsync(order.Job.Files, cancellation);
         var accepted = await client.SubmitAsync(order.Job.Bytes, order.Target, key, cancellation);
         accepted = accepted with { Load = LoadJson.Of(spec) };

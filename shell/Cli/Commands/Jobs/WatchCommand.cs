@@ -36,11 +36,14 @@ internal static class WatchCommand
     private static async Task<int> RunAsync(JobId id, GateClient client, bool isJson, CliContext context)
     {
         using var interrupts = Interrupts.Listen();
+        client.OnWait = context.WriteError;
         try
         {
             var plan = JobPlan.Of(await client.GetAsync(id, interrupts.Asked));
             var view = isJson ? new JsonProgress(context) : ProgressViews.For(plan, false, context);
+            client.OnWait = view.Note;
             await view.FollowAsync(client.FollowAsync(id, interrupts.Asked));
+            client.OnWait = context.WriteError;
             var ended = await client.GetAsync(id, interrupts.Asked, isPatient: true);
             if (!isJson) JobFollower.ShowResult(ended, plan, false, context);
             return (int)JobFollower.CodeOf(ended);
