@@ -36,7 +36,7 @@ public sealed class ApiServer : IAsyncDisposable
         _app = builder.Build();
         var access = new RequestAccess(node, options.Tokens, logger);
         var probes = new ProbeEndpoints(node, _metrics);
-        var ofGate = node is IGateApi gate ? RoutesOf(gate) : [];
+        var ofGate = node is IGateApi gate ? RoutesOf(gate, logger) : [];
         new ApiPipeline(node, access, _metrics, [.. ofGate, .. probes.Routes], logger).Build(_app);
     }
 
@@ -76,13 +76,14 @@ public sealed class ApiServer : IAsyncDisposable
         _metrics.Dispose();
     }
 
-    private IReadOnlyList<ApiRoute> RoutesOf(IGateApi gate)
+    private IReadOnlyList<ApiRoute> RoutesOf(IGateApi gate, ILogger logger)
     {
         var calls = new GateCalls(gate, _options);
         var jobs = new JobEndpoints(calls, _options, _metrics, _app.Lifetime.ApplicationStopping);
         var operators = new OperatorEndpoints(gate, calls, _options);
         var files = new FileEndpoints(calls);
-        return [.. jobs.Routes, .. files.Routes, .. operators.Routes];
+        var joining = JoinEndpoints.RoutesOf(_options.Admission, logger);
+        return [.. jobs.Routes, .. files.Routes, .. operators.Routes, .. joining];
     }
 
     private static void Configure(KestrelServerOptions kestrel, ApiOptions options)
