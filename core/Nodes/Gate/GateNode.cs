@@ -58,7 +58,7 @@ public sealed partial class GateNode : IReplicaNode
         _membership = new NodeMembership(id, topology.Gates, _replicas);
         _board = new DatacenterBoard(topology, config.ManagerStaleness);
         _routing = new DatacenterRouting(topology, config, _board);
-        _slots = new GateSlots(id, topology, config, Ledger, _replicas, _board, _routing);
+        _slots = new GateSlots(id, topology, config, Ledger, _replicas, _board, _routing, _releases);
         _archive = new GateArchive(id, topology, config, Ledger, _replicas, _releases);
         _load = new GateLoad(config, Ledger, _replicas, () => Waiters, () => _submissions!.ProposedJobs);
         _forwarding = new RequestForwarding(id, topology, config, _replicas, _load);
