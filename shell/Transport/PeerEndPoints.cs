@@ -19,34 +19,34 @@ internal sealed class PeerEndPoints(
     private static readonly TimeSpan KnownFor = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan FirstLookupMax = TimeSpan.FromMilliseconds(200);
 
-    private readonly Dictionary<NodeId, (IPEndPoint EndPoint, long At)> _known = [];
-    private readonly Dictionary<NodeId, Task<IPAddress[]>> _lookups = [];
+    private readonly Dictionary<PeerAddress, (IPEndPoint EndPoint, long At)> _known = [];
+    private readonly Dictionary<PeerAddress, Task<IPAddress[]>> _lookups = [];
 
     /// <summary>Where a peer is, in the given family.</summary>
     /// <exception cref="SocketException">Nobody knows, or not yet.</exception>
     public async ValueTask<IPEndPoint> FindAsync(
         NodeId peer, AddressFamily family, CancellationToken cancellation)
     {
-        var isKnown = _known.TryGetValue(peer, out var known);
-        if (isKnown && time.GetElapsedTime(known.At) < KnownFor) return known.EndPoint;
         if (!addresses.TryGetValue(peer, out var address))
             throw new SocketException((int)SocketError.HostNotFound);
-        if (!_lookups.TryGetValue(peer, out var lookup))
+        var isKnown = _known.TryGetValue(address, out var known);
+        if (isKnown && time.GetElapsedTime(known.At) < KnownFor) return known.EndPoint;
+        if (!_lookups.TryGetValue(address, out var lookup))
         {
-            _lookups[peer] = lookup = lookUp(address.Host, cancellation);
+            _lookups[address] = lookup = lookUp(address.Host, cancellation);
             if (!isKnown) await Task.WhenAny(lookup, Task.Delay(FirstLookupMax, time, cancellation));
         }
 
         if (!lookup.IsCompleted)
             return isKnown ? known.EndPoint : throw new SocketException((int)SocketError.TryAgain);
-        _lookups.Remove(peer);
+        _lookups.Remove(address);
         if (isKnown && !lookup.IsCompletedSuccessfully) return known.EndPoint;
         var fitting = (await lookup)
             .Select(ip => family == AddressFamily.InterNetworkV6 ? ip.MapToIPv6() : ip)
             .FirstOrDefault(ip => ip.AddressFamily == family)
             ?? throw new SocketException((int)SocketError.HostNotFound);
         var endpoint = new IPEndPoint(fitting, address.Port);
-        _known[peer] = (endpoint, time.GetTimestamp());
+        _known[address] = (endpoint, time.GetTimestamp());
         return endpoint;
     }
 }
