@@ -30,11 +30,21 @@ public sealed record Hello(
 
     public const int ClusterIdLengthMax = 64;
 
+    private const int AddressLengthMax = 80;
+
     // "HS"; detects other protocols with similar frames.
     private const int Magic = 0x4853;
 
     /// <summary>Null from workers and clients, and before protocol 4.3.</summary>
     public LayoutDigest? Layout { get; init; }
+
+    /// <summary>From a manager that refuses a worker: the address of the running worker that has the same
+    /// id. Since protocol 4.4.</summary>
+    public string? IdTakenAt { get; init; }
+
+    /// <summary>Whether the sender only tries the connection, perhaps beside the running node of this id.
+    /// Since protocol 4.4.</summary>
+    public bool IsProbe { get; init; }
 
     public byte[] Encode()
     {
@@ -43,11 +53,15 @@ public sealed record Hello(
         writer.Number(1, Version.Major);
         writer.Number(2, Version.Minor);
         writer.Text(3, ClusterId);
-        writer.Number(4, (long)Role);
+        // An older release would let a probe replace the node's connection. It refuses a client with this
+        // id, and still answers.
+        writer.Number(4, (long)(IsProbe ? NodeRole.Client : Role));
         writer.Text(5, Datacenter);
         writer.Text(6, Node.Name);
         writer.Bits(7, Boot.Value);
         if (Layout is not null) writer.Nested(8, Layout, LayoutDigest.Write);
+        if (IdTakenAt is not null) writer.Text(9, IdTakenAt);
+        if (IsProbe) writer.Number(10, (long)Role);
         return writer.ToArray();
     }
 
@@ -78,6 +92,8 @@ public sealed record Hello(
         var role = NodeRole.Client;
         BootId boot = default;
         LayoutDigest? layout = null;
+        string? takenAt = null;
+        NodeRole? probing = null;
         while (reader.Next(out var field))
         {
             switch (field)
@@ -90,6 +106,8 @@ public sealed record Hello(
                 case 6: node = reader.Text("node id", NodeId.LengthMax); break;
                 case 7: boot = new BootId(reader.Bits("boot id")); break;
                 case 8: layout = reader.Nested("layout", LayoutDigest.Read); break;
+                case 9: takenAt = reader.Text("address", AddressLengthMax); break;
+                case 10: probing = reader.Choice("role of a probe", NodeRole.Client); break;
                 default: break;
             }
         }
@@ -105,9 +123,9 @@ public sealed record Hello(
         if (!NodeId.IsValid(node))
             reader.Fail(
                 $"'{node}' is not a node id; use 1 to {NodeId.LengthMax} characters of a-z 0-9 - _ . /");
-        return reader.Fault is null
-            ? new Hello(version, cluster, role, datacenter, NodeId.Of(node), boot) { Layout = layout }
-            : null;
+        if (reader.Fault is not null) return null;
+        var hello = new Hello(version, cluster, probing ?? role, datacenter, NodeId.Of(node), boot);
+        return hello with { Layout = layout, IdTakenAt = takenAt, IsProbe = probing is not null };
     }
 
     private static string Foreign(ProtocolVersion version) =>

@@ -35,6 +35,7 @@ internal static class HostChecks
         foreach (var address in new[] { node?.Listen, node?.HttpListen })
             if (address is { Port: > 0 }) checks.Add(Listen(address));
         if (node?.Tls is not null) checks.Add(Certificate(node));
+        if (node is not null) checks.AddRange(await PeerChecks.LookAsync(node, cancellation));
         foreach (var gate in gates) checks.Add(await ClockAsync(gate, trust, cancellation));
         return checks;
     }

@@ -62,6 +62,8 @@ internal sealed partial class PeerAcceptor(
         {
             SocketSettings.Apply(socket, context.Options);
             var greeting = await GreetAsync(connection, frames, serving);
+            // The running node of that id keeps its connection.
+            if (greeting.Hello is { IsProbe: true }) return;
             if (greeting.Hello is { } hello)
                 await ServeAsync(connection, frames, hello, address, serving);
             else Refuse(greeting.Name, address, greeting.Fault);
@@ -100,7 +102,7 @@ internal sealed partial class PeerAcceptor(
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, serving);
         try
         {
-            return await handshake.AcceptAsync(connection, frames, either.Token);
+            return await handshake.AcceptAsync(connection, frames, peers.Workers, either.Token);
         }
         catch (OperationCanceledException) when (!serving.IsCancellationRequested)
         {

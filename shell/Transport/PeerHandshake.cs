@@ -37,7 +37,7 @@ internal sealed class PeerHandshake
 
     /// <summary>Hears who connected and answers, so that one who is refused learns why as well.</summary>
     public async Task<Greeting> AcceptAsync(
-        PeerConnection connection, FrameReader frames, CancellationToken cancellation)
+        PeerConnection connection, FrameReader frames, WorkerIds workers, CancellationToken cancellation)
     {
         if (_tls is not null && await _tls.AcceptAsync(connection, cancellation) is { } fault)
             return new Greeting(null, "?", fault);
@@ -52,8 +52,13 @@ internal sealed class PeerHandshake
         // One who shows the certificate of another node hears nothing of this one.
         if (CertificateRefusal(greeting, connection) is { } refused) return refused;
         var peer = NodeId.IsValid(greeting.Name) ? NodeId.Of(greeting.Name) : (NodeId?)null;
-        await connection.SendAsync(HelloTo(peer), cancellation);
-        return greeting;
+        var other = greeting.Hello is { IsProbe: false } welcome
+            ? await workers.FindOtherAsync(welcome, cancellation)
+            : null;
+        await connection.SendAsync(HelloTo(peer, other), cancellation);
+        return other is null
+            ? greeting
+            : new Greeting(null, greeting.Name, Handshake.IdTaken(peer!.Value, other));
     }
 
     /// <inheritdoc cref="PeerTls.EndOf"/>
@@ -83,9 +88,9 @@ internal sealed class PeerHandshake
         return CertificateRefusal(greeting, connection) ?? greeting;
     }
 
-    private byte[] HelloTo(NodeId? peer)
+    private byte[] HelloTo(NodeId? peer, string? idTakenAt = null)
     {
-        var payload = _judge.HelloTo(peer).Encode();
+        var payload = (_judge.HelloTo(peer) with { IdTakenAt = idTakenAt }).Encode();
         var frame = new byte[Frame.HeaderBytes + payload.Length];
         Frame.Write(payload, frame);
         return frame;

@@ -72,6 +72,12 @@ internal sealed class NetworkCluster : IAsyncDisposable
     public async Task StartAsync(params string[] variables)
     {
         await Task.WhenAll(_nodes.Select(node => node.StartAsync(variables)));
+        await WaitForCoresAsync();
+    }
+
+    /// <summary>Waits until the gate has heard of free cores in each datacenter.</summary>
+    public async Task WaitForCoresAsync()
+    {
         await WaitFor.TrueAsync(async () =>
         {
             var told = await RunAsync("status", "--cluster", "--json");

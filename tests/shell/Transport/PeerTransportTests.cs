@@ -189,9 +189,11 @@ public sealed class PeerTransportTests
     }
 
     [Fact]
-    public async Task A_newer_connection_of_a_peer_replaces_the_older_one()
+    public async Task A_newer_connection_of_a_peer_replaces_an_older_one_that_is_silent()
     {
-        await using var manager = TestPeer.Listening(Manager, NodeRole.Manager);
+        await using var manager = TestPeer.Listening(
+            Manager, NodeRole.Manager,
+            options: TestPeer.Quick with { WorkerLease = Duration.FromSeconds(2) });
         await using var older = TestPeer.Dialing(Worker, NodeRole.Worker, TestPeer.Addresses(manager));
         older.Send(Manager, TestPeer.Slot(1));
         Assert.Equal(TestPeer.Slot(1), await manager.NextMessageAsync());
@@ -214,7 +216,7 @@ public sealed class PeerTransportTests
     }
 
     [Fact]
-    public async Task A_peer_that_connects_here_is_dialed_without_waiting_any_longer()
+    public async Task A_peer_that_connects_here_is_sent_to_without_waiting_any_longer()
     {
         var port = TestPeer.AnyPort();
         port.Dispose();

@@ -25,12 +25,13 @@ internal static class DoctorCommand
         {
             HelpName = "FILE",
             Description = "Also check what this node's configuration file names: its disk, its addresses and "
-                + "their security, and its settings [default: only the environment]",
+                + "their security, its peers, and its settings [default: only the environment]",
         };
         var gates = OptionParsers.Urls(
             "--gate", "Compare the clock with that of this gate. Repeat the option to name more gates");
         var command = new DescribedCommand("doctor", "Check this host, and say what to change", """
             Checks the disk, the clock, open files and ports, and says what to do where something is wrong.
+            With --config it also tries the connections to the node's peers. The node may run meanwhile.
 
             A worker limits the CPU, memory and open files of its workloads. How it does so depends on the
             host: cgroup-v2 is best, then cgroup-v1, then proc. This command shows which of them works here,

@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using System.Security.Cryptography.X509Certificates;
+using System.Text.RegularExpressions;
 using Hyperscale.Det.Shell.Security;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.Operations;
@@ -30,7 +31,11 @@ public sealed class CertsCommandTests : IDisposable
                 UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(PathOf($"{name}.key")));
         Assert.Equal("localhost, 127.0.0.1, ::1", HostsOf("gate-1"));
         Assert.Equal("", HostsOf("manager-1"));
-        var doctor = await CliProcess.RunAsync("doctor", "--config", files[0]);
+        // It tries the peers, and an example cluster may run at their ports.
+        var moved = Regex.Replace(
+            await File.ReadAllTextAsync(files[0]), ":7[0-9]{3}", _ => $":{FreePorts.Take()}");
+        await File.WriteAllTextAsync(PathOf("moved.json"), moved);
+        var doctor = await CliProcess.RunAsync("doctor", "--config", PathOf("moved.json"));
         Assert.Contains("gate-1.crt is valid until ", doctor.Out, StringComparison.Ordinal);
         // The node files name the certificates, so another run has nothing to add.
         var again = await CliProcess.RunAsync(["certs", "--edit", "--config", .. files]);
