@@ -128,6 +128,7 @@ public static class CliProgram
             CertsCommand.Create(context),
             BackupCommands.CreateBackup(context),
             BackupCommands.CreateRestore(context),
+            ResizeCommand.Create(context),
             DrainCommand.Create(context),
             NodeCommand.Create(NodeRole.Gate, context, verbose),
             NodeCommand.Create(NodeRole.Manager, context, verbose),

@@ -41,6 +41,16 @@ public sealed class DataDirectory : IDisk, IDisposable
     /// </exception>
     public static DataDirectory Open(string path)
     {
+        var directory = Lock(path);
+        if (!ResizeSwap.IsBegunIn(path)) return directory;
+        directory.Dispose();
+        throw new DataDirectoryException(
+            $"'hyperscale resize' has not finished with the directory {path}; run the same command again");
+    }
+
+    /// <summary>Opens a directory also in the middle of a resize.</summary>
+    internal static DataDirectory Lock(string path)
+    {
         path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
         var lockPath = Path.Combine(path, LockFile);
         try

@@ -14,14 +14,14 @@ public sealed record LayoutDecision(
     string? Refusal, LayoutOrigin Origin, IReadOnlyList<DiskCommand> Commands)
 {
     private const string ChangeGates =
-        "To change the gates and keep all jobs: stop all nodes, run 'hyperscale backup' for each earlier "
-        + "gate, and move all data directories away. Then write a new clusterId into all node files, run "
-        + "'hyperscale restore' for the gates, and 'hyperscale init' for the managers";
+        "To change the gates and keep all jobs: stop all nodes, and run 'hyperscale resize' with the new "
+        + "files of all gates and managers. More ledgerGroups need 'hyperscale backup' and 'hyperscale "
+        + "restore' instead";
 
     private const string ChangeManagers =
-        "To change the managers of a datacenter: stop them, move their data directories away, run "
-        + "'hyperscale init' for them, and restart the gates with the new topology. Ended jobs stay; running "
-        + "jobs start again";
+        "To change the managers of a datacenter: stop them, run 'hyperscale resize' with their new files, "
+        + "and restart the gates with the new topology. A datacenter with a new name needs 'hyperscale init' "
+        + "on new directories instead";
 
     /// <summary>A note for the operator; null if there is none.</summary>
     public string? Note { get; private init; }

@@ -104,7 +104,7 @@ internal static class ConfigCommand
             : [];
     }
 
-    private static IEnumerable<string> Differences(
+    internal static IEnumerable<string> Differences(
         (string File, NodeSettings Node) first, (string File, NodeSettings Node) other) =>
         from parts in Parts(first.Node).Zip(Parts(other.Node))
         where parts.First != parts.Second

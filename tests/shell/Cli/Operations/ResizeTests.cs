@@ -1,0 +1,158 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using Hyperscale.Det.Shell.Bundles;
+using Hyperscale.Det.Shell.Config;
+using Hyperscale.Det.Shell.Disk;
+using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Tests.Shell.Bundles;
+
+namespace Hyperscale.Det.Tests.Shell.Cli.Operations;
+
+public sealed class ResizeTests : IDisposable
+{
+    private const string Short = "cat data.txt";
+
+    private readonly SetupFolder _folder = new();
+
+    private string Data => Path.Combine(_folder.Host, "data");
+
+    private IReadOnlyList<string> Files => Bundle.NodeFilesIn(_folder.Host);
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task It_refuses_running_nodes()
+    {
+        await InitAsync(from: 1, to: 3);
+
+        using (DataDirectory.Open(Path.Combine(Data, "gate-1")))
+            await IsRefusedAsync("stop all nodes first", Files);
+        using var gate = new TcpListener(IPAddress.Loopback, _folder.Node("gate-1").Listen!.Port);
+        gate.Start();
+        await IsRefusedAsync("still take connections: gate-1", Files);
+    }
+
+    [Fact]
+    public async Task It_needs_a_majority_of_each_group_and_a_recovered_disk_does_not_count()
+    {
+        await _folder.SetUpAsync(_folder.Local(3, 1, 0));
+        SetupFolder.Passed(await SetupFolder.RunAsync(["init", "--config", .. Files]));
+        NodeDisk.Recover(_folder.Node("gate-2"), incarnation: null);
+        await _folder.SetUpAsync(_folder.Local(1, 1, 0));
+
+        await IsRefusedAsync("has 1 of 3, and needs 2", Files);
+        await IsRefusedAsync("has 1 of 3", [.. Files, "--removed", Path.Combine(Data, "gate-2")]);
+    }
+
+    [Fact]
+    public async Task Other_gates_need_the_files_of_all_managers()
+    {
+        await InitAsync(from: 1, to: 2);
+
+        await IsRefusedAsync("also concerns east/manager-1, east/manager-2", [.. Files.Take(2)]);
+    }
+
+    [Fact]
+    public async Task The_number_of_groups_stays()
+    {
+        await InitAsync(from: 1, to: 2);
+        await _folder.SetUpAsync(
+            _folder.Local(2, 2, 0).Replace("Groups: 8", "Groups: 9", StringComparison.Ordinal));
+
+        await IsRefusedAsync("has ledgerGroups 8, but the files say 9", Files);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task Jobs_reports_and_keys_stay_from_1_to_3_to_5_to_3_nodes_also_after_interruptions()
+    {
+        var jobs = new Dictionary<string, string>();
+        var (seen, open, go) = ("", "", _folder.PathOf("go"));
+        foreach (var size in new[] { 1, 3, 5, 3 })
+        {
+            await _folder.SetUpAsync(_folder.Local(size, size, 1) + "settings: { DRAIN_TIMEOUT_SECONDS: 1 }");
+            if (jobs.Count > 0) await ResizeWithStopsAsync();
+            await using var host = CliProcess.Start(["up", _folder.Host, .. jobs.Count > 0 ? [] : Init]);
+            await host.LineAsync("worker-1: ready");
+            if (jobs.Count > 0)
+            {
+                Assert.Equal(seen, await ReportsAsync(jobs.Values));
+                await File.WriteAllTextAsync(go, "", TestContext.Current.CancellationToken);
+                await _folder.AskAsync("watch", open);
+                File.Delete(go);
+                jobs[$"open-{jobs.Count}"] = open;
+            }
+
+            foreach (var key in Enumerable.Range(jobs.Count, 12).Select(number => $"ended-{number}"))
+                await _folder.AskAsync("watch", jobs[key] = await _folder.SubmitAsync(key, Short));
+            foreach (var (key, id) in jobs)
+                Assert.Equal(id, await _folder.SubmitAsync(key, key[0] == 'o' ? Waiting(go) : Short));
+            Assert.Equal(jobs.Count, jobs.Values.Distinct().Count());
+            var listed = await _folder.AskAsync("jobs", "--limit", "100");
+            Assert.All(jobs.Values, id => Assert.Contains(id, listed, StringComparison.Ordinal));
+            seen = await ReportsAsync(jobs.Values);
+            open = await _folder.SubmitAsync($"open-{jobs.Count}", Waiting(go));
+            await host.ErrorAsync($"attempt {open}");
+            host.Signal(PosixSignal.SIGTERM);
+            Assert.Equal(0, (await host.EndAsync()).Code);
+        }
+    }
+
+    private static string[] Init => ["--init"];
+
+    private static string Waiting(string file) => $"cat data.txt && until [ -e {file} ]; do sleep 0.1; done";
+
+    private async Task<string> ReportsAsync(IEnumerable<string> jobs)
+    {
+        var reports = new List<string>();
+        foreach (var job in jobs) reports.Add(await _folder.AskAsync("status", job, "--json"));
+        return string.Concat(reports);
+    }
+
+    /// <summary>Each run gets further than the one before, until one has decided. The command then
+    /// finishes.</summary>
+    private async Task ResizeWithStopsAsync()
+    {
+        List<NodeSettings> nodes =
+            [.. Files.Select(NodeSettingsReader.Read).Where(node => node.DataDirectory != "")];
+        var removed = Directory.GetDirectories(Data).Except(nodes.Select(one => one.DataDirectory)).ToList();
+        for (var steps = 1; !IsDecided(nodes[0]); steps += 7)
+        {
+            var left = steps;
+            Assert.Throws<ArgumentOutOfRangeException>(new NodeResize(nodes, removed)
+            {
+                BeforeStep = () => ArgumentOutOfRangeException.ThrowIfNegative(--left),
+            }.Run);
+        }
+
+        var refused = await CliProcess.RunAsync("up", _folder.Host);
+        Assert.Contains("'hyperscale resize' has not finished", refused.Error, StringComparison.Ordinal);
+        string[] command = ["resize", "--data", Data, "--config", .. Files];
+        Assert.StartsWith(
+            "finished", SetupFolder.Passed(await CliProcess.RunAsync(command)), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "nothing", SetupFolder.Passed(await CliProcess.RunAsync(command)), StringComparison.Ordinal);
+    }
+
+    private static bool IsDecided(NodeSettings node) =>
+        ResizeSwap.IsBegunIn(node.DataDirectory)
+        && File.ReadLines(Path.Combine(node.DataDirectory, "resize")).First() != "ready";
+
+    private async Task InitAsync(int from, int to)
+    {
+        await _folder.SetUpAsync(_folder.Local(from, from, 0));
+        SetupFolder.Passed(await SetupFolder.RunAsync(["init", "--config", .. Files]));
+        await _folder.SetUpAsync(_folder.Local(to, to, 0));
+    }
+
+    private async Task IsRefusedAsync(string fault, IReadOnlyList<string> arguments)
+    {
+        var before = Directory.GetFileSystemEntries(Data, "*", SearchOption.AllDirectories);
+
+        var ended = await SetupFolder.RunAsync(["resize", "--config", .. arguments]);
+
+        Assert.Equal(2, ended.Code);
+        Assert.Contains(fault, ended.Error, StringComparison.Ordinal);
+        Assert.Equal(before, Directory.GetFileSystemEntries(Data, "*", SearchOption.AllDirectories));
+    }
+}

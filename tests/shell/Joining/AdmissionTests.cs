@@ -1,0 +1,134 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Hyperscale.Det.Shell.Config;
+using Hyperscale.Det.Shell.Joining;
+using Hyperscale.Det.Shell.Security;
+using Hyperscale.Det.Tests.Shell.Bundles;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Hyperscale.Det.Tests.Shell.Joining;
+
+/// <summary>Whom a gate gives a certificate, and what a manager accepts from the gates' authority.</summary>
+public sealed class AdmissionTests : IAsyncLifetime
+{
+    private const string Tokens = """
+        joinedFor: 3d
+        joinTokens: { fleet: { datacenter: east }, other: { datacenter: east } }
+        """;
+
+    private readonly SetupFolder _folder = new();
+
+    public async ValueTask InitializeAsync() => await _folder.SetUpAsync(_folder.Local(1, 1, 0) + Tokens);
+
+    public ValueTask DisposeAsync()
+    {
+        _folder.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    [Fact]
+    public void A_worker_gets_only_its_own_name_whatever_its_request_asks_for()
+    {
+        var granted = Assert.IsType<Admitted.Granted>(Admit("fleet", Request("../Manager-1"), days: 0));
+
+        using var certificate = X509Certificate2.CreateFromPem(granted.Grant.Certificate);
+        Assert.Matches("^east/---manager-1-[0-9a-f]{16}$", granted.Id.Name);
+        Assert.Equal([$"hyperscale:test/worker/{granted.Id}"], CertificateNames.NodesOf(certificate));
+        Assert.Empty(CertificateNames.HostsOf(certificate));
+        Assert.Null(Refusal("east.manager-1", certificate));
+        Assert.Contains("another authority", Refusal("gate-1", certificate), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Two_workers_with_one_name_get_two_ids() => Assert.NotEqual(
+        Assert.IsType<Admitted.Granted>(Admit("fleet", Request(new string('a', 99)), days: 0)).Id,
+        Assert.IsType<Admitted.Granted>(Admit("fleet", Request(new string('a', 99)), days: 0)).Id);
+
+    [Fact]
+    public void An_expired_token_renews_only_a_valid_certificate_of_the_same_key_and_token()
+    {
+        var request = Request("a");
+        var first = Assert.IsType<Admitted.Granted>(Admit("fleet", request, days: 0));
+        var renewal = request with { Certificate = first.Grant.Certificate };
+
+        Assert.Equal(first.Id, Assert.IsType<Admitted.Granted>(Admit("fleet", renewal, days: 2)).Id);
+        Assert.IsType<Admitted.Refused>(Admit("fleet", request, days: 2));
+        Assert.IsType<Admitted.Refused>(Admit("fleet", renewal, days: 4));
+        Assert.IsType<Admitted.Refused>(Admit("other", renewal, days: 2));
+        Assert.IsType<Admitted.Refused>(Admit("fleet", renewal with { Certificate = "damaged" }, days: 2));
+        Assert.IsType<Admitted.Refused>(
+            Admit("fleet", Request("a") with { Certificate = renewal.Certificate }, days: 2));
+    }
+
+    [Fact]
+    public void A_request_without_a_key_is_malformed() =>
+        Assert.IsType<Admitted.Malformed>(Admit("fleet", new JoinRequest("a", "no key"), days: 0));
+
+    [Fact]
+    public async Task A_gate_forgets_a_revoked_token_and_learns_a_new_one_without_a_restart()
+    {
+        var (gate, file) = (Gate(days: 0), Path.Combine(_folder.Host, "gate-1.json"));
+
+        await SetupFolder.RunAsync("join-token", "fleet", "--revoke", "--config", file);
+        var made = await SetupFolder.RunAsync("join-token", "new", "--datacenter", "east", "--config", file);
+
+        Assert.Null(gate.Find(SecretOf("fleet").Secret));
+        Assert.Equal("new", gate.Find(JoinSecret.Parse(made.Out)!.Secret)!.Name);
+        Assert.Equal(SecretOf("fleet").Pin, JoinSecret.Parse(made.Out)!.Pin);
+    }
+
+    [Theory]
+    [InlineData("gate/gate-1", "east", "is not for one worker")]
+    [InlineData("manager/east/manager-2", "east", "is not for one worker")]
+    [InlineData("manager/worker/x", "east", "is not for one worker")]
+    [InlineData("worker/west/x", "west", "it joined datacenter 'west', not 'east'")]
+    public void The_key_on_a_gate_makes_no_other_node(string name, string datacenter, string fault)
+    {
+        var join = _folder.Node("gate-1").Join!;
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+
+        using var made = ClusterAuthority.Read(join.Authority, join.Key).Sign(
+            new PublicKey(key), $"hyperscale:test/{name}", [], datacenter, DateTimeOffset.UtcNow,
+            TimeSpan.FromDays(1));
+
+        Assert.Contains(fault, Refusal("east.manager-1", made), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_gate_does_not_sign_with_the_authority_of_the_cluster()
+    {
+        var gate = _folder.Node("gate-1");
+        var key = _folder.PathOf("private/ca.key");
+        var join = gate.Join! with { Authority = gate.Tls!.Authority, Key = key };
+
+        var fault = Assert.Throws<ConfigException>(
+            () => WorkerAdmission.Of(gate with { Join = join }, TimeProvider.System));
+
+        Assert.Contains("can make gates and managers", fault.Message, StringComparison.Ordinal);
+    }
+
+    private static JoinRequest Request(string name)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=gate-1", key, HashAlgorithmName.SHA256);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddUri(new Uri("hyperscale:test/gate/gate-1"));
+        request.CertificateExtensions.Add(names.Build());
+        return new JoinRequest(name, request.CreateSigningRequestPem());
+    }
+
+    private WorkerAdmission Gate(int days) =>
+        WorkerAdmission.Of(_folder.Node("gate-1"), new LaterTime(days))!;
+
+    private JoinSecret SecretOf(string token) => JoinSecret.Parse(_folder.TextOf($"join/{token}.token"))!;
+
+    private Admitted Admit(string token, JoinRequest request, int days) =>
+        Gate(days).Admit(Gate(days).Find(SecretOf(token).Secret)!, request);
+
+    private string? Refusal(string node, X509Certificate2 peer)
+    {
+        var own = NodeCertificates.Of(_folder.Node(node), TimeProvider.System, NullLogger.Instance)!.Current;
+        using var chain = new X509Chain { ChainPolicy = own.PeerPolicy() };
+        return chain.Build(peer) ? own.Overreach(peer, chain) : CertificateFaults.Of(peer, chain);
+    }
+}
