@@ -107,6 +107,7 @@ public static class CliProgram
             WatchCommand.Create(context, verbose),
             JobsCommand.Create(context),
             CancelCommand.Create(context),
+            ResumeCommand.Create(context),
             ReportCommand.Create(context),
             CompareCommand.Create(context),
             NewCommand.Create(context),

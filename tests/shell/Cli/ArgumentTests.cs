@@ -49,6 +49,7 @@ public sealed class ArgumentTests
     [InlineData("watch")]
     [InlineData("jobs")]
     [InlineData("cancel")]
+    [InlineData("resume")]
     [InlineData("report")]
     [InlineData("compare")]
     [InlineData("new")]
