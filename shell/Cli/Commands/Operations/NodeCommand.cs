@@ -7,6 +7,7 @@ using Hyperscale.Det.Shell.Journals;
 using Hyperscale.Det.Shell.Security;
 using Hyperscale.Det.Shell.Serving;
 using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Transport;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 
@@ -46,9 +47,9 @@ internal static class NodeCommand
             var run = new Run(
                 parsed.GetValue(journal), parsed.GetValue(journalMax), interrupts,
                 logs.CreateLogger("hyperscale"), context);
-            return wish is null
-                ? await ServeAsync(Read(file!, role, run.Logger), null, run)
-                : await JoinAsync(wish, run);
+            if (wish is not null) return await JoinAsync(wish, run);
+            using var addresses = new AddressWatch(file!, Read(file!, role, run.Logger), run.Logger);
+            return await ServeAsync(addresses.Settings, null, run);
         });
         return command;
     }
