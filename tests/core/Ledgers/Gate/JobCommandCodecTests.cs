@@ -22,6 +22,9 @@ public sealed class JobCommandCodecTests
             new JobCommand.JobCreated(spec, null, terms)),
         Gen.Select(JobGens.JobSpec, Name.List[1, JobLimits.DatacentersMax], (spec, datacenters) =>
             JobLedgerBench.Created(spec) with { Datacenters = datacenters }),
+        Gen.Select(JobGens.JobSpec, Name, (spec, name) => JobLedgerBench.Created(spec) with { Owner = name }),
+        JobGens.JobId.Select(job => new JobCommand.JobHeld(job)),
+        JobGens.JobId.Select(job => new JobCommand.JobResumed(job)),
         JobGens.AttemptKey.Select(attempt => new JobCommand.RetryCounted(attempt)),
         Gen.Select(JobGens.SlotKey, Gen.Int[1, JobLimits.RetryBudgetMax], Gen.Long[1, 1L << 40],
             (slot, amount, revision) => new JobCommand.BudgetShare(slot, amount, revision)),
@@ -35,7 +38,8 @@ public sealed class JobCommandCodecTests
         Gen.Select(JobGens.SlotKey, Name, (slot, dc) => new JobCommand.SlotAssigned(slot, dc)),
         JobGens.SlotKey.Select(slot => new JobCommand.SlotStarting(slot)),
         Gen.Select(JobGens.SlotKey, JobGens.Reason, (slot, why) => new JobCommand.SlotReleased(slot, why)),
-        Gen.Select(JobGens.SlotKey, JobGens.SlotOutcome, (slot, o) => new JobCommand.SlotReported(slot, o)),
+        Gen.Select(JobGens.SlotKey, JobGens.SlotOutcome, Gen.Bool, (slot, outcome, joins) =>
+            new JobCommand.SlotReported(slot, outcome) { JoinsCancelled = joins }),
         Gen.Select(JobGens.JobId, JobGens.Reason.Null(), (job, crossed) =>
             new JobCommand.CancelRequested(job) { Crossed = crossed }),
         JobGens.JobId.Select(job => new JobCommand.DeadlineReached(job)),

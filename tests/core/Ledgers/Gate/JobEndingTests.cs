@@ -46,7 +46,10 @@ public sealed class JobEndingTests
                 bench.When(new JobCommand.SlotReported(slot, Outcome(stats) with { State = state }));
             bench.When(new JobCommand.DeadlineReached(id));
             var report = JobReport.Of(StatusOf(bench.Job(id)));
-            var told = new JobEnding(report.Conclusion!.Value, report.Totals.Requests, report.Totals.Errors);
+            var told = new JobEnding(report.Conclusion!.Value, report.Totals.Requests, report.Totals.Errors)
+            {
+                IsUnknown = report.Totals.IsUnknown,
+            };
 
             Assert.Equal(told, Listed(bench));
             bench.Restore();
@@ -106,7 +109,10 @@ public sealed class JobEndingTests
         job.Id, job.Spec, job.State, job.Reason, 1, job.Submitted, job.Ended,
         [
             .. job.Slots.Select(slot =>
-                new SlotStatus(slot.Slot, slot.Datacenter, SlotPhase.Reported, "", slot.Outcome, [])),
+                new SlotStatus(slot.Slot, slot.Datacenter, SlotPhase.Reported, "", slot.Outcome, [])
+                {
+                    IsUnheard = slot.Outcome is null,
+                }),
         ])
     {
         IsAborted = job.Crossed is not null,

@@ -182,6 +182,8 @@ public sealed class JobLedgerHistoryTests
         JobCommand.DeadlineReached deadline => deadline.Job,
         JobCommand.JobUnplaceable unplaceable => unplaceable.Job,
         JobCommand.JobWithdrawn withdrawn => withdrawn.Job,
+        JobCommand.JobHeld held => held.Job,
+        JobCommand.JobResumed resumed => resumed.Job,
         _ => throw new ArgumentException($"{command} names no job", nameof(command)),
     };
 }

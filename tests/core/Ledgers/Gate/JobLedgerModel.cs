@@ -10,7 +10,13 @@ internal sealed class JobLedgerModel(JobSpec spec)
 {
     private readonly List<JobCommand> _applied = [];
 
-    public void Add(JobCommand command) => _applied.Add(command);
+    public void Add(JobCommand command)
+    {
+        // A hold takes every open slot from its datacenter.
+        if (command is JobCommand.JobHeld)
+            _applied.AddRange([.. Open.Select(slot => new JobCommand.SlotReleased(slot, "restored"))]);
+        _applied.Add(command);
+    }
 
     /// <summary>The datacenters that may have been told to start a slot and have not refused since: never
     /// more than one.</summary>
@@ -43,19 +49,23 @@ internal sealed class JobLedgerModel(JobSpec spec)
         {
             var isDeadline = _applied.Any(c => c is JobCommand.DeadlineReached);
             if (_applied.Any(c => c is JobCommand.CancelRequested))
-                return isDeadline || !AnyOpen ? JobState.Cancelled : JobState.Cancelling;
+                return isDeadline || !Open.Any() ? JobState.Cancelled : JobState.Cancelling;
             if (_applied.Any(c => c is JobCommand.JobUnplaceable or JobCommand.JobWithdrawn))
                 return JobState.Failed;
             var check = Specs.Completion(
                 spec.BestEffort, [.. Outcomes.Select(outcome => outcome?.State)], isDeadline);
             if (check.IsComplete) return check.IsSuccess ? JobState.Completed : JobState.Failed;
-            return _applied.Any(c => c is JobCommand.SlotStarting) ? JobState.Running : JobState.Accepted;
+            var sinceHold = _applied.Skip(_applied.FindLastIndex(c => c is JobCommand.JobHeld));
+            return sinceHold.Any(c => c is JobCommand.SlotStarting) || Outcomes.Any(one => one is not null)
+                ? JobState.Running
+                : JobState.Accepted;
         }
     }
 
-    private bool AnyOpen => _applied.OfType<JobCommand.SlotAssigned>().Any(assigned => !_applied.Any(
-        c => (c is JobCommand.SlotReleased released && released.Slot == assigned.Slot)
-            || (c is JobCommand.SlotReported reported && reported.Slot == assigned.Slot)));
+    private IEnumerable<SlotKey> Open => _applied.OfType<JobCommand.SlotAssigned>()
+        .Select(assigned => assigned.Slot)
+        .Where(slot => !_applied.Any(c => (c is JobCommand.SlotReleased released && released.Slot == slot)
+            || (c is JobCommand.SlotReported reported && reported.Slot == slot)));
 
     private string DatacenterOf(SlotKey key) =>
         _applied.OfType<JobCommand.SlotAssigned>().Single(assigned => assigned.Slot == key).Datacenter;

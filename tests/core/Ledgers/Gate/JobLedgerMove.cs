@@ -12,7 +12,7 @@ namespace Hyperscale.Det.Tests.Core.Ledgers.Gate;
 /// are.</summary>
 internal sealed record JobLedgerMove(int Kind, int Job, int Slot, int Epoch, int Choice)
 {
-    public const int Kinds = 15;
+    public const int Kinds = 17;
 
     private static readonly string[] Datacenters = ["east", "west", "north"];
 
@@ -57,10 +57,12 @@ internal sealed record JobLedgerMove(int Kind, int Job, int Slot, int Epoch, int
             14 => new JobCommand.RetryCounted(new AttemptKey(key, Choice % 7 == 0 ? 9 : 0, 2 + (Choice % 2))),
             12 => new JobCommand.SlotWaiting(key),
             13 => new JobCommand.SlotMoved(key, Datacenters[Choice % 3]),
+            15 => new JobCommand.JobHeld(id),
+            16 => new JobCommand.JobResumed(jobs.Find(job => job.IsHeld)?.Id ?? id),
             10 => new JobCommand.JobWithdrawn(id, "nobody took it"),
             _ => new JobCommand.JobUnplaceable(id, "too large"),
         };
-        return (GroupOf(id), command);
+        return (GroupOf(command is JobCommand.JobResumed resumed ? resumed.Job : id), command);
     }
 
     // Some name no datacenter, some one for each slot, and one in nine one too many.
@@ -69,6 +71,7 @@ internal sealed record JobLedgerMove(int Kind, int Job, int Slot, int Epoch, int
         Datacenters = Choice % 9 == 0
             ? [.. Datacenters, "south"]
             : Datacenters[..(Job % (2 + (Slot % 3)))],
+        Owner = Job % 2 == 0 ? null : "ci",
         EvenShare = Job % 3 > 0 ? 0 : TermsOf().RetryBudget / SpecOf().Datacenters.Count,
     };
 

@@ -224,6 +224,15 @@ internal sealed class GateBench
         When(new NodeInput.Tick(Wall));
     }
 
+    /// <summary>Starts the gate anew with a log of these records.</summary>
+    public void Restore(IEnumerable<ReadOnlyMemory<byte>> records, Duration outage)
+    {
+        _records.Clear();
+        _records.AddRange(records.Select(record => new WalRecord(WalRecordKind.LogEntry, record)));
+        _durable = _snapshot.SnapshotLsn + _records.Count;
+        Restart(outage);
+    }
+
     /// <summary>Ends the process and starts it again with what is on disk.</summary>
     public void Restart(Duration outage = default)
     {

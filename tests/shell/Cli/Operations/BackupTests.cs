@@ -11,7 +11,7 @@ public sealed class BackupTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_cluster_from_copies_knows_all_earlier_jobs_and_runs_those_again_that_ran()
+    public async Task A_cluster_from_copies_knows_all_earlier_jobs_and_holds_those_that_ran()
     {
         await using var cluster = await ProcessCluster.StartAsync();
         var ended = await SubmitAsync(cluster, "ended", "true");
@@ -35,12 +35,15 @@ public sealed class BackupTests
                 Cancellation);
         }
 
-        await RunAsync(Restore(cluster));
+        Assert.Contains($"{running} 'running'", await RunAsync(Restore(cluster)), StringComparison.Ordinal);
         await RunAsync(
             ["init", "--config", .. new[] { "manager-1", "manager-2", "manager-3" }.Select(cluster.FileOf)]);
         foreach (var node in Examples.Nodes) cluster.Launch(node);
         foreach (var node in Examples.Nodes) await cluster.Node(node).LineAsync("ready");
 
+        var held = await RunAsync("status", running, "--gate", cluster.Url);
+        Assert.Contains("accepted: held after a restore", held, StringComparison.Ordinal);
+        await RunAsync("resume", running, "--gate", cluster.Url);
         await RunAsync("watch", running, "--gate", cluster.Url);
         var list = await RunAsync("jobs", "--json", "--gate", cluster.Url);
         var jobs = JsonSerializer.Deserialize(list, ApiJson.Compact.JobListJson)!.Jobs;
