@@ -85,6 +85,12 @@ public sealed class EmbeddedCluster : IAsyncDisposable
         }
     }
 
+    /// <summary>A gate, manager or worker of this cluster.</summary>
+    public RunningNode NodeOf(NodeId id)
+    {
+        lock (_gate) return _nodes[id];
+    }
+
     /// <summary>Starts all nodes and waits until every worker is known to every gate.</summary>
     /// <exception cref="TimeoutException">The cluster did not get ready in time; the message says what is
     /// missing.</exception>
@@ -116,8 +122,7 @@ public sealed class EmbeddedCluster : IAsyncDisposable
     /// <param name="meanwhile">What happens while it is away.</param>
     public async Task RestartAsync(NodeId id, bool isCrash, Func<Task>? meanwhile = null)
     {
-        RunningNode node;
-        lock (_gate) node = _nodes[id];
+        var node = NodeOf(id);
         if (isCrash) await node.CrashAsync();
         else await node.StopAsync();
         if (meanwhile is not null) await meanwhile();

@@ -30,6 +30,15 @@ internal sealed record NodePlan(
     WorkloadRunnerFactory? Workloads,
     ClusterMonitor? Cluster)
 {
+    /// <summary>The version, and after a plus the commit.</summary>
+    private static readonly string Build = typeof(NodePlan).Assembly
+        .GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
+
+    /// <summary>The same with a short commit, as git shows it.</summary>
+    private static readonly string Release = Build.Split('+') is [var version, { Length: > 7 } commit]
+        ? $"{version}+{commit[..7]}"
+        : Build;
+
     /// <summary>Where the node keeps files of jobs; null on clients.</summary>
     public JobFileDirectory? Files { get; init; }
 
@@ -88,9 +97,7 @@ internal sealed record NodePlan(
     }
 
     private static JournalEntry.Opened OpeningOf(NodeSettings settings, object config) => new(
-        typeof(NodePlan).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!
-            .InformationalVersion,
-        settings.Id, settings.Role, settings.Datacenter, settings.Topology, JournalJson.Of(config));
+        Build, settings.Id, settings.Role, settings.Datacenter, settings.Topology, JournalJson.Of(config));
 
     private static object ConfigOf(NodeSettings settings, NodeServices services) => settings.Role switch
     {
@@ -98,6 +105,7 @@ internal sealed record NodePlan(
         NodeRole.Manager => ConfigOf(services.Manager, settings.Settings),
         NodeRole.Worker => services.Worker(settings.Cores) with
         {
+            Release = Release,
             Resources = settings.Settings.Resources,
             Slo = settings.Settings.Slo,
             Files = settings.Settings.Files,
@@ -108,6 +116,7 @@ internal sealed record NodePlan(
 
     private static GateConfig ConfigOf(GateConfig config, ReadSettings settings) => config with
     {
+        Release = Release,
         Idempotency = settings.Idempotency,
         RetryBudget = settings.RetryBudget,
         BestEffort = settings.BestEffort,
@@ -120,6 +129,7 @@ internal sealed record NodePlan(
 
     private static ManagerConfig ConfigOf(ManagerConfig config, ReadSettings settings) => config with
     {
+        Release = Release,
         Idempotency = settings.Idempotency,
         HeartbeatInterval = settings.Capacity.HeartbeatInterval,
         Slo = settings.Slo,

@@ -2,6 +2,7 @@ using System.Globalization;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Resources;
 using Hyperscale.Det.Shell.Hosting;
 using Hyperscale.Det.Shell.Json;
 
@@ -14,7 +15,7 @@ internal sealed class OperatorEndpoints(IGateApi gate, GateCalls calls, ApiOptio
 
     public IReadOnlyList<ApiRoute> Routes =>
     [
-        new("GET", "/v1/cluster", "state of the datacenters and gates", [], ClusterAsync),
+        new("GET", "/v1/cluster", "state of the datacenters and of all nodes", [], ClusterAsync),
         new("PUT", "/v1/drain", "drain the node ?node=ID: it gets no new work, and ends its work", ["node"],
             context => DrainAsync(context, isDraining: true))
         {
@@ -51,19 +52,16 @@ internal sealed class OperatorEndpoints(IGateApi gate, GateCalls calls, ApiOptio
         var answer = await calls.AskAsync(
             new ClientRequest.GetCluster(LocalOnly: false) { Drain = order }, context.RequestAborted);
         // If the ledger groups are not known, the answer still has the datacenters.
-        var (replicas, missing, draining) = answer is ClientResponse.Cluster cluster
-            ? (ClusterReplicas.Of(cluster.Gates), cluster.Missing, cluster.Draining)
-            : ([], gates, []);
-        await _json.WriteAsync(
-            context,
-            new ClusterJson(
-                gate.Topology.ClusterId, gate.Id.Name, gates,
-                [.. gate.Cluster.Datacenters.Select(Datacenter)], replicas, missing)
-            {
-                AllowedTargets = options.AllowedTargets?.Written,
-                Draining = [.. draining.Select(node => new DrainingJson(node.Node.Name, node.Rest))],
-            },
-            ApiJson.Compact.ClusterJson);
+        var told = answer as ClientResponse.Cluster ?? new ClientResponse.Cluster([], gates);
+        var cluster = new ClusterJson(
+            gate.Topology.ClusterId, gate.Id.Name, gates, [.. gate.Cluster.Datacenters.Select(Datacenter)],
+            ClusterReplicas.Of(told.Gates), told.Missing)
+        {
+            AllowedTargets = options.AllowedTargets?.Written,
+            Draining = [.. told.Draining.Select(node => new DrainingJson(node.Node.Name, node.Rest))],
+            Nodes = NodeJson.ListOf(told.Nodes),
+        };
+        await _json.WriteAsync(context, ClusterProblems.Add(cluster), ApiJson.Compact.ClusterJson);
     }
 
     private async Task RoutingAsync(HttpContext context)
@@ -133,5 +131,12 @@ internal sealed class OperatorEndpoints(IGateApi gate, GateCalls calls, ApiOptio
         seen.Latencies is { } latencies ? LatenciesJson.Of(latencies) : null)
     {
         Health = seen.Signals is { } signals ? HealthJson.Of(signals) : null,
+        CpuPressure = PressureOf(seen, resources => resources.CpuPressure),
+        MemoryPressure = PressureOf(seen, resources => resources.MemoryPressure),
     };
+
+    private static decimal? PressureOf(DatacenterStatus seen, Func<ClusterResources, double> share) =>
+        seen is { IsSilent: false, Heartbeat.Resources: { } resources }
+            ? HealthRecord.Permille(share(resources)) / 1000m
+            : null;
 }

@@ -72,7 +72,8 @@ public sealed partial class GateNode : IReplicaNode
             topology, config, Ledger, _replicas, _load, _forwarding, works, statuses,
             new JobExplanations(works, deadlines, statuses, _board, _routing), _archive);
         var ofCluster = new ClusterRequests(
-            id, topology, Ledger, _replicas, _load, _forwarding, _routing, _board, _drain);
+            id, topology, Ledger, _replicas, _load, _forwarding, _routing, _board, _drain,
+            new OwnReport(id, NodeRole.Gate, config.Release, _replicas, _membership, _drain));
         _requests = new ClientRequests(
             config, _forwarding, _submissions, _ofJobs, ofCluster, _files.OfJobs, _files.Uploads, _releases);
         var ends = new JobEnds(id, topology, Ledger, _replicas, _routing);

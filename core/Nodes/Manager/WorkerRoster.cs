@@ -23,6 +23,7 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
         var used = heartbeat.Resources;
         var report = new NodeReport(worker, NodeRole.Worker, StateOf(heartbeat))
         {
+            Release = heartbeat.Release,
             Cores = heartbeat.Cores,
             CpuPermille = used is null ? null : HealthRecord.Permille(used.CpuPressure),
             MemoryPermille = used is null ? null : HealthRecord.Permille(used.MemoryPressure),

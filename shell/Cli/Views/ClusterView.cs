@@ -3,24 +3,37 @@ using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
 
-/// <summary>The health of the datacenters, and the gates with the ledger groups that they keep.</summary>
+/// <summary>The problems, datacenters and nodes of a cluster, and on request its ledger groups.</summary>
 internal static class ClusterView
 {
-    public static void Draw(ClusterJson cluster, CliContext context)
+    private const int HeadlineProblemsMax = 3;
+
+    /// <param name="hasAll">Whether to show every worker, and the health signals of datacenters.</param>
+    /// <param name="hasLedger">Whether to show every replica of the gates' ledger groups.</param>
+    public static void Draw(ClusterJson cluster, bool hasAll, bool hasLedger, CliContext context)
     {
-        var replicas = cluster.Replicas.SelectMany(gate => gate.Groups).ToList();
-        var groups = replicas.Select(replica => replica.Group).Distinct().Count();
-        var led = replicas.Where(replica => replica.Fence is not null)
-            .Select(replica => replica.Group).Distinct().Count();
-        var lag = replicas.Select(replica => replica.Lag).DefaultIfEmpty(0).Max();
-        context.Out.WriteLine(
-            $"cluster {cluster.ClusterId}: {Figures.Counted(cluster.Gates.Count, "gate")}, "
-            + $"{Figures.Counted(groups, "ledger group")}, {Figures.Count(led)} led, "
-            + $"lag at most {Figures.Count(lag)}");
-        foreach (var line in cluster.Datacenters.SelectMany(LinesOf))
+        var isOlder = cluster.Problems is null;
+        if (isOlder) cluster = ClusterProblems.Add(cluster);
+        context.Out.WriteLine(Figures.Clean($"cluster {cluster.ClusterId}: {Headline(cluster.Problems!)}"));
+        context.Out.WriteLine(Figures.Clean(Summary(cluster)));
+        context.Out.WriteLine();
+        Screen.Draw(NodeSheets.OfDatacenters(cluster), context);
+        foreach (var line in hasAll ? cluster.Datacenters.SelectMany(SignalsOf) : [])
             context.Out.WriteLine(Figures.Clean(line));
-        foreach (var node in cluster.Draining) context.Out.WriteLine(Of(node));
-        Screen.Draw(SheetOf(cluster), context);
+        context.Out.WriteLine();
+        var shown = hasAll ? cluster.Nodes! : NodeSheets.Fitting(cluster.Nodes!);
+        Screen.Draw(NodeSheets.OfNodes(shown, cluster), context);
+        var notes = isOlder
+            ? cluster.Draining.Select(Of)
+                .Append($"{cluster.Gate} runs an older release, which lists no managers and workers")
+            : NodeSheets.LeftOut(cluster, shown);
+        foreach (var note in notes) context.Out.WriteLine(Figures.Clean(note));
+        if (hasLedger)
+        {
+            context.Out.WriteLine();
+            Screen.Draw(LedgerOf(cluster), context);
+        }
+
         if (cluster.Missing.Count == 0) return;
         context.WriteError($"no answer from {string.Join(", ", cluster.Missing)}");
     }
@@ -30,23 +43,39 @@ internal static class ClusterView
         ? $"{node.Node} drains: it may stop now"
         : $"{node.Node} drains: {node.Rest}";
 
-    private static IEnumerable<string> LinesOf(DatacenterJson datacenter)
+    private static string Headline(IReadOnlyList<string> problems)
     {
-        // A gate of an older release tells no health, so only a missing heartbeat is news.
-        if (datacenter.Health is not { } health)
-            return datacenter.Heard is null ? [$"datacenter {datacenter.Name}: not heard"] : [];
-        return
-        [
-            $"datacenter {datacenter.Name}: {Figures.Word(health.State)}",
-            .. health.Signals.Select(signal =>
-                $"  {signal.Name}: {Figures.WithReason(Figures.Word(signal.State), signal.Reason)}"),
-            .. health.Prediction is var (score, reason)
-                ? [FormattableString.Invariant($"  predicted score: {score:F2}: {reason}")]
-                : (string[])[],
-        ];
+        if (problems.Count == 0) return "no problems";
+        var more = problems.Count - HeadlineProblemsMax;
+        return string.Join("; ", problems.Take(HeadlineProblemsMax))
+            + (more > 0 ? $"; and {Figures.Counted(more, "more problem")}" : "");
     }
 
-    private static Sheet SheetOf(ClusterJson cluster) => new(
+    private static string Summary(ClusterJson cluster)
+    {
+        var replicas = cluster.Replicas.SelectMany(gate => gate.Groups).ToList();
+        var groups = replicas.Select(replica => replica.Group).Distinct().Count();
+        var led = replicas.Where(replica => replica.Fence is not null)
+            .Select(replica => replica.Group).Distinct().Count();
+        var lag = replicas.Select(replica => replica.Lag).DefaultIfEmpty(0).Max();
+        return $"as {cluster.Gate} sees it: {Figures.Counted(cluster.Gates.Count, "gate")}, "
+            + $"{Figures.Counted(groups, "ledger group")}, {Figures.Count(led)} led, "
+            + $"lag at most {Figures.Count(lag)}";
+    }
+
+    private static IEnumerable<string> SignalsOf(DatacenterJson datacenter) =>
+        datacenter is { Health: { } health, State: not (ClusterProblems.Gone or ClusterProblems.NoLeader) }
+            ? [
+                $"datacenter {datacenter.Name}: {Figures.Word(health.State)}",
+                .. health.Signals.Select(signal =>
+                    $"  {signal.Name}: {Figures.WithReason(Figures.Word(signal.State), signal.Reason)}"),
+                .. health.Prediction is var (score, reason)
+                    ? [FormattableString.Invariant($"  predicted score: {score:F2}: {reason}")]
+                    : (string[])[],
+            ]
+            : [];
+
+    private static Sheet LedgerOf(ClusterJson cluster) => new(
         [
             new("group", IsNumber: true), new("gate"), new("role"), new("view", IsNumber: true),
             new("commit", IsNumber: true), new("op", IsNumber: true), new("lag", IsNumber: true),

@@ -19,7 +19,8 @@ async function ask(path, options = {}, isStream = false) {
     throw new ApiError('The gate does not answer. Trying again.');
   }
   if (response.status === 401) {
-    await askForToken();
+    // Another request may have brought a new token meanwhile.
+    if (token === sessionStorage.getItem('token')) await askForToken(token !== null);
     return ask(path, options, isStream);
   }
   if (response.ok) return response;
@@ -30,16 +31,20 @@ async function ask(path, options = {}, isStream = false) {
 const read = async (path, signal) => (await ask(path, { signal })).json();
 
 let asked = null;
-function askForToken() {
+function askForToken(wasWrong) {
   return asked ??= new Promise(done => {
-    const input = el('input', { type: 'password', autocomplete: 'off', 'aria-label': 'Token', required: true });
+    const input = el('input', { type: 'password', autocomplete: 'off', 'aria-label': 'Token', required: true,
+      pattern: '\\s*[!-~]+\\s*', title: 'A token has no spaces, and only ASCII characters.' });
+    const prompt = wasWrong
+      ? el('span', { class: 'bad', role: 'alert' }, 'This token is not valid. Check that it is complete, or ask the operator for a new one:')
+      : el('span', {}, 'This cluster needs a token:');
     const form = el('form', { class: 'panel bar', onsubmit: event => {
       event.preventDefault();
       sessionStorage.setItem('token', input.value.trim());
       form.remove();
       asked = null;
       done();
-    } }, el('span', {}, 'This cluster needs a token:'), input, el('button', {}, 'Continue'));
+    } }, prompt, input, el('button', {}, 'Continue'));
     document.querySelector('main').before(form);
     input.focus();
   });
@@ -80,64 +85,120 @@ async function* eventsOf(id, signal, onTrouble) {
 const trouble = el('p', { class: 'warn', role: 'status' });
 const onTrouble = text => trouble.replaceChildren(text ?? '');
 
-async function showCluster(main, signal) {
-  const datacenters = el('div', { class: 'panels' }), jobs = el('div'), gates = el('div');
-  main.replaceChildren(el('h1', {}, 'Cluster'), trouble, datacenters, el('h2', {}, 'Jobs'), jobs,
-    el('h2', {}, 'Gates'), gates);
-  while (!signal.aborted) {
-    try {
-      const [cluster, list, routing] = await Promise.all(
-        ['/v1/cluster', '/v1/jobs?limit=100', '/v1/routing'].map(path => read(path, signal)));
-      if (signal.aborted) return;
-      document.title = `${cluster.clusterId} – Hyperscale`;
-      const waits = new Map(routing.datacenters.map(each => [each.datacenter, each.wait]));
-      datacenters.replaceChildren(...cluster.datacenters.map(each => datacenterPanel(each, waits.get(each.name))));
-      jobs.replaceChildren(jobsTable(list));
-      gates.replaceChildren(gatesTable(cluster));
-      onTrouble(null);
-    } catch (error) {
-      if (signal.aborted) return;
-      onTrouble(error instanceof ApiError ? error.message : 'The gate does not answer. Trying again.');
-    }
-    await pause(refreshMs);
-    while (document.hidden && !signal.aborted) await pause(refreshMs);
+// The problems, datacenters and nodes of a cluster.
+const nodeRowsMax = 50;
+const counted = (count, what) => `${numberText(count)} ${what}${count === 1 ? '' : 's'}`;
+const shareText = share => share === null ? '–' : `${Math.floor(share * 100)}%`;
+// '1m5s250ms' as '1m5s ago'.
+const agoText = age => age === null ? 'never' : `${age.replace(/\d+ms$/, '') || '0s'} ago`;
+
+function stateBadge({ state, isProblem }) {
+  const isMild = ['degraded', 'pressed', 'overBudget', 'draining'].includes(state);
+  const kind = isMild ? 'warn' : isProblem ? 'bad' : { up: 'good', healthy: 'good', busy: 'busy' }[state] ?? 'faint';
+  return el('span', { class: `badge ${kind}` }, wordText(state));
+}
+
+class ClusterView {
+  problems = el('div', { id: 'problems' });
+  datacenters = el('div', { class: 'panels' });
+  #filter = el('input', { type: 'search', placeholder: 'Name, role, state or version', 'aria-label': 'Find nodes',
+    size: 28, oninput: () => this.#showNodes() });
+  #all = el('input', { type: 'checkbox', onchange: () => this.#showNodes() });
+  #allLabel = el('label', { hidden: true }, this.#all, ' Show all');
+  #table = el('div', { id: 'nodes' });
+  #cluster = null;
+  nodes = el('div', {}, el('p', { class: 'bar' }, this.#filter, this.#allLabel), this.#table);
+
+  show(cluster, routing) {
+    this.#cluster = cluster;
+    this.problems.replaceChildren(cluster.problems.length === 0 ? el('p', { class: 'good' }, 'No problems.')
+      : el('ul', { class: 'bad' }, cluster.problems.map(problem => el('li', {}, problem))));
+    const waits = new Map(routing.datacenters.map(each => [each.datacenter, each.wait]));
+    this.datacenters.replaceChildren(...[...cluster.datacenters].sort((a, b) => b.isProblem - a.isProblem)
+      .map(each => datacenterPanel(each, waits.get(each.name), cluster.nodes)));
+    this.#showNodes();
+  }
+
+  #showNodes() {
+    if (!this.#cluster) return;
+    const { gate, nodes, replicas } = this.#cluster, words = this.#filter.value.toLowerCase().split(/\s+/);
+    const found = nodes.filter(node => {
+      const text = [node.id, node.role, node.datacenter, wordText(node.state), node.version].join(' ').toLowerCase();
+      return words.every(word => text.includes(word));
+    });
+    const shown = this.#all.checked ? found : found.slice(0, nodeRowsMax);
+    this.#allLabel.hidden = found.length <= nodeRowsMax;
+    const caption = `${shown.length < nodes.length ? `${numberText(shown.length)} of ` : ''}${counted(nodes.length, 'node')}`
+      + ` as ${gate} sees them, problems first`;
+    const left = this.#table.querySelector('.scroll')?.scrollLeft ?? 0;
+    this.#table.replaceChildren(table(caption,
+      ['node', 'role', 'datacenter', 'state', 'version', '#cores in use', '#CPU', '#memory', '#last contact', '~note'],
+      shown.map(node => nodeRow(node, replicas))));
+    this.#table.querySelector('.scroll').scrollLeft = left;
   }
 }
 
-function datacenterPanel({ name, managers, heard, latencies, health }, wait) {
-  if (!heard) return el('section', { class: 'panel' }, el('h3', {}, name),
-    el('p', { class: 'warn' }, `No manager has answered yet: ${managers.join(', ')}`));
+function nodeRow(node, replicas) {
+  const groups = replicas.find(each => each.gate === node.id)?.groups;
+  const lag = Math.max(0, ...(groups ?? []).map(group => group.lag));
+  const lead = !groups ? node.leads ? 'leads' : ''
+    : `leads ${counted(groups.filter(group => group.role === 'primary').length, 'group')}${lag > 0 ? `, ${numberText(lag)} entries behind` : ''}`;
+  return [node.id, node.role, node.datacenter ?? '–', stateBadge(node), node.version ?? '–',
+    node.cores === null ? '–' : `${numberText(node.coresUsed)} of ${numberText(node.cores)}`,
+    shareText(node.cpuPressure), shareText(node.memoryPressure), agoText(node.lastContact), node.note ?? lead];
+}
+
+function datacenterPanel(datacenter, wait, nodes) {
+  const { name, state, managers, heard, latencies, health, lastContact } = datacenter;
+  const panel = (...lines) => el('section', { class: 'panel' },
+    el('div', { class: 'bar' }, el('h3', {}, name), stateBadge(datacenter),
+      el('span', { class: 'faint' }, lastContact === null ? 'never heard' : `heard ${agoText(lastContact)}`)), ...lines);
+  if (state === 'gone') return panel(el('p', {}, `No manager answers: ${managers.join(', ')}`));
+  if (state === 'noLeader' || !heard) return panel(el('p', {}, 'No manager leads it. It needs most of its managers.'));
   const busy = heard.coresTotal - heard.coresFree;
-  return el('section', { class: 'panel' }, el('h3', {}, name),
-    el('p', {}, `${busy} of ${heard.coresTotal} cores busy, ${heard.workers} ${heard.workers === 1 ? 'worker' : 'workers'}`),
+  const isOlder = nodes.some(node => node.datacenter === name && node.leads && node.version === 'older');
+  return panel(
+    el('p', {}, `${busy} of ${heard.coresTotal} cores busy, ${counted(heard.workers, 'worker')}`),
     el('meter', { min: 0, max: Math.max(1, heard.coresTotal), value: busy, 'aria-label': `busy cores of ${name}` }),
+    el('p', { class: 'faint' }, [
+      `CPU ${shareText(datacenter.cpuPressure)}, memory ${shareText(datacenter.memoryPressure)}`,
+      health?.prediction && `predicted score ${health.prediction.score.toFixed(2)}`].filter(Boolean).join('; ')),
     el('p', { class: 'faint' }, [
       heard.queuedWorkflows > 0 ? `${numberText(heard.queuedWorkflows)} workflows wait` : 'nothing waits',
       wait ? wait === '0s' ? 'a new job starts at once' : `a new job would wait ${wait}` : null].filter(Boolean).join('; ')),
-    (health?.signals ?? []).map(signal => el('p', { class: signal.state === 'healthy' ? 'faint' : 'warn' },
-      `${signal.name}: ${signal.state}${signal.reason && `; ${signal.reason}`}`)),
-    health?.prediction ? el('p', { class: 'faint' }, `predicted score ${health.prediction.score.toFixed(2)}; ${health.prediction.reason}`) : '',
+    (health?.signals ?? []).filter(signal => signal.state !== 'healthy').map(signal =>
+      el('p', { class: 'warn' }, `${signal.name}: ${signal.state}${signal.reason && `; ${signal.reason}`}`)),
+    isOlder ? el('p', { class: 'faint' }, 'Its workers are not listed: its leader runs an older release.') : null,
     (latencies?.slowTargets ?? []).map(target => el('p', { class: 'warn' }, `${target} answers slower here than elsewhere`)));
+}
+
+async function showCluster(main, signal) {
+  const view = new ClusterView(), jobs = el('div');
+  main.replaceChildren(el('h1', {}, 'Cluster'), trouble, view.problems, view.datacenters, el('h2', {}, 'Jobs'), jobs,
+    el('h2', {}, 'Nodes'), view.nodes);
+  while (!signal.aborted) {
+    // A gate without a quorum lists no jobs, and that is when the nodes matter most.
+    const showNodes = Promise.all(['/v1/cluster', '/v1/routing'].map(path => read(path, signal)))
+      .then(([cluster, routing]) => {
+        document.title = `${cluster.clusterId} – Hyperscale`;
+        view.show(cluster, routing);
+      });
+    const showJobs = read('/v1/jobs?limit=100', signal).then(list => jobs.replaceChildren(jobsTable(list)));
+    const error = (await Promise.allSettled([showNodes, showJobs])).find(each => each.reason)?.reason;
+    if (signal.aborted) return;
+    onTrouble(error && (error instanceof ApiError ? error.message : 'The gate does not answer. Trying again.'));
+    await pause(refreshMs);
+    while (document.hidden && !signal.aborted) await pause(refreshMs);
+  }
 }
 
 function jobsTable({ jobs, missing }) {
   if (jobs.length === 0) return el('p', {}, 'No jobs yet. Submit one with ', el('code', {}, 'hyperscale submit FILE'), '.');
   const rows = jobs.map(job => [el('a', { href: `#/jobs/${job.id}` }, job.name),
     badge(job.conclusion ?? job.state, job.errors), errorShareText(job),
-    job.reason === job.state ? '' : job.reason, timeText(job.submitted), job.id]);
+    job.reason === job.state ? '' : job.reason, job.owner ?? '–', timeText(job.submitted), job.id]);
   const note = missing.length > 0 ? `Without the jobs of ${missing.join(', ')}, which did not answer` : 'Newest first';
-  return table(note, ['job', 'conclusion', '#errors', '~why', 'submitted', 'id'], rows);
-}
-
-function gatesTable({ gate, gates, replicas, missing }) {
-  const rows = gates.map(name => {
-    const groups = replicas.find(each => each.gate === name)?.groups ?? [];
-    const lag = Math.max(0, ...groups.map(group => group.lag));
-    const state = missing.includes(name) ? el('span', { class: 'bad' }, 'does not answer') : el('span', { class: 'good' }, 'answers');
-    return [name === gate ? `${name} (this one)` : name, state,
-      numberText(groups.filter(group => group.role === 'primary').length), numberText(lag)];
-  });
-  return table('Ledger groups keep the jobs', ['gate', 'state', '#groups led', '#entries behind'], rows);
+  return table(note, ['job', 'conclusion', '#errors', '~why', 'owner', 'submitted', 'id'], rows);
 }
 
 async function showJob(main, id, signal) {
@@ -189,7 +250,7 @@ async function explain(id, why, signal) {
 }
 
 async function cancelJob(id, signal) {
-  if (!confirm('Cancel this job? Its load stops in all datacenters.')) return;
+  if (!confirm('Cancel this job? Its load stops in every datacenter that the gates can reach.')) return;
   try {
     await ask(`/v1/jobs/${id}`, { method: 'DELETE', signal });
   } catch (error) {

@@ -40,18 +40,17 @@ internal abstract partial class Gather(Asked request, IEnumerable<NodeId> asked)
     protected abstract bool TryAdd(ClientResponse response);
 }
 
-/// <summary>Collects the state of all gates' replicas.</summary>
+/// <summary>Collects the state of all gates and of their replicas.</summary>
 /// <param name="request">What it answers.</param>
-/// <param name="own">What this gate says.</param>
-/// <param name="draining">The draining nodes that this gate knows.</param>
+/// <param name="own">What this gate knows.</param>
 /// <param name="asked">The other gates.</param>
 [Fingerprinted]
 internal sealed partial class ClusterGather(
-    Asked request, GateReplicas own, IReadOnlyList<DrainingNode> draining, IEnumerable<NodeId> asked)
-    : Gather(request, asked)
+    Asked request, ClientResponse.Cluster own, IEnumerable<NodeId> asked) : Gather(request, asked)
 {
-    private readonly SortedMap<NodeId, GateReplicas> _gates = new() { [own.Gate] = own };
-    private readonly List<DrainingNode> _draining = [.. draining];
+    private readonly SortedMap<NodeId, GateReplicas> _gates = new() { [own.Gates[0].Gate] = own.Gates[0] };
+    private readonly List<DrainingNode> _draining = [.. own.Draining];
+    private readonly List<NodeReport> _nodes = [.. own.Nodes];
 
     public override bool IsFinal => true;
 
@@ -59,16 +58,35 @@ internal sealed partial class ClusterGather(
         new ClientResponse.Cluster([.. _gates.Values], [.. Missing.Select(gate => gate.Name)])
         {
             Draining = [.. _draining.OrderBy(node => node.Node)],
+            Nodes = [.. _nodes],
         };
 
     protected override bool TryAdd(ClientResponse response)
     {
         if (response is not ClientResponse.Cluster cluster) return false;
-        foreach (var gate in cluster.Gates) _gates[gate.Gate] = gate;
+        foreach (var gate in cluster.Gates)
+        {
+            _gates[gate.Gate] = gate;
+            if (_nodes.FindIndex(node => node.Node == gate.Gate) is var place and >= 0)
+                _nodes[place] = ReportOf(gate.Gate, cluster);
+        }
+
         // Of managers and workers this gate has heard itself.
         _draining.AddRange(cluster.Draining.Where(node => _gates.ContainsKey(node.Node)
             && _draining.All(known => known.Node != node.Node)));
         return true;
+    }
+
+    private static NodeReport ReportOf(NodeId gate, ClientResponse.Cluster answer)
+    {
+        if (answer.Nodes.FirstOrDefault(node => node.Node == gate) is { } report) return report;
+        // An older release tells only whether it drains.
+        var rest = answer.Draining.FirstOrDefault(draining => draining.Node == gate)?.Rest;
+        return new NodeReport(gate, NodeRole.Gate, rest is null ? NodeState.Up : NodeState.Draining)
+        {
+            Note = rest,
+            Age = Duration.Zero,
+        };
     }
 }
 

@@ -19,7 +19,8 @@ internal sealed class ClusterRequests(
     RequestForwarding forwarding,
     DatacenterRouting routing,
     DatacenterBoard board,
-    NodeDrain drain)
+    NodeDrain drain,
+    OwnReport report)
 {
     public NodeVerdict OnListJobs(Asked asked, ClientRequest.ListJobs list, Turn turn)
     {
@@ -49,12 +50,26 @@ internal sealed class ClusterRequests(
         if (cluster.Drain is { } order) Carry(asked, order, cluster.LocalOnly, turn);
         var own = new GateReplicas(self, [.. replicas.Groups.Select(replica => StateOf(replica, turn.Now))]);
         IEnumerable<DrainingNode> draining = drain.Told is { } rest ? [new DrainingNode(self, rest)] : [];
+        var known = new ClientResponse.Cluster([own], [])
+        {
+            Draining = [.. draining, .. board.Draining(turn.Now)],
+            Nodes =
+            [
+                report.At(turn.Now),
+                .. others.Select(gate => Unanswered(gate, turn.Now)),
+                .. cluster.LocalOnly ? [] : board.Nodes(routing.SilenceMax, turn.Now),
+            ],
+        };
         return forwarding.Ask(
             others,
             new ClientRequest.GetCluster(LocalOnly: true) { Drain = cluster.Drain },
-            new ClusterGather(asked, own, [.. draining, .. board.Draining(turn.Now)], others),
+            new ClusterGather(asked, known, others),
             turn);
     }
+
+    /// <summary>Stands for another gate unless it answers.</summary>
+    private NodeReport Unanswered(NodeId gate, Instant now) =>
+        new(gate, NodeRole.Gate, NodeState.Silent) { Age = now - replicas.AnsweredAt(gate) };
 
     /// <summary>Carries out an order for this gate. The gate that a client asked also passes it on to
     /// managers: to the named one, or to all, as a worker's manager is not known here.</summary>

@@ -11,18 +11,11 @@ namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 
 internal static class StatusCommand
 {
-    private const string More = """
+    private const string More = $"""
         Shows the numbers so far, or the result if the job has ended. The exit code is 0 even if the job
         failed; use 'watch' to get an exit code that says how the job ended.
 
-        --cluster shows every copy (replica) of the gates' ledger groups:
-          role         'primary' leads the group; 'backup' follows
-          view         grows each time the group chooses a leader
-          commit, op   the last committed and the last received log entry
-          lag          how many committed entries this copy is behind
-          fence        the view that the leader sends with its commands
-          lease        yes if the leader may answer reads without asking the others
-          life         grows each time the gate's disk was lost and recovered
+        {ClusterStatus.Help}
 
         Examples:
           hyperscale status --cluster
@@ -34,28 +27,26 @@ internal static class StatusCommand
     {
         var id = SharedOptions.JobId();
         id.Arity = ArgumentArity.ZeroOrOne;
-        var cluster = new Option<bool>("--cluster")
-        {
-            Description = "Show the cluster's gates and their ledger groups, instead of a job",
-        };
+        var cluster = new ClusterStatus();
         var gates = SharedOptions.Gates();
         var json = SharedOptions.Json("Print the status as JSON");
         var command = new DescribedCommand("status", "Show the state of one job, or of the cluster", More)
         {
-            id, cluster, gates, json,
+            id, cluster.Option, gates, json,
         };
+        cluster.AddDetailsTo(command);
         command.Validators.Add(result =>
         {
             var isOfJob = result.GetResult(id) is { Tokens.Count: > 0 };
-            if (isOfJob == result.GetResult(cluster) is { Implicit: false })
+            if (isOfJob == result.GetResult(cluster.Option) is { Implicit: false })
                 result.AddError("give either a job's ID or --cluster");
         });
         command.SetAction(async (parsed, cancellation) =>
         {
             using var client = parsed.Client(gates, context);
-            if (parsed.GetValue(cluster))
+            if (parsed.GetValue(cluster.Option))
             {
-                Show(await client.ClusterAsync(cancellation), parsed.GetValue(json), context);
+                cluster.Show(await client.ClusterAsync(cancellation), parsed, parsed.GetValue(json), context);
                 return (int)ExitCode.Ok;
             }
 
@@ -66,12 +57,6 @@ internal static class StatusCommand
             return (int)ExitCode.Ok;
         });
         return command;
-    }
-
-    private static void Show(ClusterJson cluster, bool isJson, CliContext context)
-    {
-        if (isJson) context.Out.WriteLine(JsonSerializer.Serialize(cluster, ApiJson.Indented.ClusterJson));
-        else ClusterView.Draw(cluster, context);
     }
 
     /// <summary>Draws a status: the result once there is one.</summary>
