@@ -96,6 +96,8 @@ public static partial class JobFields
         foreach (var file in workflow.Files) writer.Nested(22, file, JobFileRef.Write);
         if (!workflow.KeepsFailures) writer.Flag(25, false);
         foreach (var lane in workflow.Lanes) writer.Nested(26, lane, Write);
+        if (workflow.RestartsOnRetry) writer.Flag(27, true);
+        if (workflow.FirstRun > 0) writer.Number(28, workflow.FirstRun);
         if (workflow.Part.Count == 1) return;
         writer.Number(19, workflow.Part.Index);
         writer.Number(20, workflow.Part.Count);

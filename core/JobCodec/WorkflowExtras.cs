@@ -17,6 +17,8 @@ internal sealed class WorkflowExtras
     private ScenarioSpec? _newerScenario;
     private bool _repeatsUuids;
     private bool _keepsFailures = true;
+    private bool _restartsOnRetry;
+    private long _firstRun;
     private int? _maxVus;
     private Duration? _warmUp;
     private Duration? _pause;
@@ -44,6 +46,8 @@ internal sealed class WorkflowExtras
             case 24: _repeatsUuids = reader.Flag("repeatsUuids"); break;
             case 25: _keepsFailures = reader.Flag("failureSamples"); break;
             case 26: reader.Element("lanes", _lanes, 2 * JobLimits.VariablesMax, ReadLane); break;
+            case 27: _restartsOnRetry = reader.Flag("restartsOnRetry"); break;
+            case 28: _firstRun = reader.Number("firstRun", 0, JobLimits.CountMax); break;
             default: break;
         }
     }
@@ -55,6 +59,8 @@ internal sealed class WorkflowExtras
             : null,
         KeepsFailures = _keepsFailures,
         Lanes = _lanes,
+        RestartsOnRetry = _restartsOnRetry,
+        FirstRun = _firstRun,
         Stages = _stages,
         MaxVus = _maxVus,
         WarmUp = _warmUp,

@@ -55,6 +55,7 @@ public static class EveryField
             },
             {
               "name": "form", "kind": "http", "duration": "10s", "rate": 1, "maxVus": 5,
+              "onRetry": "restart",
               "http": { "url": "${TARGET}/", "form": { "a": "b" } }
             },
             {

@@ -121,6 +121,7 @@ public static class JobSpecWriter
         WriteLoad(writer, workflow);
         Texts(writer, "dependsOn", workflow.DependsOn.Select(index => names[index]).Distinct());
         if (workflow.Pause is { } pause) writer.WriteString("pause", pause.ToString());
+        if (workflow.RestartsOnRetry) writer.WriteString("onRetry", "restart");
         if (workflow.Scenario is { } scenario) ScenarioWriter.WriteSteps(writer, scenario);
         else if (workflow.Http is { } http) Write(writer, http);
         if (workflow.Exec is { } exec)

@@ -13,7 +13,7 @@ internal sealed class WorkflowReader(
     public static readonly ImmutableArray<string> Known =
     [
         "name", "kind", "cores", "workers", "duration", "timeout", "vus", "ramp", "rate", "stages", "maxVus",
-        "warmUp", "dependsOn", "pause", "http", "steps", "exec", "tool", "budget",
+        "warmUp", "dependsOn", "pause", "http", "steps", "exec", "tool", "budget", "onRetry",
     ];
 
     private static readonly ImmutableArray<string> OfExec = ["command", "results"];
@@ -102,6 +102,7 @@ internal sealed class WorkflowReader(
             MaxVus = load.MaxVus,
             WarmUp = load.WarmUp,
             Pause = Pause(fields),
+            RestartsOnRetry = fields.Find("onRetry") is { } onRetry && Restarts(onRetry, kind),
             Scenario = scenario,
             Datacenters = datacenters,
             KeepsFailures = keepsFailures,
@@ -127,6 +128,13 @@ internal sealed class WorkflowReader(
         if (scenario is null or { Steps.Count: 0 }) return default;
         var first = scenarios.FirstRequest(scenario);
         return (scenario, (first, first.Timeout));
+    }
+
+    private static bool Restarts(JsonValue at, WorkflowKind? kind)
+    {
+        if (kind is null or WorkflowKind.Http) return at.Choice(["resume", "restart"]) == 1;
+        at.Fault("is only for kind http, because commands and tools always start again; remove it");
+        return false;
     }
 
     private static Duration? Pause(JsonFields fields)

@@ -127,6 +127,23 @@ public sealed record WorkflowSpec(
     /// (<c>SharedValues</c>).</summary>
     public IReadOnlyList<ValueLane> Lanes { get; init; } = [];
 
+    /// <summary>Whether the job wants each retry to begin at the start of the load.</summary>
+    public bool RestartsOnRetry { get; init; }
+
+    /// <summary>Whether a retry goes on where the last attempt stopped. Commands and tools cannot.</summary>
+    public bool Resumes => Kind == WorkflowKind.Http && !RestartsOnRetry;
+
+    /// <summary>How many numbers of runs its earlier attempts have used or skipped. Only its worker gets
+    /// this (<c>SharedValues</c>).</summary>
+    public long FirstRun { get; init; }
+
+    /// <summary>Whether it sends values that follow from the number of a run and must never repeat.</summary>
+    public bool HasUniqueValues =>
+        Scenario is { } scenario && (scenario.RepeatsUuids || scenario.UniqueValues.Any());
+
+    /// <summary>The name of its data whose rows are used only once; null if it has none.</summary>
+    public string? UniqueRows => Scenario?.Data.FirstOrDefault(data => data.Pick == RowPick.Unique)?.Name;
+
     /// <summary>Whether its result keeps samples of failed requests.</summary>
     public bool KeepsFailures { get; init; } = true;
 
@@ -161,7 +178,7 @@ public sealed record WorkflowSpec(
         ? Part.Of(DueBefore(Duration, rate)) - Part.Of(DueBefore(WarmUp ?? Duration.Zero, rate))
         : null;
 
-    private long DueBefore(Duration time, RequestRate rate)
+    internal long DueBefore(Duration time, RequestRate rate)
     {
         var last = time.Nanoseconds - 1;
         if (last < 0) return 0;

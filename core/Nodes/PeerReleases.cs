@@ -18,6 +18,9 @@ internal sealed partial class PeerReleases
     // The one that adds late numbers to a cancelled job.
     private const int LateNumbers = 4;
 
+    // The one that resumes loads, takes handovers, and stops loads without a gate.
+    private const int Resuming = 4;
+
     private readonly SortedMap<NodeId, int> _minors = [];
 
     private NodeId? AnyOlder => _minors.Where(release => release.Value < WebSockets)
@@ -40,6 +43,27 @@ internal sealed partial class PeerReleases
         if (!spec.Workflows.Any(workflow => workflow.UsesWebSockets)) return null;
         return AnyOlder is { } node
             ? $"{node} runs an older release, which does not know WebSockets; upgrade it first"
+            : null;
+    }
+
+    /// <summary>A node that told of a release that starts every retry again; null if none did.</summary>
+    public NodeId? OneThatRestarts => _minors.Where(release => release.Value < Resuming)
+        .Select(release => (NodeId?)release.Key).FirstOrDefault();
+
+    /// <summary>Whether the manager reads an entry about a handover as we do. One that was not heard yet
+    /// counts as older, because its ledger would differ from ours.</summary>
+    public bool KnowsHandovers(NodeId manager) => _minors.GetValueOrDefault(manager) >= Resuming;
+
+    /// <summary>Why a job has to wait because an older node would ignore one of its fields; null if it does
+    /// not.</summary>
+    /// <param name="stopWithoutGate">The limit that the gates set for all jobs.</param>
+    public string? WhyIgnored(JobSpec spec, Duration? stopWithoutGate)
+    {
+        var field = (spec.StopWithoutGate ?? stopWithoutGate) is not null ? "stopWithoutGate"
+            : spec.Workflows.Any(workflow => workflow.RestartsOnRetry) ? "onRetry"
+            : null;
+        return field is not null && OneThatRestarts is { } node
+            ? $"{node} runs an older release, which does not know {field}; upgrade it first"
             : null;
     }
 

@@ -6,7 +6,12 @@ namespace Hyperscale.Det.Protocol;
 /// <summary>An operator wants a node to drain, or no longer. Gates pass it on to managers, and managers to
 /// workers.</summary>
 [Encoded]
-public sealed partial record DrainOrder([Field(1)] NodeId Node, [Field(2)] bool IsDraining);
+public sealed partial record DrainOrder([Field(1)] NodeId Node, [Field(2)] bool IsDraining)
+{
+    /// <summary>Whether the node stops its load at once. A node takes that only from its own host.</summary>
+    [Field(3)]
+    public bool StopsLoad { get; init; }
+}
 
 /// <summary>A node that gets no new work.</summary>
 /// <param name="Rest">What it still has to do or to wait for; empty if it may stop.</param>

@@ -40,6 +40,10 @@ public abstract partial record Message
         /// that.</summary>
         [Field(4, CountMax = ProtocolLimits.InventoryMax, IsClipped = true)]
         public IReadOnlyList<SlotTerm> Terms { get; init; } = [];
+
+        /// <summary>Whether all managers of the datacenter know handovers.</summary>
+        [Field(5)]
+        public bool TakesHandovers { get; init; }
     }
 
     // Worker to manager.
@@ -62,6 +66,11 @@ public abstract partial record Message
         /// <inheritdoc cref="NodeReport.Release"/>
         [Field(7, Max = NodeReport.ReleaseLengthMax, IsClipped = true)]
         public string? Release { get; init; }
+
+        /// <summary>The highest fence that the worker has seen, so no earlier primary renews its lease. Null
+        /// from workers before 4.4, which also begin the runs of every attempt at zero.</summary>
+        [Field(8)]
+        public long? Fence { get; init; }
     }
 
     public sealed record AttemptAccepted([Field(1)] AttemptKey Attempt) : Message;

@@ -88,7 +88,13 @@ public abstract partial record Message
 
 /// <summary>An attempt that a worker knows. Finished ones are kept until their result is committed.</summary>
 [Encoded]
-public sealed partial record AttemptInventory([Field(1)] AttemptKey Attempt, [Field(2)] bool IsFinished);
+public sealed partial record AttemptInventory([Field(1)] AttemptKey Attempt, [Field(2)] bool IsFinished)
+{
+    /// <summary>How long ago its workload started. Only told if it has values that must never
+    /// repeat.</summary>
+    [Field(3, Max = ProtocolLimits.NanosecondsMax, IsClipped = true)]
+    public Duration? Age { get; init; }
+}
 
 /// <summary>A gate's command to a manager about a slot.</summary>
 public interface ISlotCommand

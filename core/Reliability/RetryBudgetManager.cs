@@ -23,8 +23,8 @@ public enum RetryDecision : byte
 
 /// <summary>What a datacenter decides about retries by itself. The gates decide the rest:
 /// <c>LedgerJob.DecideRetry</c>.</summary>
-/// <remarks>The first attempt is free. Every later one needs a grant, whatever the reason. Waiting for a core
-/// is not an attempt.</remarks>
+/// <remarks>The first attempt is free, and so is one after a handover. Every other one needs a grant. Waiting
+/// for a core is not an attempt.</remarks>
 public static class RetryBudgetManager
 {
     public static readonly Duration BackoffMin = Duration.FromSeconds(1);

@@ -72,8 +72,9 @@ public static class LostThreshold
     private static long RestOf(WorkflowSpec workflow, WorkflowProgress progress)
     {
         var stats = progress.Stats;
-        // An attempt that follows another begins with the first request again.
-        var isFirst = progress is { Phase: WorkflowPhase.Running, Attempt: <= 1 };
+        // An attempt that follows another begins with the first request again, unless it resumes.
+        var isFirst = progress is { Phase: WorkflowPhase.Running }
+            and ({ Attempt: <= 1 } or { RetriedFrom.Nanoseconds: > 0 });
         if (progress.Phase == WorkflowPhase.Ended || !workflow.MakesLoad) return 0;
         if (workflow.PlannedRequests is { } planned)
             return isFirst ? Math.Max(0, planned - stats.Requests - stats.Dropped) : planned;

@@ -53,11 +53,21 @@ public sealed partial record AttemptOutcome(
     [Field(8)]
     public bool IsJudged { get; init; }
 
+    /// <summary>Where the next attempt of an http workflow begins. The manager adds it; older ones do
+    /// not.</summary>
+    [Field(9)]
+    public ResumePoint? Next { get; init; }
+
+    /// <summary>Whether its worker gave it up in order to stop. The next attempt then costs no
+    /// retry.</summary>
+    [Field(10)]
+    public bool IsHandedOver { get; init; }
+
     /// <summary>Whether this workflow may be tried again: after a failure or loss, and after a kill if the
-    /// submission wants that. Not if a load tool has made its load, or if it may have used rows that are
-    /// used only once.</summary>
+    /// submission wants that. Not if a load tool has made its load, or if nobody knows which of its
+    /// unique rows are left.</summary>
     public bool MayBeRetried(WorkflowSpec workflow) =>
-        IsRetriedIn(workflow) && (IsUntouched || OnceUsed(workflow) is null);
+        IsRetriedIn(workflow) && (IsUntouched || Next is not null || workflow.UniqueRows is null);
 
     /// <summary>The outcome of an attempt that no other follows, with the reason for that if it is a special
     /// one.</summary>
@@ -66,17 +76,13 @@ public sealed partial record AttemptOutcome(
             ? this with
             {
                 Reason = JobLimits.Clip(
-                    $"{Reason}; not tried again, because it would use rows of {OnceUsed(workflow)} twice"),
+                    $"{Reason}; not tried again, because it would use rows of {workflow.UniqueRows} twice"),
             }
             : this;
 
     private bool IsRetriedIn(WorkflowSpec workflow) =>
         (!IsJudged && State is AttemptState.Failed or AttemptState.Lost)
         || (State == AttemptState.KilledByGuard && workflow.Budget is { RetryKilled: true });
-
-    /// <summary>The data of the workflow whose rows are used only once; null if there is none.</summary>
-    private static string? OnceUsed(WorkflowSpec workflow) =>
-        workflow.Scenario?.Data.FirstOrDefault(data => data.Pick == RowPick.Unique)?.Name;
 }
 
 /// <summary>The final outcome of a workflow in a slot.</summary>
@@ -91,12 +97,13 @@ public sealed partial record WorkflowResult(
     [Field(5, CountMax = EarlierAttempt.CountMax)]
     public IReadOnlyList<EarlierAttempt> Earlier { get; init; } = [];
 
-    /// <summary>The numbers of the earlier attempts together. They count, because the target has seen their
+    /// <summary>The numbers of all attempts together. Earlier ones count, because the target has seen their
     /// requests.</summary>
-    public RunStats Repeated => EarlierAttempt.Sum(Earlier);
+    public RunStats Stats =>
+        Earlier.Count == 0 ? Outcome.Stats : RunStats.Sum([EarlierAttempt.Sum(Earlier), Outcome.Stats]);
 
-    /// <summary>The numbers of all attempts together.</summary>
-    public RunStats Stats => Earlier.Count == 0 ? Outcome.Stats : RunStats.Sum([Repeated, Outcome.Stats]);
+    /// <summary>The numbers of the earlier attempts whose load was made again.</summary>
+    public RunStats Repeated => EarlierAttempt.Repeated(Earlier);
 }
 
 /// <summary>An attempt that another one followed.</summary>
@@ -111,11 +118,30 @@ public sealed partial record EarlierAttempt(
 {
     public const int ReasonLengthMax = 256;
 
+    /// <summary>The worker of an entry that stands for attempts on different ones.</summary>
+    public const string SeveralWorkers = "several workers";
+
     /// <summary>Why its guard killed it; null if it did not.</summary>
     [Field(6)]
     public ResourceKill? Kill { get; init; }
 
-    /// <summary>Limit for the earlier attempts of a workflow.</summary>
+    /// <summary>Where the next attempt began; null after a command or tool, and in older results.</summary>
+    [Field(7)]
+    public ResumePoint? Next { get; init; }
+
+    /// <summary>How much later the next attempt reached that place, if the load went on there.</summary>
+    [Field(8, Max = JobLimits.NanosecondsMax, IsClipped = true)]
+    public Duration Gap { get; init; }
+
+    /// <summary>Whether the next attempt cost no retry.</summary>
+    [Field(9)]
+    public bool IsHandedOver { get; init; }
+
+    /// <summary>Whether the next attempt went on where this one stopped.</summary>
+    public bool IsResumed => Next?.Place is not null;
+
+    /// <summary>Limit for the earlier attempts of a workflow. After more handovers, the first entry stands
+    /// for all attempts up to its number.</summary>
     public const int CountMax = JobLimits.RetryBudgetPerWorkflowMax;
 
     /// <summary>Whether its numbers count in the result. Data format 1 counted only the last
@@ -124,10 +150,14 @@ public sealed partial record EarlierAttempt(
 
     public static EarlierAttempt Of(int attempt, string worker, AttemptOutcome outcome)
     {
+        // In the reason, so that gates of older releases show it too.
+        var resumed = outcome.Next?.Place is { Nanoseconds: > 0 } place ? $"; resumed at {place}" : "";
         var earlier = new EarlierAttempt(
-            attempt, worker, outcome.State, Clip(outcome.Reason), outcome.Stats)
+            attempt, worker, outcome.State, Clip(outcome.Reason + resumed), outcome.Stats)
         {
             Kill = outcome.Kill,
+            Next = outcome.Next,
+            IsHandedOver = outcome.IsHandedOver,
         };
         return earlier.Counts ? earlier : earlier with { Stats = outcome.Stats.WithoutDetails() };
     }
@@ -135,6 +165,30 @@ public sealed partial record EarlierAttempt(
     /// <summary>The sum of the attempts that count.</summary>
     public static RunStats Sum(IEnumerable<EarlierAttempt> attempts) =>
         RunStats.Sum(attempts.Where(attempt => attempt.Counts).Select(attempt => attempt.Stats));
+
+    /// <summary>The sum of the attempts whose load was made again.</summary>
+    public static RunStats Repeated(IEnumerable<EarlierAttempt> attempts) =>
+        Sum(attempts.Where(attempt => !attempt.IsResumed));
+
+    /// <summary>Adds an attempt to a list. If the list is full, its first two entries become one.</summary>
+    public static IReadOnlyList<EarlierAttempt> Append(
+        IReadOnlyList<EarlierAttempt> list, EarlierAttempt last)
+    {
+        if (list.Count < CountMax) return [.. list, last];
+        var (first, second) = (list[0], list[1]);
+        var skipped = Math.Min((first.Next?.Skipped ?? 0) + (second.Next?.Skipped ?? 0), JobLimits.CountMax);
+        var both = second with
+        {
+            Worker = first.Worker == second.Worker ? first.Worker : SeveralWorkers,
+            State = first.State == AttemptState.Lost ? first.State : second.State,
+            Stats = Sum([first, second]),
+            Kill = second.Kill ?? first.Kill,
+            Next = second.Next is { } next ? next with { Skipped = skipped } : null,
+            Gap = first.Gap + second.Gap,
+            IsHandedOver = first.IsHandedOver && second.IsHandedOver,
+        };
+        return [both, .. list.Skip(2), last];
+    }
 
     internal static string Clip(string reason) => ClippedText.Of(reason, ReasonLengthMax);
 }

@@ -24,8 +24,7 @@ internal static class ReportNotes
         foreach (var run in runs.Where(run => run.Counts))
         {
             var makesLoad = status.Spec.Workflows[run.Index].MakesLoad;
-            if (makesLoad && run.Attempts > 1)
-                notes.Add(run.Repeated.Ran > Duration.Zero ? Repeat(run) : SilentRepeat(run));
+            if (makesLoad && run.Attempts > 1) notes.AddRange(Retries(run));
             if (makesLoad && run.State == AttemptState.Lost) notes.Add(Loss(run));
         }
 
@@ -64,10 +63,36 @@ internal static class ReportNotes
         $"workflow '{workflow}' was measured by {tool.Name}"
         + (tool.Latencies == "" ? "" : $", {tool.Latencies}");
 
-    private static string Repeat(WorkflowRun run) =>
-        $"{Place(run)} took {run.Attempts} attempts and repeated {Seconds(run.Repeated.Ran)} of load. "
+    private static IEnumerable<string> Retries(WorkflowRun run)
+    {
+        var repeated = EarlierAttempt.Repeated(run.Earlier);
+        if (run.Earlier.Any(earlier => earlier.IsResumed)) yield return Resumption(run);
+        if (repeated.Ran > Duration.Zero) yield return Repeat(run, repeated);
+        else if (!run.Earlier.Any(earlier => earlier.IsResumed)) yield return SilentRepeat(run);
+        if (run.Earlier.Sum(earlier => earlier.Next?.Skipped ?? 0) is > 0 and var skipped)
+            yield return $"{Place(run)} skipped the counter values and unique rows of up to {skipped} runs, "
+                + "because a lost attempt may have used them";
+    }
+
+    private static string Resumption(WorkflowRun run)
+    {
+        var gaps = run.Earlier.Aggregate(Duration.Zero, (sum, earlier) => sum + earlier.Gap);
+        var ends = run.Earlier.Select((earlier, i) =>
+            (i == 0 && earlier.Attempt > 1 ? "Attempts 1 to" : "Attempt")
+            + $" {earlier.Attempt} on {earlier.Worker}"
+            + (earlier.IsResumed ? $", gap of {Seconds(earlier.Gap)}" : "")
+            + $": {earlier.Reason}");
+        var isWhole = run.Earlier.All(earlier => earlier.IsHandedOver && earlier.Stats.IsLast);
+        return $"{Place(run)} took {run.Attempts} attempts and went on where its load had stopped, "
+            + $"{Seconds(gaps)} later in all. "
+            + (isWhole ? "" : "Requests after an attempt's last report may be missing. ")
+            + string.Join(". ", ends);
+    }
+
+    private static string Repeat(WorkflowRun run, RunStats repeated) =>
+        $"{Place(run)} took {run.Attempts} attempts and repeated {Seconds(repeated.Ran)} of load. "
         + string.Concat(run.Earlier.Select(earlier => $"Attempt {earlier.Attempt} ended: {earlier.Reason}. "))
-        + $"The result has {run.Repeated.Requests} requests of earlier attempts; "
+        + $"The result has {repeated.Requests} requests of earlier attempts; "
         + "those after their last report may be missing";
 
     private static string SilentRepeat(WorkflowRun run) =>

@@ -70,6 +70,14 @@ public sealed partial record RunStats(
     [Field(18, CountMax = FailureSample.CountMax)]
     public IReadOnlyList<FailureSample> Failures { get; init; } = [];
 
+    /// <summary>How many numbers of runs it has used; null if it does not say. A sum has none.</summary>
+    [Field(19, Max = JobLimits.CountMax)]
+    public long? Runs { get; init; }
+
+    /// <summary>Whether no run can begin after these <see cref="Runs"/>.</summary>
+    [Field(20)]
+    public bool IsLast { get; init; }
+
     /// <summary>Latencies from data format 1; empty in newer data.</summary>
     [Field(7, Name = "latency")]
     public LatencyDigest Digest { get; init; } = LatencyDigest.Empty;

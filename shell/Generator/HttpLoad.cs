@@ -56,6 +56,9 @@ internal sealed class HttpLoad : IDisposable
                 _origins, _recorder[i], _recorder.Ignored, makeUsers(i, _loops.Length));
     }
 
+    /// <summary>Null for a load of one request.</summary>
+    private StepLoad? Steps { get; init; }
+
     /// <param name="onEach">Makes it one run of one user, and gets each of its requests.</param>
     public static bool TryCreate(
         HttpOrder order,
@@ -83,7 +86,13 @@ internal sealed class HttpLoad : IDisposable
             RunAsync(loop, PlanOf(loop, index, start), lease)));
     }
 
-    public MeasuredLoad Snapshot() => _recorder.Snapshot();
+    /// <param name="isLast">Whether the load has ended.</param>
+    public MeasuredLoad Snapshot(bool isLast = false)
+    {
+        var load = _recorder.Snapshot();
+        // The runs are counted after the time, so none that began before it is missing.
+        return load with { Stats = load.Stats with { Runs = Steps?.Runs, IsLast = isLast } };
+    }
 
     public void Dispose()
     {
@@ -126,7 +135,7 @@ internal sealed class HttpLoad : IDisposable
         {
             var files = new WorkloadFiles(order.FilesDirectory);
             var program = new ScenarioProgram(scenario, order.Lanes, order.UuidSalt);
-            var load = new StepLoad(program, order.Place, files);
+            var load = new StepLoad(program, order.Place, files, order.FirstRun);
             var tls = scenario.Tls is null
                 ? TlsSettings.Default
                 : new TlsSettings(scenario.Tls, files.PathOf);
@@ -135,7 +144,8 @@ internal sealed class HttpLoad : IDisposable
             {
                 var share = load.ShareOf(index, loops);
                 return (loop, number) => new StepUser(loop, number, share);
-            });
+            })
+            { Steps = load };
         }
         // A file did not come, or is not what the job says.
         catch (Exception e) when (e is InvalidDataException or CryptographicException)

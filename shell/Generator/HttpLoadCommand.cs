@@ -39,7 +39,7 @@ internal static class HttpLoadCommand
             var isOutOfLease = control.Lease.WasOver;
             var isCutOff = isOutOfLease || stopping.IsCancellationRequested;
             var exitCode = isCutOff ? Terminated : 0;
-            control.Report(new WorkloadReport(WorkloadNumbers.Of(load.Snapshot()), exitCode, null)
+            control.Report(new WorkloadReport(WorkloadNumbers.Of(load.Snapshot(isLast: true)), exitCode, null)
             {
                 IsOutOfLease = isOutOfLease,
             });

@@ -87,6 +87,7 @@ internal static class FieldTexts
             ["warmUp"] = "Time at the beginning that does not count in the result",
             ["dependsOn"] = "Workflows that must complete first",
             ["pause"] = "Time to wait after the workflows in dependsOn have completed",
+            ["onRetry"] = "Whether a retry goes on where the load stopped, or starts again. Default: resume",
             ["http"] = "The request, or what all steps share",
             ["steps"] = "Requests that a user sends in order",
             ["exec"] = "The command of a workflow of kind exec",

@@ -31,6 +31,9 @@ internal sealed class ServedNode : IAsyncDisposable
         _api = api;
     }
 
+    /// <summary>Null on gates.</summary>
+    private LoadStopSocket? LoadStop { get; init; }
+
     /// <summary>Where the node serves HTTP; null if it does not.</summary>
     public string? Url => _api?.Url;
 
@@ -65,7 +68,10 @@ internal sealed class ServedNode : IAsyncDisposable
                         : new HostedNode(node, settings.Topology, metrics),
                     logger, CancellationToken.None)
                 : null;
-            return new ServedNode(metrics, node, api, settings.Settings.Drain.Timeout);
+            return new ServedNode(metrics, node, api, settings.Settings.Drain.Timeout)
+            {
+                LoadStop = settings.Role == NodeRole.Gate ? null : LoadStopSocket.Open(node, logger),
+            };
         }
         catch
         {
@@ -102,6 +108,7 @@ internal sealed class ServedNode : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (_api is not null) await _api.DisposeAsync();
+        if (LoadStop is not null) await LoadStop.DisposeAsync();
         await _node.DisposeAsync();
         _metrics.Dispose();
     }

@@ -143,6 +143,9 @@ internal sealed record HttpOrder(
     /// <summary>Its shares of values that other workflows use too.</summary>
     public IReadOnlyList<ValueLane> Lanes { get; init; } = [];
 
+    /// <summary>How many numbers of runs earlier attempts have used or skipped.</summary>
+    public long FirstRun { get; init; }
+
     public ulong UuidSalt { get; init; }
 
     public bool KeepsFailures { get; init; } = true;

@@ -115,6 +115,7 @@ internal static class WorkloadOrders
         WarmUpNanoseconds = workflow.WarmUp?.Nanoseconds ?? 0,
         Place = new RunPlace(datacenter, workflow.Datacenters, workflow.Part.Index, workflow.Part.Count),
         Lanes = workflow.Lanes,
+        FirstRun = workflow.FirstRun,
         UuidSalt = SharedValues.UuidSalt(
             workflow, index, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))),
         KeepsFailures = workflow.KeepsFailures,

@@ -26,8 +26,8 @@ public static class AllCheckers
         new OneJobPerSubmission(),
         new OneJobPerKey(),
         new OneCompletion(),
-        new RetryBudgets(),
-        new Backoff(),
+        .. OfRetries(),
+        new StopsWithoutGate(),
         new BestEffort(),
         new ResultsConserved(),
         new TargetCounts(),
@@ -64,6 +64,9 @@ public static class AllCheckers
         new OnePrimary(), new OneLease(), new ReplicasRise(), new RealAcknowledgements(), new SteadyIsQuiet(),
         new QuickRecovery(), new ReplicasRest(),
     ];
+
+    private static Checker[] OfRetries() =>
+        [new RetryBudgets(), new Backoff(), new LoadResumes(), new QuickHandover()];
 
     private static Checker[] OfTurns() =>
         [new JobsStart(), new SlotsTogether(), new FewMoves(), new OldestFirst(), new PromisedWait()];

@@ -52,7 +52,8 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
             Require(seen.Add(result.Workflow), $"{what} has two results");
             if (result.Attempts == 0) continue;
             JudgeAttempts(job, slot, what, result);
-            truth = truth.With(Sum.Of(result.Outcome.Stats)).With(Sum.Of(result.Repeated));
+            truth = truth.With(Sum.Of(result.Outcome.Stats));
+            foreach (var earlier in result.Earlier) truth = truth.With(Sum.Of(earlier.Stats));
         }
 
         return truth;
@@ -70,16 +71,26 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
         Judge(
             what, newest with { Attempt = result.Attempts }, result.Worker, result.Outcome.State,
             result.Outcome.Stats, hasFiles);
-        foreach (var earlier in result.Earlier)
+        foreach (var (i, earlier) in result.Earlier.Index())
         {
-            Judge(
-                what, newest with { Attempt = earlier.Attempt }, earlier.Worker, earlier.State,
-                earlier.Stats, hasFiles);
+            var attempt = newest with { Attempt = earlier.Attempt };
+            if (i == 0 && earlier.Attempt > 1) JudgeAllUpTo(what, attempt, earlier.Stats);
+            else Judge(what, attempt, earlier.Worker, earlier.State, earlier.Stats, hasFiles);
         }
 
-        var requests = result.Earlier.Sum(earlier => earlier.Stats.Requests);
+        var requests = result.Earlier.Where(one => !one.IsResumed).Sum(one => one.Stats.Requests);
         Require(requests == result.Repeated.Requests,
             $"{what} repeated {result.Repeated.Requests} requests; its earlier attempts made {requests}");
+    }
+
+    /// <summary>After many handovers, one entry stands for the first attempts.</summary>
+    private void JudgeAllUpTo(string what, AttemptKey last, RunStats stats)
+    {
+        var made = Enumerable.Range(1, last.Attempt)
+            .SelectMany(number => World.Processes.Of(last with { Attempt = number }))
+            .Sum(process => process.Load.Requests);
+        Require(stats.Requests <= made,
+            $"{what} counts {stats.Requests} requests up to {last}; they made {made}");
     }
 
     private void Judge(

@@ -3,6 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Processes;
 
@@ -10,9 +11,18 @@ namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>Retries never exceed the budget of the job or the limit of the workflow, over all datacenters,
 /// whatever fails. The limits follow from the submission and the gates' settings.</summary>
-public sealed class RetryBudgets() : Checker("retry-budget", CheckerViews.Effects)
+public sealed class RetryBudgets() : Checker("retry-budget", CheckerViews.Effects | CheckerViews.Sent)
 {
     private readonly SortedMap<JobId, JobRetries> _jobs = [];
+
+    // The attempt after each of these is free.
+    private readonly SortedKeys<AttemptKey> _handedOver = [];
+
+    public override void OnSent(SimHost host, NodeId to, Message message)
+    {
+        if (message is Message.AttemptFinished { Outcome.IsHandedOver: true } finished)
+            _handedOver.Add(finished.Attempt);
+    }
 
     public override void OnEffect(SimHost host, NodeEffect effect)
     {
@@ -37,7 +47,9 @@ public sealed class RetryBudgets() : Checker("retry-budget", CheckerViews.Effect
         }
 
         var key = (attempt.Slot.Slot, attempt.Workflow);
-        job.Retries[key] = Math.Max(job.Retries.GetValueOrDefault(key), attempt.Attempt - 1);
+        var retries = Enumerable.Range(1, attempt.Attempt - 1)
+            .Count(earlier => !_handedOver.Contains(attempt with { Attempt = earlier }));
+        job.Retries[key] = Math.Max(job.Retries.GetValueOrDefault(key), retries);
         var ofWorkflow = job.Retries.Where(entry => entry.Key.Workflow == attempt.Workflow)
             .Sum(entry => entry.Value);
         Require(ofWorkflow <= job.Terms.RetryBudgetPerWorkflow,

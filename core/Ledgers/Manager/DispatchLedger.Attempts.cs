@@ -45,7 +45,8 @@ public sealed partial class DispatchLedger
         if (workflow.Failure is { } failure)
         {
             var earlier = EarlierAttempt.Of(workflow.Attempts, workflow.Worker.Name, failure);
-            workflow.Earlier = [.. workflow.Earlier, earlier];
+            workflow.Earlier = EarlierAttempt.Append(
+                workflow.Earlier, earlier with { Gap = GapOf(workflow, stamp) });
             workflow.Failure = null;
         }
 
@@ -57,6 +58,15 @@ public sealed partial class DispatchLedger
         workflow.Boot = started.Boot;
         workflow.StartedAt = stamp;
         Load(slot, key, workflow);
+    }
+
+    /// <summary>The time since the failed attempt started, less the load that it has made.</summary>
+    private static Duration GapOf(WorkflowRecord workflow, WallTime stamp)
+    {
+        if (workflow.Failure!.Next?.Place is not { } place) return Duration.Zero;
+        var from = workflow.Earlier is [.., { Next.Place: { } earlier }] ? earlier : Duration.Zero;
+        var gap = Duration.Longer(stamp - workflow.StartedAt - (place - from), Duration.Zero);
+        return Duration.Shorter(gap, new Duration(JobLimits.NanosecondsMax));
     }
 
     private DispatchVerdict OnAttemptEnded(WallTime stamp, DispatchCommand.AttemptEnded ended)
@@ -72,7 +82,8 @@ public sealed partial class DispatchLedger
         var spec = slot.Spec.Workflows[key.Workflow];
         if (outcome.MayBeRetried(spec) && slot.CancelReason is null)
         {
-            TryAgain(slot, key, outcome, stamp, ended.Backoff);
+            if (outcome.IsHandedOver) HandOver(slot, key.Workflow, outcome, stamp);
+            else TryAgain(slot, key, outcome, stamp, ended.Backoff);
         }
         else
         {

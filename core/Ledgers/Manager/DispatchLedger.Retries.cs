@@ -5,7 +5,7 @@ using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Ledgers.Manager;
 
-/// <content>Retries. Each one needs a committed grant first.</content>
+/// <content>Retries, which need a committed grant first, and handovers, which do not.</content>
 public sealed partial class DispatchLedger
 {
     /// <summary>Workflows that wait for a retry, by their next attempt.</summary>
@@ -89,6 +89,15 @@ public sealed partial class DispatchLedger
         Fail(slot, key.Workflow);
     }
 
+    /// <summary>Queues the next attempt at once, without a grant.</summary>
+    private void HandOver(SlotRecord slot, int index, AttemptOutcome outcome, WallTime stamp)
+    {
+        var workflow = slot.Workflows[index];
+        (workflow.Failure, workflow.State) = (outcome, WorkflowState.Retrying);
+        workflow.Handovers++;
+        MakeReady(slot, index, stamp);
+    }
+
     /// <summary>Ends the workflow with the outcome of its last attempt.</summary>
     private static void EndRetrying(WorkflowRecord workflow, bool isExhausted)
     {
@@ -106,11 +115,13 @@ public sealed partial class DispatchLedger
     {
         var workflow = slot.Workflows[index];
         var used = slot.Budget.ConsumedByWorkflow[index];
-        var granted = workflow.Attempts + (workflow.State == WorkflowState.Ready ? 1 : 0);
-        // Every attempt after the first uses one grant.
+        var granted = workflow.Attempts - workflow.Handovers
+            + (workflow.State == WorkflowState.Ready ? 1 : 0);
+        // Every attempt after the first uses one grant, unless it follows a handover.
         Invariant.Holds(granted <= 1 + used);
         Invariant.Holds(used == Math.Max(0, granted - 1) || slot.CancelReason is not null);
-        Invariant.Holds(workflow.Earlier.Count == Math.Max(0, workflow.Attempts - 1));
+        Invariant.Holds(
+            workflow.Earlier.Count == Math.Clamp(workflow.Attempts - 1, 0, EarlierAttempt.CountMax));
         Invariant.Holds(workflow.Failure is null
             || workflow.State is WorkflowState.Retrying or WorkflowState.Ready);
         Invariant.Holds(workflow.State != WorkflowState.Retrying || workflow.Failure is not null);

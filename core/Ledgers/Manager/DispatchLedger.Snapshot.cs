@@ -97,6 +97,7 @@ public sealed partial class DispatchLedger
         if (workflow.Failure is { } failure) writer.Nested(8, failure, JobFields.Write);
         if (workflow.RetryAt != default) writer.Number(9, workflow.RetryAt.UnixMilliseconds);
         foreach (var earlier in workflow.Earlier) writer.Nested(10, earlier, EarlierAttempt.Write);
+        if (workflow.Handovers > 0) writer.Number(12, workflow.Handovers);
     }
 
     private void ReadJob(ref FieldReader reader)
@@ -237,6 +238,7 @@ public sealed partial class DispatchLedger
                         "earlier", earlier, EarlierAttempt.CountMax, EarlierAttempt.Read);
                     break;
                 case 11: workflow.WaitingSince = new WallTime(inner.Number("waitingSince")); break;
+                case 12: workflow.Handovers = inner.Integer("handovers", 1, JobLimits.AttemptMax); break;
                 default: break;
             }
         }

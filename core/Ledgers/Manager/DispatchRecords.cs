@@ -51,6 +51,9 @@ public sealed partial class WorkflowRecord
     /// <summary>Number of its newest attempt; 0 before the first.</summary>
     public int Attempts { get; internal set; }
 
+    /// <summary>How many of its attempts were handed over, so that the next one cost no retry.</summary>
+    public int Handovers { get; internal set; }
+
     /// <summary>The worker of the newest attempt.</summary>
     public NodeId Worker { get; internal set; }
 
@@ -87,6 +90,15 @@ public sealed partial class WorkflowRecord
     /// <summary>Sum of all ended attempts.</summary>
     public RunStats Done => RunStats.Sum(
         [EarlierAttempt.Sum(Earlier), Failure?.Stats ?? RunStats.None, Outcome?.Stats ?? RunStats.None]);
+
+    /// <summary>Where its running attempt began, or where the one that it waits for will begin.</summary>
+    public ResumePoint StartOf(WorkflowSpec spec)
+    {
+        if (Failure is not null) return Failure.Next ?? ResumePoint.AfterUnknown(spec, Attempts);
+        return Earlier is [.., var last]
+            ? last.Next ?? ResumePoint.AfterUnknown(spec, last.Attempt)
+            : ResumePoint.Start;
+    }
 
     private static long BytesOf(AttemptOutcome? outcome) =>
         outcome is null ? 0 : JobFields.Measure(outcome, JobFields.Write).Bytes;

@@ -134,7 +134,16 @@ internal sealed partial class AttemptDispatch(
 
         foreach (var item in heartbeat.Attempts)
         {
-            if (item.IsFinished || IsGivenTo(item.Attempt, worker, heartbeat.Boot)) continue;
+            if (item.IsFinished) continue;
+            if (IsGivenTo(item.Attempt, worker, heartbeat.Boot))
+            {
+                // The lease counts from when this heartbeat was sent. With an older fence, an earlier
+                // primary may still grant a later one.
+                if (heartbeat.Fence == context.Fence)
+                    _tracks[item.Attempt].LoadMax = item.Age + context.Config.LeaseTerm;
+                continue;
+            }
+
             context.Send(worker, new Message.StopAttempt(
                 item.Attempt, context.Fence, "the datacenter's ledger has no such attempt on this worker"));
         }
@@ -222,7 +231,7 @@ internal sealed partial class AttemptDispatch(
         context.Send(workflow.Worker, slot.CancelReason is { } reason
             ? new Message.StopAttempt(attempt, context.Fence, reason)
             : new Message.StartAttempt(
-                attempt, context.Fence, workflow.Boot, SharedValues.WorkflowOf(slot.Spec, attempt.Workflow)));
+                attempt, context.Fence, workflow.Boot, OrderOf(slot, attempt.Workflow)));
     }
 
     /// <summary>Every live attempt is followed, and has a deadline until its end is proposed.</summary>
@@ -242,6 +251,10 @@ internal sealed partial class AttemptDispatch(
         foreach (var attempt in _ending.Keys) Invariant.Holds(context.Ledger.IsLive(attempt));
     }
 
+    /// <summary>What is left of the workflow for its running attempt.</summary>
+    private static WorkflowSpec OrderOf(SlotRecord slot, int index) => slot.Workflows[index]
+        .StartOf(slot.Spec.Workflows[index]).RestOf(SharedValues.WorkflowOf(slot.Spec, index));
+
     /// <summary>The worker restarted or is not registered.</summary>
     private void OnWorkerMissing(AttemptKey attempt, WorkflowRecord workflow)
     {
@@ -255,6 +268,8 @@ internal sealed partial class AttemptDispatch(
     private void GiveUp(AttemptKey attempt, AttemptTrack track)
     {
         var term = context.Config.DeadAfter;
+        // The worker lives, so its lease goes on.
+        track.LoadMax = null;
         if (context.Ledger.Find(attempt.Slot)!.CancelReason is { } cancelled)
             End(attempt, AttemptState.Cancelled, cancelled);
         // The worker may have accepted a repeated start after its refusal, so the outcome is unknown.
@@ -280,11 +295,30 @@ internal sealed partial class AttemptDispatch(
     private bool ProposeEnd(AttemptKey attempt, AttemptOutcome outcome, bool isAwaited)
     {
         var worker = context.Ledger.Find(attempt)!.Worker;
+        outcome = WithNext(attempt, outcome);
         var backoff = retries.BackoffAfter(attempt, outcome);
         var command = new DispatchCommand.AttemptEnded(attempt, worker, outcome, backoff);
         if (!context.Propose(command)) return false;
         _ending[attempt] = isAwaited;
         return true;
+    }
+
+    /// <summary>Adds where the next attempt begins. Leaves out what an older manager would apply
+    /// differently.</summary>
+    private AttemptOutcome WithNext(AttemptKey attempt, AttemptOutcome outcome)
+    {
+        var spec = context.Ledger.SpecOf(attempt);
+        var isOver = outcome.State is AttemptState.Completed or AttemptState.Cancelled;
+        var next = isOver || spec.Kind != WorkflowKind.Http
+            ? null
+            : context.Ledger.Find(attempt)!.StartOf(spec).After(spec, outcome, _tracks[attempt].LoadMax);
+        if (spec.UniqueRows is not null && !outcome.IsUntouched && !context.AllKnowHandovers) next = null;
+        return outcome with
+        {
+            Next = next is not null && context.HasOlderPeer ? next with { Place = null } : next,
+            IsHandedOver = outcome.IsHandedOver && context.AllKnowHandovers
+                && attempt.Attempt < JobLimits.AttemptMax - JobLimits.RetryBudgetPerWorkflowMax,
+        };
     }
 
     /// <summary>Whether the worker has not answered a command about the attempt.</summary>

@@ -25,5 +25,9 @@ internal sealed partial class AttemptTrack
     /// <summary>Number of the newest report.</summary>
     public long Revision { get; set; } = long.MinValue;
 
+    /// <summary>How long its workload can run within the leases granted so far, on the worker's clock. Null
+    /// until a heartbeat tells its age.</summary>
+    public Duration? LoadMax { get; set; }
+
     public RunStats Stats { get; set; } = RunStats.None;
 }

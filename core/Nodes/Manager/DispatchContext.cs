@@ -8,7 +8,7 @@ namespace Hyperscale.Det.Nodes.Manager;
 /// propose entries for it, and send messages.</summary>
 /// <remarks>Only the <see cref="Turn"/> changes, and with it the time.</remarks>
 [Fingerprinted]
-internal sealed partial class DispatchContext(NodeReplicas replicas)
+internal sealed partial class DispatchContext(NodeId self, NodeReplicas replicas, PeerReleases releases)
 {
     [field: NotInFingerprint("a setting")]
     public required string Datacenter { get; init; }
@@ -43,6 +43,14 @@ internal sealed partial class DispatchContext(NodeReplicas replicas)
 
     /// <summary>Whether no other manager can have started to lead.</summary>
     public bool HasLease => replicas.HasLease(ManagerNode.DispatchGroup, Now);
+
+    /// <summary>Whether a manager of an older release may lead next, and start every load again.</summary>
+    public bool HasOlderPeer => releases.OneThatRestarts is not null;
+
+    /// <summary>Whether every manager applies handovers, and retries of workflows with unique
+    /// rows.</summary>
+    public bool AllKnowHandovers => Topology.Datacenter(Datacenter)!.Managers
+        .All(manager => manager == self || releases.KnowsHandovers(manager));
 
     /// <summary>Why the log takes no further slots; null if it does.</summary>
     public string? WhyLogIsFull => replicas.WhyFull(ManagerNode.DispatchGroup);

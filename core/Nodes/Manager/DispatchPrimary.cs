@@ -54,7 +54,8 @@ internal sealed partial class DispatchPrimary
         _latencies = new AttemptLatencies(context);
         _attempts = new AttemptDispatch(
             context, _workers, _watch, _starts, _contacts, _outcomes, _retries, _progress, _latencies);
-        _reports = new ProgressReports(context, _workers, _contacts, _attempts, _pauses, nextRevision);
+        _reports = new ProgressReports(
+            context, _workers, _starts, _contacts, _attempts, _pauses, nextRevision);
         _slots = new SlotCommands(context, _workers, _answers, _contacts, _outcomes, _attempts, _progress);
         _keys = new DispatchKeyExpiry(context);
     }
@@ -123,6 +124,9 @@ internal sealed partial class DispatchPrimary
         Message.RetryAnswered answered => _retries.OnRetryAnswered(answered),
         _ => throw new UnreachableException($"unhandled {command}"),
     };
+
+    /// <inheritdoc cref="SlotCommands.Stop"/>
+    public NodeVerdict Stop(SlotKey slot, string reason) => _slots.Stop(slot, reason);
 
     public NodeVerdict OnWorkerMessage(NodeId from, Message message) => message switch
     {

@@ -135,6 +135,8 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             NodeInput.Durable durable => _replicas.OnDurable(durable, _turn),
             NodeInput.SnapshotDurable => _replicas.OnSnapshotDurable(),
             NodeInput.DiskSpaceChanged disk => _replicas.OnDiskSpaceChanged(disk, _turn),
+            NodeInput.ClientRequested asked when LoadStop.IsAsked(asked.Request) =>
+                OnLoadStop(asked.RequestId),
             NodeInput.ClientRequested requested => OnClientRequested(requested.RequestId),
             // Timers resend everything important.
             NodeInput.PeerLost or NodeInput.SendFailed or NodeInput.Shutdown => NodeVerdict.Accepted,
@@ -192,6 +194,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         if (message is Message.WorkerHeartbeat heard) _roster.OnHeartbeat(from, heard, _turn.Now);
         var verdict = message switch
         {
+            Message.CancelSlot cancel when IsManager(from) => OnPeerStop(cancel),
             ISlotCommand command => OnSlotCommand(from, command),
             Message.WorkerHeartbeat or Message.AttemptAccepted or Message.AttemptRefused
                 or Message.AttemptProgressed or Message.AttemptFinished =>
@@ -218,8 +221,10 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
     private NodeVerdict OnReplication(NodeId from, Message message)
     {
         var verdict = _replicas.Receive(from, message, _turn);
-        if (verdict != NodeVerdict.Unknown && message is Message.ReplicaHeartbeat heartbeat)
-            _releases.Hear(from, heartbeat.Minor);
+        if (verdict == NodeVerdict.Unknown || message is not Message.ReplicaHeartbeat heartbeat)
+            return verdict;
+        _releases.Hear(from, heartbeat.Minor);
+        NoteHeard(from);
         return verdict;
     }
 
@@ -334,7 +339,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
     /// <summary>Begins to serve the gates and workers of the datacenter.</summary>
     void IReplicatedState.Lead(int group, Turn turn)
     {
-        var context = new DispatchContext(_replicas)
+        var context = new DispatchContext(Id, _replicas, _releases)
         {
             Datacenter = _datacenter,
             Topology = _topology,

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
@@ -13,6 +14,7 @@ namespace Hyperscale.Det.Nodes.Manager;
 internal sealed class ProgressReports(
     DispatchContext context,
     WorkerPool workers,
+    ProposedStarts starts,
     SlotContacts contacts,
     AttemptDispatch attempts,
     Pauses pauses,
@@ -48,6 +50,9 @@ internal sealed class ProgressReports(
             Wait = wait,
             RetriesGranted = slot.Budget.ConsumedByWorkflow[index],
             RetryCauses = CausesOf(workflow),
+            RetriedFrom = workflow.Attempts > 1 || workflow.Failure is not null
+                ? workflow.StartOf(slot.Spec.Workflows[index]).Place ?? Duration.Zero
+                : null,
         };
     }
 
@@ -96,6 +101,8 @@ internal sealed class ProgressReports(
                 $"pauses for {spec.Pause} after {Names(slot, spec.DependsOn, isEnded: true)}",
             WaitReason.Dependencies => $"waits for {Names(slot, spec.DependsOn)}",
             WaitReason.Cores when workers.Count == 0 => $"{context.Datacenter} has no workers",
+            WaitReason.Cores when starts.AvoidsOlder(slot, index) =>
+                $"queued for {new CoreNeed(spec.Cores)} on an upgraded worker; older ones repeat values",
             WaitReason.Cores when spec.Part.Count > 1 && workflow.Attempts > 0 =>
                 $"queued for {new CoreNeed(spec.Cores)} on a worker without another part of the workflow",
             WaitReason.Cores => $"queued for {CoreNeed.Of(spec)}",
@@ -104,6 +111,10 @@ internal sealed class ProgressReports(
             WaitReason.Contact when workflow.State == WorkflowState.Running =>
                 $"attempt {workflow.Attempts} on {workflow.Worker} {WithoutContact}",
             WaitReason.Contact => WithoutContact,
+            _ when workflow is { State: WorkflowState.Running, Attempts: > 1 } =>
+                workflow.StartOf(spec).Place is { } place
+                    ? $"attempt {workflow.Attempts} resumed the load at {place} of {spec.Duration}"
+                    : $"attempt {workflow.Attempts} started again from the beginning",
             _ => EndOf(workflow),
         };
     }
@@ -131,9 +142,9 @@ internal sealed class ProgressReports(
     /// <summary>Why each retry was granted so far.</summary>
     private static IReadOnlyList<string> CausesOf(WorkflowRecord workflow)
     {
-        IEnumerable<string> earlier = workflow.Earlier.Select(attempt => attempt.Reason);
-        return workflow is { State: WorkflowState.Ready, Failure: { } failure }
-            ? [.. earlier, failure.Reason]
-            : [.. earlier];
+        var causes = workflow.Earlier.Where(attempt => !attempt.IsHandedOver).Select(one => one.Reason);
+        return workflow is { State: WorkflowState.Ready, Failure: { IsHandedOver: false } failure }
+            ? [.. causes.Append(failure.Reason).TakeLast(EarlierAttempt.CountMax)]
+            : [.. causes];
     }
 }

@@ -11,7 +11,22 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
 {
     private readonly SortedMap<AttemptKey, Placing> _placing = [];
 
+    // Registered workers of releases that would send the values of earlier attempts again.
+    private readonly SortedKeys<NodeId> _older = [];
+
     public IReadOnlyDictionary<AttemptKey, Placing> Placings => _placing;
+
+    public void SetOlder(NodeId worker, bool isOlder)
+    {
+        if (isOlder) _older.Add(worker);
+        else _older.Remove(worker);
+    }
+
+    /// <summary>Whether the next attempt of a workflow must keep away from workers of older
+    /// releases.</summary>
+    public bool AvoidsOlder(SlotRecord slot, int index) => _older.Count > 0
+        && slot.Spec.Workflows[index] is { HasUniqueValues: true } spec
+        && slot.Workflows[index].StartOf(spec).FirstRun > 0;
 
     /// <summary>Cores of the attempts that one boot of a worker has or is about to get.</summary>
     public int CoresGiven(NodeId worker, BootId boot) =>
@@ -59,8 +74,10 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
     {
         var slot = context.Ledger.Find(ready.Slot)!;
         var need = slot.Needs.All[ready.Workflow];
-        if (need.Workers == 1 || ready.Attempt == 1) return need;
-        return need with { Workers = 1, Except = [.. WorkersOf(slot, ready.Workflow)] };
+        if (ready.Attempt == 1) return need;
+        if (AvoidsOlder(slot, ready.Workflow)) need = need with { Except = [.. _older] };
+        if (need.Workers == 1) return need;
+        return need with { Workers = 1, Except = [.. need.Except, .. WorkersOf(slot, ready.Workflow)] };
     }
 
     /// <summary>No worker gets more work than it has cores, and the pool counts all that is taken.</summary>

@@ -36,14 +36,15 @@ internal sealed partial class RetryGrants(
 
     /// <summary>The backoff before the next attempt; only random if a retry is possible.</summary>
     public Duration BackoffAfter(AttemptKey attempt, AttemptOutcome outcome) =>
-        outcome.MayBeRetried(context.Ledger.SpecOf(attempt))
-            ? RetryBudgetManager.Backoff(attempt.Attempt, rng)
+        !outcome.IsHandedOver && outcome.MayBeRetried(context.Ledger.SpecOf(attempt))
+            ? RetryBudgetManager.Backoff(attempt.Attempt - HandoversOf(attempt), rng)
             : default;
 
     /// <summary>After the end of an attempt: sets the timer for its retry, or reports that no retry is
     /// left.</summary>
     public void OnAttemptEnded(SlotRecord slot, AttemptKey ended, AttemptOutcome outcome)
     {
+        if (outcome.IsHandedOver) return;
         var next = ended with { Attempt = ended.Attempt + 1 };
         if (context.Ledger.FindRetry(next) is { } workflow)
             _lookAt.Set(next, context.Now + LeftUntil(workflow.RetryAt));
@@ -60,7 +61,8 @@ internal sealed partial class RetryGrants(
     /// <summary>A gate granted or denied a retry.</summary>
     public NodeVerdict OnRetryAnswered(Message.RetryAnswered answered)
     {
-        var next = answered.Attempt;
+        var counted = answered.Attempt;
+        var next = counted with { Attempt = counted.Attempt + HandoversOf(counted) };
         if (context.Ledger.FindRetry(next) is not { } workflow || _proposed.ContainsKey(next))
             return NodeVerdict.Duplicate;
         return Propose(next, workflow, answered.Decision, answered.Left, isCounted: true)
@@ -113,7 +115,9 @@ internal sealed partial class RetryGrants(
         {
             // Until now, the status said that it backs off.
             if (_asked.Add(next)) progress.Mark(next.Slot);
-            context.Send(context.Ledger.GateOf(next.Slot.Job)!.Value, new Message.RetryAsked(next));
+            // Gates count retries by the attempt's number, so they get it without the handovers.
+            var counted = next with { Attempt = next.Attempt - workflow.Handovers };
+            context.Send(context.Ledger.GateOf(next.Slot.Job)!.Value, new Message.RetryAsked(counted));
             return;
         }
 
@@ -132,6 +136,9 @@ internal sealed partial class RetryGrants(
         _proposed.Add(next, (decision, left));
         return true;
     }
+
+    private int HandoversOf(AttemptKey attempt) =>
+        context.Ledger.Find(attempt.Slot)?.Workflows.ElementAtOrDefault(attempt.Workflow)?.Handovers ?? 0;
 
     private void TellExhausted(AttemptKey denied, RetryDecision decision)
     {

@@ -73,6 +73,7 @@ internal sealed partial class WorkerWatch(
         if (!_deadAt.TryPop(context.Now, out worker)) return false;
         if (!_heard.Remove(worker)) return true;
         workers.Remove(worker);
+        starts.SetOlder(worker, isOlder: false);
         _draining.Remove(worker);
         placement.SetDue();
         context.Tell(new TelemetryEvent.WorkerLost(worker, $"no heartbeat for {context.Config.DeadAfter}"));
@@ -101,6 +102,7 @@ internal sealed partial class WorkerWatch(
     {
         if (workers.Contains(worker)) context.Tell(new TelemetryEvent.WorkerLost(worker, "it restarted"));
         workers.Register(worker, heartbeat.Boot, heartbeat.Cores, starts.CoresGiven(worker));
+        starts.SetOlder(worker, isOlder: heartbeat.Fence is null);
         placement.SetDue();
         context.Tell(new TelemetryEvent.WorkerJoined(worker, heartbeat.Boot, heartbeat.Cores));
         heartbeats.SendSoon(context.Now);
@@ -139,6 +141,8 @@ internal sealed partial class WorkerWatch(
         if (!hasLease) return;
         var answer = new Message.HeartbeatAnswered(
             heartbeat.Sequence, context.Config.LeaseTerm, context.Fence);
-        context.Send(worker, answer with { Terms = contacts.TermsOn(worker) });
+        context.Send(
+            worker,
+            answer with { Terms = contacts.TermsOn(worker), TakesHandovers = context.AllKnowHandovers });
     }
 }

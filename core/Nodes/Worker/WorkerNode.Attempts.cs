@@ -20,7 +20,7 @@ public sealed partial class WorkerNode
     private readonly DeadlineQueue<AttemptKey> _progressAt = new();
 
     /// <summary>Why a workload is stopped; the first reason counts.</summary>
-    private enum StopCause : byte { Cancelled, LeaseExpired, Hung, Shutdown, Guarded, NoFiles }
+    private enum StopCause : byte { Cancelled, LeaseExpired, Hung, Shutdown, Guarded, NoFiles, HandedOver }
 
     /// <summary>Cores of workloads that run or are being stopped.</summary>
     [field: NotInFingerprint("follows from _running")]
@@ -43,6 +43,7 @@ public sealed partial class WorkerNode
 
         // A late copy: the manager already has the outcome.
         if (_memory.Knows(attempt)) return NodeVerdict.Stale;
+        if (TryHandBack(start)) return NodeVerdict.Refused;
         if (RefusalOf(start) is { } reason)
         {
             Send(from, new Message.AttemptRefused(attempt, reason));
@@ -59,6 +60,7 @@ public sealed partial class WorkerNode
 
     private void Run(AttemptKey attempt, WorkflowSpec workflow)
     {
+        _running[attempt].StartedAt = _now;
         _stopAt.Set(attempt, _now + workflow.Duration + workflow.Timeout);
         Emit(new TelemetryEvent.AttemptStarted(attempt, Id));
         _outbox.Emit(new NodeEffect.StartWorkload(attempt, workflow, MemoryLimitOf(workflow)));
@@ -259,6 +261,7 @@ public sealed partial class WorkerNode
                 AttemptState.Cancelled, WithFault(workload.StopReason, exited.Fault)),
             StopCause.LeaseExpired => (AttemptState.Lost, WithFault("lease expired", exited.Fault)),
             StopCause.Shutdown => (AttemptState.Lost, WithFault("worker shut down", exited.Fault)),
+            StopCause.HandedOver => (AttemptState.Lost, WithFault(HandoverReason, exited.Fault)),
             StopCause.Guarded => (AttemptState.KilledByGuard, WithFault(kill!.Message, exited.Fault)),
             StopCause.Hung => (AttemptState.Failed, WithFault(
                 $"hung: stopped after its duration of {spec.Duration} and timeout of {spec.Timeout}",
@@ -281,6 +284,7 @@ public sealed partial class WorkerNode
             Kill = kill,
             IsUntouched = _awaited.ContainsKey(exited.Attempt),
             IsJudged = isFinal,
+            IsHandedOver = workload.Cause == StopCause.HandedOver,
         };
     }
 
@@ -300,6 +304,9 @@ public sealed partial class WorkerNode
 
         /// <summary>Null if guards are turned off.</summary>
         public ResourceGuard? Guard { get; } = guard;
+
+        /// <summary>Null while it waits for its files.</summary>
+        public Instant? StartedAt { get; set; }
 
         public StopCause? Cause { get; set; }
 

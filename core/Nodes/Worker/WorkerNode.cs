@@ -107,6 +107,8 @@ public sealed partial class WorkerNode : INode, IServingNode
             NodeInput.PeerLost lost => OnPeerLost(lost.Peer),
             NodeInput.StopAsked asked => OnStopAsked(asked),
             NodeInput.Shutdown => OnShutdown(),
+            NodeInput.ClientRequested asked when LoadStop.IsAsked(asked.Request) =>
+                OnLoadStop(asked.RequestId),
             NodeInput.ClientRequested requested => OnClientRequested(requested.RequestId),
             NodeInput.SendFailed => NodeVerdict.Accepted,
             NodeInput.Durable or NodeInput.SnapshotDurable or NodeInput.DiskSpaceChanged =>
@@ -213,6 +215,7 @@ public sealed partial class WorkerNode : INode, IServingNode
         while (_heartbeats.Count > 0 && _heartbeats.First().Key <= answered.Sequence)
             _heartbeats.Remove(_heartbeats.First().Key);
         _manager = from;
+        _mayHandOver = answered.TakesHandovers;
         TakeTerms(answered.Terms);
         if (sentAt + answered.LeaseTerm <= _leaseUntil) return NodeVerdict.Duplicate;
         _leaseUntil = sentAt + answered.LeaseTerm;
@@ -239,8 +242,11 @@ public sealed partial class WorkerNode : INode, IServingNode
         return _drain.Order(order.IsDraining) ? NodeVerdict.Accepted : NodeVerdict.Duplicate;
     }
 
-    private NodeVerdict OnStopAsked(NodeInput.StopAsked asked) =>
-        _drain.AskToStop(_now + asked.Within) ? NodeVerdict.Accepted : NodeVerdict.Duplicate;
+    private NodeVerdict OnStopAsked(NodeInput.StopAsked asked)
+    {
+        HandOverAll(_now + asked.Within);
+        return _drain.AskToStop(_now + asked.Within) ? NodeVerdict.Accepted : NodeVerdict.Duplicate;
+    }
 
     // A result that no manager has yet would be lost with this process.
     private DrainRest RestOfWork() => DrainRest.Of(_running.Count + _finished.Count, "workflow");
@@ -278,7 +284,7 @@ public sealed partial class WorkerNode : INode, IServingNode
         _heartbeatAt = _now + _config.HeartbeatInterval;
         _heartbeats.Add(++_sequence, _now);
         if (_heartbeats.Count > HeartbeatsMax) _heartbeats.Remove(_heartbeats.First().Key);
-        var inventory = _running.Keys.Select(attempt => new AttemptInventory(attempt, IsFinished: false))
+        var inventory = _running.Select(running => InventoryOf(running.Key, running.Value))
             .Concat(_finished.Keys.Select(attempt => new AttemptInventory(attempt, IsFinished: true)))
             .ToList();
         var message = new Message.WorkerHeartbeat(_boot, _sequence, _config.Cores, inventory)
@@ -286,9 +292,16 @@ public sealed partial class WorkerNode : INode, IServingNode
             Resources = ReportNow(),
             Draining = _drain.Told,
             Release = _config.Release,
+            Fence = _fence,
         };
         foreach (var manager in _datacenter.Managers) Send(manager, message);
     }
+
+    private AttemptInventory InventoryOf(AttemptKey attempt, Workload workload) =>
+        new(attempt, IsFinished: false)
+        {
+            Age = workload.Spec.HasUniqueValues ? _now - (workload.StartedAt ?? _now) : null,
+        };
 
     private NodeVerdict Ignore(NodeId from, Message message, NodeVerdict verdict)
     {

@@ -9,11 +9,13 @@ internal sealed class StepLoad
     private readonly DataRows[] _tables;
     private readonly WorkloadFiles _files;
     private readonly RunPlace _place;
+    private readonly long _firstRun;
+    private readonly List<StepShare> _shares = [];
 
     /// <exception cref="InvalidDataException">A file cannot be used; the message says why.</exception>
-    public StepLoad(ScenarioProgram program, RunPlace place, WorkloadFiles files)
+    public StepLoad(ScenarioProgram program, RunPlace place, WorkloadFiles files, long firstRun)
     {
-        (Program, _place, _files) = (program, place, files);
+        (Program, _place, _files, _firstRun) = (program, place, files, firstRun);
         var seed = program.Scenario.Seed;
         _tables = [.. Program.Tables.Select(table =>
             DataRows.Of(table, seed, DataTable.Read(table.Data.File, files.Read(table.Data.File))))];
@@ -21,7 +23,15 @@ internal sealed class StepLoad
 
     public ScenarioProgram Program { get; }
 
-    public StepShare ShareOf(int loop, int loops) => new(this, _place, _place.ShareOf(loop, loops));
+    /// <summary>How many numbers of runs it has used, with those that slower loops have left out.</summary>
+    public long Runs => _shares.Max(share => share.RunsOfAllLoops);
+
+    /// <summary>Before the load begins.</summary>
+    public StepShare ShareOf(int loop, int loops)
+    {
+        _shares.Add(new StepShare(this, _place, _place.ShareOf(loop, loops), _firstRun));
+        return _shares[^1];
+    }
 
     public IReadOnlyList<StepRequest> PrepareRequests() =>
         [.. Program.Steps.Select(step => new StepRequest(step, _files.Read))];
@@ -34,11 +44,15 @@ internal sealed class StepLoad
 }
 
 /// <summary>What the users of one loop share.</summary>
-internal sealed class StepShare(StepLoad load, RunPlace place, LoopShare share)
+internal sealed class StepShare(StepLoad load, RunPlace place, LoopShare share, long firstRun)
 {
     private long _runs;
 
     public StepLoad Load => load;
+
+    /// <summary>How many numbers of its part lie up to this loop's last one; from any thread.</summary>
+    public long RunsOfAllLoops =>
+        Volatile.Read(ref _runs) is > 0 and var runs ? (share.NumberOf(runs - 1) / place.Parts) + 1 : 0;
 
     public IReadOnlyList<StepRequest> Requests { get; } = load.PrepareRequests();
 
@@ -53,5 +67,7 @@ internal sealed class StepShare(StepLoad load, RunPlace place, LoopShare share)
     /// <summary>The number of the next run of a user, unique in the job.</summary>
     /// <param name="user">Its number in the loop.</param>
     public RunNumber Next(int user, long runOfUser) => new(
-        place.NumberOf(share.NumberOf(user)), runOfUser, place.NumberOf(share.NumberOf(_runs++)));
+        place.NumberOf(share.NumberOf(user)),
+        runOfUser,
+        place.NumberOf((firstRun * place.Parts) + share.NumberOf(_runs++)));
 }

@@ -235,7 +235,11 @@ internal static class MessageGens
             JobGens.AttemptKey.Select(attempt => new SlotTerm(attempt.Slot, Duration.FromSeconds(15)))
                 .List[0, 2],
             (sequence, term, fence, terms) =>
-                new Message.HeartbeatAnswered(sequence, term, fence) { Terms = terms }));
+                new Message.HeartbeatAnswered(sequence, term, fence)
+                {
+                    Terms = terms,
+                    TakesHandovers = terms.Count > 0,
+                }));
 
     private static readonly Gen<Message> OfWorkers = Gen.OneOf<Message>(
         Gen.Select(
@@ -251,6 +255,8 @@ internal static class MessageGens
                 {
                     Resources = report,
                     Draining = rest,
+                    Release = rest is null ? null : "1.0.0",
+                    Fence = rest is null ? null : sequence,
                 }),
         JobGens.AttemptKey.Select(attempt => new Message.AttemptAccepted(attempt)),
         Gen.Select(

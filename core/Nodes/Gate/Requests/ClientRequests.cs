@@ -68,7 +68,10 @@ internal sealed class ClientRequests(
 
     /// <summary>Why a submission cannot begin now; null if it can.</summary>
     private string? WhyWait(ClientRequest.SubmitJob submit, int hops) =>
-        submissions.IsTooBusyFor(submit, hops) ? Refusals.TooManySubmissions : releases.WhyWait(submit.Spec);
+        submissions.IsTooBusyFor(submit, hops)
+            ? Refusals.TooManySubmissions
+            : releases.WhyWait(submit.Spec)
+                ?? releases.WhyIgnored(submit.Spec, config.Capacity.JobStopWithoutGate);
 
     private void Repeat(Asked asked, Turn turn)
     {

@@ -260,7 +260,8 @@ public sealed class ManagerRetryTests
         _bench.Receive(Gate, new Message.RetryAnswered(Second, 1, RetryDecision.Granted, Left: 4));
         _bench.Pass(Seconds(2), Worker1);
         var running = Told();
-        Assert.Equal((null, "", WorkflowPhase.Running), (running.Wait, running.Reason, running.Phase));
+        Assert.Equal((null, WorkflowPhase.Running), (running.Wait, running.Phase));
+        Assert.Equal("attempt 2 started again from the beginning", running.Reason);
         Assert.Equal(["exit code 3"], running.RetryCauses);
     }
 

@@ -23,7 +23,10 @@ public sealed class WorkerLeaseTests
         _bench.Pass(Seconds(1));
         var heartbeat = new Message.WorkerHeartbeat(
             WorkerBench.Boot, _bench.Sequence, 2,
-            [new(Attempt(2), IsFinished: false), new(Attempt(1), IsFinished: true)]);
+            [new(Attempt(2), IsFinished: false), new(Attempt(1), IsFinished: true)])
+        {
+            Fence = 1,
+        };
         Expect.Messages(_bench.SentTo<Message.WorkerHeartbeat>(Dispatch.Manager), heartbeat);
         Expect.Messages(_bench.SentTo<Message.WorkerHeartbeat>(Follower), heartbeat);
     }

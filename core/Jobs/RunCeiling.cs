@@ -1,0 +1,34 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Jobs;
+
+/// <summary>How many numbers of runs an attempt can have used, although nobody heard of them.</summary>
+/// <remarks>Counters, unique rows and the UUIDs of a seed follow from the number of a run. A retry begins
+/// above the ceiling, so it repeats none of them.</remarks>
+public static class RunCeiling
+{
+    /// <summary>The most numbers that an attempt has used after some time of load.</summary>
+    /// <param name="known">It had used at most <c>Runs</c> numbers after the time <c>At</c>.</param>
+    public static long After(WorkflowSpec workflow, Duration time, (Duration At, long Runs) known = default)
+    {
+        time = Duration.Shorter(time, workflow.Duration);
+        if (workflow.Rate is { } rate)
+            return Math.Max(known.Runs, workflow.Part.Of(workflow.DueBefore(time, rate)));
+        var unheard = Duration.Longer(time - known.At, Duration.Zero).Milliseconds + 1000;
+        // No worker begins more runs in a second than the highest rate that a job can ask for.
+        var most = unheard * (JobLimits.RateMax / 1000);
+        if (ShortestRunOf(workflow).Milliseconds is not (> 0 and var run)) return known.Runs + most;
+        // Twice, because the generator's threads share the numbers evenly, and the users may not divide so.
+        return known.Runs + Math.Min(most, 2 * workflow.Part.Of(workflow.Vus!.Value) * ((unheard / run) + 1));
+    }
+
+    /// <summary>Whether a rate or a think time limits its runs. Otherwise the ceiling is higher than the rows
+    /// of any file.</summary>
+    public static bool IsPaced(WorkflowSpec workflow) =>
+        workflow.Rate is not null || ShortestRunOf(workflow).Milliseconds > 0;
+
+    // A run that fails still waits for the think times of the steps that it missed.
+    private static Duration ShortestRunOf(WorkflowSpec workflow) => (workflow.Scenario?.Steps ?? [])
+        .Where(step => step.Condition is null)
+        .Aggregate(Duration.Zero, (sum, step) => sum + (step.Think?.From ?? Duration.Zero));
+}

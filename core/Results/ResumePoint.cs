@@ -1,0 +1,57 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Wire;
+
+namespace Hyperscale.Det.Results;
+
+/// <summary>Where an attempt of an http workflow begins.</summary>
+/// <param name="Place">Time since the start of the load; null if the load starts again.</param>
+/// <param name="FirstRun">How many numbers of runs are used or skipped.</param>
+/// <param name="Skipped">How many of them the attempt before may have used after its last report.</param>
+[Encoded]
+public sealed partial record ResumePoint(
+    [Field(1, Max = JobLimits.NanosecondsMax)] Duration? Place,
+    [Field(2, Presence.Optional, Max = JobLimits.CountMax)] long FirstRun,
+    [Field(3, Presence.Optional, Max = JobLimits.CountMax)] long Skipped = 0)
+{
+    public static readonly ResumePoint Start = new(null, 0);
+
+    /// <summary>The point after attempts that an older release ended: each may have used all its
+    /// numbers.</summary>
+    public static ResumePoint AfterUnknown(WorkflowSpec workflow, int attempts)
+    {
+        // An older release retries a workflow with unique rows only if it never ran.
+        if (!workflow.HasUniqueValues || workflow.UniqueRows is not null) return Start;
+        var all = (Int128)RunCeiling.After(workflow, workflow.Duration) * attempts;
+        return new ResumePoint(null, (long)Int128.Min(all, JobLimits.CountMax));
+    }
+
+    /// <summary>What the worker of an attempt runs that begins here.</summary>
+    public WorkflowSpec RestOf(WorkflowSpec workflow) => Place is null && FirstRun == 0
+        ? workflow
+        : WorkflowRest.Of(workflow, Place ?? Duration.Zero) with { FirstRun = FirstRun };
+
+    /// <summary>Where the next attempt begins, after one that began here. Null if the workflow has unique
+    /// rows, and nobody knows which of them are left.</summary>
+    /// <param name="loadMax">How long the attempt can have made load; null if that is unknown.</param>
+    public ResumePoint? After(WorkflowSpec workflow, AttemptOutcome outcome, Duration? loadMax)
+    {
+        var (rest, stats) = (RestOf(workflow), outcome.Stats);
+        // Reports do not say how far a warm-up is, so an unfinished one is repeated.
+        var reached = stats.Ran > Duration.Zero ? (rest.WarmUp ?? Duration.Zero) + stats.Ran : Duration.Zero;
+        Duration? place = workflow.Resumes
+            ? Duration.Shorter(
+                (Place ?? Duration.Zero) + Duration.FromMilliseconds(reached.Milliseconds), workflow.Duration)
+            : null;
+        if (!workflow.HasUniqueValues)
+            return new ResumePoint(place, place is null ? 0 : RunAfter(stats.Runs ?? 0));
+        if (outcome.IsUntouched || stats.IsLast) return new ResumePoint(place, RunAfter(stats.Runs ?? 0));
+        if (workflow.UniqueRows is not null && (loadMax is null || !RunCeiling.IsPaced(workflow)))
+            return null;
+        var known = stats.Runs is { } runs ? (reached, runs) : default;
+        var ceiling = RunCeiling.After(rest, loadMax ?? rest.Duration, known);
+        return new ResumePoint(place, RunAfter(ceiling), ceiling - known.runs);
+    }
+
+    private long RunAfter(long runs) => Math.Min(FirstRun + runs, JobLimits.CountMax);
+}

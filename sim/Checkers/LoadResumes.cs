@@ -1,0 +1,42 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Engine;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>A retry of an http workflow makes only the load that the result does not have yet. A command
+/// gets its whole duration again.</summary>
+public sealed class LoadResumes() : Checker("load-resumes", CheckerViews.None)
+{
+    private static readonly Duration Rounding = Duration.FromMilliseconds(1);
+
+    public override void OnAnswer(
+        SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
+    {
+        // Older managers start every load again.
+        if (response is not ClientResponse.Status { Job: { IsTerminal: true } job } || HasOtherBuilds) return;
+        foreach (var slot in job.Slots)
+            foreach (var result in slot.Outcome?.Workflows ?? [])
+                if (result.Attempts > 1) Judge(job, slot, result);
+    }
+
+    private bool HasOtherBuilds => World.Plan.Build is not null;
+
+    private void Judge(JobStatus job, SlotStatus slot, WorkflowResult result)
+    {
+        var last = World.Processes.Of(job.Id, slot.Datacenter).LastOrDefault(process =>
+            process.Attempt is var key
+            && (key.Slot.Slot, key.Workflow, key.Attempt) == (slot.Slot, result.Workflow, result.Attempts));
+        if (last is null) return;
+        var spec = job.Spec.Workflows[result.Workflow];
+        var made = spec.Kind == WorkflowKind.Http && !spec.RestartsOnRetry
+            ? result.Earlier.Aggregate(Duration.Zero, (sum, earlier) => sum + earlier.Stats.Ran)
+            : Duration.Zero;
+        var left = Duration.Longer(spec.Duration - made, Duration.Zero);
+        var surplus = last.Workflow.Duration - left;
+        Require(surplus >= Duration.Zero && surplus <= Rounding * result.Attempts,
+            $"{last.Attempt} is to run for {last.Workflow.Duration}; {left} of {spec.Duration} were left");
+    }
+}

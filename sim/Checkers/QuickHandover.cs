@@ -1,0 +1,48 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Processes;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>A worker that is asked to stop gives up its long http loads within 2 s, and that costs no retry.
+/// Demanded where nothing else goes wrong.</summary>
+public sealed class QuickHandover() : Checker("quick-handover", CheckerViews.Steps | CheckerViews.Effects)
+{
+    private static readonly Duration Within = Duration.FromSeconds(2);
+
+    private readonly SortedMap<AttemptKey, Instant> _askedAt = [];
+
+    private bool OnlyWorkersStop => World.Plan.Build is null && World.Plan.Faults.All(fault =>
+        fault is PlannedFault.Stop stop && World.HostOf(stop.Node).Place.Role == NodeRole.Worker);
+
+    public override void OnStep(
+        SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
+    {
+        if (input is not NodeInput.StopAsked asked || asked.Within < Within || !OnlyWorkersStop) return;
+        foreach (var process in World.Processes.RunningOn(host.Place.Index))
+        {
+            var isLong = process.StartedAt + process.Workflow.Duration > World.Now + asked.Within;
+            var isWell = process is { IsStopped: false, Behaviour.Fate: WorkloadFate.Completes };
+            if (isLong && isWell && process.Workflow is { Kind: WorkflowKind.Http, RestartsOnRetry: false })
+                _askedAt.TryAdd(process.Attempt, World.Now);
+        }
+    }
+
+    public override void OnProcessEnded(SimProcess process)
+    {
+        if (_askedAt.TryGetValue(process.Attempt, out var at))
+            Require(World.Now - at <= Within,
+                $"{process.Attempt} ends now; its worker was asked to stop at {at}");
+    }
+
+    public override void OnEffect(SimHost host, NodeEffect effect)
+    {
+        if (effect is NodeEffect.Emit { Event: TelemetryEvent.RetryGranted { Attempt: var next } })
+            Require(!_askedAt.ContainsKey(next with { Attempt = next.Attempt - 1 }),
+                $"{next} costs a retry, although it follows a worker that was asked to stop");
+    }
+}

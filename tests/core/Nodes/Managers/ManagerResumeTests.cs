@@ -1,0 +1,154 @@
+using System.Text;
+using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
+using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
+
+namespace Hyperscale.Det.Tests.Core.Nodes.Managers;
+
+/// <summary>What the next attempt gets after one that has run for 20 s and used 200 numbers.</summary>
+public sealed class ManagerResumeTests
+{
+    private const string Rate = "\"rate\": 10";
+    private const string Users = "\"vus\": 5";
+    private const string Counter = """ "variables": { "n": { "counter": 1 } } """;
+    private const string Rows = """ "data": { "n": { "file": "a.csv", "pick": "unique" } } """;
+
+    private static readonly AttemptKey First = new(Slot(1), 0, 1);
+    private static readonly RunStats Reported = RunStats.None with { Ran = Seconds(20), Runs = 200 };
+
+    private readonly ManagerBench _bench = new();
+    private long _sequence;
+
+    [Theory]
+    [InlineData(Counter)]
+    [InlineData(Rows)]
+    public void A_retry_skips_the_values_of_the_whole_lease(string values)
+    {
+        Run(Rate, values);
+
+        var next = Assert.Single(Lose());
+
+        Assert.Equal((Seconds(80), 310), (next.Duration, next.FirstRun));
+    }
+
+    [Fact]
+    public void A_load_that_starts_again_repeats_no_value_either()
+    {
+        Run($"{Rate}, \"onRetry\": \"restart\"", Counter);
+
+        var next = Assert.Single(Lose());
+
+        Assert.Equal((Seconds(100), 310), (next.Duration, next.FirstRun));
+    }
+
+    [Theory]
+    [InlineData(""", "think": "1s" """, 200 + (2 * 5 * 13))]
+    [InlineData("", 200 + 120_000_000)]
+    public void Users_skip_what_they_can_use_at_their_fastest(string think, long firstRun)
+    {
+        Run(Users, Counter, think);
+
+        Assert.Equal(firstRun, Assert.Single(Lose()).FirstRun);
+    }
+
+    [Fact]
+    public void Users_without_a_think_time_are_not_retried_with_unique_rows()
+    {
+        Run(Users, Rows);
+
+        Assert.Empty(Lose());
+        Assert.EndsWith("rows of n twice", _bench.Node.Ledger.Find(First)!.Outcome!.Reason);
+    }
+
+    [Fact]
+    public void A_worker_that_may_have_a_lease_of_an_earlier_primary_costs_all_planned_values()
+    {
+        Run(Rate, Counter, fence: 0);
+
+        Assert.Equal(1000, Assert.Single(Lose()).FirstRun);
+    }
+
+    [Fact]
+    public void A_retry_with_a_counter_waits_for_a_worker_that_knows_where_to_begin()
+    {
+        Run(Rate, Counter);
+
+        Assert.Empty(Lose(isOtherOlder: true));
+        Assert.Contains(
+            "on an upgraded worker", _bench.SentTo<Message.SlotProgressed>(Gate)[^1].Workflows[0].Reason);
+    }
+
+    [Fact]
+    public void A_handover_skips_nothing_asks_no_gate_and_survives_a_restart()
+    {
+        Run(Users, Rows);
+        _bench.Receive(Worker1, Heartbeat(_bench.Fence) with { Draining = "1 workflow still runs" });
+
+        _bench.Finish(
+            Worker1, First,
+            new AttemptOutcome(AttemptState.Lost, "stops", 143, Reported with { IsLast = true }, default)
+            {
+                IsHandedOver = true,
+            });
+        _bench.Restart();
+        _bench.Receive(Worker2, Heartbeat(_bench.Fence));
+
+        var next = Assert.Single(_bench.SentTo<Message.StartAttempt>(Worker2)).Workflow;
+        Assert.Equal((Seconds(80), 200), (next.Duration, next.FirstRun));
+        Assert.Empty(_bench.SentTo<Message.RetryAsked>(Gate));
+    }
+
+    [Fact]
+    public void The_host_can_stop_the_load_and_hears_when_it_has_stopped()
+    {
+        Run(Rate, Counter);
+        _bench.IsGateThere = false;
+
+        Assert.Equal("1 job still runs", StopLoad());
+        var stop = Assert.Single(_bench.SentTo<Message.StopAttempt>(Worker1));
+        _bench.Finish(Worker1, First, new(AttemptState.Cancelled, stop.Reason, 143, Reported, default));
+
+        Assert.Equal("", StopLoad());
+        Assert.Contains("ran stop-load", _bench.SentTo<Message.SlotFinished>(Gate)[0].Outcome.Reason);
+    }
+
+    private string StopLoad() => LoadStop.RestIn(_bench
+        .When(new NodeInput.ClientRequested(1, LoadStop.RequestFor(_bench.Node.Id)))
+        .OfType<NodeEffect.Reply>().Single().Response);
+
+    private void Run(string load, string values, string think = "", long? fence = null)
+    {
+        var name = values == Rows ? "${n.a}" : "${n}";
+        var json = $$"""
+            { "name": "soak", {{values}}, "workflows": [ { "name": "w", "kind": "http", "duration": "100s",
+              {{load}}, "steps": [ { "url": "http://target.example/{{name}}" {{think}} } ] } ] }
+            """;
+        var spec = JobSpecReader.Read(Encoding.UTF8.GetBytes(json), null, [])!;
+        _bench.Receive(Worker1, Heartbeat(_bench.Fence));
+        _bench.Receive(Gate, new Message.ReserveSlot(First.Slot, 1, spec, Retries: new(3, 3, 0)));
+        _bench.Start();
+        _bench.Receive(Worker1, new Message.AttemptProgressed(First, 1, Reported));
+        _bench.Receive(
+            Worker1,
+            Heartbeat(fence ?? _bench.Fence, new AttemptInventory(First, false) { Age = Seconds(21) }));
+    }
+
+    /// <summary>The first worker falls silent; what the second one is told to run.</summary>
+    private List<WorkflowSpec> Lose(bool isOtherOlder = false)
+    {
+        for (var second = 0; second < 15; second++)
+        {
+            _bench.Receive(Worker2, Heartbeat(isOtherOlder ? null : _bench.Fence));
+            _bench.Pass(Seconds(1));
+        }
+
+        return [.. _bench.SentTo<Message.StartAttempt>(Worker2).Select(start => start.Workflow).Take(1)];
+    }
+
+    private Message.WorkerHeartbeat Heartbeat(long? fence, params AttemptInventory[] attempts) =>
+        new(new BootId(1), ++_sequence, 1, attempts) { Fence = fence };
+}
