@@ -62,13 +62,14 @@ internal sealed class BundleWriter(ClusterFile cluster, string folder)
         Add(Bundle.CertificateOf(node.Name), certificate);
         Add(Bundle.KeyOf(node.Name), key, isSecret: true);
         Add(Bundle.Authority, secrets.Trusted);
+        if (node.Settings.AsksForTokens)
+            Add(Bundle.Tokens, Bundle.TokensText(
+                cluster.Tokens.Select(token => (token.Name, token.Fields, secrets.TokenOf(token.Name)))));
         if (node.Settings.Role == NodeRole.Worker) return;
         Add(Bundle.WorkerAuthority, secrets.TrustedForWorkers);
         if (node.Settings.Role == NodeRole.Manager) return;
         Add(Bundle.WorkerAuthorityKey, secrets.Workers.KeyPem, isSecret: true);
         Add(Bundle.JoinTokens, JoinTokensFile.TextOf(joinTokens));
-        Add(Bundle.Tokens, Bundle.TokensText(
-            cluster.Tokens.Select(token => (token.Name, token.Fields, secrets.TokenOf(token.Name)))));
 
         void Add(string file, string text, bool isSecret = false) =>
             _files[$"{FolderOf(node.Host)}/{file}"] = (text, isSecret);

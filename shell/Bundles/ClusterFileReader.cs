@@ -105,12 +105,12 @@ internal sealed class ClusterFileReader
 
     private NodeDraft? Node((string Name, string Path, JsonElement Element) given, NodeRole role, string home)
     {
-        var (host, http, own) = ($"{given.Element}", HttpPort, new JsonObject());
+        var (host, http, own) = ($"{given.Element}", role == NodeRole.Gate ? HttpPort : 0, new JsonObject());
         if (given.Element.ValueKind != JsonValueKind.String)
         {
             if (StrictObject.Open(given.Element, given.Path, _faults) is not { } fields) return null;
             host = fields.Text("host", isRequired: true, HostGrammar);
-            if (role == NodeRole.Gate) http = fields.Integer("httpPort", 1, ushort.MaxValue, HttpPort);
+            http = fields.Integer("httpPort", 1, ushort.MaxValue, http);
             own = fields.TakeRest();
             foreach (var field in NodeDraft.Fixed.Where(own.ContainsKey))
                 fields.Fault(field, "cannot be set for one node; remove this field");

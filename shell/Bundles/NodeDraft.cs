@@ -7,6 +7,7 @@ using Hyperscale.Det.Shell.Config;
 namespace Hyperscale.Det.Shell.Bundles;
 
 /// <summary>One node of a cluster file, before its node file is checked.</summary>
+/// <param name="HttpPort">0 for none.</param>
 /// <param name="Place">Its path in the cluster file.</param>
 /// <param name="Own">Fields of a node file that the cluster file gives for this node alone.</param>
 internal sealed record NodeDraft(
@@ -32,7 +33,8 @@ internal sealed record NodeDraft(
             file["join"] = JoinOf(shared);
         }
 
-        if (Role == NodeRole.Gate) (file["httpListen"], file["tokens"]) = (Listen(HttpPort), Bundle.Tokens);
+        if (HttpPort > 0) file["httpListen"] = Listen(HttpPort);
+        if (HttpPort > 0 || Own.ContainsKey("httpListen")) file["tokens"] = Bundle.Tokens;
         if (Role != NodeRole.Manager) Copy(shared, file, "allowedTargets");
         if (Role == NodeRole.Worker) Copy(shared, file, "cores", "commands");
         Copy(shared, file, "settings");

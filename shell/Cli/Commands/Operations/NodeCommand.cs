@@ -87,6 +87,7 @@ internal static class NodeCommand
         try
         {
             worker = await JoinedWorker.JoinAsync(wish, run.Context.Time, run.Logger, run.Interrupts.Asked);
+            Exposure.Check(worker.Settings, "--http", run.Logger);
             return await ServeAsync(worker.Settings, worker.RenewAsync(ended.Token), run);
         }
         catch (OperationCanceledException) when (run.Interrupts.Asked.IsCancellationRequested)

@@ -91,9 +91,9 @@ internal static class SetupCommand
         var touched = changes.Added.Concat(changes.Changed)
             .Where(file => file.StartsWith($"{host}/", StringComparison.Ordinal)).ToList();
         if (touched.Count == 0) return "unchanged";
-        // Running nodes read certificates and tokens again, but not their node files.
+        // Running nodes read certificates, tokens and addresses again, but not the rest of their files.
         return touched.Any(file => Path.GetDirectoryName(file) == host)
-            ? "changed; copy it to the host, and restart its nodes"
+            ? "changed; copy it to the host, and restart its nodes unless only a peer's address changed"
             : "changed; copy it to the host, no restart is needed";
     }
 }

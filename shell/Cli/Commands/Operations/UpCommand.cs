@@ -7,6 +7,7 @@ using Hyperscale.Det.Shell.Hosting;
 using Hyperscale.Det.Shell.Security;
 using Hyperscale.Det.Shell.Serving;
 using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Transport;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 
@@ -45,9 +46,10 @@ internal static class UpCommand
         foreach (var settings in all.Where(node => isNew && node.Role != NodeRole.Worker))
             NodeDisk.Init(settings, ExistingDisk.KeepIfUnused);
         var nodes = new List<ServedNode>();
+        var watches = all.Zip(files, (settings, file) => new AddressWatch(file, settings, logger)).ToList();
         try
         {
-            foreach (var settings in all)
+            foreach (var settings in watches.Select(watch => watch.Settings))
             {
                 nodes.Add(await ServedNode.StartAsync(settings, logger));
                 NodeCommand.TellReady(settings, nodes[^1], context);
@@ -62,6 +64,7 @@ internal static class UpCommand
         {
             // Workers first: they still have something to tell their managers.
             foreach (var node in Enumerable.Reverse(nodes)) await node.DisposeAsync();
+            foreach (var watch in watches) watch.Dispose();
         }
     }
 }
