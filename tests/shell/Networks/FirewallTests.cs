@@ -20,6 +20,16 @@ public sealed class FirewallTests
     }
 
     [Fact(Explicit = true)]
+    public async Task A_job_goes_on_while_a_tenth_of_the_packets_between_nodes_is_lost()
+    {
+        await using var cluster = await NetworkCluster.CreateAsync(gates: 3, managers: 3, "dc-a");
+        await cluster.StartAsync();
+        await cluster.Network.LosePacketsAsync(cluster.HostsOf(""), percent: 10);
+
+        await cluster.CompletesUndisturbedAsync(await cluster.SubmitAsync(seconds: 25));
+    }
+
+    [Fact(Explicit = true)]
     public async Task A_datacenter_with_only_outgoing_connections_runs_a_job_with_a_file()
     {
         await using var cluster = await NetworkCluster.CreateAsync(gates: 3, managers: 1, "dc-a");

@@ -82,6 +82,10 @@ internal sealed class TestNetwork : IAsyncDisposable
         $"ip saddr {SetOf(some)} ip daddr {SetOf(others)} drop",
         $"ip saddr {SetOf(others)} ip daddr {SetOf(some)} drop");
 
+    /// <summary>Drops a share of the packets between these hosts, at random.</summary>
+    public Task LosePacketsAsync(IReadOnlyList<TestHost> hosts, int percent) =>
+        AddAsync($"ip saddr {SetOf(hosts)} ip daddr {SetOf(hosts)} numgen random mod 100 < {percent} drop");
+
     /// <summary>Lets these hosts open connections to others, and lets no other host open one to
     /// them.</summary>
     public Task AllowOnlyOutgoingAsync(IReadOnlyList<TestHost> inside) =>
