@@ -21,6 +21,8 @@ internal sealed class CliProcess : IAsyncDisposable
         _errors = new LineWatch(process.StandardError);
     }
 
+    public int Id => _process.Id;
+
     /// <summary>What it wrote to standard output so far.</summary>
     public IReadOnlyCollection<string> Lines => _out.Lines;
 
