@@ -87,6 +87,7 @@ internal static class JoinClient
         new(new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
+            UseProxy = false,
             SslOptions = new SslClientAuthenticationOptions
             {
                 CertificateChainPolicy = policy,
