@@ -131,6 +131,7 @@ public static class CliProgram
             BackupCommands.CreateRestore(context),
             ResizeCommand.Create(context),
             DrainCommand.Create(context),
+            StopLoadCommand.Create(context),
             NodeCommand.Create(NodeRole.Gate, context, verbose),
             NodeCommand.Create(NodeRole.Manager, context, verbose),
             NodeCommand.Create(NodeRole.Worker, context, verbose),

@@ -66,6 +66,7 @@ public sealed class ArgumentTests
     [InlineData("token")]
     [InlineData("join-token")]
     [InlineData("drain")]
+    [InlineData("stop-load")]
     [InlineData("doctor")]
     [InlineData("config")]
     [InlineData("backup")]
