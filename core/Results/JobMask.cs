@@ -73,7 +73,9 @@ public readonly record struct JobMask(string? Reader)
 
     private static WorkflowProgress Masked(WorkflowProgress progress, WorkflowSpec spec) => progress with
     {
-        Reason = progress.Wait is null ? Whole(progress.Reason) : WithoutDetail(progress.Reason),
+        Reason = progress is { Wait: null, Phase: not WorkflowPhase.Running }
+            ? Whole(progress.Reason)
+            : WithoutDetail(progress.Reason),
         RetryCauses = [.. progress.RetryCauses.Select(Whole)],
         Stats = Masked(progress.Stats, spec),
     };

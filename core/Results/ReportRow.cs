@@ -54,8 +54,8 @@ public sealed record WorkflowRun(
     /// <summary>Attempts before the last one.</summary>
     public IReadOnlyList<EarlierAttempt> Earlier { get; init; } = [];
 
-    /// <summary>The numbers of the earlier attempts.</summary>
-    public RunStats Repeated => EarlierAttempt.Sum(Earlier);
+    /// <summary>The numbers of the earlier attempts whose load was made again.</summary>
+    public RunStats Repeated => EarlierAttempt.Repeated(Earlier);
 
     /// <summary>Whether it was lost before its first report.</summary>
     internal bool IsUnheard => State == AttemptState.Lost && Stats is { Requests: 0, Ran.Nanoseconds: 0 };
@@ -108,7 +108,7 @@ public sealed record WorkflowRun(
 /// datacenter are not listed.</param>
 /// <param name="PlannedRequests">Planned requests of all workflows with a rate, in all wanted datacenters;
 /// null if there are none. With virtual users, the number cannot be planned.</param>
-/// <param name="DoneRequests">Requests that the last attempts of these workflows made. Missing ones were
+/// <param name="DoneRequests">Requests that these workflows made, less repeated ones. Missing ones were
 /// dropped, cut off or never started. Null if it is unknown.</param>
 public sealed record ReportCoverage(
     int Wanted,
@@ -119,7 +119,7 @@ public sealed record ReportCoverage(
     long? PlannedRequests,
     long? DoneRequests)
 {
-    /// <summary>Requests of earlier attempts. The target got them in addition to the planned ones.</summary>
+    /// <summary>Requests whose load was made again. The target got them beyond the planned ones.</summary>
     public long RepeatedRequests { get; init; }
 
     /// <summary>Whether a part of the job may have sent requests and reported none.</summary>

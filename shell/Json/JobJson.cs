@@ -112,6 +112,7 @@ public static class JobJson
             hasDetails && result is not null ? Output(result.Outcome.Output.Span) : null)
         {
             Part = spec.Part.Count > 1 ? $"{spec.Part.Index + 1} of {spec.Part.Count}" : null,
+            Retry = RetryJson.Of(progress),
         };
     }
 

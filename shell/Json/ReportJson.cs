@@ -219,12 +219,22 @@ public sealed record PartJson(string Name, NumbersJson Numbers)
 public sealed record CellJson(string Workflow, string Datacenter, NumbersJson Numbers);
 
 /// <summary>A workflow that took more than one attempt in a datacenter.</summary>
-/// <param name="RepeatedSeconds">Of load, that attempts before the last one made.</param>
+/// <param name="RepeatedSeconds">Of load, that a later attempt made again.</param>
 /// <param name="RepeatedRequests">Those of these attempts; they are in all numbers.</param>
 public sealed record RepeatJson(
     string Workflow, string Datacenter, int Attempts, decimal RepeatedSeconds, long RepeatedRequests)
 {
+    /// <summary>How much later the load ended because attempts went on where others had stopped.</summary>
+    public decimal GapSeconds { get; init; }
+
+    /// <summary>At most so many runs' counter values and unique rows were skipped.</summary>
+    public long SkippedRuns { get; init; }
+
     public static RepeatJson Of(WorkflowRun run) => new(
         run.Workflow, run.Datacenter, run.Attempts, run.Repeated.Ran.Milliseconds / 1000m,
-        run.Repeated.Requests);
+        run.Repeated.Requests)
+    {
+        GapSeconds = run.Earlier.Sum(earlier => earlier.Gap.Milliseconds) / 1000m,
+        SkippedRuns = run.Earlier.Sum(earlier => earlier.Next?.Skipped ?? 0),
+    };
 }

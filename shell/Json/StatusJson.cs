@@ -94,4 +94,8 @@ public sealed record WorkflowJson(
     /// <summary>Such as <c>2 of 4</c> where several workers share the workflow; absent elsewhere.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Part { get; init; }
+
+    /// <summary>Absent during a first attempt, and once the datacenter has reported its result.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RetryJson? Retry { get; init; }
 }

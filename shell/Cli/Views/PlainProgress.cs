@@ -53,6 +53,7 @@ internal sealed class PlainProgress(JobPlan plan, CliContext context) : IProgres
         foreach (var workflow in slot.Workflows.Where(w => w.Phase != WorkflowPhase.Waiting))
         {
             var worker = workflow.Phase == WorkflowPhase.Running ? $" on {workflow.Worker}" : "";
+            if (workflow is { Phase: WorkflowPhase.Running, Retry: { } retry }) worker += $": {retry.Text}";
             Tell($"{place} {ProgressSheet.Name(workflow)}", $"{ProgressSheet.Phase(slot, workflow)}{worker}");
         }
     }

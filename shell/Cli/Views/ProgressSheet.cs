@@ -26,7 +26,15 @@ internal static class ProgressSheet
         .Where(slot => slot.Phase != SlotPhase.Running && slot.State is not SlotState.Completed)
         .Where(slot => slot.Reason.Length > 0)
         .Select(slot => $"{Place(slot)}: {slot.Reason}")
+        .Concat(Retries(status))
         .Concat(Silences(status));
+
+    /// <summary>A line for each workflow that runs again, or waits to.</summary>
+    private static IEnumerable<string> Retries(StatusJson status) =>
+        from slot in status.Slots
+        from workflow in slot.Workflows
+        where workflow is { Phase: not WorkflowPhase.Ended, Retry.Text.Length: > 0 }
+        select $"{Place(slot)} {Name(workflow)}: {workflow.Retry!.Text}";
 
     /// <summary>A line for each datacenter that is silent, or has not confirmed its stop.</summary>
     public static IEnumerable<string> Silences(StatusJson status) =>

@@ -49,6 +49,7 @@ internal sealed class JobExplanations(
     }
 
     private static IEnumerable<RetryGrant> GrantsOf(WorkflowResult result) => result.Earlier
+        .Where(earlier => !earlier.IsHandedOver)
         .Select(earlier => new RetryGrant(result.Workflow, earlier.Attempt + 1, earlier.Reason));
 
     private static IEnumerable<RetryGrant> GrantsOf(WorkflowProgress progress) => progress.RetryCauses
