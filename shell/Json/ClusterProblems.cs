@@ -11,8 +11,7 @@ internal static class ClusterProblems
     private const string NoWorkers = "noWorkers";
     private const int NamedMax = 3;
 
-    private static readonly string[] WorstFirst =
-        [Gone, NoLeader, NoWorkers, "unhealthy", "degraded", "busy", "healthy"];
+    private static readonly string[] WorstFirst = [Gone, NoLeader, NoWorkers, "unhealthy", "degraded"];
 
     /// <summary>Also completes the answer of an older gate, as far as it can.</summary>
     public static ClusterJson Add(ClusterJson cluster)
@@ -30,6 +29,17 @@ internal static class ClusterProblems
     /// <summary>The datacenters, problems first. The JSON keeps the order of the topology.</summary>
     public static IEnumerable<DatacenterJson> InOrder(ClusterJson cluster) => cluster.Datacenters
         .OrderBy(one => one.IsProblem ? Array.IndexOf(WorstFirst, one.State) : int.MaxValue);
+
+    /// <summary>How many ledger groups there are, and how many have a leader. A gate without a quorum only
+    /// believes that it leads.</summary>
+    public static (int All, int Led) GroupsOf(ClusterJson cluster)
+    {
+        var groups = from gate in cluster.Replicas
+                     let isAlone = cluster.Nodes!.Any(n => n.Id == gate.Gate && n.State == NodeJson.NoQuorum)
+                     from replica in gate.Groups
+                     group replica.Fence is not null && !isAlone by replica.Group;
+        return (groups.Count(), groups.Count(leads => leads.Contains(true)));
+    }
 
     private static IReadOnlyList<NodeJson> GatesOf(ClusterJson cluster) =>
     [
@@ -49,34 +59,39 @@ internal static class ClusterProblems
         var contact = managers.Min(manager => manager.LastContact) ?? datacenter.Heard?.Age;
         var isHeard = managers.Count > 0
             ? managers.Any(manager => manager.State != NodeJson.Silent)
-            : contact <= CapacityConfig.Default.StalenessThreshold;
+            : contact <= CapacityConfig.Default.HeartbeatInterval * 2;
         var isLed = managers.Count == 0
             || managers.Any(manager => manager is { Leads: true, State: not NodeJson.NoQuorum });
         var state = !isHeard ? Gone
             : !isLed ? NoLeader
             : datacenter.Heard?.Workers == 0 ? NoWorkers
-            : NodeJson.WordOf(datacenter.Health?.State ?? DatacenterHealth.Healthy);
+            : datacenter.Health is { } health ? NodeJson.WordOf(health.State)
+            // An older gate tells no health.
+            : "up";
         return datacenter with
         {
             State = state,
-            IsProblem = state is not ("healthy" or "busy"),
+            IsProblem = state is not ("healthy" or "busy" or "up"),
             LastContact = contact,
         };
     }
 
     private static IEnumerable<string> ProblemsOf(ClusterJson cluster, IReadOnlyList<NodeJson> nodes)
     {
+        // First, because then the other problems may only be what this gate cannot see.
+        var alone = nodes.FirstOrDefault(node => node.Id == cluster.Gate && node.State == NodeJson.NoQuorum);
+        if (alone is not null) yield return Sentence("", "", [alone.Id], alone.State);
         foreach (var same in InOrder(cluster).Where(one => one.IsProblem).GroupBy(one => one.State!))
             yield return Sentence("datacenter ", "datacenters", [.. same.Select(one => one.Name)], same.Key);
 
-        var leaderless = cluster.Replicas.SelectMany(gate => gate.Groups).GroupBy(replica => replica.Group)
-            .Count(group => group.All(replica => replica.Fence is null));
         // The managers of a datacenter that is gone are no news.
         var gone = cluster.Datacenters.Where(one => one.State == Gone).Select(one => one.Name).ToList();
-        var troubled = nodes.Where(node => node.IsProblem && !gone.Contains(node.Datacenter!));
+        var troubled = nodes.Where(node => node.IsProblem && node != alone)
+            .Where(node => !gone.Contains(node.Datacenter!));
         foreach (var same in troubled.GroupBy(node => (node.Role, node.State)))
             yield return Sentence("", $"{same.Key.Role}s", [.. same.Select(node => node.Id)], same.Key.State);
-        if (leaderless > 0)
+        var (groups, led) = GroupsOf(cluster);
+        if (groups - led is var leaderless and > 0)
             yield return $"{leaderless} ledger {(leaderless == 1 ? "group has" : "groups have")} no leader";
     }
 

@@ -53,11 +53,8 @@ internal static class ClusterView
 
     private static string Summary(ClusterJson cluster)
     {
-        var replicas = cluster.Replicas.SelectMany(gate => gate.Groups).ToList();
-        var groups = replicas.Select(replica => replica.Group).Distinct().Count();
-        var led = replicas.Where(replica => replica.Fence is not null)
-            .Select(replica => replica.Group).Distinct().Count();
-        var lag = replicas.Select(replica => replica.Lag).DefaultIfEmpty(0).Max();
+        var (groups, led) = ClusterProblems.GroupsOf(cluster);
+        var lag = cluster.Replicas.SelectMany(gate => gate.Groups).Max(replica => (long?)replica.Lag) ?? 0;
         return $"as {cluster.Gate} sees it: {Figures.Counted(cluster.Gates.Count, "gate")}, "
             + $"{Figures.Counted(groups, "ledger group")}, {Figures.Count(led)} led, "
             + $"lag at most {Figures.Count(lag)}";

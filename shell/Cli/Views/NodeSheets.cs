@@ -48,7 +48,9 @@ internal static class NodeSheets
             .Select(same => $"{Figures.Count(same.Value)} {Words(same.Key)}").ToList();
         if (states.Count > 0) yield return $"more workers: {string.Join(", ", states)}; --all shows them";
         var older = cluster.Nodes!.Where(node => node is { Leads: true, Version: NodeJson.Older })
-            .Select(node => node.Datacenter).Distinct().ToList();
+            .Select(node => node.Datacenter)
+            .Intersect(cluster.Datacenters.Where(one => one.Heard?.Workers > 0).Select(one => one.Name))
+            .ToList();
         if (older.Count == 0) yield break;
         yield return $"the workers of {string.Join(", ", older)} are not listed: "
             + "the manager that leads there runs an older release";

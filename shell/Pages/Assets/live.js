@@ -89,8 +89,9 @@ const onTrouble = text => trouble.replaceChildren(text ?? '');
 const nodeRowsMax = 50;
 const counted = (count, what) => `${numberText(count)} ${what}${count === 1 ? '' : 's'}`;
 const shareText = share => share === null ? '–' : `${Math.floor(share * 100)}%`;
-// '1m5s250ms' as '1m5s ago'.
-const agoText = age => age === null ? 'never' : `${age.replace(/\d+ms$/, '') || '0s'} ago`;
+// '1m5s250ms' as '1m5s'.
+const secondsText = duration => duration.replace(/\d+[mun]s/g, '') || '0s';
+const agoText = age => age === null ? 'never' : `${secondsText(age)} ago`;
 
 function stateBadge({ state, isProblem }) {
   const isMild = ['degraded', 'pressed', 'overBudget', 'draining'].includes(state);
@@ -114,7 +115,8 @@ class ClusterView {
     this.problems.replaceChildren(cluster.problems.length === 0 ? el('p', { class: 'good' }, 'No problems.')
       : el('ul', { class: 'bad' }, cluster.problems.map(problem => el('li', {}, problem))));
     const waits = new Map(routing.datacenters.map(each => [each.datacenter, each.wait]));
-    this.datacenters.replaceChildren(...[...cluster.datacenters].sort((a, b) => b.isProblem - a.isProblem)
+    const rank = ({ state }) => ['degraded', 'unhealthy', 'noWorkers', 'noLeader', 'gone'].indexOf(state);
+    this.datacenters.replaceChildren(...[...cluster.datacenters].sort((a, b) => rank(b) - rank(a))
       .map(each => datacenterPanel(each, waits.get(each.name), cluster.nodes)));
     this.#showNodes();
   }
@@ -156,7 +158,7 @@ function datacenterPanel(datacenter, wait, nodes) {
   if (state === 'gone') return panel(el('p', {}, `No manager answers: ${managers.join(', ')}`));
   if (state === 'noLeader' || !heard) return panel(el('p', {}, 'No manager leads it. It needs most of its managers.'));
   const busy = heard.coresTotal - heard.coresFree;
-  const isOlder = nodes.some(node => node.datacenter === name && node.leads && node.version === 'older');
+  const isOlder = heard.workers > 0 && nodes.some(node => node.datacenter === name && node.leads && node.version === 'older');
   return panel(
     el('p', {}, `${busy} of ${heard.coresTotal} cores busy, ${counted(heard.workers, 'worker')}`),
     el('meter', { min: 0, max: Math.max(1, heard.coresTotal), value: busy, 'aria-label': `busy cores of ${name}` }),
@@ -164,8 +166,8 @@ function datacenterPanel(datacenter, wait, nodes) {
       `CPU ${shareText(datacenter.cpuPressure)}, memory ${shareText(datacenter.memoryPressure)}`,
       health?.prediction && `predicted score ${health.prediction.score.toFixed(2)}`].filter(Boolean).join('; ')),
     el('p', { class: 'faint' }, [
-      heard.queuedWorkflows > 0 ? `${numberText(heard.queuedWorkflows)} workflows wait` : 'nothing waits',
-      wait ? wait === '0s' ? 'a new job starts at once' : `a new job would wait ${wait}` : null].filter(Boolean).join('; ')),
+      heard.queuedWorkflows > 0 ? `${counted(heard.queuedWorkflows, 'workflow')} waiting` : 'nothing waits',
+      wait ? wait === '0s' ? 'a new job starts at once' : `a new job would wait ${secondsText(wait)}` : null].filter(Boolean).join('; ')),
     (health?.signals ?? []).filter(signal => signal.state !== 'healthy').map(signal =>
       el('p', { class: 'warn' }, `${signal.name}: ${signal.state}${signal.reason && `; ${signal.reason}`}`)),
     isOlder ? el('p', { class: 'faint' }, 'Its workers are not listed: its leader runs an older release.') : null,
@@ -174,8 +176,10 @@ function datacenterPanel(datacenter, wait, nodes) {
 
 async function showCluster(main, signal) {
   const view = new ClusterView(), jobs = el('div');
-  main.replaceChildren(el('h1', {}, 'Cluster'), trouble, view.problems, view.datacenters, el('h2', {}, 'Jobs'), jobs,
-    el('h2', {}, 'Nodes'), view.nodes);
+  // A hundred jobs may stand before the nodes.
+  const nodes = el('h2', {}, 'Nodes'), toNodes = el('button', { onclick: () => nodes.scrollIntoView() }, 'Go to the nodes');
+  main.replaceChildren(el('div', { class: 'bar' }, el('h1', {}, 'Cluster'), toNodes), trouble, view.problems,
+    view.datacenters, el('h2', {}, 'Jobs'), jobs, nodes, view.nodes);
   while (!signal.aborted) {
     // A gate without a quorum lists no jobs, and that is when the nodes matter most.
     const showNodes = Promise.all(['/v1/cluster', '/v1/routing'].map(path => read(path, signal)))

@@ -16,9 +16,9 @@ public sealed class ClusterViewTests
         cluster test: datacenter dc-b is gone
         as gate-1 sees it: 1 gate, 0 ledger groups, 0 led, lag at most 0
 
-        datacenter  state    version  workers  cores  cpu  memory    contact  note
-        dc-b        gone     1.2.3          -      -    -       -  1m15s ago
-        dc-a        healthy  1.2.3          1    1/4    -       -     2s ago
+        datacenter  state  version  workers  cores  cpu  memory    contact  note
+        dc-b        gone   1.2.3          -      -    -       -  1m15s ago
+        dc-a        up     1.2.3          1    1/4    -       -     2s ago
 
         node            role     datacenter  state    version  cores  cpu  memory    contact  note
         dc-b/manager-1  manager  dc-b        silent   1.2.3        -    -       -  1m15s ago
@@ -60,6 +60,18 @@ public sealed class ClusterViewTests
         _small[node] = _small[node] with { State = state };
 
         Assert.Equal($"cluster test: {headline}", Draw(ClusterSamples.Of(_small)).Split('\n')[0]);
+    }
+
+    [Fact]
+    public void A_gate_without_a_quorum_says_so_first_and_leads_nothing()
+    {
+        _small[0] = _small[0] with { State = NodeState.NoQuorum };
+        var replica = new GroupJson(7, "primary", 3, "gate-1", 3, false, 20, 21, 0, 1);
+        var cluster = ClusterSamples.Of(ClusterSamples.Without("dc-b", _small));
+
+        Assert.Equal(
+            ["gate-1 reaches no quorum", "datacenter dc-b is gone", "1 ledger group has no leader"],
+            ClusterProblems.Add(cluster with { Replicas = [new GateJson("gate-1", [replica])] }).Problems!);
     }
 
     [Fact]
