@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
@@ -6,13 +7,13 @@ using Hyperscale.Det.Shell.Terminal;
 namespace Hyperscale.Det.Shell.Cli.Views;
 
 /// <summary>How far a job is by the clock of this machine. Time that it waited for its start does not
-/// count.</summary>
+/// count, and neither does time that it lost by retries.</summary>
 internal static class JobClock
 {
     /// <summary>For a job that has not begun: how long it waits.</summary>
     public static string Text(StatusJson status, JobPlan plan, TimeProvider time)
     {
-        var elapsed = Figures.Seconds(Elapsed(status, time));
+        var elapsed = Figures.Seconds(Elapsed(status, plan, time));
         if (status.State == JobState.Accepted) return $"waiting for {elapsed}";
         return plan.Whole > Duration.Zero && status.State == JobState.Running
             ? $"{elapsed} of {Figures.Seconds(plan.Whole)}"
@@ -23,20 +24,46 @@ internal static class JobClock
     public static double Share(StatusJson status, JobPlan plan, TimeProvider time) =>
         status.State == JobState.Accepted
             ? 0
-            : Math.Min(1, (double)Elapsed(status, time).Milliseconds / Math.Max(1, plan.Whole.Milliseconds));
+            : Math.Min(
+                1, (double)Elapsed(status, plan, time).Milliseconds / Math.Max(1, plan.Whole.Milliseconds));
 
     /// <summary>How long a running job still takes at least.</summary>
     /// <remarks>A datacenter that has not begun yet can take longer than the clock says.</remarks>
     public static Duration Left(StatusJson status, JobPlan plan, TimeProvider time)
     {
         if (status.State != JobState.Running) return Duration.Zero;
-        var byClock = plan.Whole - Elapsed(status, time);
-        return status.Slots.Select(slot => plan.LeftIn(slot)).Aggregate(byClock, Duration.Longer);
+        var byClock = plan.Whole - Elapsed(status, plan, time);
+        // The clock already allows for retries, and knows how much of their load is done.
+        return status.Slots.Where(slot => slot.Workflows.All(workflow => workflow.Retry is null))
+            .Select(slot => plan.LeftIn(slot)).Aggregate(byClock, Duration.Longer);
     }
 
-    private static Duration Elapsed(StatusJson status, TimeProvider time)
+    private static Duration Elapsed(StatusJson status, JobPlan plan, TimeProvider time)
     {
         var from = status.State == JobState.Running ? status.Since ?? status.Submitted : status.Submitted;
-        return Duration.Longer(new WallTime(time.GetUtcNow().ToUnixTimeMilliseconds()) - from, Duration.Zero);
+        var now = new WallTime(time.GetUtcNow().ToUnixTimeMilliseconds());
+        var lost = status.State == JobState.Running ? LostByRetries(status, plan, from, now) : Duration.Zero;
+        return Duration.Longer(now - from - lost, Duration.Zero);
+    }
+
+    /// <summary>How much later than planned the job ends, going by its retried workflows.</summary>
+    private static Duration LostByRetries(StatusJson status, JobPlan plan, WallTime began, WallTime now)
+    {
+        var lost = Duration.Zero;
+        foreach (var slot in status.Slots)
+        {
+            foreach (var (index, workflow) in plan.Workflows.Index())
+            {
+                if (slot.Workflows.ElementAtOrDefault(index)?.Retry is not { } retry) continue;
+                var rest = workflow.Duration - Duration.FromMilliseconds((long)(retry.FromSeconds * 1000));
+                var planned = JobShape.EndsOf(plan.Workflows, one => one.Duration)[index];
+                var late = Duration.Longer((retry.Started ?? now) - began + rest - planned, Duration.Zero);
+                var whole = plan.LongestChain(
+                    one => ReferenceEquals(one, workflow) ? one.Duration + late : one.Duration);
+                lost = Duration.Longer(lost, whole - plan.Whole);
+            }
+        }
+
+        return lost;
     }
 }
