@@ -63,7 +63,7 @@ public static class AllCheckers
     private static Checker[] OfReplicas() =>
     [
         new OnePrimary(), new OneLease(), new ReplicasRise(), new RealAcknowledgements(), new SteadyIsQuiet(),
-        new QuickRecovery(), new ReplicasRest(),
+        new QuickRecovery(), new ReplicasRest(), new TrueReadiness(),
     ];
 
     private static Checker[] OfRetries() =>

@@ -100,8 +100,9 @@ internal static class MessageGens
             Gen.Select(Node, Replica.List[0, 4], (gate, groups) => new GateReplicas(gate, groups)).List[0, 3],
             JobGens.Text.List[0, 3],
             Draining.List[0, 3],
-            (gates, missing, draining) =>
-                new ClientResponse.Cluster(gates, missing) { Draining = draining }),
+            NodeReportGens.Any.List[0, 3],
+            (gates, missing, draining, nodes) =>
+                new ClientResponse.Cluster(gates, missing) { Draining = draining, Nodes = nodes }),
         JobGens.JobStatus.Select(job => new ClientResponse.CancelAccepted(job)),
         JobGens.JobFault.List[0, 5].Select(faults => new ClientResponse.Invalid(faults)),
         JobGens.JobId.Select(job => new ClientResponse.NotFound(job)),
@@ -189,6 +190,7 @@ internal static class MessageGens
         from sizes in Gen.Int[0, 60].List[0, 80].Select(CoresByWorker.Of).Null()
         from freeSizes in Gen.Int[0, 3].List[0, 3].Select(CoresByWorker.Of).Null()
         from draining in Draining.List[0, 3]
+        from report in NodeReportGens.OfManager.Null()
         select new Message.ManagerHeartbeat(
             name, boot, version, isPrimary, view, workers, total, free, largest, queued)
         {
@@ -204,6 +206,7 @@ internal static class MessageGens
             Free = freeSizes,
             Draining = draining,
             Minor = (int)(queued % 3),
+            Report = report,
         });
 
     private static readonly Gen<Message> BetweenTiers = Gen.OneOf<Message>(
