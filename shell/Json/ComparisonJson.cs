@@ -45,7 +45,8 @@ public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<Differen
     }
 
     private static decimal? Value(Metric metric, NumbersJson numbers, List<decimal> series) =>
-        metric.Whole is { } whole ? whole(numbers)
+        numbers.IsUnknown ? null
+        : metric.Whole is { } whole ? whole(numbers)
         : series.Count > 0 ? decimal.Round(series.Average(), 1) : null;
 
     private static List<decimal> Series(TimelineJson? timeline, Metric metric) => timeline is null

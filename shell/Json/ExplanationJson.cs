@@ -54,12 +54,19 @@ public sealed record ExplanationJson(
 /// <param name="MinDcs">Datacenters that have to complete.</param>
 public sealed record CompletionJson(string Reason, string When, WallTime Deadline, int MinDcs, int Slots)
 {
+    /// <summary>Whether it waits for an operator. It has no deadline then; absent if not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsHeld { get; init; }
+
     internal static CompletionJson Of(JobExplanation explanation) => new(
         BestEffortManager.NameOf(explanation.Completion),
         explanation.CompletesWhen,
         explanation.Deadline,
         explanation.Terms.MinDcs,
-        explanation.Slots.Count);
+        explanation.Slots.Count)
+    {
+        IsHeld = explanation.Status.IsHeld,
+    };
 }
 
 /// <summary>The job's retry budget, over all its datacenters.</summary>

@@ -53,6 +53,7 @@ internal static class ExplanationView
 
     private static string Completion(CompletionJson completion) => completion switch
     {
+        { IsHeld: true } => completion.When,
         { When.Length: > 0 } => $"{completion.When}; deadline {Figures.Time(completion.Deadline)}",
         { Reason: "waiting" } =>
             $"ended before {completion.MinDcs} of {completion.Slots} datacenters completed",

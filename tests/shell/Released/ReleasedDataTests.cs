@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Cluster;
 using Hyperscale.Det.Tests.Shell.Cluster;
 
 namespace Hyperscale.Det.Tests.Shell.Released;
@@ -113,9 +114,24 @@ public sealed class ReleasedDataTests : IDisposable
             job.Slots[0].Outcome!.Workflows.Select(result => result.Outcome.Output.Length));
     }
 
+    [Fact]
+    public async Task Data_of_format_7_opens_with_owners_late_numbers_a_held_job_and_a_handover()
+    {
+        await using var cluster = await OpenAsync(
+            "data-format-7.tgz", TestCluster.Small with { Gates = 1, Datacenters = 1 });
+
+        var jobs = Assert.IsType<ClientResponse.Jobs>(
+            await cluster.AskAsync(new ClientRequest.ListJobs(10, false))).List;
+        Assert.Equal(
+            [(null, false), ("ci", true), ("ci", false)], jobs.Select(job => (job.Owner, job.IsHeld)));
+        Assert.Equal(new JobEnding(JobConclusion.Cancelled, 664, 0), jobs[2].Ending);
+        var result = (await cluster.EndOf(jobs[0].Id)).Slots[0].Outcome!.Workflows[0];
+        Assert.True(Assert.Single(result.Earlier).IsHandedOver);
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    private async Task<TestCluster> OpenAsync(string archive)
+    private async Task<TestCluster> OpenAsync(string archive, EmbeddedClusterOptions? options = null)
     {
         await using (var file = File.OpenRead(Path.Combine(AppContext.BaseDirectory, "Released", archive)))
         await using (var tar = new GZipStream(file, CompressionMode.Decompress))
@@ -125,6 +141,6 @@ public sealed class ReleasedDataTests : IDisposable
         }
 
         return await TestCluster.StartAsync(
-            TestCluster.Whole with { DataDirectory = Path.Combine(_folder, "data") });
+            (options ?? TestCluster.Whole) with { DataDirectory = Path.Combine(_folder, "data") });
     }
 }

@@ -18,7 +18,7 @@ internal sealed partial class GateSlots
 
     public GateSlots(
         NodeId id, Topology topology, GateConfig config, JobLedger jobs, NodeReplicas replicas,
-        DatacenterBoard board, DatacenterRouting routing, PeerReleases? releases = null)
+        DatacenterBoard board, DatacenterRouting routing, PeerReleases releases)
     {
         _jobs = jobs;
         Works = new JobWorks(config, replicas);
@@ -29,7 +29,7 @@ internal sealed partial class GateSlots
             topology, config, jobs, replicas, Works, Deadlines, _moves, starts, board, routing);
         Reports = new ManagerReports(
             topology, config, jobs, replicas, Works, Deadlines, _moves, starts, _driver, board, routing,
-            new ThresholdWatch(replicas, Works), releases ?? new());
+            new ThresholdWatch(replicas, Works), releases);
     }
 
     public JobWorks Works { get; }

@@ -93,8 +93,9 @@ internal sealed class JobStatuses(
             Wait = WaitOf(job, slot, phase, work, now),
             SilentFor = silence,
             LoadUntil = works.LoadEnds.UntilOf(job, slot, work, now),
-            IsUnheard = job.LacksNumbersOf(slot) && workflows.Count == 0
-                && (job.IsEnded || job.IsCancelling || silence is not null || IsInherited(work)),
+            IsUnheard = workflows.Count == 0 && (job.LacksNumbersOf(slot)
+                ? job.IsEnded || job.IsCancelling || silence is not null || IsInherited(work)
+                : job.IsRestored && slot.Stage == SlotStage.Unassigned),
             IsLate = slot.Outcome is not null && slot.Since > job.Ended,
         };
     }

@@ -82,8 +82,9 @@ internal sealed partial class LoadEnds(NodeReplicas replicas)
     private Instant? BeginOf(WorkflowProgress told, WorkflowSpec workflow, Instant contact, Instant now)
     {
         if (told is not { Phase: WorkflowPhase.Running, Started: { } started }) return null;
+        if (workflow.RestartsOnRetry) return null;
         // An attempt begins when its files have arrived.
-        var begin = workflow.Files.Count == 0 ? InstantOf(started, now)
+        var begin = workflow.Files.Count == 0 ? InstantOf(started, now) - (told.RetriedFrom ?? default)
             : told.Attempt == 1 && told.Stats.Ran > Duration.Zero ? contact - told.Stats.Ran
             : (Instant?)null;
         // A worker that stops hands the rest of its load over, which delays the end.

@@ -1,0 +1,54 @@
+using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Cli.Views;
+using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Reports;
+using Hyperscale.Det.Tests.Shell.Json;
+
+namespace Hyperscale.Det.Tests.Shell.Cli.Views;
+
+/// <summary>A job was cancelled while its only datacenter was cut off.</summary>
+public sealed class UnknownNumbersTests
+{
+    private static readonly StatusJson Status = JobJson.Full(new JobStatus(
+        JobSamples.Id,
+        JobSpecReader.Read(
+            """
+            { "name": "j", "thresholds": ["errorRate < 0.1"], "workflows": [
+              { "name": "w", "kind": "http", "duration": "60s", "rate": 9, "http": { "url": "http://h/" } }] }
+            """u8.ToArray(), null, [])!,
+        JobState.Cancelled, "cancelled on request", 1, default, default(WallTime),
+        [
+            new SlotStatus(0, "dc-a", SlotPhase.Running, "", null, [])
+            {
+                IsUnheard = true, SilentFor = Duration.FromSeconds(45), LoadUntil = new WallTime(90_000),
+            },
+        ]));
+
+    [Fact]
+    public void The_first_note_says_until_when_load_may_run() => Assert.StartsWith(
+        "dc-a has been silent for 45s; load may still run there until 1970-01-01T00:01:30",
+        Status.Report!.Notes[0], StringComparison.Ordinal);
+
+    [Fact]
+    public void No_table_has_a_zero()
+    {
+        var result = ResultSheet.Of(Status.Report!, JobPlan.Of(Status));
+        var rows = new[] { result, ProgressSheet.Of(Status, null) }
+            .SelectMany(sheet => sheet.ToPlainText().TrimEnd().Split('\n').Skip(1))
+            .Select(row => row.Split(' ')).ToList();
+
+        Assert.All(rows, row => Assert.Contains("unknown", row));
+        Assert.All(rows, row => Assert.DoesNotContain("0", row));
+    }
+
+    [Fact]
+    public void No_report_has_a_zero()
+    {
+        Assert.Contains("\njob,,,,,,,,,,,,\n", CsvReport.Write(Status), StringComparison.Ordinal);
+        Assert.Contains("<skipped>", JUnitReport.Write(Status), StringComparison.Ordinal);
+        Assert.Null(Status.Report!.Coverage.DoneRequests);
+        Assert.All(ComparisonJson.Of(Status.Report, Status.Report).Differences, one => Assert.Null(one.A));
+    }
+}
