@@ -1,0 +1,80 @@
+using CsCheck;
+using Hyperscale.Det.Durability;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Layouts;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Tests.Core.Durability;
+
+namespace Hyperscale.Det.Tests.Core.Nodes.Layouts;
+
+public sealed class ResizeDecisionTests
+{
+    [Fact]
+    public void It_moves_only_when_the_missing_gates_could_not_have_committed_alone() =>
+        Gen.Select(Gen.Int[1, 5], Gen.Int[1, 5], Gen.Bool.Array[5]).Sample(
+            (gates, replicas, isThere) =>
+            {
+                var before = Of(gates, managers: 1) with { ReplicasPerGroup = replicas };
+                var missing = before.Gates.Where((_, at) => !isThere[at]).ToList();
+                var found = NodesOf(before).Except(missing).Select(node => Stopped(before, node));
+
+                var decision = Decide(before with { Gates = Of(6, 1).Gates }, [.. found]);
+
+                var isEnough = Enumerable.Range(0, before.LedgerGroups).Select(before.ReplicasOfGroup)
+                    .All(keepers => 2 * keepers.Count(missing.Contains) < keepers.Count);
+                Assert.Equal(isEnough, decision.Refusal is null);
+            },
+            iter: 60);
+
+    [Fact]
+    public void Other_managers_leave_the_gates_alone()
+    {
+        var before = Of(gates: 1, managers: 1);
+
+        var decision = Decide(Of(1, 3), [.. NodesOf(before).Select(node => Stopped(before, node))]);
+
+        Assert.Equal(Of(1, 3).Datacenters[0].Managers, Assert.Single(decision.Moves).Members);
+    }
+
+    [Fact]
+    public void A_second_directory_of_one_node_is_not_a_second_copy()
+    {
+        var (before, first) = (Of(gates: 3, managers: 1), NodeId.Of("gate-1"));
+
+        var decision = Decide(Of(1, 1), [Stopped(before, first), Stopped(before, first)]);
+
+        Assert.Contains("are both of gate-1", decision.Refusal, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Directories_of_two_earlier_topologies_are_refused()
+    {
+        StoppedNode[] found =
+            [Stopped(Of(2, 1), NodeId.Of("gate-1")), Stopped(Of(3, 1), NodeId.Of("gate-2"))];
+
+        Assert.Contains("different topologies", Decide(Of(1, 1), found).Refusal, StringComparison.Ordinal);
+    }
+
+    private static ResizeDecision Decide(Topology after, StoppedNode[] found) =>
+        ResizeDecision.Of(after, [.. NodesOf(after)], found);
+
+    private static IEnumerable<NodeId> NodesOf(Topology topology) =>
+        topology.Members.Select(member => member.Node);
+
+    private static Topology Of(int gates, int managers) =>
+        new("test", Named("gate", gates), [new("dc-a", Named("manager", managers))], LedgerGroups: 4);
+
+    private static NodeId[] Named(string role, int count) =>
+        [.. Enumerable.Range(1, count).Select(number => NodeId.Of($"{role}-{number}"))];
+
+    private static StoppedNode Stopped(Topology topology, NodeId node)
+    {
+        var disk = new CrashableDisk();
+        var start = new DiskStart(new WalIdentity("test", node), 1, new WallTime(0), 1, EmptyDisk.Unknown);
+        var record = new LayoutFile(DataLayout.Of(topology, node), LayoutOrigin.New);
+        foreach (var command in DiskIdentity.Init(start, []).Commands.Concat(record.Write()))
+            disk.Execute(command);
+        return StoppedNode.Of(node.Name, disk.Read())!;
+    }
+}
