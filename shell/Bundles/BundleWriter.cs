@@ -16,11 +16,13 @@ internal sealed record BundleChanges(
 /// <summary>Makes the bundles of hosts and clients from a cluster file.</summary>
 /// <remarks>It deletes only files that it has made itself, because nodes may keep their data in the
 /// bundles.</remarks>
-internal sealed class BundleWriter(ClusterFile cluster, string folder)
+/// <param name="source">The name of the cluster file.</param>
+internal sealed class BundleWriter(ClusterFile cluster, string source, string folder)
 {
     public const string Private = "private";
 
     private const string Made = $"{Private}/made.txt";
+    private const string Origin = $"{Private}/cluster.txt";
 
     private readonly SortedDictionary<string, (string Text, bool IsSecret)> _files =
         new(StringComparer.Ordinal);
@@ -36,6 +38,11 @@ internal sealed class BundleWriter(ClusterFile cluster, string folder)
             throw new ConfigException(
                 $"{PathOf($"{Private}/ca.crt")} does not exist, but {PathOf("hosts")} does. Put the folder "
                 + $"'{Private}' back, or name a new folder with --out to start a new cluster");
+        // A restore changes the id, and a file can be renamed. But both at once is another cluster.
+        if (File.Exists(PathOf(Origin)) && File.ReadAllLines(PathOf(Origin)) is [var id, var file]
+            && id != cluster.Name && file != source)
+            throw new ConfigException(
+                $"{folder} has the bundles of cluster '{id}' from {file}; name another folder with --out");
         if (!Directory.Exists(folder))
         {
             Directory.CreateDirectory(Path.GetDirectoryName(PathOf("."))!);
@@ -48,6 +55,7 @@ internal sealed class BundleWriter(ClusterFile cluster, string folder)
         foreach (var node in cluster.Nodes) AddNode(node, secrets, known);
         foreach (var (name, _) in cluster.Tokens) AddClient(name, secrets);
         foreach (var (token, text) in joinTokens) _files[$"join/{token.Name}.token"] = (text.Text, true);
+        _files[Origin] = ($"{cluster.Name}\n{source}", false);
         var revoked = secrets.Revoke(cluster);
         var (added, changed) = Store();
         return new BundleChanges(added, changed, revoked, known);

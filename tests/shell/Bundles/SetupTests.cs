@@ -116,6 +116,19 @@ public sealed class SetupTests : IDisposable
         Assert.NotEqual(first, _folder.TextOf("clients/ci/env"));
     }
 
+    [Fact]
+    public async Task A_second_cluster_file_does_not_take_over_the_bundles_but_a_new_id_does()
+    {
+        await _folder.SetUpAsync(Cluster);
+        var other = _folder.PathOf("../staging.yaml");
+        File.WriteAllText(other, Changed("shop", "staging"));
+
+        var ended = await SetupFolder.RunAsync("setup", other);
+
+        Assert.Contains("has the bundles of cluster 'shop'", ended.Error, StringComparison.Ordinal);
+        await _folder.SetUpAsync(Changed("shop", "shop-2"));
+    }
+
     [Theory]
     [InlineData("private/ca.key")]
     [InlineData("private/ca.crt")]

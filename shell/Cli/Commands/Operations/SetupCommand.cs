@@ -48,8 +48,8 @@ internal static class SetupCommand
             var folder = parsed.GetValue(into) ?? Path.Combine(Path.GetDirectoryName(path)!, "bundles");
             try
             {
-                var changes = new BundleWriter(cluster, folder).Write(context.Time.GetUtcNow());
-                Tell(cluster, folder, changes, context);
+                var writer = new BundleWriter(cluster, Path.GetFileName(path), folder);
+                Tell(cluster, folder, writer.Write(context.Time.GetUtcNow()), context);
                 return (int)ExitCode.Ok;
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
