@@ -82,7 +82,8 @@ public sealed class NodeCertificatesTests : IDisposable
         var fault = Assert.Throws<ConfigException>(
             () => new NodeCertificates(files, TestPeer.GateOne, needed, TimeProvider.System, _log));
 
-        Assert.Equal($"{files.Certificate} is for {Name}; this node needs one for {needed}", fault.Message);
+        Assert.Equal($"{files.Certificate} is for {Name}; this node needs one for {needed}. "
+            + "'hyperscale certs --config FILE' says how to get it", fault.Message);
     }
 
     [Fact]
