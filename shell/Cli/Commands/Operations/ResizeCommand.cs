@@ -76,8 +76,8 @@ internal static class ResizeCommand
         {
             return new NodeResize(nodes, removed).Run();
         }
-        catch (Exception e)
-            when (e is UnauthorizedAccessException or (IOException and not DataDirectoryException))
+        catch (Exception e) when (e is UnauthorizedAccessException
+            or (IOException and not (DataDirectoryException or DiskFailureException)))
         {
             throw Usage($"{e.Message.TrimEnd('.')}. Mend that, and run the same command again");
         }
