@@ -16,7 +16,9 @@ public sealed class BackupTests
         await using var cluster = await ProcessCluster.StartAsync();
         var ended = await SubmitAsync(cluster, "ended", "true");
         await RunAsync("watch", ended, "--gate", cluster.Url);
-        var running = await SubmitAsync(cluster, "running", "cat data.txt && sleep 4");
+        var flag = cluster.FileOf("may-end");
+        var running = await SubmitAsync(
+            cluster, "running", $"cat data.txt && until [ -e {flag} ]; do sleep 0.2; done");
         foreach (var gate in Gates)
             await RunAsync("backup", "--config", cluster.FileOf(gate), CopyOf(cluster, gate));
         var later = await SubmitAsync(cluster, "later", "true");
@@ -43,6 +45,7 @@ public sealed class BackupTests
 
         var held = await RunAsync("status", running, "--gate", cluster.Url);
         Assert.Contains("accepted: held after a restore", held, StringComparison.Ordinal);
+        await File.WriteAllTextAsync(flag, "", Cancellation);
         await RunAsync("resume", running, "--gate", cluster.Url);
         await RunAsync("watch", running, "--gate", cluster.Url);
         var list = await RunAsync("jobs", "--json", "--gate", cluster.Url);
@@ -70,7 +73,7 @@ public sealed class BackupTests
             $$"""
             { "name": "{{key}}", "files": ["data.txt"],
               "workflows": [ { "name": "work", "kind": "exec", "cores": 1,
-              "duration": "9s", "exec": { "command": ["sh", "-c", "{{command}}"] } } ] }
+              "duration": "5m", "exec": { "command": ["sh", "-c", "{{command}}"] } } ] }
             """,
             Cancellation);
         var told = await RunAsync(
