@@ -107,13 +107,10 @@ public sealed class Handshake(Hello own, IReadOnlyList<ClusterMember> members)
             return null;
         // The managers of a new datacenter.
         if (older.Role == NodeRole.Gate && newer.Role == NodeRole.Manager) return null;
-        var change = newer.Role == NodeRole.Gate
-            ? "To add gates, use 'hyperscale backup' and 'hyperscale restore'; to begin without jobs, run "
-                + "'hyperscale init' on new directories for the managers too"
-            : "To add managers, run 'hyperscale init' on new directories for all managers of the datacenter";
         return $"'{newer.Node}' was made by 'hyperscale init' after '{older.Node}' had data, so jobs could "
             + $"be lost. Stop '{newer.Node}'. If it only lost its disk, run 'hyperscale recover' for it. "
-            + change;
+            + $"To add {newer.Role.Word()}s, stop all nodes, delete its data directory, and run "
+            + "'hyperscale resize'";
     }
 
     private IEnumerable<NodeId> ManagersBeside(ClusterMember member) =>
