@@ -29,7 +29,8 @@ internal sealed class DialedPeer
     private WayBack? _offered;
     private CancellationTokenSource? _connecting;
 
-    public DialedPeer(NodeId peer, IReadOnlyDictionary<NodeId, PeerAddress> addresses, TransportContext context)
+    public DialedPeer(
+        NodeId peer, IReadOnlyDictionary<NodeId, PeerAddress> addresses, TransportContext context)
     {
         _peer = peer;
         (_addresses, _address) = (addresses, addresses[peer]);

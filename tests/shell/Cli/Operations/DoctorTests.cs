@@ -56,7 +56,10 @@ public sealed class DoctorTests : IDisposable
         using var findings = JsonDocument.Parse(ended.Out);
         var checks = findings.RootElement.GetProperty("checks").EnumerateArray().ToList();
         Assert.Equal(
-            ["disk", "fsync", "open files", "outgoing ports", "address", "address", "peer", "peer", "peer", "clock"],
+            [
+                "disk", "fsync", "open files", "outgoing ports", "address", "address", "peer", "peer", "peer",
+                "clock",
+            ],
             checks.Select(NameOf));
         Assert.Collection(
             checks[^4..^1].Select(check => check.GetProperty("finding").GetString()),
