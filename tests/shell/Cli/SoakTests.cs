@@ -15,6 +15,7 @@ public sealed class SoakTests : IDisposable
     private readonly ConcurrentQueue<(TimeSpan At, string[] Values)> _log = new();
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly ScriptedTarget _target;
+    private readonly HttpClient _http = new();
     private string _job = "";
 
     public SoakTests() => _target = new ScriptedTarget(request =>
@@ -25,7 +26,11 @@ public sealed class SoakTests : IDisposable
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    public void Dispose() => _target.Dispose();
+    public void Dispose()
+    {
+        _http.Dispose();
+        _target.Dispose();
+    }
 
     [Fact(Explicit = true)]
     public async Task A_soak_test_goes_on_through_three_killed_workers_and_repeats_no_value()
@@ -38,10 +43,10 @@ public sealed class SoakTests : IDisposable
             var worker = await WorkerAsync(cluster);
             await cluster.KillAsync(worker);
             await WaitFor.TrueAsync(async () => await WorkerAsync(cluster) != worker);
-            Tell((await RunAsync(cluster, "status", _job)).Out);
             cluster.Launch(worker);
         }
 
+        Tell((await RunAsync(cluster, "status", _job)).Out);
         var report = await EndAsync(cluster);
 
         Assert.Equal(4, Assert.Single(report.Repeats).Attempts);
@@ -71,10 +76,10 @@ public sealed class SoakTests : IDisposable
     public async Task Workers_that_are_asked_to_stop_hand_the_load_over_without_a_retry()
     {
         await using var cluster = await ProcessCluster.StartAsync();
-        await SubmitAsync(cluster, seconds: 30, retries: 0);
+        await SubmitAsync(cluster, seconds: 45, retries: 0);
         for (var stopped = 1; stopped <= 3; stopped++)
         {
-            await WaitFor.TrueAsync(() => _log.Count > stopped * 6 * Rate);
+            await WaitFor.TrueAsync(() => _log.Count > stopped * 8 * Rate);
             await cluster.ReplaceAsync(await WorkerAsync(cluster));
         }
 
@@ -186,8 +191,19 @@ public sealed class SoakTests : IDisposable
     private async Task<string> WorkerAsync(ProcessCluster cluster) =>
         (await StatusAsync(cluster)).Slots[0].Workflows[0].Worker["dc-a/".Length..];
 
-    private async Task<StatusJson> StatusAsync(ProcessCluster cluster) => JsonSerializer.Deserialize(
-        (await RunAsync(cluster, "status", _job, "--json")).Out, ApiJson.Compact.StatusJson)!;
+    // Not by the command: on a busy machine, its start takes a large part of the load's time.
+    private async Task<StatusJson> StatusAsync(ProcessCluster cluster)
+    {
+        string? text = null;
+        await WaitFor.TrueAsync(async () =>
+        {
+            await Task.Delay(200, Cancellation);
+            using var answer = await _http.GetAsync($"{cluster.Url}/v1/jobs/{_job}", Cancellation);
+            if (answer.IsSuccessStatusCode) text = await answer.Content.ReadAsStringAsync(Cancellation);
+            return text is not null;
+        });
+        return JsonSerializer.Deserialize(text!, ApiJson.Compact.StatusJson)!;
+    }
 
     private static Task<CliResult> RunAsync(ProcessCluster cluster, params string[] arguments) =>
         CliProcess.RunAsync([.. arguments, .. cluster.Urls.SelectMany(url => new[] { "--gate", url })]);
