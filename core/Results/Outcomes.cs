@@ -1,7 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Resources;
-using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Results;
