@@ -318,7 +318,7 @@ public sealed class ManagerSlotTests
         bench.Pass(Seconds(5));
         var heartbeat = Assert.Single(bench.SentTo<Message.ManagerHeartbeat>(Gate));
         Expect.Messages(
-            [heartbeat with { Coordinate = null, Minor = 0 }],
+            [heartbeat with { Coordinate = null, Minor = 0, Report = null }],
             new Message.ManagerHeartbeat(Datacenter, new BootId(1), 2, IsPrimary: false, 0, 0, 0, 0, 0, 0));
     }
 
@@ -350,7 +350,8 @@ public sealed class ManagerSlotTests
             // The three that are free are spoken for.
             Assert.Equal((6, 0), (capacity.Freeing.Total, capacity.Freeing.FreeNow));
             Assert.Equal(0u, heartbeat.Slo!.Summary.Samples);
-            Expect.Messages([heartbeat with { Capacity = null, Coordinate = null, Slo = null }], expected);
+            Expect.Messages(
+                [heartbeat with { Capacity = null, Coordinate = null, Slo = null, Report = null }], expected);
         }
     }
 
