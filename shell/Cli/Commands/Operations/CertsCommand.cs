@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Security;
 using Hyperscale.Det.Shell.Terminal;
 
