@@ -120,7 +120,8 @@ internal sealed class MutantsCommand
 
     private static string LineOf(MutantVerdict verdict, string profile)
     {
-        if (verdict is { Fault: not null, IsKilled: false }) return $"{verdict.Mutant.Name} did not run";
+        if (verdict is { Fault: { } fault, IsKilled: false })
+            return $"{verdict.Mutant.Name} did not run: {fault.Split('\n')[0]}";
         if (verdict.TestFailure is { } failure)
             return $"{verdict.Mutant.Name}: {verdict.Mutant.Test}: {failure.Split('\n')[0]}";
         if (verdict.Death is not { } death) return $"{verdict.Mutant.Name} survived";

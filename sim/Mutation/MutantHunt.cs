@@ -45,7 +45,9 @@ public sealed record MutantHunt(string Profile, ulong From, long Seeds, string? 
         var verdict = new MutantVerdict(mutant, null, null);
         if (mutant.Test is not null && Tests is null)
             return verdict with { Fault = "core's tests are missing; build tests/core, or use --tests" };
-        if (mutant.Test is not null && shared.SwitchTo(0).FailureOf(mutant.Test) is { } broken)
+        var test = mutant.Test is null ? null : new Trial(TrialKind.Tests, mutant.Test);
+        var usual = test is null ? null : shared.SwitchTo(0).Run(test);
+        if (usual?.Broken is { } broken)
             return verdict with { Fault = $"{mutant.Test} fails without {mutant.Name}, too: {broken}" };
         var mutated = shared.SwitchTo(number);
         if (number == 0)
@@ -55,7 +57,8 @@ public sealed record MutantHunt(string Profile, ulong From, long Seeds, string? 
             mutated = new MutatedSimulator(own, Tests);
         }
 
-        if (mutant.Test is not null) return verdict with { TestFailure = mutated.FailureOf(mutant.Test) };
+        if (test is not null)
+            return verdict with { TestFailure = mutated.Run(test, usual!.RoundsMax).Broken };
         var profile = ProfileOf(mutant);
         if (mutated.FirstFailure(profile, From, Seeds) is not { } death) return verdict;
         var shrunk = ShrinkWithin > TimeSpan.Zero ? mutated.Shrink(profile, death.Seed, ShrinkWithin) : null;

@@ -12,10 +12,6 @@ internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan bud
     // Enough to tell which suites reach a mutant.
     private const int CoyoteRounds = 2;
 
-    // A run whose loops take so many more rounds than without the mutant does not end.
-    private const int HangsTimes = 30;
-    private const long HangsAfterMin = 5_000_000;
-
     private readonly ConcurrentDictionary<Trial, (TrialResult Result, long[] Hits)> _unmutated = [];
 
     /// <summary>The trials that fail without a mutant. They do not count.</summary>
@@ -66,7 +62,7 @@ internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan bud
         foreach (var (trial, usual) in Reaching(number, kind))
         {
             if (spent >= budget) break;
-            var result = simulator.SwitchTo(number).Run(trial, HangsAfterMin + (usual.Rounds * HangsTimes));
+            var result = simulator.SwitchTo(number).Run(trial, usual.RoundsMax);
             spent += result.Took;
             if (result.Broken is { } rule && IsToBlame(simulator, trial))
                 return new Catch(Outcome.Caught, spent, $"{trial}: {rule.Split('\n')[0]}");

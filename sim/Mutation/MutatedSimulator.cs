@@ -59,14 +59,15 @@ public sealed class MutatedSimulator
         });
     }
 
-    /// <param name="roundsMax">After so many rounds, core's loops throw.</param>
+    /// <param name="roundsMax">After so many rounds, the loops of a core with switches throw.</param>
     internal TrialResult Run(Trial trial, long roundsMax = long.MaxValue)
     {
-        var fuel = _switches!.GetField(MutantSwitches.Fuel)!;
-        fuel.SetValue(null, roundsMax);
+        var fuel = _switches?.GetField(MutantSwitches.Fuel);
+        fuel?.SetValue(null, roundsMax);
         var started = Stopwatch.GetTimestamp();
         var (broken, hash) = Judge(trial);
-        var left = (long)fuel.GetValue(null)!;
+        var left = (long?)fuel?.GetValue(null) ?? roundsMax;
+        fuel?.SetValue(null, long.MaxValue);
         return new TrialResult(
             left < 0 ? "it does not end" : broken, hash, roundsMax - Math.Max(0, left),
             Stopwatch.GetElapsedTime(started));
@@ -88,9 +89,6 @@ public sealed class MutatedSimulator
         return PlanFile.Read(text, out var fault) ?? throw new InvalidDataException(fault);
     }
 
-    /// <summary>Why a test of core fails; null if it passes.</summary>
-    internal string? FailureOf(string test) => MutatedTest.Run(_context.Tests, test);
-
     /// <summary>Turns one mutant of a core with switches on, and the others off; 0 for none.</summary>
     internal MutatedSimulator SwitchTo(int number)
     {
@@ -108,7 +106,7 @@ public sealed class MutatedSimulator
                     ((string?, ulong))Call(typeof(Trial), nameof(Trial.RunSeed), trial.Name, trial.Seed)!,
                 TrialKind.Coyote =>
                     ((string?)Call(typeof(Trial), nameof(Trial.RunSchedules), trial.Name, trial.Seed), 0),
-                TrialKind.Tests => (FailureOf(trial.Name), 0),
+                TrialKind.Tests => (MutatedTest.Run(_context.Tests, trial.Name), 0),
             };
         }
         catch (Exception e)

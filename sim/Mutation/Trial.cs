@@ -42,4 +42,8 @@ internal sealed record Trial(TrialKind Kind, string Name, int Seed = 0)
 /// <param name="Broken">The rule or assertion that failed; null if none did.</param>
 /// <param name="Hash">Of a seed's run; 0 for other trials.</param>
 /// <param name="Rounds">Of core's loops.</param>
-internal sealed record TrialResult(string? Broken, ulong Hash, long Rounds, TimeSpan Took);
+internal sealed record TrialResult(string? Broken, ulong Hash, long Rounds, TimeSpan Took)
+{
+    /// <summary>The same trial with a mutant does not end if it takes more rounds.</summary>
+    public long RoundsMax => 5_000_000 + (Rounds * 30);
+}
