@@ -11,7 +11,7 @@ using Hyperscale.Det.Tests.Core.Resources;
 namespace Hyperscale.Det.Tests.Core.Jobs;
 
 /// <summary>Arbitrary values of the job model, all within its bounds.</summary>
-internal static class JobGens
+internal static partial class JobGens
 {
     private static readonly Gen<char> Character = Gen.OneOf(
         Gen.Char['a', 'z'], Gen.Char['\u00A1', '\u00FF'], Gen.Char['\u4E00', '\u4E20']);
@@ -262,11 +262,17 @@ internal static class JobGens
         from since in WallTime
         from slo in Reason.List[0, 3]
         from isAborted in Gen.Bool
+        from owner in Text.Null()
+        from isRestored in Gen.Bool
+        from isHeld in Gen.Bool
         select new JobStatus(id, spec, state, reason, revision, submitted, ended, slots)
         {
             Since = since,
             Slo = slo,
             IsAborted = isAborted,
+            Owner = owner,
+            IsRestored = isRestored,
+            IsHeld = isHeld,
         };
 
     public static readonly Gen<JobExplanation> JobExplanation =
@@ -292,8 +298,15 @@ internal static class JobGens
         WallTime,
         Gen.Select(Gen.Enum<JobConclusion>(), Gen.Long[0, 1L << 60], Gen.Long[0, 1L << 60])
             .Select((conclusion, good, bad) => new JobEnding(conclusion, good + bad, bad)).Null(),
-        (id, name, state, reason, submitted, ending) =>
-            new JobSummary(id, name, state, reason, submitted) { Ending = ending });
+        Text.Null(),
+        Gen.Bool,
+        (id, name, state, reason, submitted, ending, owner, isHeld) =>
+            new JobSummary(id, name, state, reason, submitted)
+            {
+                Ending = ending,
+                Owner = owner,
+                IsHeld = isHeld,
+            });
 
     /// <summary>A workflow that may depend on those before it.</summary>
     private static Gen<WorkflowSpec> WorkflowAt(int index) =>
@@ -334,69 +347,4 @@ internal static class JobGens
         ? Gen.Const(new List<WorkflowSpec>())
         : Gen.Select(
             Workflows(count - 1), WorkflowAt(count - 1), (list, last) => (List<WorkflowSpec>)[.. list, last]);
-
-    private static Gen<List<int>> Indices(int workflows) => Gen.Int[0, workflows - 1].List[0, 3]
-        .Select(list => list.Distinct().Order().ToList());
-
-    private static Gen<SlotOutcome> SlotOutcomeOf(int workflows) =>
-        from state in Gen.Enum<SlotState>()
-        from reason in Reason
-        from indices in Indices(workflows)
-        from attempts in Gen.Int[0, JobLimits.AttemptMax]
-        from worker in Text
-        from outcomes in AttemptOutcome.List[indices.Count]
-        from earlier in Earlier.List[0, 2]
-        from granted in Gen.Int[0, JobLimits.RetryBudgetMax]
-        select new SlotOutcome(
-            state,
-            reason,
-            [
-                .. indices.Zip(
-                    outcomes, (i, o) => new WorkflowResult(i, attempts, worker, o) { Earlier = earlier }),
-            ])
-        {
-            RetriesGranted = granted,
-        };
-
-    private static Gen<List<WorkflowProgress>> ProgressOf(int workflows) =>
-        from indices in Indices(workflows)
-        from phase in Gen.Enum<WorkflowPhase>()
-        from worker in Text
-        from stats in RunStats.List[indices.Count]
-        from reason in Text
-        from wait in Wait.Null()
-        from causes in Text.List[0, EarlierAttempt.CountMax]
-        from granted in Gen.Int[0, JobLimits.RetryBudgetPerWorkflowMax]
-        select indices.Zip(stats, (i, s) => new WorkflowProgress(i, phase, worker, s)
-        {
-            Reason = reason,
-            Started = wait?.Until,
-            Wait = wait,
-            RetriesGranted = granted,
-            RetryCauses = causes,
-        }).ToList();
-
-    private static Gen<SlotExplanation> SlotExplanationOf(int workflows) =>
-        from slot in Gen.Int[0, JobLimits.DatacentersMax - 1]
-        from epoch in Gen.Int[0, JobLimits.EpochMax]
-        from share in Gen.Int[0, JobLimits.RetryBudgetMax]
-        from granted in Gen.Int[0, share]
-        from isHeard in Gen.Bool
-        from grants in Gen.Select(
-            Gen.Int[0, workflows - 1], Gen.Int[2, JobLimits.AttemptMax], Text,
-            (workflow, attempt, cause) => new RetryGrant(workflow, attempt, cause)).List[0, 4]
-        from refusals in Gen.Select(
-            Text, Reason, (name, reason) => new SlotRefusal(name, reason)).List[0, 3]
-        select new SlotExplanation(slot, epoch, share, granted, isHeard, grants, refusals);
-
-    private static Gen<SlotStatus> SlotStatusOf(int workflows) => Gen.Select(
-        Gen.Int[0, JobLimits.DatacentersMax - 1],
-        Text,
-        Gen.Enum<SlotPhase>(),
-        Reason,
-        SlotOutcomeOf(workflows).Null(),
-        ProgressOf(workflows),
-        Wait.Null(),
-        (slot, datacenter, phase, reason, outcome, progress, wait) =>
-            new SlotStatus(slot, datacenter, phase, reason, outcome, progress) { Wait = wait });
 }
