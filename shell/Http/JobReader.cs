@@ -1,7 +1,6 @@
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Access;
-using Microsoft.AspNetCore.Http;
 
 namespace Hyperscale.Det.Shell.Http;
 

@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.Http;
 
 namespace Hyperscale.Det.Shell.Http;
 

@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Shell.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace Hyperscale.Det.Shell.Serving;
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Config;
-using Microsoft.Extensions.Logging;
 
 namespace Hyperscale.Det.Shell.Transport;
 

@@ -2,7 +2,6 @@ using System.Net.Sockets;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Telemetry;
-using Microsoft.Extensions.Logging;
 
 namespace Hyperscale.Det.Shell.Transport;
 

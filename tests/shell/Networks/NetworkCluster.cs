@@ -11,7 +11,7 @@ internal sealed class NetworkCluster : IAsyncDisposable
     /// <summary>The tests of all these clusters run one after the other: each has many processes.</summary>
     public const string Collection = "networks";
 
-    /// <summary>Requests a second of <see cref="SubmitAsync"/>, in each datacenter.</summary>
+    /// <summary>Requests a second of <see cref="SubmitAsync(int, string)"/>, in each datacenter.</summary>
     public const int Rate = 10;
 
     private readonly List<NetworkNode> _nodes = [];
