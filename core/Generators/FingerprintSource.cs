@@ -139,7 +139,7 @@ internal sealed class FingerprintSource(Part part)
 
         if (type.IsSealed) return;
         var number = 0;
-        foreach (var derived in type.Cases())
+        foreach (var derived in type.Cases().OrderBy(one => one.Code(), StringComparer.Ordinal))
         {
             part.Open($"if (value is {derived.Code()} case{++number})");
             part.Line($"fingerprint.Add({number}L);");

@@ -8,8 +8,11 @@ internal static class StateFields
 {
     /// <summary>The fields that the type itself declares. Those of properties and of the parameters of a
     /// primary constructor count too.</summary>
-    public static IEnumerable<IFieldSymbol> Of(ITypeSymbol type) =>
-        Stored(type).Where(field => field.Marker("NotInFingerprint") is null && !IsLeftOut(field.Type));
+    /// <remarks>By name, because the order of a partial type's members is that of its files, and MSBuild and
+    /// the simulator list files differently.</remarks>
+    public static IEnumerable<IFieldSymbol> Of(ITypeSymbol type) => Stored(type)
+        .Where(field => field.Marker("NotInFingerprint") is null && !IsLeftOut(field.Type))
+        .OrderBy(field => field.Name, StringComparer.Ordinal);
 
     /// <summary>Whether the primary constructor was given this object. Its owner adds it.</summary>
     public static bool IsCollaborator(IFieldSymbol field) =>

@@ -40,6 +40,17 @@ public sealed class GeneratedFingerprintTests
         Assert.EndsWith("mark it [NotInFingerprint(\"why\")]", message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_order_of_declarations_does_not_change_a_fingerprint()
+    {
+        static string Written(string members) =>
+            $"{Snippet.Generate(Machine(members, ""), out _).SyntaxTrees.Last()}";
+
+        Assert.Equal(
+            Written("int _a; S? _s; abstract record S; record A : S; record B : S;"),
+            Written("S? _s; int _a; abstract record S; record B : S; record A : S;"));
+    }
+
     private static bool Changes(string members, string change) =>
         (bool)Assembly.Load(Snippet.Compile(Machine(members, change)))
             .GetType("C")!.GetMethod("Changes")!.Invoke(null, null)!;
