@@ -137,6 +137,11 @@ public sealed partial record WorkflowProgress(
         8, CountMax = EarlierAttempt.CountMax, Max = EarlierAttempt.ReasonLengthMax, IsClipped = true,
         After = 10)]
     public IReadOnlyList<string> RetryCauses { get; init; } = [];
+
+    /// <summary>The attempts that these retries were granted for; empty unless a handover came between
+    /// them.</summary>
+    [Field(12, CountMax = EarlierAttempt.CountMax, Max = JobLimits.AttemptMax + 1)]
+    public IReadOnlyList<int> RetryAttempts { get; init; } = [];
 }
 
 /// <summary>What slots and workflows wait for.</summary>

@@ -49,7 +49,8 @@ internal sealed class ProgressReports(
             Reason = ReasonOf(slot, index, wait?.For),
             Wait = wait,
             RetriesGranted = slot.Budget.ConsumedByWorkflow[index],
-            RetryCauses = CausesOf(workflow),
+            RetryCauses = [.. RetriesOf(workflow).Select(retry => retry.Cause)],
+            RetryAttempts = workflow.Handovers > 0 ? [.. RetriesOf(workflow).Select(one => one.Attempt)] : [],
             RetriedFrom = workflow.Attempts > 1 || workflow.Failure is not null
                 ? workflow.StartOf(slot.Spec.Workflows[index]).Place ?? Duration.Zero
                 : null,
@@ -140,11 +141,12 @@ internal sealed class ProgressReports(
             .Select(d => $"'{slot.Spec.Workflows[d].Name}'").Distinct());
 
     /// <summary>Why each retry was granted so far.</summary>
-    private static IReadOnlyList<string> CausesOf(WorkflowRecord workflow)
+    private static List<(int Attempt, string Cause)> RetriesOf(WorkflowRecord workflow)
     {
-        var causes = workflow.Earlier.Where(attempt => !attempt.IsHandedOver).Select(one => one.Reason);
-        return workflow is { State: WorkflowState.Ready, Failure: { IsHandedOver: false } failure }
-            ? [.. causes.Append(failure.Reason).TakeLast(EarlierAttempt.CountMax)]
-            : [.. causes];
+        var retries = workflow.Earlier.Where(one => !one.IsHandedOver)
+            .Select(one => (one.Attempt + 1, one.Reason));
+        if (workflow is { State: WorkflowState.Ready, Failure: { IsHandedOver: false } failure })
+            retries = retries.Append((workflow.Attempts + 1, failure.Reason));
+        return [.. retries.TakeLast(EarlierAttempt.CountMax)];
     }
 }

@@ -53,7 +53,8 @@ internal sealed class JobExplanations(
         .Select(earlier => new RetryGrant(result.Workflow, earlier.Attempt + 1, earlier.Reason));
 
     private static IEnumerable<RetryGrant> GrantsOf(WorkflowProgress progress) => progress.RetryCauses
-        .Select((cause, i) => new RetryGrant(progress.Workflow, i + 2, cause));
+        .Select((cause, i) => new RetryGrant(
+            progress.Workflow, Math.Max(i + 2, progress.RetryAttempts.ElementAtOrDefault(i)), cause));
 
     private string CompletesWhen(LedgerJob job, Instant now)
     {

@@ -103,6 +103,19 @@ public sealed class ManagerResumeTests
     }
 
     [Fact]
+    public void A_retry_after_a_handover_is_reported_with_the_number_of_its_attempt()
+    {
+        Run(Rate, Counter);
+        var lost = new AttemptOutcome(AttemptState.Lost, "lost", 143, Reported, default);
+
+        _bench.Finish(Worker1, First, lost with { IsHandedOver = true });
+        _bench.Finish(Worker1, First with { Attempt = 2 }, lost);
+        _bench.Pass(Seconds(3));
+
+        Assert.Equal([3], _bench.SentTo<Message.SlotProgressed>(Gate)[^1].Workflows[0].RetryAttempts);
+    }
+
+    [Fact]
     public void The_host_can_stop_the_load_and_hears_when_it_has_stopped()
     {
         Run(Rate, Counter);
