@@ -210,7 +210,12 @@ public sealed record Profile(
     {
         Name = "upgrade",
         About = "small clusters of an earlier release that are upgraded node by node",
-        Variants = [Smoke with { Build = "dda7331e" }, Smoke with { Build = "91e26500" }],
+        Variants =
+        [
+            Smoke with { Build = "dda7331e" },
+            Smoke with { Build = "91e26500" },
+            Smoke with { Build = "7240ac4" },
+        ],
         HasArchive = true,
     };
 
@@ -218,7 +223,7 @@ public sealed record Profile(
     {
         Name = "rollback",
         About = "upgrades from a release with the same data format; some nodes go back to it",
-        Build = "ea536727",
+        Build = "0ff2dc47",
         HasArchive = true,
     };
 
