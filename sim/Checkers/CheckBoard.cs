@@ -58,8 +58,9 @@ public sealed class CheckBoard
         var kind = received is null ? input.GetType() : received.Message.GetType();
         _world.Coverage.Verdict(host.Place.Role, kind, verdict);
         _world.Trace?.OnStep(host, input, verdict, effects);
-        _moves.OnStep(host, input, effects);
+        // The specification's trace must have the step at which a rule about replicas ends the run.
         foreach (var checker in _steps) checker.OnStep(host, input, verdict, effects);
+        _moves.OnStep(host, input, effects);
         if (received is null) return;
         foreach (var checker in _received) checker.OnReceived(host, received.From, received.Message);
     }
