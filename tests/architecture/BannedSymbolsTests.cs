@@ -81,8 +81,11 @@ public sealed partial class BannedSymbolsTests
             await File.WriteAllLinesAsync(planted, Offences.Select((line, i) =>
                 $"namespace P{i} {{ internal static class C {{ internal static {line} }} }}"));
             var targets = Path.Combine(folder.FullName, "planted.targets");
-            await File.WriteAllTextAsync(
-                targets, $"<Project><ItemGroup><Compile Include=\"{planted}\" /></ItemGroup></Project>");
+            await File.WriteAllTextAsync(targets, $"""
+                <Project><ItemGroup Condition="'$(AssemblyName)' == 'Hyperscale.Det.Core'">
+                  <Compile Include="{planted}" />
+                </ItemGroup></Project>
+                """);
 
             var output = await BuildCore(folder.FullName, targets);
 

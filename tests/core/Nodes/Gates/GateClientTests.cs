@@ -228,7 +228,8 @@ public sealed class GateClientTests
     {
         var bench = new GateBench(config: GateConfig.Default with { SubmissionsMax = 100_000 });
         var hasty = Specs.Job() with { MaxWait = Duration.FromSeconds(1) };
-        var first = bench.Reserve(bench.Submit(hasty), 0, East);
+        var waiting = bench.Submit(hasty);
+        var first = bench.Reserve(bench.Submit(Specs.Job()), 0, East);
         var second = bench.Reserve(bench.Submit(Specs.Job()), 0, East);
         var third = bench.Run(Specs.Job());
         bench.IsDiskFast = false;
@@ -240,18 +241,21 @@ public sealed class GateClientTests
         const string reason = "the gate's disk cannot keep up";
         Assert.Equal([reason, reason], bench.Replies.Select(Reason));
         bench.Receive(East, new Message.SlotReserved(first, Duration.Zero));
-        Assert.Equal(NodeVerdict.Overloaded, bench.Verdict);
+        // The gate notes the cores, and tries the start again by itself.
+        Assert.Equal(NodeVerdict.Accepted, bench.Verdict);
+        Assert.DoesNotContain(bench.Sent, sent => sent.Message is Message.StartSlot);
         bench.Receive(East, new Message.SlotRefused(second, "full"));
         Assert.Equal(NodeVerdict.Overloaded, bench.Verdict);
         bench.Receive(East, new Message.SlotFinished(third, Specs.Outcome()));
         Assert.Equal(NodeVerdict.Overloaded, bench.Verdict);
-        // The first one's longest wait passes meanwhile; what cannot be proposed is tried again later.
+        // The hasty job's longest wait passes meanwhile; what cannot be proposed is tried again later.
         bench.Pass(Duration.FromSeconds(1));
         bench.IsDiskFast = true;
         bench.Persist();
         bench.Pass(bench.Config.ResendInterval);
 
-        Assert.Equal(JobState.Failed, bench.Job(first.Job).State);
+        Assert.Equal(JobState.Failed, bench.Job(waiting).State);
+        Assert.Equal(JobState.Running, bench.Job(first.Job).State);
         Assert.Equal(JobState.Running, bench.Job(third.Job).State);
     }
 
