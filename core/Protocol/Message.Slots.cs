@@ -148,6 +148,10 @@ public abstract partial record Message
         [Field(3)] long Revision,
         [Field(4, CountMax = JobLimits.WorkflowsMax)] IReadOnlyList<WorkflowProgress> Workflows) : Message
     {
+        /// <summary>The view in which the sender leads; null from an older release.</summary>
+        [Field(5)]
+        public long? View { get; init; }
+
         // The workflows together have to fit the message.
         internal static void Write(FieldWriter writer, SlotProgressed progressed)
         {
@@ -155,6 +159,7 @@ public abstract partial record Message
             writer.Bits(2, progressed.Boot.Value);
             writer.Number(3, progressed.Revision);
             JobFields.Write(writer, 4, progressed.Workflows);
+            if (progressed.View is { } view) writer.Number(5, view);
         }
     }
 

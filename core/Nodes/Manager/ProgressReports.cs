@@ -27,10 +27,9 @@ internal sealed class ProgressReports(
     {
         var slot = context.Ledger.Find(key)!;
         var workflows = Enumerable.Range(0, slot.Workflows.Count).Select(i => ProgressOf(slot, i)).ToList();
-        context.Send(
-            context.Ledger.GateOf(key.Job)!.Value,
-            new Message.SlotProgressed(
-                key, context.Boot, nextRevision(), PooledParts.Of(slot.Spec, workflows)));
+        var progressed = new Message.SlotProgressed(
+            key, context.Boot, nextRevision(), PooledParts.Of(slot.Spec, workflows));
+        context.Send(context.Ledger.GateOf(key.Job)!.Value, progressed with { View = context.Fence });
     }
 
     private WorkflowProgress ProgressOf(SlotRecord slot, int index)

@@ -155,7 +155,9 @@ internal static class MessageGens
             Boot,
             Counter,
             JobGens.Progress,
-            (slot, boot, revision, list) => new Message.SlotProgressed(slot, boot, revision, list)),
+            Counter.Nullable(),
+            (slot, boot, revision, list, view) =>
+                new Message.SlotProgressed(slot, boot, revision, list) { View = view }),
         Gen.Select(
             JobGens.SlotKey, JobGens.SlotOutcome, Gen.Int[0, 1_000_000], (slot, outcome, held) =>
                 new Message.SlotFinished(slot, outcome) { Held = Duration.FromMilliseconds(held) }),

@@ -68,6 +68,10 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
         // Only the primary knows all workers.
         if (!heartbeat.IsPrimary) return NodeVerdict.Accepted;
         var heard = HeardOf(datacenter);
+        // A process that has fallen silent outranks no other one: managers can get new disks, and count
+        // their views anew, or an operator started one twice by mistake.
+        if (heard.Heartbeat is { } last && last.Boot != heartbeat.Boot && now - heard.At > staleness)
+            _heard[datacenter.Name] = heard = new Heard(from);
         if (heartbeat.View < heard.View) return NodeVerdict.Stale;
         heard.Follow(from, heartbeat.View);
         if (!heard.Order.Accept(heartbeat.Boot, heartbeat.Version)) return NodeVerdict.Stale;

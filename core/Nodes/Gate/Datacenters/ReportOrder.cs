@@ -12,9 +12,19 @@ internal sealed partial class ReportOrder
     private readonly Queue<BootId> _earlier = new();
     private BootId? _boot;
     private long _revision;
+    private long _view;
 
-    public bool Accept(BootId boot, long revision)
+    /// <param name="view">In which the source leads. A source that led before counts again in a later
+    /// view.</param>
+    public bool Accept(BootId boot, long revision, long? view = null)
     {
+        if (view > _view)
+        {
+            _earlier.Clear();
+            _view = view.Value;
+        }
+
+        if (view < _view) return false;
         if (_boot == boot && revision <= _revision) return false;
         if (_boot != boot && _earlier.Contains(boot)) return false;
         if (_boot is { } last && last != boot)

@@ -80,7 +80,7 @@ internal sealed class ManagerReports(
             return turn.Ignore(from, progressed, NodeVerdict.Refused);
         var work = works.Of(job, slot);
         var reports = (work.Phase as Phase.Running)?.Reports ?? new ReportOrder();
-        if (!reports.Accept(progressed.Boot, progressed.Revision)) return NodeVerdict.Stale;
+        if (!reports.Accept(progressed.Boot, progressed.Revision, progressed.View)) return NodeVerdict.Stale;
 
         NoteStart(job, slot, turn.Now);
         work.Phase = new Phase.Running(progressed.Workflows, reports);

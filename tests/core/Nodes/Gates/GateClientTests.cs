@@ -286,6 +286,9 @@ public sealed class GateClientTests
         Assert.Equal(NodeVerdict.Accepted, Beat(GateBench.EastSecond, 1, isPrimary: false));
         Assert.Equal(NodeVerdict.Accepted, Beat(East, 1, boot: 2));
         Assert.Equal(NodeVerdict.Stale, Beat(East, 9));
+        // The second process was a copy that has stopped, and the first one still runs.
+        _bench.Pass(_bench.Config.ManagerStaleness * 2);
+        Assert.Equal(NodeVerdict.Accepted, Beat(East, 10));
 
         NodeVerdict Beat(
             NodeId from, long version, string datacenter = "east", ulong boot = 1, bool isPrimary = true)

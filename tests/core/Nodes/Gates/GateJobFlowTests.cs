@@ -122,12 +122,19 @@ public sealed class GateJobFlowTests
         Assert.Equal(NodeVerdict.Stale, Progress(boot: 1, revision: 9, requests: 55));
         Assert.Equal(60, Requests());
         Assert.Equal(SlotPhase.Running, _bench.Status(key.Job).Slots[0].Phase);
+        // The lead returns to a manager that has not restarted meanwhile.
+        Assert.Equal(NodeVerdict.Accepted, Progress(boot: 3, revision: 1, requests: 70, view: 2));
+        Assert.Equal(NodeVerdict.Accepted, Progress(boot: 2, revision: 2, requests: 80, view: 3));
+        Assert.Equal(NodeVerdict.Stale, Progress(boot: 3, revision: 2, requests: 75, view: 2));
+        Assert.Equal(80, Requests());
 
-        NodeVerdict Progress(ulong boot, long revision, long requests)
+        NodeVerdict Progress(ulong boot, long revision, long requests, long? view = null)
         {
             var stats = RunStats.None with { Requests = requests };
             var progress = new WorkflowProgress(0, WorkflowPhase.Running, "w", stats);
-            _bench.Receive(East, new Message.SlotProgressed(key, new BootId(boot), revision, [progress]));
+            _bench.Receive(
+                East,
+                new Message.SlotProgressed(key, new BootId(boot), revision, [progress]) { View = view });
             return _bench.Verdict;
         }
 
