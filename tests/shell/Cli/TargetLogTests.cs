@@ -77,10 +77,11 @@ public sealed class TargetLogTests : IDisposable
     }
 
     [Fact]
-    public async Task Load_that_is_repeated_after_its_process_died_is_counted_and_named()
+    public async Task Load_that_starts_again_after_its_process_died_is_counted_and_named()
     {
         using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
-        await using var run = Start(target.Url, """ "rate": 25, "duration": "6s" """, "");
+        await using var run = Start(
+            target.Url, """ "rate": 25, "duration": "6s", "onRetry": "restart" """, "");
         await WaitFor.TrueAsync(() => target.Requests.Count >= 38);
         KillLoadOf(target.Url);
         Assert.Equal(0, (await run.EndAsync()).Code);
