@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -55,9 +56,12 @@ internal sealed class ClusterFileReader
         var text = SavedText.ToUtf8(saved, out _) is { } utf8 ? Encoding.UTF8.GetString(utf8.Span) : "{";
         if (text.AsSpan().TrimStart() is ['{' or '/', ..])
             return JsonText.Parse(saved, out fault, allowDuplicates: false);
-        return YamlReader.Read(text, out fault) is { } node && YamlJson.Of(node, null, out fault) is { } json
-            ? JsonText.Parse(json, out fault, allowDuplicates: false)
-            : null;
+        if (YamlReader.Read(text, out fault) is not { } node) return null;
+        if (YamlJson.Of(node, null, out fault) is not { } json) return null;
+        // The JSON is our own, so only a name that is given twice can be wrong with it.
+        var document = JsonText.Parse(json, out fault, allowDuplicates: false);
+        fault = fault.Replace("is not valid JSON", "has a name twice", StringComparison.Ordinal);
+        return document;
     }
 
     private ClusterFile? ReadCluster(JsonElement root)
@@ -76,6 +80,7 @@ internal sealed class ClusterFileReader
         var tokens = Tokens(fields);
         var joinTokens = JoinTokens(fields, [.. datacenters.Select(datacenter => datacenter.Name)]);
         fields.Done();
+        CheckLoopback();
         if (_faults.Count > 0) return null;
         var nodes = Check(draft => draft.FileOf(name, shared, data is "" ? "data" : data, topology));
         return new ClusterFile(name, nodes, hosts, tokens, joinTokens);
@@ -86,9 +91,8 @@ internal sealed class ClusterFileReader
         if (StrictObject.Open(given.Element, given.Path, _faults) is not { } fields) return [];
         var managers = Nodes(fields, "managers", NodeRole.Manager, given.Name);
         Nodes(fields, "workers", NodeRole.Worker, given.Name);
-        var datacenter = fields.TakeRest();
-        (datacenter["name"], datacenter["managers"]) = (given.Name, managers);
-        return datacenter;
+        fields.Done();
+        return new JsonObject { ["name"] = given.Name, ["managers"] = managers };
     }
 
     private JsonArray Nodes(StrictObject parent, string field, NodeRole role, string datacenter)
@@ -119,8 +123,10 @@ internal sealed class ClusterFileReader
 
         var port = role == NodeRole.Gate ? GatePort : ManagerPort;
         host = host.ToLowerInvariant();
-        if (PeerAddress.TryParse(host, out var address) || PeerAddress.TryParse($"{host}:{port}", out address)
-            || PeerAddress.TryParse($"[{host}]:{port}", out address))
+        var isAddress = PeerAddress.TryParse(host, out var address)
+            || PeerAddress.TryParse($"{host}:{port}", out address)
+            || PeerAddress.TryParse($"[{host}]:{port}", out address);
+        if (isAddress && !IsMistypedNumber(address.Host))
         {
             var id = home.Length == 0 ? given.Name : $"{home}/{given.Name}";
             return new NodeDraft(id, role, home, address, http, given.Path, own);
@@ -199,6 +205,23 @@ internal sealed class ClusterFileReader
             parent.Fault(field, $"is empty; write {needed}");
         return named;
     }
+
+    /// <summary>Nodes on other hosts cannot reach a gate or manager at such an address.</summary>
+    private void CheckLoopback()
+    {
+        if (_drafts.Find(draft => !IsLoopback(draft.Address.Host)) is not { } remote) return;
+        _faults.AddRange(
+            from draft in _drafts
+            where draft.Role != NodeRole.Worker && IsLoopback(draft.Address.Host)
+            select $"{draft.Place}: {remote.Id} cannot reach {draft.Address.Host}; use the host's address");
+    }
+
+    private static bool IsLoopback(string host) =>
+        host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
+
+    // The system would take 10.0.1 for 10.0.0.1, and look 10.0.0.300 up as a name.
+    private static bool IsMistypedNumber(string host) => host.All(c => c is (>= '0' and <= '9') or '.')
+        && !(IPAddress.TryParse(host, out var address) && address.ToString() == host);
 
     private static bool IsOfName(char c) => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-' or '_';
 

@@ -9,6 +9,8 @@ namespace Hyperscale.Det.Shell.Cli.Options;
 /// <summary>Options whose error messages name the option, the value and what to use instead.</summary>
 internal static class OptionParsers
 {
+    private const string LocalUrl = "http://127.0.0.1:8400";
+
     private delegate bool TryParse<T>(string text, out T value);
 
     public static Option<int> Whole(string name, int min, int max, int absent, string description) =>
@@ -47,14 +49,15 @@ internal static class OptionParsers
                 IPEndPoint.TryParse(text, out value!) && value.ToString() == text);
 
     /// <summary>URLs of gates; the option may be repeated.</summary>
-    public static Option<Uri[]> Urls(string name, string description) =>
+    public static Option<Uri[]> Urls(string name, string description, string example = LocalUrl) =>
         new(name)
         {
             HelpName = "URL",
             Description = description,
             Arity = ArgumentArity.OneOrMore,
             AllowMultipleArgumentsPerToken = false,
-            CustomParser = result => [.. result.Tokens.Select(token => Url(result, name, token.Value))],
+            CustomParser = result =>
+                [.. result.Tokens.Select(token => Url(result, name, token.Value, example))],
         };
 
     public static Option<string?> Url(string name, string description) =>
@@ -70,10 +73,10 @@ internal static class OptionParsers
             },
         };
 
-    private static Uri Url(ArgumentResult result, string name, string text)
+    private static Uri Url(ArgumentResult result, string name, string text, string example = LocalUrl)
     {
         if (Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https") return url;
-        result.AddError($"{name}: '{text}' is not a URL; use one such as http://127.0.0.1:8400");
+        result.AddError($"{name}: '{text}' is not a URL; use one such as {example}");
         return null!;
     }
 

@@ -12,8 +12,9 @@ internal static class ResumeCommand
         var id = SharedOptions.JobId();
         var gates = SharedOptions.Gates();
         var command = new DescribedCommand("resume", "Let a job run that is held after a restore", """
-            The job starts from its beginning in each datacenter that had not reported its result. It needs
-            a token with the role operate. A job that is not held stays as it is.
+            The job starts from its beginning in each datacenter that had not reported its result. So it
+            sends its counter values and unique rows again. It needs a token with the role operate. A job that
+            is not held stays as it is.
 
             Examples:
               hyperscale resume 012-0000000042

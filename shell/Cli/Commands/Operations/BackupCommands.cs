@@ -109,7 +109,7 @@ internal static class BackupCommands
 
         context.Out.WriteLine(
             "Once the cluster runs, use 'hyperscale resume ID' to run a job from its beginning, or "
-            + "'hyperscale cancel ID'.");
+            + "'hyperscale cancel ID'. A resumed job sends its counter values and unique rows again.");
     }
 
     private static NodeSettings Gate(string file)

@@ -13,7 +13,8 @@ internal sealed class JoinOptions
     private const string Variable = "HYPERSCALE_JOIN_TOKEN";
 
     private readonly Option<Uri[]> _gates = OptionParsers.Urls(
-        "--join", "Join without a file: https:// URL of a gate. Repeat the option to name more gates");
+        "--join", "Join without a file: https:// URL of a gate. Repeat the option to name more gates",
+        example: "https://10.0.0.1:8400");
 
     private readonly Option<string?> _token = new("--token")
     {
@@ -55,7 +56,7 @@ internal sealed class JoinOptions
             throw Usage($"--join: '{plain}' would show the token to others; use https://");
         if (string.IsNullOrWhiteSpace(text)) throw Usage($"--join needs a token in --token or {Variable}");
         var token = JoinSecret.Parse(text)
-            ?? throw Usage("the join token is not valid; it begins with hsj_ and has 101 characters");
+            ?? throw Usage("the join token is not valid; use one of 101 characters that begins with hsj_");
         var fields = new JsonObject { ["cores"] = parsed.GetValue(_cores) };
         if (parsed.GetValue(_http) is { } http) fields["httpListen"] = http;
         return new JoinWish(gates, token, parsed.GetValue(_name) ?? Environment.MachineName, fields);

@@ -10,7 +10,10 @@ internal static class StopLoadCommand
 {
     public static Command Create(CliContext context)
     {
-        var all = new Option<bool>("--all") { Description = "Ask every manager and worker on this host" };
+        var all = new Option<bool>("--all")
+        {
+            Description = "Ask every manager and worker in this host's or container's network namespace",
+        };
         var pid = new Option<int?>("--pid")
         {
             HelpName = "N",
