@@ -64,7 +64,7 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
                 _contents.TryAdd(write.File, write.Piece);
         if (host.Node is not GateNode gate)
         {
-            if (host.IsOtherBuild && CoreBuild.Named(World.Plan.Build!).SharesData) _unseenUntil = Latest;
+            if (host.IsOtherBuild && CoreBuild.Named(World.Plan.Build!).HasArchive) _unseenUntil = Latest;
             return;
         }
 
@@ -130,7 +130,7 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
     {
         foreach (var gate in World.Topology.ReplicasOfGroup(group).Select(id => World.HostOf(id.Name)))
         {
-            Require(!gate.IsOtherBuild || CoreBuild.Named(World.Plan.Build!).SharesData,
+            Require(!gate.IsOtherBuild || CoreBuild.Named(World.Plan.Build!).HasArchive,
                 $"group {group} has an archive, which the older build of {gate.Id} cannot read");
         }
     }

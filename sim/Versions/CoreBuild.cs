@@ -24,8 +24,14 @@ public sealed class CoreBuild
     }
 
     /// <summary>Whether this build and the running one open each other's data.</summary>
-    public bool SharesData => _core.Like(typeof(IdentityFile))
-        .GetField(nameof(IdentityFile.DataFormat))!.GetRawConstantValue() is IdentityFile.DataFormat;
+    public bool SharesData => DataFormat == IdentityFile.DataFormat;
+
+    /// <summary>Whether its gates move ended jobs to files, which data format 6 brought.</summary>
+    public bool HasArchive => DataFormat >= 6;
+
+    private long DataFormat => Convert.ToInt64(
+        _core.Like(typeof(IdentityFile)).GetField(nameof(IdentityFile.DataFormat))!.GetRawConstantValue(),
+        null);
 
     /// <summary>Compiles core as it was at a commit, once for the process.</summary>
     /// <exception cref="MissingBuildException">The checkout does not have the commit.</exception>
