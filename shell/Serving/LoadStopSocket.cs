@@ -127,9 +127,9 @@ internal sealed partial class LoadStopSocket : IAsyncDisposable
         return processUserGroup[1];
     }
 
-    [LoggerMessage(70, LogLevel.Warning, "{Node}: user {User} ran stop-load; the load stops")]
+    [LoggerMessage(73, LogLevel.Warning, "{Node}: user {User} ran stop-load; the load stops")]
     private static partial void LogAsked(ILogger logger, string node, uint user);
 
-    [LoggerMessage(71, LogLevel.Warning, "{Node}: stop-load cannot reach this node: {Reason}")]
+    [LoggerMessage(74, LogLevel.Warning, "{Node}: stop-load cannot reach this node: {Reason}")]
     private static partial void LogUnavailable(ILogger logger, string node, string reason);
 }
