@@ -107,7 +107,9 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
     {
         if (_expired.Contains(id)) return true;
         var since = _jobs.TryGetValue(id, out var job) ? job.Ended ?? job.Since : _first;
-        return Config!.Retention > Duration.Zero && since + Config.Retention <= _unseenUntil
+        // A job that another build has moved to a file also expires unseen after that build is gone.
+        var until = job is null && _unseenUntil != default ? Latest : _unseenUntil;
+        return Config!.Retention > Duration.Zero && since + Config.Retention <= until
             && Excuse(Probe.ExcusedJobExpiredUnseen);
     }
 

@@ -24,7 +24,7 @@ public sealed class NoStartAfterEnd() : Checker(
     // When a manager last accepted a start. The command was sent a while before.
     private readonly SortedMap<SlotKey, Instant> _askedAt = [];
 
-    // The newest fence that each worker got with a stop. It refuses the starts of earlier primaries.
+    // The newest fence that each worker took. It refuses the starts of earlier primaries.
     private readonly SortedMap<NodeId, long> _fences = [];
 
     public override void OnAnswer(
@@ -44,9 +44,10 @@ public sealed class NoStartAfterEnd() : Checker(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {
         if (input is NodeInput.Started) _fences.Remove(host.Id);
-        if (input is NodeInput.Received { Message: Message.StopAttempt stop }
-            && verdict == NodeVerdict.Accepted)
-            _fences[host.Id] = stop.Fence;
+        if (input is NodeInput.Received { Message: var message } && verdict == NodeVerdict.Accepted
+            && ((message as Message.StopAttempt)?.Fence ?? (message as Message.HeartbeatAnswered)?.Fence)
+            is { } fence)
+            _fences[host.Id] = fence;
         if (host.Place.Role != NodeRole.Manager) return;
         if (input is NodeInput.Received { Message: Message.StartSlot { Slot: var slot } }
             && verdict == NodeVerdict.Accepted)
