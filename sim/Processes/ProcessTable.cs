@@ -82,6 +82,9 @@ public sealed class ProcessTable(World world)
         world.Scheduler.After(wait, new SignalDue(this, process, signal));
     }
 
+    /// <summary>A paused worker reads its samples late, so its host may have stopped measuring.</summary>
+    internal void OnOverBudget(SimHost host) => _resources.LookLater(host);
+
     internal void Throttle(SimHost host, AttemptKey attempt, ThrottleOrder? order)
     {
         if (Find(host, attempt) is not { } process) return;

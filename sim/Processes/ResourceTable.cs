@@ -122,7 +122,7 @@ public sealed class ResourceTable
             options.MissedKillPerThousand);
     }
 
-    private void LookLater(SimHost host)
+    internal void LookLater(SimHost host)
     {
         if (_isLooking[host.Place.Index]) return;
         _isLooking[host.Place.Index] = true;
