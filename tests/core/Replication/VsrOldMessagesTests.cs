@@ -20,6 +20,19 @@ public sealed class VsrOldMessagesTests
     }
 
     [Fact]
+    public void An_old_start_of_the_view_cuts_off_nothing_while_a_backup_catches_up()
+    {
+        CommitAtOneAndTwo();
+        var backup = _cluster.Nodes[2].Replica!;
+        _cluster.Receive(2, 1, new VsrMessage.NewerView(backup.View, _cluster.Nodes[1].Replica!.Incarnation));
+        Assert.Equal(VsrStatus.CatchingUp, backup.Status);
+
+        _cluster.Deliver<VsrMessage.StartView>(1, 2);
+
+        Assert.Equal((VsrStatus.Normal, 2), (backup.Status, backup.Log.Op));
+    }
+
+    [Fact]
     public void A_log_that_an_earlier_life_asked_for_does_not_heal_a_lost_disk()
     {
         _cluster.Deliver<VsrMessage.DoViewChange>(0, 1);
