@@ -242,11 +242,8 @@ public sealed partial class SimHost : ISimLogOwner
             case NodeEffect.StopWorkload stop:
                 _world.Processes.Stop(this, stop.Attempt, stop.Signal);
                 break;
-            case NodeEffect.Emit { Event: TelemetryEvent.WorkerOverBudget { Reason: not null } }:
-                _world.Processes.OnOverBudget(this);
-                break;
-            // Simulated workloads end when they are stopped, or with their process.
             case NodeEffect.RenewLease or NodeEffect.Emit:
+                _world.Processes.OnEffect(this, effect);
                 break;
             case NodeEffect.ThrottleWorkload throttle:
                 _world.Processes.Throttle(this, throttle.Attempt, throttle.Order);

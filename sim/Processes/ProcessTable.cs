@@ -82,8 +82,15 @@ public sealed class ProcessTable(World world)
         world.Scheduler.After(wait, new SignalDue(this, process, signal));
     }
 
-    /// <summary>A paused worker reads its samples late, so its host may have stopped measuring.</summary>
-    internal void OnOverBudget(SimHost host) => _resources.LookLater(host);
+    /// <summary>A paused worker reads its samples late, so its host may have stopped measuring when it goes
+    /// over its budget.</summary>
+    /// <remarks>Leases need nothing: simulated workloads end when they are stopped, or with their process.
+    /// </remarks>
+    internal void OnEffect(SimHost host, NodeEffect effect)
+    {
+        if (effect is NodeEffect.Emit { Event: TelemetryEvent.WorkerOverBudget { Reason: not null } })
+            _resources.LookLater(host);
+    }
 
     internal void Throttle(SimHost host, AttemptKey attempt, ThrottleOrder? order)
     {
