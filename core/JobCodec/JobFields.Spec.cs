@@ -98,6 +98,7 @@ public static partial class JobFields
         foreach (var lane in workflow.Lanes) writer.Nested(26, lane, Write);
         if (workflow.RestartsOnRetry) writer.Flag(27, true);
         if (workflow.FirstRun > 0) writer.Number(28, workflow.FirstRun);
+        if (workflow.Iterations is { } iterations) writer.Number(31, iterations);
         if (workflow.Part.Count == 1) return;
         writer.Number(19, workflow.Part.Index);
         writer.Number(20, workflow.Part.Count);

@@ -19,6 +19,7 @@ internal sealed class WorkflowExtras
     private bool _keepsFailures = true;
     private bool _restartsOnRetry;
     private long _firstRun;
+    private long? _iterations;
     private int? _maxVus;
     private Duration? _warmUp;
     private Duration? _pause;
@@ -48,6 +49,7 @@ internal sealed class WorkflowExtras
             case 26: reader.Element("lanes", _lanes, 2 * JobLimits.VariablesMax, ReadLane); break;
             case 27: _restartsOnRetry = reader.Flag("restartsOnRetry"); break;
             case 28: _firstRun = reader.Number("firstRun", 0, JobLimits.CountMax); break;
+            case 31: _iterations = reader.Number("iterations", 1, JobLimits.CountMax); break;
             default: break;
         }
     }
@@ -61,6 +63,7 @@ internal sealed class WorkflowExtras
         Lanes = _lanes,
         RestartsOnRetry = _restartsOnRetry,
         FirstRun = _firstRun,
+        Iterations = _iterations,
         Stages = _stages,
         MaxVus = _maxVus,
         WarmUp = _warmUp,

@@ -109,6 +109,9 @@ public sealed record WorkflowSpec(
     /// <summary>Most users at once with a rate; null for the generator's limit.</summary>
     public int? MaxVus { get; init; }
 
+    /// <summary>After how many runs in each datacenter it ends; null if only its duration ends it.</summary>
+    public long? Iterations { get; init; }
+
     /// <summary>Time at the beginning whose requests do not count.</summary>
     public Duration? WarmUp { get; init; }
 

@@ -1,5 +1,3 @@
-using Hyperscale.Det.Kernel;
-
 namespace Hyperscale.Det.Scenarios;
 
 /// <summary>What the virtual users of a workflow do: requests in order, and the values in them.</summary>
@@ -13,7 +11,13 @@ public sealed record ScenarioSpec(
 {
     public HttpVersion Version { get; init; } = HttpVersion.Http11;
 
+    /// <summary>How many users share a connection of HTTP/2.</summary>
+    public int Streams { get; init; } = 1;
+
     public TlsSpec? Tls { get; init; }
+
+    /// <summary>The URL of the HTTP proxy that all its requests go through; null for none.</summary>
+    public TextTemplate? Proxy { get; init; }
 
     public bool HasUuids => Variables.Any(variable => variable.Source is VariableSource.Uuid);
 
@@ -36,7 +40,14 @@ public sealed record ScenarioSpec(
     ];
 }
 
-public enum HttpVersion : byte { Http11, Http2 }
+public enum HttpVersion : byte
+{
+    Http11,
+    Http2,
+
+    /// <summary>HTTP/2 if the server offers it in the TLS handshake, else HTTP/1.1.</summary>
+    Auto,
+}
 
 /// <summary>How connections are secured. Files are PEM.</summary>
 /// <param name="Authority">Certificates that are trusted instead of the system's.</param>
@@ -45,100 +56,3 @@ public sealed record TlsSpec(string? Authority, string? Certificate, string? Key
 {
     internal IEnumerable<string> Files => new[] { Authority, Certificate, Key }.OfType<string>();
 }
-
-/// <summary>One request of a scenario, and what follows from its answer.</summary>
-/// <param name="Name">Unique in the scenario.</param>
-public sealed record StepSpec(string Name, RequestSpec Request)
-{
-    /// <summary>Null for a plain request.</summary>
-    public WebSocketSpec? WebSocket { get; init; }
-
-    public IReadOnlyList<ExtractSpec> Extracts { get; init; } = [];
-
-    public IReadOnlyList<CheckSpec> Checks { get; init; } = [];
-
-    public ThinkTime? Think { get; init; }
-
-    /// <summary>Null if the step always runs.</summary>
-    public StepCondition? Condition { get; init; }
-
-    /// <summary>How often it runs in a row.</summary>
-    public int Repeat { get; init; } = 1;
-
-    /// <summary>The texts that it sends, and those that it compares an answer with.</summary>
-    public IEnumerable<TextTemplate> Texts => ((IEnumerable<TextTemplate?>)
-    [
-        Request.Url, Request.Auth?.Value, .. Request.Headers.Select(header => header.Value),
-        .. Request.Body?.Texts ?? [], .. (WebSocket?.Sends ?? []).Select(message => message.Value),
-        .. Checks.Select(check => check.Test).Append(WebSocket?.Awaits).SelectMany(TextsOf),
-    ]).OfType<TextTemplate>();
-
-    private static IEnumerable<TextTemplate?> TextsOf(AnswerTest? test) => test switch
-    {
-        AnswerTest.BodyText body => [body.Text],
-        AnswerTest.Value value => [value.Is, value.Contains],
-        _ => [],
-    };
-}
-
-/// <param name="Expect">Statuses that count as success; empty for 200 to 399.</param>
-public sealed record RequestSpec(
-    string Method,
-    TextTemplate Url,
-    IReadOnlyList<TemplateField> Headers,
-    RequestBody? Body,
-    IReadOnlyList<int> Expect,
-    Duration Timeout)
-{
-    public AuthSpec? Auth { get; init; }
-
-    /// <summary>How many redirects are followed.</summary>
-    public int Redirects { get; init; }
-}
-
-/// <summary>A named text, such as a header.</summary>
-public sealed record TemplateField(string Name, TextTemplate Value);
-
-/// <summary>User name and password, joined by a colon, or a token.</summary>
-public sealed record AuthSpec(bool IsBearer, TextTemplate Value);
-
-/// <summary>A pause after a step, evenly random between the two.</summary>
-public sealed record ThinkTime(Duration From, Duration To);
-
-/// <summary>The body of a request.</summary>
-public abstract record RequestBody
-{
-    private RequestBody() { }
-
-    internal virtual IEnumerable<string> Files => [];
-
-    internal IEnumerable<TextTemplate?> Texts => this switch
-    {
-        Text text => [text.Value],
-        Form form => form.Fields.Select(one => one.Value),
-        Multipart multipart => multipart.Parts.Select(part => part.Text),
-        _ => [],
-    };
-
-    /// <param name="IsJson">Whether values are escaped as parts of JSON texts.</param>
-    /// <param name="IsObject">Whether the job file has it as JSON. Then it brings its content type.</param>
-    public sealed record Text(TextTemplate Value, bool IsJson, bool IsObject) : RequestBody;
-
-    public sealed record File(string Name) : RequestBody
-    {
-        internal override IEnumerable<string> Files => [Name];
-    }
-
-    /// <summary><c>application/x-www-form-urlencoded</c>.</summary>
-    public sealed record Form(IReadOnlyList<TemplateField> Fields) : RequestBody;
-
-    /// <summary><c>multipart/form-data</c>.</summary>
-    public sealed record Multipart(IReadOnlyList<FormPart> Parts) : RequestBody
-    {
-        internal override IEnumerable<string> Files => Parts.Select(part => part.File).OfType<string>();
-    }
-}
-
-/// <summary>A part of a multipart form: a text or a file.</summary>
-/// <param name="ContentType">Null for none, or <c>application/octet-stream</c> for a file.</param>
-public sealed record FormPart(string Name, TextTemplate? Text, string? File, string? ContentType);

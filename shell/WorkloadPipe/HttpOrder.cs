@@ -1,0 +1,63 @@
+using System.Text.Json.Serialization;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
+
+namespace Hyperscale.Det.Shell.WorkloadPipe;
+
+/// <summary>What an http workload's process is told to do.</summary>
+/// <param name="Headers">Name, value, name, value ...</param>
+/// <param name="Expect">Statuses that are no error; empty for 200 to 399.</param>
+/// <param name="RateMillis">Requests started in 1000 seconds.</param>
+internal sealed record HttpOrder(
+    string Method,
+    string Url,
+    IReadOnlyList<string> Headers,
+    string? Body,
+    IReadOnlyList<int> Expect,
+    long TimeoutNanoseconds,
+    long DurationNanoseconds,
+    int? Vus,
+    long? RampNanoseconds,
+    long? RateMillis)
+{
+    /// <summary>The steps of its users, in the words of the job file; null for a load of one
+    /// request.</summary>
+    public string? Scenario { get; init; }
+
+    /// <summary>Where load may go; null for everywhere.</summary>
+    public IReadOnlyList<string>? AllowedTargets { get; init; }
+
+    /// <summary>Where the job's files are; null if it has none.</summary>
+    public string? FilesDirectory { get; init; }
+
+    /// <summary>How the load changes: nanoseconds, level, nanoseconds, level ...</summary>
+    public IReadOnlyList<long> Stages { get; init; } = [];
+
+    /// <summary>Most users at once with a rate.</summary>
+    public int? MaxVus { get; init; }
+
+    /// <summary>What begins so early does not count.</summary>
+    public long WarmUpNanoseconds { get; init; }
+
+    /// <summary>After how many runs in its datacenter the load ends; null if only time ends it.</summary>
+    public long? Iterations { get; init; }
+
+    public RunPlace Place { get; init; } = RunPlace.Only;
+
+    /// <summary>Its shares of values that other workflows use too.</summary>
+    public IReadOnlyList<ValueLane> Lanes { get; init; } = [];
+
+    /// <summary>How many numbers of runs earlier attempts have used or skipped.</summary>
+    public long FirstRun { get; init; }
+
+    public ulong UuidSalt { get; init; }
+
+    public bool KeepsFailures { get; init; } = true;
+
+    [JsonIgnore]
+    public LoadCurve? Curve => Stages.Count == 0
+        ? null
+        : new LoadCurve(
+            [.. Stages.Chunk(2).Select(stage => new LoadStage(new Duration(stage[0]), stage[1]))]);
+}
