@@ -48,6 +48,9 @@ public static class JobLimits
     public const int ThresholdLengthMax = 256;
 
     public const int StepsMax = 64;
+
+    /// <summary>Users that share one connection of HTTP/2.</summary>
+    public const int StreamsMax = 1000;
     public const int StepRepeatMax = 1000;
     public const int RedirectsMax = 20;
 
