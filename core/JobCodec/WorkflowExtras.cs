@@ -49,7 +49,7 @@ internal sealed class WorkflowExtras
             case 26: reader.Element("lanes", _lanes, 2 * JobLimits.VariablesMax, ReadLane); break;
             case 27: _restartsOnRetry = reader.Flag("restartsOnRetry"); break;
             case 28: _firstRun = reader.Number("firstRun", 0, JobLimits.CountMax); break;
-            case 31: _iterations = reader.Number("iterations", 1, JobLimits.CountMax); break;
+            case 31: _iterations = reader.Number("iterations", 0, JobLimits.CountMax); break;
             default: break;
         }
     }

@@ -49,6 +49,8 @@ public static class JobLimits
 
     public const int StepsMax = 64;
 
+    public const long IterationsMax = 1_000_000_000_000;
+
     /// <summary>Users that share one connection of HTTP/2.</summary>
     public const int StreamsMax = 1000;
     public const int StepRepeatMax = 1000;

@@ -1,3 +1,5 @@
+using Hyperscale.Det.Kernel;
+
 namespace Hyperscale.Det.Scenarios;
 
 /// <summary>What the virtual users of a workflow do: requests in order, and the values in them.</summary>
@@ -19,6 +21,9 @@ public sealed record ScenarioSpec(
     /// <summary>The URL of the HTTP proxy that all its requests go through; null for none.</summary>
     public TextTemplate? Proxy { get; init; }
 
+    /// <summary>Null if each user sends its setup steps only once.</summary>
+    public SetupAgain? SetupAgain { get; init; }
+
     public bool HasUuids => Variables.Any(variable => variable.Source is VariableSource.Uuid);
 
     /// <summary>Whether it has UUIDs that follow from a seed in the job file.</summary>
@@ -39,6 +44,9 @@ public sealed record ScenarioSpec(
             .Distinct(StringComparer.Ordinal),
     ];
 }
+
+/// <summary>When a user repeats its setup steps: after a time, or after an answer with a status.</summary>
+public sealed record SetupAgain(Duration? After, IReadOnlyList<int> Statuses);
 
 public enum HttpVersion : byte
 {

@@ -21,6 +21,12 @@ public sealed record StepSpec(string Name, RequestSpec Request)
     /// <summary>How often it runs in a row.</summary>
     public int Repeat { get; init; } = 1;
 
+    /// <summary>Whether a user sends it before its first run, apart from the load.</summary>
+    public bool IsSetup { get; init; }
+
+    /// <summary>Null unless it is in a list that a run takes by chance.</summary>
+    public StepBranch? Branch { get; init; }
+
     /// <summary>The texts that it sends, and those that it compares an answer with.</summary>
     public IEnumerable<TextTemplate> Texts => ((IEnumerable<TextTemplate?>)
     [
@@ -36,6 +42,10 @@ public sealed record StepSpec(string Name, RequestSpec Request)
         _ => [],
     };
 }
+
+/// <summary>Which list of which <c>choose</c> a step is in, both from 0.</summary>
+/// <param name="Weights">Of all lists of that choice.</param>
+public sealed record StepBranch(int Choice, int List, IReadOnlyList<int> Weights);
 
 /// <param name="Expect">Statuses that count as success; empty for 200 to 399.</param>
 public sealed record RequestSpec(

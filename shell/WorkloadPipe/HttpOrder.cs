@@ -40,7 +40,7 @@ internal sealed record HttpOrder(
     /// <summary>What begins so early does not count.</summary>
     public long WarmUpNanoseconds { get; init; }
 
-    /// <summary>After how many runs in its datacenter the load ends; null if only time ends it.</summary>
+    /// <summary>After how many runs this worker's load ends; null if only time ends it.</summary>
     public long? Iterations { get; init; }
 
     public RunPlace Place { get; init; } = RunPlace.Only;

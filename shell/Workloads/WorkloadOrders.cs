@@ -112,7 +112,7 @@ internal static class WorkloadOrders
             : null,
         Stages = [.. workflow.Stages.SelectMany(stage => new[] { stage.Duration.Nanoseconds, stage.Level })],
         MaxVus = workflow.MaxVus,
-        Iterations = workflow.Iterations,
+        Iterations = workflow.Iterations is { } runs ? workflow.Part.Of(runs) : null,
         WarmUpNanoseconds = workflow.WarmUp?.Nanoseconds ?? 0,
         Place = new RunPlace(datacenter, workflow.Datacenters, workflow.Part.Index, workflow.Part.Count),
         Lanes = workflow.Lanes,
