@@ -20,18 +20,21 @@ public static partial class JobFields
         foreach (var workflow in spec.Workflows) writer.Nested(8, workflow, Write);
         if (spec.MaxWait is { } wait) writer.Number(9, wait.Nanoseconds);
         if (spec.StopWithoutGate is { } silence) writer.Number(10, silence.Nanoseconds);
+        if (spec.Before is { } before) writer.Nested(11, before, Write);
+        if (spec.After is { } after) writer.Nested(12, after, Write);
+        for (var i = 0; i < spec.Given.Count; i++) writer.Nested(13, spec.Given[i], GivenValue.Write);
     }
 
     public static JobSpec? ReadJobSpec(ref FieldReader reader)
     {
-        var name = "";
-        DatacenterChoice? datacenters = null;
+        const int eachMax = JobLimits.RetryBudgetPerWorkflowMax, givenMax = JobLimits.VariablesMax;
+        var (name, datacenters) = ("", (DatacenterChoice?)null);
         int? budget = null, each = null;
-        BestEffortSpec? bestEffort = null;
-        SloSpec? slo = null;
-        var thresholds = new List<Threshold>();
-        var workflows = new List<WorkflowSpec>();
+        (BestEffortSpec? bestEffort, SloSpec? slo) = (null, null);
+        var (thresholds, workflows) = (new List<Threshold>(), new List<WorkflowSpec>());
         Duration? maxWait = null, silence = null;
+        WorkflowSpec? before = null, after = null;
+        List<GivenValue>? given = null;
         while (reader.Next(out var field))
         {
             switch (field)
@@ -39,9 +42,7 @@ public static partial class JobFields
                 case 1: name = reader.Text("name", JobLimits.NameLengthMax); break;
                 case 2: datacenters = reader.Nested("datacenters", DatacenterChoice.Read); break;
                 case 3: budget = reader.Integer("retryBudget", 0, JobLimits.RetryBudgetMax); break;
-                case 4:
-                    each = reader.Integer("retryBudgetPerWorkflow", 0, JobLimits.RetryBudgetPerWorkflowMax);
-                    break;
+                case 4: each = reader.Integer("retryBudgetPerWorkflow", 0, eachMax); break;
                 case 5: bestEffort = reader.Nested("bestEffort", BestEffortSpec.Read); break;
                 case 6: slo = reader.Nested("slo", SloSpec.Read); break;
                 case 7:
@@ -52,22 +53,43 @@ public static partial class JobFields
                     break;
                 case 9: maxWait = ReadDuration(ref reader, "maxWait"); break;
                 case 10: silence = ReadDuration(ref reader, "stopWithoutGate"); break;
+                case 11: before = reader.Nested("before", ReadOnce); break;
+                case 12: after = reader.Nested("after", ReadOnce); break;
+                case 13: reader.Element("given", given ??= [], givenMax, GivenValue.Read); break;
                 default: break;
             }
         }
 
-        reader.Require(1, "name");
-        reader.Require(2, "datacenters");
-        reader.Require(8, "workflows");
-        CheckDependencies(ref reader, workflows);
-        WorkflowParts.Check(ref reader, workflows);
+        CheckJob(ref reader, workflows);
         return reader.Fault is null
             ? new JobSpec(name, datacenters!, budget, each, bestEffort, slo, thresholds, workflows)
             {
                 MaxWait = maxWait,
                 StopWithoutGate = silence,
+                Before = before,
+                After = after,
+                Given = given ?? (IReadOnlyList<GivenValue>)[],
             }
             : null;
+    }
+
+    private static void CheckJob(ref FieldReader reader, List<WorkflowSpec> workflows)
+    {
+        reader.Require(1, "name");
+        reader.Require(2, "datacenters");
+        reader.Require(8, "workflows");
+        CheckDependencies(ref reader, workflows);
+        WorkflowParts.Check(ref reader, workflows);
+    }
+
+    // It becomes the only workflow of a job.
+    private static WorkflowSpec? ReadOnce(ref FieldReader reader)
+    {
+        var workflow = ReadWorkflowSpec(ref reader);
+        if (workflow is null or { IsOnce: true, Scenario: not null, IsFirst: true, Part: (0, 1) })
+            return workflow;
+        reader.Fail("it is not a list of steps that runs once");
+        return null;
     }
 
     public static void Write(FieldWriter writer, WorkflowSpec workflow)
@@ -99,6 +121,8 @@ public static partial class JobFields
         if (workflow.RestartsOnRetry) writer.Flag(27, true);
         if (workflow.FirstRun > 0) writer.Number(28, workflow.FirstRun);
         if (workflow.Iterations is { } iterations) writer.Number(31, iterations);
+        if (workflow.IsOnce) writer.Flag(40, true);
+        for (var i = 0; i < workflow.Given.Count; i++) writer.Nested(41, workflow.Given[i], GivenValue.Write);
         if (workflow.Part.Count == 1) return;
         writer.Number(19, workflow.Part.Index);
         writer.Number(20, workflow.Part.Count);

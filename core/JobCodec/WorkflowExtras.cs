@@ -18,6 +18,8 @@ internal sealed class WorkflowExtras
     private bool _repeatsUuids;
     private bool _keepsFailures = true;
     private bool _restartsOnRetry;
+    private bool _isOnce;
+    private List<GivenValue>? _given;
     private long _firstRun;
     private long? _iterations;
     private int? _maxVus;
@@ -48,6 +50,8 @@ internal sealed class WorkflowExtras
             case 25: _keepsFailures = reader.Flag("failureSamples"); break;
             case 26: reader.Element("lanes", _lanes, 2 * JobLimits.VariablesMax, ReadLane); break;
             case 27: _restartsOnRetry = reader.Flag("restartsOnRetry"); break;
+            case 40: _isOnce = reader.Flag("isOnce"); break;
+            case 41: reader.Element("given", _given ??= [], JobLimits.VariablesMax, GivenValue.Read); break;
             case 28: _firstRun = reader.Number("firstRun", 0, JobLimits.CountMax); break;
             case 31: _iterations = reader.Number("iterations", 0, JobLimits.CountMax); break;
             default: break;
@@ -63,6 +67,8 @@ internal sealed class WorkflowExtras
         Lanes = _lanes,
         RestartsOnRetry = _restartsOnRetry,
         FirstRun = _firstRun,
+        IsOnce = _isOnce,
+        Given = _given ?? workflow.Given,
         Iterations = _iterations,
         Stages = _stages,
         MaxVus = _maxVus,

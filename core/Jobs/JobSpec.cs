@@ -20,9 +20,23 @@ public sealed record JobSpec(
     IReadOnlyList<WorkflowSpec> Workflows)
 {
     /// <summary>The files that its workflows use, each once.</summary>
-    public IReadOnlyList<JobFileRef> Files => Workflows.Any(workflow => workflow.Files.Count > 0)
-        ? [.. Workflows.SelectMany(workflow => workflow.Files).DistinctBy(file => file.Name)]
+    public IReadOnlyList<JobFileRef> Files => AllWorkflows.Any(workflow => workflow.Files.Count > 0)
+        ? [.. AllWorkflows.SelectMany(workflow => workflow.Files).DistinctBy(file => file.Name)]
         : [];
+
+    /// <summary>Steps that run once for the whole job, before its load; null without any.</summary>
+    public WorkflowSpec? Before { get; init; }
+
+    /// <summary>Steps that run once for the whole job, after its load; null without any.</summary>
+    public WorkflowSpec? After { get; init; }
+
+    /// <summary>What <see cref="Before"/> has extracted. Only datacenters get this.</summary>
+    public IReadOnlyList<GivenValue> Given { get; init; } = [];
+
+    /// <summary>Its workflows with <see cref="Before"/> and <see cref="After"/>.</summary>
+    public IReadOnlyList<WorkflowSpec> AllWorkflows => Before is null && After is null
+        ? Workflows
+        : [.. Workflows.Prepend(Before).Append(After).OfType<WorkflowSpec>()];
 
     /// <summary>How long the job may wait for cores; null for the gates' default.</summary>
     public Duration? MaxWait { get; init; }

@@ -61,6 +61,14 @@ public sealed record WorkflowSpec(
     /// <summary>Whether the job wants each retry to begin at the start of the load.</summary>
     public bool RestartsOnRetry { get; init; }
 
+    /// <summary>Whether one user goes once through its steps: it is a job's <c>before</c> or
+    /// <c>after</c>.</summary>
+    public bool IsOnce { get; init; }
+
+    /// <summary>What the job's <c>before</c> has extracted for it. Only its worker gets this
+    /// (<c>SharedValues</c>).</summary>
+    public IReadOnlyList<GivenValue> Given { get; init; } = [];
+
     /// <summary>Whether a retry goes on where the last attempt stopped. Commands and tools cannot.</summary>
     public bool Resumes => Kind == WorkflowKind.Http && !RestartsOnRetry;
 

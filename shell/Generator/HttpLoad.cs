@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
 using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Http;
@@ -131,6 +132,7 @@ internal sealed class HttpLoad : IDisposable
         HttpOrder order, VuRamp ramp, Action<SeenRequest>? onEach, string text, out string? fault)
     {
         if (ScenarioText.Read(Encoding.UTF8.GetBytes(text), out fault) is not { } scenario) return null;
+        scenario = GivenValue.Fill(scenario, order.Given);
         try
         {
             var files = new WorkloadFiles(order.FilesDirectory);

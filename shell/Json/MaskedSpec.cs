@@ -15,7 +15,7 @@ internal static class MaskedSpec
     {
         _ when IsShown(name) => value?.DeepClone(),
         ("url", JsonValue url) => WithoutSecrets(url.GetValue<string>()),
-        ("workflows" or "steps" or "files", JsonArray items) =>
+        ("workflows" or "steps" or "before" or "after" or "files", JsonArray items) =>
             new JsonArray([.. items.Select(item => Of(item!.AsObject()))]),
         ("http" or "webSocket" or "exec" or "tool", JsonObject block) => Of(block),
         ("headers" or "form" or "auth" or "variables" or "check" or "extract", JsonObject named) =>

@@ -51,6 +51,13 @@ internal sealed record HttpOrder(
     /// <summary>How many numbers of runs earlier attempts have used or skipped.</summary>
     public long FirstRun { get; init; }
 
+    /// <summary>Whether one user goes once through the steps, and the load reports what they
+    /// extract.</summary>
+    public bool IsOnce { get; init; }
+
+    /// <summary>What the job's <c>before</c> has extracted.</summary>
+    public IReadOnlyList<GivenValue> Given { get; init; } = [];
+
     public ulong UuidSalt { get; init; }
 
     public bool KeepsFailures { get; init; } = true;

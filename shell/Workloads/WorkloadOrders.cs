@@ -117,6 +117,8 @@ internal static class WorkloadOrders
         Place = new RunPlace(datacenter, workflow.Datacenters, workflow.Part.Index, workflow.Part.Count),
         Lanes = workflow.Lanes,
         FirstRun = workflow.FirstRun,
+        IsOnce = workflow.IsOnce,
+        Given = workflow.Given,
         UuidSalt = SharedValues.UuidSalt(
             workflow, index, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))),
         KeepsFailures = workflow.KeepsFailures,
