@@ -13,6 +13,7 @@ public static class TimelineFields
         writer.Number(1, timeline.Seconds);
         writer.Number(2, timeline.First);
         foreach (var interval in timeline.Intervals) writer.Nested(3, interval, Write);
+        foreach (var kind in timeline.ErrorKinds) writer.Nested(4, kind, Write);
     }
 
     public static Timeline? Read(ref FieldReader reader)
@@ -20,6 +21,7 @@ public static class TimelineFields
         var seconds = 0;
         var first = 0L;
         var intervals = new List<TimelineInterval>();
+        var kinds = new List<TimelineErrors>();
         while (reader.Next(out var field))
         {
             switch (field)
@@ -27,6 +29,7 @@ public static class TimelineFields
                 case 1: seconds = reader.Integer("seconds", 1, Timeline.SecondsMax); break;
                 case 2: first = reader.Number("first", 0); break;
                 case 3: reader.Element("intervals", intervals, Timeline.IntervalsMax, ReadInterval); break;
+                case 4: reader.Element("errorKinds", kinds, TimelineErrors.KindsMax, ReadErrors); break;
                 default: break;
             }
         }
@@ -37,9 +40,45 @@ public static class TimelineFields
         var isWithin = IsWithin(intervals, interval => interval.Requests)
             && IsWithin(intervals, interval => interval.Dropped)
             && IsWithin(intervals, interval => interval.UserMilliseconds);
-        if (isWithin && Timeline.TryCreate(seconds, first, [.. intervals], out var timeline)) return timeline;
+        if (isWithin && Timeline.TryCreate(seconds, first, [.. intervals], out var timeline))
+        {
+            var whole = timeline.WithErrorKinds(kinds);
+            if (whole is null) reader.Fail("errorKinds and intervals contradict each other");
+            return whole;
+        }
+
         reader.Fail("seconds, first and intervals contradict each other");
         return null;
+    }
+
+    private static void Write(FieldWriter writer, TimelineErrors errors)
+    {
+        writer.Text(1, errors.Kind);
+        var mark = writer.Begin(2);
+        foreach (var count in errors.Counts) writer.Packed((ulong)count);
+        writer.End(mark);
+    }
+
+    private static TimelineErrors? ReadErrors(ref FieldReader reader)
+    {
+        var kind = "";
+        ReadOnlySpan<byte> rest = [];
+        while (reader.Next(out var field))
+        {
+            if (field == 1) kind = reader.Text("kind", TimelineErrors.KindLengthMax);
+            if (field == 2) rest = reader.Bytes("counts", Timeline.IntervalsMax * Varint.BytesMax);
+        }
+
+        reader.Require(1, "kind");
+        reader.Require(2, "counts");
+        var counts = new List<long>();
+        while (!rest.IsEmpty && reader.Fault is null)
+        {
+            if (Varint.TryRead(ref rest, out var count) && count <= CountMax) counts.Add((long)count);
+            else reader.Fail("counts are cut off or too large");
+        }
+
+        return reader.Fault is null ? new TimelineErrors(kind, [.. counts]) : null;
     }
 
     private static bool IsWithin(List<TimelineInterval> intervals, Func<TimelineInterval, long> countOf) =>

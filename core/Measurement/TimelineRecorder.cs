@@ -13,6 +13,7 @@ public sealed class TimelineRecorder(WallTime began)
     private const int LatencyStep = 16;
 
     private readonly long[] _latencies = new long[(HistogramBuckets.Count / LatencyStep) + 1];
+    private readonly SortedMap<string, long> _errorKinds = [];
     private Timeline _past = Timeline.Empty;
     private long _second = began.UnixMilliseconds / 1000;
     private long _secondEnds = (1000 - (began.UnixMilliseconds % 1000)) * 1_000_000;
@@ -39,6 +40,15 @@ public sealed class TimelineRecorder(WallTime began)
         _latencies[HistogramBuckets.IndexOf(nanoseconds) / LatencyStep]++;
         _min = Math.Min(_min, nanoseconds);
         _max = Math.Max(_max, nanoseconds);
+    }
+
+    /// <summary>A request has ended with an error of this kind.</summary>
+    /// <param name="kind">At most <see cref="TimelineErrors.KindLengthMax"/> characters.</param>
+    /// <param name="latency">In nanoseconds; null if it had no answer.</param>
+    public void Fail(long at, string kind, long? latency)
+    {
+        Request(at, isError: true, latency);
+        _errorKinds[kind] = _errorKinds.GetValueOrDefault(kind) + 1;
     }
 
     /// <summary>Requests were due and not sent.</summary>
@@ -73,6 +83,7 @@ public sealed class TimelineRecorder(WallTime began)
             (_requests, _errors, _dropped, _userNanoseconds) = (0, 0, 0, 0);
             (_min, _max) = (long.MaxValue, 0);
             Array.Clear(_latencies);
+            _errorKinds.Clear();
             _second++;
             _secondEnds += 1_000_000_000;
         }
@@ -85,8 +96,14 @@ public sealed class TimelineRecorder(WallTime began)
         _usersSince = at;
     }
 
-    private Timeline Current() => Timeline.Of(_second, new TimelineInterval(
-        _requests, _errors, _dropped, (long)(_userNanoseconds / 1_000_000), Latency()));
+    private Timeline Current()
+    {
+        var second = Timeline.Of(_second, new TimelineInterval(
+            _requests, _errors, _dropped, (long)(_userNanoseconds / 1_000_000), Latency()));
+        return _errorKinds.Count == 0
+            ? second
+            : second.WithErrorKinds([.. _errorKinds.Select(k => new TimelineErrors(k.Key, [k.Value]))])!;
+    }
 
     private LatencyHistogram Latency()
     {

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes;
 
@@ -10,8 +11,17 @@ internal static class ProgressPace
     private const long PartMilliseconds = 10;
     private const long MillisecondsMin = 500;
     private const long MillisecondsMax = 2000;
+    private const int PartsWithAllLatenciesMax = 16;
+    private const int WideLatencyStep = 8;
 
     /// <param name="parts">How many parts the receiver hears about.</param>
     public static Duration IntervalOf(int parts) =>
         Duration.FromMilliseconds(Math.Clamp(parts * PartMilliseconds, MillisecondsMin, MillisecondsMax));
+
+    /// <summary>The numbers as a report of progress has them. The latencies of a timeline are most of their
+    /// size, so many parts report only some of them.</summary>
+    /// <param name="parts">How many workers share the workflow.</param>
+    public static RunStats Thinned(RunStats stats, int parts) => parts <= PartsWithAllLatenciesMax
+        ? stats
+        : stats with { Timeline = stats.Timeline.WithLatenciesEvery(WideLatencyStep) };
 }
