@@ -17,8 +17,10 @@ public enum SeriesVerdict : byte
 /// the variation is that of their means.</remarks>
 public static class SeriesComparison
 {
+    /// <summary>A shorter series does not show how much it varies.</summary>
+    public const int PartsMin = 5;
+
     private const int PartsMax = 10;
-    private const int PartsMin = 5;
 
     // Of equal runs, fewer than one comparison in 300 is beyond this.
     private const double StandardErrorsMin = 4;

@@ -12,7 +12,7 @@ internal static class GeneratorDelay
     public static readonly Duration OnTime = Duration.FromMilliseconds(1);
 
     /// <summary>Even on an idle machine, a process now and then waits some time slices for a core.</summary>
-    private static readonly Duration Rare = Duration.FromMilliseconds(10);
+    public static readonly Duration Rare = Duration.FromMilliseconds(10);
 
     /// <summary>A process that starts is late up to so many times, which is a large share of a short
     /// job.</summary>
@@ -25,8 +25,9 @@ internal static class GeneratorDelay
     {
         var lag = stats.Lag;
         if (lag.Max <= OnTime) return null;
-        if (thresholds.FirstOrDefault(verdict => CanExplain(lag, verdict)) is { } crossed)
-            return $"the verdict on {crossed.Threshold.Described}";
+        var crossed = thresholds.FirstOrDefault(verdict =>
+            CanExplain(ThresholdVerdict.LatencyOf(verdict.Threshold, lag), verdict));
+        if (crossed is not null) return $"the verdict on {crossed.Threshold.Described}";
         var latency = stats.Latency;
         return Changes(500_000, OnTime) ? "p50"
             : Changes(950_000, Rare) ? "p95"
@@ -39,12 +40,13 @@ internal static class GeneratorDelay
     }
 
     /// <summary>Whether a crossed threshold would hold without the delay.</summary>
-    private static bool CanExplain(LatencyHistogram lag, ThresholdVerdict verdict)
+    /// <param name="lag">The threshold's metric of the delays; null if it is not about latency.</param>
+    public static bool CanExplain(Duration? lag, ThresholdVerdict verdict)
     {
         var threshold = verdict.Threshold;
         // A nanosecond is a millionth of a millisecond.
         return verdict is { IsCrossed: true, MeasuredMillionths: { } measured } && threshold.WantsLess
-            && ThresholdVerdict.LatencyOf(threshold, lag) is { } delay && delay > OnTime
+            && lag is { } delay && delay > OnTime
             && measured - delay.Nanoseconds <= threshold.LimitMillionths;
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
 
@@ -6,12 +7,15 @@ namespace Hyperscale.Det.Shell.Json;
 /// <summary>Two results side by side.</summary>
 public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<DifferenceJson> Differences)
 {
+    /// <summary>A shorter run has too few intervals to show its noise.</summary>
+    public const int SecondsMin = SeriesComparison.PartsMin + (2 * CutOff);
+
     // The first and the last interval are mostly cut off.
     private const int CutOff = 1;
 
     private static readonly Metric[] Metrics =
     [
-        new("requests/s", null, (interval, seconds) => (decimal)interval.Requests / seconds),
+        new("requests/s", null, (interval, seconds) => (decimal)interval.Requests / seconds, true),
         new("error rate", numbers => numbers.ErrorRate, (interval, _) =>
             interval.Requests == 0 ? null : (decimal)interval.Errors / interval.Requests),
         new("p50 ms", numbers => numbers.P50Ms, (interval, _) => interval.P50Ms),
@@ -19,35 +23,54 @@ public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<Differen
         new("p99 ms", numbers => numbers.P99Ms, (interval, _) => interval.P99Ms),
     ];
 
-    public static ComparisonJson Of(ReportJson a, ReportJson b) => new(
+    /// <summary>What could not be compared, in sentences.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <param name="tolerance">By which share of A's values B may be worse.</param>
+    public static ComparisonJson Of(ReportJson a, ReportJson b, decimal tolerance = 0) => new(
         RunJson.Of(a), RunJson.Of(b),
         [
-            .. Compare(null, a.Totals, a.Timeline, b.Totals, b.Timeline),
+            .. Compare(null, (a.Totals, a.Timeline), (b.Totals, b.Timeline), tolerance),
             .. from part in a.Datacenters
                where a.Datacenters.Count > 1
                join other in b.Datacenters on part.Name equals other.Name
                from difference in Compare(
-                   part.Name, part.Numbers, part.Timeline, other.Numbers, other.Timeline)
+                   part.Name, (part.Numbers, part.Timeline), (other.Numbers, other.Timeline), tolerance)
                select difference,
-        ]);
+        ])
+    {
+        Notes = [.. OnlyIn(a, b), .. OnlyIn(b, a)],
+    };
+
+    private static IEnumerable<string> OnlyIn(ReportJson run, ReportJson other) =>
+    [
+        .. run.Datacenters.ExceptBy(other.Datacenters.Select(part => part.Name), part => part.Name)
+            .Select(part => $"only job {run.Id} ran in {part.Name}, so this datacenter is not compared"),
+        .. run.Workflows.ExceptBy(other.Workflows.Select(part => part.Name), part => part.Name)
+            .Select(part => $"only job {run.Id} has workflow '{part.Name}'; its requests are in the totals"),
+    ];
 
     private static IEnumerable<DifferenceJson> Compare(
-        string? datacenter, NumbersJson a, TimelineJson? timelineA, NumbersJson b, TimelineJson? timelineB)
+        string? datacenter, (NumbersJson, TimelineJson?) a, (NumbersJson, TimelineJson?) b, decimal tolerance)
     {
         foreach (var metric in Metrics)
         {
-            var (seriesA, seriesB) = (Series(timelineA, metric), Series(timelineB, metric));
-            var verdict = SeriesComparison.Compare(
-                [.. seriesA.Select(value => (double)value)], [.. seriesB.Select(value => (double)value)]);
+            var (before, after) = (Measure(metric, a), Measure(metric, b));
             yield return new DifferenceJson(
-                datacenter, metric.Name, Value(metric, a, seriesA), Value(metric, b, seriesB), verdict);
+                datacenter, metric.Name, before.Whole, after.Whole,
+                SeriesComparison.Compare(before.Series, after.Series),
+                RunChange.Of(before, after, metric.IsMoreBetter, tolerance));
         }
     }
 
-    private static decimal? Value(Metric metric, NumbersJson numbers, List<decimal> series) =>
-        numbers.IsUnknown ? null
-        : metric.Whole is { } whole ? whole(numbers)
-        : series.Count > 0 ? decimal.Round(series.Average(), 1) : null;
+    private static RunMetric Measure(Metric metric, (NumbersJson Numbers, TimelineJson? Timeline) run)
+    {
+        var series = Series(run.Timeline, metric);
+        var value = run.Numbers.IsUnknown ? null
+            : metric.Whole is { } whole ? whole(run.Numbers)
+            : series.Count > 0 ? decimal.Round(series.Average(), 1) : (decimal?)null;
+        return new RunMetric(value, [.. series.Select(one => (double)one)]);
+    }
 
     private static List<decimal> Series(TimelineJson? timeline, Metric metric) => timeline is null
         ? []
@@ -59,7 +82,10 @@ public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<Differen
 
     /// <param name="Whole">Of the whole run; null for the average of its intervals.</param>
     private sealed record Metric(
-        string Name, Func<NumbersJson, decimal?>? Whole, Func<IntervalJson, int, decimal?> Each);
+        string Name,
+        Func<NumbersJson, decimal?>? Whole,
+        Func<IntervalJson, int, decimal?> Each,
+        bool IsMoreBetter = false);
 }
 
 public sealed record RunJson(JobId Id, string Name, WallTime Submitted)
@@ -69,5 +95,11 @@ public sealed record RunJson(JobId Id, string Name, WallTime Submitted)
 
 /// <param name="Datacenter">Null for the whole job.</param>
 /// <param name="Verdict">Whether the runs differ by more than each of them varied.</param>
+/// <param name="Change">Whether B is better or worse than A.</param>
 public sealed record DifferenceJson(
-    string? Datacenter, string Metric, decimal? A, decimal? B, SeriesVerdict Verdict);
+    string? Datacenter,
+    string Metric,
+    decimal? A,
+    decimal? B,
+    SeriesVerdict Verdict,
+    [property: JsonConverter(typeof(LowerCamel<ChangeVerdict>))] ChangeVerdict Change);
