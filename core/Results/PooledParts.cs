@@ -63,5 +63,6 @@ internal static class PooledParts
         Timeline = sum.Timeline.Merge(other.Timeline),
         Notes = NoteCount.Merge(sum.Notes, other.Notes),
         Failures = FailureSample.Merge(sum.Failures, other.Failures),
+        Apart = ApartStats.Merge(sum.Apart, other.Apart),
     };
 }

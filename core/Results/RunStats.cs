@@ -78,6 +78,14 @@ public sealed partial record RunStats(
     [Field(20)]
     public bool IsLast { get; init; }
 
+    /// <summary>Null if it was not measured, as by load tools and before data format 8.</summary>
+    [Field(21)]
+    public TrafficStats? Traffic { get; init; }
+
+    /// <summary>The steps that are not load, by role.</summary>
+    [Field(22, CountMax = ApartStats.CountMax)]
+    public IReadOnlyList<ApartStats> Apart { get; init; } = [];
+
     /// <summary>Latencies from data format 1; empty in newer data.</summary>
     [Field(7, Name = "latency")]
     public LatencyDigest Digest { get; init; } = LatencyDigest.Empty;
@@ -93,6 +101,14 @@ public sealed partial record RunStats(
     /// <summary>The sum of many parts. Everything is exact, in any order, except for the peak.</summary>
     public static RunStats Sum(IEnumerable<RunStats> parts) =>
         parts.Aggregate(None, (sum, part) => sum.With(part));
+
+    /// <summary>The same steps as ones that are not load, so that they change no sum of the load.</summary>
+    public RunStats AsApart(StepRole role) => None with
+    {
+        Apart = ApartStats.Merge(Apart, [new ApartStats(role, Steps, Checks, ErrorKinds)]),
+        Notes = Notes,
+        Failures = Failures,
+    };
 
     /// <summary>Only the counts, without latencies and error kinds.</summary>
     public RunStats WithoutDetails() =>
@@ -110,6 +126,8 @@ public sealed partial record RunStats(
         Failed = Failed.Coarser(times),
         Lag = Lag.Coarser(times),
         Steps = [.. Steps.Select(step => step.Coarser(times))],
+        Traffic = Traffic?.Coarser(times),
+        Apart = [.. Apart.Select(apart => apart.WithSteps(step => step.Coarser(times)))],
     };
 
     /// <summary>Without latencies in the timeline, which are most of its size.</summary>
@@ -117,7 +135,7 @@ public sealed partial record RunStats(
 
     /// <summary>Only what concerns all steps and the whole time.</summary>
     public RunStats WithoutParts() =>
-        this with { Steps = [], Checks = [], Timeline = Timeline.Empty, Notes = [], Failures = [] };
+        this with { Steps = [], Checks = [], Timeline = Timeline.Empty, Notes = [], Failures = [], Apart = [] };
 
     /// <summary>With at most so many samples of failures.</summary>
     public RunStats WithFailuresUpTo(int countMax) =>
@@ -145,11 +163,13 @@ public sealed partial record RunStats(
         Timeline = Timeline.Merge(other.Timeline),
         Notes = other.Notes.Count == 0 ? Notes : NoteCount.Merge(Notes, other.Notes),
         Failures = FailureSample.Merge(Failures, other.Failures),
+        Traffic = TrafficStats.Merge(Traffic, other.Traffic),
+        Apart = ApartStats.Merge(Apart, other.Apart),
     };
 
     // Beyond the limit, the first kinds by name stay and the rest is summed. So the result does not depend on
     // the merge order.
-    private static List<ErrorCount> MergeKinds(IReadOnlyList<ErrorCount> a, IReadOnlyList<ErrorCount> b)
+    internal static List<ErrorCount> MergeKinds(IReadOnlyList<ErrorCount> a, IReadOnlyList<ErrorCount> b)
     {
         var sums = new SortedMap<string, long>();
         foreach (var kind in a.Concat(b)) Add(sums, kind.Kind, kind.Count);
@@ -187,11 +207,17 @@ public sealed partial record RunStats(
                 reader.Fail($"errorKinds[{i}] is out of order");
         }
 
-        // Sums over a whole job must fit 64 bits.
-        if (Steps.Sum(step => step.Requests) > JobLimits.CountMax)
+        CheckSums(ref reader, Steps, Checks);
+    }
+
+    // Sums over a whole job must fit 64 bits.
+    internal static void CheckSums(
+        ref FieldReader reader, IReadOnlyList<StepStats> steps, IReadOnlyList<CheckCount> checks)
+    {
+        if (steps.Sum(step => step.Requests) > JobLimits.CountMax)
             reader.Fail("steps have too many requests");
-        if (Checks.Sum(check => check.Passed) > JobLimits.CountMax
-            || Checks.Sum(check => check.Failed) > JobLimits.CountMax)
+        if (checks.Sum(check => check.Passed) > JobLimits.CountMax
+            || checks.Sum(check => check.Failed) > JobLimits.CountMax)
             reader.Fail("checks have too large counts");
     }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
 
@@ -42,6 +43,9 @@ public sealed record SeenRequest(int Step, string? Error)
     public long BodyBytes { get; init; }
 
     public Duration? Latency { get; init; }
+
+    /// <summary>The parts of its latency.</summary>
+    public IReadOnlyList<(Phase Phase, Duration Length)> Phases { get; init; } = [];
 
     public IReadOnlyList<RuleOutcome> Rules { get; init; } = [];
 

@@ -16,6 +16,10 @@ public sealed partial record StepStats(
     [Field(5, Presence.Optional)] LatencyHistogram Succeeded,
     [Field(6, Presence.Optional)] LatencyHistogram Failed)
 {
+    /// <summary>Null if it was not measured.</summary>
+    [Field(7)]
+    public TrafficStats? Traffic { get; init; }
+
     /// <summary>Latencies of all answers and timeouts.</summary>
     public LatencyHistogram Latency => Succeeded.Merge(Failed);
 
@@ -26,8 +30,13 @@ public sealed partial record StepStats(
             a, b, step => step.Name, (sum, step) => sum.Plus(step), JobLimits.StepsMax,
             step => step with { Name = NamedSums.Other });
 
-    internal StepStats Coarser(int times) =>
-        this with { Succeeded = Succeeded.Coarser(times), Failed = Failed.Coarser(times) };
+    internal StepStats Coarser(int times) => WithCoarserPhases(times) with
+    {
+        Succeeded = Succeeded.Coarser(times),
+        Failed = Failed.Coarser(times),
+    };
+
+    internal StepStats WithCoarserPhases(int times) => this with { Traffic = Traffic?.Coarser(times) };
 
     private void AfterRead(ref FieldReader reader)
     {
@@ -41,7 +50,10 @@ public sealed partial record StepStats(
         Errors + other.Errors,
         BytesReceived + Math.Min(other.BytesReceived, long.MaxValue - BytesReceived),
         Succeeded.Merge(other.Succeeded),
-        Failed.Merge(other.Failed));
+        Failed.Merge(other.Failed))
+    {
+        Traffic = TrafficStats.Merge(Traffic, other.Traffic),
+    };
 }
 
 /// <summary>How often a check of a step passed and failed.</summary>

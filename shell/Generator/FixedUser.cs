@@ -30,6 +30,8 @@ internal sealed class FixedUser : LoadUser
 
     public override bool IsOpen => _connection.IsOpen;
 
+    protected override (LoadMeter Meter, int Step) Counted => (_meter, 0);
+
     public override void Begin(long now, LoadMeter meter)
     {
         _meter = meter;
@@ -82,6 +84,6 @@ internal sealed class FixedUser : LoadUser
         Loop.Plan.Delay(this, 0);
     }
 
-    private SeenRequest Seen(string? error) =>
-        RequestWatch.WithRequest(new SeenRequest(0, error), _target.Origin, _request.Bytes.Span);
+    private SeenRequest Seen(string? error) => RequestWatch.WithRequest(
+        new SeenRequest(0, error) { Phases = Timing.Phases() }, _target.Origin, _request.Bytes.Span);
 }

@@ -23,8 +23,11 @@ internal sealed class LoadLoop(
     private readonly DeadlineQueue<LoadConnection> _waiting = new(connection => connection.Deadline);
 
     // For addresses that do not answer.
-    private readonly DeadlineQueue<SocketConnection> _connecting =
-        new(connection => connection.ConnectDeadline);
+    private readonly DeadlineQueue<Link> _connecting = new(link => link.ConnectDeadline);
+
+    // By number; null where a number is free.
+    private readonly List<Link?> _links = [];
+    private readonly Stack<int> _freeLinks = new();
 
     private readonly PriorityQueue<LoadUser, long> _thinking = new();
 
@@ -41,6 +44,8 @@ internal sealed class LoadLoop(
 
     /// <summary>What was received last, whoever received it.</summary>
     public byte[] Buffer { get; } = GC.AllocateUninitializedArray<byte>(BufferBytes, pinned: true);
+
+    public Origins Origins => origins;
 
     public TlsSettings Tls => origins.Tls;
 
@@ -128,11 +133,31 @@ internal sealed class LoadLoop(
     /// <summary>Wakes the user at an instant, unless the load is over by then.</summary>
     public void Sleep(LoadUser user, long until) => _thinking.Enqueue(user, until);
 
-    /// <summary>Watches a new socket of a connection; the key that its events have.</summary>
-    public long Watch(SocketConnection connection, int socket, DescriptorEvents events)
+    /// <summary>Returns the number of a new link.</summary>
+    public int Add(Link link)
+    {
+        if (_freeLinks.TryPop(out var number))
+        {
+            _links[number] = link;
+            return number;
+        }
+
+        _links.Add(link);
+        return _links.Count - 1;
+    }
+
+    public void Remove(Link link)
+    {
+        if (_links[link.Number] != link) return;
+        _links[link.Number] = null;
+        _freeLinks.Push(link.Number);
+    }
+
+    /// <summary>Watches a new socket of a link; the key that its events have.</summary>
+    public long Watch(Link link, int socket, DescriptorEvents events)
     {
         // Events of the socket before it may still be to come.
-        var key = ((long)++_sockets << 32) | (uint)connection.Number;
+        var key = ((long)++_sockets << 32) | (uint)link.Number;
         Queue.Watch(socket, events, key);
         return key;
     }
@@ -140,10 +165,9 @@ internal sealed class LoadLoop(
     /// <summary>A request of the connection is under way from now on.</summary>
     public void Await(LoadConnection connection, long timeout) => _waiting.Add(connection.Waiting, timeout);
 
-    /// <summary>The connection waits for an address to answer, until its
-    /// <see cref="SocketConnection.ConnectDeadline"/>.</summary>
-    public void AwaitConnect(SocketConnection connection, long length) =>
-        _connecting.Add(connection.Connecting, length);
+    /// <summary>The link waits for an address to answer, until its
+    /// <see cref="Link.ConnectDeadline"/>.</summary>
+    public void AwaitConnect(Link link, long length) => _connecting.Add(link.Connecting, length);
 
     public void Dispose()
     {
@@ -156,16 +180,16 @@ internal sealed class LoadLoop(
     {
         var (key, events) = told;
         if (key == ProbeKey) _probe.Read(meter, now);
-        // The lower half is the connection's number.
-        else if (key > 0)
-            ((SocketConnection)_connections[(int)(key & int.MaxValue)]).OnReady(key, events, now);
+        // The lower half is the link's number.
+        else if (key > 0) _links[(int)(key & int.MaxValue)]?.OnReady(key, events, now);
     }
 
     private void OnAddresses()
     {
         _addresses = origins.Version;
-        foreach (var connection in _connections.OfType<SocketConnection>())
-            if (connection.IsLookingUp) connection.LookUp();
+        // Its owner can add links when one fails.
+        for (var i = 0; i < _links.Count; i++)
+            if (_links[i] is { IsLookingUp: true } link) link.LookUp();
     }
 
     private void StopAll()

@@ -15,7 +15,34 @@ internal abstract class LoadUser(LoadLoop loop, int number)
     /// <summary>When its run began, if its plan wants to know how long it takes; else 0.</summary>
     public long Began { get; set; }
 
+    /// <summary>Of the request under way, or the last one.</summary>
+    public RequestTiming Timing { get; } = new();
+
     protected LoadLoop Loop { get; } = loop;
+
+    /// <summary>Where the request under way counts.</summary>
+    protected virtual (LoadMeter Meter, int Step) Counted => (Loop.Meter, 0);
+
+    /// <summary>Counts its <see cref="Timing"/>, just before it is told how the request ended.</summary>
+    public void RecordTiming()
+    {
+        var (meter, step) = Counted;
+        meter.Time(step, Timing);
+    }
+
+    /// <summary>An event of a streamed answer has come.</summary>
+    public void RecordEvent(long now)
+    {
+        var ((meter, step), (phase, nanoseconds)) = (Counted, Timing.Event(now));
+        meter.Time(step, phase, nanoseconds);
+    }
+
+    /// <summary>It has sent a message over a WebSocket.</summary>
+    public void RecordMessage(int bytes)
+    {
+        var (meter, step) = Counted;
+        meter.Sent(step, bytes);
+    }
 
     /// <param name="meter">Takes what it measures.</param>
     public abstract void Begin(long now, LoadMeter meter);

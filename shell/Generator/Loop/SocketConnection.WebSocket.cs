@@ -12,8 +12,6 @@ internal sealed partial class SocketConnection
     // For a server that keeps the connection open.
     private const long ClosingNanosecondsMax = 1_000_000_000;
 
-    // Sends over a connection without TLS.
-    private SocketStream? _plain;
     private MessageChannel? _channel;
 
     public bool IsWebSocket => _channel is not null;
@@ -25,11 +23,12 @@ internal sealed partial class SocketConnection
     public void SendText(ReadOnlyMemory<byte> text)
     {
         _channel!.Send(text);
+        _user.RecordMessage(text.Length);
         WatchUnsent();
     }
 
     /// <summary>Whether the socket could not take all messages yet.</summary>
-    public bool HasUnsent => _tls?.HasUnsent ?? _plain!.HasUnsent;
+    public bool HasUnsent => _link.HasUnsent;
 
     private IMessageUser Listener => (IMessageUser)_user;
 
@@ -80,23 +79,16 @@ internal sealed partial class SocketConnection
     // The server has agreed; it can have sent messages right after that.
     private void BeginMessages(ReadOnlyMemory<byte> rest, long now)
     {
-        if (_tls is null) _plain = new SocketStream(_socket);
-        var channel = _channel = new MessageChannel(SendFrame);
+        var channel = _channel = new MessageChannel(_link.Send);
+        _user.Timing.Answered(_answer.Status);
         End();
         _user.OnAnswer(_answer.Status, _answer.BodyBytes, now - _from, now);
         if (_channel == channel) TakeMessages(rest, now);
     }
 
-    private void SendFrame(ReadOnlyMemory<byte> frame)
-    {
-        if (_tls is null) _plain!.Send(frame.Span);
-        else _tls.Send(frame);
-    }
-
     private void Listen(long now)
     {
-        _tls?.Continue();
-        _plain?.Continue();
+        _link.Continue();
         if (_stage == Stage.Flushing && !HasUnsent)
         {
             End();
@@ -104,10 +96,10 @@ internal sealed partial class SocketConnection
         }
 
         // The socket does not tell what TLS holds already, so that has to be read to its end.
-        var reads = _tls is null ? 1 : TlsReadsMax;
+        var reads = _link.Tls is null ? 1 : TlsReadsMax;
         while (reads-- > 0 && _channel is not null)
         {
-            var received = Receive();
+            var received = _link.Receive();
             if (received == SocketResults.WouldWait)
             {
                 WatchUnsent();
@@ -120,8 +112,7 @@ internal sealed partial class SocketConnection
         }
 
         if (_channel is null) return;
-        if (_tls is null) WatchUnsent();
-        else Watch(Reading | DescriptorEvents.Writable);
+        _link.Watch(_link.Tls is not null || _link.HasUnsent);
     }
 
     private void TakeMessages(ReadOnlyMemory<byte> bytes, long now)

@@ -1,41 +1,28 @@
-using System.Net;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Generator.Http;
 using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
-using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Loop;
 
 /// <summary>Speaks HTTP/1.1 over a connection that it makes, keeps and replaces.</summary>
 /// <remarks>Each request is written at most once and told exactly once.</remarks>
-internal sealed partial class SocketConnection : LoadConnection
+internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 {
-    private const DescriptorEvents Reading = DescriptorEvents.Readable | DescriptorEvents.Ended;
-
     private const int TlsReadsMax = 16;
 
-    private enum Stage : byte { Free, LookingUp, Connecting, Securing, Asking, Flushing, Listening, Closing }
+    private enum Stage : byte { Free, Linking, Asking, Flushing, Listening, Closing }
 
     private readonly LoadLoop _loop;
     private readonly LoadUser _user;
-    private readonly TargetAddresses _known;
+    private readonly Link _link;
     private readonly AnswerReader _answer = new();
 
     private Stage _stage;
-    private int _socket = -1;
-    private long _key;
-    private DescriptorEvents _watched;
-    private TlsSession? _tls;
-    private IPEndPoint? _endpoint;
-    private AddressList? _addresses;
 
-    // Where the next connection is tried, which of these is next, and what tells best why none was made.
-    private IReadOnlyList<IPEndPoint> _endpoints = [];
-    private int _next;
-    private int _error;
-    private int _errorWeight;
+    // Whether no request has been timed with the making of the link yet.
+    private bool _isLinkNew;
 
     // What of the request the socket has taken, and since when its latency counts.
     private OutgoingRequest _request = new();
@@ -46,21 +33,19 @@ internal sealed partial class SocketConnection : LoadConnection
     /// <param name="user">Is told how each request ends.</param>
     public SocketConnection(
         LoadLoop loop, Origin origin, TargetAddresses addresses, int number, LoadUser user)
+        : base(origin, number) =>
+        (_loop, _user, _link) = (loop, user, new Link(loop, origin, addresses, this));
+
+    /// <param name="link">Becomes its own. If it is open, the first request counts as having waited for
+    /// it.</param>
+    public SocketConnection(LoadLoop loop, Origin origin, Link link, int number, LoadUser user)
         : base(origin, number)
     {
-        (_loop, _known, _user) = (loop, addresses, user);
-        Connecting = new LinkedListNode<SocketConnection>(this);
+        (_loop, _user, _link, _isLinkNew) = (loop, user, link, link.IsOpen);
+        link.Owner = this;
     }
 
-    /// <summary>Its place among those that wait for an address to answer.</summary>
-    public LinkedListNode<SocketConnection> Connecting { get; }
-
-    /// <summary>When the next address is tried.</summary>
-    public long ConnectDeadline { get; private set; }
-
-    public override bool IsOpen => _socket >= 0;
-
-    public bool IsLookingUp => _stage == Stage.LookingUp;
+    public override bool IsOpen => _link.IsOpen;
 
     public override void Send(OutgoingRequest request, long from, long now)
     {
@@ -68,54 +53,36 @@ internal sealed partial class SocketConnection : LoadConnection
         (_request, _from, _sent) = (request, from, 0);
         _timeout = request.TimeoutNanoseconds;
         Deadline = now + _timeout;
+        _user.Timing.Begin(from);
         _answer.Begin(request.IsHead, request.Capture);
         _loop.Await(this, _timeout);
-        if (_socket >= 0 && !IsUsable()) Close();
-        if (_socket < 0) LookUp();
-        else Ask();
-    }
-
-    /// <summary>Takes up a request that waits for the target's name.</summary>
-    public void LookUp()
-    {
-        _stage = Stage.LookingUp;
-        if (_known.Current is not { } addresses) return;
-        if (addresses.IsForbidden)
+        // Not when the server has closed it, has sent something that nobody asked for, or has moved.
+        if (_link.IsOpen && _link.IsCurrent() && IsQuiet())
         {
-            EndUnsent(RequestErrors.NotAllowed);
+            Ask();
             return;
         }
 
-        // A failed look-up is not taken for an answer twice: the next one may find something.
-        if (addresses.IsEmpty && addresses == _addresses) return;
-        _addresses = addresses;
-        if (addresses.IsEmpty)
-        {
-            Fail(RequestErrors.NameNotResolved);
-            return;
-        }
-
-        _endpoints = _known.InOrder(addresses, Number, MonotonicClock.Nanoseconds);
-        (_next, _error, _errorWeight) = (0, 0, 0);
-        Connect();
+        Close();
+        (_stage, _isLinkNew) = (Stage.Linking, true);
+        _link.Open(request.ConnectNanoseconds);
     }
 
-    /// <summary>Gives up an address that does not answer, if there is another one.</summary>
-    public void MoveOn(long now)
+    void ILinkOwner.OnLinked() => Ask();
+
+    void ILinkOwner.OnLinkFailed(string error) => Fail(error);
+
+    void ILinkOwner.OnLinkRefused(string limit)
     {
-        Deadlines.Remove(Connecting);
-        _known.Avoid(_endpoint!, now);
-        if (_next == _endpoints.Count) return;
-        Note(SocketResults.TimedOut);
-        Connect();
+        // What was not sent is no request.
+        _stage = Stage.Free;
+        End();
+        _user.OnRefused(limit);
     }
 
-    /// <summary>Goes on after events of its socket; those of an earlier one are ignored.</summary>
-    public void OnReady(long key, DescriptorEvents events, long now)
+    void ILinkOwner.OnReady(DescriptorEvents events, long now)
     {
-        if (key != _key) return;
-        if (_stage == Stage.Connecting) OnConnected();
-        else if (_channel is not null) Listen(now);
+        if (_channel is not null) Listen(now);
         else if (_stage != Stage.Free) Continue(events, now);
         else if (!IsQuiet()) Close();
     }
@@ -124,6 +91,7 @@ internal sealed partial class SocketConnection : LoadConnection
     {
         if (TryEndClosing()) return;
         Close();
+        _user.Timing.TimedOut(now);
         End();
         _user.OnTimedOut(Math.Max(now - _from, _timeout), now);
     }
@@ -138,157 +106,65 @@ internal sealed partial class SocketConnection : LoadConnection
         _user.OnStopped(wasSent);
     }
 
-    public override void Dispose() => Close();
+    public override void Dispose()
+    {
+        Close();
+        _link.Dispose();
+    }
 
     private void Close()
     {
         _channel?.Dispose();
-        (_channel, _plain, Ended) = (null, null, null);
-        _tls?.Dispose();
-        _tls = null;
-        Deadlines.Remove(Connecting);
-        if (_socket >= 0) Os.Sockets.Close(_socket);
-        _socket = -1;
-        _key = -1;
-    }
-
-    // Not when the server has closed it, has sent something that nobody asked for, or has another address.
-    private bool IsUsable()
-    {
-        var addresses = _known.Current;
-        if (addresses != _addresses && addresses is { IsEmpty: false })
-        {
-            if (!addresses.Has(_endpoint!)) return false;
-            _addresses = addresses;
-        }
-
-        return IsQuiet();
+        (_channel, Ended) = (null, null);
+        _link.Close();
     }
 
     // TLS has messages of its own, which come at any time and are no answer.
     private bool IsQuiet()
     {
-        _tls?.Continue();
-        return Receive() == SocketResults.WouldWait;
-    }
-
-    // Tries one address after another.
-    private void Connect()
-    {
-        while (_next < _endpoints.Count)
-        {
-            Close();
-            (_endpoint, _stage) = (_endpoints[_next++], Stage.Connecting);
-            _socket = Os.Sockets.Open(_endpoint.AddressFamily);
-            var error = _socket < 0 ? _socket : Os.Sockets.Connect(_socket, _endpoint.Serialize());
-            if (error is 0 or SocketResults.InProgress)
-            {
-                _key = _loop.Watch(this, _socket, _watched = DescriptorEvents.Writable);
-                ConnectDeadline = MonotonicClock.Nanoseconds + _request.ConnectNanoseconds;
-                _loop.AwaitConnect(this, _request.ConnectNanoseconds);
-                return;
-            }
-
-            Note(error);
-        }
-
-        if (RequestErrors.OwnLimit(_error) is { } limit) EndUnsent(limit);
-        else Fail(RequestErrors.Of(_error));
-    }
-
-    private void Note(int error)
-    {
-        var weight = RequestErrors.WeightOf(error, _endpoint!.AddressFamily);
-        if (weight > _errorWeight) (_error, _errorWeight) = (error, weight);
-    }
-
-    private void OnConnected()
-    {
-        var error = Os.Sockets.ErrorOf(_socket);
-        if (error != 0)
-        {
-            Note(error);
-            Connect();
-            return;
-        }
-
-        Deadlines.Remove(Connecting);
-        _known.Trust(_endpoint!);
-        Watch(Reading);
-        if (!Origin.IsTls)
-        {
-            Ask();
-            return;
-        }
-
-        _stage = Stage.Securing;
-        _tls = new TlsSession(_socket, Origin.ServerName, _loop.Tls);
-        Secure();
-    }
-
-    private void Secure()
-    {
-        if (_tls!.IsSecured == true) Ask();
-        else if (_tls.IsSecured == false)
-            Fail(_tls.Error == 0 ? RequestErrors.TlsFailed : RequestErrors.Of(_tls.Error));
-        else WatchUnsent();
+        _link.Continue();
+        return _link.Receive() == SocketResults.WouldWait;
     }
 
     private void Ask()
     {
         _stage = Stage.Asking;
-        if (_tls is null)
-        {
-            SendRest();
-            return;
-        }
-
-        _sent = _request.Bytes.Length;
-        _tls.Send(_request.Bytes);
-        WatchUnsent();
+        SendRest();
     }
 
     private void SendRest()
     {
-        var sent = Os.Sockets.Send(_socket, _request.Bytes.Span[_sent..]);
-        if (sent > 0) _sent += sent;
-        // After an error nothing more can be sent; there may be an answer all the same.
-        else if (sent != SocketResults.WouldWait) _sent = _request.Bytes.Length;
+        _sent += _link.SendSome(_request.Bytes[_sent..]);
         WatchUnsent();
     }
 
     private void Continue(DescriptorEvents events, long now)
     {
-        _tls?.Continue();
-        if (_stage == Stage.Securing)
-        {
-            Secure();
-            return;
-        }
-
-        if (_tls is not null) WatchUnsent();
+        _link.Continue();
+        if (_link.Tls is not null) WatchUnsent();
         else if (events.HasFlag(DescriptorEvents.Writable) && _sent < _request.Bytes.Length) SendRest();
-        if (_tls is not null || (events & ~DescriptorEvents.Writable) != 0) ReadAnswer(now);
+        if (_link.Tls is not null || (events & ~DescriptorEvents.Writable) != 0) ReadAnswer(now);
     }
 
     private void ReadAnswer(long now)
     {
         // The socket does not tell what TLS holds already, so that has to be read to its end.
-        var reads = _tls is null ? 1 : TlsReadsMax;
+        var reads = _link.Tls is null ? 1 : TlsReadsMax;
         while (reads-- > 0 && _stage == Stage.Asking)
         {
-            var received = Receive();
+            var received = _link.Receive();
             if (received == SocketResults.WouldWait) return;
             if (received > 0) Take(received, now);
             else OnClosed(received, now);
         }
 
         // Others have their turn. A socket that can be written to brings this one back at once.
-        if (_tls is not null && _stage == Stage.Asking) Watch(Reading | DescriptorEvents.Writable);
+        if (_link.Tls is not null && _stage == Stage.Asking) _link.Watch(wantsToWrite: true);
     }
 
     private void Take(int received, long now)
     {
+        _user.Timing.Received(now);
         switch (_answer.Read(_loop.Buffer.AsSpan(0, received), out var used))
         {
             case AnswerProgress.Complete when _request.IsHandshake && _answer.Status == 101:
@@ -320,7 +196,9 @@ internal sealed partial class SocketConnection : LoadConnection
     private void Complete(long now, bool isKept)
     {
         // What is left of the request would be taken for the start of the next one.
-        if (!isKept || _sent < _request.Bytes.Length || _tls is { HasUnsent: true }) Close();
+        if (!isKept || _sent < _request.Bytes.Length || _link.HasUnsent) Close();
+        _user.Timing.Received(now);
+        _user.Timing.Answered(_answer.Status);
         End();
         _user.OnAnswer(_answer.Status, _answer.BodyBytes, now - _from, now);
     }
@@ -332,32 +210,21 @@ internal sealed partial class SocketConnection : LoadConnection
         _user.OnFailed(error, MonotonicClock.Nanoseconds);
     }
 
-    private void EndUnsent(string limit)
-    {
-        Close();
-        End();
-        _user.OnRefused(limit);
-    }
-
     private void End()
     {
+        if (_stage is Stage.Linking or Stage.Asking) RecordTiming();
         _stage = Stage.Free;
         Deadlines.Remove(Waiting);
     }
 
-    private int Receive() =>
-        _tls is null ? Os.Sockets.Receive(_socket, _loop.Buffer) : _tls.Receive(_loop.Buffer);
-
-    private void WatchUnsent()
+    private void RecordTiming()
     {
-        var isUnsent = _tls?.HasUnsent ?? _plain?.HasUnsent ?? _sent < _request.Bytes.Length;
-        Watch(isUnsent ? Reading | DescriptorEvents.Writable : Reading);
+        if (_isLinkNew) _user.Timing.Linked(_link.Times);
+        _isLinkNew = false;
+        _user.Timing.Sent(_sent);
+        _user.RecordTiming();
     }
 
-    private void Watch(DescriptorEvents events)
-    {
-        if (_watched == events) return;
-        _watched = events;
-        _loop.Queue.Change(_socket, events, _key);
-    }
+    private void WatchUnsent() =>
+        _link.Watch(_link.HasUnsent || (_stage == Stage.Asking && _sent < _request.Bytes.Length));
 }

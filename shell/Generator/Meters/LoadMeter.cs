@@ -10,7 +10,7 @@ namespace Hyperscale.Det.Shell.Generator.Meters;
 /// <summary>Counts what the requests of one loop came to.</summary>
 /// <remarks>Each request is told exactly once. Every answer has a latency, whatever its status, and a timeout
 /// has what was waited. A request that failed without an answer, or was cut off, has none. The loop writes,
-/// and the thread that reports reads.</remarks>
+/// and the thread that reports reads. Steps that are not load count only for themselves.</remarks>
 /// <param name="steps">The steps that requests belong to; none for a load of one request.</param>
 /// <param name="watch">Null if nobody looks at single requests.</param>
 internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? watch = null)
@@ -23,6 +23,12 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
     private readonly HistogramRecorder _failed = new();
     private readonly HistogramRecorder _lag = new();
     private readonly SortedDictionary<string, long> _errorKinds = new(StringComparer.Ordinal);
+
+    // Of the steps that are not load, by role.
+    private readonly Dictionary<StepRole, SortedDictionary<string, long>> _apartKinds = [];
+
+    // Of a load without steps.
+    private readonly TrafficMeter _traffic = new();
     private readonly Dictionary<string, long> _notes = [];
     private TimelineRecorder? _timeline;
     private long _began;
@@ -49,11 +55,12 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
     {
         lock (_lock)
         {
+            StepOf(step)?.Answer(nanoseconds, bytes);
+            if (IsApart(step)) return;
             _requests++;
             _bytes += bytes;
             _succeeded.Record(nanoseconds);
             TakeRecent(nanoseconds);
-            StepOf(step)?.Answer(nanoseconds, bytes);
             _timeline?.Request(now - _began, isError: false, nanoseconds);
         }
     }
@@ -63,10 +70,10 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
     {
         lock (_lock)
         {
-            CountError(error);
+            StepOf(step)?.Fail(nanoseconds, bytes);
+            if (!CountError(step, error)) return;
             _bytes += bytes;
             _failed.Record(nanoseconds);
-            StepOf(step)?.Fail(nanoseconds, bytes);
             _timeline?.Request(now - _began, isError: true, nanoseconds);
         }
     }
@@ -77,10 +84,10 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
     {
         lock (_lock)
         {
-            CountError(error);
+            StepOf(step)?.Fail(nanoseconds, 0);
+            if (!CountError(step, error)) return;
             _failed.Record(nanoseconds);
             TakeRecent(nanoseconds);
-            StepOf(step)?.Fail(nanoseconds, 0);
             _timeline?.Request(now - _began, isError: true, nanoseconds);
         }
     }
@@ -90,8 +97,8 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
     {
         lock (_lock)
         {
-            CountError(error);
             StepOf(step)?.Fail();
+            if (!CountError(step, error)) return;
             _timeline?.Request(now - _began, isError: true, latency: null);
         }
     }
@@ -102,8 +109,9 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
     {
         lock (_lock)
         {
-            _requests++;
             StepOf(step)?.Unanswered();
+            if (IsApart(step)) return;
+            _requests++;
             _timeline?.Request(MonotonicClock.Nanoseconds - _began, isError: false, latency: null);
         }
     }
@@ -124,13 +132,38 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
     public void Refuse(string limit, long arrivals)
     {
         Drop(arrivals);
-        lock (_lock) CountKind(limit, arrivals);
+        lock (_lock) CountKind(_errorKinds, limit, arrivals);
+    }
+
+    /// <summary>A request of a step was never sent. It counts as dropped if the step is load.</summary>
+    public void Refuse(int step, string limit)
+    {
+        if (!IsApart(step)) Drop(1);
+        lock (_lock) CountKind(KindsOf(step), limit, 1);
+    }
+
+    /// <summary>Where the time of a request went, however it ended.</summary>
+    public void Time(int step, RequestTiming timing)
+    {
+        lock (_lock) TrafficOf(step).Take(timing);
+    }
+
+    /// <summary>How long an event of a streamed answer took.</summary>
+    public void Time(int step, Phase phase, long nanoseconds)
+    {
+        lock (_lock) TrafficOf(step).Record(phase, nanoseconds);
+    }
+
+    /// <summary>Bytes that were sent outside of a request.</summary>
+    public void Sent(int step, long bytes)
+    {
+        lock (_lock) TrafficOf(step).Sent(bytes);
     }
 
     /// <summary>Names a reason among the kinds of errors, which is none.</summary>
     public void Note(string reason)
     {
-        lock (_lock) CountKind(reason, 1);
+        lock (_lock) CountKind(_errorKinds, reason, 1);
     }
 
     /// <summary>Counts something for the notes of the result.</summary>
@@ -175,12 +208,16 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
         TDigest latest;
         (HistogramRecorder Succeeded, HistogramRecorder Failed, HistogramRecorder Lag) latencies;
         List<StepMeter> copies;
+        TrafficMeter traffic;
+        Dictionary<StepRole, List<ErrorCount>> apartKinds;
         lock (_lock)
         {
             (latest, _recent) = (_recent, new TDigest());
             latencies = (_succeeded.Copy(), _failed.Copy(), _lag.Copy());
             copies = [.. steps.Select(step => step.Copy())];
-            var kinds = new List<ErrorCount>(_errorKinds.Select(k => new ErrorCount(k.Key, k.Value)));
+            traffic = _traffic.Copy();
+            apartKinds = _apartKinds.ToDictionary(role => role.Key, role => Listed(role.Value));
+            var kinds = Listed(_errorKinds);
             counts = new RunStats(_requests, _errors, _dropped, _bytes, LatencyHistogram.Empty, kinds)
             {
                 Timeline = _timeline?.ToTimeline(MonotonicClock.Nanoseconds - _began) ?? Timeline.Empty,
@@ -189,33 +226,63 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
         }
 
         recent.Merge(latest);
+        var roles = copies.ToLookup(step => step.Role);
+        List<StepStats> loaded = [.. roles[StepRole.Load].Select(step => step.ToStats())];
         return counts with
         {
             Succeeded = latencies.Succeeded.ToHistogram(),
             Failed = latencies.Failed.ToHistogram(),
             Lag = latencies.Lag.ToHistogram(),
-            Steps = [.. copies.Select(step => step.ToStats())],
-            Checks = [.. copies.SelectMany(step => step.ToChecks())],
+            Steps = loaded,
+            Checks = [.. roles[StepRole.Load].SelectMany(step => step.ToChecks())],
+            Traffic = steps.Count == 0
+                ? traffic.ToStats(counts.Requests)
+                : loaded.Select(step => step.Traffic).Aggregate((TrafficStats?)null, TrafficStats.Merge),
+            Apart =
+            [
+                .. roles.Where(role => role.Key != StepRole.Load).Select(role => new ApartStats(
+                    role.Key,
+                    [.. role.Select(step => step.ToStats())],
+                    [.. role.SelectMany(step => step.ToChecks())],
+                    apartKinds.GetValueOrDefault(role.Key, []))),
+            ],
             Failures = watch?.Samples() ?? [],
         };
     }
 
     private StepMeter? StepOf(int step) => steps.Count == 0 ? null : steps[step];
 
-    private void CountError(string error)
+    private TrafficMeter TrafficOf(int step) => StepOf(step)?.Traffic ?? _traffic;
+
+    private bool IsApart(int step) => StepOf(step) is { Role: not StepRole.Load };
+
+    private SortedDictionary<string, long> KindsOf(int step)
     {
+        if (!IsApart(step)) return _errorKinds;
+        if (_apartKinds.TryGetValue(steps[step].Role, out var kinds)) return kinds;
+        return _apartKinds[steps[step].Role] = new SortedDictionary<string, long>(StringComparer.Ordinal);
+    }
+
+    // False if the step is not load.
+    private bool CountError(int step, string error)
+    {
+        CountKind(KindsOf(step), error, 1);
+        if (IsApart(step)) return false;
         _requests++;
         _errors++;
-        CountKind(error, 1);
+        return true;
     }
 
     // Names of the user's can be in the kinds, so there can be many and long ones.
-    private void CountKind(string kind, long count)
+    private static void CountKind(SortedDictionary<string, long> kinds, string kind, long count)
     {
         kind = ClippedText.Of(kind, JobLimits.NameLengthMax);
-        if (_errorKinds.Count >= JobLimits.ErrorKindsMax && !_errorKinds.ContainsKey(kind)) kind = "other";
-        _errorKinds[kind] = _errorKinds.GetValueOrDefault(kind) + count;
+        if (kinds.Count >= JobLimits.ErrorKindsMax && !kinds.ContainsKey(kind)) kind = "other";
+        kinds[kind] = kinds.GetValueOrDefault(kind) + count;
     }
+
+    private static List<ErrorCount> Listed(SortedDictionary<string, long> kinds) =>
+        [.. kinds.Select(kind => new ErrorCount(kind.Key, kind.Value))];
 
     private void TakeRecent(long nanoseconds) =>
         _recent.Add(Math.Clamp(nanoseconds, 0, LatencyDigest.LatencyMax.Nanoseconds));

@@ -9,16 +9,20 @@ namespace Hyperscale.Det.Shell.Generator.Meters;
 /// <summary>Adds up what the loops of a load count.</summary>
 /// <param name="steps">None for a load of one request.</param>
 /// <param name="makeWatch">For each loop; null if nobody looks at single requests.</param>
+/// <param name="roleOf">By the index of a step; null if all are load.</param>
 internal sealed class LoadRecorder(
-    int loops, IReadOnlyList<StepSpec> steps, Func<RequestWatch>? makeWatch = null)
+    int loops,
+    IReadOnlyList<StepSpec> steps,
+    Func<RequestWatch>? makeWatch = null,
+    Func<int, StepRole>? roleOf = null)
 {
     private readonly LoadMeter[] _meters =
-        [.. Enumerable.Range(0, loops).Select(_ => MeterOf(steps, makeWatch?.Invoke()))];
+        [.. Enumerable.Range(0, loops).Select(_ => MeterOf(steps, makeWatch?.Invoke(), roleOf))];
 
     private long _began = long.MaxValue;
 
     /// <summary>Takes what does not count.</summary>
-    public LoadMeter Ignored { get; } = MeterOf(steps, null);
+    public LoadMeter Ignored { get; } = MeterOf(steps, null, roleOf);
 
     public LoadMeter this[int loop] => _meters[loop];
 
@@ -42,6 +46,7 @@ internal sealed class LoadRecorder(
         return new MeasuredLoad(sum, LatencyDigest.Of(recent));
     }
 
-    private static LoadMeter MeterOf(IReadOnlyList<StepSpec> steps, RequestWatch? watch) =>
-        new([.. steps.Select(step => new StepMeter(step))], watch);
+    private static LoadMeter MeterOf(
+        IReadOnlyList<StepSpec> steps, RequestWatch? watch, Func<int, StepRole>? roleOf) =>
+        new([.. steps.Select((step, i) => new StepMeter(step, roleOf?.Invoke(i) ?? StepRole.Load))], watch);
 }

@@ -5,7 +5,7 @@ using Hyperscale.Det.Scenarios;
 namespace Hyperscale.Det.Shell.Generator.Meters;
 
 /// <summary>Counts the requests of one step and its checks. Its <see cref="LoadMeter"/> locks it.</summary>
-internal sealed class StepMeter(StepSpec step)
+internal sealed class StepMeter(StepSpec step, StepRole role = StepRole.Load)
 {
     private HistogramRecorder _succeeded = new();
     private HistogramRecorder _failed = new();
@@ -14,6 +14,10 @@ internal sealed class StepMeter(StepSpec step)
     private long _requests;
     private long _errors;
     private long _bytes;
+
+    public StepRole Role => role;
+
+    public TrafficMeter Traffic { get; private set; } = new();
 
     public void Answer(long nanoseconds, long bytes)
     {
@@ -50,11 +54,15 @@ internal sealed class StepMeter(StepSpec step)
         var copy = (StepMeter)MemberwiseClone();
         (copy._succeeded, copy._failed) = (_succeeded.Copy(), _failed.Copy());
         copy._failedChecks = [.. _failedChecks];
+        copy.Traffic = Traffic.Copy();
         return copy;
     }
 
     public StepStats ToStats() =>
-        new(step.Name, _requests, _errors, _bytes, _succeeded.ToHistogram(), _failed.ToHistogram());
+        new(step.Name, _requests, _errors, _bytes, _succeeded.ToHistogram(), _failed.ToHistogram())
+        {
+            Traffic = Traffic.ToStats(_requests),
+        };
 
     public IEnumerable<CheckCount> ToChecks() => step.Checks.Select((check, i) =>
         new CheckCount(step.Name, check.Name, _checked - _failedChecks[i], _failedChecks[i]));

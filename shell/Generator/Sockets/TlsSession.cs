@@ -15,11 +15,11 @@ internal sealed class TlsSession : IDisposable
     private readonly byte[] _received = new byte[RecordBytesMax];
     private Task<int>? _read;
 
-    public TlsSession(int socket, string serverName, TlsSettings settings)
+    public TlsSession(int socket, SslClientAuthenticationOptions options)
     {
         _socket = new SocketStream(socket);
         _tls = new SslStream(_socket);
-        _handshake = _tls.AuthenticateAsClientAsync(settings.OptionsFor(serverName));
+        _handshake = _tls.AuthenticateAsClientAsync(options);
     }
 
     public bool HasUnsent => _socket.HasUnsent;
@@ -29,6 +29,12 @@ internal sealed class TlsSession : IDisposable
 
     /// <summary>Whether both sides have agreed; null while they have not.</summary>
     public bool? IsSecured => _handshake.IsCompleted ? _handshake.IsCompletedSuccessfully : null;
+
+    /// <summary>The name of the error, if they could not agree.</summary>
+    public string Failure => Error == 0 ? RequestErrors.TlsFailed : RequestErrors.Of(Error);
+
+    /// <summary>Whether they have agreed on HTTP/2.</summary>
+    public bool IsHttp2 => _tls.NegotiatedApplicationProtocol == SslApplicationProtocol.Http2;
 
     /// <summary>Goes on with what had to wait for the socket.</summary>
     public void Continue() => _socket.Continue();

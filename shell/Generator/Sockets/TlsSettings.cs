@@ -4,6 +4,9 @@ using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.Shell.Generator.Sockets;
 
+/// <summary>The versions of HTTP that a TLS handshake offers (ALPN).</summary>
+internal enum HttpOffer : byte { Http1, Http2, Both }
+
 /// <summary>Which servers are trusted, and how this side identifies itself.</summary>
 internal sealed class TlsSettings
 {
@@ -39,7 +42,10 @@ internal sealed class TlsSettings
     }
 
     /// <param name="isHttp2">Whether HTTP/2 is to be spoken, and nothing else.</param>
-    public SslClientAuthenticationOptions OptionsFor(string serverName, bool isHttp2 = false)
+    public SslClientAuthenticationOptions OptionsFor(string serverName, bool isHttp2) =>
+        OptionsFor(serverName, isHttp2 ? HttpOffer.Http2 : HttpOffer.Http1);
+
+    public SslClientAuthenticationOptions OptionsFor(string serverName, HttpOffer offer = HttpOffer.Http1)
     {
         // A certificate that the server does not send is not fetched: the loop would stand still meanwhile.
         var policy = new X509ChainPolicy
@@ -56,7 +62,12 @@ internal sealed class TlsSettings
         return new SslClientAuthenticationOptions
         {
             TargetHost = serverName,
-            ApplicationProtocols = [isHttp2 ? SslApplicationProtocol.Http2 : SslApplicationProtocol.Http11],
+            ApplicationProtocols = offer switch
+            {
+                HttpOffer.Http1 => [SslApplicationProtocol.Http11],
+                HttpOffer.Http2 => [SslApplicationProtocol.Http2],
+                HttpOffer.Both => [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11],
+            },
             CertificateChainPolicy = policy,
             ClientCertificateContext = _own,
 #pragma warning disable CA5359 // The job says by an explicit word that any certificate will do.

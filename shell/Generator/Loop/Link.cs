@@ -1,0 +1,245 @@
+using System.Net;
+using Hyperscale.Det.Shell.Generator.Meters;
+using Hyperscale.Det.Shell.Generator.Sockets;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
+
+namespace Hyperscale.Det.Shell.Generator.Loop;
+
+/// <summary>Is told what becomes of a <see cref="Link"/>, possibly before <see cref="Link.Open"/>
+/// returns.</summary>
+internal interface ILinkOwner
+{
+    /// <summary>Bytes can be sent.</summary>
+    void OnLinked();
+
+    /// <summary>The link could not be made, and is closed.</summary>
+    void OnLinkFailed(string error);
+
+    /// <summary>A limit of this machine kept the link from being made. It is closed.</summary>
+    void OnLinkRefused(string limit);
+
+    /// <summary>The socket of an open link has events.</summary>
+    void OnReady(DescriptorEvents events, long now);
+}
+
+/// <summary>A stream of bytes to a server: it looks the name up, tries one address after another, and agrees
+/// on TLS. It can be opened again after it was closed.</summary>
+/// <remarks>Its owner keeps the deadline for all of this.</remarks>
+internal sealed partial class Link : IDisposable
+{
+    private enum Stage : byte { Closed, LookingUp, Connecting, Securing, Open }
+
+    private readonly LoadLoop _loop;
+    private readonly Origin _origin;
+    private readonly TargetAddresses _known;
+    private readonly HttpOffer _offer;
+
+    private Stage _stage;
+    private long _key = -1;
+    private IPEndPoint? _endpoint;
+    private AddressList? _addresses;
+    private long _connectNanoseconds;
+
+    // Where the next connection is tried, which of these is next, and what tells best why none was made.
+    private IReadOnlyList<IPEndPoint> _endpoints = [];
+    private int _next;
+    private int _error;
+    private int _errorWeight;
+
+    /// <param name="offer">What TLS offers to the server.</param>
+    public Link(
+        LoadLoop loop, Origin origin, TargetAddresses addresses, ILinkOwner owner,
+        HttpOffer offer = HttpOffer.Http1)
+    {
+        (_loop, _origin, _known, _offer, Owner) = (loop, origin, addresses, offer, owner);
+        Connecting = new LinkedListNode<Link>(this);
+        Number = loop.Add(this);
+    }
+
+    public ILinkOwner Owner { get; set; }
+
+    /// <summary>Unique among the links of its loop.</summary>
+    public int Number { get; }
+
+    /// <summary>Its place among those that wait for an address to answer.</summary>
+    public LinkedListNode<Link> Connecting { get; }
+
+    /// <summary>When the next address is tried.</summary>
+    public long ConnectDeadline { get; private set; }
+
+    public bool IsOpen => _stage == Stage.Open;
+
+    public bool IsLookingUp => _stage == Stage.LookingUp;
+
+    /// <summary>How far the last <see cref="Open"/> came, and when.</summary>
+    public LinkTimes Times { get; private set; }
+
+    /// <param name="connectNanoseconds">For one of several addresses to answer.</param>
+    public void Open(long connectNanoseconds)
+    {
+        Close();
+        (_stage, _connectNanoseconds) = (Stage.LookingUp, connectNanoseconds);
+        Times = new LinkTimes(_origin.IsTls);
+        LookUp();
+    }
+
+    /// <summary>Goes on if the name is known by now.</summary>
+    public void LookUp()
+    {
+        if (_known.Current is not { } addresses) return;
+        if (addresses.IsForbidden)
+        {
+            Refuse(RequestErrors.NotAllowed);
+            return;
+        }
+
+        // A failed look-up is not taken for an answer twice: the next one may find something.
+        if (addresses.IsEmpty && addresses == _addresses) return;
+        _addresses = addresses;
+        if (addresses.IsEmpty)
+        {
+            Fail(RequestErrors.NameNotResolved);
+            return;
+        }
+
+        Times = Times with { Resolved = MonotonicClock.Nanoseconds };
+        _endpoints = _known.InOrder(addresses, Number, Times.Resolved);
+        (_next, _error, _errorWeight) = (0, 0, 0);
+        Connect();
+    }
+
+    /// <summary>Gives up an address that does not answer, if there is another one.</summary>
+    public void MoveOn(long now)
+    {
+        Deadlines.Remove(Connecting);
+        _known.Avoid(_endpoint!, now);
+        if (_next == _endpoints.Count) return;
+        Note(SocketResults.TimedOut);
+        Connect();
+    }
+
+    /// <summary>Goes on after events of its socket; those of an earlier one are ignored.</summary>
+    public void OnReady(long key, DescriptorEvents events, long now)
+    {
+        if (key != _key) return;
+        if (_stage == Stage.Open) Owner.OnReady(events, now);
+        else if (_stage == Stage.Connecting) OnConnected();
+        else
+        {
+            Continue();
+            Secure();
+        }
+    }
+
+    /// <summary>Whether the name still has the address that it is connected to.</summary>
+    public bool IsCurrent()
+    {
+        var addresses = _known.Current;
+        if (addresses == _addresses || addresses is not { IsEmpty: false }) return true;
+        if (!addresses.Has(_endpoint!)) return false;
+        _addresses = addresses;
+        return true;
+    }
+
+    public void Close()
+    {
+        Tls?.Dispose();
+        (Tls, _plain) = (null, null);
+        Deadlines.Remove(Connecting);
+        if (_socket >= 0) Os.Sockets.Close(_socket);
+        (_socket, _key, _stage) = (-1, -1, Stage.Closed);
+    }
+
+    /// <summary>Closes it for good, so that another link can have its number.</summary>
+    public void Dispose()
+    {
+        Close();
+        _loop.Remove(this);
+    }
+
+    // Tries one address after another.
+    private void Connect()
+    {
+        while (_next < _endpoints.Count)
+        {
+            Close();
+            (_endpoint, _stage) = (_endpoints[_next++], Stage.Connecting);
+            _socket = Os.Sockets.Open(_endpoint.AddressFamily);
+            var error = _socket < 0 ? _socket : Os.Sockets.Connect(_socket, _endpoint.Serialize());
+            if (error is 0 or SocketResults.InProgress)
+            {
+                _key = _loop.Watch(this, _socket, _watched = DescriptorEvents.Writable);
+                ConnectDeadline = MonotonicClock.Nanoseconds + _connectNanoseconds;
+                _loop.AwaitConnect(this, _connectNanoseconds);
+                return;
+            }
+
+            Note(error);
+        }
+
+        if (RequestErrors.OwnLimit(_error) is { } limit) Refuse(limit);
+        else Fail(RequestErrors.Of(_error));
+    }
+
+    private void Note(int error)
+    {
+        var weight = RequestErrors.WeightOf(error, _endpoint!.AddressFamily);
+        if (weight > _errorWeight) (_error, _errorWeight) = (error, weight);
+    }
+
+    private void OnConnected()
+    {
+        var error = Os.Sockets.ErrorOf(_socket);
+        if (error != 0)
+        {
+            Note(error);
+            Connect();
+            return;
+        }
+
+        Deadlines.Remove(Connecting);
+        _known.Trust(_endpoint!);
+        Watch(wantsToWrite: false);
+        OnReached();
+    }
+
+    private void OnReached()
+    {
+        Times = Times with { Connected = MonotonicClock.Nanoseconds };
+        if (!_origin.IsTls)
+        {
+            BeReady(Times.Connected);
+            return;
+        }
+
+        _stage = Stage.Securing;
+        Tls = new TlsSession(_socket, _loop.Tls.OptionsFor(_origin.ServerName, _offer));
+        Secure();
+    }
+
+    private void Secure()
+    {
+        if (Tls!.IsSecured == true) BeReady(MonotonicClock.Nanoseconds);
+        else if (Tls.IsSecured == false) Fail(Tls.Failure);
+        else WatchUnsent();
+    }
+
+    private void BeReady(long now)
+    {
+        (_stage, Times) = (Stage.Open, Times with { Ready = now });
+        Owner.OnLinked();
+    }
+
+    private void Fail(string error)
+    {
+        Close();
+        Owner.OnLinkFailed(error);
+    }
+
+    private void Refuse(string limit)
+    {
+        Close();
+        Owner.OnLinkRefused(limit);
+    }
+}

@@ -1,0 +1,98 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Shell.Generator.Meters;
+
+/// <summary>When a new connection passed each stage, by <see cref="MonotonicClock"/>; 0 for a stage that it
+/// has not passed.</summary>
+internal readonly record struct LinkTimes(bool IsTls, long Resolved = 0, long Connected = 0, long Ready = 0);
+
+/// <summary>Where the time of one request went. A user has one, which its connection fills for each
+/// request.</summary>
+/// <remarks>Each phase begins where the one before ends, so they add up to the latency.</remarks>
+internal sealed class RequestTiming
+{
+    /// <summary>The length of a phase that the request did not have.</summary>
+    public const long None = -1;
+
+    private long _from;
+    private bool _isLinked;
+    private LinkTimes _link;
+    private long _firstByte;
+    private long _lastEvent;
+
+    // When it was answered or took too long; else 0.
+    private long _end;
+
+    /// <summary>When the newest bytes of the answer came.</summary>
+    public long LastByte { get; private set; }
+
+    public long BytesSent { get; private set; }
+
+    /// <summary>0 without a whole answer.</summary>
+    public int Status { get; private set; }
+
+    public bool HasNewConnection { get; private set; }
+
+    /// <param name="from">The instant that its latency counts from.</param>
+    public void Begin(long from)
+    {
+        (_from, _isLinked, _firstByte, _lastEvent, _end) = (from, false, 0, 0, 0);
+        (BytesSent, Status, HasNewConnection) = (0, 0, false);
+    }
+
+    /// <summary>It waited for a connection, which came so far.</summary>
+    /// <param name="isOwn">False if the connection counts for another request.</param>
+    public void Linked(LinkTimes times, bool isOwn = true) =>
+        (_isLinked, _link, HasNewConnection) = (true, times, isOwn && times.Connected != 0);
+
+    public void Sent(long bytes) => BytesSent += bytes;
+
+    /// <summary>Bytes of the answer came.</summary>
+    public void Received(long now)
+    {
+        if (_firstByte == 0) _firstByte = now;
+        LastByte = now;
+    }
+
+    /// <summary>The answer ended with the bytes that came last.</summary>
+    public void Answered(int status) => (Status, _end) = (status, LastByte);
+
+    /// <summary>The phase under way counts with the time that it has taken, as the latency does.</summary>
+    public void TimedOut(long now) => _end = now;
+
+    /// <summary>An event of a streamed answer came; returns how long it took.</summary>
+    public (Phase Phase, long Nanoseconds) Event(long now)
+    {
+        var taken = _lastEvent == 0
+            ? (Phase.FirstEvent, now - _from)
+            : (Phase.BetweenEvents, now - _lastEvent);
+        _lastEvent = now;
+        return taken;
+    }
+
+    /// <summary>In nanoseconds, or <see cref="None"/>.</summary>
+    public long LengthOf(Phase phase) => phase switch
+    {
+        Phase.Lookup when _isLinked => Between(_from, _link.Resolved),
+        Phase.Connecting when _isLinked => Between(_link.Resolved, _link.Connected),
+        Phase.Tls when _isLinked && _link.IsTls => Between(_link.Connected, _link.Ready),
+        Phase.Waiting => Between(_isLinked ? _link.Ready : _from, _firstByte),
+        Phase.Receiving => Between(_firstByte, _end),
+        _ => None,
+    };
+
+    /// <summary>The phases that it had, in their order.</summary>
+    public IReadOnlyList<(Phase Phase, Duration Length)> Phases() =>
+    [
+        .. PhaseNames.All.Where(phase => LengthOf(phase) != None)
+            .Select(phase => (phase, new Duration(LengthOf(phase)))),
+    ];
+
+    // A shared connection can have passed a stage before the request began.
+    private long Between(long start, long end)
+    {
+        if (end == 0) end = _end;
+        return start == 0 || end == 0 ? None : Math.Max(0, end - Math.Max(start, _from));
+    }
+}
