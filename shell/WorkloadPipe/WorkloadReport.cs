@@ -21,6 +21,10 @@ internal sealed record WorkloadReport(WorkloadNumbers? Numbers, int? ExitCode, s
     /// <summary>Whether it ended because its lease was over.</summary>
     public bool IsOutOfLease { get; init; }
 
+    /// <summary>What steps that run once have extracted, as <see cref="GivenValue.Encode"/> writes it; null
+    /// for any other workload.</summary>
+    public byte[]? Values { get; init; }
+
     public byte[] ToLine() =>
         [.. JsonSerializer.SerializeToUtf8Bytes(this, WorkloadJson.Default.WorkloadReport), (byte)'\n'];
 
