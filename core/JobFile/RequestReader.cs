@@ -176,15 +176,13 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         .. HttpSpecReader.Headers(block, at =>
         {
             if (texts.Text(at, JobLimits.HeaderLengthMax) is not { } text) return null;
-            if (text.Names.FirstOrDefault(HasLineBreak) is { } name)
+            if (text.Names.FirstOrDefault(texts.HasLineBreak) is { } name)
                 at.FaultUnlessStored($"uses ${{{name}}}, which has a line break; remove it from the value");
             if (text.Parts.All(part => part.IsName || HttpSpecReader.IsInHeader(part.Text))) return text;
             at.Refuse(HttpSpecReader.HeaderText);
             return null;
         }).Select(header => new TemplateField(header.Name, header.Value)),
     ];
-
-    private bool HasLineBreak(string name) => texts.ConstantOf(name).AsSpan().ContainsAny("\r\n\0");
 
     private AuthSpec? Auth(JsonFields fields, IReadOnlyList<TemplateField> headers, RequestSpec? shared) =>
         fields.Find("auth") is { } auth ? Auth(auth)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Hyperscale.Det.JobFile.Json;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.JobFile;
@@ -36,6 +37,19 @@ internal static partial class ScenarioWriter
                 break;
             case VariableSource.Counter(var first):
                 writer.WriteNumber("counter", first);
+                break;
+            case VariableSource.Secret(var value):
+                // In this order: see JobSecrets.Mark.
+                writer.WriteBoolean("secret", true);
+                if (value is not null) writer.WriteString("value", value);
+                break;
+            case VariableSource.Given:
+                writer.WriteBoolean("given", true);
+                break;
+            case VariableSource.Time(var format, var shift):
+                writer.WriteString("time", format.Written);
+                if (shift < Duration.Zero) writer.WriteString("shift", $"-{Duration.Zero - shift}");
+                if (shift > Duration.Zero) writer.WriteString("shift", shift.ToString());
                 break;
             default:
                 writer.WriteBoolean("uuid", true);

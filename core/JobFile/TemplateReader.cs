@@ -17,9 +17,10 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
 
     private readonly SortedKeys<string> _used = [];
 
-    /// <summary>The variables that any text used.</summary>
+    /// <summary>The variables that any text used, and all secrets: the target can repeat what another
+    /// workflow has sent, and a load masks only what it knows.</summary>
     public IReadOnlyList<VariableSpec> UsedVariables =>
-        [.. values.Variables.Where(variable => _used.Contains(variable.Name))];
+        [.. values.Variables.Where(one => _used.Contains(one.Name) || one.Source is VariableSource.Secret)];
 
     /// <summary>The files with rows that any text used.</summary>
     public IReadOnlyList<DataSpec> UsedData => [.. values.Data.Where(data => _used.Contains(data.Name))];
@@ -50,16 +51,21 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
     public string Sample(TextTemplate template, string standIn) =>
         template.Fill(name => ConstantOf(name) ?? standIn);
 
-    /// <summary>Null for a name whose value is not known before.</summary>
-    public string? ConstantOf(string name) =>
-        (values.Variables.FirstOrDefault(variable => variable.Name == name)?.Source
-            as VariableSource.Constant)?.Value;
+    /// <summary>Null for a name whose value is not known before, and for a secret.</summary>
+    public string? ConstantOf(string name) => (SourceOf(name) as VariableSource.Constant)?.Value;
+
+    /// <summary>Whether the value is known before, and no header can have it.</summary>
+    public bool HasLineBreak(string name) => (SourceOf(name)?.Fixed).AsSpan().ContainsAny("\r\n\0");
+
+    private VariableSource? SourceOf(string name) =>
+        values.Variables.FirstOrDefault(variable => variable.Name == name)?.Source;
 
     private void Use(JsonValue at, string name)
     {
         if (_known.Contains(name))
         {
             _used.Add(name);
+            values.Used.Add(name);
             return;
         }
 

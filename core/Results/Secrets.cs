@@ -107,6 +107,12 @@ internal sealed class Secrets
                 isHidden.AsSpan(at, text.AsSpan(at).CommonPrefixLength(value)).Fill(true);
         }
 
+        return Without(text, isHidden);
+    }
+
+    /// <summary>The text with one mask for each run of hidden characters.</summary>
+    public static string Without(string text, bool[] isHidden)
+    {
         var masked = new StringBuilder();
         for (var i = 0; i < text.Length; i++)
         {

@@ -1,3 +1,5 @@
+using Hyperscale.Det.Kernel;
+
 namespace Hyperscale.Det.Scenarios;
 
 /// <summary>A variable of a job: <c>${Name}</c> in its steps.</summary>
@@ -8,7 +10,33 @@ public abstract record VariableSource
 {
     private VariableSource() { }
 
+    /// <summary>The value, if it is the same in every run.</summary>
+    public string? Fixed => this switch
+    {
+        Constant constant => constant.Value,
+        Secret secret => secret.Value,
+        _ => null,
+    };
+
     public sealed record Constant(string Value) : VariableSource;
+
+    /// <summary>A text that only the target may see.</summary>
+    /// <param name="Value">Null once it is erased.</param>
+    public sealed record Secret(string? Value) : VariableSource
+    {
+        // A record prints its fields, and messages are printed in logs and traces.
+        public override string ToString() => nameof(Secret);
+    }
+
+    /// <summary>A value that the job's <c>before</c> steps extract. It travels apart from the scenario, and
+    /// a <see cref="Secret"/> takes this place when the load begins.</summary>
+    public sealed record Given : VariableSource;
+
+    /// <summary>The time at which a run begins, moved by <paramref name="Shift"/>.</summary>
+    public sealed record Time(TimeFormat Format, Duration Shift) : VariableSource
+    {
+        public string At(WallTime now) => Format.Of(now + Shift);
+    }
 
     /// <summary>A whole number, both ends included.</summary>
     public sealed record Random(long From, long To) : VariableSource;

@@ -15,11 +15,19 @@ internal sealed class LocalJob
     private readonly JobText _text;
     private readonly LocalFiles _local;
 
-    private LocalJob(string file, byte[] saved)
+    // The job with the values of --var and of the environment, and what is wrong with these.
+    private readonly ReadOnlyMemory<byte> _filled;
+    private readonly List<JobFault> _unfilled = [];
+
+    private LocalJob(string file, byte[] saved, IReadOnlyList<(string Name, string Value)> variables)
     {
         _file = file;
         _text = JobText.Of(file, saved);
-        Bytes = JsonText.Plain(_text.Json);
+        var values = new ClientValues(variables, Environment.GetEnvironmentVariable);
+        _filled = values.Fill(_text.Json, _unfilled);
+        // The workloads of 'run' inherit our environment, and a command can print it.
+        foreach (var name in values.SecretSources) Environment.SetEnvironmentVariable(name, null);
+        Bytes = JsonText.Plain(_filled);
         _local = new LocalFiles(Path.GetDirectoryName(Path.GetFullPath(file))!);
     }
 
@@ -38,8 +46,11 @@ internal sealed class LocalJob
     /// <summary>Whether the job uses <c>${TARGET}</c>.</summary>
     public bool NeedsTarget => Bytes.Span.IndexOf("${TARGET}"u8) >= 0;
 
+    /// <summary>Takes the job's secrets out of the environment of this process, so open a job only
+    /// once.</summary>
+    /// <param name="variables">Of <c>--var</c>.</param>
     /// <exception cref="CliException">The file cannot be read.</exception>
-    public static LocalJob Open(string file)
+    public static LocalJob Open(string file, IReadOnlyList<(string Name, string Value)>? variables = null)
     {
         if (Directory.Exists(file))
             throw new CliException(ExitCode.Usage, $"{file}: is a folder; name the job file in it");
@@ -50,7 +61,7 @@ internal sealed class LocalJob
                 throw new CliException(
                     ExitCode.Usage,
                     $"{file}: is too large: {length} bytes; at most {JobLimits.SpecBytesMax} are allowed");
-            return new LocalJob(file, File.ReadAllBytes(file));
+            return new LocalJob(file, File.ReadAllBytes(file), variables ?? []);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -103,7 +114,8 @@ internal sealed class LocalJob
 
         var uses = new List<JobFileUse>();
         _urls.Clear();
-        var spec = JobSpecReader.Read(_text.Json, target, faults, notes, uses, _urls);
+        faults.AddRange(_unfilled);
+        var spec = JobSpecReader.Read(_filled, target, faults, notes, uses, _urls);
         // What the job describes itself is not read here: the gates have it.
         var described = spec?.Files ?? [];
         _local.Read([.. uses.Where(use => described.All(file => file.Name != use.Name))], faults);

@@ -15,8 +15,10 @@ internal sealed record JobValues(
     /// <summary>Values that every run has: the numbers of its user and of the run.</summary>
     public static readonly ImmutableArray<string> BuiltIn = ["vu", "run"];
 
-    private static readonly ImmutableArray<string> Generators = ["random", "oneOf", "counter", "uuid"];
     private static readonly ImmutableArray<string> Picks = ["inOrder", "random", "unique"];
+
+    /// <summary>The names that texts have used so far.</summary>
+    public SortedKeys<string> Used { get; } = [];
 
     public bool IsEmpty => Variables.Count == 0 && Data.Count == 0;
 
@@ -25,7 +27,9 @@ internal sealed record JobValues(
         var names = new SortedKeys<string>(BuiltIn) { "TARGET" };
         return new JobValues(
             job.Find("variables") is { } variables
-                ? [.. Named(variables, "an object of names and their values", names, at => Source(at, target))
+                ? [.. Named(
+                        variables, "an object of names and their values", names,
+                        at => VariableReader.Read(at, target))
                     .Select(found => new VariableSpec(found.Name, found.Value))]
                 : [],
             job.Find("data") is { } data
@@ -44,7 +48,7 @@ internal sealed record JobValues(
     public void NoteUnused(JobFileFindings findings, IReadOnlyList<WorkflowSpec> workflows)
     {
         var scenarios = workflows.Select(workflow => workflow.Scenario).OfType<ScenarioSpec>().ToList();
-        foreach (var variable in Variables.Except(scenarios.SelectMany(scenario => scenario.Variables)))
+        foreach (var variable in Variables.Where(variable => !Used.Contains(variable.Name)))
             findings.Note(
                 JsonFields.PathOf("$.variables", variable.Name),
                 $"has no effect: no request of kind http uses ${{{variable.Name}}}");
@@ -77,48 +81,6 @@ internal sealed record JobValues(
         }
 
         return found;
-    }
-
-    private static VariableSource? Source(JsonValue at, TargetPlaceholder target)
-    {
-        if (!at.IsObject) return OneText(at, target) is { } text ? new VariableSource.Constant(text) : null;
-        if (at.Fields(Generators) is not { } fields) return null;
-        if (fields.InOrder.Count != 1)
-        {
-            at.Fault($"has {fields.InOrder.Count} fields; use one of {FoundText.Listed(Generators)}");
-            return null;
-        }
-
-        var (name, value) = fields.InOrder[0];
-        return name switch
-        {
-            "random" => Range(value),
-            "oneOf" => new VariableSource.OneOf(
-                [.. value.Items("texts", 1, JobLimits.ChoicesMax)
-                    .Select(one => OneText(one, target) ?? "")]),
-            "counter" => value.Whole(0, int.MaxValue) is { } first ? new VariableSource.Counter(first) : null,
-            "uuid" when value.Flag() == true => new VariableSource.Uuid(),
-            _ => null,
-        };
-    }
-
-    private static string? OneText(JsonValue at, TargetPlaceholder target)
-    {
-        if (at.Scalar(JobLimits.VariableLengthMax) is not { } written) return null;
-        var text = target.Fill(at, written, JobLimits.VariableLengthMax);
-        if (text?.Contains("${", StringComparison.Ordinal) == true)
-            at.Fault($"has a placeholder; values can only have {TargetPlaceholder.Written}");
-        return text;
-    }
-
-    private static VariableSource.Random? Range(JsonValue at)
-    {
-        var ends = at.Items("two whole numbers", 2, 2)
-            .Select(end => end.Whole(long.MinValue / 2, long.MaxValue / 2)).ToList();
-        if (ends is not [{ } from, { } to]) return null;
-        if (from <= to) return new VariableSource.Random(from, to);
-        at.Fault($"begins with {from}, which is more than {to}; write the smaller number first");
-        return null;
     }
 
     // After a fault its name is known all the same.

@@ -22,6 +22,9 @@ internal readonly struct JsonValue(
 
     public bool IsNull => element.ValueKind == JsonValueKind.Null;
 
+    /// <inheritdoc cref="JobFileFindings.IsStored"/>
+    public bool IsStored => findings.IsStored;
+
     public bool IsFlag => element.ValueKind is JsonValueKind.True or JsonValueKind.False;
 
     public bool IsObject => element.ValueKind == JsonValueKind.Object;

@@ -39,6 +39,23 @@ internal static class SharedOptions
     public static Option<string?> Target() =>
         OptionParsers.Url("--target", "URL to put load on; replaces ${TARGET} in the job file");
 
+    /// <summary>For every command that reads a job file.</summary>
+    public static Option<(string Name, string Value)[]> Variables() => new("--var")
+    {
+        HelpName = "NAME=VALUE",
+        Description = "Set a variable of the job file. Repeat the option for more variables",
+        CustomParser = result =>
+        {
+            var pairs = result.Tokens.Select(token => token.Value.Split('=', 2)).ToList();
+            var wrong = pairs.FindIndex(pair => pair is not [not "", _]);
+            if (wrong < 0) return [.. pairs.Select(pair => (pair[0], pair[1]))];
+            // The text is not shown, because it can be a secret.
+            var which = pairs.Count == 1 ? "--var" : $"--var number {wrong + 1}";
+            result.AddError($"{which}: has no name before an '='; use NAME=VALUE, such as --var tenant=acme");
+            return [];
+        },
+    };
+
     public static Option<IdempotencyKey?> Key() => new("--idempotency-key")
     {
         HelpName = "KEY",

@@ -22,7 +22,7 @@ internal sealed record JobPlan(IReadOnlyList<WorkflowSpec> Workflows)
     public static JobPlan Of(StatusJson status) =>
         status.Spec is { } json
         && Encoding.UTF8.GetBytes(status.IsMasked ? TimesOf(json) : json.GetRawText()) is var file
-        && JobSpecReader.Read(file, null, []) is { } spec
+        && ShownJob.Read(file) is { } spec
             ? Of(spec)
             : new JobPlan([]);
 

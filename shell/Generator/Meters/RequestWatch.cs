@@ -12,11 +12,16 @@ namespace Hyperscale.Det.Shell.Generator.Meters;
 /// request for <c>hyperscale try</c>.</summary>
 /// <param name="steps">None for a load of one request.</param>
 /// <param name="onEach">Null unless somebody wants every request.</param>
-internal sealed class RequestWatch(IReadOnlyList<StepSpec> steps, Action<SeenRequest>? onEach = null)
+/// <param name="secrets">Of the job; null for none.</param>
+internal sealed class RequestWatch(
+    IReadOnlyList<StepSpec> steps, Action<SeenRequest>? onEach = null, SecretMask? secrets = null)
 {
     // Masking makes a text shorter, and a sample should still be full.
     private const int SampleLengthMax = 2 * FailureSample.TextLengthMax;
     private const int ShownLengthMax = 1024 * 1024;
+
+    // A sample does not show the body of the request, and looks only at its beginning.
+    private const int SentBytesMax = 16 * 1024;
 
     // Only the loop uses it.
     private readonly Dictionary<(int Step, string Error), int> _counts = [];
@@ -66,7 +71,7 @@ internal sealed class RequestWatch(IReadOnlyList<StepSpec> steps, Action<SeenReq
     /// <param name="after">Since the load began.</param>
     public void Take(SeenRequest seen, Duration after)
     {
-        onEach?.Invoke(seen);
+        onEach?.Invoke(secrets?.Of(seen, int.MaxValue) ?? seen);
         if (seen.Error is not { } error) return;
         _counts[(seen.Step, error)] = _counts.GetValueOrDefault((seen.Step, error)) + 1;
         _unmasked.Enqueue((seen, after));
@@ -79,7 +84,8 @@ internal sealed class RequestWatch(IReadOnlyList<StepSpec> steps, Action<SeenReq
         {
             var (seen, after) = next;
             var name = steps.Count == 0 ? "" : steps[seen.Step].Name;
-            _samples = FailureSample.Merge(_samples, [seen.ToSample(name, after)]);
+            var sample = (secrets?.Of(seen, SentBytesMax) ?? seen).ToSample(name, after);
+            _samples = FailureSample.Merge(_samples, [sample]);
         }
 
         return _samples;

@@ -20,6 +20,7 @@ internal static class TryCommand
     {
         var file = SharedOptions.JobFile();
         var target = SharedOptions.Target();
+        var variables = SharedOptions.Variables();
         var only = new Option<string?>("--workflow")
         {
             HelpName = "NAME",
@@ -31,28 +32,29 @@ internal static class TryCommand
             load, and without a cluster. The command prints each request and answer, each check, what was
             extracted, and a curl command for a step that fails. --verbose prints long bodies in full.
 
-            The output has passwords and cookies as they were sent. The exit code is 6 if a step failed. If
-            the job uses ${TARGET} and there is no --target, the command starts a small HTTP server.
+            The output has passwords and cookies as they were sent; only secret variables are shown as ***.
+            The exit code is 6 if a step failed. If the job uses ${TARGET} and there is no --target, the
+            command starts a small HTTP server.
 
             Examples:
               hyperscale try shell/examples/shop.yaml
               hyperscale try job.yaml --target http://127.0.0.1:8080 --workflow checkout --no-think
             """)
         {
-            file, target, only, noThink,
+            file, target, variables, only, noThink,
         };
         command.SetAction((parsed, _) => RunAsync(
             new Order(
                 parsed.GetRequiredValue(file), parsed.GetValue(target), parsed.GetValue(only),
                 !parsed.GetValue(noThink), parsed.GetValue(verbose)),
+            LocalJob.Open(parsed.GetRequiredValue(file), parsed.GetValue(variables)),
             context));
         return command;
     }
 
-    private static async Task<int> RunAsync(Order order, CliContext context)
+    private static async Task<int> RunAsync(Order order, LocalJob file, CliContext context)
     {
         using var interrupts = Interrupts.Listen(ExitCode.JobCancelled);
-        var file = LocalJob.Open(order.File);
         var isTargetOurs = order.Target is null && file.NeedsTarget;
         await using var target = isTargetOurs ? await TargetCommand.StartAsync(TargetOptions.Default) : null;
         var spec = file.Read(order.Target ?? target?.Url, context);

@@ -18,6 +18,7 @@ internal static class ValidateCommand
     {
         var file = SharedOptions.JobFile();
         var target = SharedOptions.Target();
+        var variables = SharedOptions.Variables();
         var json = SharedOptions.Json("Print the findings as JSON");
         var gates = OptionParsers.Urls(
             "--gate", "Also ask the running cluster with this gate which targets it allows");
@@ -31,11 +32,11 @@ internal static class ValidateCommand
               hyperscale validate job.yaml --gate http://127.0.0.1:8400
             """)
         {
-            file, target, json, gates,
+            file, target, variables, json, gates,
         };
         command.SetAction(async (parsed, cancellation) =>
         {
-            var job = LocalJob.Open(parsed.GetRequiredValue(file));
+            var job = LocalJob.Open(parsed.GetRequiredValue(file), parsed.GetValue(variables));
             var allowed = parsed.GetValue(gates) is { Length: > 0 }
                 ? await AllowedAsync(parsed.Client(gates, context), cancellation)
                 : null;

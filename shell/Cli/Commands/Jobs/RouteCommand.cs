@@ -16,6 +16,7 @@ internal static class RouteCommand
     {
         var file = SharedOptions.JobFile();
         var target = SharedOptions.Target();
+        var variables = SharedOptions.Variables();
         var gates = SharedOptions.Gates();
         var json = SharedOptions.Json("Print the decision as JSON");
         var dryRun = new Option<bool>("--dry-run")
@@ -32,11 +33,11 @@ internal static class RouteCommand
               hyperscale route job.yaml --dry-run --json | jq '.datacenters[] | {datacenter, score}'
             """)
         {
-            file, target, gates, json, dryRun,
+            file, target, variables, gates, json, dryRun,
         };
         command.SetAction(async (parsed, cancellation) =>
         {
-            var job = LocalJob.Open(parsed.GetRequiredValue(file));
+            var job = LocalJob.Open(parsed.GetRequiredValue(file), parsed.GetValue(variables));
             var spec = job.CheckOrThrow(parsed.GetValue(target));
             using var client = parsed.Client(gates, context);
             var routing = await AskAsync(client, RoutingJson.RequestOf(spec), cancellation);
