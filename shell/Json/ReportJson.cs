@@ -61,9 +61,17 @@ public sealed record ReportJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LoadJson? Load { get; init; }
 
+    /// <summary>Of all answers and timeouts; absent when there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<PercentileJson>? Percentiles { get; init; }
+
     /// <summary>What happened when, in the whole job; absent when it was not recorded.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TimelineJson? Timeline { get; init; }
+
+    /// <summary>How it compares with the run of <c>--baseline</c>; absent without one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public BaselineJson? Baseline { get; init; }
 
     public static ReportJson Of(JobStatus status) => Of(status, JobReport.Of(status));
 
@@ -100,6 +108,7 @@ public sealed record ReportJson(
         Killed = KilledIn(report),
         Failures = FailureJson.Of(report.Failures),
         Load = LoadJson.Of(status.Spec),
+        Percentiles = PercentileJson.Of(report.Totals.Stats.Latency),
         Timeline = TimelineJson.Of(report.Totals.Stats.Timeline),
     };
 
@@ -119,6 +128,7 @@ public sealed record ReportJson(
 
     private static PartJson DatacenterOf(ReportRow row) => new(row.Datacenter!, NumbersJson.Of(row))
     {
+        Percentiles = PercentileJson.Of(row.Stats.Latency),
         Timeline = TimelineJson.Of(row.Stats.Timeline),
     };
 
@@ -209,6 +219,10 @@ public sealed record PartJson(string Name, NumbersJson Numbers)
     /// <summary>The checks of these steps; absent when there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<CheckJson>? Checks { get; init; }
+
+    /// <summary>Of all answers and timeouts in a datacenter; absent elsewhere.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<PercentileJson>? Percentiles { get; init; }
 
     /// <summary>What happened when in a datacenter; absent elsewhere, and when it was not recorded.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

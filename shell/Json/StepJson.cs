@@ -25,12 +25,19 @@ public sealed record CheckJson(string Step, string Name, long Passed, long Faile
 /// <param name="Seconds">Length of an interval.</param>
 public sealed record TimelineJson(WallTime Start, int Seconds, IReadOnlyList<IntervalJson> Intervals)
 {
+    /// <summary>The errors by kind; absent without errors, and in results of older releases.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ErrorSeriesJson>? ErrorKinds { get; init; }
+
     /// <summary>Null when nothing was recorded.</summary>
     public static TimelineJson? Of(Timeline timeline) => timeline.Intervals.IsEmpty
         ? null
         : new TimelineJson(
             timeline.Start, timeline.Seconds,
-            [.. timeline.Intervals.Select(interval => IntervalJson.Of(interval, timeline.Seconds))]);
+            [.. timeline.Intervals.Select(interval => IntervalJson.Of(interval, timeline.Seconds))])
+        {
+            ErrorKinds = ErrorSeriesJson.Of(timeline),
+        };
 }
 
 /// <param name="Users">On average.</param>

@@ -71,10 +71,10 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
         lock (_lock)
         {
             StepOf(step)?.Fail(nanoseconds, bytes);
-            if (!CountError(step, error)) return;
+            if (CountError(step, error) is not { } kind) return;
             _bytes += bytes;
             _failed.Record(nanoseconds);
-            _timeline?.Request(now - _began, isError: true, nanoseconds);
+            _timeline?.Fail(now - _began, kind, nanoseconds);
         }
     }
 
@@ -85,10 +85,10 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
         lock (_lock)
         {
             StepOf(step)?.Fail(nanoseconds, 0);
-            if (!CountError(step, error)) return;
+            if (CountError(step, error) is not { } kind) return;
             _failed.Record(nanoseconds);
             TakeRecent(nanoseconds);
-            _timeline?.Request(now - _began, isError: true, nanoseconds);
+            _timeline?.Fail(now - _began, kind, nanoseconds);
         }
     }
 
@@ -98,8 +98,8 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
         lock (_lock)
         {
             StepOf(step)?.Fail();
-            if (!CountError(step, error)) return;
-            _timeline?.Request(now - _began, isError: true, latency: null);
+            if (CountError(step, error) is not { } kind) return;
+            _timeline?.Fail(now - _began, kind, latency: null);
         }
     }
 
@@ -263,22 +263,23 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
         return _apartKinds[steps[step].Role] = new SortedDictionary<string, long>(StringComparer.Ordinal);
     }
 
-    // False if the step is not load.
-    private bool CountError(int step, string error)
+    // Returns the kind that it counts as; null if the step is not load.
+    private string? CountError(int step, string error)
     {
-        CountKind(KindsOf(step), error, 1);
-        if (IsApart(step)) return false;
+        var kind = CountKind(KindsOf(step), error, 1);
+        if (IsApart(step)) return null;
         _requests++;
         _errors++;
-        return true;
+        return kind;
     }
 
     // Names of the user's can be in the kinds, so there can be many and long ones.
-    private static void CountKind(SortedDictionary<string, long> kinds, string kind, long count)
+    private static string CountKind(SortedDictionary<string, long> kinds, string kind, long count)
     {
         kind = ClippedText.Of(kind, JobLimits.NameLengthMax);
         if (kinds.Count >= JobLimits.ErrorKindsMax && !kinds.ContainsKey(kind)) kind = "other";
         kinds[kind] = kinds.GetValueOrDefault(kind) + count;
+        return kind;
     }
 
     private static List<ErrorCount> Listed(SortedDictionary<string, long> kinds) =>
