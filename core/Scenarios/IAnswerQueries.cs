@@ -1,0 +1,32 @@
+namespace Hyperscale.Det.Scenarios;
+
+/// <summary>JSON paths by RFC 9535 and CSS selectors. Libraries do the work, and core has none.</summary>
+/// <remarks>Each result depends on the arguments only.</remarks>
+public interface IAnswerQueries
+{
+    /// <summary>What is wrong with a query; null if nothing is.</summary>
+    string? FaultOf(QueryLanguage language, string query);
+
+    /// <summary>Null, with the reason, if the body cannot be read.</summary>
+    IParsedBody? Parse(QueryLanguage language, ReadOnlySpan<byte> body, out string? fault);
+}
+
+public enum QueryLanguage : byte { JsonPath, Css }
+
+/// <summary>A body that many queries can look at.</summary>
+public interface IParsedBody
+{
+    /// <summary>Adds the matches in their order, and stops when the list has
+    /// <paramref name="countMax"/>.</summary>
+    /// <param name="attribute">Of an HTML element; null for its text.</param>
+    /// <returns>Why the query could not be evaluated; null if it was.</returns>
+    string? Find(string query, string? attribute, List<FoundValue> found, int countMax);
+}
+
+/// <summary>A match in an answer.</summary>
+/// <param name="IsJson">Whether it is written as JSON: a number, an object, a list, true, false or null.
+/// </param>
+public readonly record struct FoundValue(string Text, bool IsJson = false)
+{
+    public bool IsNull => IsJson && Text == "null";
+}
