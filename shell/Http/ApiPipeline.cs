@@ -18,7 +18,7 @@ internal sealed class ApiPipeline(
     private const string UnknownRoute = "unknown";
 
     private static readonly HtmlPage Page =
-        new("Hyperscale", ["elements.js", "plot.js", "failures.js", "report.js", "live.js"]);
+        new("Hyperscale", [.. HtmlReport.Scripts, "runs.js", "live.js"]);
 
     private readonly IReadOnlyList<string> _known =
         [.. routes.Select(route => $"{route.Method} {route.Pattern}").Prepend("GET /")];

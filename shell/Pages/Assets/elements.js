@@ -1,5 +1,5 @@
 // Elements and figures that all pages use. Text from jobs is only ever added as text.
-const svgNames = new Set(['svg', 'path', 'line', 'text', 'g']);
+const svgNames = new Set(['svg', 'path', 'line', 'text', 'g', 'rect', 'title']);
 
 function el(name, attributes = {}, ...children) {
   const element = svgNames.has(name)
@@ -13,6 +13,8 @@ function el(name, attributes = {}, ...children) {
   element.append(...children.flat().filter(child => child !== null && child !== undefined));
   return element;
 }
+
+const sumOf = numbers => numbers.reduce((sum, number) => sum + number, 0);
 
 function numberText(value, decimals = 0) {
   if (value === null || value === undefined) return '–';

@@ -1,4 +1,4 @@
-// The page of a gate: the cluster and its jobs, or one job. The address after # says which.
+// The page of a gate: the cluster and its jobs, one job, or the runs of a name. The address after # says which.
 const pause = milliseconds => new Promise(done => setTimeout(done, milliseconds));
 const refreshMs = 2000;
 const answerMs = 10000;
@@ -84,6 +84,17 @@ async function* eventsOf(id, signal, onTrouble) {
 
 const trouble = el('p', { class: 'warn', role: 'status' });
 const onTrouble = text => trouble.replaceChildren(text ?? '');
+
+// Refreshes a view until the reader leaves it, and tells why that fails.
+async function repeat(signal, refresh) {
+  while (!signal.aborted) {
+    const error = await refresh().then(() => null, reason => reason);
+    if (signal.aborted) return;
+    onTrouble(error && (error instanceof ApiError ? error.message : 'The gate does not answer. Trying again.'));
+    await pause(refreshMs);
+    while (document.hidden && !signal.aborted) await pause(refreshMs);
+  }
+}
 
 // The problems, datacenters and nodes of a cluster.
 const nodeRowsMax = 50;
@@ -180,7 +191,7 @@ async function showCluster(main, signal) {
   const nodes = el('h2', {}, 'Nodes'), toNodes = el('button', { onclick: () => nodes.scrollIntoView() }, 'Go to the nodes');
   main.replaceChildren(el('div', { class: 'bar' }, el('h1', {}, 'Cluster'), toNodes), trouble, view.problems,
     view.datacenters, el('h2', {}, 'Jobs'), jobs, nodes, view.nodes);
-  while (!signal.aborted) {
+  await repeat(signal, async () => {
     // A gate without a quorum lists no jobs, and that is when the nodes matter most.
     const showNodes = Promise.all(['/v1/cluster', '/v1/routing'].map(path => read(path, signal)))
       .then(([cluster, routing]) => {
@@ -189,50 +200,38 @@ async function showCluster(main, signal) {
       });
     const showJobs = read('/v1/jobs?limit=100', signal).then(list => jobs.replaceChildren(jobsTable(list)));
     const error = (await Promise.allSettled([showNodes, showJobs])).find(each => each.reason)?.reason;
-    if (signal.aborted) return;
-    onTrouble(error && (error instanceof ApiError ? error.message : 'The gate does not answer. Trying again.'));
-    await pause(refreshMs);
-    while (document.hidden && !signal.aborted) await pause(refreshMs);
-  }
+    if (error) throw error;
+  });
 }
 
 function jobsTable({ jobs, missing }) {
   if (jobs.length === 0) return el('p', {}, 'No jobs yet. Submit one with ', el('code', {}, 'hyperscale submit FILE'), '.');
   const rows = jobs.map(job => [el('a', { href: `#/jobs/${job.id}` }, job.name),
     badge(job.conclusion ?? job.state, job.errors), errorShareText(job),
-    job.reason === job.state ? '' : job.reason, job.owner ?? '–', timeText(job.submitted), job.id]);
+    job.reason === job.state ? '' : job.reason, job.owner ?? '–', timeText(job.submitted), job.id,
+    el('a', { href: runsLink(job.name), 'aria-label': `runs of ${job.name}` }, 'runs')]);
   const note = missing.length > 0 ? `Without the jobs of ${missing.join(', ')}, which did not answer` : 'Newest first';
-  return table(note, ['job', 'conclusion', '#errors', '~why', 'owner', 'submitted', 'id'], rows);
+  return table(note, ['job', 'conclusion', '#errors', '~why', 'owner', 'submitted', 'id', 'history'], rows);
 }
 
 async function showJob(main, id, signal) {
-  const head = el('div'), why = el('div'), view = new ReportView(), seen = [];
+  const head = el('div'), why = el('div'), view = new ReportView(), runs = el('a', { hidden: true }, 'Runs of this name');
   const cancel = el('button', { onclick: () => cancelJob(id, signal) }, 'Cancel job');
-  main.replaceChildren(el('nav', {}, el('a', { href: '#/' }, '← All jobs')), trouble, head,
+  main.replaceChildren(el('nav', { class: 'bar' }, el('a', { href: '#/' }, '← All jobs'), runs), trouble, head,
     el('p', { class: 'bar' }, cancel), why, view.element);
   let explained = -Infinity;
   for await (const status of eventsOf(id, signal, onTrouble)) {
     document.title = `${status.name} – Hyperscale`;
     head.replaceChildren(reportHead(status));
     cancel.hidden = status.isTerminal;
-    view.show(status, status.isTerminal ? null : recentLatencies(status, seen));
+    Object.assign(runs, { href: runsLink(status.name), hidden: false });
+    view.show(status);
     if (status.isTerminal) why.replaceChildren();
     else if (performance.now() - explained > refreshMs) {
       explained = performance.now();
       explain(id, why, signal);
     }
   }
-}
-
-// While a job runs, its timeline has no latencies: those that came with the events stand in for them.
-function recentLatencies({ report, recent }, seen) {
-  const timeline = report.timeline;
-  if (!timeline) return null;
-  const start = Date.parse(timeline.start) / 1000, { seconds, intervals } = timeline;
-  if (recent) seen.push({ at: start + (intervals.length - 0.5) * seconds, recent });
-  const latencies = intervals.map(() => null);
-  for (const { at, recent: latency } of seen) latencies[Math.floor((at - start) / seconds)] = latency;
-  return latencies.slice(0, intervals.length - 1);
 }
 
 async function explain(id, why, signal) {
@@ -268,7 +267,10 @@ function route() {
   leaving = new AbortController();
   onTrouble(null);
   const main = document.querySelector('main'), id = location.hash.match(/^#\/jobs\/([\w-]+)$/)?.[1];
+  // Unlike decodeURIComponent, this takes any address that a user types.
+  const name = location.hash.startsWith('#/runs/') && new URLSearchParams(`name=${location.hash.slice(7)}`).get('name');
   if (id) showJob(main, id, leaving.signal);
+  else if (name) showRuns(main, name, leaving.signal);
   else showCluster(main, leaving.signal);
 }
 

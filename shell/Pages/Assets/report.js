@@ -1,25 +1,27 @@
 // The result of a job: final in a report, preliminary on the live page.
 class ReportView {
   #verdict = el('section');
+  #notes = el('section');
   #tables = el('section');
   #samples = new FailuresView();
   #rest = el('section');
-  #plots = el('section', { class: 'plots' });
-  #drawn = new Map();
+  #plots = new ReportPlots();
 
   constructor() {
-    this.element = el('div', {}, this.#verdict, this.#plots, this.#tables, this.#samples.element, this.#rest);
+    this.element = el('div', {}, this.#verdict, this.#plots.element, this.#notes, this.#tables,
+      this.#samples.element, this.#rest);
   }
 
-  // status: a job's status with its report. latencies: percentiles by interval, if the report has none yet.
-  show(status, latencies = null) {
+  // status: a job's status with its report.
+  show(status) {
     const report = status.report;
     this.#verdict.replaceChildren(
-      ...ReportView.#thresholds(report, status.isTerminal), ReportView.#figures(report.totals),
-      ...ReportView.#notes(report.notes));
-    this.#drawPlots(report, latencies, status.isTerminal);
+      ...ReportView.#thresholds(report, status.isTerminal), ReportView.#figures(report.totals));
+    this.#plots.show(report, status.isTerminal);
+    this.#notes.replaceChildren(...ReportView.#noteList(report.notes));
     this.#tables.replaceChildren(...ReportView.#cells(report), ...ReportView.#steps(report),
-      ...ReportView.#errors(report.totals));
+      ...ReportView.#errors(report.totals), ...phasesSection(report), ...streamsSection(report),
+      ...trafficSection(report), ...apartSection(report));
     this.#samples.show(report.failures);
     this.#rest.replaceChildren(...ReportView.#failures(status), ...ReportView.#generator(report),
       ...status.isTerminal ? ReportView.#coverage(report.coverage) : []);
@@ -49,59 +51,14 @@ class ReportView {
       totals.dropped > 0 ? figure('never sent', numberText(totals.dropped)) : null);
   }
 
-  static #notes(notes) {
+  static #noteList(notes) {
     return notes.length === 0 ? [] : [el('h2', {}, 'Notes'), el('ul', {}, notes.map(note => el('li', {}, note)))];
   }
 
-  #drawPlots(report, latencies, isFinal) {
-    const timeline = report.timeline;
-    if (!timeline) return;
-    const seconds = timeline.seconds;
-    // The present interval of a running job is not over.
-    const intervals = isFinal ? timeline.intervals : timeline.intervals.slice(0, -1);
-    if (intervals.length === 0) return;
-    const each = (values, valueOf) => values.map(interval => valueOf(interval) ?? null);
-    const perSecond = name => interval => interval[name] / seconds;
-    const lines = (...named) => named.map(([name, values]) => ({ name, values }));
-    this.#draw('Requests a second', figureText, seconds, lines(
-      ['requests', each(intervals, perSecond('requests'))], ['errors', each(intervals, perSecond('errors'))],
-      ...intervals.some(interval => interval.dropped > 0)
-        ? [['never sent', each(intervals, perSecond('dropped'))]] : []));
-    const timed = latencies ?? intervals;
-    if (timed.some(interval => interval?.p50Ms !== undefined))
-      this.#draw('Latency', msText, seconds, lines(...['p50', 'p95', 'p99'].map(name =>
-        [name, each(timed, interval => interval?.[`${name}Ms`])])));
-    if (intervals.some(interval => interval.users > 0))
-      this.#draw('Users', figureText, seconds, lines(['users', each(intervals, interval => interval.users)]));
-    this.#drawDatacenters(report, { ...timeline, intervals });
-  }
-
-  #drawDatacenters(report, whole) {
-    const parts = report.datacenters.filter(part => part.timeline);
-    if (parts.length < 2) return;
-    const lines = (valueOf) => parts.map(part => ({ name: part.name, values: aligned(part.timeline, whole, valueOf) }));
-    const rate = (intervals, seconds) => intervals.reduce((sum, interval) => sum + interval.requests, 0) / seconds;
-    this.#draw('Requests a second, by datacenter', figureText, whole.seconds, lines(rate));
-    const latencies = lines(intervals => intervals.length === 1 ? intervals[0].p95Ms ?? null : null);
-    if (latencies.some(line => line.values.some(value => value !== null)))
-      this.#draw('p95 latency, by datacenter', msText, whole.seconds, latencies);
-  }
-
-  #draw(title, format, seconds, series) {
-    if (!this.#drawn.has(title)) {
-      const plot = new Plot(title, format);
-      this.#drawn.set(title, plot);
-      this.#plots.append(plot.element);
-    }
-    this.#drawn.get(title).show({ seconds, series });
-  }
-
-  static #row = numbers => [
-    countText(numbers, 'requests'), countText(numbers, 'errors'), figureText(numbers.p50Ms),
-    figureText(numbers.p95Ms), figureText(numbers.p99Ms), figureText(numbers.maxMs)];
+  static #row = numbers => [countText(numbers, 'requests'), countText(numbers, 'errors'), ...latencyCells(numbers)];
 
   static #cells(report) {
-    const columns = ['#requests', '#errors', '#p50 ms', '#p95 ms', '#p99 ms', '#longest ms'];
+    const columns = ['#requests', '#errors', ...latencyColumns];
     const rows = [
       ...report.cells.map(cell => [cell.workflow, cell.datacenter, ...ReportView.#row(cell.numbers)]),
       ...(report.datacenters.length > 1 ? report.datacenters : [])
@@ -116,12 +73,11 @@ class ReportView {
     if (parts.length === 0) return [];
     const steps = parts.flatMap(workflow => workflow.steps.map(step => [
       workflow.name, step.name, numberText(step.requests), numberText(step.errors),
-      ...['p50Ms', 'p95Ms', 'p99Ms', 'maxMs'].map(name => figureText(step.latency?.[name]))]));
+      ...latencyCells(step.latency)]));
     const checks = parts.flatMap(workflow => (workflow.checks ?? []).map(check => [
       workflow.name, check.step, check.name, numberText(check.passed), numberText(check.failed)]));
     return [el('h2', {}, 'Steps'),
-      table('In the order of the job file', ['workflow', 'step', '#requests', '#errors', '#p50 ms', '#p95 ms',
-        '#p99 ms', '#longest ms'], steps),
+      table('In the order of the job file', ['workflow', 'step', '#requests', '#errors', ...latencyColumns], steps),
       checks.length === 0 ? '' : table('Checks', ['workflow', 'step', 'check', '#passed', '#failed'], checks)];
   }
 
@@ -150,7 +106,7 @@ class ReportView {
       numbers.peakMemoryBytes === undefined ? '–' : bytesText(numbers.peakMemoryBytes),
       msText(numbers.lag?.p99Ms)]);
     return rows.length === 0 ? [] : [el('h2', {}, 'Load generators'),
-      table('How much of its machine each worker used. A worker that was late itself was short of processor time.',
+      table('A worker with a long delay of its own was short of CPU',
         ['worker', '#requests', '#cores used', '#memory', '#own delay, p99'], rows)];
   }
 
@@ -167,17 +123,6 @@ class ReportView {
 
 // A count that was never reported is not 0.
 const countText = (numbers, name) => numbers.isUnknown ? 'unknown' : numberText(numbers[name]);
-
-// The values of one timeline at the intervals of another that includes it and may have longer intervals.
-function aligned(part, whole, valueOf) {
-  const startOf = timeline => Date.parse(timeline.start) / 1000;
-  const groups = whole.intervals.map(() => []);
-  part.intervals.forEach((interval, i) => {
-    const at = Math.floor((startOf(part) + i * part.seconds - startOf(whole)) / whole.seconds);
-    groups[at]?.push(interval);
-  });
-  return groups.map(group => group.length === 0 ? null : valueOf(group, whole.seconds));
-}
 
 function reportHead(status) {
   const report = status.report;

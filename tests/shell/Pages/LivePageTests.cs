@@ -39,7 +39,7 @@ public sealed class LivePageTests
         await browser.WaitForTextAsync(Name);
         await page.FocusAsync("td a");
         await page.Keyboard.PressAsync("Enter");
-        await browser.WaitForTextAsync("Requests a second");
+        await browser.WaitForTextAsync("requests/s");
         Assert.Equal(Name, await browser.TextAsync("h1"));
         await browser.WaitForTextAsync("runs on");
         Assert.NotEqual("0", await browser.TextAsync("dd"));
