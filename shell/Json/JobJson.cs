@@ -75,7 +75,7 @@ public static class JobJson
 
     private static JsonElement Spec(JobStatus status)
     {
-        var whole = JobSpecWriter.Canonical(status.Spec);
+        var whole = ShownJob.Of(status.Spec);
         using var document = status.IsMasked
             ? JsonDocument.Parse(MaskedSpec.Of(JsonNode.Parse(whole)!.AsObject()).ToJsonString())
             : JsonDocument.Parse(whole);
