@@ -43,6 +43,9 @@ public sealed partial class ArchiveIndex
         }
     }
 
+    /// <summary>When the last job ended that is not in <see cref="NewestFirst"/>; null if all are.</summary>
+    internal WallTime? UnlistedUntil => _files.Take(FirstListed).Max(file => (WallTime?)file.Ended);
+
     internal IReadOnlyList<ArchiveFile> OldestFirst => _files;
 
     private int FirstListed => _files.FindLastIndex(file => file.Summaries.Length == 0) + 1;

@@ -42,7 +42,8 @@ public sealed partial class JobLedger
     public bool IsArchiveBehind(int group) => _groups.TryGetValue(group, out var state) && IsOverfull(state);
 
     /// <summary>The newest jobs of these groups, archived or not, newest first.</summary>
-    public IReadOnlyList<JobSummary> Newest(IEnumerable<int> groups, int count)
+    /// <param name="filter">Null for all jobs.</param>
+    public IReadOnlyList<JobSummary> Newest(IEnumerable<int> groups, int count, JobFilter? filter = null)
     {
         Invariant.Holds(count <= ArchiveIndex.ListedMax);
         // Stamps never go back within a group, so its jobs are ordered by submission.
@@ -50,14 +51,16 @@ public sealed partial class JobLedger
         foreach (var group in groups)
         {
             if (!_groups.TryGetValue(group, out var state)) continue;
-            Advance(state.Jobs.Reverse().Select(job => job.Value.ToSummary()).GetEnumerator());
+            var wanted = state.Jobs.Reverse().Select(job => job.Value)
+                .Where(job => filter?.Matches(job.Spec.Name, job.State, job.Owner) ?? true);
+            Advance(wanted.Select(job => job.ToSummary()).GetEnumerator());
             if (state.Archive is { } archive) Advance(archive.NewestFirst.GetEnumerator());
         }
 
         var newest = new List<JobSummary>();
         while (newest.Count < count && heads.Remove(heads.KeyMax, out var head))
         {
-            newest.Add(head.Current);
+            if (filter?.Matches(head.Current) ?? true) newest.Add(head.Current);
             Advance(head);
         }
 
@@ -68,6 +71,11 @@ public sealed partial class JobLedger
             if (jobs.MoveNext()) heads.Add((jobs.Current.Submitted, jobs.Current.Id), jobs);
         }
     }
+
+    /// <summary>When the last job of these groups ended that is too old for <see cref="Newest"/>; null if
+    /// there is none.</summary>
+    public WallTime? UnlistedUntil(IEnumerable<int> groups) =>
+        groups.Select(group => ArchiveOf(group)?.UnlistedUntil).Max();
 
     /// <summary>The groups that must delete files so that all files together fit, and how many bytes each of
     /// them may keep. The oldest files go first, but a group keeps its newest.</summary>

@@ -37,11 +37,10 @@ internal sealed class ProgressReports(
         var workflow = slot.Workflows[index];
         var running = attempts.StatsOf(NewestOf(slot, index));
         var wait = WaitOf(slot, index);
-        // Parts that run report no latencies in their timelines, so those that have ended need none either.
-        var isPart = slot.Spec.Workflows[index].Part.Count > 1;
-        var done = isPart ? workflow.Done.WithShortTimeline() : workflow.Done;
-        return new WorkflowProgress(
-            index, PhaseOf(slot, index), workflow.Worker.Name, RunStats.Sum([done, running]))
+        // All workflows keep the latencies of the same intervals. Else some sums would lack the widest one.
+        var parts = slot.Spec.Workflows.Max(one => one.Part.Count);
+        var stats = ProgressPace.Thinned(RunStats.Sum([workflow.Done, running]), parts);
+        return new WorkflowProgress(index, PhaseOf(slot, index), workflow.Worker.Name, stats)
         {
             Attempt = workflow.Attempts,
             Started = workflow.Attempts > 0 ? workflow.StartedAt : null,

@@ -212,7 +212,7 @@ public sealed partial class WorkerNode
         workload.ProgressAfter = _now + ProgressPace.IntervalOf(workload.Spec.Part.Count);
         var bucket = BucketOf(workload);
         workload.IsBucketUntold = false;
-        var stats = StatsOf(workload).WithShortTimeline();
+        var stats = ProgressPace.Thinned(StatsOf(workload), workload.Spec.Part.Count);
         Send(_manager, new Message.AttemptProgressed(attempt, ++workload.Revision, stats)
         {
             Bucket = bucket,
