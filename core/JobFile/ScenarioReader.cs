@@ -13,6 +13,9 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
     private static readonly ImmutableArray<string> OfConnections = ["version", "tls"];
     private static readonly ImmutableArray<string> Versions = ["1.1", "2"];
 
+    /// <summary>The fields of a workflow that belong to its <c>steps</c>.</summary>
+    public static readonly ImmutableArray<string> OfSetup = ["setup", "setupAgain"];
+
     public static readonly ImmutableArray<string> Http = [.. RequestReader.Known, .. OfConnections];
 
     /// <summary>Whether an <c>http</c> block needs more than a fixed request.</summary>
@@ -25,7 +28,9 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
     }
 
     /// <param name="timeout">Of a request that has none.</param>
-    public ScenarioSpec? Read(JsonValue? http, JsonValue? steps, Duration timeout)
+    /// <param name="workflow">Has the fields <see cref="OfSetup"/>; null where there can be no setup.</param>
+    public ScenarioSpec? Read(
+        JsonValue? http, JsonValue? steps, Duration timeout, JsonFields? workflow = null)
     {
         var texts = new TemplateReader(values, target, isTemplated: steps is not null || !values.IsEmpty);
         var requests = new RequestReader(texts, timeout);
@@ -36,8 +41,8 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
         {
             var shared = block is null ? null : requests.ReadShared(block);
             var reader = new StepReader(texts, requests, shared);
-            read = [.. list.Items("requests in order", 1, JobLimits.StepsMax)
-                .Select(reader.Read).OfType<StepSpec>()];
+            read = workflow?.Find("setup") is { } setup ? reader.ReadSetup(setup) : [];
+            read.AddRange(reader.ReadAll(list));
         }
         else
         {
@@ -50,22 +55,35 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
         {
             RepeatsUuids = values.Seed is not null && used.Any(one => one.Source is VariableSource.Uuid),
             Version = block?.Find("version")?.Choice(Versions) is 1 ? HttpVersion.Http2 : HttpVersion.Http11,
+            SetupAgain = workflow is null ? null : Again(workflow),
             Tls = block?.Find("tls") is { } tls ? Tls(tls) : null,
         };
     }
 
-    /// <summary>The first request, by which datacenters are compared and the load's target is
+    /// <summary>The first request of a run, by which datacenters are compared and the load's target is
     /// named.</summary>
     public HttpSpec FirstRequest(ScenarioSpec scenario)
     {
         var texts = new TemplateReader(values, target, isTemplated: true);
-        var first = scenario.Steps[0].Request;
+        var first = scenario.Steps.First(step => !step.IsSetup).Request;
         var url = UrlSyntax.AsHttp(texts.Sample(first.Url, "*"));
         return new HttpSpec(first.Method, url, [], null, first.Expect, LongestTimeout(scenario));
     }
 
     private static Duration LongestTimeout(ScenarioSpec scenario) =>
         scenario.Steps.Select(step => step.Request.Timeout).Aggregate(Duration.Zero, Duration.Longer);
+
+    private static SetupAgain? Again(JsonFields workflow)
+    {
+        if (workflow.Find("setupAgain") is not { } at) return null;
+        if (workflow.Find("setup") is null) at.Fault("needs setup; add the steps that it repeats");
+        if (at.Fields(["after", "status"]) is not { } fields) return null;
+        if (fields.Find("after") is null && fields.Find("status") is null or { IsEmptyList: true })
+            at.Fault("never repeats the setup; add after or status");
+        return new SetupAgain(
+            fields.Find("after")?.Duration(Duration.FromSeconds(JobLimits.DurationSecondsMax)),
+            fields.Find("status") is { } status ? HttpSpecReader.Statuses(status) : []);
+    }
 
     private static TlsSpec? Tls(JsonValue at)
     {

@@ -10,9 +10,49 @@ internal static partial class ScenarioWriter
     public static void WriteSteps(Utf8JsonWriter writer, ScenarioSpec scenario)
     {
         WriteConnections(writer, scenario);
-        writer.WriteStartArray("steps");
-        foreach (var step in scenario.Steps) Write(writer, step);
+        List<StepSpec> setup = [.. scenario.Steps.Where(step => step.IsSetup)];
+        if (setup.Count > 0) WriteList(writer, "setup", setup);
+        if (scenario.SetupAgain is { } again)
+        {
+            writer.WriteStartObject("setupAgain");
+            Optional(writer, "after", again.After?.ToString());
+            Numbers(writer, "status", again.Statuses);
+            writer.WriteEndObject();
+        }
+
+        WriteList(writer, "steps", [.. scenario.Steps.Skip(setup.Count)]);
+    }
+
+    public static void WriteList(Utf8JsonWriter writer, string name, IReadOnlyList<StepSpec> steps)
+    {
+        writer.WriteStartArray(name);
+        for (var i = 0; i < steps.Count; i++)
+        {
+            if (steps[i].Branch is not { } branch) Write(writer, steps[i]);
+            else if (i == 0 || steps[i - 1].Branch?.Choice != branch.Choice)
+                WriteChoice(writer, branch, steps);
+        }
+
         writer.WriteEndArray();
+    }
+
+    private static void WriteChoice(Utf8JsonWriter writer, StepBranch choice, IReadOnlyList<StepSpec> steps)
+    {
+        writer.WriteStartObject();
+        writer.WriteStartArray("choose");
+        foreach (var (list, weight) in choice.Weights.Index())
+        {
+            writer.WriteStartObject();
+            writer.WriteNumber("weight", weight);
+            writer.WriteStartArray("steps");
+            foreach (var step in steps)
+                if (step.Branch?.Choice == choice.Choice && step.Branch.List == list) Write(writer, step);
+            writer.WriteEndArray();
+            writer.WriteEndObject();
+        }
+
+        writer.WriteEndArray();
+        writer.WriteEndObject();
     }
 
     private static void Object<T>(

@@ -10,14 +10,13 @@ namespace Hyperscale.Det.JobFile;
 internal sealed partial class StepReader(TemplateReader texts, RequestReader requests, RequestSpec? shared)
 {
     private static readonly ImmutableArray<string> Known =
-        [.. RequestReader.Known, "webSocket", "name", "extract", "check", "think", "if", "repeat"];
+        [.. RequestReader.Known, "webSocket", "name", "extract", "check", "think", "if", "repeat", "choose"];
 
     private static readonly Duration LongestThink = Duration.FromSeconds(JobLimits.DurationSecondsMax);
     private readonly SortedKeys<string> _names = [];
 
-    public StepSpec? Read(JsonValue at)
+    private StepSpec Read(JsonFields fields)
     {
-        if (at.Fields(Known) is not { } fields) return null;
         var step = fields.Find("webSocket") is { } webSocket
             ? WebSocketStep(fields, webSocket)
             : RequestStep(fields);
@@ -69,7 +68,8 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
                 + "Both sides of 'and' and 'or' need a placeholder, and only % calculates");
         if (IsOnlyForFirstRun(condition))
             at.Note("holds in a user's first run only, but each run begins as a new visitor: later runs "
-                + "have neither the cookies nor the values of this step");
+                + "have neither the cookies nor the values of this step. To log in once, move the step to "
+                + "the workflow's setup");
         return condition;
     }
 

@@ -10,6 +10,12 @@ internal sealed record WorkflowLoad(int? Vus, RequestRate? Rate, Duration? Durat
     private static readonly Duration Longest =
         Kernel.Duration.FromSeconds(JobLimits.DurationSecondsMax);
 
+    /// <summary>The time that <c>iterations</c> get without a <c>duration</c>, beyond what their rate
+    /// needs.</summary>
+    private static readonly Duration IterationsTime = Kernel.Duration.FromMinutes(10);
+
+    public long? Iterations { get; private init; }
+
     public Duration? Ramp { get; init; }
 
     public IReadOnlyList<LoadStage> Stages { get; private init; } = [];
@@ -28,6 +34,7 @@ internal sealed record WorkflowLoad(int? Vus, RequestRate? Rate, Duration? Durat
             return new WorkflowLoad(null, null, load.Duration);
         }
 
+        if (fields.Find("iterations") is { } iterations) load = Counted(load, iterations, fields);
         var warmUp = fields.Find("warmUp");
         var warm = warmUp?.Duration(Longest);
         if (warm >= load.Duration)
@@ -37,9 +44,29 @@ internal sealed record WorkflowLoad(int? Vus, RequestRate? Rate, Duration? Durat
         return load with { WarmUp = warm, MaxVus = most.Integer(1, JobLimits.VusMax) };
     }
 
+    private static WorkflowLoad Counted(WorkflowLoad load, JsonValue at, JsonFields fields)
+    {
+        fields.Find("warmUp")?.Fault(
+            "cannot be there with iterations, which all count; warm up in a workflow before this one");
+        if (at.Whole(1, JobLimits.IterationsMax) is not { } count) return load;
+        if (count < load.Vus)
+            at.Fault($"is less than the {load.Vus} virtual users, who share the iterations; raise it");
+        var seconds = load.Rate is { Thousandths: > 0 and var rate } ? ((count * 1000) + rate - 1) / rate : 0;
+        var needed = Kernel.Duration.FromSeconds(Math.Min(seconds, JobLimits.DurationSecondsMax));
+        var duration = load.Duration
+            ?? Kernel.Duration.Shorter(needed + (load.Ramp ?? default) + IterationsTime, Longest);
+        if (load.Rate is { } steady && load.Stages.Count == 0
+            && (Int128)(count - 1) * 1_000_000_000_000 >= (Int128)duration.Nanoseconds * steady.Thousandths)
+            at.Note($"cannot be reached at this rate in {duration}; the duration ends the workflow first");
+        return load with { Iterations = count, Duration = duration };
+    }
+
     private static WorkflowLoad Steady(JsonFields fields, WorkflowKind? kind)
     {
-        var duration = fields.Require("duration", "a duration such as 30s")?.Duration(Longest);
+        var time = kind != WorkflowKind.Exec && fields.Find("iterations") is not null
+            ? fields.Find("duration")
+            : fields.Require("duration", "a duration such as 30s");
+        var duration = time?.Duration(Longest);
         var (vus, rate) = (fields.Find("vus"), fields.Find("rate"));
         if (kind == WorkflowKind.Http && vus is null == rate is null)
         {

@@ -13,7 +13,8 @@ internal sealed class WorkflowReader(
     public static readonly ImmutableArray<string> Known =
     [
         "name", "kind", "cores", "workers", "duration", "timeout", "vus", "ramp", "rate", "stages", "maxVus",
-        "warmUp", "dependsOn", "pause", "http", "steps", "exec", "tool", "budget", "onRetry",
+        "warmUp", "dependsOn", "pause", "http", "steps", "exec", "tool", "budget", "onRetry", "iterations",
+        .. ScenarioReader.OfSetup,
     ];
 
     private static readonly ImmutableArray<string> OfExec = ["command", "results"];
@@ -79,6 +80,8 @@ internal sealed class WorkflowReader(
         var toolBlock = ToolBlock(fields, kind);
         var tools = new ToolSpecReader(tool, target);
         var load = kind == WorkflowKind.Tool ? tools.Load(fields) : WorkflowLoad.Read(fields, kind);
+        if (kind is not (null or WorkflowKind.Http))
+            fields.Find("iterations")?.Fault("is only for kind http; remove it or change the kind");
         var (scenario, http) = Requests(fields, kind, timeout);
         var (grace, request) = JobDefaults.Timeouts(timeout, http?.Timeout);
         if (kind == WorkflowKind.Http && request > grace)
@@ -101,6 +104,7 @@ internal sealed class WorkflowReader(
             Stages = load.Stages,
             MaxVus = load.MaxVus,
             WarmUp = load.WarmUp,
+            Iterations = load.Iterations,
             Pause = Pause(fields),
             RestartsOnRetry = fields.Find("onRetry") is { } onRetry && Restarts(onRetry, kind),
             Scenario = scenario,
@@ -117,6 +121,12 @@ internal sealed class WorkflowReader(
         var steps = fields.Find("steps");
         if (kind is not (null or WorkflowKind.Http))
             steps?.Fault("is only for kind http; remove it or change the kind");
+        if (steps is null)
+        {
+            foreach (var name in ScenarioReader.OfSetup)
+                fields.Find(name)?.Fault("needs steps, which each user runs after its setup");
+        }
+
         var http = steps is null
             ? Block(fields, "http", kind, WorkflowKind.Http)
             : fields.Find("http");
@@ -124,8 +134,9 @@ internal sealed class WorkflowReader(
         var scenarios = new ScenarioReader(values, target);
         if (steps is null && !scenarios.IsNeededFor(http!.Value))
             return (null, HttpSpecReader.Read(http.Value, target));
-        var scenario = scenarios.Read(http, steps, JobDefaults.Timeouts(timeout, null).Request);
-        if (scenario is null or { Steps.Count: 0 }) return default;
+        var scenario = scenarios.Read(
+            http, steps, JobDefaults.Timeouts(timeout, null).Request, steps is null ? null : fields);
+        if (scenario is null || scenario.Steps.All(step => step.IsSetup)) return default;
         var first = scenarios.FirstRequest(scenario);
         return (scenario, (first, first.Timeout));
     }

@@ -9,7 +9,15 @@ public static class RunCeiling
 {
     /// <summary>The most numbers that an attempt has used after some time of load.</summary>
     /// <param name="known">It had used at most <c>Runs</c> numbers after the time <c>At</c>.</param>
-    public static long After(WorkflowSpec workflow, Duration time, (Duration At, long Runs) known = default)
+    public static long After(WorkflowSpec workflow, Duration time, (Duration At, long Runs) known = default) =>
+        Math.Min(InTime(workflow, time, known), workflow.Part.Of(workflow.Iterations ?? long.MaxValue));
+
+    /// <summary>Whether a rate or a think time limits its runs. Otherwise the ceiling is higher than the rows
+    /// of any file.</summary>
+    public static bool IsPaced(WorkflowSpec workflow) =>
+        workflow.Rate is not null || ShortestRunOf(workflow).Milliseconds > 0;
+
+    private static long InTime(WorkflowSpec workflow, Duration time, (Duration At, long Runs) known)
     {
         time = Duration.Shorter(time, workflow.Duration);
         if (workflow.Rate is { } rate)
@@ -22,13 +30,8 @@ public static class RunCeiling
         return known.Runs + Math.Min(most, 2 * workflow.Part.Of(workflow.Vus!.Value) * ((unheard / run) + 1));
     }
 
-    /// <summary>Whether a rate or a think time limits its runs. Otherwise the ceiling is higher than the rows
-    /// of any file.</summary>
-    public static bool IsPaced(WorkflowSpec workflow) =>
-        workflow.Rate is not null || ShortestRunOf(workflow).Milliseconds > 0;
-
     // A run that fails still waits for the think times of the steps that it missed.
     private static Duration ShortestRunOf(WorkflowSpec workflow) => (workflow.Scenario?.Steps ?? [])
-        .Where(step => step.Condition is null)
+        .Where(step => step is { Condition: null, Branch: null, IsSetup: false })
         .Aggregate(Duration.Zero, (sum, step) => sum + (step.Think?.From ?? Duration.Zero));
 }

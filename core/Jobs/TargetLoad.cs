@@ -35,6 +35,7 @@ public sealed record TargetLoad(RequestRate Rate, long Vus, string Text)
             + (targets <= 1 ? " on the target" : $" on {targets} targets together")
             + (count == 1 ? "" : $" in all ({numbers} in each of {count} datacenters)")
             + (isTogether ? "" : ", not at the same time")
+            + IterationsOf(workflows, count)
             + (known.Count == workflows.Count ? ""
                 : workflows.Exists(workflow => workflow.Tool is not null && !IsKnown(workflow))
                     ? "; scripts with a load of their own add to it"
@@ -43,6 +44,15 @@ public sealed record TargetLoad(RequestRate Rate, long Vus, string Text)
             new RequestRate(moments.Max(running => running.Sum(w => w.Rate?.Thousandths ?? 0)) * count),
             moments.Max(running => running.Sum(w => (long)(w.Vus ?? 0))) * count,
             text);
+    }
+
+    private static string IterationsOf(List<WorkflowSpec> workflows, int datacenters)
+    {
+        var counted = workflows.FindAll(workflow => workflow.Iterations is not null);
+        if (counted.Count == 0) return "";
+        var all = counted.Sum(workflow => workflow.Iterations!.Value) * datacenters;
+        return string.Create(CultureInfo.InvariantCulture, $"; {all} iteration{(all == 1 ? "" : "s")} in all")
+            + (counted.Count == workflows.Count ? "" : " in the workflows that count them");
     }
 
     // A script of a load tool can have its own.
@@ -75,7 +85,10 @@ public sealed record TargetLoad(RequestRate Rate, long Vus, string Text)
         public static Unit Of(WorkflowSpec workflow) =>
             workflow.Rate is null ? new Unit(true, 0) : new Unit(false, StepsOf(workflow.Scenario));
 
-        private static int StepsOf(ScenarioSpec? scenario) => scenario?.Steps.Sum(step => step.Repeat) ?? 1;
+        // Of each choice, the longest list counts.
+        private static int StepsOf(ScenarioSpec? scenario) =>
+            scenario?.Steps.Where(step => !step.IsSetup).GroupBy(step => step.Branch?.Choice).Sum(choice =>
+                choice.GroupBy(step => step.Branch?.List).Max(list => list.Sum(step => step.Repeat))) ?? 1;
 
         public long SumOf(IEnumerable<WorkflowSpec> workflows)
         {

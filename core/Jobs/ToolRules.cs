@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.Jobs;
 
@@ -61,10 +62,11 @@ public static class ToolRules
     /// <remarks>Scripts choose their exit codes, so no code but that of a signal means "try again".</remarks>
     public static bool HasMadeLoad(WorkflowSpec workflow, int exitCode, Duration ran, long requests) =>
         IsMeasuredByCommand(workflow)
-        && (exitCode == 0
-            || JudgementOf(workflow.Tool?.Tool, exitCode) is not null
-            || ran >= workflow.Duration
-            || (requests > 0 && exitCode is < SignalCodeMin or > SignalCodeMax));
+            ? exitCode == 0
+                || JudgementOf(workflow.Tool?.Tool, exitCode) is not null
+                || ran >= workflow.Duration
+                || (requests > 0 && exitCode is < SignalCodeMin or > SignalCodeMax)
+            : exitCode == UserSession.NoSessionExitCode && workflow.Scenario?.Steps[0].IsSetup == true;
 
     /// <summary>Whether a program of the user's makes the load.</summary>
     public static bool IsMeasuredByCommand(WorkflowSpec workflow) =>

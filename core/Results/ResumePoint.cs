@@ -8,11 +8,13 @@ namespace Hyperscale.Det.Results;
 /// <param name="Place">Time since the start of the load; null if the load starts again.</param>
 /// <param name="FirstRun">How many numbers of runs are used or skipped.</param>
 /// <param name="Skipped">How many of them the attempt before may have used after its last report.</param>
+/// <param name="Done">How many of its <c>iterations</c> earlier attempts have reported.</param>
 [Encoded]
 public sealed partial record ResumePoint(
     [Field(1, Max = JobLimits.NanosecondsMax)] Duration? Place,
     [Field(2, Presence.Optional, Max = JobLimits.CountMax)] long FirstRun,
-    [Field(3, Presence.Optional, Max = JobLimits.CountMax)] long Skipped = 0)
+    [Field(3, Presence.Optional, Max = JobLimits.CountMax)] long Skipped = 0,
+    [Field(4, Presence.Optional, Max = JobLimits.CountMax)] long Done = 0)
 {
     public static readonly ResumePoint Start = new(null, 0);
 
@@ -29,12 +31,27 @@ public sealed partial record ResumePoint(
     /// <summary>What the worker of an attempt runs that begins here.</summary>
     public WorkflowSpec RestOf(WorkflowSpec workflow) => Place is null && FirstRun == 0
         ? workflow
-        : WorkflowRest.Of(workflow, Place ?? Duration.Zero) with { FirstRun = FirstRun };
+        : WorkflowRest.Of(workflow, Place ?? Duration.Zero) with
+        {
+            FirstRun = FirstRun,
+            // Each part has every n-th iteration, and its worker runs only those.
+            Iterations = workflow.Iterations is { } all
+                ? (long)Int128.Max(0, all - ((Int128)Done * workflow.Part.Count))
+                : null,
+        };
 
     /// <summary>Where the next attempt begins, after one that began here. Null if the workflow has unique
     /// rows, and nobody knows which of them are left.</summary>
     /// <param name="loadMax">How long the attempt can have made load; null if that is unknown.</param>
     public ResumePoint? After(WorkflowSpec workflow, AttemptOutcome outcome, Duration? loadMax)
+    {
+        var next = NumbersAfter(workflow, outcome, loadMax);
+        return next is not null && workflow is { Resumes: true, Iterations: { } all }
+            ? next with { Done = Math.Min(Done + (outcome.Stats.Runs ?? 0), all) }
+            : next;
+    }
+
+    private ResumePoint? NumbersAfter(WorkflowSpec workflow, AttemptOutcome outcome, Duration? loadMax)
     {
         var (rest, stats) = (RestOf(workflow), outcome.Stats);
         // Reports do not say how far a warm-up is, so an unfinished one is repeated.

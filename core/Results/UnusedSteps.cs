@@ -22,7 +22,7 @@ internal static class UnusedSteps
             .ToLookup(step => step.Name, StringComparer.Ordinal);
         List<StepCount> steps =
         [
-            .. scenario.Steps.Select(step => new StepCount(
+            .. scenario.Steps.Where(step => !step.IsSetup).Select(step => new StepCount(
                 step,
                 counted[step.Name].Sum(one => one.Requests),
                 counted[step.Name].Sum(one => one.Errors))),
@@ -41,14 +41,18 @@ internal static class UnusedSteps
         var (before, step) = (steps[..index], steps[index].Spec);
         var afterWarmUp = workflow.WarmUp is null ? "" : " after the warm-up";
         var isUnsent = runs.Any(run => run.Stats.Dropped > 0 || run.Stats.ErrorKinds.Any(IsRowMissing));
-        if (step.Condition is not null && !isUnsent && steps.Skip(index).Any(one => one.Requests > 0))
+        if (step is { Condition: not null, Branch: null } && !isUnsent
+            && steps.Skip(index).Any(one => one.Requests > 0))
             return $"{afterWarmUp}, because its 'if' never held";
         var wall = before.Find(one =>
-            one.Spec.Condition is null && one.Requests > 0 && one.Errors == one.Requests);
+            one.Spec is { Condition: null, Branch: null } && one.Requests > 0 && one.Errors == one.Requests);
         if (wall is not null) return $"{afterWarmUp}, because step '{wall.Spec.Name}' always failed";
 
         var causes = new List<string>();
         if (step.Condition is not null) causes.Add("its 'if' never held");
+        if (step.Branch is not null) causes.Add("its list was never chosen");
+        if (workflow.Scenario!.Steps[0].IsSetup && steps.TrueForAll(one => one.Requests == 0))
+            causes.Add("no user got through its setup");
         if (before.Exists(one => one.Errors > 0)) causes.Add("an earlier step failed");
         if (isUnsent) causes.Add("a request could not be sent");
         causes.Add(runs.All(run => run.State == AttemptState.Completed)

@@ -23,15 +23,22 @@ public sealed class ScenarioProgram
                 _constants.Add(variable.Name, constant.Value);
         User = SlotOf("vu");
         Run = SlotOf("run");
-        Drawn = [.. scenario.Variables.Where(variable => !_constants.ContainsKey(variable.Name))
-            .Select(variable => (SlotOf(variable.Name), variable, LaneOf(variable.Name)))];
+        Drawn = [.. scenario.Variables.Where(variable => !_constants.ContainsKey(variable.Name)).Select(
+            one => (SlotOf(one.Name), one, LaneOf(one.Name), scenario.IsPerUser(one.Name)))];
         Steps = [.. scenario.Steps.Select(step => new ProgramStep(step, this))];
         Tables = [.. scenario.Data.Select(TableOf)];
+        SetupCount = scenario.Steps.Count(step => step.IsSetup);
+        OfRun = [.. _slots.Where(slot => !scenario.IsPerUser(slot.Key.Split('.')[0])).Select(s => s.Value)];
+        Choices = [.. scenario.Steps.Select(step => step.Branch).OfType<StepBranch>()
+            .DistinctBy(branch => branch.Choice).Select(branch => branch.Weights)];
     }
 
     public ScenarioSpec Scenario { get; }
 
     public ImmutableArray<ProgramStep> Steps { get; }
+
+    /// <summary>So many of the first <see cref="Steps"/> are each user's setup.</summary>
+    public int SetupCount { get; }
 
     /// <summary>The columns that texts use, of each data file.</summary>
     public ImmutableArray<ProgramTable> Tables { get; }
@@ -43,8 +50,14 @@ public sealed class ScenarioProgram
 
     internal int Run { get; }
 
-    /// <summary>The variables that each run draws.</summary>
-    internal ImmutableArray<(int Slot, VariableSpec Variable, ValueLane? Lane)> Drawn { get; }
+    /// <summary>The variables that each run draws, or each user.</summary>
+    internal ImmutableArray<(int Slot, VariableSpec Variable, ValueLane? Lane, bool IsPerUser)> Drawn { get; }
+
+    /// <summary>The values that last for one run only.</summary>
+    internal ImmutableArray<int> OfRun { get; }
+
+    /// <summary>The weights of each choice between lists of steps.</summary>
+    internal ImmutableArray<IReadOnlyList<int>> Choices { get; }
 
     internal ulong UuidSalt { get; }
 
@@ -96,7 +109,8 @@ public sealed class ScenarioProgram
             .. _slots.Where(slot => slot.Key.StartsWith(start, StringComparison.Ordinal))
                 .Select(slot => (slot.Key[start.Length..], slot.Value)),
         ],
-        LaneOf(data.Name));
+        LaneOf(data.Name),
+        Scenario.IsPerUser(data.Name));
     }
 }
 
@@ -156,8 +170,10 @@ public sealed class ProgramStep
 
 /// <summary>A data file, and which of its columns has which number.</summary>
 /// <param name="Lane">Null unless other workflows draw unique rows from it too.</param>
+/// <param name="IsPerUser">Whether each user has one row for all its runs.</param>
 public sealed record ProgramTable(
-    DataSpec Data, ImmutableArray<(string Column, int Slot)> Columns, ValueLane? Lane);
+    DataSpec Data, ImmutableArray<(string Column, int Slot)> Columns, ValueLane? Lane,
+    bool IsPerUser = false);
 
 /// <summary>The texts of a request.</summary>
 /// <param name="Body">Of a text body.</param>

@@ -4,7 +4,8 @@ using Hyperscale.Det.Kernel;
 namespace Hyperscale.Det.Scenarios;
 
 /// <summary>One user's way through the steps: which comes next, and the values on the way.</summary>
-/// <remarks>Each run begins as a new visitor. It ends after its last step, or when a step fails.</remarks>
+/// <remarks>Each run begins as a new visitor, but with the values of the user's setup. It ends after its last
+/// step, or when a step fails.</remarks>
 /// <param name="note">Hears what the user should know about a run.</param>
 public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Action<string>? note = null)
 {
@@ -12,6 +13,7 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
 
     private readonly string[] _values = new string[program.ValueCount];
     private readonly bool[] _isExtracted = new bool[program.ValueCount];
+    private readonly int[] _chosen = new int[program.Choices.Length];
     private Func<string, string>? _valueOf;
     private Rng? _rng;
     private RunNumber _number;
@@ -33,28 +35,22 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
     public Duration? MissedThinking { get; private set; }
 
     /// <summary>Whether the run has failed before its last step.</summary>
-    public bool HasMissedSteps => MissedThinking is not null && Index < program.Steps.Length - 1;
+    public bool HasMissedSteps { get; private set; }
+
+    /// <summary>Whether the steps are those of the user's setup.</summary>
+    public bool IsInSetup { get; private set; }
 
     /// <summary>Begins a run. Rows of data files are drawn by <paramref name="rows"/>: table and run to the
     /// row's columns in the order of <see cref="ProgramTable.Columns"/>.</summary>
     /// <returns>False if a file has no row left for it: then there is no run.</returns>
-    public bool Begin(RunNumber number, Func<int, RunNumber, IReadOnlyList<string>?> rows)
-    {
-        (_number, _rng, _next, _left, MissedThinking) = (number, null, 0, 0, null);
-        Array.Clear(_isExtracted);
-        Array.Fill(_values, "");
-        _values[program.User] = Text(number.User + 1);
-        _values[program.Run] = Text(number.OfUser + 1);
-        foreach (var (slot, variable, lane) in program.Drawn) _values[slot] = Draw(variable, lane);
-        for (var i = 0; i < program.Tables.Length; i++)
-        {
-            if (rows(i, number) is not { } row) return false;
-            var columns = program.Tables[i].Columns;
-            for (var c = 0; c < columns.Length; c++) _values[columns[c].Slot] = row[c];
-        }
+    public bool Begin(RunNumber number, Func<int, RunNumber, IReadOnlyList<string>?> rows) =>
+        Enter(number, rows, isSetup: false);
 
-        return true;
-    }
+    /// <summary>Begins the user's setup, which forgets all that was extracted. Its variables and rows follow
+    /// from the number of the user, so they are the same each time.</summary>
+    /// <returns>False if a file has no row for the user.</returns>
+    public bool BeginSetup(RunNumber ofSetup, Func<int, RunNumber, IReadOnlyList<string>?> rows) =>
+        Enter(ofSetup, rows, isSetup: true);
 
     /// <summary>Goes to the next step that is to be sent; false at the end of the run.</summary>
     public bool MoveNext()
@@ -73,9 +69,49 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
         return hadStep;
     }
 
+    private bool Enter(RunNumber number, Func<int, RunNumber, IReadOnlyList<string>?> rows, bool isSetup)
+    {
+        (_number, _rng, _next, _left) = (number, null, isSetup ? 0 : program.SetupCount, 0);
+        (IsInSetup, MissedThinking, HasMissedSteps) = (isSetup, null, false);
+        Forget();
+        _values[program.User] = Text(number.User + 1);
+        _values[program.Run] = Text(number.OfUser + 1);
+        foreach (var (slot, variable, lane, isPerUser) in program.Drawn)
+            if (isPerUser == isSetup) _values[slot] = Draw(variable, lane);
+        for (var i = 0; i < _chosen.Length; i++) _chosen[i] = Choose(program.Choices[i]);
+        for (var i = 0; i < program.Tables.Length; i++)
+        {
+            if (program.Tables[i].IsPerUser != isSetup) continue;
+            if (rows(i, number) is not { } row) return false;
+            var columns = program.Tables[i].Columns;
+            for (var c = 0; c < columns.Length; c++) _values[columns[c].Slot] = row[c];
+        }
+
+        return true;
+    }
+
+    private void Forget()
+    {
+        if (program.SetupCount > 0 && !IsInSetup)
+        {
+            foreach (var slot in program.OfRun) (_values[slot], _isExtracted[slot]) = ("", false);
+            return;
+        }
+
+        Array.Clear(_isExtracted);
+        Array.Fill(_values, "");
+    }
+
+    private int Choose(IReadOnlyList<int> weights)
+    {
+        var (left, list) = (Random.Below(weights.Sum()), 0);
+        while (left >= weights[list]) left -= weights[list++];
+        return list;
+    }
+
     private bool Advance()
     {
-        while (_left > 0 || _next < program.Steps.Length)
+        while (_left > 0 || _next < StepsEnd)
         {
             if (_left > 0)
             {
@@ -169,21 +205,30 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 
-    private Rng Random =>
-        _rng ??= Rng.Stream((ulong)program.Scenario.Seed, "scenario", n: (ulong)_number.OfAll);
+    private Rng Random => _rng ??=
+        Rng.Stream((ulong)program.Scenario.Seed, IsInSetup ? "setup" : "scenario", n: (ulong)_number.OfAll);
+
+    private int StepsEnd => IsInSetup ? program.SetupCount : program.Steps.Length;
 
     private StepVerdict End(StepVerdict verdict)
     {
         var missed = Thinking(Current, _left);
-        foreach (var step in program.Steps.Skip(_next))
+        foreach (var step in program.Steps.Take(StepsEnd).Skip(_next).Where(IsChosen))
+        {
             missed = Duration.Shorter(missed + Thinking(step, step.Step.Repeat), PauseMax);
+            HasMissedSteps = true;
+        }
+
         (_next, _left, MissedThinking) = (program.Steps.Length, 0, missed);
         return verdict;
     }
 
-    private bool? Holds(ProgramStep step) => step.Step.Condition is { } condition
+    private bool IsChosen(ProgramStep step) =>
+        step.Step.Branch is not { } branch || _chosen[branch.Choice] == branch.List;
+
+    private bool? Holds(ProgramStep step) => step.Step.Condition is { } condition && IsChosen(step)
         ? condition.Holds(_valueOf ??= name => program.ValueOf(name, _values))
-        : true;
+        : IsChosen(step);
 
     // Nobody knows what the answers would have been, so a step that depends on them counts once.
     private Duration Thinking(ProgramStep step, int times)
@@ -206,7 +251,11 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
 /// <summary>Which run it is. No two runs of a job have the same <paramref name="OfAll"/>.</summary>
 /// <param name="User">The number of its user, unique in the job, from 0.</param>
 /// <param name="OfUser">The number among the runs of its user, from 0.</param>
-public readonly record struct RunNumber(long User, long OfUser, long OfAll);
+public readonly record struct RunNumber(long User, long OfUser, long OfAll)
+{
+    /// <summary>For the setup before a run of a user.</summary>
+    public static RunNumber OfSetup(long user, long ofUser) => new(user, ofUser, user);
+}
 
 /// <param name="Error">Null if the step succeeded.</param>
 /// <param name="FailedChecks">One bit for each check, the first one lowest.</param>

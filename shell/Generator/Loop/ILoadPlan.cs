@@ -16,6 +16,12 @@ internal interface ILoadPlan
     /// <summary>The user is done; it is used again by the next <see cref="Start"/>.</summary>
     void Free(LoadUser user);
 
+    /// <summary>The user's setup has succeeded, so a run can follow.</summary>
+    void OnSetUp(LoadUser user, long now);
+
+    /// <summary>The user can never begin a run. Others go on.</summary>
+    void Retire(LoadUser user);
+
     /// <summary>The user's run has failed or was empty. Where the end of a run begins the next one, the user
     /// waits, so that it makes no more load than one whose runs succeed.</summary>
     /// <param name="pause">The least that it waits, in nanoseconds.</param>

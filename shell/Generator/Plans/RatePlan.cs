@@ -1,5 +1,6 @@
 using Hyperscale.Det.Shell.Generator.Loop;
 using Hyperscale.Det.Shell.Generator.Meters;
+using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Generator.Plans;
@@ -10,8 +11,10 @@ namespace Hyperscale.Det.Shell.Generator.Plans;
 /// lag.</remarks>
 /// <param name="usersMax">Most users at once, in this loop.</param>
 /// <param name="busy">Says that all users of all loops were busy.</param>
+/// <param name="budget">Null if only the time ends the load. A dropped run takes nothing from it.</param>
 internal sealed class RatePlan(
-    LoadLoop loop, ArrivalTimes times, LoopShare share, int usersMax, string busy, long end) : ILoadPlan
+    LoadLoop loop, ArrivalTimes times, LoopShare share, int usersMax, string busy, long end,
+    RunBudget? budget = null) : ILoadPlan
 {
     /// <summary>Users at once in all loops, unless the job says otherwise.</summary>
     public const int UsersMax = 4096;
@@ -24,11 +27,22 @@ internal sealed class RatePlan(
     // What was due just before the end leaves after it, as every late one does.
     private const long GraceNanoseconds = 10_000_000;
 
+    // A few bad accounts must not keep good ones from logging in.
+    private const int TroubledUsersFree = 3;
+
+    private const string NoSession = $"{RequestErrors.NotSent}no user with a session was free";
+
     // Those that need no new connection, and those that do.
     private readonly Stack<LoadUser> _open = new();
     private readonly Stack<LoadUser> _closed = new();
+
+    // Those in their setup, each with a run that is due, and those that wait to try it again.
+    private readonly HashSet<LoadUser> _owing = [];
+    private readonly PriorityQueue<LoadUser, long> _held = new();
+    private readonly HashSet<LoadUser> _troubled = [];
     private readonly long _total = share.Of(times.CountAt(end - 1));
     private int _users;
+    private int _retired;
     private long _next;
     private bool _isUsedUp;
 
@@ -47,8 +61,8 @@ internal sealed class RatePlan(
             return long.MaxValue;
         }
 
-        // Those who are still on their way go on to their end.
-        IsOver = _isUsedUp && _open.Count + _closed.Count == _users;
+        if (EndsNow()) return long.MaxValue;
+        while (_held.TryPeek(out _, out var until) && until <= now) _closed.Push(_held.Dequeue());
         if (now >= _refusedUntil) _limit = null;
         var due = share.Of(times.CountAt(Math.Min(now, end - 1)));
         var isNew = false;
@@ -58,14 +72,7 @@ internal sealed class RatePlan(
             // already, and a target that gets hundreds of connections at once refuses some for seconds.
             if (_open.Count == 0 && isNew) break;
             isNew |= _open.Count == 0;
-            if (Find() is not { } user)
-            {
-                loop.MeterAt(now).Refuse(_limit ?? busy, due - _next);
-                _next = due;
-                break;
-            }
-
-            Begin(user, now);
+            if (!TryBegin(due, now)) _next = due;
             now = MonotonicClock.Nanoseconds;
         }
 
@@ -79,13 +86,37 @@ internal sealed class RatePlan(
 
     public bool MaySend(long now) => !IsOver && now < end;
 
-    public void Free(LoadUser user) => (user.IsOpen ? _open : _closed).Push(user);
+    public void Free(LoadUser user)
+    {
+        DropOwed(user);
+        if (user.IsTroubled()) _troubled.Add(user);
+        else _troubled.Remove(user);
+        if (user.NotBefore() is > 0 and var until && until > MonotonicClock.Nanoseconds)
+            _held.Enqueue(user, until);
+        else (user.IsOpen ? _open : _closed).Push(user);
+    }
+
+    public void OnSetUp(LoadUser user, long now)
+    {
+        _owing.Remove(user);
+        user.Begin(now, loop.MeterAt(now));
+    }
+
+    public void Retire(LoadUser user)
+    {
+        DropOwed(user);
+        _troubled.Add(user);
+        _retired++;
+        // Only a file without a row ends a user before any trouble, and it has none for later users either.
+        if (!user.IsTroubled()) usersMax = _users;
+    }
 
     public void Delay(LoadUser user, long pause, bool hasMissedSteps = false) => Free(user);
 
     public void Refuse(LoadUser user, string limit)
     {
         loop.MeterAt(MonotonicClock.Nanoseconds).Refuse(limit, 1);
+        if (_owing.Remove(user)) budget?.GiveBack();
         _limit = limit;
         _refusedUntil = MonotonicClock.Nanoseconds + RefusedPauseNanoseconds;
         _closed.Push(user);
@@ -105,12 +136,42 @@ internal sealed class RatePlan(
         if (!IsOver) Close(share.Of(times.CountAt(Math.Min(MonotonicClock.Nanoseconds, end - 1))));
     }
 
+    // New users would repeat a failing setup at the full rate, so there are none while most are in trouble.
+    private bool IsSetupFailing => 2 * _troubled.Count >= _users + TroubledUsersFree;
+
+    // Those who are still on their way go on to their end.
+    private bool EndsNow() => IsOver = _isUsedUp || budget?.IsUsedUp == true
+        ? _open.Count + _closed.Count + _held.Count + _retired == _users
+        : _retired > 0 && _retired == _users && (_users == usersMax || IsSetupFailing);
+
+    private bool TryBegin(long due, long now)
+    {
+        if (budget?.TryTake() == false) return false;
+        if (Find() is { } user)
+        {
+            Begin(user, now);
+            return true;
+        }
+
+        budget?.GiveBack();
+        var lacksSessions = _troubled.Count + _held.Count > 0;
+        loop.MeterAt(now).Refuse(_limit ?? (lacksSessions ? NoSession : busy), due - _next);
+        return false;
+    }
+
+    private void DropOwed(LoadUser user)
+    {
+        if (!_owing.Remove(user)) return;
+        budget?.GiveBack();
+        loop.MeterAt(MonotonicClock.Nanoseconds).Refuse(NoSession, 1);
+    }
+
     private LoadUser? Find()
     {
         if (_open.TryPop(out var user)) return user;
         if (_limit is not null) return null;
         if (_closed.TryPop(out user)) return user;
-        if (_users == usersMax) return null;
+        if (_users == usersMax || IsSetupFailing) return null;
         _users++;
         return loop.AddUser();
     }
@@ -121,12 +182,20 @@ internal sealed class RatePlan(
         var due = times.DueAt(share.NumberOf(_next++));
         var meter = loop.MeterAt(due);
         meter.Lag(now - due);
-        user.Begin(now, meter);
+        if (user.IfNeedsSetup(now) is not { } session)
+        {
+            user.Begin(now, meter);
+            return;
+        }
+
+        _owing.Add(user);
+        session.SetUp(now);
     }
 
     private void Close(long due)
     {
-        loop.Meter.Drop(Math.Max(0, due - _next));
+        if (budget?.IsUsedUp != true) loop.Meter.Drop(Math.Max(0, due - _next));
+        foreach (var user in _owing.ToList()) DropOwed(user);
         IsOver = true;
     }
 }

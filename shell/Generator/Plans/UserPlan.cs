@@ -9,7 +9,9 @@ namespace Hyperscale.Det.Shell.Generator.Plans;
 /// <summary>The closed model: each virtual user begins again when it is done.</summary>
 /// <param name="ramp">Says how many users there are to be now, in all loops.</param>
 /// <param name="share">This loop's users are every n-th one.</param>
-internal sealed class UserPlan(LoadLoop loop, VuRamp ramp, LoopShare share, long end) : ILoadPlan
+/// <param name="budget">Null if only the time ends the load.</param>
+internal sealed class UserPlan(LoadLoop loop, VuRamp ramp, LoopShare share, long end, RunBudget? budget = null)
+    : ILoadPlan
 {
     // Before more are sent, the answers that came meanwhile are read.
     private const int SendsPerTurnMax = 32;
@@ -30,13 +32,13 @@ internal sealed class UserPlan(LoadLoop loop, VuRamp ramp, LoopShare share, long
     private int _wanted;
     private int _started;
     private int _dismissed;
+    private int _retired;
 
     public bool IsOver { get; private set; }
 
     public long Start(long now)
     {
-        // Those who rest would have nothing left to send either.
-        IsOver |= now >= end || (_dismissed > 0 && _dismissed + _resting.Count == _started);
+        IsOver |= now >= end || IsDone(now);
         if (IsOver) return long.MaxValue;
         Follow(now);
         while (_delayed.TryPeek(out _, out var until) && until <= now) _ready.Enqueue(_delayed.Dequeue());
@@ -44,13 +46,11 @@ internal sealed class UserPlan(LoadLoop loop, VuRamp ramp, LoopShare share, long
         {
             var user = _ready.Dequeue();
             if (user.Began > 0) _pace.Succeeded(new Duration(now - user.Began));
-            user.Began = user.Number < _wanted ? now : 0;
-            if (user.Began > 0) user.Begin(now, loop.MeterAt(now));
-            else _resting.Enqueue(user, user.Number);
+            Begin(user, now);
             now = MonotonicClock.Nanoseconds;
         }
 
-        if (_ready.Count > 0) return now;
+        if (_ready.Count > 0 || IsDone(now)) return now;
         var next = _delayed.TryPeek(out _, out var first) ? Math.Min(first, end) : end;
         return ramp.IsSteadyAt(now) ? next : Math.Min(next, now + RampStepNanoseconds);
     }
@@ -58,6 +58,10 @@ internal sealed class UserPlan(LoadLoop loop, VuRamp ramp, LoopShare share, long
     public bool MaySend(long now) => !IsOver && now < end;
 
     public void Free(LoadUser user) => _ready.Enqueue(user);
+
+    public void OnSetUp(LoadUser user, long now) => Free(user);
+
+    public void Retire(LoadUser user) => _retired++;
 
     public void Delay(LoadUser user, long pause, bool hasMissedSteps = false)
     {
@@ -80,6 +84,30 @@ internal sealed class UserPlan(LoadLoop loop, VuRamp ramp, LoopShare share, long
     }
 
     public void Stop() => IsOver = true;
+
+    private bool IsDone(long now)
+    {
+        var idle = _dismissed + _retired + _resting.Count;
+        if (budget?.IsUsedUp == true) return idle + _ready.Count + _delayed.Count == _started;
+        // Those who rest would have nothing left to send either.
+        if (_dismissed > 0) return idle == _started;
+        return _retired > 0 && _retired == _started && ramp.IsSteadyAt(now)
+            && share.Of(ramp.StartedAt(now)) == _started;
+    }
+
+    private void Begin(LoadUser user, long now)
+    {
+        user.Began = 0;
+        if (user.Number >= _wanted) _resting.Enqueue(user, user.Number);
+        else if (user.NotBefore() > now) _delayed.Enqueue(user, user.NotBefore());
+        else if (user.IfNeedsSetup(now) is { } session && budget?.IsUsedUp != true) session.SetUp(now);
+        else if (budget?.TryTake() == false) _dismissed++;
+        else
+        {
+            user.Began = now;
+            user.Begin(now, loop.MeterAt(now));
+        }
+    }
 
     private void Follow(long now)
     {

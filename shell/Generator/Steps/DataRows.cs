@@ -15,6 +15,8 @@ internal sealed class DataRows
     /// <summary>Where the workflow's rows are, for messages.</summary>
     public string File => _table.Lane is null ? _table.Data.File : $"its share of {_table.Data.File}";
 
+    public bool IsPerUser => _table.IsPerUser;
+
     /// <exception cref="InvalidDataException">The file has no such column, or no rows.</exception>
     public static DataRows Of(ProgramTable table, long seed, DataTable file)
     {

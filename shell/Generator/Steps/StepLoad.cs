@@ -11,6 +11,8 @@ internal sealed class StepLoad
     private readonly RunPlace _place;
     private readonly long _firstRun;
     private readonly List<StepShare> _shares = [];
+    private long _counted;
+    private volatile bool _hasSetupFailed;
 
     /// <exception cref="InvalidDataException">A file cannot be used; the message says why.</exception>
     public StepLoad(ScenarioProgram program, RunPlace place, WorkloadFiles files, long firstRun)
@@ -23,8 +25,22 @@ internal sealed class StepLoad
 
     public ScenarioProgram Program { get; }
 
+    /// <summary>Whether its loops number their runs together. That leaves no number out, so n iterations use
+    /// exactly the first n rows of a file.</summary>
+    public bool IsCounted { get; init; }
+
     /// <summary>How many numbers of runs it has used, with those that slower loops have left out.</summary>
-    public long Runs => _shares.Max(share => share.RunsOfAllLoops);
+    public long Runs => IsCounted ? Volatile.Read(ref _counted) : _shares.Max(share => share.RunsOfAllLoops);
+
+    /// <summary>Why a load that has ended is a failure; null if it is none.</summary>
+    public string? Fault => _hasSetupFailed && Runs == 0
+        ? "no user got through its setup, so there was no load; 'hyperscale try' shows each step"
+        : null;
+
+    public void OnSetupFailed() => _hasSetupFailed = true;
+
+    /// <summary>The number in its part of the next run of any loop.</summary>
+    public long NextCounted() => Interlocked.Increment(ref _counted) - 1;
 
     /// <summary>Before the load begins.</summary>
     public StepShare ShareOf(int loop, int loops)
@@ -39,8 +55,9 @@ internal sealed class StepLoad
     /// <summary>The row that a run draws; null if the file has none left.</summary>
     public IReadOnlyList<string>? RowOf(int table, RunNumber run) => _tables[table].RowOf(run);
 
-    /// <summary>The file that has no row left for a run.</summary>
-    public string? UsedUp(RunNumber run) => _tables.FirstOrDefault(table => table.RowOf(run) is null)?.File;
+    /// <summary>The file that has no row left for a run, or for a user's setup.</summary>
+    public string? UsedUp(RunNumber run, bool isPerUser) =>
+        _tables.FirstOrDefault(table => table.IsPerUser == isPerUser && table.RowOf(run) is null)?.File;
 }
 
 /// <summary>What the users of one loop share.</summary>
@@ -66,8 +83,12 @@ internal sealed class StepShare(StepLoad load, RunPlace place, LoopShare share, 
 
     /// <summary>The number of the next run of a user, unique in the job.</summary>
     /// <param name="user">Its number in the loop.</param>
-    public RunNumber Next(int user, long runOfUser) => new(
-        place.NumberOf(share.NumberOf(user)),
-        runOfUser,
-        place.NumberOf((firstRun * place.Parts) + share.NumberOf(_runs++)));
+    public RunNumber Next(int user, long runOfUser)
+    {
+        var run = load.IsCounted ? (load.NextCounted() * place.Parts) + place.Part : share.NumberOf(_runs++);
+        return new RunNumber(UserOf(user), runOfUser, place.NumberOf((firstRun * place.Parts) + run));
+    }
+
+    /// <summary>The number in the job of a user of the loop.</summary>
+    public long UserOf(int user) => place.NumberOf(share.NumberOf(user));
 }

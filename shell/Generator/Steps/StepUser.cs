@@ -32,6 +32,8 @@ internal sealed partial class StepUser : LoadUser
     {
         (_share, _meter) = (share, loop.Meter);
         _run = new ScenarioRun(share.Load.Program, share.Parts, note => _meter.Tell(note));
+        if (share.Load.Program is { SetupCount: > 0, Scenario: var scenario })
+            Session = new UserSession(scenario.SetupAgain, share.UserOf(number));
     }
 
     public override bool IsOpen => _connections.Exists(connection => connection.IsOpen);
@@ -39,28 +41,29 @@ internal sealed partial class StepUser : LoadUser
     public override void Begin(long now, LoadMeter meter)
     {
         _meter = meter;
-        _exchange.BeginVisit();
+        if (Session is null) _exchange.BeginVisit();
         var number = _share.Next(Number, _runs++);
         _emptyRuns++;
         // The plan has just allowed the run, so its first step does not ask again.
         if (_run.Begin(number, _share.Load.RowOf)) GoOn(now);
-        else Loop.Plan.Dismiss(this, $"{DataSpec.NoRowLeftIn}{_share.Load.UsedUp(number)}");
+        else Loop.Plan.Dismiss(this, $"{DataSpec.NoRowLeftIn}{_share.Load.UsedUp(number, false)}");
     }
 
     public override void Wake(long now)
     {
-        _meter = Loop.MeterAt(now);
+        _meter = MeterAt(now);
         if (!Loop.Plan.MaySend(now)) Abandon();
         GoOn(now);
     }
 
     public override void Abandon()
     {
-        if (_run.Cut()) Loop.Meter.Tell(CutNote);
+        if (_run.Cut() && !_run.IsInSetup) Loop.Meter.Tell(CutNote);
     }
 
     public override void OnAnswer(int status, long bytes, long latency, long now)
     {
+        TellSession(status);
         var isRedirect = _exchange.TakeAnswer(status);
         if (_share.Requests[_run.Index].WebSocket is not null)
         {
@@ -72,7 +75,7 @@ internal sealed partial class StepUser : LoadUser
         {
             _meter.Answer(_run.Index, latency, bytes, now);
             ShowAnswer(null, status, bytes, latency, now, []);
-            _meter = Loop.MeterAt(now);
+            _meter = MeterAt(now);
             Follow(now);
             return;
         }
@@ -109,7 +112,7 @@ internal sealed partial class StepUser : LoadUser
     {
         _isListening = false;
         if (wasSent) _meter.Unanswered(_run.Index);
-        else _meter.Drop(1);
+        else if (!_run.IsInSetup) _meter.Drop(1);
         Abandon();
         Loop.Plan.Free(this);
     }
@@ -142,6 +145,13 @@ internal sealed partial class StepUser : LoadUser
 
     private void EndRun()
     {
+        if (_run.IsInSetup)
+        {
+            EndSetup();
+            return;
+        }
+
+        Session?.OnRunEnded();
         // An empty run says nothing about how long the target takes.
         if (_emptyRuns > 0) Began = 0;
         if ((_run.MissedThinking ?? RunPace.AfterEmptyRuns(_emptyRuns)) is { } pause)
@@ -201,7 +211,8 @@ internal sealed partial class StepUser : LoadUser
 
     private void Think(long now)
     {
-        var think = _run.Think();
+        // After a failed setup, the session says how long the user waits.
+        var think = _run is { IsInSetup: true, MissedThinking: not null } ? Duration.Zero : _run.Think();
         // Through the loop's queue also without a pause: requests that fail at once must not nest calls.
         Loop.Sleep(this, now + think.Nanoseconds);
     }
@@ -210,7 +221,7 @@ internal sealed partial class StepUser : LoadUser
     {
         if (!Loop.Plan.MaySend(now))
         {
-            Loop.Meter.Tell(CutNote);
+            if (!_run.IsInSetup) Loop.Meter.Tell(CutNote);
             Loop.Plan.Free(this);
             return;
         }

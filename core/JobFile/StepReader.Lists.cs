@@ -1,0 +1,78 @@
+using Hyperscale.Det.JobFile.Json;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Scenarios;
+
+namespace Hyperscale.Det.JobFile;
+
+/// <summary>Reads lists of steps. The lists of a <c>choose</c> become steps of the list that it is in, each
+/// with its <see cref="StepBranch"/>.</summary>
+internal sealed partial class StepReader
+{
+    private const int ListsMax = 32;
+    private const int WeightMax = 1_000_000;
+
+    private int _choices;
+    private int _count;
+
+    /// <summary>The steps of each user's setup. They are read before the others.</summary>
+    public List<StepSpec> ReadSetup(JsonValue list)
+    {
+        var steps = ReadAll(list).ConvertAll(step => step with { IsSetup = true });
+        // A WebSocket closes at the end of the setup, as it does at the end of a run.
+        _hasWebSocket = false;
+        return steps;
+    }
+
+    public List<StepSpec> ReadAll(JsonValue list)
+    {
+        var steps = new List<StepSpec>();
+        foreach (var item in list.Items("requests in order", 1, JobLimits.StepsMax))
+        {
+            if (item.Fields(Known) is not { } fields) continue;
+            if (fields.Find("choose") is { } choose) steps.AddRange(Choice(fields, choose));
+            else steps.Add(Read(fields));
+        }
+
+        _count += steps.Count;
+        if (_count > JobLimits.StepsMax)
+            list.Fault($"makes {_count} steps with those in setup and choose; at most {JobLimits.StepsMax} "
+                + "are allowed");
+        return steps;
+    }
+
+    private List<StepSpec> Choice(JsonFields step, JsonValue choose)
+    {
+        foreach (var (name, value) in step.InOrder)
+            if (name != "choose") value.Fault("does not belong to choose; move it to the steps in its lists");
+        var lists = choose.Items("""lists such as { "weight": 70, "steps": [...] }""", 1, ListsMax)
+            .Select(list => list.Fields(["weight", "steps"])).OfType<JsonFields>().ToList();
+        var weights = lists.ConvertAll(list =>
+            list.Require("weight", "a whole number such as 70")?.Integer(0, WeightMax) ?? 1);
+        var steps = new List<StepSpec>();
+        var (hadWebSocket, isEmpty) = (_hasWebSocket, lists.Count > 0);
+        var hasWebSocket = hadWebSocket;
+        foreach (var (index, list) in lists.Index())
+        {
+            var items = list.Require("steps", "a list")?.Items("requests in order", 0, JobLimits.StepsMax);
+            var branch = new StepBranch(_choices, index, weights);
+            // No run takes two of the lists.
+            _hasWebSocket = hadWebSocket;
+            steps.AddRange((items ?? []).Select(Chosen).OfType<StepSpec>()
+                .Select(one => one with { Branch = branch }));
+            hasWebSocket |= _hasWebSocket;
+            isEmpty &= items is [] || weights[index] == 0;
+        }
+
+        if (isEmpty) choose.Fault("never sends a step; give a list with steps a weight above 0");
+        (_hasWebSocket, _choices) = (hasWebSocket, _choices + 1);
+        return steps;
+    }
+
+    private StepSpec? Chosen(JsonValue item)
+    {
+        if (item.Fields(Known) is not { } fields) return null;
+        if (fields.Find("choose") is not { } inner) return Read(fields);
+        inner.Fault("is inside another choose; use one choose with more lists");
+        return null;
+    }
+}
