@@ -19,8 +19,9 @@ public sealed class ScenarioProgram
         var extracted = scenario.Steps.SelectMany(step => step.Extracts)
             .Select(extract => extract.Variable).ToList();
         foreach (var variable in scenario.Variables)
-            if (variable.Source is VariableSource.Constant constant && !extracted.Contains(variable.Name))
-                _constants.Add(variable.Name, constant.Value);
+            if (variable.Source.Fixed is { } value && !extracted.Contains(variable.Name))
+                _constants.Add(variable.Name, value);
+        NeedsTime = scenario.Variables.Any(variable => variable.Source is VariableSource.Time);
         User = SlotOf("vu");
         Run = SlotOf("run");
         Drawn = [.. scenario.Variables.Where(variable => !_constants.ContainsKey(variable.Name)).Select(
@@ -42,6 +43,9 @@ public sealed class ScenarioProgram
 
     /// <summary>The columns that texts use, of each data file.</summary>
     public ImmutableArray<ProgramTable> Tables { get; }
+
+    /// <summary>Whether a run must be told the time when it begins.</summary>
+    public bool NeedsTime { get; }
 
     /// <summary>How many values a run has.</summary>
     public int ValueCount => _slots.Count;

@@ -25,6 +25,9 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
     /// <summary>By number; valid until the next run.</summary>
     public IReadOnlyList<string> Values => _values;
 
+    /// <summary>For variables with a time. Set it before a run begins, if the program needs it.</summary>
+    public WallTime Now { get; set; }
+
     public ProgramStep Current => program.Steps[Index];
 
     /// <summary>The number of the current step, or of the last one after the end.</summary>
@@ -76,8 +79,10 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
         Forget();
         _values[program.User] = Text(number.User + 1);
         _values[program.Run] = Text(number.OfUser + 1);
+        // A time is that of the run, also if the setup names it.
         foreach (var (slot, variable, lane, isPerUser) in program.Drawn)
-            if (isPerUser == isSetup) _values[slot] = Draw(variable, lane);
+            if (isPerUser == isSetup || variable.Source is VariableSource.Time)
+                _values[slot] = Draw(variable, lane);
         for (var i = 0; i < _chosen.Length; i++) _chosen[i] = Choose(program.Choices[i]);
         for (var i = 0; i < program.Tables.Length; i++)
         {
@@ -240,7 +245,9 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
 
     private string Draw(VariableSpec variable, ValueLane? lane) => variable.Source switch
     {
-        VariableSource.Constant(var value) => value,
+        { Fixed: { } value } => value,
+        VariableSource.Secret or VariableSource.Given => "",
+        VariableSource.Time time => time.At(Now),
         VariableSource.Random(var from, var to) => Text(Random.Between(from, to)),
         VariableSource.OneOf(var values) => Random.Pick(values),
         VariableSource.Counter(var first) => Text(first + (lane?.NumberOf(_number.OfAll) ?? _number.OfAll)),

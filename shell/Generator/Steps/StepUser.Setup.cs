@@ -22,6 +22,7 @@ internal sealed partial class StepUser : ISessionUser
         // A login page can answer differently to the cookies of an old session.
         _exchange.BeginVisit();
         Session!.OnSetupBegan(new Instant(now));
+        TellTime();
         var number = RunNumber.OfSetup(_share.UserOf(Number), _runs);
         if (_run.BeginSetup(number, _share.Load.RowOf))
         {

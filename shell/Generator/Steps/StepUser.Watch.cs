@@ -57,7 +57,8 @@ internal sealed partial class StepUser
         };
         return step.WebSocket is { Opens: false }
             ? seen
-            : RequestWatch.WithRequest(seen, _exchange.To.Origin, _exchange.Bytes.Written.Span);
+            : RequestWatch.WithRequest(
+                seen with { Phases = Timing.Phases() }, _exchange.To.Origin, _exchange.Bytes.Written.Span);
     }
 
     private string TextOf(PlacedText message) => Encoding.UTF8.GetString(BytesOf(message).Span);

@@ -38,12 +38,15 @@ internal sealed partial class StepUser : LoadUser
 
     public override bool IsOpen => _connections.Exists(connection => connection.IsOpen);
 
+    protected override (LoadMeter Meter, int Step) Counted => (_meter, _run.Index);
+
     public override void Begin(long now, LoadMeter meter)
     {
         _meter = meter;
         if (Session is null) _exchange.BeginVisit();
         var number = _share.Next(Number, _runs++);
         _emptyRuns++;
+        TellTime();
         // The plan has just allowed the run, so its first step does not ask again.
         if (_run.Begin(number, _share.Load.RowOf)) GoOn(now);
         else Loop.Plan.Dismiss(this, $"{DataSpec.NoRowLeftIn}{_share.Load.UsedUp(number, false)}");
@@ -117,6 +120,11 @@ internal sealed partial class StepUser : LoadUser
         Loop.Plan.Free(this);
     }
 
+    private void TellTime()
+    {
+        if (_share.Load.Program.NeedsTime) _run.Now = new(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+    }
+
     private void GoOn(long now)
     {
         if (!_run.MoveNext())
@@ -185,7 +193,7 @@ internal sealed partial class StepUser : LoadUser
     private void Give(string fault, long now)
     {
         var error = $"{RequestErrors.NotSent}{_run.Current.Step.Name}: {fault}";
-        _meter.Refuse(error, 1);
+        _meter.Refuse(_run.Index, error);
         ShowUnsent(error, now);
         _run.Fail();
         Loop.Sleep(this, now + Math.Max(_run.Think().Nanoseconds, UnsentPauseNanoseconds));
