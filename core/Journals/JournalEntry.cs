@@ -29,6 +29,7 @@ public abstract record JournalEntry
         public static Threw Of(Exception error) => new($"{((object)error).GetType().Name}: {error.Message}");
     }
 
-    /// <summary>The file reached its size limit. The node went on without it.</summary>
+    /// <summary>The file reached its size limit, or the next input has a secret. The node went on without
+    /// it.</summary>
     public sealed record Filled : JournalEntry;
 }

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Journals;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Telemetry;
@@ -39,8 +40,11 @@ internal sealed class JournalWriter(Stream file, long bytesMax, NodeId node, ILo
             if (file.Position == 0) file.Write(JournalFrames.Magic);
             var payload = Encode(entry);
             var fits = file.Position + JournalFrames.HeaderBytes + payload.Length + FilledBytes <= bytesMax;
-            WriteFrame(fits ? payload : Encode(new JournalEntry.Filled()));
-            if (!fits) Stop("it reached the size of --journal-max");
+            // Without the value of a secret, the replay would differ from here on.
+            var end = payload.IndexOf(JobSecrets.Mark) >= 0 ? "the node has a job with a secret"
+                : fits ? null : "it reached the size of --journal-max";
+            WriteFrame(end is null ? payload : Encode(new JournalEntry.Filled()));
+            if (end is not null) Stop(end);
         }
         // The last two: the file is too large for its file system, or the entry for an array.
         catch (Exception e) when (e is IOException or UnauthorizedAccessException

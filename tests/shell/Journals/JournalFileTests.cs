@@ -39,7 +39,8 @@ public sealed class JournalFileTests : IDisposable
         Assert.InRange(new FileInfo(Journal).Length, BytesMax - 100, BytesMax);
         Record(steps: 2);
 
-        Assert.Equal("the journal reached its size limit", Replay($"{Journal}.old").Starts.Single().Ending);
+        Assert.Contains(
+            "size limit", Replay($"{Journal}.old").Starts.Single().Ending, StringComparison.Ordinal);
         Assert.Equal(2, Replay(Journal).Starts.Single().EqualStates);
     }
 
