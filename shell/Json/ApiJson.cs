@@ -16,6 +16,7 @@ namespace Hyperscale.Det.Shell.Json;
 [JsonSerializable(typeof(ExplanationJson))]
 [JsonSerializable(typeof(FileJson))]
 [JsonSerializable(typeof(JobListJson))]
+[JsonSerializable(typeof(LimitJson))]
 [JsonSerializable(typeof(ProblemJson))]
 [JsonSerializable(typeof(ReportJson))]
 [JsonSerializable(typeof(RoutingJson))]
