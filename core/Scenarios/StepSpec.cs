@@ -9,6 +9,9 @@ public sealed record StepSpec(string Name, RequestSpec Request)
     /// <summary>Null for a plain request.</summary>
     public WebSocketSpec? WebSocket { get; init; }
 
+    /// <summary>Null unless it reads its answer as events.</summary>
+    public StreamSpec? Stream { get; init; }
+
     public IReadOnlyList<ExtractSpec> Extracts { get; init; } = [];
 
     public IReadOnlyList<CheckSpec> Checks { get; init; } = [];
@@ -32,15 +35,8 @@ public sealed record StepSpec(string Name, RequestSpec Request)
     [
         Request.Url, Request.Auth?.Value, .. Request.Headers.Select(header => header.Value),
         .. Request.Body?.Texts ?? [], .. (WebSocket?.Sends ?? []).Select(message => message.Value),
-        .. Checks.Select(check => check.Test).Append(WebSocket?.Awaits).SelectMany(TextsOf),
+        .. AnswerSyntax.TextsOf(this),
     ]).OfType<TextTemplate>();
-
-    private static IEnumerable<TextTemplate?> TextsOf(AnswerTest? test) => test switch
-    {
-        AnswerTest.BodyText body => [body.Text],
-        AnswerTest.Value value => [value.Is, value.Contains],
-        _ => [],
-    };
 }
 
 /// <summary>Which list of which <c>choose</c> a step is in, both from 0.</summary>
