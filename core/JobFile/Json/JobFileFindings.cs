@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.JobFile.Json;
 
@@ -14,6 +15,9 @@ internal sealed class JobFileFindings(
 
     /// <summary>Whether a node has accepted the job before. Rules that came later do not refuse it.</summary>
     public bool IsStored { get; init; }
+
+    /// <summary>Checks JSON paths and CSS selectors; null to take them as they are.</summary>
+    public IAnswerQueries? Queries { get; init; }
 
     public UnfilledTexts Unfilled { get; } = new();
 

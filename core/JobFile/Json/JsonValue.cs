@@ -5,6 +5,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.JobFile.Json;
 
@@ -59,6 +60,10 @@ internal readonly struct JsonValue(
     {
         if (!findings.IsStored) Fault(message);
     }
+
+    /// <summary>What is wrong with a JSON path or a CSS selector; null also if nobody can tell.</summary>
+    public string? FaultOf(QueryLanguage language, string query) =>
+        findings.IsFull ? null : findings.Queries?.FaultOf(language, query);
 
     public void Fault(string message) => findings.Fault(path, message);
 
