@@ -6,7 +6,7 @@ namespace Hyperscale.Det.Nodes;
 /// <summary>How often workers and managers report progress.</summary>
 /// <remarks>One manager reads the reports of all parts, and one gate sends all parts to each watcher whenever
 /// a datacenter reports. So a job with many parts reports less often.</remarks>
-internal static class ProgressPace
+public static class ProgressPace
 {
     private const long PartMilliseconds = 10;
     private const long MillisecondsMin = 500;

@@ -62,7 +62,12 @@ public abstract partial record ClientRequest
     /// those that the asked gate leads.</summary>
     public sealed record ListJobs(
         [Field(1, Max = ProtocolLimits.JobsListMax, IsClipped = true)] int Limit,
-        [Field(2)] bool LocalOnly) : ClientRequest;
+        [Field(2)] bool LocalOnly) : ClientRequest
+    {
+        /// <summary>Null for all jobs. The limit counts the jobs that match.</summary>
+        [Field(3)]
+        public JobFilter? Filter { get; init; }
+    }
 
     public sealed record CancelJob([Field(1)] JobId Job) : ClientRequest;
 
@@ -181,6 +186,15 @@ public abstract partial record ClientResponse
         /// these.</summary>
         [Field(3, CountMax = ProtocolLimits.GroupsMax, Max = ProtocolLimits.GroupsMax - 1)]
         public IReadOnlyList<int> Led { get; init; } = [];
+
+        /// <summary>Whether the gate applied a filter. An older release ignores it.</summary>
+        [Field(4)]
+        public bool IsFiltered { get; init; }
+
+        /// <summary>Some jobs that had ended by then are too old to be searched, and may be missing in a
+        /// filtered list. Null if the list lacks none.</summary>
+        [Field(5, Max = JobLimits.WallTimeMax)]
+        public WallTime? UnsearchedUntil { get; init; }
     }
 
     /// <summary>The state of each gate. The states may be from slightly different times.</summary>

@@ -4,6 +4,7 @@ using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Client;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Http;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;
@@ -97,8 +98,13 @@ internal sealed partial class GateClient : IDisposable
             ApiJson.Compact.ExplanationJson, cancellation);
 
     public Task<JobListJson> ListAsync(int limit, CancellationToken cancellation) =>
+        ListAsync(limit, filter: null, cancellation);
+
+    /// <summary>A gate of an older release refuses a filter, as it does any unknown parameter.</summary>
+    public Task<JobListJson> ListAsync(int limit, JobFilter? filter, CancellationToken cancellation) =>
         AskAsync(
-            () => new HttpRequestMessage(HttpMethod.Get, $"v1/jobs?limit={limit}"),
+            () => new HttpRequestMessage(
+                HttpMethod.Get, $"v1/jobs?limit={limit}{JobFilterText.QueryOf(filter)}"),
             ApiJson.Compact.JobListJson, cancellation);
 
     /// <summary>Where a job would go, as a gate sees it.</summary>

@@ -32,7 +32,8 @@ internal sealed class JobEndpoints(
             Needs = AccessRole.Submit,
             Change = "submit",
         },
-        new("GET", "/v1/jobs", "list jobs, newest first; ?limit=50, at most 1000", ["limit"], ListAsync),
+        new("GET", "/v1/jobs", "list jobs, newest first; ?limit=50, at most 1000; ?name=, ?state= and "
+            + "?owner= filter them", ["limit", "name", "state", "owner"], ListAsync),
         new("GET", "/v1/jobs/{id}", "a job's status and, after its end, its report", [], GetAsync),
         new("GET", "/v1/jobs/{id}/explain", "what a job waits for, and its retry budget", [], ExplainAsync),
         new("GET", "/v1/jobs/{id}/events", "follow a job until it ends, with server-sent events; "
@@ -145,11 +146,20 @@ internal sealed class JobEndpoints(
             return;
         }
 
-        var answer = await ReaderOf(context).AskAsync(new ClientRequest.ListJobs(limit, false));
+        var (query, faults) = (context.Request.Query, new List<FaultJson>());
+        var filter = JobFilterText.Read(query["name"], query["state"], query["owner"], faults);
+        if (faults is [var fault, ..])
+        {
+            await Problems.WriteAsync(context, Problems.BadQuery(fault.Path, fault.Message));
+            return;
+        }
+
+        var request = new ClientRequest.ListJobs(limit, false) { Filter = filter };
+        var answer = await ReaderOf(context).AskAsync(request);
         if (answer is ClientResponse.Jobs jobs)
         {
-            await _json.WriteAsync(
-                context, JobJson.List(jobs.List, jobs.Missing), ApiJson.Compact.JobListJson);
+            var list = JobJson.List(jobs.List, jobs.Missing) with { UnsearchedUntil = jobs.UnsearchedUntil };
+            await _json.WriteAsync(context, list, ApiJson.Compact.JobListJson);
             return;
         }
 

@@ -36,8 +36,15 @@ public sealed record AcceptedJson(
 public sealed record FileJson(string Sha256, long Bytes);
 
 /// <summary>Jobs, newest first.</summary>
-/// <param name="Missing">Gates that did not answer in time: their jobs are not in the list.</param>
-public sealed record JobListJson(IReadOnlyList<SummaryJson> Jobs, IReadOnlyList<string> Missing);
+/// <param name="Missing">Gates that did not answer in time, or could not filter: their jobs may be
+/// missing.</param>
+public sealed record JobListJson(IReadOnlyList<SummaryJson> Jobs, IReadOnlyList<string> Missing)
+{
+    /// <summary>A filter did not reach all jobs that had ended by then; absent if the list lacks
+    /// none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public WallTime? UnsearchedUntil { get; init; }
+}
 
 public sealed record SummaryJson(JobId Id, string Name, JobState State, string Reason, WallTime Submitted)
 {

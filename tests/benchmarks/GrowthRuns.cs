@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Config;
@@ -54,7 +55,8 @@ internal sealed class GrowthRuns(string program, OwnedDirectory owned, Goals goa
         Console.WriteLine($"\n{datacenters} x {each} workers, each reports {BusyWorker.Rate} requests/s");
         var stats = BusyWorker.Stats(MillionSteps);
         Console.WriteLine(
-            $"  bytes of one worker: progress {BytesOf(stats.WithShortTimeline())}, result {BytesOf(stats)}, "
+            $"  bytes of one worker: progress {BytesOf(ProgressPace.Thinned(stats, each))}, "
+            + $"result {BytesOf(stats)}, "
             + $"without timeline and steps {BytesOf(stats.WithoutParts())}");
         var directory = owned.Next(_runs++);
         using var held = owned.Own(new WholeCluster(program, directory, datacenters));

@@ -90,8 +90,10 @@ internal static partial class JobGens
         from shift in Gen.Int[0, 5]
         from first in Gen.Long[0, 1000]
         from intervals in Interval.List[0, 4]
+        from kinds in Gen.Int[0, 40].Select(number => $"status {number}").List[0, intervals.Count * 8]
+        let errors = kinds.Select(kind => new TimelineErrors(kind, [.. intervals.Select(i => i.Errors / 32)]))
         select Det.Measurement.Timeline.TryCreate(1 << shift, first, [.. intervals], out var timeline)
-            ? timeline
+            ? timeline.WithErrorKinds([.. errors])!
             : throw new InvalidOperationException("no timeline");
 
     public static readonly Gen<RunStats> RunStats =

@@ -71,5 +71,43 @@ public sealed class TimelineTests
             Assert.InRange(measured.Quantile(950_000).Nanoseconds / (double)exact, 0.93, 1.07);
         });
 
+    [Fact]
+    public void Kinds_of_errors_keep_their_time_when_intervals_get_longer()
+    {
+        var (early, late) = (new TimelineRecorder(new WallTime(0)), new TimelineRecorder(new(400_000)));
+        early.Fail(0, "timeout", latency: 9);
+        early.Fail(Second, "timeout", latency: 9);
+        early.Fail(2 * Second, "status 503", latency: 1);
+        late.Fail(0, "timeout", latency: null);
+
+        var sum = early.ToTimeline(2 * Second).Merge(late.ToTimeline(0));
+
+        Assert.Equal(
+            [("status 503", 1, 1), ("timeout", 0, 2), ("timeout", 200, 1)],
+            from kind in sum.ErrorKinds
+            from count in kind.Counts.Index()
+            where count.Item > 0
+            select (kind.Kind, count.Index, (int)count.Item));
+    }
+
+    [Fact]
+    public void Too_many_kinds_of_errors_count_as_other()
+    {
+        var recorder = new TimelineRecorder(new WallTime(0));
+        for (var i = 0; i < 100; i++) recorder.Fail(i * Second / 10, $"status {599 - i}", latency: null);
+
+        var kinds = recorder.ToTimeline(10 * Second).ErrorKinds;
+
+        Assert.Equal(TimelineErrors.KindsMax, kinds.Length);
+        Assert.Equal(("other", 69), (kinds[0].Kind, kinds[0].Counts.Sum()));
+        Assert.Equal(100, kinds.Sum(kind => kind.Counts.Sum()));
+    }
+
+    [Theory]
+    [InlineData(2L)]
+    [InlineData(1L, 0L)]
+    public void Kinds_must_match_the_errors_and_intervals(params long[] counts) => Assert.Null(
+        Timeline.Of(0, Requests(5) with { Errors = 1 }).WithErrorKinds([new("timeout", [.. counts])]));
+
     private static TimelineInterval Requests(long count) => TimelineInterval.None with { Requests = count };
 }

@@ -73,6 +73,25 @@ public sealed class WideJobTests
         Assert.Equal(reports, _bench.SentTo<Message.SlotProgressed>(Gate).Count);
     }
 
+    [Theory]
+    [InlineData(16, 16)]
+    [InlineData(17, 2)]
+    public void Progress_has_latencies_from_the_start_but_fewer_for_many_parts(int workers, int timed)
+    {
+        var recorder = new TimelineRecorder(new WallTime(0));
+        for (var second = 0L; second < 16; second++) recorder.Request(second * 1_000_000_000, false, 5_000);
+        var stats = Stats with { Timeline = recorder.ToTimeline(15_000_000_000) };
+        foreach (var (worker, attempt) in Run(Spread(workers, 1)))
+            _bench.Receive(worker, new Message.AttemptProgressed(attempt, 1, stats));
+        _bench.Pass(Seconds(1));
+
+        var sum = RunStats.Sum(Arrived<Message.SlotProgressed>().Workflows.Select(part => part.Stats));
+
+        var counts = sum.Timeline.Intervals.Select(interval => interval.Latency.Count).ToList();
+        Assert.Equal(workers + 1, counts[0]);
+        Assert.Equal(Enumerable.Repeat(workers + 1L, timed), counts.Where(count => count > 0));
+    }
+
     private static JobSpec Spread(params int[] workers) =>
         Job([.. WorkflowParts.Spread([.. workers.Select((_, i) => Request($"w{i}"))], workers)]);
 

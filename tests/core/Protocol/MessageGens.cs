@@ -4,6 +4,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Replication;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Slo;
 using Hyperscale.Det.Tests.Core.Capacity;
 using Hyperscale.Det.Tests.Core.Files;
@@ -49,7 +50,9 @@ internal static class MessageGens
         Gen.Select(
             Gen.Int[0, ProtocolLimits.JobsListMax],
             Gen.Bool,
-            (limit, local) => new ClientRequest.ListJobs(limit, local)),
+            Gen.Select(JobGens.Text.Null(), Gen.Enum<JobState>().Nullable(), JobGens.Text.Null())
+                .Select((name, state, owner) => new JobFilter(name, state, owner)).Null(),
+            (limit, local, filter) => new ClientRequest.ListJobs(limit, local) { Filter = filter }),
         JobGens.JobId.Select(job => new ClientRequest.CancelJob(job)),
         Gen.Select(
             Gen.Int[1, JobLimits.DatacentersMax], Gen.Int[1, 4096], JobGens.Text.List[0, 3],
@@ -95,7 +98,14 @@ internal static class MessageGens
             JobGens.JobSummary.List[0, 5],
             JobGens.Text.List[0, 3],
             Gen.Int[0, 1023].List[0, 3],
-            (list, missing, led) => new ClientResponse.Jobs(list, missing) { Led = led }),
+            Gen.Bool,
+            JobGens.WallTime.Nullable(),
+            (list, missing, led, isFiltered, until) => new ClientResponse.Jobs(list, missing)
+            {
+                Led = led,
+                IsFiltered = isFiltered,
+                UnsearchedUntil = until,
+            }),
         Gen.Select(
             Gen.Select(Node, Replica.List[0, 4], (gate, groups) => new GateReplicas(gate, groups)).List[0, 3],
             JobGens.Text.List[0, 3],

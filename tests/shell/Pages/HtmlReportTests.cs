@@ -28,6 +28,13 @@ public sealed class HtmlReportTests : IDisposable
         Assert.Contains("✗ crossed\tp95Ms < 1", await browser.TextAsync("section"), StringComparison.Ordinal);
         Assert.Contains("requests 20.0", await browser.TextAsync(".legend"), StringComparison.Ordinal);
         Assert.Contains("at 0:01", await browser.TextAsync(".legend"), StringComparison.Ordinal);
+        await browser.Page.FocusAsync("[aria-label='All percentiles']");
+        await browser.Page.Keyboard.PressAsync("ArrowLeft");
+        var plots = await browser.TextAsync(".plots");
+        Assert.Contains("all 2.00 ms\nat 95%", plots, StringComparison.Ordinal);
+        Assert.Contains("<b>late</b>", plots, StringComparison.Ordinal);
+        Assert.True(await browser.Page.EvaluateExpressionAsync<bool>(
+            "[...document.querySelectorAll('.unit')].every(unit => unit.textContent !== '')"));
         // A narrow screen scrolls tables, never the page.
         Assert.True(await browser.Page.EvaluateExpressionAsync<bool>(
             "document.documentElement.scrollWidth <= innerWidth"));
@@ -70,7 +77,8 @@ public sealed class HtmlReportTests : IDisposable
     {
         var latency = LatencyHistogram.From([(2_000, 20)]);
         var timeline = Timeline.Of(1_700_000_000, new TimelineInterval(10, 0, 0, 1000, latency))
-            .Merge(Timeline.Of(1_700_000_001, new TimelineInterval(20, 1, 0, 1000, latency)));
+            .Merge(Timeline.Of(1_700_000_001, new TimelineInterval(20, 1, 0, 1000, latency)))
+            .WithErrorKinds([new TimelineErrors("<b>late</b>", [0, 1])])!;
         var stats = RunStats.None with
         {
             Requests = 30,

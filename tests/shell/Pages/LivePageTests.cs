@@ -43,6 +43,12 @@ public sealed class LivePageTests
         Assert.Equal(Name, await browser.TextAsync("h1"));
         await browser.WaitForTextAsync("runs on");
         Assert.NotEqual("0", await browser.TextAsync("dd"));
+        // The gate has the latencies from the start, so a page that opens late has them as well.
+        await page.ReloadAsync();
+        await page.WaitForFunctionAsync("() => document.querySelector('[aria-label=Latency] path')");
+        await page.FocusAsync("[aria-label=Latency]");
+        await page.Keyboard.PressAsync("Home");
+        Assert.Contains("at 0:00", await browser.TextAsync(".plots"), StringComparison.Ordinal);
 
         page.Dialog += async (_, asked) => await asked.Dialog.Accept();
         await page.FocusAsync("button");
@@ -71,6 +77,14 @@ public sealed class LivePageTests
         await browser.Page.Keyboard.PressAsync("Enter");
         await browser.WaitForTextAsync("Failed requests");
         Assert.Contains($"GET {target.Url}/", await browser.TextAsync(".failure"), StringComparison.Ordinal);
+        await browser.WaitForTextAsync("Errors by kind\n status 503");
+
+        await browser.Page.ClickAsync("nav a + a");
+        await browser.Page.WaitForFunctionAsync("() => document.querySelector('.dots[d^=M]')");
+        Assert.Equal($"Runs of {Name}", await browser.TextAsync("h1"));
+        Assert.Equal("✗", await browser.TextAsync(".verdicts a.bad"));
+        await browser.Page.ClickAsync(".plot");
+        await browser.WaitForTextAsync("Failed requests");
         Assert.Empty(browser.Errors);
     }
 

@@ -36,7 +36,8 @@ internal abstract partial class Gather(Asked request, IEnumerable<NodeId> asked)
         if (_open.Remove(gate)) _missing.Add(gate);
     }
 
-    /// <summary>Adds another gate's part; false if the answer has the wrong type.</summary>
+    /// <summary>Adds another gate's part; false if the answer has the wrong type or may be
+    /// incomplete.</summary>
     protected abstract bool TryAdd(ClientResponse response);
 }
 
@@ -94,11 +95,12 @@ internal sealed partial class ClusterGather(
 /// <param name="request">What the list answers.</param>
 /// <param name="own">What this gate knows.</param>
 /// <param name="asked">The other gates.</param>
-/// <param name="limit">Most jobs of the list.</param>
+/// <param name="part">What each gate is asked.</param>
 /// <param name="groups">How many ledger groups the list must cover; 0 for any number.</param>
 [Fingerprinted]
 internal sealed partial class ListGather(
-    Asked request, ClientResponse.Jobs own, IEnumerable<NodeId> asked, int limit, int groups)
+    Asked request, ClientResponse.Jobs own, IEnumerable<NodeId> asked, ClientRequest.ListJobs part,
+    int groups)
     : Gather(request, asked)
 {
     private const int NamedGroupsMax = 8;
@@ -107,19 +109,29 @@ internal sealed partial class ListGather(
 
     // While a group changes its leader, two gates may report the same job. An ended state wins.
     private readonly SortedMap<JobId, JobSummary> _jobs = ById(own.List);
+    private WallTime? _unsearchedUntil = own.UnsearchedUntil;
 
     /// <summary>Whether every ledger group has a leader in the list, or a gate does not answer.</summary>
     public override bool IsFinal => Missing.Count > 0 || _led.Count >= groups;
 
-    public override ClientResponse Result => new ClientResponse.Jobs(
-        [
-            .. _jobs.Values.OrderByDescending(job => job.Submitted).ThenByDescending(job => job.Id)
-                .Take(limit),
-        ],
-        [.. Missing.Select(gate => gate.Name), .. MissingGroups])
+    public override ClientResponse Result
     {
-        Led = groups == 0 ? [.. _led] : [],
-    };
+        get
+        {
+            List<JobSummary> list =
+            [
+                .. _jobs.Values.Where(job => part.Filter?.Matches(job) ?? true)
+                    .OrderByDescending(job => job.Submitted).ThenByDescending(job => job.Id).Take(part.Limit),
+            ];
+            var isFullOfNewer = list.Count == part.Limit && list[^1].Submitted > _unsearchedUntil;
+            return new ClientResponse.Jobs(list, [.. Missing.Select(gate => gate.Name), .. MissingGroups])
+            {
+                Led = groups == 0 ? [.. _led] : [],
+                IsFiltered = part.Filter is not null,
+                UnsearchedUntil = isFullOfNewer ? null : _unsearchedUntil,
+            };
+        }
+    }
 
     private IEnumerable<string> MissingGroups
     {
@@ -138,7 +150,12 @@ internal sealed partial class ListGather(
         _led.UnionWith(jobs.Led);
         foreach (var job in jobs.List)
             if (!_jobs.TryGetValue(job.Id, out var known) || !known.IsTerminal) _jobs[job.Id] = job;
-        return true;
+        if (_unsearchedUntil is null || jobs.UnsearchedUntil > _unsearchedUntil)
+            _unsearchedUntil = jobs.UnsearchedUntil;
+        if (part.Filter is null || jobs.IsFiltered) return true;
+        // An older release sends its newest jobs, whether they match or not, and may not know their owners.
+        return jobs.List.Count < part.Limit
+            && (part.Filter.Owner is null || jobs.List.All(job => job.Owner is not null));
     }
 
     private static SortedMap<JobId, JobSummary> ById(IEnumerable<JobSummary> jobs)

@@ -29,17 +29,17 @@ internal sealed class ClusterRequests(
             replica.Primary == self && !replicas.HasLease(replica.Group, turn.Now));
         if (isUnsure) return forwarding.Postpone(asked, turn);
         var limit = Math.Clamp(list.Limit, 1, ProtocolLimits.JobsListMax);
-        var own = jobs.Newest(replicas.Led, limit);
+        var own = new ClientResponse.Jobs(jobs.Newest(replicas.Led, limit, list.Filter), [])
+        {
+            Led = [.. replicas.Led],
+            UnsearchedUntil = list.Filter is null ? null : jobs.UnlistedUntil(replicas.Led),
+        };
         var others = list.LocalOnly ? [] : forwarding.OtherMembers;
         if (!load.HasRoomFor(others.Count)) return turn.TurnAway(asked.Caller, Refusals.TooManyRequests);
 
-        var gather = new ListGather(
-            asked,
-            new ClientResponse.Jobs(own, []) { Led = [.. replicas.Led] },
-            others,
-            limit,
-            list.LocalOnly ? 0 : topology.LedgerGroups);
-        return forwarding.Ask(others, new ClientRequest.ListJobs(limit, LocalOnly: true), gather, turn);
+        var part = list with { Limit = limit, LocalOnly = true };
+        var gather = new ListGather(asked, own, others, part, list.LocalOnly ? 0 : topology.LedgerGroups);
+        return forwarding.Ask(others, part, gather, turn);
     }
 
     public NodeVerdict OnGetCluster(Asked asked, ClientRequest.GetCluster cluster, Turn turn)

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Views;
+using Hyperscale.Det.Shell.Client;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;
 
@@ -11,11 +12,16 @@ namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 internal static class JobsCommand
 {
     private const int LimitMax = 1000;
+    private const string OlderGateFault = "this path takes limit";
 
     public static Command Create(CliContext context)
     {
         var gates = SharedOptions.Gates();
         var limit = OptionParsers.Whole("--limit", 1, LimitMax, 50, "Show at most this many jobs");
+        var name = Text("name", "Only jobs with exactly this name");
+        var state = Text("state", $"Only jobs in this state: {string.Join(", ", JobFilterText.States)}");
+        state.CompletionSources.Add([.. JobFilterText.States]);
+        var owner = Text("owner", "Only jobs that a token with this name submitted");
         var json = SharedOptions.Json("Print the list as JSON");
         var command = new DescribedCommand("jobs", "List jobs, newest first", """
             A job is 'completed' when its load ran to the end, even if every request failed. The conclusion
@@ -23,31 +29,61 @@ internal static class JobsCommand
 
             Examples:
               hyperscale jobs
-              hyperscale jobs --json | jq -r '.jobs[] | select(.state == "running") | .id'
+              hyperscale jobs --name checkout --owner ci --limit 10
+              hyperscale jobs --state running --json | jq -r '.jobs[].id'
             """)
         {
-            gates, limit, json,
+            gates, name, state, owner, limit, json,
         };
         command.SetAction(async (parsed, cancellation) =>
         {
+            var faults = new List<FaultJson>();
+            var filter = JobFilterText.Read(
+                parsed.GetValue(name), parsed.GetValue(state), parsed.GetValue(owner), faults);
+            if (faults.Count > 0)
+                throw new CliException(ExitCode.Usage, faults.ConvertAll(f => $"--{f.Path}: {f.Message}"));
             using var client = parsed.Client(gates, context);
-            var list = await client.ListAsync(parsed.GetValue(limit), cancellation);
+            var list = await ListAsync(client, parsed.GetValue(limit), filter, cancellation);
             if (parsed.GetValue(json))
                 context.Out.WriteLine(JsonSerializer.Serialize(list, ApiJson.Indented.JobListJson));
-            else Show(list, context);
+            else Show(list, context, isFiltered: filter is not null);
             return (int)ExitCode.Ok;
         });
         return command;
     }
 
-    public static void Show(JobListJson list, CliContext context)
+    public static void Show(JobListJson list, CliContext context, bool isFiltered = false)
     {
         Screen.Draw(JobsSheet.Of(list), context);
         if (list.Jobs.Any(job => job is { State: JobState.Completed, Conclusion: null }))
             context.WriteError(
                 "a gate of an older release does not list conclusions; 'hyperscale status ID' shows them");
+        if (list.UnsearchedUntil is { } until)
+            context.WriteError(
+                $"jobs that ended by {Figures.Time(until)} may be missing: they are too old to search; "
+                + "'hyperscale status ID' still finds them");
         if (list.Missing.Count == 0) return;
         var gates = string.Join(", ", list.Missing);
-        context.WriteError($"the list is incomplete: no answer from {gates}");
+        context.WriteError(isFiltered
+            ? $"the list may be incomplete: {gates} did not answer, or must be upgraded to filter jobs"
+            : $"the list is incomplete: no answer from {gates}");
     }
+
+    private static async Task<JobListJson> ListAsync(
+        GateClient client, int limit, JobFilter? filter, CancellationToken cancellation)
+    {
+        try
+        {
+            return await client.ListAsync(limit, filter, cancellation);
+        }
+        catch (CliException e) when (e.Message.EndsWith(OlderGateFault, StringComparison.Ordinal))
+        {
+            throw new CliException(
+                e.Code, "this gate runs an older release that cannot filter jobs; upgrade it, choose another "
+                + "with --gate, or leave out --name, --state and --owner");
+        }
+    }
+
+    private static Option<string?> Text(string name, string description) =>
+        new($"--{name}") { HelpName = name.ToUpperInvariant(), Description = description };
 }

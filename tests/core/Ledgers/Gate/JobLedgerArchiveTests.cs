@@ -3,6 +3,7 @@ using Hyperscale.Det.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Tests.Core.Ledgers.Gate;
 
@@ -161,6 +162,32 @@ public sealed class JobLedgerArchiveTests
             }
         },
         iter: 8);
+
+    [Fact]
+    public void A_filter_reaches_past_the_limit_into_the_archive_and_says_where_it_ends()
+    {
+        var (ledger, op) = (new JobLedger(1), 0L);
+        void Apply(JobCommand command) => ledger.Apply(0, ++op, new WallTime(op), command);
+        Apply(NoLimits);
+        var rare = new List<JobId>();
+        for (var i = 0; i <= 1200; i++)
+        {
+            if (i == 1000) Assert.Null(ledger.UnlistedUntil([0]));
+            Apply(JobLedgerBench.Created(Specs.Job(name: i % 300 == 0 ? "rare" : "usual")));
+            if (i % 300 == 0) rare.Insert(0, new JobId(0, op));
+            if (i < 1200) Apply(new JobCommand.CancelRequested(new JobId(0, op)));
+            if (ledger.Seal(0, Each with { JobsPerFile = 100 }, 1) is { } file) Apply(file.Entry);
+        }
+
+        var found = ledger.Newest([0], 9, new JobFilter("rare"));
+
+        Assert.Equal(rare[..4], found.Select(job => job.Id));
+        Assert.Equal(
+            rare[1..3], ledger.Newest([0], 2, new JobFilter("rare", JobState.Cancelled)).Select(j => j.Id));
+        Assert.Empty(ledger.Newest([0], 9, new JobFilter("rare", Owner: "ci")));
+        Assert.InRange(
+            ledger.UnlistedUntil([0, 1])!.Value.UnixMilliseconds, rare[4].Op, found[3].Id.Op - 1);
+    }
 
     [Fact]
     public void Damaged_bytes_of_a_file_or_a_state_are_read_or_refused_with_a_reason()
