@@ -37,6 +37,12 @@ public sealed record JobStatus(
     /// <summary>Whether it is restored and sends no load until an operator agrees.</summary>
     public bool IsHeld { get; init; }
 
+    /// <summary>Its <c>before</c> steps; null if it has none.</summary>
+    public OnceStatus? Before { get; init; }
+
+    /// <summary>Its <c>after</c> steps; null if it has none.</summary>
+    public OnceStatus? After { get; init; }
+
     /// <summary>Whether it went through <see cref="JobMask"/>. Then <see cref="Spec"/> is only there to
     /// compute with: its reader must not get it as it is.</summary>
     public bool IsMasked { get; init; }
