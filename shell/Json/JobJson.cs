@@ -36,7 +36,10 @@ public static class JobJson
             spec.Name,
             $"/v1/jobs/{accepted.Job}",
             $"/v1/jobs/{accepted.Job}/events",
-            [.. notes.Select(note => new FaultJson(note.Path, note.Message))],
+            [
+                .. notes.Concat(accepted.WasDuplicate ? JobSecrets.NotesOnRepeat(spec) : [])
+                    .Select(note => new FaultJson(note.Path, note.Message)),
+            ],
             accepted.IsDeduplicated,
             accepted.WasDuplicate,
             accepted.OriginalJob)
