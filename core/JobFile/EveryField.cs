@@ -29,7 +29,9 @@ public static class EveryField
             "amount": { "random": [1, 100] },
             "kind": { "oneOf": ["basic", "premium"] },
             "order": { "counter": 1 },
-            "id": { "uuid": true }
+            "id": { "uuid": true },
+            "yesterday": { "time": "date", "shift": "-1d" },
+            "password": { "value": "a", "secret": true }
           },
           "data": { "accounts": "accounts.csv", "items": { "file": "items.jsonl", "pick": "random" } },
           "seed": 7,
@@ -130,13 +132,16 @@ public static class EveryField
         }
         """;
 
+    // The command replaces these fields, and the reader refuses them.
+    private const string ClientFields = """{ "variables": { "a": { "env": "A", "default": "b" } } }""";
+
     /// <summary>The shape of a whole job file.</summary>
     public static JobFileShape Shape()
     {
         var shape = new JobFileShape();
-        JobSpecReader.Read(
-            Encoding.UTF8.GetBytes(Job), "http://target.example",
-            new JobFileFindings([], []), shape);
+        foreach (var job in (string[])[Job, ClientFields])
+            JobSpecReader.Read(
+                Encoding.UTF8.GetBytes(job), "http://target.example", new JobFileFindings([], []), shape);
         return shape;
     }
 }

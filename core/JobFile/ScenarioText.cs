@@ -46,10 +46,10 @@ public static class ScenarioText
         if (document is null) return null;
         var target = new TargetPlaceholder(null, findings);
         var fields = new JsonValue(document.RootElement, "$", findings)
-            .Fields([.. JobValues.Known, "http", "steps"]);
+            .Fields([.. JobValues.Known, "http", "steps", .. ScenarioReader.OfSetup]);
         var scenario = fields?.Require("steps", "a list") is { } steps
             ? new ScenarioReader(JobValues.Read(fields, target), target)
-                .Read(fields.Find("http"), steps, JobDefaults.RequestTimeout)
+                .Read(fields.Find("http"), steps, JobDefaults.RequestTimeout, fields)
             : null;
         // The text has the default seed also if the job has none.
         if (!findings.HasFaults)

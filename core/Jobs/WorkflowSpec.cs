@@ -77,11 +77,13 @@ public sealed record WorkflowSpec(
     public long FirstRun { get; init; }
 
     /// <summary>Whether it sends values that follow from the number of a run and must never repeat.</summary>
-    public bool HasUniqueValues =>
-        Scenario is { } scenario && (scenario.RepeatsUuids || scenario.UniqueValues.Any());
+    public bool HasUniqueValues => Scenario is { } scenario
+        && (scenario.RepeatsUuids || scenario.UniqueValues.Any(one => !scenario.IsPerUser(one.Name)));
 
-    /// <summary>The name of its data whose rows are used only once; null if it has none.</summary>
-    public string? UniqueRows => Scenario?.Data.FirstOrDefault(data => data.Pick == RowPick.Unique)?.Name;
+    /// <summary>The name of its data whose rows are used only once; null if it has none. The rows of a
+    /// setup are not: a retry has the same users.</summary>
+    public string? UniqueRows => Scenario?.Data
+        .FirstOrDefault(data => data.Pick == RowPick.Unique && !Scenario.IsPerUser(data.Name))?.Name;
 
     /// <summary>Whether its result keeps samples of failed requests.</summary>
     public bool KeepsFailures { get; init; } = true;

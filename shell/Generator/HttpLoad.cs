@@ -32,6 +32,7 @@ internal sealed class HttpLoad : IDisposable
     private readonly Origins _origins;
     private readonly LoadRecorder _recorder;
     private readonly LoadLoop[] _loops;
+    private readonly RunBudget? _budget;
 
     /// <param name="makeUsers">Says how loop i of n makes its users.</param>
     private HttpLoad(
@@ -40,9 +41,11 @@ internal sealed class HttpLoad : IDisposable
         Action<SeenRequest>? onEach,
         TlsSettings tls,
         IReadOnlyList<StepSpec> steps,
-        Func<int, int, Func<LoadLoop, int, LoadUser>> makeUsers)
+        Func<int, int, Func<LoadLoop, int, LoadUser>> makeUsers,
+        SecretMask? secrets = null)
     {
         (_order, _ramp, _isOnce) = (order, ramp, onEach is not null);
+        _budget = order.Iterations is { } iterations && !_isOnce ? new RunBudget(iterations) : null;
         _origins = new Origins(
             tls, () => Array.ForEach(_loops ?? [], loop => loop.Queue.Wake()), null, AllowedFor(order));
         var wanted = (order.RateMillis is { } rate
@@ -51,11 +54,15 @@ internal sealed class HttpLoad : IDisposable
         _loops = new LoadLoop[Math.Clamp(wanted, 1, Environment.ProcessorCount)];
         var isWatched = order.KeepsFailures || _isOnce;
         _recorder = new LoadRecorder(
-            _loops.Length, steps, isWatched ? () => new RequestWatch(steps, onEach) : null);
+            _loops.Length, steps, isWatched ? () => new RequestWatch(steps, onEach, secrets) : null,
+            step => steps[step].IsSetup ? StepRole.Setup : StepRole.Load);
         for (var i = 0; i < _loops.Length; i++)
             _loops[i] = new LoadLoop(
                 _origins, _recorder[i], _recorder.Ignored, makeUsers(i, _loops.Length));
     }
+
+    /// <summary>Why a load that has ended is a failure; null if it is none.</summary>
+    public string? Fault => Steps?.Fault;
 
     /// <summary>Null for a load of one request.</summary>
     private StepLoad? Steps { get; init; }
@@ -85,6 +92,8 @@ internal sealed class HttpLoad : IDisposable
         using var onStop = stopping.Register(() => Array.ForEach(_loops, loop => loop.Stop()));
         await Task.WhenAll(_loops.Select((loop, index) =>
             RunAsync(loop, PlanOf(loop, index, start), lease)));
+        if (!stopping.IsCancellationRequested && lease?.WasOver != true)
+            _budget?.OnEnded(isTimeUp: MonotonicClock.Nanoseconds >= start + _order.DurationNanoseconds);
     }
 
     /// <param name="isLast">Whether the load has ended.</param>
@@ -92,7 +101,8 @@ internal sealed class HttpLoad : IDisposable
     {
         var load = _recorder.Snapshot();
         // The runs are counted after the time, so none that began before it is missing.
-        return load with { Stats = load.Stats with { Runs = Steps?.Runs, IsLast = isLast } };
+        var stats = load.Stats with { Runs = Steps?.Runs, IsLast = isLast };
+        return load with { Stats = _budget?.AddTo(stats) ?? stats };
     }
 
     public void Dispose()
@@ -137,7 +147,10 @@ internal sealed class HttpLoad : IDisposable
         {
             var files = new WorkloadFiles(order.FilesDirectory);
             var program = new ScenarioProgram(scenario, order.Lanes, order.UuidSalt);
-            var load = new StepLoad(program, order.Place, files, order.FirstRun);
+            var load = new StepLoad(program, order.Place, files, order.FirstRun)
+            {
+                IsCounted = order.Iterations is not null,
+            };
             var tls = scenario.Tls is null
                 ? TlsSettings.Default
                 : new TlsSettings(scenario.Tls, files.PathOf);
@@ -146,7 +159,8 @@ internal sealed class HttpLoad : IDisposable
             {
                 var share = load.ShareOf(index, loops);
                 return (loop, number) => new StepUser(loop, number, share);
-            })
+            },
+            new SecretMask(JobSecrets.In(scenario)))
             { Steps = load };
         }
         // A file did not come, or is not what the job says.
@@ -164,10 +178,10 @@ internal sealed class HttpLoad : IDisposable
         var end = start + _order.DurationNanoseconds;
         loop.CountsFrom = start + _order.WarmUpNanoseconds;
         if (_order.RateMillis is not { } rate)
-            return new UserPlan(loop, _ramp, share, end);
+            return new UserPlan(loop, _ramp, share, end, _budget);
         var most = _order.MaxVus ?? RatePlan.UsersMax;
         return new RatePlan(
             loop, new ArrivalTimes(rate, start, _order.Curve), share,
-            (int)Math.Max(1, share.Of(most)), RequestErrors.AllBusy(most), end);
+            (int)Math.Max(1, share.Of(most)), RequestErrors.AllBusy(most), end, _budget);
     }
 }

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Plans;
 using Hyperscale.Det.Shell.Platform;
@@ -38,11 +39,10 @@ internal static class HttpLoadCommand
             reports.Join();
             var isOutOfLease = control.Lease.WasOver;
             var isCutOff = isOutOfLease || stopping.IsCancellationRequested;
-            var exitCode = isCutOff ? Terminated : 0;
-            control.Report(new WorkloadReport(WorkloadNumbers.Of(load.Snapshot(isLast: true)), exitCode, null)
-            {
-                IsOutOfLease = isOutOfLease,
-            });
+            fault = isCutOff ? null : load.Fault;
+            var exitCode = isCutOff ? Terminated : fault is null ? 0 : UserSession.NoSessionExitCode;
+            var numbers = WorkloadNumbers.Of(load.Snapshot(isLast: true));
+            control.Report(new WorkloadReport(numbers, exitCode, fault) { IsOutOfLease = isOutOfLease });
         }
 
         return 0;

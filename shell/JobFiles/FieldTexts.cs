@@ -64,6 +64,12 @@ internal static class FieldTexts
             ["oneOf"] = "Draws one of these texts",
             ["counter"] = "Counts up from this number; each run of the job gets another one",
             ["uuid"] = "With true, draws a random UUID",
+            ["time"] = "The time at which a run begins, in UTC: unix, unixMs, iso, date, http or a pattern",
+            ["value"] = "The value itself",
+            ["env"] = "The environment variable of the command hyperscale that has the value",
+            ["shift"] = "Moves the time, such as 30m or -1d",
+            ["default"] = "The value if the environment variable is empty or not set",
+            ["secret"] = "Whether the value is never shown, and erased when the job ends. Default: false",
         },
         ["data"] = new()
         {
