@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.RegularExpressions;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
@@ -10,9 +9,22 @@ namespace Hyperscale.Det.JobFile;
 /// <summary>Reads what a step checks in its answer, and what it takes out of it.</summary>
 internal sealed partial class StepReader
 {
-    private static readonly ImmutableArray<string> Sources = ["json", "header", "regex", "cookie"];
-    private static readonly ImmutableArray<string> Tests =
-        ["status", "text", "latency", .. Sources, "is", "contains"];
+    private static readonly ImmutableArray<string> Sources =
+        ["json", "css", "header", "regex", "cookie", "event"];
+
+    private static readonly ImmutableArray<string> OfExtract = [.. Sources, "attribute", "match", "default"];
+
+    private static readonly ImmutableArray<string> Conditions = ["status", "text", "latency", .. Sources];
+
+    /// <summary>What may stand beside a condition.</summary>
+    private static readonly ImmutableArray<string> OfCondition =
+        ["attribute", "is", "contains", .. AnswerNames.Comparisons, "count", "match", "not"];
+
+    private static readonly ImmutableArray<MatchChoice> ChoicesOfExtract =
+        [MatchChoice.First, MatchChoice.Last, MatchChoice.Random, MatchChoice.All];
+
+    private static readonly ImmutableArray<MatchChoice> ChoicesOfCheck =
+        [MatchChoice.Any, MatchChoice.All, MatchChoice.First, MatchChoice.Last];
 
     private List<ExtractSpec> Extracts(JsonValue block)
     {
@@ -22,11 +34,30 @@ internal sealed partial class StepReader
             if (!JobValues.IsName(name) || JobValues.BuiltIn.Contains(name))
                 at.Fault("is not a name for a variable; use letters, digits, _ and -");
             names.Add(name);
-            return Source(at) is { } source ? new ExtractSpec(name, source) : null;
+            return Extract(name, at);
         });
         // Only later texts can use them.
         names.ForEach(texts.Know);
         return extracts;
+    }
+
+    private ExtractSpec? Extract(string name, JsonValue at)
+    {
+        if (!at.IsObject) return Path(at) is { } path ? new ExtractSpec(name, path) : null;
+        if (at.Fields(OfExtract) is not { } fields) return null;
+        var kinds = KindsIn(fields, Sources);
+        if (kinds is not [var (kind, value)])
+        {
+            at.Fault($"has {kinds.Count} sources; use one of {FoundText.Listed(Sources)}");
+            return null;
+        }
+
+        if (Source(kind, value, fields) is not { } source) return null;
+        return new ExtractSpec(name, source)
+        {
+            Match = Choice(fields, ChoicesOfExtract) ?? MatchChoice.First,
+            Default = Wanted(fields, "default"),
+        };
     }
 
     private static List<T> Named<T>(JsonValue block, string allowed, Func<string, JsonValue, T?> read)
@@ -39,67 +70,40 @@ internal sealed partial class StepReader
             .Select(field => read(field.Name, field.Value)).OfType<T>()];
     }
 
-    private static AnswerSource? Source(JsonValue at)
+    // Beside another source, event only says which events that one looks at.
+    private static List<(string Name, JsonValue Value)> KindsIn(JsonFields fields, ImmutableArray<string> known)
     {
-        if (!at.IsObject) return Path(at);
-        if (at.Fields(Sources) is not { } fields) return null;
-        if (fields.InOrder.Count == 1) return Source(fields.InOrder[0].Name, fields.InOrder[0].Value);
-        at.Fault($"has {fields.InOrder.Count} fields; use one of {FoundText.Listed(Sources)}");
-        return null;
+        var kinds = fields.InOrder.Where(field => known.Contains(field.Name)).ToList();
+        if (kinds.Count > 1) kinds.RemoveAll(field => field.Name == "event");
+        return kinds;
     }
 
-    private static AnswerSource? Source(string name, JsonValue at) => name switch
-    {
-        "json" => Path(at),
-        "header" => at.Name() is { } header ? new AnswerSource.Header(header) : null,
-        "cookie" => at.Name() is { } cookie ? new AnswerSource.Cookie(cookie) : null,
-        _ => Pattern(at) is { } pattern ? new AnswerSource.Regex(pattern) : null,
-    };
-
-    private static AnswerSource.Json? Path(JsonValue at)
-    {
-        if (at.Text(JobLimits.VariableLengthMax) is not { } text) return null;
-        if (JsonPath.TryParse(text) is { } path) return new AnswerSource.Json(path);
-        at.Refuse(JsonPath.Grammar);
-        return null;
-    }
-
-    private static string? Pattern(JsonValue at)
-    {
-        if (at.Text(JobLimits.VariableLengthMax) is not { } pattern) return null;
-        try
-        {
-            _ = new Regex(pattern, AnswerSource.Regex.Options);
-            return pattern;
-        }
-        // Look-arounds and back-references could take for ever, and are not supported.
-        catch (Exception e) when (e is ArgumentException or NotSupportedException)
-        {
-            at.Refuse($"a regular expression without look-arounds and back-references ({e.Message})");
-            return null;
-        }
-    }
+    private static MatchChoice? Choice(JsonFields fields, ImmutableArray<MatchChoice> allowed) =>
+        fields.Find("match")?.Choice([.. allowed.Select(AnswerNames.Of)]) is { } at ? allowed[at] : null;
 
     private CheckSpec? Check(string name, JsonValue at)
     {
         if (name.Length > JobLimits.NameLengthMax || name.Trim() == "" || name.Any(char.IsControl))
             at.Fault($"needs a name of 1 to {JobLimits.NameLengthMax} characters");
-        if (!at.IsObject && Tests.Contains(name))
+        if (!at.IsObject && (Conditions.Contains(name) || OfCondition.Contains(name)))
         {
             at.Fault("""belongs to a check with a name, such as { "is ok": { "status": 200 } }""");
             return null;
         }
 
-        return Test(at, Tests) is { } test ? new CheckSpec(name, test) : null;
+        return Test(at, Conditions, OfCondition) is { } test ? new CheckSpec(name, test) : null;
     }
 
-    /// <param name="known">The allowed fields, <c>is</c> and <c>contains</c> last.</param>
-    private AnswerTest? Test(JsonValue at, ImmutableArray<string> known)
+    /// <param name="beside">The fields that may stand beside one of the conditions.</param>
+    private AnswerTest? Test(JsonValue at, ImmutableArray<string> conditions, ImmutableArray<string> beside)
     {
-        if (at.Fields(known) is not { } fields) return null;
-        var kinds = fields.InOrder.Where(field => field.Name is not ("is" or "contains")).ToList();
-        if (kinds.Count == 1) return Test(kinds[0].Name, kinds[0].Value, fields);
-        at.Fault($"has {kinds.Count} conditions; use one of {FoundText.Listed(known[..^2])}");
+        if (at.Fields([.. conditions, .. beside]) is not { } fields) return null;
+        var kinds = KindsIn(fields, conditions);
+        if (kinds is [var (kind, value)])
+            return Test(kind, value, fields) is { } test
+                ? test with { IsNegated = fields.Find("not")?.Flag() == true }
+                : null;
+        at.Fault($"has {kinds.Count} conditions; use one of {FoundText.Listed(conditions)}");
         return null;
     }
 
@@ -108,7 +112,7 @@ internal sealed partial class StepReader
         if (kind is "status" or "text" or "latency")
         {
             foreach (var (name, value) in fields.InOrder)
-                if (name != kind) value.Fault($"does not belong to {kind}; remove it");
+                if (name != kind && name != "not") value.Fault($"does not belong to {kind}; remove it");
         }
 
         switch (kind)
@@ -126,14 +130,51 @@ internal sealed partial class StepReader
                     ? new AnswerTest.Latency(most)
                     : null;
             default:
-                return Source(kind, at) is { } source
-                    ? new AnswerTest.Value(source, Wanted(fields, "is"), Wanted(fields, "contains"))
-                    : null;
+                return Source(kind, at, fields) is { } source ? ValueTest(source, fields) : null;
         }
     }
 
+    private AnswerTest.Value ValueTest(AnswerSource source, JsonFields fields)
+    {
+        if (fields.Find("count") is not null)
+            fields.Find("match")?.Fault("does not go with count, which looks at all matches; remove one");
+        return new AnswerTest.Value(source, Wanted(fields, "is"), Wanted(fields, "contains"))
+        {
+            Bounds = Bounds(fields),
+            Count = fields.Find("count") is { } count ? Count(count) : [],
+            Match = Choice(fields, ChoicesOfCheck),
+        };
+    }
+
+    private List<NumberBound> Count(JsonValue at)
+    {
+        if (!at.IsObject) return Bound(NumberRelation.Exactly, at) is { } exact ? [exact] : [];
+        if (at.Fields(AnswerNames.Comparisons) is not { } fields) return [];
+        if (fields.InOrder.All(field => field.Value.IsNull))
+            at.Fault($"is empty; use a number, or {FoundText.Alternatives(AnswerNames.Comparisons)}");
+        return Bounds(fields);
+    }
+
+    private List<NumberBound> Bounds(JsonFields fields) =>
+    [
+        .. AnswerNames.Comparisons
+            .Select((name, i) => fields.Find(name) is { } at ? Bound((NumberRelation)i, at) : null)
+            .OfType<NumberBound>(),
+    ];
+
+    private NumberBound? Bound(NumberRelation relation, JsonValue at)
+    {
+        if (Scalar(at) is not { } number) return null;
+        if (number.HasNames || ConditionSide.NumberOf(number.Written) is not null)
+            return new NumberBound(relation, number);
+        at.Refuse("a number or a placeholder");
+        return null;
+    }
+
     private TextTemplate? Wanted(JsonFields fields, string name) =>
-        fields.Find(name) is { } at && at.Scalar(JobLimits.VariableLengthMax) is { } text
-            ? texts.Of(at, text, JobLimits.VariableLengthMax)
-            : null;
+        fields.Find(name) is { } at ? Scalar(at) : null;
+
+    private TextTemplate? Scalar(JsonValue at) => at.Scalar(JobLimits.VariableLengthMax) is { } text
+        ? texts.Of(at, text, JobLimits.VariableLengthMax)
+        : null;
 }

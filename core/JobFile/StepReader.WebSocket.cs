@@ -22,6 +22,8 @@ internal sealed partial class StepReader
     // Parts of an answer that a message does not have.
     private static readonly ImmutableArray<string> OfAnswers = ["status", "header", "cookie"];
 
+    private static readonly ImmutableArray<string> OfMessage = ["text", "json", "css", "regex"];
+
     private bool _hasWebSocket;
 
     private StepSpec WebSocketStep(JsonFields step, JsonValue at)
@@ -42,7 +44,7 @@ internal sealed partial class StepReader
         var webSocket = new WebSocketSpec(
             opens,
             fields.Find("send") is { } sends ? Sends(sends) : [],
-            fields.Find("await") is { } awaited ? Awaited(awaited) : null);
+            fields.Find("await") is { } awaited ? Awaited(awaited, OfMessage) : null);
         if (!opens && !_hasWebSocket)
             at.Fault("opens no WebSocket, and neither does an earlier step; add its url");
         else if (!opens && webSocket is { Sends.Count: 0, Awaits: null } && fields.Find("await") is null)
@@ -95,13 +97,13 @@ internal sealed partial class StepReader
         return [.. messages.Select(message => requests.TextBody(message)).OfType<RequestBody.Text>()];
     }
 
-    private AnswerTest? Awaited(JsonValue at)
+    private AnswerTest? Awaited(JsonValue at, ImmutableArray<string> conditions)
     {
         if (at.IsText(out _))
             return texts.Text(at, JobLimits.VariableLengthMax) is { } text
                 ? new AnswerTest.BodyText(text)
                 : null;
-        if (at.IsObject) return Test(at, ["text", "json", "regex", "is", "contains"]);
+        if (at.IsObject) return Test(at, conditions, OfCondition);
         if (at.IsFlag) return at.Flag() == true ? WebSocketSpec.Any : null;
         at.Refuse("""a text that the message contains, true for any message, or { "json": "$.type" }""");
         return null;

@@ -5,27 +5,83 @@ using Hyperscale.Det.Kernel;
 namespace Hyperscale.Det.Scenarios;
 
 /// <summary>Finds parts of answers, with the regular expressions of a scenario ready.</summary>
-public sealed class AnswerParts
+/// <remarks>It parses a body once, and keeps the result until <see cref="Forget"/>.</remarks>
+/// <param name="queries">Null if no rule has a query.</param>
+public sealed class AnswerParts(IAnswerQueries? queries = null)
 {
+    /// <summary>A rule sees at most so many matches.</summary>
+    public const int MatchesMax = 1_000_000;
+
     private readonly SortedMap<string, Regex> _patterns = [];
 
-    /// <summary>Null if the answer has no such part.</summary>
-    public string? Find(AnswerSource source, in AnswerView answer) => source switch
+    // By the number of the event; a whole body has number 0.
+    private readonly List<(IParsedBody? Body, string? Fault)> _json = [];
+    private readonly List<(IParsedBody? Body, string? Fault)> _html = [];
+
+    /// <summary>Why the last search could not look everywhere; null if it could.</summary>
+    internal string? Fault { get; set; }
+
+    /// <summary>The next search is in another answer.</summary>
+    public void Forget()
+    {
+        _json.Clear();
+        _html.Clear();
+    }
+
+    /// <summary>The first match of a source without a query in a whole body; null if there is none.
+    /// </summary>
+    internal string? Find(AnswerSource source, in AnswerView answer) => source switch
     {
         AnswerSource.Json json => JsonSearch.Find(answer.Body, json.Path),
         AnswerSource.Header header => answer.Header(header.Name),
         AnswerSource.Cookie cookie => answer.Cookie(cookie.Name),
-        AnswerSource.Regex regex => Match(regex.Pattern, answer.Body),
+        AnswerSource.Regex regex => FirstMatch(regex.Pattern, answer.Body),
         _ => throw new System.Diagnostics.UnreachableException($"unhandled {source}"),
     };
 
-    private string? Match(string pattern, ReadOnlySpan<byte> body)
+    /// <summary>Adds the matches in one body or event, until the list has <paramref name="countMax"/>.
+    /// </summary>
+    /// <param name="query">That of the source, with its values.</param>
+    /// <param name="number">Of the event.</param>
+    internal void AddMatches(
+        AnswerSource source, string? query, ReadOnlySpan<byte> body, int number, List<FoundValue> found,
+        int countMax)
     {
-        if (!_patterns.TryGetValue(pattern, out var regex))
-            _patterns.Add(pattern, regex = new Regex(pattern, AnswerSource.Regex.Options));
-        var text = Encoding.UTF8.GetString(body);
-        var match = regex.Match(text);
-        if (!match.Success) return null;
+        switch (source)
+        {
+            case AnswerSource.Json json:
+                if (JsonSearch.FindValue(body, json.Path) is { } value) found.Add(value);
+                break;
+            case AnswerSource.JsonQuery:
+                Fault = Parsed(QueryLanguage.JsonPath, body, number)?.Find(query!, null, found, countMax)
+                    ?? Fault;
+                break;
+            case AnswerSource.Css css:
+                Fault = Parsed(QueryLanguage.Css, body, number)?.Find(query!, css.Attribute, found, countMax)
+                    ?? Fault;
+                break;
+            case AnswerSource.Regex regex:
+                AddMatches(RegexOf(regex.Pattern), Encoding.UTF8.GetString(body), found, countMax);
+                break;
+            case AnswerSource.EventData:
+                found.Add(new FoundValue(Encoding.UTF8.GetString(body)));
+                break;
+            default:
+                throw new System.Diagnostics.UnreachableException($"unhandled {source}");
+        }
+    }
+
+    private static void AddMatches(Regex regex, string text, List<FoundValue> found, int countMax)
+    {
+        for (var match = regex.Match(text); match.Success; match = match.NextMatch())
+        {
+            found.Add(new FoundValue(TextOf(match, text)));
+            if (found.Count >= countMax) return;
+        }
+    }
+
+    private static string TextOf(Match match, string text)
+    {
         var found = match.Groups[match.Groups.Count > 1 ? 1 : 0];
         if (found.Length == 0) return "";
         // A dot matches half of a character such as an emoji, and no request can hold a half.
@@ -33,5 +89,29 @@ public sealed class AnswerParts
         if (char.IsLowSurrogate(text[start])) start--;
         if (char.IsHighSurrogate(text[end - 1])) end++;
         return text[start..end];
+    }
+
+    private IParsedBody? Parsed(QueryLanguage language, ReadOnlySpan<byte> body, int number)
+    {
+        Invariant.Holds(queries is not null);
+        var known = language == QueryLanguage.Css ? _html : _json;
+        while (known.Count <= number) known.Add(default);
+        if (known[number] is (null, null))
+            known[number] = (queries!.Parse(language, body, out var fault), fault);
+        Fault = known[number].Fault ?? Fault;
+        return known[number].Body;
+    }
+
+    private string? FirstMatch(string pattern, ReadOnlySpan<byte> body)
+    {
+        var text = Encoding.UTF8.GetString(body);
+        return RegexOf(pattern).Match(text) is { Success: true } match ? TextOf(match, text) : null;
+    }
+
+    private Regex RegexOf(string pattern)
+    {
+        if (!_patterns.TryGetValue(pattern, out var regex))
+            _patterns.Add(pattern, regex = new Regex(pattern, AnswerSource.Regex.Options));
+        return regex;
     }
 }

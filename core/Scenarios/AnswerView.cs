@@ -17,11 +17,23 @@ public readonly ref struct AnswerView(
     public static AnswerView OfMessage(ReadOnlySpan<byte> message, Duration latency) =>
         new(200, default, message, latency);
 
+    /// <summary>One event of a stream.</summary>
+    public static AnswerView OfEvent(string type, ReadOnlySpan<byte> data) =>
+        new(200, default, data, default) { EventType = type };
+
     public int Status { get; } = status;
 
     public ReadOnlySpan<byte> Body { get; } = body;
 
     public Duration Latency { get; } = latency;
+
+    /// <summary>What rules look at in place of the body; null unless the answer is a stream.</summary>
+    public StreamEvents? Events { get; init; }
+
+    /// <summary>Null unless the body is the data of one event.</summary>
+    internal string? EventType { get; private init; }
+
+    internal bool IsOfStream => Events is not null || EventType is not null;
 
     /// <summary>The visitor's, after the answer; null for a message.</summary>
     public CookieJar? Cookies { get; init; }

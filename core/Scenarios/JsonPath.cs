@@ -6,11 +6,9 @@ namespace Hyperscale.Det.Scenarios;
 /// <summary>The place of one value in a JSON document, such as <c>$.items[0].id</c> or
 /// <c>$['first name']</c>.</summary>
 /// <remarks>It has the parts of RFC 9535 that name one value: members and indexes. A negative index counts
-/// from the end.</remarks>
+/// from the end. Other paths are an <see cref="AnswerSource.JsonQuery"/>.</remarks>
 public sealed class JsonPath
 {
-    public const string Grammar = "a path to one value, such as $.items[0].id";
-
     private JsonPath(string written, ImmutableArray<JsonPathPart> parts) =>
         (Written, Parts) = (written, parts);
 

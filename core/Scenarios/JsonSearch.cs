@@ -11,7 +11,10 @@ public static class JsonSearch
 
     /// <summary>A text without its quotes, and anything else as it is written. Null if there is no such
     /// value, it is null, or the document is no JSON.</summary>
-    public static string? Find(ReadOnlySpan<byte> json, JsonPath path)
+    public static string? Find(ReadOnlySpan<byte> json, JsonPath path) => FindValue(json, path)?.Text;
+
+    /// <summary>Like <see cref="Find"/>, and tells texts from other values.</summary>
+    internal static FoundValue? FindValue(ReadOnlySpan<byte> json, JsonPath path)
     {
         // Some servers send a mark of the encoding, which is no JSON.
         if (json.StartsWith("\uFEFF"u8)) json = json[3..];
@@ -51,13 +54,13 @@ public static class JsonSearch
         }
     }
 
-    private static string? ValueAt(ref Utf8JsonReader reader, ReadOnlySpan<byte> json)
+    private static FoundValue? ValueAt(ref Utf8JsonReader reader, ReadOnlySpan<byte> json)
     {
-        if (reader.TokenType == JsonTokenType.String) return reader.GetString();
+        if (reader.TokenType == JsonTokenType.String) return new FoundValue(reader.GetString()!);
         if (reader.TokenType == JsonTokenType.Null) return null;
         var start = (int)reader.TokenStartIndex;
         reader.Skip();
-        return Encoding.UTF8.GetString(json[start..(int)reader.BytesConsumed]);
+        return new FoundValue(Encoding.UTF8.GetString(json[start..(int)reader.BytesConsumed]), IsJson: true);
     }
 
     private static bool ToMember(ref Utf8JsonReader reader, string name)

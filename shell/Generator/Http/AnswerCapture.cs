@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Scenarios.Http;
 
 namespace Hyperscale.Det.Shell.Generator.Http;
@@ -24,6 +25,15 @@ internal sealed class AnswerCapture
 
     /// <summary>Whether the start of every body is kept. From status 300 on, it always is.</summary>
     public bool WantsStart { get; set; }
+
+    /// <summary>Sees the answer while it comes; null unless the step reads a stream.</summary>
+    public StreamReading? Stream { get; set; }
+
+    /// <summary>Whether the answer is complete for its step, whatever the server would still send.</summary>
+    public bool HasEnough => Stream?.HasEnough == true;
+
+    /// <summary>Whether the end of the request's time completes the answer, and is no timeout.</summary>
+    public bool EndsAtDeadline => Stream?.EndsAtDeadline == true;
 
     public ReadOnlySpan<byte> Headers => _headers.AsSpan(0, _headerLength);
 
@@ -63,11 +73,15 @@ internal sealed class AnswerCapture
         Append(ref _headers, ref _headerLength, "\n"u8);
     }
 
-    public void BeginBody(int status) =>
+    public void BeginBody(int status)
+    {
         _bodyLengthMax = WantsBody ? BodyBytesMax : WantsStart || status >= 300 ? StartBytesMax : 0;
+        Stream?.TakeHead(status, Headers);
+    }
 
     public void AddBody(ReadOnlySpan<byte> bytes)
     {
+        Stream?.TakeBody(bytes);
         var room = _bodyLengthMax - _bodyLength;
         if (bytes.Length > room)
         {

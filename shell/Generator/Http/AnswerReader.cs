@@ -89,6 +89,9 @@ internal sealed class AnswerReader
             if (!TakeLine(line)) _progress = AnswerProgress.Invalid;
         }
 
+        // All bytes were read first: if the answer's own end is among them, the connection can stay.
+        if (_progress == AnswerProgress.Partial && _capture?.HasEnough == true)
+            _progress = AnswerProgress.Complete;
         return _progress;
     }
 

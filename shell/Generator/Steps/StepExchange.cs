@@ -3,6 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Scenarios.Http;
 using Hyperscale.Det.Shell.Generator.Http;
+using Hyperscale.Det.Shell.Generator.Loop;
 using Hyperscale.Det.Shell.Generator.Sockets;
 
 namespace Hyperscale.Det.Shell.Generator.Steps;
@@ -14,6 +15,7 @@ internal sealed class StepExchange
     private readonly CookieJar _cookies = new();
     private readonly ByteBuffer _target = new();
     private StepRequest _step = null!;
+    private StreamReading? _stream;
 
     // Where the step's own request went, and where the one under way goes.
     private Destination _own;
@@ -64,6 +66,16 @@ internal sealed class StepExchange
         return step.TryWrite(Bytes, to, _target.Written.Span, _cookies, values, out fault);
     }
 
+    /// <summary>Gets ready for the answer to the request that is sent next, which may be a stream.</summary>
+    public void Expect(LoadUser user, ScenarioRun run)
+    {
+        Capture.Stream = null;
+        if (_step.Step.Stream is not { } stream) return;
+        Capture.Stream = _stream ??= new StreamReading(new StreamListener(user, run));
+        _stream.Expect(stream);
+        if (stream.Duration is { } duration) Request.TimeoutNanoseconds = duration.Nanoseconds;
+    }
+
     /// <summary>Takes the cookies of an answer. True if it is a redirect to <see cref="Follow"/>.</summary>
     public bool TakeAnswer(int status)
     {
@@ -91,18 +103,21 @@ internal sealed class StepExchange
 
     /// <summary>The last answer as checks and extracts see it. It is valid until the capture is cleared.
     /// </summary>
-    public AnswerView View(int status, Duration latency) =>
-        new(status, Capture.Headers, Capture.WantsBody ? ReadableBody() : default, latency)
-        {
-            Cookies = _cookies,
-            Site = Site,
-        };
+    public AnswerView View(int status, Duration latency)
+    {
+        Capture.Stream?.TakeEnd(latency);
+        var events = Capture.WantsBody ? Capture.Stream?.EventsIn(Capture.Body.Span) : null;
+        if (events is not null && Capture.IsTooLong) _bodyFault = RequestErrors.BodyTooLong;
+        var body = Capture.WantsBody && events is null ? ReadableBody() : default;
+        return new(status, Capture.Headers, body, latency) { Cookies = _cookies, Site = Site, Events = events };
+    }
 
     /// <summary>The error of the step, after <see cref="View"/>; null for none.</summary>
     /// <param name="ofRules">The error that its status, checks and extracts give.</param>
     public string? ErrorOf(string? ofRules)
     {
         if (_redirectFault is not null) return _redirectFault;
+        if (Capture.Stream?.Fault is { } fault) return fault;
         if (ofRules is null) return _bodyFault;
         return (_bodyFault ?? _hint) is { } reason ? $"{ofRules} ({reason})" : ofRules;
     }
@@ -118,7 +133,9 @@ internal sealed class StepExchange
         }
 
         var body = BodyCharset.ToUtf8(plain.Span, Capture.Headers, out var unknown);
-        if (Capture.IsTooLong) _hint = RequestErrors.BodyTooLong;
+        // A rule that counts, negates or has a default would take a part of the body for all of it.
+        if (Capture.IsTooLong && AnswerSyntax.IsNew(_step.Step)) _bodyFault = RequestErrors.BodyTooLong;
+        else if (Capture.IsTooLong) _hint = RequestErrors.BodyTooLong;
         else if (_step.ReadsJson && JsonSearch.IsCut(body)) _bodyFault = RequestErrors.JsonCut;
         else if (unknown is not null) _hint = $"unknown charset: {RequestErrors.Shown(unknown)}";
         return body;

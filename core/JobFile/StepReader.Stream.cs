@@ -1,0 +1,46 @@
+using System.Collections.Immutable;
+using Hyperscale.Det.JobFile.Json;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
+
+namespace Hyperscale.Det.JobFile;
+
+/// <summary>Reads the <c>stream</c> of a step.</summary>
+internal sealed partial class StepReader
+{
+    private static readonly ImmutableArray<string> OfStream = ["format", "events", "until", "duration"];
+
+    // Of the step that is being read; null if it has no stream.
+    private StreamFormat? _format;
+
+    /// <summary>Before its checks and extracts are read.</summary>
+    private StepSpec WithStream(StepSpec step, JsonFields fields)
+    {
+        _format = null;
+        if (fields.Find("stream") is not { } at || Stream(at) is not { } stream) return step;
+        if (step.WebSocket is not null) at.Fault("does not belong to a step with webSocket; remove it");
+        var headers = step.Request.Headers;
+        if (stream.Format == StreamFormat.Events && headers.Count < JobLimits.HeadersMax
+            && !headers.Any(header => header.Name.Equals("Accept", StringComparison.OrdinalIgnoreCase)))
+            headers = [.. headers, new TemplateField("Accept", TextTemplate.Literal(StreamSpec.ContentType))];
+        return step with { Stream = stream, Request = step.Request with { Headers = headers } };
+    }
+
+    private StreamSpec? Stream(JsonValue at)
+    {
+        if (at.IsFlag && at.Flag() == false) return null;
+        _format = StreamFormat.Events;
+        if (at.IsFlag) return new StreamSpec(StreamFormat.Events, null, null, null);
+        if (at.Fields(OfStream) is not { } fields) return null;
+        _format = (StreamFormat?)fields.Find("format")?.Choice(AnswerNames.Formats) ?? _format;
+        var until = fields.Find("until");
+        if (_format == StreamFormat.Chunks)
+            until?.Fault("needs the format events or lines, because a chunk can end anywhere");
+        return new StreamSpec(
+            _format.Value,
+            fields.Find("events")?.Integer(1, int.MaxValue),
+            until is { } awaited ? Awaited(awaited, [.. OfMessage, "event"]) : null,
+            fields.Find("duration")?.Duration(Duration.FromSeconds(JobLimits.RequestTimeoutSecondsMax)));
+    }
+}
