@@ -35,6 +35,8 @@ public static partial class JobFields
         if (status.Owner is { } owner) writer.Text(12, owner);
         if (status.IsRestored) writer.Flag(13, true);
         if (status.IsHeld) writer.Flag(14, true);
+        if (status.Before is { } before) writer.Nested(20, before, OnceStatus.Write);
+        if (status.After is { } after) writer.Nested(21, after, OnceStatus.Write);
     }
 
     public static JobStatus? ReadJobStatus(ref FieldReader reader)
@@ -74,6 +76,8 @@ public static partial class JobFields
         12 => job with { Owner = reader.Text("owner", JobLimits.NameLengthMax) },
         13 => job with { IsRestored = reader.Flag("isRestored") },
         14 => job with { IsHeld = reader.Flag("isHeld") },
+        20 => job with { Before = reader.Nested("before", OnceStatus.Read) },
+        21 => job with { After = reader.Nested("after", OnceStatus.Read) },
         _ => job,
     };
 

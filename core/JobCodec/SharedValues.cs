@@ -10,11 +10,12 @@ namespace Hyperscale.Det.JobCodec;
 public static class SharedValues
 {
     /// <summary>The workflow as its worker needs it: with its share of what other workflows use too. Shares
-    /// are in proportion to <c>vus</c> or <c>rate</c>.</summary>
+    /// are in proportion to <c>vus</c> or <c>rate</c>. It also gets the values of <c>before</c>.</summary>
     public static WorkflowSpec WorkflowOf(JobSpec job, int index)
     {
         var workflow = job.Workflows[index];
         if (workflow.Scenario is not { } scenario) return workflow;
+        if (job.Given.Count > 0) workflow = workflow with { Given = job.Given };
         var lanes = new List<ValueLane>();
         foreach (var (name, source) in scenario.UniqueValues)
         {
@@ -41,7 +42,7 @@ public static class SharedValues
     {
         if (workflow.Scenario is not { RepeatsUuids: true }) return fresh;
         // A job of one workflow sends the same UUIDs for its seed in every release.
-        return index == workflow.Part.Index ? 0 : Rng.HashText(workflow.Name);
+        return index == workflow.Part.Index && !workflow.IsOnce ? 0 : Rng.HashText(workflow.Name);
     }
 
     private static long WeightOf(WorkflowSpec workflow) =>

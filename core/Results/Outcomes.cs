@@ -79,8 +79,10 @@ public sealed partial record AttemptOutcome(
             }
             : this;
 
+    // Steps that run once may change the target, so only a loss is a reason to repeat them.
     private bool IsRetriedIn(WorkflowSpec workflow) =>
-        (!IsJudged && State is AttemptState.Failed or AttemptState.Lost)
+        (!IsJudged && State is AttemptState.Failed or AttemptState.Lost
+            && (!workflow.IsOnce || IsUntouched || State == AttemptState.Lost))
         || (State == AttemptState.KilledByGuard && workflow.Budget is { RetryKilled: true });
 }
 

@@ -10,7 +10,10 @@ internal readonly record struct AppliedEntry(
     JobId Job, JobCommand Command, JobVerdict Verdict, LedgerJob? Before, LedgerJob? After)
 {
     /// <summary>The slot that the entry is about; null if it is about the whole job.</summary>
-    public SlotKey? Slot => (Command as IAboutSlot)?.Slot;
+    public SlotKey? Slot => IsIndirect ? null : (Command as IAboutSlot)?.Slot;
+
+    /// <summary>Whether the entry names the job's parent or child, and not the job.</summary>
+    public bool IsIndirect { get; init; }
 
     public bool HasChanged => !ReferenceEquals(Before, After);
 
@@ -24,6 +27,7 @@ internal readonly record struct AppliedEntry(
         JobCommand.JobWithdrawn withdrawn => withdrawn.Job,
         JobCommand.JobHeld held => held.Job,
         JobCommand.JobResumed resumed => resumed.Job,
+        JobCommand.OnceStarted started => started.Job,
         _ => null,
     };
 }

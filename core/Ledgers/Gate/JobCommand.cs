@@ -123,6 +123,10 @@ public abstract partial record JobCommand
     /// <summary>An operator lets a held job run.</summary>
     public sealed record JobResumed([Field(1)] JobId Job) : JobCommand;
 
+    /// <summary>It is time for the job's <c>before</c> or <c>after</c> steps. They run as a child job, whose
+    /// id is the entry's group and op.</summary>
+    public sealed record OnceStarted([Field(1)] JobId Job) : JobCommand;
+
     /// <summary>The job has reached its deadline.</summary>
     public sealed record DeadlineReached([Field(1)] JobId Job) : JobCommand;
 

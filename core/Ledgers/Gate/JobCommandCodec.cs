@@ -28,7 +28,7 @@ public static partial class JobCommandCodec
         while (reader.Next(out var number))
         {
             var kind = (JobCommandKind)number;
-            if (kind > JobCommandKind.JobResumed) continue;
+            if (kind > JobCommandKind.OnceStarted) continue;
             var inner = reader.Enter("command");
             command = kind == JobCommandKind.JobCreated
                 ? ReadCreated(ref inner, specs)
@@ -106,4 +106,5 @@ internal enum JobCommandKind
     JobsArchived = 17,
     JobHeld = 18,
     JobResumed = 19,
+    OnceStarted = 20,
 }

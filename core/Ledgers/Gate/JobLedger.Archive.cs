@@ -51,8 +51,8 @@ public sealed partial class JobLedger
         foreach (var group in groups)
         {
             if (!_groups.TryGetValue(group, out var state)) continue;
-            var wanted = state.Jobs.Reverse().Select(job => job.Value)
-                .Where(job => filter?.Matches(job.Spec.Name, job.State, job.Owner) ?? true);
+            var wanted = state.Jobs.Reverse().Select(job => job.Value).Where(job => job.Parent is null)
+                .Where(job => filter?.Matches(job.Spec.Name, job.ShownState, job.Owner) ?? true);
             Advance(wanted.Select(job => job.ToSummary()).GetEnumerator());
             if (state.Archive is { } archive) Advance(archive.NewestFirst.GetEnumerator());
         }

@@ -35,11 +35,13 @@ public sealed partial class JobLedger
         Invariant.Holds(job.IsEnded == job.Ended is not null);
         Invariant.Holds(job.ChangedOp >= job.Id.Op && job.ChangedOp <= AppliedOp(job.Id.Group));
         Invariant.Holds(job.State is not (JobState.Cancelling or JobState.Cancelled)
-            || job.CancelledAt is not null);
+            || job.CancelledAt is not null || job.Once?.Verdict is not null);
         Invariant.Holds(job.State != JobState.Accepted
             || job.Slots.All(slot => slot.Stage < SlotStage.Starting));
-        // A job that is being cancelled still has an open slot; otherwise it would have ended.
-        Invariant.Holds(!job.IsCancelling || job.Slots.Any(slot => slot.IsOpen));
+        // A job that is being cancelled still waits for something; otherwise it would have ended.
+        Invariant.Holds(!job.IsCancelling || job.Slots.Any(slot => slot.IsOpen)
+            || job.OwesAfter || job.Once?.Child is not null);
+        CheckOnce(job);
         Invariant.Holds(job.State != JobState.Completed
             || job.Slots.Any(slot => slot.Outcome?.State == SlotState.Completed));
         Invariant.Holds(!job.IsHeld || !job.Slots.Any(slot => slot.IsOpen));
@@ -89,7 +91,7 @@ public sealed partial class JobLedger
 
         var check = Check(job, isDeadlineReached);
         if (check.IsComplete)
-            End(
+            EndLoad(
                 job with { Completion = check.Reason },
                 check.IsSuccess ? JobState.Completed : JobState.Failed,
                 Describe(job, check),
@@ -102,7 +104,11 @@ public sealed partial class JobLedger
     {
         var open = job.Slots.Where(slot => slot.IsOpen).Select(slot => slot.Datacenter).ToList();
         var why = job.Crossed ?? "cancelled on request";
-        if (open.Count == 0)
+        if (job.OwesAfter || job.Once?.Child is not null)
+            SettleOnce(job, open, entry, isDeadlineReached);
+        else if (job.Once?.Verdict is { } verdict)
+            End(job, verdict.State, verdict.Reason, entry);
+        else if (open.Count == 0)
             End(job, JobState.Cancelled, why, entry);
         else if (isDeadlineReached)
             End(job, JobState.Cancelled,
@@ -158,6 +164,13 @@ public sealed partial class JobLedger
     private void End(LedgerJob job, JobState state, string reason, Position entry)
     {
         Invariant.Holds(!job.IsEnded);
+        if (job.Parent is not null)
+        {
+            EndChild(job, reason, entry);
+            return;
+        }
+
+        job = WithOnceEnded(job, ref reason, entry);
         Put(job.In(state, reason, entry.Stamp) with
         {
             Ended = entry.Stamp,

@@ -12,12 +12,14 @@ public sealed partial class JobLedger
         if (!TryGet(held.Job, entry, out var job)) return JobVerdict.UnknownJob;
         if (job.IsEnded) return JobVerdict.Late;
         if (job.IsHeld) return JobVerdict.Duplicate;
+        // Its parent's entry drops it.
+        if (job.Parent is not null) return JobVerdict.Conflict;
 
         // Otherwise the job would be withdrawn because no datacenter takes it.
         var keys = _groups[entry.Group].Keys;
         if (job.Key is { } key && keys.Look(key).Entry!.Status == IdempotencyStatus.Pending)
             keys.Commit(new IdempotencyCommittedEvent(key, job.Id), entry.Stamp);
-        job = job with { IsRestored = true, ChangedOp = entry.Op };
+        job = WithOnceHeld(job, entry) with { IsRestored = true, ChangedOp = entry.Op };
         foreach (var slot in job.Slots.Where(slot => slot.IsOpen))
             job = job.With(slot.In(SlotStage.Unassigned, entry.Stamp) with { Datacenter = "" }, entry.Op);
         if (job.IsCancelling) Settle(job, entry, isDeadlineReached: false);

@@ -122,6 +122,7 @@ public sealed partial class JobLedger
         state.Ended.All(id => state.Jobs.TryGetValue(id, out var job) && job.IsEnded)
         && state.Ended.Distinct().Count() == state.Ended.Count
         && IsInOrder(state)
+        && state.Jobs.Values.All(job => IsLinked(job, state))
         && state.Jobs.Values.Count(job => job.IsEnded) == state.Ended.Count
         && state.Jobs.Values.All(job => job.Id.Group == group && job.ChangedOp <= state.AppliedOp)
         && state.Keys.Entries.All(entry => entry is { Ended: not null } || IsLive(entry, state))
@@ -156,6 +157,8 @@ public sealed partial class JobLedger
         if (job.IsRestored) writer.Flag(17, true);
         if (job.IsHeld) writer.Flag(18, true);
         if (job.ResumedAt is { } resumed) writer.Number(19, resumed.UnixMilliseconds);
+        if (job.Once is { } once) writer.Nested(20, once, LedgerOnce.Write);
+        if (job.Parent is { } parent) writer.Nested(21, parent, JobIdFields.Write);
     }
 
     private LedgerJob? ReadJob(ref FieldReader reader)
@@ -170,9 +173,10 @@ public sealed partial class JobLedger
         var (spec, slots) = (job.Spec, job.Slots);
         for (var i = 0; i < slots.Count; i++) if (slots[i].Slot != i) reader.Fail($"slot {i} is missing");
         if (reader.Fault is not null) return null;
+        var bytes = spec!.Bytes.Length + slots.Sum(BytesOfOutcome) + LedgerJob.BytesOf(job.Once);
         return new LedgerJob(
-            job.Id, spec!, job.Submitted, job.State, _texts.Of(job.Reason), job.Cancelled, job.Ended,
-            job.ChangedOp, spec!.Bytes.Length + slots.Sum(BytesOfOutcome), slots.ToArray(), job.Key,
+            job.Id, spec, job.Submitted, job.State, _texts.Of(job.Reason), job.Cancelled, job.Ended,
+            job.ChangedOp, bytes, slots.ToArray(), job.Key,
             _terms.Of(job.Terms ?? JobCommandCodec.TermsOfOld(spec.Spec)))
         {
             Completion = job.Completion,
@@ -183,6 +187,8 @@ public sealed partial class JobLedger
             IsRestored = job.IsRestored,
             IsHeld = job.IsHeld,
             ResumedAt = job.Resumed,
+            Once = job.Once,
+            Parent = job.Parent,
         };
     }
 
@@ -209,6 +215,8 @@ public sealed partial class JobLedger
             case 17: job.IsRestored = reader.Flag("isRestored"); break;
             case 18: job.IsHeld = reader.Flag("isHeld"); break;
             case 19: job.Resumed = new WallTime(reader.Number("resumed")); break;
+            case 20: job.Once = reader.Nested("once", LedgerOnce.Read); break;
+            case 21: job.Parent = reader.Nested("parent", JobIdFields.Read); break;
             default: break;
         }
     }
@@ -286,5 +294,7 @@ public sealed partial class JobLedger
         public CompletionReason Completion = CompletionReason.Waiting;
         public readonly List<AttemptKey> Retries = [];
         public string? Crossed, Owner;
+        public LedgerOnce? Once;
+        public JobId? Parent;
     }
 }

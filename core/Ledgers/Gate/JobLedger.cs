@@ -99,6 +99,7 @@ public sealed partial class JobLedger(
             JobCommand.JobUnplaceable unplaceable => OnJobUnplaceable(unplaceable, entry),
             JobCommand.JobHeld held => OnJobHeld(held, entry),
             JobCommand.JobResumed resumed => OnJobResumed(resumed, entry),
+            JobCommand.OnceStarted started => OnOnceStarted(started, entry),
             JobCommand.JobRefused refused => OnJobRefused(refused, entry),
             JobCommand.JobWithdrawn withdrawn => OnJobWithdrawn(withdrawn, entry),
             JobCommand.KeysExpired expired => OnKeysExpired(expired, entry),
@@ -124,14 +125,18 @@ public sealed partial class JobLedger(
         for (var slot = 0; slot < count; slot++)
         {
             slots[slot] = LedgerSlot.Fresh(slot, entry.Stamp, created.EvenShare);
-            if (slot < created.Datacenters.Count)
+            if (slot < created.Datacenters.Count && created.Spec.Before is null)
                 slots[slot] = slots[slot].For(_texts.Of(created.Datacenters[slot]), epoch: 1, entry.Stamp);
         }
 
+        var once = LedgerOnce.Of(created.Spec);
         Put(new LedgerJob(
-            id, spec, entry.Stamp, JobState.Accepted, Unplaced, null, null,
-            entry.Op, spec.Bytes.Length, slots, created.Reserved?.Key, terms)
-        { Since = entry.Stamp, Owner = created.Owner is { } owner ? _texts.Of(owner) : null });
+            id, spec, entry.Stamp, JobState.Accepted, once?.Before is null ? Unplaced : BeforeRuns, null,
+            null, entry.Op, spec.Bytes.Length + LedgerJob.BytesOf(once), slots, created.Reserved?.Key, terms)
+        { Since = entry.Stamp, Owner = created.Owner is { } owner ? _texts.Of(owner) : null, Once = once });
+        // Its before steps may run from now on, so the job can no longer be withdrawn.
+        if (once?.Before is not null && created.Reserved is { Key: var key })
+            _groups[entry.Group].Keys.Commit(new IdempotencyCommittedEvent(key, id), entry.Stamp);
         return JobVerdict.Applied;
     }
 
@@ -157,7 +162,7 @@ public sealed partial class JobLedger(
             return slot.Datacenter == assigned.Datacenter ? JobVerdict.Duplicate : JobVerdict.Conflict;
         if (job.IsEnded) return JobVerdict.Late;
         if (job.IsCancelling) return JobVerdict.Cancelling;
-        if (job.IsHeld) return JobVerdict.Conflict;
+        if (job.IsHeld || job.AwaitsBefore) return JobVerdict.Conflict;
         // The slot must be free first, or two datacenters could run it.
         if (key.Epoch != slot.Epoch + 1 || slot.Stage != SlotStage.Unassigned) return JobVerdict.Conflict;
         if (key.Epoch > JobLimits.EpochMax || assigned.Datacenter.Length == 0) return JobVerdict.Conflict;
@@ -176,6 +181,7 @@ public sealed partial class JobLedger(
         if (job.IsEnded) return JobVerdict.Late;
         if (job.IsCancelling) return JobVerdict.Cancelling;
 
+        if (job.Once is { HasBegun: false } once) job = job.With(once with { HasBegun = true }, entry.Op);
         Put(job.With(slot.In(SlotStage.Starting, entry.Stamp), entry.Op)
             .In(JobState.Running, "running", entry.Stamp));
         // The datacenter holds the cores, so the client gets its answer now.
@@ -228,7 +234,7 @@ public sealed partial class JobLedger(
     {
         if (!TryGet(cancel.Job, entry, out var job)) return JobVerdict.UnknownJob;
         if (job.CancelledAt is not null) return JobVerdict.Duplicate;
-        if (job.IsEnded) return JobVerdict.Late;
+        if (job.IsEnded || job.Once?.Verdict is not null) return JobVerdict.Late;
 
         Settle(
             job.In(JobState.Cancelling, job.Reason, entry.Stamp) with
@@ -239,6 +245,7 @@ public sealed partial class JobLedger(
                 ChangedOp = entry.Op,
             },
             entry, isDeadlineReached: false);
+        if (job.Once?.Child is { } child) OnCancelRequested(new JobCommand.CancelRequested(child), entry);
         return JobVerdict.Applied;
     }
 
@@ -246,9 +253,11 @@ public sealed partial class JobLedger(
     {
         if (!TryGet(deadline.Job, entry, out var job)) return JobVerdict.UnknownJob;
         if (job.IsEnded) return JobVerdict.Late;
+        // A child has its own deadline.
+        if (job.Once?.Child is not null) return JobVerdict.Conflict;
 
         Settle(job with { ChangedOp = entry.Op }, entry, isDeadlineReached: true);
-        Invariant.Holds(!TryGet(job.Id, out var after) || after.IsEnded);
+        Invariant.Holds(!TryGet(job.Id, out var after) || after.IsEnded || after.AwaitsAfter);
         return JobVerdict.Applied;
     }
 
@@ -258,8 +267,9 @@ public sealed partial class JobLedger(
         if (job.IsEnded) return JobVerdict.Late;
         if (job.IsCancelling) return JobVerdict.Cancelling;
         if (job.Slots.Any(slot => slot.Stage > SlotStage.Assigned)) return JobVerdict.Conflict;
+        if (job.Once?.Child is not null) return JobVerdict.Conflict;
 
-        End(job, JobState.Failed, JobLimits.Clip(unplaceable.Reason), entry);
+        EndLoad(job, JobState.Failed, JobLimits.Clip(unplaceable.Reason), entry);
         return JobVerdict.Applied;
     }
 

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Reliability;
@@ -45,7 +46,8 @@ public sealed record LedgerJob(
     /// <inheritdoc cref="JobStatus.IsHeld"/>
     public bool IsHeld { get; init; }
 
-    /// <summary>When an operator ended its hold; its wait for cores counts from then.</summary>
+    /// <summary>When an operator ended its hold, or its <c>before</c> steps succeeded. Its wait for cores
+    /// counts from then.</summary>
     public WallTime? ResumedAt { get; init; }
 
     /// <summary>Why the job completed; <see cref="CompletionReason.Waiting"/> if it has not, or ended in
@@ -54,6 +56,26 @@ public sealed record LedgerJob(
 
     /// <summary>The threshold that ended the job early, as text; null without one.</summary>
     public string? Crossed { get; init; }
+
+    /// <summary>Null for a job without <c>before</c> and <c>after</c> steps.</summary>
+    public LedgerOnce? Once { get; init; }
+
+    /// <summary>The job whose <c>before</c> or <c>after</c> steps this one runs; null if a client submitted
+    /// it.</summary>
+    public JobId? Parent { get; init; }
+
+    /// <summary>Whether its slots must wait for its <c>before</c> steps.</summary>
+    public bool AwaitsBefore => Once?.Before is { IsOpen: true };
+
+    /// <summary>Whether it must not end before its <c>after</c> steps are over.</summary>
+    public bool OwesAfter => Once is { HasBegun: true, After.IsOpen: true };
+
+    /// <summary>Whether its load is over or being stopped, and its <c>after</c> steps follow.</summary>
+    public bool AwaitsAfter => IsCancelling && OwesAfter;
+
+    /// <summary>The state that clients see. A job that stops its slots only to run its <c>after</c> steps was
+    /// not cancelled.</summary>
+    public JobState ShownState => IsCancelling && CancelledAt is null ? JobState.Running : State;
 
     /// <summary>Remaining retries of the budget.</summary>
     public int RetryReserve => Terms.RetryBudget - Slots.Sum(slot => slot.Share);
@@ -113,7 +135,7 @@ public sealed record LedgerJob(
     {
         if (IsEnded && _ending?.Op != ChangedOp)
             _ending = new KnownEnding(ChangedOp, LedgerJobEnding.Of(this));
-        return new JobSummary(Id, Spec.Name, State, Reason, Submitted)
+        return new JobSummary(Id, Spec.Name, ShownState, Reason, Submitted)
         {
             Ending = _ending?.Ending,
             Owner = Owner,
@@ -127,6 +149,12 @@ public sealed record LedgerJob(
         for (var i = 0; i < slots.Length; i++) slots[i] = i == slot.Slot ? slot : Slots[i];
         return this with { Slots = slots, ChangedOp = op };
     }
+
+    internal LedgerJob With(LedgerOnce once, long op) =>
+        this with { Once = once, ChangedOp = op, Bytes = Bytes + BytesOf(once) - BytesOf(Once) };
+
+    internal static long BytesOf(LedgerOnce? once) =>
+        once is null ? 0 : JobFields.Measure(once, LedgerOnce.Write).Bytes;
 
     internal LedgerJob In(JobState state, string reason, WallTime stamp) => this with
     {

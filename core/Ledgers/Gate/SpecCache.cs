@@ -59,8 +59,8 @@ public sealed class SpecCache
 
     private StoredSpec Add(JobSpec spec, ReadOnlySpan<byte> bytes, ulong digest)
     {
-        FileId[] files = spec.Workflows.Any(workflow => workflow.Files.Count > 0)
-            ? [.. spec.Workflows.SelectMany(workflow => workflow.Files).Select(file => file.Id)]
+        FileId[] files = spec.AllWorkflows.Any(workflow => workflow.Files.Count > 0)
+            ? [.. spec.AllWorkflows.SelectMany(workflow => workflow.Files).Select(file => file.Id)]
             : [];
         var stored = new StoredSpec(this, bytes.ToArray(), digest, files);
         Keep(stored, spec);

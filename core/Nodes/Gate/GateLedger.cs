@@ -81,6 +81,7 @@ internal sealed class GateLedger(
             ? new JobId(entry.Group, entry.Op)
             : AppliedEntry.JobOf(command)!.Value;
         jobs.TryGet(id, out var before);
+        var relative = before is null ? null : jobs.ChildOf(before) ?? jobs.RootOf(before);
         var verdict = jobs.Apply(entry.Group, entry.Op, entry.Stamp, command);
         jobs.TryGet(id, out var after);
         var applied = new AppliedEntry(id, command, verdict, before, after);
@@ -88,6 +89,17 @@ internal sealed class GateLedger(
         Invariant.Holds(verdict is JobVerdict.Applied or JobVerdict.Late || !applied.HasChanged);
 
         if (command is JobCommand.JobCreated created) submissions.WantFilesOf(created.Spec, turn.Now);
+        Follow(entry, applied, turn);
+        // The entry may also have made or changed the job's child, or changed its parent.
+        if (relative?.Id == id) relative = null;
+        if ((relative?.Id ?? after?.Once?.Child) is not { } other) return;
+        jobs.TryGet(other, out var changed);
+        var indirect = new AppliedEntry(other, command, verdict, relative, changed) { IsIndirect = true };
+        if (indirect.HasChanged) Follow(entry, indirect, turn);
+    }
+
+    private void Follow(LogEntry entry, AppliedEntry applied, Turn turn)
+    {
         if (replicas.Leads(entry.Group)) ActOn(applied, turn);
         else if (ends.IsFirstToApply(entry)) ends.Tell(applied, turn);
     }
@@ -96,7 +108,8 @@ internal sealed class GateLedger(
     {
         // First the proposer stops waiting, whatever the verdict. Nothing new is proposed while it waits.
         if (applied.Command is JobCommand.JobCreated) submissions.Conclude(applied, turn);
-        if (applied.Command is JobCommand.CancelRequested) requests.ConcludeCancel(applied.Job, turn);
+        if (applied is { Command: JobCommand.CancelRequested, IsIndirect: false })
+            requests.ConcludeCancel(applied.Job, turn);
         slots.Conclude(applied, turn);
 
         ends.Tell(applied, turn);

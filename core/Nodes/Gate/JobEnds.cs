@@ -44,6 +44,10 @@ internal sealed class JobEnds(
                     after.BestEffort.Completed, after.Slots.Count));
         }
 
+        // A child leaves the ledger at its end.
+        if (before?.Parent is not null && after is null && command is not JobCommand.SlotReported)
+            LearnFromEnd(before, isTimeout: command is JobCommand.DeadlineReached, turn.Now);
+
         if (JobLedger.IsTooLarge(after) && !JobLedger.IsTooLarge(before))
             turn.Tell(new TelemetryEvent.ResultTooLarge(after!.Id, after.Bytes, JobLedger.ArchivedBytesMax));
 

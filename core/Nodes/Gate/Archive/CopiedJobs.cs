@@ -19,7 +19,7 @@ public static class CopiedJobs
         {
             var jobs = newLedger();
             if (!CopiedArchive.TryReplay(copies, group, jobs)) return null;
-            foreach (var job in jobs.Live)
+            foreach (var job in jobs.Live.Where(job => job.Parent is null))
             {
                 copies.Append(group, JobCommandCodec.Encode(new JobCommand.JobHeld(job.Id)));
                 if (!job.IsCancelling) held.Add(job.ToSummary());

@@ -43,7 +43,7 @@ internal sealed partial class JobRequests(
         if (!replicas.Leads(job.Group)) return forwarding.Pass(asked, job.Group, turn);
         // Another gate may lead the group by now, with newer data.
         if (!replicas.HasLease(job.Group, turn.Now)) return forwarding.Postpone(asked, turn);
-        if (jobs.TryGet(job, out var found)) return OnFound(asked, found, turn);
+        if (jobs.TryGet(job, out var found) && found.Parent is null) return OnFound(asked, found, turn);
         if (jobs.FileOf(job) is not { } file)
         {
             turn.Answer(asked.Caller, new ClientResponse.NotFound(job));
@@ -58,7 +58,8 @@ internal sealed partial class JobRequests(
     /// <summary>Answers those who watch a job that changed.</summary>
     public void AnswerWatches(Turn turn)
     {
-        foreach (var job in works.Changed) AnswerWatches(job, turn);
+        foreach (var job in works.Changed)
+            AnswerWatches(jobs.TryGet(job, out var found) ? found.Parent ?? job : job, turn);
         works.ClearChanged();
     }
 

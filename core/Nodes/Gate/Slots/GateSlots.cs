@@ -57,7 +57,7 @@ internal sealed partial class GateSlots
     public void Conclude(AppliedEntry applied, Turn turn)
     {
         var (id, command, verdict, before, after) = applied;
-        switch (command)
+        switch (applied.IsIndirect ? null : command)
         {
             case JobCommand.SlotAssigned assigned:
                 if (verdict == JobVerdict.Applied)
@@ -71,7 +71,9 @@ internal sealed partial class GateSlots
             case JobCommand.SlotReleased gone: _driver.ConcludeRelease(gone, verdict, before, turn); break;
             case JobCommand.SlotReported report: Reports.ConcludeReport(report, verdict, before, turn); break;
             case JobCommand.RetryCounted counted: Reports.ConcludeRetry(counted.Attempt, turn); break;
-            case JobCommand.DeadlineReached: Works.Find(id)?.IsDeadlineProposed = false; break;
+            case JobCommand.DeadlineReached or JobCommand.OnceStarted:
+                Works.Find(id)?.IsDeadlineProposed = false;
+                break;
             case JobCommand.JobUnplaceable: Works.Find(id)?.IsUnplaceableProposed = false; break;
             case JobCommand.JobWithdrawn: Works.Find(id)?.IsWithdrawProposed = false; break;
             case JobCommand.JobResumed: Works.Find(id)?.IsResumeProposed = false; break;
@@ -86,7 +88,7 @@ internal sealed partial class GateSlots
     public void Drive(AppliedEntry applied, Turn turn)
     {
         if (applied.After is not { } job) _driver.Forget(applied.Job);
-        else if (applied.Slot is { } slot && !job.IsEnded)
+        else if (applied.Slot is { } slot && !job.IsEnded && !job.AwaitsAfter)
         {
             Deadlines.FollowDeadline(job, turn.Now);
             _driver.Drive(new SlotPlace(job.Id, slot.Slot), turn);

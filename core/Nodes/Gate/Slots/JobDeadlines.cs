@@ -55,6 +55,9 @@ internal sealed partial class JobDeadlines(
     public Instant EndOf(LedgerJob job, Instant now)
     {
         var work = works.Of(job);
+        if (IsOnceDue(job)) return now;
+        // A child has its own deadline.
+        if (job.Once?.Child is not null) return now + MaxWaitOf(job) + CancelTerm;
         if (job.IsCancelling) return work.CancelDeadline ?? now + CancelTerm;
         // Only an operator ends a hold.
         if (job.IsHeld) return now + MaxWaitOf(job) + CancelTerm;
@@ -166,7 +169,8 @@ internal sealed partial class JobDeadlines(
             return;
         }
 
-        if (!job.IsCancelling && job.Slots.All(slot => slot.Stage <= SlotStage.Assigned))
+        var startsOnce = IsOnceDue(job) || (job.AwaitsAfter && IsLoadOver(job, work, turn.Now));
+        if (!startsOnce && !job.IsCancelling && job.Slots.All(slot => slot.Stage <= SlotStage.Assigned))
         {
             var reason = $"no free cores within {MaxWaitOf(job)}, the longest that the job may wait";
             if (!TryWithdraw(job, reason, turn)) ProposeUnplaceable(job, work, reason, turn);
@@ -174,9 +178,18 @@ internal sealed partial class JobDeadlines(
             return;
         }
 
-        work.IsDeadlineProposed = works.Propose(id, new JobCommand.DeadlineReached(id), turn);
+        JobCommand command = startsOnce ? new JobCommand.OnceStarted(id) : new JobCommand.DeadlineReached(id);
+        work.IsDeadlineProposed = works.Propose(id, command, turn);
         if (!work.IsDeadlineProposed) _deadlines.Set(id, turn.Now + config.ResendInterval);
     }
+
+    /// <summary>Whether nothing keeps the job's <c>before</c> or <c>after</c> steps from starting.</summary>
+    private static bool IsOnceDue(LedgerJob job) => job is { Once.Child: null, IsHeld: false }
+        && (job.AwaitsBefore || (job.AwaitsAfter && !job.Slots.Any(slot => slot.IsOpen)));
+
+    /// <summary>Whether even the datacenters that do not answer can send no more load.</summary>
+    private bool IsLoadOver(LedgerJob job, JobWork work, Instant now) =>
+        job.Slots.All(slot => works.LoadEnds.UntilOf(job, slot, work.Slots[slot.Slot], now) is null);
 
     private void ProposeUnplaceable(LedgerJob job, JobWork work, string reason, Turn turn) =>
         work.IsUnplaceableProposed = work.IsUnplaceableProposed

@@ -63,6 +63,11 @@ internal sealed class JobExplanations(
                 : board.View(slot.Datacenter, now).IsFresh ? slot.Datacenter
                 : $"{slot.Datacenter} (does not answer)");
         var waited = $"waiting for {string.Join(", ", open)}";
+        if (job.AwaitsAfter) return $"ends when its after steps are over; {job.Reason}";
+        if (job is { AwaitsBefore: true, IsHeld: false })
+            return job.IsCancelling
+                ? $"being cancelled; {job.Reason}"
+                : "its load starts when its before steps have succeeded; it fails if they fail";
         if (job.IsCancelling) return $"being cancelled; {waited}";
         if (job.IsHeld) return "held after a restore, until an operator resumes it or somebody cancels it";
         var (state, slots) = (job.BestEffort, job.Slots.Count);
@@ -76,6 +81,7 @@ internal sealed class JobExplanations(
             _ => $"ends when {all}, when fewer than {state.MinDcs} can complete, or at the deadline; it "
                 + $"succeeds with {state.MinDcs} of {slots}",
         };
+        if (job.Once?.After is not null) when += "; its after steps run before the end";
         return JobLimits.Clip(
             $"{when}; so far {state.Completed} completed and {state.Failed} failed; {waited}");
     }

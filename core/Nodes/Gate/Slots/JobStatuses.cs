@@ -22,7 +22,7 @@ internal sealed class JobStatuses(
     {
         var work = works.Find(job.Id);
         return new JobStatus(
-            job.Id, job.Spec, job.State, job.Reason, RevisionOf(job, now), job.Submitted, job.Ended,
+            job.Id, job.Spec, job.ShownState, job.Reason, RevisionOf(job, now), job.Submitted, job.Ended,
             [.. job.Slots.Select(slot => StatusOf(job, slot, work?.Slots[slot.Slot], now))])
         {
             Since = job.Since,
@@ -30,6 +30,8 @@ internal sealed class JobStatuses(
             IsRestored = job.IsRestored,
             IsHeld = job.IsHeld,
             IsAborted = job.Crossed is not null,
+            Before = StatusOf(job, job.Once?.Before, now),
+            After = StatusOf(job, job.Once?.After, now),
             Slo = routing.SloLines(job.Spec, DatacentersOf(job), now),
         };
     }
@@ -41,6 +43,7 @@ internal sealed class JobStatuses(
         var hash = default(Fingerprint);
         job.Id.AddTo(ref hash);
         hash.Add(job.ChangedOp);
+        if (jobs.ChildOf(job) is { } child) hash.Add(RevisionOf(child, now));
         if (!job.IsEnded && works.Find(job.Id) is { } work)
         {
             // Changes outside the ledger are counted anew after each restart.
@@ -61,6 +64,19 @@ internal sealed class JobStatuses(
         if (!jobs.TryGet(id, out var job)) return [];
         var notes = job.Terms.NotesOn(job.Spec);
         return WaitOf(job, now) is { } wait ? [.. notes, new JobNote("$.datacenters", wait)] : notes;
+    }
+
+    /// <summary>Steps that run are as far as the job's child is.</summary>
+    private OnceStatus? StatusOf(LedgerJob job, OnceStatus? steps, Instant now)
+    {
+        if (steps?.State != OnceState.Running || jobs.ChildOf(job) is not { } child) return steps;
+        var slot = child.Slots[0];
+        var (phase, reason) = PhaseOf(child, slot, works.Find(child.Id)?.Slots[0], now);
+        var state = phase == SlotPhase.Running ? OnceState.Running : OnceState.Waiting;
+        return new OnceStatus(state, reason == "running" ? "" : JobLimits.Clip(reason))
+        {
+            Datacenter = slot.Datacenter.Length > 0 ? slot.Datacenter : null,
+        };
     }
 
     /// <summary>Why the job does not start at once; null if it does, or nothing is known.</summary>
@@ -103,6 +119,7 @@ internal sealed class JobStatuses(
     private Wait? WaitOf(LedgerJob job, LedgerSlot slot, SlotPhase phase, SlotWork? work, Instant now)
     {
         if (job.IsEnded || slot.Outcome is not null) return null;
+        if (job.AwaitsBefore) return new Wait(WaitReason.Dependencies, slot.Since);
         if (job.IsCancelling && slot.IsOpen)
             return new Wait(WaitReason.Stop, job.Since, deadlines.At(job, now));
         if (IsOutOfContact(work, now))
@@ -155,6 +172,8 @@ internal sealed class JobStatuses(
         if (slot.Outcome is { } outcome) return (phase, outcome.Reason);
         if (job.IsEnded) return (phase, "the job ended before a result came");
         if (job.IsHeld) return (phase, "held after a restore");
+        if (job.AwaitsBefore) return (phase, "waiting for the job's before steps");
+        if (job.AwaitsAfter && !slot.IsOpen) return (phase, "its load will not start");
         if (job.IsCancelling && slot.IsOpen) return (phase, $"waiting for {slot.Datacenter} to stop");
         if (IsOutOfContact(work, now))
             return (phase,

@@ -61,6 +61,7 @@ internal sealed partial class LoadEnds(NodeReplicas replicas)
         // Until a start is confirmed, the gate keeps sending it, and any copy may arrive.
         var contact = work is { Phase: Phase.Running } ? work.HeardAt
             : (job.CancelledAt ?? job.Ended) is { } over ? InstantOf(over, now)
+            : job.IsCancelling ? InstantOf(job.Since, now)
             : now;
         var end = contact;
         foreach (var (index, workflow) in job.Spec.Workflows.Index())

@@ -96,7 +96,7 @@ internal sealed class SlotDriver(
         if (work.Proposed == SlotProposal.None)
         {
             if (isOver) Withdraw(job, slot, work, turn);
-            else if (slot.Outcome is null && !job.IsHeld) Advance(job, slot, work, turn);
+            else if (slot.Outcome is null && !job.IsHeld && !job.AwaitsBefore) Advance(job, slot, work, turn);
         }
 
         if (job.IsEnded) Forget(job.Id);
@@ -151,6 +151,7 @@ internal sealed class SlotDriver(
     /// <summary>Why a datacenter is told to cancel a slot of the job.</summary>
     public static string WithdrawalOf(LedgerJob job) => job.IsEnded
         ? JobLimits.Clip($"the job has ended: {job.Reason}")
+        : job.Once?.Verdict is { } verdict ? JobLimits.Clip($"the load has ended: {verdict.Reason}")
         : job.Crossed is null ? "the job was cancelled" : "a threshold was crossed";
 
     /// <summary>Every open job of a group that this gate leads has a next step.</summary>
@@ -170,7 +171,8 @@ internal sealed class SlotDriver(
             if (!isIdle) continue;
             // A slot without a timer runs, has ended, is held, or is no longer wanted.
             Invariant.Holds(!slot.IsOpen || work.Slots[slot.Slot].Phase is Phase.Running);
-            Invariant.Holds(slot.IsOpen || slot.Outcome is not null || job.IsCancelling || job.IsHeld);
+            Invariant.Holds(slot.IsOpen || slot.Outcome is not null || job.IsCancelling || job.IsHeld
+                || job.AwaitsBefore);
         }
     }
 
@@ -305,7 +307,7 @@ internal sealed class SlotDriver(
             SlotCommand.Reserve => new Message.ReserveSlot(
                 key, fence, SpecOf(job), job.Key, ShareOf(job, slot))
             {
-                Submitted = job.Submitted,
+                Submitted = jobs.RootOf(job).Submitted,
             },
             SlotCommand.Start => new Message.StartSlot(key, fence),
             SlotCommand.Cancel => new Message.CancelSlot(key, fence, WithdrawalOf(job)),
@@ -314,10 +316,18 @@ internal sealed class SlotDriver(
         works.Timers.Ask(place, manager, turn.Now + config.ResendAfter(work.Sent));
     }
 
-    /// <summary>Datacenters get no terms, so the spec carries the limit that applies.</summary>
-    private static JobSpec SpecOf(LedgerJob job) => job.Spec.StopWithoutGate == job.Terms.StopWithoutGate
-        ? job.Spec
-        : job.Spec with { StopWithoutGate = job.Terms.StopWithoutGate };
+    /// <summary>Datacenters get no terms, so the spec carries the limit that applies. Of the job's
+    /// <c>before</c> and <c>after</c> steps they get only the values.</summary>
+    private JobSpec SpecOf(LedgerJob job) =>
+        job is { Once: null, Parent: null } && job.Spec.StopWithoutGate == job.Terms.StopWithoutGate
+            ? job.Spec
+            : job.Spec with
+            {
+                StopWithoutGate = job.Terms.StopWithoutGate,
+                Before = null,
+                After = null,
+                Given = jobs.GivenTo(job),
+            };
 
     private static RetryShare? ShareOf(LedgerJob job, LedgerSlot slot) => job.Terms.RetryBudget == 0
         ? null

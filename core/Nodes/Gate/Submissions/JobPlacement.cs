@@ -48,7 +48,7 @@ internal sealed class JobPlacement(GateConfig config, DatacenterBoard board, Dat
 
         // The datacenters are part of the entry, so they can be asked as soon as it is committed.
         var ranking = decision.Ranking.Select(score => score.Datacenter).ToList();
-        var places = SlotPlacement.ChooseFirst(spec, views, ranking);
+        var places = spec.Before is null ? SlotPlacement.ChooseFirst(spec, views, ranking) : [];
         return new PlacedJob(
             SubmissionCheck.Encode(spec, key, terms, places, out var faults, submit.Owner), faults, decision);
     }
