@@ -3,6 +3,7 @@ using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Reliability;
+using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.JobFile;
 
@@ -14,7 +15,8 @@ public static class JobSpecReader
     private static readonly ImmutableArray<string> Known =
     [
         "name", "datacenters", "retryBudget", "retryBudgetPerWorkflow", "bestEffort", "maxWait", "slo",
-        "thresholds", "workflows", "files", "failureSamples", "stopWithoutGate", .. JobValues.Known,
+        "thresholds", "workflows", "files", "failureSamples", "stopWithoutGate", "before", "after",
+        .. JobValues.Known,
     ];
 
     /// <summary>The job; null if faults were added to <paramref name="faults"/>.</summary>
@@ -57,7 +59,9 @@ public static class JobSpecReader
         if (!findings.HasFaults) thresholds.CheckNames(spec.Workflows);
         if (findings.HasFaults) return null;
         findings.Unfilled.Report(findings, values);
-        values.NoteUnused(findings, spec.Workflows);
+        // A value of before may only be there for a later step of before.
+        var written = values.Variables.Where(variable => variable.Source is not VariableSource.Given);
+        (values with { Variables = [.. written] }).NoteUnused(findings, spec.AllWorkflows);
         if (spec.BestEffort is { Enabled: true, Deadline: { } deadline }
             && JobDeadline.Warning(spec.Workflows, deadline) is { } warning)
             findings.Note("$.bestEffort.deadline", warning);
@@ -73,7 +77,10 @@ public static class JobSpecReader
         var (budget, perWorkflow) = RetryBudgets(fields);
         values = JobValues.Read(fields, target);
         var keepsFailures = fields.Find("failureSamples")?.Flag() ?? true;
-        return new JobSpec(
+        var before = OnceReader.Read(fields, "before", values, target, keepsFailures);
+        values = OnceReader.WithGiven(values, before, fields);
+        IReadOnlyList<JobFileRef> files = [];
+        var job = new JobSpec(
             fields.Require("name", "a name for the job")?.Name() ?? "",
             datacenters,
             budget,
@@ -84,11 +91,17 @@ public static class JobSpecReader
             fields.Require("workflows", "a list of 1 to 256 workflows") is { } workflows
                 ? JobFileReader.Give(
                     new WorkflowReader(target, values, datacenters.Count, keepsFailures).Read(workflows),
-                    fields.Find("files") is { } files ? JobFileReader.Read(files) : [])
+                    files = fields.Find("files") is { } list ? JobFileReader.Read(list) : [])
                 : [])
         {
             MaxWait = fields.Find("maxWait")?.Duration(Duration.FromSeconds(JobLimits.DurationSecondsMax)),
             StopWithoutGate = fields.Find("stopWithoutGate") is { } silence ? StopWithoutGate(silence) : null,
+        };
+        var after = OnceReader.Read(fields, "after", values, target, keepsFailures);
+        return job with
+        {
+            Before = OnceReader.Complete(before, job.Workflows, files),
+            After = OnceReader.Complete(after, job.Workflows, files),
         };
     }
 

@@ -39,21 +39,29 @@ public static class JobSpecWriter
         writer.WriteStartArray("thresholds");
         foreach (var threshold in spec.Thresholds) Write(writer, threshold);
         writer.WriteEndArray();
-        var scenarios = spec.Workflows.Select(w => w.Scenario).OfType<ScenarioSpec>().ToList();
-        ScenarioWriter.WriteValues(writer, scenarios);
+        var scenarios = spec.AllWorkflows.Select(w => w.Scenario).OfType<ScenarioSpec>().ToList();
+        ScenarioWriter.WriteValues(writer, [.. scenarios.Select(WithoutGiven)]);
         // With the default seed written out, the job would repeat its UUIDs.
         if (scenarios.Count > 0 && scenarios.All(scenario => scenario.RepeatsUuids == scenario.HasUuids))
             writer.WriteNumber("seed", scenarios[0].Seed);
         if (spec.Workflows.Any(w => !w.KeepsFailures)) writer.WriteBoolean("failureSamples", false);
         if (spec.Files.Count > 0) WriteFiles(writer, spec.Files);
         ImmutableArray<string> names = [.. spec.Workflows.Select(workflow => workflow.Name)];
+        if (spec.Before is { } before) ScenarioWriter.WriteList(writer, "before", before.Scenario!.Steps);
         writer.WriteStartArray("workflows");
         // The others are parts of the same workflow.
         foreach (var workflow in spec.Workflows)
             if (workflow.Part.Index == 0) Write(writer, workflow, names);
         writer.WriteEndArray();
+        if (spec.After is { } after) ScenarioWriter.WriteList(writer, "after", after.Scenario!.Steps);
         writer.WriteEndObject();
     }
+
+    // The extracts of before define these variables.
+    private static ScenarioSpec WithoutGiven(ScenarioSpec scenario) => scenario with
+    {
+        Variables = [.. scenario.Variables.Where(variable => variable.Source is not VariableSource.Given)],
+    };
 
     /// <summary>Writes the field <c>files</c> into the object that is open.</summary>
     public static void WriteFiles(Utf8JsonWriter writer, IEnumerable<JobFileRef> files)

@@ -12,6 +12,21 @@ public sealed partial record GivenValue(
     /// <summary>Limit for all values of a job together, as <see cref="Encode"/> writes them.</summary>
     public const int BytesMax = 32 * 1024;
 
+    /// <summary>The names of the values that the steps extract, each once.</summary>
+    public static IEnumerable<string> NamesIn(ScenarioSpec scenario) => scenario.Steps
+        .SelectMany(step => step.Extracts).Select(extract => extract.Variable).Distinct(StringComparer.Ordinal);
+
+    // A record prints its fields, and messages are printed in logs and traces.
+    public override string ToString() => Name;
+
+    // Readers skip the mark. It tells a journal that the bytes have a secret.
+    public static void Write(FieldWriter writer, GivenValue value)
+    {
+        writer.Text(1, value.Name);
+        writer.Bytes(3, JobSecrets.Mark);
+        writer.Text(2, value.Value);
+    }
+
     public static byte[] Encode(IReadOnlyList<GivenValue> values)
     {
         var writer = new FieldWriter();
@@ -30,16 +45,15 @@ public sealed partial record GivenValue(
         return reader.Fault is null ? values : null;
     }
 
-    /// <summary>The scenario with these values in the variables of their names.</summary>
+    /// <summary>The scenario with these values as secret variables. It also gets those that it does not use,
+    /// because the target may repeat them in an answer.</summary>
     public static ScenarioSpec Fill(ScenarioSpec scenario, IReadOnlyList<GivenValue> values) =>
         values.Count == 0 ? scenario : scenario with
         {
             Variables =
             [
-                .. scenario.Variables.Select(variable =>
-                    values.FirstOrDefault(given => given.Name == variable.Name) is { } given
-                        ? new VariableSpec(given.Name, new VariableSource.Constant(given.Value))
-                        : variable),
+                .. scenario.Variables.Where(variable => values.All(given => given.Name != variable.Name)),
+                .. values.Select(one => new VariableSpec(one.Name, new VariableSource.Secret(one.Value))),
             ],
         };
 }

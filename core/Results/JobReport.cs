@@ -71,10 +71,11 @@ public sealed record JobReport(
             Failures = WorkflowFailure.In(spec, runs),
             IsAborted = status.IsAborted,
         };
-        return report.With(new UnknownLoad(status, runs)) with
+        report = report.With(new UnknownLoad(status, runs)) with
         {
             Notes = [.. report.Notes, .. UnknownLoad.NotesOn(status)],
         };
+        return OnceReport.AddTo(report, status);
     }
 
     /// <summary>The verdicts on the job's thresholds. A completed job without one successful request fails an

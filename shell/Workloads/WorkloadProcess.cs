@@ -59,6 +59,7 @@ internal sealed class WorkloadProcess
     private LatencyDigest _recent = LatencyDigest.Empty;
     private int? _exitCode;
     private string? _fault;
+    private byte[]? _values;
     private bool _isOutOfLease;
     private TreeEnd? _end;
 
@@ -160,7 +161,9 @@ internal sealed class WorkloadProcess
         if (directory is not null && user is not null) JobFileDirectory.DeleteEmptied(directory);
         else if (directory is not null) JobFileDirectory.Delete(directory);
 
-        _deliver(new NodeInput.WorkloadExited(_attempt, _exitCode, _stats, _output.ToArray(), _fault)
+        // The output of steps that run once is what they have extracted.
+        var output = _workflow.IsOnce ? _values ?? [] : _output.ToArray();
+        _deliver(new NodeInput.WorkloadExited(_attempt, _exitCode, _stats, output, _fault)
         {
             Recent = _recent,
             IsOutOfLease = _isOutOfLease,
@@ -361,7 +364,7 @@ internal sealed class WorkloadProcess
             (_exitCode, _fault, _isOutOfLease) = (report.ExitCode, report.Fault, report.IsOutOfLease);
             if (_exitCode is not null || _fault is not null)
             {
-                _recent = recent;
+                (_recent, _values) = (recent, report.Values);
                 return;
             }
 

@@ -75,7 +75,7 @@ public sealed partial class JobLedger
     {
         var parent = RootOf(child);
         Drop(child.Id);
-        var (status, given) = ResultOf(child, reason);
+        var (status, given) = ResultOf(child, reason, parent.AwaitsBefore);
         var once = parent.Once!.With(status, child: null);
         if (!parent.AwaitsBefore)
         {
@@ -91,7 +91,8 @@ public sealed partial class JobLedger
     }
 
     /// <param name="reason">Why the child has ended.</param>
-    private static (OnceStatus Status, IReadOnlyList<GivenValue> Given) ResultOf(LedgerJob child, string reason)
+    private static (OnceStatus Status, IReadOnlyList<GivenValue> Given) ResultOf(
+        LedgerJob child, string reason, bool givesValues)
     {
         var slot = child.Slots[0];
         var status = new OnceStatus(OnceState.Failed, JobLimits.Clip(reason))
@@ -106,7 +107,7 @@ public sealed partial class JobLedger
         status = status with { Worker = result.Worker, Attempts = result.Attempts, Stats = NumbersOf(result) };
         if (result.Outcome.State != AttemptState.Completed)
             return (status with { Reason = result.Outcome.Reason }, []);
-        return GivenValue.Decode(result.Outcome.Output.Span) is { } given
+        return (givesValues ? GivenValue.Decode(result.Outcome.Output.Span) : []) is { } given
             ? (status with { State = OnceState.Completed, Reason = "" }, given)
             : (status with { Reason = "their values cannot be read" }, []);
     }
