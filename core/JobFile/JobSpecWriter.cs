@@ -161,6 +161,7 @@ public static class JobSpecWriter
             writer.WriteEndArray();
         }
 
+        Optional(writer, "iterations", workflow.Iterations);
         Optional(writer, "maxVus", workflow.MaxVus);
         if (workflow.WarmUp is { } warmUp) writer.WriteString("warmUp", warmUp.ToString());
     }
