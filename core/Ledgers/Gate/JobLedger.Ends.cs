@@ -170,7 +170,7 @@ public sealed partial class JobLedger
             return;
         }
 
-        job = WithOnceEnded(job, ref reason, entry);
+        job = WithoutSecrets(WithOnceEnded(job, ref reason, entry));
         Put(job.In(state, reason, entry.Stamp) with
         {
             Ended = entry.Stamp,
@@ -183,6 +183,15 @@ public sealed partial class JobLedger
         group.Ended.Enqueue(job.Id);
         group.EndedBytes += job.Bytes;
         Trim(group);
+    }
+
+    // Snapshots and archive files are made of what stays here.
+    private LedgerJob WithoutSecrets(LedgerJob job)
+    {
+        if (!JobSecrets.AreIn(job.Spec)) return job;
+        var erased = Specs.Store(JobSecrets.Erased(job.Spec));
+        var saved = job.Stored.Bytes.Length - erased.Bytes.Length;
+        return job with { Stored = erased, Bytes = job.Bytes - saved };
     }
 
     private void Trim(GroupState group)

@@ -191,6 +191,7 @@ public sealed partial class DispatchLedger
             _ => new SlotOutcome(SlotState.Completed, "every workflow completed", results),
         };
         slot.Outcome = slot.Outcome with { RetriesGranted = slot.Budget.Consumed };
+        slot.EraseSecrets();
     }
 
     private static string Explain(SlotRecord slot, int failed)

@@ -109,8 +109,8 @@ public sealed partial class WorkflowRecord
 public sealed partial class SlotRecord
 {
     [NotInFingerprint("follows from Spec")]
-    private readonly long _specBytes;
-    private readonly ulong _specDigest;
+    private long _specBytes;
+    private ulong _specDigest;
 
     internal SlotRecord(SlotKey key, JobSpec spec, WallTime reservedAt, long reservedSequence)
     {
@@ -126,7 +126,7 @@ public sealed partial class SlotRecord
     public SlotKey Key { get; }
 
     [field: NotInFingerprint("_specDigest replaces it")]
-    public JobSpec Spec { get; }
+    public JobSpec Spec { get; private set; }
 
     [field: NotInFingerprint("follows from Spec")]
     public JobNeeds Needs => field ??= new JobNeeds(Spec.Workflows);
@@ -173,6 +173,14 @@ public sealed partial class SlotRecord
 
     /// <summary>Whether its running workflows must be stopped.</summary>
     public bool IsCancelling => CancelReason is not null && Outcome is null;
+
+    /// <summary>An ended slot stays until a gate has its result, and that can take long.</summary>
+    internal void EraseSecrets()
+    {
+        if (!JobSecrets.AreIn(Spec)) return;
+        Spec = JobSecrets.Erased(Spec);
+        (_specDigest, _specBytes) = JobFields.Measure(Spec, JobFields.Write);
+    }
 }
 
 /// <summary>A workflow that waits for a core. The lowest sequence has waited longest.</summary>

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.JobCodec;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate.Calls;
 using Hyperscale.Det.Nodes.Gate.Slots;
@@ -24,6 +25,11 @@ internal sealed partial class KeyAnswers(GateConfig config, JobStatuses statuses
 
     /// <summary>Callers who wait for a key.</summary>
     public int Waiters => _keys.WaiterCount;
+
+    /// <summary>The hash of a job without the values of its secrets. It outlives the job, and a refusal shows
+    /// it. With a password in it, anybody could test guesses against it.</summary>
+    public static PayloadFingerprint PayloadOf(JobSpec job) =>
+        PayloadFingerprint.Of(JobSecrets.Erased(job), JobFields.Write);
 
     /// <summary>Keys of submissions that are not decided yet.</summary>
     public IEnumerable<IdempotencyKey> Pending => _keys.PendingKeys;
@@ -96,7 +102,7 @@ internal sealed partial class KeyAnswers(GateConfig config, JobStatuses statuses
             _ => (null, null),
         };
         if (answer is not null)
-            Settle(key, PayloadFingerprint.Of(submit.Spec, JobFields.Write), job, answer, turn);
+            Settle(key, PayloadOf(submit.Spec), job, answer, turn);
     }
 
     /// <summary>The key is free again or belongs to another submission: everyone who waits for it gets this

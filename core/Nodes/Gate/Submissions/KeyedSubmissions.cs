@@ -1,5 +1,4 @@
 using Hyperscale.Det.Idempotency;
-using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Ledgers.Gate;
@@ -44,7 +43,7 @@ internal sealed partial class KeyedSubmissions(
         var isLed = replicas.Leads(group);
         if (!isLed && !keys.Knows(key)) return forwarding.Pass(asked, group, turn);
 
-        var payload = PayloadFingerprint.Of(submit.Spec, JobFields.Write);
+        var payload = KeyAnswers.PayloadOf(submit.Spec);
         var found = keys.Look(key, payload, asked.Caller, load.HasRoom, turn.Now);
         if (found.Verdict == CacheVerdict.Reused && keys.IsPending(key) && !MaySpeakOf(group, turn))
             return forwarding.Postpone(asked, turn);
