@@ -32,7 +32,7 @@ public sealed class LivePageTests
         var page = browser.Page;
         await page.GoToAsync(cluster.Gates[0].BaseAddress!.ToString());
         await browser.WaitForTextAsync("No jobs yet");
-        Assert.Contains("cores busy", await browser.TextAsync("main"), StringComparison.Ordinal);
+        await browser.WaitForTextAsync("cores busy");
 
         using var submitted = await cluster.Gates[1].PostAsync("/v1/jobs", Job(target.Url), Api.Cancellation);
         submitted.EnsureSuccessStatusCode();
