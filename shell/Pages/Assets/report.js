@@ -106,7 +106,7 @@ class ReportView {
       numbers.peakMemoryBytes === undefined ? '–' : bytesText(numbers.peakMemoryBytes),
       msText(numbers.lag?.p99Ms)]);
     return rows.length === 0 ? [] : [el('h2', {}, 'Load generators'),
-      table('A worker with a long delay of its own was short of CPU',
+      table('What each worker used; a long own delay means too little CPU',
         ['worker', '#requests', '#cores used', '#memory', '#own delay, p99'], rows)];
   }
 
