@@ -17,14 +17,22 @@ public static partial class JobFields
     private static readonly ImmutableArray<Func<RunStats, RunStats>> Whole =
     [
         stats => stats,
-        stats => stats.WithFailuresUpTo(FailureSample.OfKindMax).WithShortTimeline(),
+        stats => stats.WithCoarserStepPhases(LatencyStep),
+        stats => stats.WithCoarserStepPhases(LatencyStep).WithFailuresUpTo(FailureSample.OfKindMax)
+            .WithShortTimeline(),
         stats => stats.WithFailuresUpTo(1).Coarser(LatencyStep),
         stats => stats.WithFailuresUpTo(0).Coarser(LatencyStep),
     ];
 
     /// <summary>Also ways that leave something out.</summary>
     private static readonly ImmutableArray<Func<RunStats, RunStats>> Any =
-        [.. Whole, stats => stats.Coarser(LatencyStep).WithoutParts(), Least];
+    [
+        .. Whole,
+        stats => stats.WithFailuresUpTo(0).WithoutStepTraffic().Coarser(LatencyStep),
+        stats => stats.Coarser(LatencyStep).WithoutParts(),
+        stats => stats.Coarser(LatencyStep).WithoutParts() with { Traffic = null },
+        Least,
+    ];
 
     /// <summary>Writes an outcome so that it fits a log entry. A long output keeps its end, which says more
     /// than its start.</summary>

@@ -9,7 +9,8 @@ namespace Hyperscale.Det.JobFile;
 /// <summary>The text form of a threshold: <c>metric operator number</c>, for example
 /// <c>p95Ms &lt; 200</c>.</summary>
 /// <remarks>The number is not negative and has at most six decimals. For rates of errors, drops and checks it
-/// is between 0 and 1. The letter case of the metric does not count.</remarks>
+/// is between 0 and 1. The letter case of the metric does not count. A phase can stand before a
+/// metric in milliseconds: <c>waiting.p95Ms</c>.</remarks>
 public static class ThresholdGrammar
 {
     private const decimal LimitMax = 1_000_000_000_000m;
@@ -45,8 +46,7 @@ public static class ThresholdGrammar
         rest = rest[letters..].TrimStart();
         allowed = "metric, operator and number, such as p95Ms < 200";
         if (name.Length == 0 || rest.IsEmpty) return false;
-        allowed = $"a condition on one of {FoundText.Listed(MetricNames)}, or another percentile such as "
-            + "p99.9Ms";
+        if (!TryPhase(ref name, out var phase, out allowed)) return false;
         var metric = Metrics.FirstOrDefault(m => m.Text.Equals(name, StringComparison.OrdinalIgnoreCase));
         var perMillion = 0;
         if (metric.Text is null && TryPercentile(name, out perMillion))
@@ -54,16 +54,41 @@ public static class ThresholdGrammar
         if (metric.Text is null && TryPercentile($"{name}Ms", out _))
             allowed = $"p{name[1..]}Ms, which is in milliseconds";
         if (metric.Text is null) return false;
+        if (phase is not null && !metric.Text.EndsWith("Ms", StringComparison.Ordinal)) return false;
         allowed = "a condition with <, <=, > or >=";
         if (!TryOperator(ref rest, out var comparison)) return false;
         allowed = LimitFault(rest.Trim(), metric.Metric, out var limit) ?? "";
         if (allowed != "") return false;
+        var start = phase is { } known ? $"{PhaseNames.Of(known)}." : "";
         threshold = new Threshold(
-            metric.Metric, comparison, limit, $"{metric.Text}{text.Trim()[letters..]}")
+            metric.Metric, comparison, limit, $"{start}{metric.Text}{text.Trim()[letters..]}")
         {
             PerMillion = perMillion,
+            Phase = phase,
         };
         return true;
+    }
+
+    // Takes the phase off the name, and says which metrics may follow. The dot of p99.9Ms follows a digit.
+    private static bool TryPhase(ref string name, out Phase? phase, out string allowed)
+    {
+        phase = null;
+        allowed = $"a condition on one of {FoundText.Listed(MetricNames)}, or another percentile such as "
+            + "p99.9Ms";
+        var dot = name.IndexOf('.', StringComparison.Ordinal);
+        var first = dot < 0 ? name : name[..dot];
+        foreach (var known in PhaseNames.All)
+            if (PhaseNames.Of(known).Equals(first, StringComparison.OrdinalIgnoreCase)) phase = known;
+        if (phase is { } found)
+        {
+            name = name[(dot + 1)..];
+            allowed = $"a metric in milliseconds after the phase, such as {PhaseNames.Of(found)}.p95Ms";
+            return true;
+        }
+
+        if (dot <= 0 || !first.All(char.IsAsciiLetter)) return true;
+        allowed = $"one of {FoundText.Listed([.. PhaseNames.All.Select(PhaseNames.Of)])} before the dot";
+        return false;
     }
 
     // With up to four decimals, such as 99.99.

@@ -36,6 +36,7 @@ internal sealed class ThresholdReader
             }
 
             NoteUnmeasured(condition, threshold, named);
+            if (threshold.Phase is { } phase) CheckPhase(condition, phase, threshold.Step, named);
             // The steps of other kinds show only when they run.
             if (named.Any(workflow => workflow.Kind != WorkflowKind.Http)) continue;
             CheckSteps(condition, fields, threshold, [.. named.SelectMany(w => w.Scenario?.Steps ?? [])]);
@@ -52,9 +53,30 @@ internal sealed class ThresholdReader
             condition.Note("will fail, because k6 is the only load tool with checks; use errorRate");
     }
 
-    private static void CheckSteps(
-        JsonValue condition, JsonFields? fields, Threshold threshold, List<StepSpec> steps)
+    private static void CheckPhase(JsonValue condition, Phase phase, string? step, List<WorkflowSpec> named)
     {
+        var steps = named.SelectMany(workflow => workflow.Scenario?.Steps ?? [])
+            .Where(known => !known.IsSetup && (step is null || known.Name == step));
+        if (named.Find(one => one.MakesLoad && one.Kind != WorkflowKind.Http) is { } other)
+            condition.Fault($"is also about workflow '{other.Name}', which measures no phases; "
+                + "name an http workflow in the threshold");
+        else if (named.All(workflow => workflow.Kind != WorkflowKind.Http))
+            condition.Fault("needs an http workflow, and there is none");
+        else if (phase is Phase.FirstEvent or Phase.BetweenEvents && steps.All(known => known.Stream is null))
+            condition.Fault("needs a step with stream, and there is none");
+    }
+
+    private static void CheckSteps(
+        JsonValue condition, JsonFields? fields, Threshold threshold, List<StepSpec> all)
+    {
+        bool IsNamed(StepSpec known) => known.Name == threshold.Step;
+        var steps = all.FindAll(known => !known.IsSetup);
+        if (all.Any(IsNamed) && !steps.Any(IsNamed))
+        {
+            fields!.Find("step")!.Value.Fault("is a setup step, and thresholds judge only the load");
+            return;
+        }
+
         if (threshold.Step is { } step && steps.All(known => known.Name != step))
         {
             fields!.Find("step")!.Value.RefuseName("the name of a step", step, steps.Select(s => s.Name));

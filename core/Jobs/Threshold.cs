@@ -62,6 +62,10 @@ public sealed partial record Threshold(
     [Field(9)]
     public bool Abort { get; init; }
 
+    /// <summary>The phase of requests that it is about; null for their whole latency.</summary>
+    [Field(10)]
+    public Phase? Phase { get; init; }
+
     /// <summary>Whether a lower value is better.</summary>
     internal bool WantsLess => Operator is ThresholdOperator.Below or ThresholdOperator.AtMost;
 

@@ -34,9 +34,6 @@ public sealed partial record ApartStats(
             : [.. a.Concat(b).OrderBy(one => (int)one.Role).GroupBy(one => one.Role)
                 .Select(same => same.Aggregate((sum, one) => sum.Plus(one)))];
 
-    internal ApartStats WithSteps(Func<StepStats, StepStats> change) =>
-        this with { Steps = [.. Steps.Select(change)] };
-
     private ApartStats Plus(ApartStats other) => new(
         Role,
         StepStats.Merge(Steps, other.Steps),

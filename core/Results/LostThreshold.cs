@@ -102,6 +102,7 @@ public static class LostThreshold
     private static RunStats Best(Threshold threshold, RunStats now, long rest) => threshold.Metric switch
     {
         _ when rest == 0 => now,
+        _ when threshold.Phase is { } phase => WithPhase(now, phase, rest, BestMicroseconds(threshold)),
         ThresholdMetric.CheckRate => WithChecks(now, rest, arePassed: !threshold.WantsLess),
         ThresholdMetric.Requests or ThresholdMetric.Rate or ThresholdMetric.Dropped
             when threshold.WantsLess => now,
@@ -109,8 +110,21 @@ public static class LostThreshold
             now with { Dropped = now.Dropped + rest },
         ThresholdMetric.ErrorRate when !threshold.WantsLess =>
             now with { Requests = now.Requests + rest, Errors = now.Errors + rest },
-        _ => WithAnswers(now, rest, threshold.WantsLess ? 0 : HistogramBuckets.LatencyMax / 1000),
+        _ => WithAnswers(now, rest, BestMicroseconds(threshold)),
     };
+
+    private static long BestMicroseconds(Threshold threshold) =>
+        threshold.WantsLess ? 0 : HistogramBuckets.LatencyMax / 1000;
+
+    // A large report can lack the phases of its requests so far. An answer can have any number of events.
+    private static RunStats WithPhase(RunStats now, Phase phase, long rest, long microseconds)
+    {
+        var requests = rest + Math.Max(0, now.Requests - (now.Traffic?.Requests ?? 0));
+        var count = phase == Phase.BetweenEvents ? Unknown : requests;
+        var lengths = LatencyHistogram.From([(microseconds, count)]);
+        var best = new TrafficStats(requests, 0, 0, [new PhaseStats(phase, lengths)], []);
+        return now with { Requests = now.Requests + rest, Traffic = TrafficStats.Merge(now.Traffic, best) };
+    }
 
     private static RunStats WithAnswers(RunStats now, long count, long microseconds) => now with
     {

@@ -46,6 +46,7 @@ internal static class ReportNotes
             group (run, part.Worker, part.Stats.Lag, effect) by run.Workflow into late
             select Lag([.. late]));
 
+        notes.AddRange(WithoutTraffic([.. runs.Where(run => run.Counts).Select(run => run.Stats)]));
         notes.AddRange(status.Spec.Workflows.Where(workflow => workflow.Part.Index == 0)
             .Where(workflow => workflow.Tool is not null)
             .Select(workflow => Source(workflow.Name, ToolRules.Of(workflow.Tool!.Tool))));
@@ -58,6 +59,14 @@ internal static class ReportNotes
         where kind.Kind.StartsWith(DataSpec.NoRowLeftIn, StringComparison.Ordinal)
         select $"workflow '{run.Workflow}' ended early: it has used every row of "
             + kind.Kind[DataSpec.NoRowLeftIn.Length..];
+
+    private static IEnumerable<string> WithoutTraffic(List<RunStats> parts)
+    {
+        var (known, all) = (parts.Sum(part => part.Traffic?.Requests ?? 0), parts.Sum(part => part.Requests));
+        if (known > 0 && known < all)
+            yield return $"phases, statuses, connections and bytes sent cover only {known} of {all} "
+                + "requests; load tools and older releases do not measure them";
+    }
 
     private static string Source(string workflow, LoadToolTraits tool) =>
         $"workflow '{workflow}' was measured by {tool.Name}"

@@ -120,15 +120,19 @@ public sealed partial record RunStats(
         };
 
     /// <summary>The same with wider latency buckets, and with no latencies in the timeline.</summary>
-    public RunStats Coarser(int times) => WithShortTimeline() with
+    public RunStats Coarser(int times) => WithShortTimeline().WithSteps(step => step.Coarser(times)) with
     {
         Succeeded = Succeeded.Coarser(times),
         Failed = Failed.Coarser(times),
         Lag = Lag.Coarser(times),
-        Steps = [.. Steps.Select(step => step.Coarser(times))],
         Traffic = Traffic?.Coarser(times),
-        Apart = [.. Apart.Select(apart => apart.WithSteps(step => step.Coarser(times)))],
     };
+
+    /// <summary>With wider buckets for the phases of steps, which can be most of its size.</summary>
+    public RunStats WithCoarserStepPhases(int times) => WithSteps(step => step.WithCoarserPhases(times));
+
+    /// <summary>With phases, statuses and connections only for all steps together.</summary>
+    public RunStats WithoutStepTraffic() => WithSteps(step => step with { Traffic = null });
 
     /// <summary>Without latencies in the timeline, which are most of its size.</summary>
     public RunStats WithShortTimeline() => this with { Timeline = Timeline.WithoutLatencies() };
@@ -140,6 +144,12 @@ public sealed partial record RunStats(
     /// <summary>With at most so many samples of failures.</summary>
     public RunStats WithFailuresUpTo(int countMax) =>
         this with { Failures = FailureSample.Earliest(Failures, countMax) };
+
+    private RunStats WithSteps(Func<StepStats, StepStats> change) => this with
+    {
+        Steps = [.. Steps.Select(change)],
+        Apart = [.. Apart.Select(apart => apart with { Steps = [.. apart.Steps.Select(change)] })],
+    };
 
     // Data format 1 does not say which latencies were timeouts, so all count as successes.
     private RunStats With(RunStats other) => new(

@@ -33,6 +33,7 @@ internal static class ThresholdScope
         return new RunStats(step.Requests, step.Errors, 0, step.BytesReceived, step.Succeeded, [])
         {
             Failed = step.Failed,
+            Traffic = step.Traffic,
             Ran = stats.Ran,
             Checks = checks,
         };

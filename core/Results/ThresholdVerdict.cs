@@ -63,7 +63,9 @@ public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMilli
             ThresholdMetric.P50Ms or ThresholdMetric.P95Ms or ThresholdMetric.P99Ms
                 or ThresholdMetric.PercentileMs or ThresholdMetric.MaxMs or ThresholdMetric.MinMs
                 or ThresholdMetric.AvgMs =>
-                LatencyOf(threshold, stats.Latency) is { } latency ? (latency.Nanoseconds, Int128.One) : null,
+                LatencyOf(threshold, TimesOf(threshold, stats)) is { } latency
+                    ? (latency.Nanoseconds, Int128.One)
+                    : null,
             ThresholdMetric.ErrorRate => Share(stats.Errors, stats.Requests),
             ThresholdMetric.DropRate => Share(stats.Dropped, numbers.Due),
             ThresholdMetric.CheckRate => Share(
@@ -74,6 +76,12 @@ public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMilli
             ThresholdMetric.Rate => numbers.RateMillionths is { } rate ? (rate, Int128.One) : null,
         };
     }
+
+    // The phases of some requests say nothing about the others.
+    private static LatencyHistogram TimesOf(Threshold threshold, RunStats stats) =>
+        threshold.Phase is not { } phase ? stats.Latency
+        : stats.Traffic is { } traffic && traffic.Requests >= stats.Requests ? traffic.Of(phase)
+        : LatencyHistogram.Empty;
 
     private static (Int128 Numerator, Int128 Denominator)? Share(long part, long all) =>
         all == 0 ? null : (Millionths(part), all);

@@ -51,6 +51,20 @@ public sealed record NumbersJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LatencyJson? Lag { get; init; }
 
+    /// <summary>This and the following are absent for load tools and results of older releases.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PhasesJson? Phases { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<StatusCountJson>? Statuses { get; init; }
+
+    /// <summary>New ones.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Connections { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? BytesSent { get; init; }
+
     public static NumbersJson Of(ReportRow row) => Of(row.Stats) with { IsUnknown = row.IsUnknown };
 
     public static NumbersJson Of(RunStats stats)
@@ -77,6 +91,10 @@ public sealed record NumbersJson(
             Succeeded = isApart ? LatencyJson.Of(stats.Succeeded) : null,
             Failed = isApart ? LatencyJson.Of(stats.Failed) : null,
             Lag = LatencyJson.Of(stats.Lag),
+            Phases = PhasesJson.Of(stats.Traffic),
+            Statuses = StatusCountJson.Of(stats.Traffic),
+            Connections = stats.Traffic?.Connections,
+            BytesSent = stats.Traffic?.BytesSent,
         };
     }
 }
@@ -91,7 +109,7 @@ public sealed record LatencyJson(
             latency.Count, Ms(latency.Min), Ms(latency.Quantile(500_000)), Ms(latency.Quantile(950_000)),
             Ms(latency.Quantile(990_000)), Ms(latency.Max));
 
-    private static decimal Ms(Duration value) => value.Nanoseconds / 1_000 / 1000m;
+    internal static decimal Ms(Duration value) => value.Nanoseconds / 1_000 / 1000m;
 }
 
 public sealed record ErrorKindJson(string Kind, long Count);

@@ -57,6 +57,10 @@ public sealed record ReportJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<FailureJson>? Failures { get; init; }
 
+    /// <summary>The steps that are not load; absent when there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ApartJson>? Apart { get; init; }
+
     /// <summary>What the job was to put on its target; absent without http workflows.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LoadJson? Load { get; init; }
@@ -107,6 +111,7 @@ public sealed record ReportJson(
         Repeats = [.. report.Runs.Where(run => run.Attempts > 1).Select(RepeatJson.Of)],
         Killed = KilledIn(report),
         Failures = FailureJson.Of(report.Failures),
+        Apart = ApartJson.In(report),
         Load = LoadJson.Of(status.Spec),
         Percentiles = PercentileJson.Of(report.Totals.Stats.Latency),
         Timeline = TimelineJson.Of(report.Totals.Stats.Timeline),

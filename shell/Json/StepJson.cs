@@ -10,8 +10,28 @@ namespace Hyperscale.Det.Shell.Json;
 public sealed record StepJson(
     string Name, long Requests, long Errors, long BytesReceived, LatencyJson? Latency)
 {
+    /// <summary>This and the following are absent for load tools and results of older releases.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PhasesJson? Phases { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<StatusCountJson>? Statuses { get; init; }
+
+    /// <summary>New ones.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Connections { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? BytesSent { get; init; }
+
     public static StepJson Of(StepStats step) =>
-        new(step.Name, step.Requests, step.Errors, step.BytesReceived, LatencyJson.Of(step.Latency));
+        new(step.Name, step.Requests, step.Errors, step.BytesReceived, LatencyJson.Of(step.Latency))
+        {
+            Phases = PhasesJson.Of(step.Traffic),
+            Statuses = StatusCountJson.Of(step.Traffic),
+            Connections = step.Traffic?.Connections,
+            BytesSent = step.Traffic?.BytesSent,
+        };
 }
 
 /// <summary>How often a check passed and failed.</summary>

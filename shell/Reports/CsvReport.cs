@@ -1,6 +1,8 @@
 using System.Globalization;
+using System.Text.Json;
 using CsvHelper;
 using CsvHelper.Configuration;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Json;
 
 namespace Hyperscale.Det.Shell.Reports;
@@ -12,7 +14,9 @@ internal static class CsvReport
     private static readonly string[] Columns =
     [
         "part", "workflow", "datacenter", "worker", "step", "requests", "errors", "dropped", "bytes_received",
-        "p50_ms", "p95_ms", "p99_ms", "max_ms",
+        "p50_ms", "p95_ms", "p99_ms", "max_ms", "bytes_sent", "connections", "statuses",
+        .. PhaseNames.All.Select(phase => JsonNamingPolicy.SnakeCaseLower.ConvertName(PhaseNames.Of(phase)))
+            .SelectMany(phase => (string[])[$"{phase}_avg_ms", $"{phase}_p50_ms", $"{phase}_p95_ms"]),
     ];
 
     public static string Write(StatusJson status)
@@ -42,6 +46,12 @@ internal static class CsvReport
                 foreach (var step in part.Steps ?? [])
                     Line(csv, ["step", part.Name, null, null, step.Name, .. Numbers(step)]);
             }
+
+            foreach (var part in report.Apart ?? [])
+            {
+                foreach (var step in part.Steps)
+                    Line(csv, [part.Role, part.Workflow, null, null, step.Name, .. Numbers(step)]);
+            }
         }
 
         return text.ToString();
@@ -49,19 +59,28 @@ internal static class CsvReport
 
     private static void Line(CsvWriter csv, IReadOnlyList<object?> cells)
     {
-        foreach (var cell in cells) csv.WriteField(cell);
+        for (var i = 0; i < Columns.Length; i++) csv.WriteField(i < cells.Count ? cells[i] : null);
         csv.NextRecord();
     }
 
-    private static object?[] Numbers(NumbersJson numbers) => numbers.IsUnknown ? new object?[8] :
+    private static object?[] Numbers(NumbersJson numbers) => numbers.IsUnknown ? [] :
     [
         numbers.Requests, numbers.Errors, numbers.Dropped, numbers.BytesReceived, numbers.P50Ms,
-        numbers.P95Ms, numbers.P99Ms, numbers.MaxMs,
+        numbers.P95Ms, numbers.P99Ms, numbers.MaxMs, numbers.BytesSent, numbers.Connections,
+        Statuses(numbers.Statuses), .. Phases(numbers.Phases),
     ];
 
     private static object?[] Numbers(StepJson step) =>
     [
         step.Requests, step.Errors, null, step.BytesReceived, step.Latency?.P50Ms, step.Latency?.P95Ms,
-        step.Latency?.P99Ms, step.Latency?.MaxMs,
+        step.Latency?.P99Ms, step.Latency?.MaxMs, step.BytesSent, step.Connections, Statuses(step.Statuses),
+        .. Phases(step.Phases),
     ];
+
+    private static string Statuses(IReadOnlyList<StatusCountJson>? statuses) => string.Join(
+        ' ', (statuses ?? []).Select(one => $"{(one.Status is { } code ? $"{code}" : "other")}={one.Count}"));
+
+    private static IEnumerable<object?> Phases(PhasesJson? phases) => PhaseNames.All
+        .Select(phase => phases?.Find(phase))
+        .SelectMany(phase => (object?[])[phase?.AvgMs, phase?.P50Ms, phase?.P95Ms]);
 }

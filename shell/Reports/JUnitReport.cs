@@ -45,6 +45,9 @@ internal static class JUnitReport
                 Test(xml, report, name, "0", threshold.Passed ? null : failure, threshold.IsUnknown);
             }
 
+            // They are no tests: the job's end and its thresholds decide.
+            if (report.Apart is { } apart)
+                xml.WriteElementString("system-out", string.Join('\n', apart.Select(ApartLines.Of)));
             xml.WriteEndElement();
             xml.WriteEndElement();
         }

@@ -23,9 +23,12 @@ internal static class ResultView
     {
         Screen.Draw(ResultSheet.Of(report, plan), context);
         if (StepSheets.Steps(report) is { } steps) Screen.Draw(steps, context);
+        if (StepSheets.Apart(report) is { } apart) Screen.Draw(apart, context);
+        if (PhaseSheet.Of(report) is { } phases) Screen.Draw(phases, context);
         if (StepSheets.Checks(report) is { } checks) Screen.Draw(checks, context);
         if (UseSheet.Of(report) is { } use) Screen.Draw(use, context);
         foreach (var threshold in report.Thresholds) DrawThreshold(threshold, context);
+        foreach (var line in PhaseSheet.Lines(report.Totals)) context.Out.WriteLine(line);
         var (errors, dropped) = (report.Totals.Errors, report.Totals.Dropped);
         var kinds = report.Totals.ErrorKinds.ToLookup(
             kind => kind.Kind.StartsWith(RequestErrors.NotSent, StringComparison.Ordinal));
@@ -43,6 +46,8 @@ internal static class ResultView
                 $"dropped: {Figures.Count(dropped)} (requests that were never sent{limits})"));
         }
 
+        foreach (var part in report.Apart ?? [])
+            if (part.ErrorKinds.Count > 0) context.Out.WriteLine(ApartLines.Of(part));
         FailureLines.Draw(report.Failures, context);
         foreach (var slot in status.Slots) DrawFailures(slot, context);
         DrawCoverage(report.Coverage, context);

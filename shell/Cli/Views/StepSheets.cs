@@ -1,4 +1,5 @@
 using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Reports;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
@@ -11,28 +12,39 @@ internal static class StepSheets
     {
         var steps = report.Workflows
             .SelectMany(part => (part.Steps ?? []).Select(step => (part.Name, step))).ToList();
+        return Steps("workflow", steps);
+    }
+
+    /// <summary>Null for a job whose steps are all load.</summary>
+    public static Sheet? Apart(ReportJson report) => Steps(
+        "not load",
+        [.. (report.Apart ?? []).SelectMany(one => one.Steps.Select(step => (ApartLines.Name(one), step)))]);
+
+    private static Sheet? Steps(string title, List<(string Name, StepJson Step)> steps)
+    {
         if (steps.Count == 0) return null;
         return new Sheet(
             [
-                new("workflow"), new("step"), new("requests", true), new("errors", true), new("p50 ms", true),
+                new(title), new("step"), new("requests", true), new("errors", true), new("p50 ms", true),
                 new("p95 ms", true), new("p99 ms", true),
             ],
             steps.Select(IReadOnlyList<string> (row) =>
             [
                 row.Name,
-                row.step.Name,
-                Figures.Count(row.step.Requests),
-                Figures.Count(row.step.Errors),
-                Figures.Milliseconds(row.step.Latency?.P50Ms),
-                Figures.Milliseconds(row.step.Latency?.P95Ms),
-                Figures.Milliseconds(row.step.Latency?.P99Ms),
+                row.Step.Name,
+                Figures.Count(row.Step.Requests),
+                Figures.Count(row.Step.Errors),
+                Figures.Milliseconds(row.Step.Latency?.P50Ms),
+                Figures.Milliseconds(row.Step.Latency?.P95Ms),
+                Figures.Milliseconds(row.Step.Latency?.P99Ms),
             ]));
     }
 
     /// <summary>Null for a job without checks.</summary>
     public static Sheet? Checks(ReportJson report)
     {
-        var checks = report.Workflows.SelectMany(part => part.Checks ?? []).ToList();
+        var checks = report.Workflows.SelectMany(part => part.Checks ?? [])
+            .Concat((report.Apart ?? []).SelectMany(part => part.Checks)).ToList();
         if (checks.Count == 0) return null;
         return new Sheet(
             [new("check"), new("step"), new("passed", true), new("failed", true)],

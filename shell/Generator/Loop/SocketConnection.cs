@@ -90,6 +90,13 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     public override void TimeOut(long now)
     {
         if (TryEndClosing()) return;
+        // A stream that was to be read for so long has not failed.
+        if (_stage == Stage.Asking && _request.Capture?.EndsAtDeadline == true)
+        {
+            Complete(now, isKept: false);
+            return;
+        }
+
         Close();
         _user.Timing.TimedOut(now);
         End();
