@@ -92,12 +92,6 @@ public sealed record SeenRequest(int Step, string? Error)
         return Masked(IsSecret(rule.Source) && from < to ? $"{text[..from]}{Secrets.Mask}" : text, secrets);
     }
 
-    private static bool IsSecret(AnswerSource? source) => source switch
-    {
-        AnswerSource.Cookie => true,
-        AnswerSource.Header header => Secrets.IsSecret(header.Name),
-        AnswerSource.Json json => Secrets.IsSecret(json.Path.Written),
-        AnswerSource.Regex regex => Secrets.IsSecret(regex.Pattern),
-        _ => false,
-    };
+    private static bool IsSecret(AnswerSource? source) =>
+        source is AnswerSource.Cookie || (source is not null && Secrets.IsSecret(source.Written));
 }
