@@ -28,10 +28,21 @@ public static partial class JobFields
     private static readonly ImmutableArray<Func<RunStats, RunStats>> Any =
     [
         .. Whole,
-        stats => stats.WithFailuresUpTo(0).WithoutStepTraffic().Coarser(LatencyStep),
+        stats => stats.WithFailuresUpTo(0).WithoutStepTraffic([]).Coarser(LatencyStep),
         stats => stats.Coarser(LatencyStep).WithoutParts(),
         stats => stats.Coarser(LatencyStep).WithoutParts() with { Traffic = null },
         Least,
+    ];
+
+    /// <summary>Ways that leave out only phases, and none that a threshold needs: the reader of a status
+    /// judges it.</summary>
+    private static ImmutableArray<Func<RunStats, RunStats>> Judged(IReadOnlyList<Threshold> judging) =>
+    [
+        .. Whole,
+        stats => Whole[^1](stats).WithoutStepTraffic(judging),
+        stats => judging.Any(one => one.Phase is not null)
+            ? Whole[^1](stats).WithoutStepTraffic(judging)
+            : Whole[^1](stats).WithoutStepTraffic([]) with { Traffic = null },
     ];
 
     /// <summary>Writes an outcome so that it fits a log entry. A long output keeps its end, which says more

@@ -132,7 +132,11 @@ public sealed partial record RunStats(
     public RunStats WithCoarserStepPhases(int times) => WithSteps(step => step.WithCoarserPhases(times));
 
     /// <summary>With phases, statuses and connections only for all steps together.</summary>
-    public RunStats WithoutStepTraffic() => WithSteps(step => step with { Traffic = null });
+    /// <param name="judging">The steps whose phases these are about keep theirs.</param>
+    public RunStats WithoutStepTraffic(IReadOnlyList<Threshold> judging) => WithSteps(step =>
+        judging.Any(one => one.Phase is not null && one.Step == step.Name)
+            ? step
+            : step with { Traffic = null });
 
     /// <summary>Without latencies in the timeline, which are most of its size.</summary>
     public RunStats WithShortTimeline() => this with { Timeline = Timeline.WithoutLatencies() };

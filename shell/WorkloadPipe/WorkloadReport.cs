@@ -15,8 +15,9 @@ namespace Hyperscale.Det.Shell.WorkloadPipe;
 /// either an exit code, with the final numbers, or a fault.</summary>
 internal sealed record WorkloadReport(WorkloadNumbers? Numbers, int? ExitCode, string? Fault)
 {
-    /// <summary>Longest line: every step with many latencies, every check and every second.</summary>
-    public const int LineBytesMax = 8 * 1024 * 1024;
+    /// <summary>Longest line: every step with many latencies and phases, every check and every
+    /// second.</summary>
+    public const int LineBytesMax = 16 * 1024 * 1024;
 
     /// <summary>Whether it ended because its lease was over.</summary>
     public bool IsOutOfLease { get; init; }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Unicode;
+using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
@@ -40,7 +41,8 @@ internal static class CurlLine
     {
         var isTls = seen.Url.StartsWith("https", StringComparison.Ordinal);
         if (scenario?.Version == HttpVersion.Http2) yield return "--http2-prior-knowledge";
-        else if (isTls) yield return "--http1.1";
+        else if (isTls && scenario?.Version != HttpVersion.Auto) yield return "--http1.1";
+        foreach (var word in Proxy(scenario)) yield return word;
         if (seen.Url.AsSpan().ContainsAny("[]{}")) yield return "--globoff";
         if (seen.Url.Contains("/.", StringComparison.Ordinal)) yield return "--path-as-is";
         var host = seen.Url.Split('/')[2];
@@ -61,6 +63,12 @@ internal static class CurlLine
             yield return Path.Combine(folder, file);
         }
     }
+
+    // Curl asks for the password.
+    private static string[] Proxy(ScenarioSpec? scenario) =>
+        scenario is null || ProxyReader.Of(scenario, out _) is not { } proxy ? []
+        : proxy.Login is not { } login ? ["--proxy", proxy.Address]
+        : ["--proxy", proxy.Address, "--proxy-user", login.Split(':')[0]];
 
     private static string[] Body(SeenRequest seen)
     {

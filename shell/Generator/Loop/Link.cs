@@ -23,17 +23,16 @@ internal interface ILinkOwner
     void OnReady(DescriptorEvents events, long now);
 }
 
-/// <summary>A stream of bytes to a server: it looks the name up, tries one address after another, and agrees
-/// on TLS. It can be opened again after it was closed.</summary>
+/// <summary>A stream of bytes to a server: it looks the name up, tries one address after another, asks a
+/// proxy for a tunnel, and agrees on TLS. It can be opened again after it was closed.</summary>
 /// <remarks>Its owner keeps the deadline for all of this.</remarks>
 internal sealed partial class Link : IDisposable
 {
-    private enum Stage : byte { Closed, LookingUp, Connecting, Securing, Open }
+    private enum Stage : byte { Closed, LookingUp, Connecting, Tunnelling, Securing, Open }
 
     private readonly LoadLoop _loop;
     private readonly Origin _origin;
     private readonly TargetAddresses _known;
-    private readonly HttpOffer _offer;
 
     private Stage _stage;
     private long _key = -1;
@@ -52,12 +51,16 @@ internal sealed partial class Link : IDisposable
         LoadLoop loop, Origin origin, TargetAddresses addresses, ILinkOwner owner,
         HttpOffer offer = HttpOffer.Http1)
     {
-        (_loop, _origin, _known, _offer, Owner) = (loop, origin, addresses, offer, owner);
+        (_loop, _origin, _known, Offer, Owner) = (loop, origin, addresses, offer, owner);
+        _route = loop.Origins.RouteTo(origin);
         Connecting = new LinkedListNode<Link>(this);
         Number = loop.Add(this);
     }
 
     public ILinkOwner Owner { get; set; }
+
+    /// <summary>What the next TLS handshake offers.</summary>
+    public HttpOffer Offer { get; set; }
 
     /// <summary>Unique among the links of its loop.</summary>
     public int Number { get; }
@@ -76,9 +79,12 @@ internal sealed partial class Link : IDisposable
     public LinkTimes Times { get; private set; }
 
     /// <param name="connectNanoseconds">For one of several addresses to answer.</param>
-    public void Open(long connectNanoseconds)
+    /// <param name="isForwardable">Whether a proxy can read what is sent and pass it on, unless there is
+    /// TLS.</param>
+    public void Open(long connectNanoseconds, bool isForwardable = false)
     {
         Close();
+        _needsTunnel = _route is not null && (_origin.IsTls || !isForwardable);
         (_stage, _connectNanoseconds) = (Stage.LookingUp, connectNanoseconds);
         Times = new LinkTimes(_origin.IsTls);
         LookUp();
@@ -87,10 +93,10 @@ internal sealed partial class Link : IDisposable
     /// <summary>Goes on if the name is known by now.</summary>
     public void LookUp()
     {
-        if (_known.Current is not { } addresses) return;
+        if (!PassesGuard() || _known.Current is not { } addresses) return;
         if (addresses.IsForbidden)
         {
-            Refuse(RequestErrors.NotAllowed);
+            Refuse(_route is null ? RequestErrors.NotAllowed : RequestErrors.ProxyNotAllowed);
             return;
         }
 
@@ -99,7 +105,7 @@ internal sealed partial class Link : IDisposable
         _addresses = addresses;
         if (addresses.IsEmpty)
         {
-            Fail(RequestErrors.NameNotResolved);
+            FailToReach(RequestErrors.NameNotResolved);
             return;
         }
 
@@ -128,13 +134,16 @@ internal sealed partial class Link : IDisposable
         else
         {
             Continue();
-            Secure();
+            if (_stage == Stage.Tunnelling) ReadTunnelAnswer();
+            else Secure();
         }
     }
 
-    /// <summary>Whether the name still has the address that it is connected to.</summary>
+    /// <summary>Whether the name still has the address that it is connected to, and load may still go
+    /// there.</summary>
     public bool IsCurrent()
     {
+        if (IsServerForbidden) return false;
         var addresses = _known.Current;
         if (addresses == _addresses || addresses is not { IsEmpty: false }) return true;
         if (!addresses.Has(_endpoint!)) return false;
@@ -179,7 +188,7 @@ internal sealed partial class Link : IDisposable
         }
 
         if (RequestErrors.OwnLimit(_error) is { } limit) Refuse(limit);
-        else Fail(RequestErrors.Of(_error));
+        else FailToReach(RequestErrors.Of(_error));
     }
 
     private void Note(int error)
@@ -201,7 +210,8 @@ internal sealed partial class Link : IDisposable
         Deadlines.Remove(Connecting);
         _known.Trust(_endpoint!);
         Watch(wantsToWrite: false);
-        OnReached();
+        if (_needsTunnel) AskForTunnel();
+        else OnReached();
     }
 
     private void OnReached()
@@ -214,7 +224,7 @@ internal sealed partial class Link : IDisposable
         }
 
         _stage = Stage.Securing;
-        Tls = new TlsSession(_socket, _loop.Tls.OptionsFor(_origin.ServerName, _offer));
+        Tls = new TlsSession(_socket, _loop.Tls.OptionsFor(_origin.ServerName, Offer));
         Secure();
     }
 

@@ -26,9 +26,13 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     // What of the request the socket has taken, and since when its latency counts.
     private OutgoingRequest _request = new();
+    private ReadOnlyMemory<byte> _bytes;
     private int _sent;
     private long _from;
     private long _timeout;
+
+    // The request as a proxy gets it.
+    private ByteBuffer? _forwarded;
 
     /// <param name="user">Is told how each request ends.</param>
     public SocketConnection(
@@ -65,7 +69,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
         Close();
         (_stage, _isLinkNew) = (Stage.Linking, true);
-        _link.Open(request.ConnectNanoseconds);
+        _link.Open(request.ConnectNanoseconds, isForwardable: !request.IsHandshake);
     }
 
     void ILinkOwner.OnLinked() => Ask();
@@ -136,12 +140,27 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     private void Ask()
     {
         _stage = Stage.Asking;
+        _bytes = _link.Forwarding is { } route ? Forwarded(route, _request.Bytes.Span) : _request.Bytes;
         SendRest();
+    }
+
+    // With the whole URL and the login. The request itself has neither, so no sample shows the password.
+    private ReadOnlyMemory<byte> Forwarded(ProxyRoute route, ReadOnlySpan<byte> request)
+    {
+        var (path, headers) = (request.IndexOf((byte)' ') + 1, request.IndexOf((byte)'\n') + 1);
+        _forwarded ??= new ByteBuffer();
+        _forwarded.Clear();
+        _forwarded.Add(request[..path]);
+        _forwarded.Add(route.UrlStart);
+        _forwarded.Add(request[path..headers]);
+        _forwarded.Add(route.LoginLine);
+        _forwarded.Add(request[headers..]);
+        return _forwarded.Written;
     }
 
     private void SendRest()
     {
-        _sent += _link.SendSome(_request.Bytes[_sent..]);
+        _sent += _link.SendSome(_bytes[_sent..]);
         WatchUnsent();
     }
 
@@ -149,7 +168,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     {
         _link.Continue();
         if (_link.Tls is not null) WatchUnsent();
-        else if (events.HasFlag(DescriptorEvents.Writable) && _sent < _request.Bytes.Length) SendRest();
+        else if (events.HasFlag(DescriptorEvents.Writable) && _sent < _bytes.Length) SendRest();
         if (_link.Tls is not null || (events & ~DescriptorEvents.Writable) != 0) ReadAnswer(now);
     }
 
@@ -202,8 +221,14 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     private void Complete(long now, bool isKept)
     {
+        if (_answer.Status == ProxyRoute.LoginStatus && _link.Forwarding is not null)
+        {
+            Fail(RequestErrors.ProxyRefused(_answer.Status));
+            return;
+        }
+
         // What is left of the request would be taken for the start of the next one.
-        if (!isKept || _sent < _request.Bytes.Length || _link.HasUnsent) Close();
+        if (!isKept || _sent < _bytes.Length || _link.HasUnsent) Close();
         _user.Timing.Received(now);
         _user.Timing.Answered(_answer.Status);
         End();
@@ -233,5 +258,5 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     }
 
     private void WatchUnsent() =>
-        _link.Watch(_link.HasUnsent || (_stage == Stage.Asking && _sent < _request.Bytes.Length));
+        _link.Watch(_link.HasUnsent || (_stage == Stage.Asking && _sent < _bytes.Length));
 }

@@ -26,6 +26,9 @@ internal sealed class AddressList
     /// <summary>Whether it is empty because load may not go to the target.</summary>
     public bool IsForbidden { get; init; }
 
+    /// <summary>Whether the name also has addresses that load may not go to.</summary>
+    public bool IsPartlyForbidden { get; init; }
+
     public bool IsEmpty => _endpoints.Count == 0;
 
     /// <summary>Whether a connection to it is still one to the target.</summary>
@@ -44,5 +47,5 @@ internal sealed class AddressList
 
     public bool IsSameAs(AddressList? other) =>
         other is not null && _endpoints.ToHashSet().SetEquals(other._endpoints)
-            && _valid.SetEquals(other._valid);
+            && _valid.SetEquals(other._valid) && IsPartlyForbidden == other.IsPartlyForbidden;
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Targets;
 
 namespace Hyperscale.Det.Shell.Generator.Sockets;
@@ -7,11 +8,13 @@ namespace Hyperscale.Det.Shell.Generator.Sockets;
 /// <param name="onChange">Is called after each look-up that found something else.</param>
 /// <param name="lookUp">Makes what looks a host up; null asks the system.</param>
 /// <param name="allowed">Where load may go; null for everywhere.</param>
+/// <param name="proxy">All connections go to it; null for none.</param>
 internal sealed class Origins(
     TlsSettings tls,
     Action onChange,
     Func<Origin, TargetAddresses>? lookUp = null,
-    AllowedTargets? allowed = null) : IDisposable
+    AllowedTargets? allowed = null,
+    HttpProxy? proxy = null) : IDisposable
 {
     // A target that redirects to ever new hosts must not fill the memory.
     private const int CountMax = 1000;
@@ -26,8 +29,28 @@ internal sealed class Origins(
     /// <summary>Grows with each look-up that found something else.</summary>
     public int Version => Volatile.Read(ref _version);
 
-    /// <summary>Null if there are too many hosts.</summary>
+    /// <summary>Where connections for a server go: to it or to the proxy. Null if there are too many
+    /// hosts.</summary>
     public TargetAddresses? AddressesOf(Origin origin)
+    {
+        if (proxy is null) return LookedUp(origin);
+        var ofProxy = LookedUp(new Origin(IsTls: false, proxy.Host, proxy.Port, proxy.Host));
+        return allowed is null || LookedUp(origin) is not null ? ofProxy : null;
+    }
+
+    /// <summary>Null without a proxy.</summary>
+    /// <param name="origin">Has <see cref="AddressesOf"/>.</param>
+    public ProxyRoute? RouteTo(Origin origin) => proxy is null
+        ? null
+        : new ProxyRoute(
+            proxy, origin.Host, origin.Port, allowed is null ? null : _addresses[(origin.Host, origin.Port)]);
+
+    public void Dispose()
+    {
+        foreach (var addresses in _addresses.Values) addresses.Dispose();
+    }
+
+    private TargetAddresses? LookedUp(Origin origin)
     {
         var key = (origin.Host, origin.Port);
         if (_addresses.TryGetValue(key, out var known)) return known;
@@ -41,10 +64,5 @@ internal sealed class Origins(
             onChange();
         });
         return added;
-    }
-
-    public void Dispose()
-    {
-        foreach (var addresses in _addresses.Values) addresses.Dispose();
     }
 }

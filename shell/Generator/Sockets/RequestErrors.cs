@@ -38,6 +38,8 @@ internal static class RequestErrors
     /// <summary>The worker's operator has not allowed the target.</summary>
     public const string NotAllowed = $"{NotSent}target not allowed";
 
+    public const string ProxyNotAllowed = $"{NotSent}proxy not allowed";
+
     private const int Refused = -111;
     private const int Reset = -104;
     private const int Aborted = -103;
@@ -62,6 +64,13 @@ internal static class RequestErrors
         SocketResults.NoPortFree => $"{NotSent}no local port free",
         _ => null,
     };
+
+    /// <summary>An error on the way to the proxy, or of the proxy itself.</summary>
+    public static string OfProxy(string error) => $"proxy: {error}";
+
+    /// <summary>The proxy has answered in place of the target.</summary>
+    public static string ProxyRefused(int status) =>
+        OfProxy(status == ProxyRoute.LoginStatus ? "login refused (407)" : $"tunnel refused ({status})");
 
     /// <summary>The server answered a handshake with something else than a WebSocket.</summary>
     public static string WebSocketRefused(int status) => $"WebSocket refused: status {status}";

@@ -123,7 +123,10 @@ internal sealed class TargetAddresses : IDisposable
         var allowed = Array.FindAll(found, address => IsAllowed(_allowed, _host, address, _port));
         return allowed.Length == 0 && found.Length > 0
             ? Forbidden()
-            : new AddressList(allowed, Earlier(allowed), _port);
+            : new AddressList(allowed, Earlier(allowed), _port)
+            {
+                IsPartlyForbidden = allowed.Length < found.Length,
+            };
     }
 
     private AddressList Forbidden() => new([], [], _port) { IsForbidden = true };
