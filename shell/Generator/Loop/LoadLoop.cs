@@ -1,10 +1,9 @@
-using System.Collections.Concurrent;
+using Hyperscale.Det.Shell.Generator.Http2;
 using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.WorkloadPipe;
-using Hyperscale.Det.Targets;
 
 namespace Hyperscale.Det.Shell.Generator.Loop;
 
@@ -31,9 +30,8 @@ internal sealed class LoadLoop(
 
     private readonly PriorityQueue<LoadUser, long> _thinking = new();
 
-    // What other threads want done here.
-    private readonly ConcurrentQueue<Action> _posted = new();
     private readonly LagProbe _probe = new();
+    private Http2Pool? _http2;
     private ILoadPlan? _plan;
     private int _users;
     private int _addresses;
@@ -49,8 +47,7 @@ internal sealed class LoadLoop(
 
     public TlsSettings Tls => origins.Tls;
 
-    /// <summary>Where load may go; null for everywhere.</summary>
-    public AllowedTargets? Allowed => origins.Allowed;
+    public Http2Pool Http2 => _http2 ??= new Http2Pool(this);
 
     /// <summary>Takes what this loop measures.</summary>
     public LoadMeter Meter => meter;
@@ -78,6 +75,7 @@ internal sealed class LoadLoop(
             WakeThinking();
             // The plan comes after the users who woke, as it begins their next runs.
             var next = plan.Start(MonotonicClock.Nanoseconds);
+            _http2?.Flush();
             if (_thinking.TryPeek(out _, out var awake)) next = Math.Min(next, awake);
             var waiting = _waiting.First;
             if (plan.IsOver && waiting is null) break;
@@ -88,7 +86,6 @@ internal sealed class LoadLoop(
             // Nothing goes on that slept past its lease; the probe ends each wait soon enough to see it end.
             if (lease.IsOver) continue;
             for (var i = 0; i < count; i++) Handle(Queue[i], now);
-            while (_posted.TryDequeue(out var action)) action();
         }
 
         while (_thinking.TryDequeue(out var user, out _)) user.Abandon();
@@ -107,28 +104,25 @@ internal sealed class LoadLoop(
     public LoadUser AddUser() => makeUser(this, _users++);
 
     /// <summary>Null if the load has connections to too many hosts.</summary>
+    /// <param name="http2">Null for HTTP/1.1.</param>
     /// <param name="replaced">Is closed, and the new one gets its number.</param>
     public LoadConnection? AddConnection(
-        Origin origin, LoadUser user, bool isHttp2 = false, LoadConnection? replaced = null)
+        Origin origin, LoadUser user, Http2Options? http2 = null, LoadConnection? replaced = null)
     {
+        if (origins.AddressesOf(origin) is not { } addresses) return null;
         var number = replaced?.Number ?? _connections.Count;
-        LoadConnection? connection = isHttp2 ? new Http2Connection(this, origin, number, user)
-            : origins.AddressesOf(origin) is { } addresses
-                ? new SocketConnection(this, origin, addresses, number, user)
-                : null;
-        if (connection is null) return null;
+        // Only TLS lets a server choose.
+        LoadConnection connection = http2 is null || (http2.MayFallBack && !origin.IsTls)
+            ? new SocketConnection(this, origin, addresses, number, user)
+            : Http2.Connect(origin, addresses, http2, number, user);
         replaced?.Dispose();
         if (replaced is null) _connections.Add(connection);
         else _connections[number] = connection;
         return connection;
     }
 
-    /// <summary>Does something on the loop's thread, soon; from any thread.</summary>
-    public void Post(Action action)
-    {
-        _posted.Enqueue(action);
-        Queue.Wake();
-    }
+    public LoadConnection? AddConnection(Origin origin, LoadUser user, bool isHttp2, LoadConnection? old) =>
+        AddConnection(origin, user, isHttp2 ? new Http2Options(1, false) : null, old);
 
     /// <summary>Wakes the user at an instant, unless the load is over by then.</summary>
     public void Sleep(LoadUser user, long until) => _thinking.Enqueue(user, until);

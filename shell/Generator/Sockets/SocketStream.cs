@@ -10,6 +10,10 @@ internal sealed class SocketStream(int socket) : LoopStream
 {
     private byte[] _unsent = [];
 
+    // The last read got all that the socket had. The loop tells when there is more, so the next one need not
+    // ask the system.
+    private bool _isDrained;
+
     /// <summary>The system's error that ended the connection, negated; 0 without one.</summary>
     public int Error { get; private set; }
 
@@ -26,8 +30,9 @@ internal sealed class SocketStream(int socket) : LoopStream
             Send(unsent);
         }
 
+        _isDrained = false;
         if (!IsReading) return;
-        var received = Os.Sockets.Receive(socket, Target.Span);
+        var received = Receive(Target.Span);
         if (received != SocketResults.WouldWait) Take(received);
     }
 
@@ -36,7 +41,7 @@ internal sealed class SocketStream(int socket) : LoopStream
     {
         // Asks whether there is something to read; the read that follows waits for it.
         if (buffer.IsEmpty) return new ValueTask<int>(0);
-        var received = Os.Sockets.Receive(socket, buffer.Span);
+        var received = _isDrained ? SocketResults.WouldWait : Receive(buffer.Span);
         if (received >= 0) return new ValueTask<int>(received);
         var waiting = WaitFor(buffer);
         if (received != SocketResults.WouldWait) Take(received);
@@ -48,6 +53,13 @@ internal sealed class SocketStream(int socket) : LoopStream
     {
         Send(buffer.Span);
         return ValueTask.CompletedTask;
+    }
+
+    private int Receive(Span<byte> buffer)
+    {
+        var received = Os.Sockets.Receive(socket, buffer);
+        _isDrained = received > 0 && received < buffer.Length;
+        return received;
     }
 
     private void Take(int received)

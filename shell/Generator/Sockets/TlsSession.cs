@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Authentication;
+using Hyperscale.Det.Shell.Generator.Http2;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Sockets;
@@ -12,13 +13,15 @@ internal sealed class TlsSession : IDisposable
     private readonly SocketStream _socket;
     private readonly SslStream _tls;
     private readonly Task _handshake;
+    private readonly bool _needsHttp2;
     private readonly byte[] _received = new byte[RecordBytesMax];
-    private Task<int>? _read;
+    private ValueTask<int>? _read;
 
     public TlsSession(int socket, SslClientAuthenticationOptions options)
     {
         _socket = new SocketStream(socket);
         _tls = new SslStream(_socket);
+        _needsHttp2 = options.ApplicationProtocols?.Contains(SslApplicationProtocol.Http11) == false;
         _handshake = _tls.AuthenticateAsClientAsync(options);
     }
 
@@ -31,10 +34,16 @@ internal sealed class TlsSession : IDisposable
     public bool? IsSecured => _handshake.IsCompleted ? _handshake.IsCompletedSuccessfully : null;
 
     /// <summary>The name of the error, if they could not agree.</summary>
-    public string Failure => Error == 0 ? RequestErrors.TlsFailed : RequestErrors.Of(Error);
+    public string Failure => Error != 0 ? RequestErrors.Of(Error)
+        : _needsHttp2 && IsOfferRefused ? Http2Errors.NotSpoken
+        : RequestErrors.TlsFailed;
 
     /// <summary>Whether they have agreed on HTTP/2.</summary>
     public bool IsHttp2 => _tls.NegotiatedApplicationProtocol == SslApplicationProtocol.Http2;
+
+    // The server's alert (RFC 7301, 3.2) shows only in the text of OpenSSL's error.
+    private bool IsOfferRefused => _handshake.Exception?.ToString()
+        .Contains("no application protocol", StringComparison.Ordinal) == true;
 
     /// <summary>Goes on with what had to wait for the socket.</summary>
     public void Continue() => _socket.Continue();
@@ -53,7 +62,9 @@ internal sealed class TlsSession : IDisposable
     /// <param name="buffer">Has room for a whole record.</param>
     public int Receive(Span<byte> buffer)
     {
-        var read = _read ?? _tls.ReadAsync(_received).AsTask();
+#pragma warning disable CA2012 // Its result is taken once. As a task, each read would allocate.
+        var read = _read ?? _tls.ReadAsync(_received);
+#pragma warning restore CA2012
         _read = read.IsCompleted ? null : read;
         if (_read is not null) return SocketResults.WouldWait;
         try

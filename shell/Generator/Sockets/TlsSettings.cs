@@ -41,10 +41,6 @@ internal sealed class TlsSettings
         _own = SslStreamCertificateContext.Create(own, chain, offline: true);
     }
 
-    /// <param name="isHttp2">Whether HTTP/2 is to be spoken, and nothing else.</param>
-    public SslClientAuthenticationOptions OptionsFor(string serverName, bool isHttp2) =>
-        OptionsFor(serverName, isHttp2 ? HttpOffer.Http2 : HttpOffer.Http1);
-
     public SslClientAuthenticationOptions OptionsFor(string serverName, HttpOffer offer = HttpOffer.Http1)
     {
         // A certificate that the server does not send is not fetched: the loop would stand still meanwhile.
