@@ -1,4 +1,4 @@
-// Sections of a report on phases, streams, traffic and steps apart. Older results and load tools have none.
+// Sections that only some reports have: the baseline, phases, streams, traffic and steps apart.
 const phaseNames = { lookup: 'look-up', connecting: 'connecting', tls: 'TLS', waiting: 'waiting', receiving: 'receiving' };
 const latencyColumns = ['#p50 ms', '#p95 ms', '#p99 ms', '#longest ms'];
 const latencyCells = latency => ['p50Ms', 'p95Ms', 'p99Ms', 'maxMs'].map(name => figureText(latency?.[name]));
@@ -11,6 +11,18 @@ function stepsOf(report) {
 }
 
 const severalDatacenters = report => report.datacenters.length > 1 ? report.datacenters : [];
+
+function baselineSection({ baseline }) {
+  if (!baseline) return [];
+  const kinds = { worse: 'bad', tolerated: 'warn', better: 'good' };
+  const rows = baseline.differences.filter(each => each.datacenter === null).map(({ metric, a, b, change }) => {
+    const text = value => metric === 'error rate' && value !== null ? `${figureText(100 * value)}%` : figureText(value);
+    return [el('span', { class: kinds[change] ?? 'faint' }, wordText(change)), metric, text(a), text(b)];
+  });
+  return [el('h2', {}, 'Baseline'),
+    table(`Compared with job ${baseline.id}; up to ${+(100 * baseline.tolerance).toFixed(2)}% worse is tolerated`,
+      ['verdict', 'metric', '#baseline', '#this run'], rows)];
+}
 
 // A request that uses an open connection spends no time on connecting, and counts with 0.
 const phaseAverages = ({ phases, requests }) => Object.keys(phaseNames).map(name =>

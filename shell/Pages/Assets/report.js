@@ -16,7 +16,8 @@ class ReportView {
   show(status) {
     const report = status.report;
     this.#verdict.replaceChildren(
-      ...ReportView.#thresholds(report, status.isTerminal), ReportView.#figures(report.totals));
+      ...ReportView.#thresholds(report, status.isTerminal), ...baselineSection(report),
+      ReportView.#figures(report.totals));
     this.#plots.show(report, status.isTerminal);
     this.#notes.replaceChildren(...ReportView.#noteList(report.notes));
     this.#tables.replaceChildren(...ReportView.#cells(report), ...ReportView.#steps(report),
@@ -130,6 +131,7 @@ function reportHead(status) {
   return el('header', {},
     el('h1', {}, status.name),
     el('p', { class: 'bar' }, badge(report?.conclusion ?? status.state, report?.totals.errors),
+      report?.baseline?.verdict === 'worse' ? el('span', { class: 'badge bad' }, 'worse than the baseline') : null,
       status.reason && status.reason !== status.state ? el('span', {}, status.reason) : null),
     status.slots.filter(slot => slot.loadUntil).map(slot => el('p', { class: 'warn', role: 'alert' },
       `Load may still run in ${slot.datacenter} until ${timeText(slot.loadUntil)}.`
