@@ -60,7 +60,7 @@ internal sealed partial class StepReader
             steps.AddRange((items ?? []).Select(Chosen).OfType<StepSpec>()
                 .Select(one => one with { Branch = branch }));
             hasWebSocket |= _hasWebSocket;
-            isEmpty &= items is [] || weights[index] == 0;
+            isEmpty &= list.Find("steps") is { IsEmptyList: true } || weights[index] == 0;
         }
 
         if (isEmpty) choose.Fault("never sends a step; give a list with steps a weight above 0");

@@ -56,6 +56,10 @@ internal static class DataFileCheck
     {
         var users = (long)(workflow.Vus ?? 0) * workflow.Datacenters;
         var rows = (int)(used.Lane?.Of(table.Rows.Count) ?? table.Rows.Count);
+        var runs = used.IsPerUser ? null : workflow.Iterations * workflow.Datacenters;
+        if (used.Data.Pick == RowPick.Unique && rows < runs)
+            return $"has {Figures.Counted(rows, "row")} for {runs} iterations of workflow '{workflow.Name}'; "
+                + "the workflow ends when they are used up";
         return used.Data.Pick == RowPick.Unique && rows < users
             ? $"has {Figures.Counted(rows, "row")} for {users} users of workflow '{workflow.Name}'"
                 + (used.Lane is null ? "" : ", which shares the file with others")
