@@ -22,7 +22,8 @@ internal static class HttpLoadCommand
         using var stopping = new CancellationTokenSource();
         var ramp = new VuRamp(order.RampNanoseconds ?? 0, order.Vus ?? 0, order.Curve);
         control.Listen(command => Obey(command, stopping, ramp));
-        if (!HttpLoad.TryCreate(order, ramp, out var load, out var fault))
+        var once = OnceRun.Of(order);
+        if (!HttpLoad.TryCreate(order, ramp, out var load, out var fault, once is null ? null : once.Take))
         {
             control.Report(new WorkloadReport(null, null, fault));
             return 1;
@@ -32,7 +33,7 @@ internal static class HttpLoadCommand
         using (load)
         {
             var run = load.RunAsync(stopping.Token, control.Lease);
-            var reports = new Thread(() => Report(load, run, control)) { Name = "reports" };
+            var reports = new Thread(() => Report(load, once, run, control)) { Name = "reports" };
             reports.Start();
             await run;
             // The last report has the final numbers.
@@ -41,20 +42,27 @@ internal static class HttpLoadCommand
             var isCutOff = isOutOfLease || stopping.IsCancellationRequested;
             fault = isCutOff ? null : load.Fault;
             var exitCode = isCutOff ? Terminated : fault is null ? 0 : UserSession.NoSessionExitCode;
-            var numbers = WorkloadNumbers.Of(load.Snapshot(isLast: true));
-            control.Report(new WorkloadReport(numbers, exitCode, fault) { IsOutOfLease = isOutOfLease });
+            var last = load.Snapshot(isLast: true);
+            var report = new WorkloadReport(NumbersOf(last, once), exitCode, fault)
+            {
+                IsOutOfLease = isOutOfLease,
+            };
+            control.Report(once?.Conclude(report, last.Stats) ?? report);
         }
 
         return 0;
     }
 
     // To add up all numbers takes some milliseconds, in which requests must leave on time.
-    private static void Report(HttpLoad load, Task run, WorkloadControl control)
+    private static void Report(HttpLoad load, OnceRun? once, Task run, WorkloadControl control)
     {
         Os.Process.GiveWay();
         while (Task.WaitAny([run], ReportInterval) < 0)
-            control.Report(new WorkloadReport(WorkloadNumbers.Of(load.Snapshot()), null, null));
+            control.Report(new WorkloadReport(NumbersOf(load.Snapshot(), once), null, null));
     }
+
+    private static WorkloadNumbers NumbersOf(MeasuredLoad load, OnceRun? once) =>
+        WorkloadNumbers.Of(once?.Masked(load) ?? load);
 
     private static void Obey(byte command, CancellationTokenSource stopping, VuRamp ramp)
     {
