@@ -10,8 +10,8 @@ namespace Hyperscale.Det.JobFile;
 /// only one.</summary>
 internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
 {
-    private static readonly ImmutableArray<string> OfConnections = ["version", "tls"];
-    private static readonly ImmutableArray<string> Versions = ["1.1", "2"];
+    private static readonly ImmutableArray<string> OfConnections = ["version", "streams", "tls"];
+    private static readonly ImmutableArray<string> Versions = ["1.1", "2", "auto"];
 
     /// <summary>The fields of a workflow that belong to its <c>steps</c>.</summary>
     public static readonly ImmutableArray<string> OfSetup = ["setup", "setupAgain"];
@@ -51,10 +51,12 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
         }
 
         var used = texts.UsedVariables;
+        var version = (HttpVersion)(block?.Find("version")?.Choice(Versions) ?? 0);
         return new ScenarioSpec(read, used, texts.UsedData, values.Seed ?? JobDefaults.Seed)
         {
             RepeatsUuids = values.Seed is not null && used.Any(one => one.Source is VariableSource.Uuid),
-            Version = block?.Find("version")?.Choice(Versions) is 1 ? HttpVersion.Http2 : HttpVersion.Http11,
+            Version = version,
+            Streams = block?.Find("streams") is { } streams ? Streams(streams, version) : 1,
             SetupAgain = workflow is null ? null : Again(workflow),
             Tls = block?.Find("tls") is { } tls ? Tls(tls) : null,
         };
@@ -72,6 +74,13 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
 
     private static Duration LongestTimeout(ScenarioSpec scenario) =>
         scenario.Steps.Select(step => step.Request.Timeout).Aggregate(Duration.Zero, Duration.Longer);
+
+    private static int Streams(JsonValue at, HttpVersion version)
+    {
+        if (version == HttpVersion.Http11)
+            at.Fault("needs version 2 or auto, because HTTP/1.1 has no streams");
+        return at.Integer(1, JobLimits.StreamsMax) ?? 1;
+    }
 
     private static SetupAgain? Again(JsonFields workflow)
     {

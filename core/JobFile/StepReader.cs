@@ -10,7 +10,10 @@ namespace Hyperscale.Det.JobFile;
 internal sealed partial class StepReader(TemplateReader texts, RequestReader requests, RequestSpec? shared)
 {
     private static readonly ImmutableArray<string> Known =
-        [.. RequestReader.Known, "webSocket", "name", "extract", "check", "think", "if", "repeat", "choose"];
+    [
+        .. RequestReader.Known, "webSocket", "stream", "name", "extract", "check", "think", "if", "repeat",
+        "choose",
+    ];
 
     private static readonly Duration LongestThink = Duration.FromSeconds(JobLimits.DurationSecondsMax);
     private readonly SortedKeys<string> _names = [];
@@ -20,7 +23,7 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
         var step = fields.Find("webSocket") is { } webSocket
             ? WebSocketStep(fields, webSocket)
             : RequestStep(fields);
-        step = step with
+        step = WithStream(step, fields) with
         {
             Condition = fields.Find("if") is { } condition ? Condition(condition) : null,
             Checks = fields.Find("check") is { } checks ? Named(checks, "names and conditions", Check) : [],

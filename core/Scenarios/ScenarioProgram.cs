@@ -129,18 +129,16 @@ public sealed class ProgramStep
         DependsOnAnswers = step.Condition?.Names.Any(name =>
             program.Scenario.Steps.Any(other => other.Extracts.Any(e => e.Variable == name))) == true;
         Checks = [.. step.Checks.Select(check => new PreparedCheck(check, program))];
-        Extracts = [.. step.Extracts.Select(extract => (program.SlotOf(extract.Variable), extract))];
+        Extracts = [.. step.Extracts.Select(extract => new PreparedExtract(extract, program))];
         Request = PreparedRequest.Of(step.Request, program);
         Messages = [.. (step.WebSocket?.Sends ?? []).Select(text => program.Prepare(text.Value))];
-        Awaited = step.WebSocket?.Awaits is { } test
+        Awaited = (step.WebSocket?.Awaits ?? step.Stream?.Until) is { } test
             ? new PreparedCheck(new CheckSpec("await", test), program)
             : null;
         Needs = [.. step.Texts.SelectMany(text => text.Names).Distinct().Where(program.IsOnlyExtracted)
             .Select(name => (program.SlotOf(name), $"step '{step.Name}' used ${{{name}}} empty, because "
                 + "that run had skipped the step that extracts it"))];
-        NeedsBody = step.Extracts.Any(extract => IsInBody(extract.Source)) || step.Checks.Any(check =>
-            check.Test is AnswerTest.BodyText
-            || (check.Test is AnswerTest.Value value && IsInBody(value.Source)));
+        NeedsBody = AnswerSyntax.NeedsBody(step);
     }
 
     public StepSpec Step { get; }
@@ -154,7 +152,8 @@ public sealed class ProgramStep
     public bool NeedsBody { get; }
 
     /// <summary>Whether an answer with a status of 200 to 299 can fail it.</summary>
-    public bool HasRules => Checks.Length + Extracts.Length + Step.Request.Expect.Count > 0;
+    public bool HasRules =>
+        Checks.Length + Extracts.Length + Step.Request.Expect.Count > 0 || Step.Stream is not null;
 
     /// <summary>Whether its condition looks at a value that a step extracts.</summary>
     internal bool DependsOnAnswers { get; }
@@ -162,14 +161,12 @@ public sealed class ProgramStep
     /// <summary>The extracted values that it uses, each with the note for when it is missing.</summary>
     internal ImmutableArray<(int Slot, string Note)> Needs { get; }
 
-    /// <summary>Which message of a WebSocket the step waits for.</summary>
+    /// <summary>Which message of a WebSocket, or which event, the step waits for.</summary>
     internal PreparedCheck? Awaited { get; }
 
     internal ImmutableArray<PreparedCheck> Checks { get; }
 
-    internal ImmutableArray<(int Slot, ExtractSpec Extract)> Extracts { get; }
-
-    private static bool IsInBody(AnswerSource source) => source is AnswerSource.Json or AnswerSource.Regex;
+    internal ImmutableArray<PreparedExtract> Extracts { get; }
 }
 
 /// <summary>A data file, and which of its columns has which number.</summary>

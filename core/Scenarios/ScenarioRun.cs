@@ -139,13 +139,17 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
         return false;
     }
 
-    /// <summary>Whether the current step waits for this message of its WebSocket.</summary>
-    public bool IsAwaited(in AnswerView message) =>
-        Current.Awaited?.Holds(message, parts, _values) == true;
+    /// <summary>Whether the current step waits for this message or event.</summary>
+    public bool IsAwaited(in AnswerView message)
+    {
+        parts.Forget();
+        return Current.Awaited?.Holds(message, parts, _values) == true;
+    }
 
     /// <summary>Judges the answer to the current step, and takes values out of it.</summary>
     public StepVerdict Take(in AnswerView answer)
     {
+        parts.Forget();
         var step = Current;
         var (failed, error) = (0UL, (string?)null);
         for (var i = 0; i < step.Checks.Length; i++)
@@ -158,11 +162,11 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
         if (!IsExpected(step, answer.Status))
             return End(new StepVerdict($"status {Text(answer.Status)}", failed));
         if (error is not null) return End(new StepVerdict(error, failed));
-        foreach (var (slot, extract) in step.Extracts)
+        foreach (var extract in step.Extracts)
         {
-            if (parts.Find(extract.Source, answer) is not { } value)
-                return End(new StepVerdict($"nothing found for {extract.Variable}", failed));
-            (_values[slot], _isExtracted[slot]) = (value, true);
+            if (extract.Find(answer, parts, _values, extract.IsRandom ? Random : null) is not { } value)
+                return End(new StepVerdict($"nothing found for {extract.Extract.Variable}", failed));
+            (_values[extract.Slot], _isExtracted[extract.Slot]) = (value, true);
         }
 
         return new StepVerdict(null, failed);
@@ -184,9 +188,8 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
             });
         }
 
-        foreach (var (_, extract) in step.Extracts)
-            if (rules.TrueForAll(rule => rule.Holds))
-                rules.Add(RuleOutcome.Of(extract, parts.Find(extract.Source, answer)));
+        foreach (var extract in step.Extracts)
+            if (rules.TrueForAll(rule => rule.Holds)) rules.Add(extract.Explain(answer, parts, _values));
         return rules;
     }
 

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Shell.Generator.Queries;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Generator.Steps;
@@ -73,7 +74,7 @@ internal sealed class StepShare(StepLoad load, RunPlace place, LoopShare share, 
 
     public IReadOnlyList<StepRequest> Requests { get; } = load.PrepareRequests();
 
-    public AnswerParts Parts { get; } = new();
+    public AnswerParts Parts { get; } = new(AnswerQueries.ReadyFor(load.Program.Scenario.Steps));
 
     public bool IsHttp2 { get; } = load.Program.Scenario.Version == HttpVersion.Http2;
 

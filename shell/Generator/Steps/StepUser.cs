@@ -175,6 +175,7 @@ internal sealed partial class StepUser : LoadUser
         request.ClosesConnection = step.ClosesConnection;
         request.IsHandshake = step.WebSocket is not null;
         request.TimeoutNanoseconds = step.Spec.Timeout.Nanoseconds;
+        _exchange.Expect(this, _run);
         _exchange.Capture.WantsBody = _run.Current.NeedsBody;
         _exchange.Capture.WantsStart = _meter.Watch is { } watch && (watch.WantsAll || _run.Current.HasRules);
         var connection = request.IsHandshake ? NewWebSocket(origin) : ConnectionTo(origin);
