@@ -36,10 +36,13 @@ internal sealed class OnceRun(ScenarioSpec scenario)
         Values = [.. _names.Select(name => new GivenValue(name, all[name].First()))];
     }
 
+    /// <summary>The request and its answer without the values that were extracted so far.</summary>
+    public SeenRequest Masked(SeenRequest seen) => Mask().Of(seen, int.MaxValue);
+
     /// <summary>The numbers without the extracted values in their samples of failures.</summary>
     public MeasuredLoad Masked(MeasuredLoad load)
     {
-        var mask = new SecretMask(Values.Select(given => given.Value));
+        var mask = Mask();
         var samples = load.Stats.Failures.Select(sample => (sample with
         {
             Request = mask.Of(sample.Request),
@@ -69,4 +72,6 @@ internal sealed class OnceRun(ScenarioSpec scenario)
         report.ExitCode != 0 ? report
         : FaultOf(stats) is { } fault ? report with { ExitCode = 1, Fault = fault }
         : report with { Values = GivenValue.Encode(Values) };
+
+    private SecretMask Mask() => new(Values.Select(given => given.Value));
 }

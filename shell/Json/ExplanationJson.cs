@@ -27,6 +27,14 @@ public sealed record ExplanationJson(
     IReadOnlyList<string> Routing,
     IReadOnlyList<string> Slo)
 {
+    /// <summary>Its steps before the load; absent if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public OnceJson? Before { get; init; }
+
+    /// <summary>Its steps after the load; absent if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public OnceJson? After { get; init; }
+
     public static ExplanationJson Of(JobExplanation explanation)
     {
         var status = explanation.Status;
@@ -41,7 +49,11 @@ public sealed record ExplanationJson(
             [.. status.IsTerminal ? [] : status.Slots.SelectMany(slot => WaitJson.Of(slot, status.Spec))],
             [.. explanation.Slots.Select(slot => SlotExplanationJson.Of(slot, explanation))],
             explanation.Routing,
-            status.Slo);
+            status.Slo)
+        {
+            Before = OnceJson.Of(status.Before),
+            After = OnceJson.Of(status.After),
+        };
     }
 }
 

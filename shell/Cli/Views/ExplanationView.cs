@@ -18,6 +18,8 @@ internal static class ExplanationView
         context.Out.WriteLine($"{state} since {Since(job.Since, now)}");
         context.Out.WriteLine(Figures.Clean(Completion(job.Completion)));
         context.Out.WriteLine(Budget(job.RetryBudget));
+        foreach (var (name, steps) in OnceLines.Of(job.Before, job.After))
+            context.Out.WriteLine(Figures.Clean($"{name}: {steps}"));
         Screen.Draw(Slots(job.Slots), context);
         if (job.Waits.Count > 0) Screen.Draw(Waits(job.Waits, now), context);
         var workflows = job.Slots

@@ -26,6 +26,7 @@ internal static class ProgressSheet
         .Where(slot => slot.Phase != SlotPhase.Running && slot.State is not SlotState.Completed)
         .Where(slot => slot.Reason.Length > 0)
         .Select(slot => $"{Place(slot)}: {slot.Reason}")
+        .Concat(OnceLines.Of(status.Before, status.After).Select(line => $"{line.Name}: {line.State}"))
         .Concat(Retries(status))
         .Concat(Silences(status));
 

@@ -68,7 +68,7 @@ internal sealed partial class SubmissionFiles(
     /// <summary>The ledger has an open job that may need files which this gate does not have.</summary>
     public void Review(JobSpec spec, Instant now)
     {
-        if (spec.Workflows.Any(workflow => workflow.Files.Count > 0))
+        if (spec.AllWorkflows.Any(workflow => workflow.Files.Count > 0))
             _reviewAt = Instant.Sooner(_reviewAt, now + config.ResendInterval);
     }
 
