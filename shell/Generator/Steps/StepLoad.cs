@@ -1,4 +1,5 @@
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Shell.Generator.Http2;
 using Hyperscale.Det.Shell.Generator.Queries;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
@@ -76,7 +77,7 @@ internal sealed class StepShare(StepLoad load, RunPlace place, LoopShare share, 
 
     public AnswerParts Parts { get; } = new(AnswerQueries.ReadyFor(load.Program.Scenario.Steps));
 
-    public bool IsHttp2 { get; } = load.Program.Scenario.Version == HttpVersion.Http2;
+    public Http2Options? Http2 { get; } = Http2Options.Of(load.Program.Scenario);
 
     /// <summary>Whether a step takes messages of a WebSocket that came before it.</summary>
     public bool KeepsMessages { get; } = load.Program.Steps.Any(step =>

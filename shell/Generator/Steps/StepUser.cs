@@ -244,7 +244,7 @@ internal sealed partial class StepUser : LoadUser
         foreach (var known in _connections)
             if (known.Origin == origin) return known;
         var oldest = _connections.Count == ConnectionsMax ? _connections[0] : null;
-        if (Loop.AddConnection(origin, this, _share.IsHttp2, oldest) is not { } connection) return null;
+        if (Loop.AddConnection(origin, this, _share.Http2, oldest) is not { } connection) return null;
         if (oldest is not null) _connections.RemoveAt(0);
         _connections.Add(connection);
         return connection;
