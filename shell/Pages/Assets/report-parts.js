@@ -69,7 +69,7 @@ function trafficSection(report) {
   if (steps.length === 0) return [];
   const row = ({ name, numbers }) => [name,
     (numbers.statuses ?? []).map(({ status, count }) => el('span', { class: 'status' },
-      el('b', { class: status >= 400 ? 'bad' : null }, String(status)), ` × ${numberText(count)} `)),
+      el('b', { class: status >= 400 ? 'bad' : null }, String(status ?? 'other')), ` × ${numberText(count)} `)),
     numberText(numbers.connections), numbers.bytesSent === undefined ? '–' : bytesText(numbers.bytesSent),
     bytesText(numbers.bytesReceived)];
   const traffic = (what, parts) => parts.length === 0 ? '' : table(`By ${what}`,
