@@ -73,6 +73,8 @@ public static class JobJson
         Owner = status.Owner,
         IsMasked = status.IsMasked,
         IsHeld = status.IsHeld,
+        Before = OnceJson.Of(status.Before),
+        After = OnceJson.Of(status.After),
         Failures = hasDetails && report is null ? FailureJson.Of(WorkflowFailure.In(status)) : null,
     };
 
