@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -20,6 +21,13 @@ internal sealed class JsonQueries : IQueryLanguage
     };
 
     private readonly ParsedQueries<JsonPath> _paths = new(PathOf);
+
+    // The library's table of functions is not for several threads, so this runs once and before any path.
+    static JsonQueries()
+    {
+        FunctionRepository.Register(new PatternFunction("match", isWhole: true), typeof(PatternFunction));
+        FunctionRepository.Register(new PatternFunction("search", isWhole: false), typeof(PatternFunction));
+    }
 
     public string? FaultOf(string query) => _paths[query].Fault;
 
@@ -46,7 +54,12 @@ internal sealed class JsonQueries : IQueryLanguage
         }
         catch (PathParseException e)
         {
-            return (null, $"at character {e.Index + 1}: {e.Message}");
+            return (null, $"at character {e.Index + 1}: {e.Message.TrimEnd('.')}");
+        }
+        // The library reads past the end of some paths that stop too soon.
+        catch (Exception e) when (e is IndexOutOfRangeException or ArgumentException)
+        {
+            return (null, "it is not complete");
         }
     }
 
@@ -67,9 +80,15 @@ internal sealed class JsonQueries : IQueryLanguage
                 return null;
             }
             // Objects and texts are read when the path comes to them.
-            catch (Exception e) when (e is ArgumentException or InvalidOperationException)
+            catch (Exception e)
+                when (e is ArgumentException or InvalidOperationException or TargetInvocationException)
             {
                 return "the JSON has a name twice in one object, or a text that is invalid Unicode";
+            }
+            // The library compares numbers as decimals.
+            catch (Exception e) when (e is FormatException or OverflowException)
+            {
+                return "a filter cannot compare a number above 7.9e28";
             }
         }
     }
