@@ -1,4 +1,10 @@
 using System.Runtime.Versioning;
+using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Journals;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Journals;
 using Hyperscale.Det.Sim.Journals;
@@ -41,6 +47,27 @@ public sealed class JournalFileTests : IDisposable
 
         Assert.Contains(
             "size limit", Replay($"{Journal}.old").Starts.Single().Ending, StringComparison.Ordinal);
+        Assert.Equal(2, Replay(Journal).Starts.Single().EqualStates);
+    }
+
+    [Fact]
+    public async Task A_journal_ends_before_a_job_with_a_secret()
+    {
+        var job = JobSpecReader.Read(
+            """
+            { "name": "a", "variables": { "a": { "value": "hunter2", "secret": true } }, "workflows": [{
+              "name": "a", "kind": "http", "duration": 1, "rate": 1, "http": { "url": "http://a/${a}" } }] }
+            """u8.ToArray(), null, [])!;
+        var reserve = new Message.ReserveSlot(new SlotKey(new JobId(0, 1), 0, 1), 1, job);
+        using (var writer = JournalWriter.Open(Journal, BytesMax, RecordedWorker.Id, _log)!)
+        {
+            RecordedWorker.Run(writer, steps: 2);
+            writer.Write(
+                new JournalEntry.Given(Instant.Zero, new NodeInput.Received(NodeId.Of("gate"), reserve)));
+        }
+
+        await _log.NextAsync("the node has a job with a secret");
+        Assert.Equal(-1, (await File.ReadAllBytesAsync(Journal)).AsSpan().IndexOf("hunter2"u8));
         Assert.Equal(2, Replay(Journal).Starts.Single().EqualStates);
     }
 
