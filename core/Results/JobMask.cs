@@ -30,6 +30,8 @@ public readonly record struct JobMask(string? Reader)
         IsMasked = true,
         Reason = ReasonOf(job.State, job.Reason),
         Slots = [.. job.Slots.Select(slot => Masked(slot, job.Spec))],
+        Before = Masked(job.Before, job.Spec.Before),
+        After = Masked(job.After, job.Spec.After),
         // These lines name the first request of each workflow, with the values of variables.
         Slo = job.Spec.Workflows.Any(HasValuesInUrl) ? [] : job.Slo,
     };
@@ -59,6 +61,13 @@ public readonly record struct JobMask(string? Reader)
             : text;
 
     private static string Whole(string text) => text == "" ? "" : Text;
+
+    private static OnceStatus? Masked(OnceStatus? steps, WorkflowSpec? spec) =>
+        steps is null || spec is null ? null : steps with
+        {
+            Reason = steps.State == OnceState.Failed ? Whole(steps.Reason) : WithoutDetail(steps.Reason),
+            Stats = steps.Stats is { } stats ? Masked(stats, spec) : null,
+        };
 
     private static SlotStatus Masked(SlotStatus slot, JobSpec spec) => slot with
     {

@@ -10,7 +10,7 @@ public sealed record JobFileUse(string Name, string Path)
     {
         var files = spec.Files;
         // The job keeps only the files that a workflow gets.
-        var needed = uses.Where(use => spec.Workflows.Any(workflow =>
+        var needed = uses.Where(use => spec.AllWorkflows.Any(workflow =>
             workflow.Kind != WorkflowKind.Http || workflow.Scenario?.Files.Contains(use.Name) == true));
         return needed.Where(use => files.All(file => file.Name != use.Name)).Select(use => new JobFault(
             use.Path,

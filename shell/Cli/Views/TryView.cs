@@ -19,7 +19,7 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
     private int _last = -1;
     private bool _hasFailed;
 
-    public void Begin() => Line($"workflow '{workflow.Name}'");
+    public void Begin() => Line(workflow.IsOnce ? workflow.Name : $"workflow '{workflow.Name}'");
 
     public void Show(SeenRequest seen)
     {

@@ -30,7 +30,8 @@ internal static class TryCommand
         var command = new DescribedCommand("try", "Send a job's requests once and show each of them", """
             One user goes once through the steps of each workflow of kind http, with the code that makes the
             load, and without a cluster. The command prints each request and answer, each check, what was
-            extracted, and a curl command for a step that fails. --verbose prints long bodies in full.
+            extracted, and a curl command for a step that fails. --verbose prints long bodies in full. The
+            job's before steps come first, and its after steps last.
 
             The output has passwords and cookies as they were sent; only secret variables are shown as ***.
             The exit code is 6 if a step failed. If the job uses ${TARGET} and there is no --target, the
@@ -60,18 +61,36 @@ internal static class TryCommand
         var spec = file.Read(order.Target ?? target?.Url, context);
         var chosen = Chosen(spec, order.Workflow);
         if (target is not null) context.Out.WriteLine($"target: {target.Url}, started for this try");
-        var failed = 0;
-        foreach (var index in chosen)
-        {
-            var workflow = spec.Workflows[index];
-            if (workflow.Kind != WorkflowKind.Http)
-                context.WriteError($"workflow '{workflow.Name}' is not tried: it runs a program");
-            else if (!await TryAsync(spec, index, order, context, interrupts.Asked)) failed++;
-        }
-
+        var failed = await TryJobAsync(spec, chosen, order, context, interrupts.Asked);
         context.Out.WriteLine(
             failed == 0 ? "passed: no step failed" : $"failed: {Figures.Counted(failed, "step")} failed");
         return (int)(failed == 0 ? ExitCode.Ok : ExitCode.ThresholdCrossed);
+    }
+
+    /// <returns>How many steps failed.</returns>
+    private static async Task<int> TryJobAsync(
+        JobSpec spec, List<int> chosen, Order order, CliContext context, CancellationToken interrupted)
+    {
+        if (spec.Before is { } before)
+        {
+            var once = new OnceRun(before.Scenario!);
+            if (!await TryAsync(before, 0, order, context, interrupted, once)) return 1;
+            spec = spec with { Given = once.Values };
+        }
+
+        var failed = 0;
+        foreach (var index in chosen)
+        {
+            var workflow = SharedValues.WorkflowOf(spec, index);
+            if (workflow.Kind != WorkflowKind.Http)
+                context.WriteError($"workflow '{workflow.Name}' is not tried: it runs a program");
+            else if (!await TryAsync(workflow, index, order, context, interrupted)) failed++;
+        }
+
+        if (spec.After is { } after
+            && !await TryAsync(after with { Given = spec.Given }, 0, order, context, interrupted))
+            failed++;
+        return failed;
     }
 
     /// <summary>The workflows to try, each after those that it depends on.</summary>
@@ -100,10 +119,10 @@ internal static class TryCommand
     }
 
     private static async Task<bool> TryAsync(
-        JobSpec spec, int index, Order order, CliContext context, CancellationToken interrupted)
+        WorkflowSpec workflow, int index, Order order, CliContext context, CancellationToken interrupted,
+        OnceRun? before = null)
     {
         var folder = Path.GetDirectoryName(Path.GetFullPath(order.File))!;
-        var workflow = SharedValues.WorkflowOf(spec, index);
         workflow = workflow with { Scenario = WithoutWaits(workflow.Scenario, order.Thinks) };
         var once = WorkloadOrders.HttpOrderOf(workflow, index, datacenter: 0) with
         {
@@ -123,14 +142,19 @@ internal static class TryCommand
             await WarmUp.RunAsync(once);
             view.Begin();
             await load.RunAsync(stopping.Token);
-            return interrupted.IsCancellationRequested
-                ? throw new CliException(ExitCode.JobCancelled, "interrupted")
-                : view.End(load.Snapshot().Stats);
+            if (interrupted.IsCancellationRequested)
+                throw new CliException(ExitCode.JobCancelled, "interrupted");
+            var stats = load.Snapshot().Stats;
+            if (!view.End(stats)) return false;
+            if (before?.FaultOf(stats) is not { } refused) return true;
+            context.WriteError(refused);
+            return false;
         }
 
         void Show(SeenRequest seen)
         {
-            view.Show(seen);
+            before?.Take(seen);
+            view.Show(before?.Masked(seen) ?? seen);
             // The run is over, and nobody wants to see the user think.
             if (seen.Error is not null) stopping.Cancel();
         }
