@@ -30,6 +30,7 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         _last = seen.Step;
         ShowRequest(seen);
         ShowAnswer(seen);
+        if (seen.Phases.Count > 0) Line($"  time: {string.Join(", ", seen.Phases.Select(Words))}");
         foreach (var rule in seen.Rules) Line($"  {rule.Name}: {Words(rule)}");
         if (seen.Error is not null) ShowError(seen);
         else if (_steps.Count > 0 && _steps[seen.Step].Think is { } think && !IsRedirect(seen))
@@ -58,6 +59,9 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         !rule.Holds ? $"expected {rule.Expected}, got {rule.Actual}"
         : rule.Name.StartsWith("extract ", StringComparison.Ordinal) ? $"\"{rule.Actual}\""
         : "ok";
+
+    private static string Words((Phase Phase, Duration Length) one) =>
+        $"{PhaseNames.Of(one.Phase)} {Figures.Milliseconds(one.Length.Nanoseconds / 1_000_000m)} ms";
 
     // Names the steps before this one that sent nothing.
     private void Pass(int step)
@@ -103,8 +107,11 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
             Line("  curl says why. For a certificate of your own, set tls.ca or tls.unchecked in the job");
         if (seen.Method == "") return;
         var timeout = _steps.Count == 0 ? workflow.Http!.Timeout : _steps[seen.Step].Request.Timeout;
-        Line("  send this request again with:");
-        context.Out.WriteLine($"    {CurlLine.Of(seen, workflow.Scenario, folder, timeout)}");
+        var curl = CurlLine.Of(seen, workflow.Scenario, folder, timeout);
+        Line(JobSecrets.In(workflow.Scenario).Any() && curl.Contains(JobMask.Text, StringComparison.Ordinal)
+            ? $"  put the secrets in place of {JobMask.Text}, and send this request again with:"
+            : "  send this request again with:");
+        context.Out.WriteLine($"    {curl}");
     }
 
     private void Body(string mark, string text, long bytes)
