@@ -117,6 +117,11 @@ public static class EveryField
               ]
             },
             {
+              "name": "session", "kind": "http", "vus": 1, "iterations": 2,
+              "setup": [{ "url": "${TARGET}/" }], "setupAgain": { "after": "1m", "status": [401] },
+              "steps": [{ "choose": [{ "weight": 1, "steps": [{ "url": "${TARGET}/a" }] }] }]
+            },
+            {
               "name": "rates", "kind": "http", "rate": 1, "dependsOn": ["steps"], "pause": "1s",
               "stages": [{ "duration": "10s", "rate": 2 }], "steps": [{ "url": "${TARGET}/" }]
             },

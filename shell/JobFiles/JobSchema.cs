@@ -32,7 +32,13 @@ internal sealed class JobSchema(Utf8JsonWriter json)
             json.WriteStartObject();
             json.WriteString("$schema", Draft);
             json.WriteString("title", "A job of Hyperscale.Det");
-            new JobSchema(json).WriteValue(EveryField.Shape(), "", isRequired: true);
+            var (schema, job) = (new JobSchema(json), EveryField.Shape());
+            schema.WriteValue(job, "", isRequired: true);
+            json.WriteStartObject("definitions");
+            json.WriteStartObject("step");
+            schema.WriteValue(job.Step, "steps", isRequired: true);
+            json.WriteEndObject();
+            json.WriteEndObject();
             json.WriteEndObject();
         }
 
@@ -52,7 +58,8 @@ internal sealed class JobSchema(Utf8JsonWriter json)
         {
             WriteRange(shape.RangeOf(JobFileTypes.List), "minItems", "maxItems");
             json.WriteStartObject("items");
-            WriteValue(shape.Each!, place, isRequired: true);
+            if (shape.Each == shape.Step) json.WriteString("$ref", "#/definitions/step");
+            else WriteValue(shape.Each!, place, isRequired: true);
             json.WriteEndObject();
         }
 

@@ -14,6 +14,14 @@ public sealed class JobFileShape
     private readonly SortedMap<JobFileTypes, (decimal Min, decimal Max)> _ranges = [];
     private int _opened;
 
+    public JobFileShape() => Step = new JobFileShape(null);
+
+    private JobFileShape(JobFileShape? step) => Step = step ?? this;
+
+    /// <summary>A step of the same job file. It is the same in every list of steps, and can hold such
+    /// lists.</summary>
+    public JobFileShape Step { get; }
+
     public JobFileTypes Types { get; private set; }
 
     /// <summary>The only texts that are allowed; empty for any.</summary>
@@ -53,12 +61,16 @@ public sealed class JobFileShape
     {
         _opened++;
         _known.AddRange(known.Except(_known).ToList());
-        foreach (var name in known) _fields.TryAdd(name, new JobFileShape());
+        foreach (var name in known)
+        {
+            var hasSteps = name is "steps" or "setup" or "before" or "after";
+            _fields.TryAdd(name, new JobFileShape(Step) { Each = hasSteps ? Step : null });
+        }
     }
 
     internal void Require(string name) => _required[name] = _required.GetValueOrDefault(name) + 1;
 
-    internal JobFileShape Item() => Each ??= new JobFileShape();
+    internal JobFileShape Item() => Each ??= new JobFileShape(Step);
 
     internal JobFileShape Inner(string name) => _fields.GetValueOrDefault(name) ?? Item();
 }

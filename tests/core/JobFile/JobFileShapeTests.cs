@@ -37,14 +37,16 @@ public sealed class JobFileShapeTests
         Assert.Null(workflow.Field("cors"));
     }
 
-    private static string Listed(JobFileShape shape) => string.Join(", ", Unseen(shape, "$"));
+    private static string Listed(JobFileShape shape) =>
+        string.Join(", ", Unseen(shape, "$").Concat(Unseen(shape.Step, "a step")));
 
     private static IEnumerable<string> Unseen(JobFileShape shape, string path)
     {
         if (shape.Types == JobFileTypes.None) return [path];
         var isOpen = shape.Types.HasFlag(JobFileTypes.List)
             || (shape.Types.HasFlag(JobFileTypes.Object) && shape.Known.Count == 0);
-        var each = !isOpen ? [] : shape.Each is { } one ? Unseen(one, $"{path}[]") : [$"{path}[]"];
+        var each = !isOpen || shape.Each == shape.Step ? []
+            : shape.Each is { } one ? Unseen(one, $"{path}[]") : [$"{path}[]"];
         return [.. shape.Known.SelectMany(name => Unseen(shape.Field(name)!, $"{path}.{name}")), .. each];
     }
 }

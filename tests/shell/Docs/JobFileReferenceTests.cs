@@ -89,7 +89,8 @@ public sealed class JobFileReferenceTests
         JobFileShape shape, JsonNode? at, string table)
     {
         if (at is JsonArray list && shape.Types.HasFlag(JobFileTypes.List))
-            return list.SelectMany(item => ObjectsIn(shape.Each!, item, table));
+            return list.SelectMany(item =>
+                ObjectsIn(shape.Each!, item, shape.Each == shape.Step ? "steps" : table));
         if (at is not JsonObject fields || !shape.Types.HasFlag(JobFileTypes.Object)) return [];
         var inner = fields.SelectMany(field => ObjectsIn(
             shape.Field(field.Key)!, field.Value, shape.Known.Count == 0 ? table : field.Key));
