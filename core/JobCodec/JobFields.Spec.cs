@@ -108,7 +108,7 @@ public static partial class JobFields
         if (workflow.Ramp is { } ramp) writer.Number(12, ramp.Nanoseconds);
         // Field 7 holds whole rates only.
         if (workflow.Rate is { IsWhole: false } decimals) writer.Number(13, decimals.Thousandths);
-        if (workflow.Scenario is { } scenario) Write(writer, scenario);
+        WriteScenario(writer, workflow);
         foreach (var stage in workflow.Stages) writer.Nested(15, stage, LoadStage.Write);
         if (workflow.MaxVus is { } most) writer.Number(16, most);
         if (workflow.WarmUp is { } warmUp) writer.Number(17, warmUp.Nanoseconds);
@@ -128,12 +128,15 @@ public static partial class JobFields
         writer.Number(20, workflow.Part.Count);
     }
 
-    private static void Write(FieldWriter writer, ScenarioSpec scenario)
+    // The scenario goes into the oldest field whose readers all understand the workflow: 14, 23 or 29.
+    private static void WriteScenario(FieldWriter writer, WorkflowSpec workflow)
     {
-        var text = ScenarioText.Of(scenario);
-        var suitsOlderNodes = ScenarioText.SuitsOlderNodes(scenario, text);
-        writer.Bytes(14, suitsOlderNodes ? text : ScenarioText.ForOlderNodes);
-        if (!suitsOlderNodes) writer.Bytes(23, text);
+        var (scenario, isNew) = (workflow.Scenario, SessionSyntax.IsUsedBy(workflow));
+        if (scenario is null && !isNew) return;
+        var text = scenario is null ? [] : ScenarioText.Of(scenario);
+        var field = isNew ? 29 : ScenarioText.SuitsOlderNodes(scenario!, text) ? 14 : 23;
+        if (field != 14) writer.Bytes(14, ScenarioText.ForOlderNodes);
+        writer.Bytes(field, text);
         // Any other seed says so by itself.
         if (scenario is { RepeatsUuids: true, Seed: JobDefaults.Seed }) writer.Flag(24, true);
     }

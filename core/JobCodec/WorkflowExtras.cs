@@ -14,7 +14,7 @@ internal sealed class WorkflowExtras
     private readonly List<JobFileRef> _files = [];
     private readonly List<ValueLane> _lanes = [];
     private ScenarioSpec? _scenario;
-    private ScenarioSpec? _newerScenario;
+    private int _scenarioField;
     private bool _repeatsUuids;
     private bool _keepsFailures = true;
     private bool _restartsOnRetry;
@@ -33,7 +33,7 @@ internal sealed class WorkflowExtras
     {
         switch (field)
         {
-            case 14: _scenario = ReadScenario(ref reader); break;
+            case 14 or 23 or 29: ReadScenario(ref reader, field); break;
             case 15: reader.Element("stages", _stages, JobLimits.StagesMax, LoadStage.Read); break;
             case 16: _maxVus = reader.Integer("maxVus", 1, JobLimits.VusMax); break;
             case 17: _warmUp = JobFields.ReadDuration(ref reader, "warmUp"); break;
@@ -45,7 +45,6 @@ internal sealed class WorkflowExtras
             case 21: _datacenters = reader.Integer("datacenters", 1, JobLimits.DatacentersMax); break;
             case 30: _tool = reader.Nested("tool", ToolSpec.Read); break;
             case 22: reader.Element("files", _files, FileLimits.FilesMax, JobFileRef.Read); break;
-            case 23: _newerScenario = ReadScenario(ref reader); break;
             case 24: _repeatsUuids = reader.Flag("repeatsUuids"); break;
             case 25: _keepsFailures = reader.Flag("failureSamples"); break;
             case 26: reader.Element("lanes", _lanes, 2 * JobLimits.VariablesMax, ReadLane); break;
@@ -60,7 +59,7 @@ internal sealed class WorkflowExtras
 
     public WorkflowSpec AddTo(WorkflowSpec workflow) => workflow with
     {
-        Scenario = (_newerScenario ?? _scenario) is { } scenario
+        Scenario = _scenario is { } scenario
             ? scenario with { RepeatsUuids = scenario.RepeatsUuids || (_repeatsUuids && scenario.HasUuids) }
             : null,
         KeepsFailures = _keepsFailures,
@@ -80,11 +79,15 @@ internal sealed class WorkflowExtras
         Files = _files,
     };
 
-    private static ScenarioSpec? ReadScenario(ref FieldReader reader)
+    // The newest of the fields counts; the others are for older nodes. The newest can say "no scenario".
+    private void ReadScenario(ref FieldReader reader, int field)
     {
-        var scenario = ScenarioText.Read(reader.Bytes("scenario", ScenarioText.BytesMax), out var fault);
-        if (scenario is null) reader.Fail($"scenario: {fault}");
-        return scenario;
+        var text = reader.Bytes("scenario", ScenarioText.BytesMax);
+        if (field < _scenarioField) return;
+        (_scenario, _scenarioField) = (null, field);
+        if (field == 29 && text.IsEmpty) return;
+        _scenario = ScenarioText.Read(text, out var fault);
+        if (_scenario is null) reader.Fail($"scenario: {fault}");
     }
 
     private static ValueLane? ReadLane(ref FieldReader reader)

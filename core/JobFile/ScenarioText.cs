@@ -12,8 +12,8 @@ public static class ScenarioText
     // With its values and with all that steps share written out, it can be longer than the job file.
     internal const int BytesMax = 4 * JobLimits.SpecBytesMax;
 
-    /// <summary>Nodes of protocol 4.2 get this in place of a scenario that they would refuse or misread. Its
-    /// file is missing, so their workers fail the workflow with its name and send nothing.</summary>
+    /// <summary>Older nodes get this in place of a scenario that they would refuse or misread. Its file is
+    /// missing, so their workers fail the workflow with its name and send nothing.</summary>
     internal static ReadOnlySpan<byte> ForOlderNodes => """
         {"data":{"a":"this job needs a newer release on every node.csv"},"steps":[{"url":"${a.url}"}]}
         """u8;

@@ -21,10 +21,10 @@ internal sealed partial class PeerReleases
     // The one that resumes loads, takes handovers, and stops loads without a gate.
     private const int Resuming = 4;
 
-    private readonly SortedMap<NodeId, int> _minors = [];
+    // The one that knows setups, secrets, iterations, queries, streams, proxies and phases.
+    private const int Sessions = 5;
 
-    private NodeId? AnyOlder => _minors.Where(release => release.Value < WebSockets)
-        .Select(release => (NodeId?)release.Key).FirstOrDefault();
+    private readonly SortedMap<NodeId, int> _minors = [];
 
     /// <summary>A node told its minor version.</summary>
     public void Hear(NodeId node, int minor) => _minors[node] = minor;
@@ -40,15 +40,16 @@ internal sealed partial class PeerReleases
     /// <summary>Why the job has to wait for the end of the upgrade; null if it does not.</summary>
     public string? WhyWait(JobSpec spec)
     {
-        if (!spec.Workflows.Any(workflow => workflow.UsesWebSockets)) return null;
-        return AnyOlder is { } node
+        if (OlderThan(Sessions) is { } older && SessionSyntax.IsUsedBy(spec))
+            return $"{older} runs an older release, which does not know all fields of this job; "
+                + "upgrade it first";
+        return OlderThan(WebSockets) is { } node && spec.Workflows.Any(workflow => workflow.UsesWebSockets)
             ? $"{node} runs an older release, which does not know WebSockets; upgrade it first"
             : null;
     }
 
     /// <summary>A node that told of a release that starts every retry again; null if none did.</summary>
-    public NodeId? OneThatRestarts => _minors.Where(release => release.Value < Resuming)
-        .Select(release => (NodeId?)release.Key).FirstOrDefault();
+    public NodeId? OneThatRestarts => OlderThan(Resuming);
 
     /// <summary>Whether the manager reads an entry about a handover as we do. One that was not heard yet
     /// counts as older, because its ledger would differ from ours.</summary>
@@ -71,7 +72,14 @@ internal sealed partial class PeerReleases
     /// load.</summary>
     public Message ForAll(Message message) =>
         message is Message.AttemptFinished { Outcome.IsJudged: true } finished
-        && AnyOlder is not null
+        && OlderThan(WebSockets) is not null
             ? finished with { Outcome = finished.Outcome with { IsJudged = false } }
             : message;
+
+    private NodeId? OlderThan(int minor)
+    {
+        foreach (var (node, told) in _minors)
+            if (told < minor) return node;
+        return null;
+    }
 }
