@@ -34,14 +34,16 @@ public static class JobSpecReader
     /// that its <c>files</c> describe.</summary>
     /// <param name="urls">Also gets the URLs that the job sends load to, as far as their hosts are
     /// known.</param>
+    /// <param name="queries">Checks JSON paths and CSS selectors; null to take them as they are.</param>
     public static JobSpec? Read(
         ReadOnlyMemory<byte> utf8Json,
         string? target,
         List<JobFault> faults,
         List<JobNote> notes,
         List<JobFileUse> files,
-        List<JobUrlUse>? urls = null) =>
-        Read(utf8Json, target, new JobFileFindings(faults, notes, files, urls), null);
+        List<JobUrlUse>? urls = null,
+        IAnswerQueries? queries = null) =>
+        Read(utf8Json, target, new JobFileFindings(faults, notes, files, urls) { Queries = queries }, null);
 
     /// <param name="shape">Learns what a job file may contain; null to only read.</param>
     internal static JobSpec? Read(

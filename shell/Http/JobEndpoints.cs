@@ -7,6 +7,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Access;
+using Hyperscale.Det.Shell.Generator.Queries;
 using Hyperscale.Det.Shell.Json;
 using Microsoft.Net.Http.Headers;
 
@@ -99,7 +100,8 @@ internal sealed class JobEndpoints(
         body = BodyCharset.Decode(context.Request, body);
         var (faults, notes) = (new List<JobFault>(), new List<JobNote>());
         var (files, urls) = (new List<JobFileUse>(), new List<JobUrlUse>());
-        var spec = JobSpecReader.Read(body, target.Count == 0 ? null : target[0], faults, notes, files, urls);
+        var spec = JobSpecReader.Read(
+            body, target.Count == 0 ? null : target[0], faults, notes, files, urls, new AnswerQueries());
         if (options.AllowedTargets is { } allowed) faults.AddRange(JobUrlUse.Forbidden(urls, allowed));
         if (spec is not null) faults.AddRange(JobFileUse.Unlisted(files, spec));
         if (spec is null || faults.Count > 0)

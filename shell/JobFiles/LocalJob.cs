@@ -1,6 +1,7 @@
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Shell.Generator.Queries;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.JobFiles;
@@ -115,7 +116,7 @@ internal sealed class LocalJob
         var uses = new List<JobFileUse>();
         _urls.Clear();
         faults.AddRange(_unfilled);
-        var spec = JobSpecReader.Read(_filled, target, faults, notes, uses, _urls);
+        var spec = JobSpecReader.Read(_filled, target, faults, notes, uses, _urls, new AnswerQueries());
         // What the job describes itself is not read here: the gates have it.
         var described = spec?.Files ?? [];
         _local.Read([.. uses.Where(use => described.All(file => file.Name != use.Name))], faults);
