@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Hyperscale.Det.Shell.Generator.Http;
+using Hyperscale.Det.Shell.Generator.Http2;
 using Hyperscale.Det.Shell.Generator.Plans;
 using Hyperscale.Det.Shell.Generator.WebSockets;
 using Hyperscale.Det.Shell.WorkloadPipe;
@@ -45,6 +47,14 @@ internal static class WarmUp
             });
         }
 
+        if (order.Scenario?.Contains("\"version\"", StringComparison.Ordinal) == true)
+        {
+            await LoadAsync(own with
+            {
+                Scenario = $$"""{ "http": { "version": "2" }, "steps": [{ "url": "{{own.Url}}" }] }""",
+            });
+        }
+
         await done.CancelAsync();
         await accepting;
     }
@@ -83,9 +93,15 @@ internal static class WarmUp
         // it.
         try
         {
-            int length;
+            var (length, isHttp2) = (0, false);
             while ((length = await socket.ReceiveAsync(buffer)) > 0 && buffer[0] != CloseFrame)
             {
+                if (isHttp2 |= buffer.AsSpan(0, length).StartsWith(Http2Session.Preface))
+                {
+                    await socket.SendAsync(FramesFor(buffer.AsSpan(0, length)));
+                    continue;
+                }
+
                 var request = Encoding.ASCII.GetString(buffer, 0, length).Split(KeyHeader);
                 await socket.SendAsync(request.Length == 1 ? answer : Accept(request[1].Split('\r')[0]));
                 // From then on, each answer is a message with a number in it.
@@ -96,6 +112,28 @@ internal static class WarmUp
         catch (SocketException)
         {
         }
+    }
+
+    private static ReadOnlyMemory<byte> FramesFor(ReadOnlySpan<byte> received)
+    {
+        var frames = new ByteBuffer();
+        if (received.StartsWith(Http2Session.Preface))
+        {
+            Setting.Write(frames, new Setting(Setting.MaxConcurrentStreams, 1));
+            received = received[Http2Session.Preface.Length..];
+        }
+
+        while (received.Length >= Frame.HeadBytes)
+        {
+            var frame = Frame.Read(received);
+            received = received[Math.Min(received.Length, Frame.HeadBytes + frame.Length)..];
+            if (frame.Type != FrameType.Headers) continue;
+            // Status 200, and "server: a" in the Huffman code.
+            Frame.Write(frames, FrameType.Headers, Frame.EndsHeaders, frame.Stream, [0x88, 0x76, 0x81, 0x1F]);
+            Frame.Write(frames, FrameType.Data, Frame.EndsStream, frame.Stream, "ok"u8);
+        }
+
+        return frames.Written;
     }
 
     private static byte[] Accept(string key) => Encoding.ASCII.GetBytes(

@@ -224,7 +224,7 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
     private void FallBack()
     {
         var link = _link!;
-        (_link, IsClosed, group.IsHttp1) = (null, true, true);
+        (_link, IsClosed, group.IsHttp1, link.Offer) = (null, true, true, HttpOffer.Http1);
         Dequeue().FallBack(link);
         PassOn();
     }

@@ -33,7 +33,7 @@ internal sealed partial class Http2Session
     public Http2Session(bool isTls, int receiveWindow = ReceiveWindow)
     {
         (_blocks, _receiveWindow) = (new RequestBlocks(isTls), receiveWindow);
-        _output.Add("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8);
+        _output.Add(Preface);
         Setting.Write(
             _output,
             new(Setting.EnablePush, 0),
@@ -42,6 +42,9 @@ internal sealed partial class Http2Session
         if (receiveWindow > FirstWindow)
             Frame.WriteNumbers(_output, FrameType.WindowUpdate, 0, receiveWindow - FirstWindow);
     }
+
+    /// <summary>What a client sends first.</summary>
+    public static ReadOnlySpan<byte> Preface => "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8;
 
     /// <summary>How many streams are open.</summary>
     public int Count => _open.Count;

@@ -121,9 +121,6 @@ internal sealed class LoadLoop(
         return connection;
     }
 
-    public LoadConnection? AddConnection(Origin origin, LoadUser user, bool isHttp2, LoadConnection? old) =>
-        AddConnection(origin, user, isHttp2 ? new Http2Options(1, false) : null, old);
-
     /// <summary>Wakes the user at an instant, unless the load is over by then.</summary>
     public void Sleep(LoadUser user, long until) => _thinking.Enqueue(user, until);
 
