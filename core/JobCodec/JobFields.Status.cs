@@ -20,7 +20,7 @@ public static partial class JobFields
         if (status.Ended is { } ended) writer.Number(7, ended.UnixMilliseconds);
         var outcomes = status.Slots.Where(slot => slot.Outcome is not null).Select(slot => slot.Outcome!);
         var share = SlotOutcome.OutputShare(outcomes, JobLimits.StatusOutputBytesMax);
-        WriteWithin(writer, JobLimits.StatusBytesMax, Whole, change =>
+        WriteWithin(writer, JobLimits.StatusBytesMax, Judged(status.Spec.Thresholds), change =>
         {
             foreach (var slot in status.Slots)
             {
