@@ -12,7 +12,7 @@ public static class AllCheckers
         new CoreConservation(),
         new AttemptOnce(),
         new OneDatacenter(),
-        new DependenciesFirst(),
+        .. OfOrder(),
         new PartsApart(),
         new FilesFirst(),
         new LeasedWork(),
@@ -65,6 +65,9 @@ public static class AllCheckers
         new OnePrimary(), new OneLease(), new ReplicasRise(), new RealAcknowledgements(), new SteadyIsQuiet(),
         new QuickRecovery(), new ReplicasRest(), new TrueReadiness(),
     ];
+
+    private static Checker[] OfOrder() =>
+        [new DependenciesFirst(), new LoadBetweenSteps(), new SameValues(), new StepsOnce()];
 
     private static Checker[] OfRetries() =>
         [new RetryBudgets(), new Backoff(), new LoadResumes(), new QuickHandover()];

@@ -94,8 +94,8 @@ public sealed class BestEffort() : Checker("best-effort", CheckerViews.Steps | C
     public void Take(LedgerJob job)
     {
         // The deadline counts from when enough datacenters have started. The job may wait just as long before
-        // that.
-        if (IsClockSteady && job.Terms.Deadline is { } deadline)
+        // that. Steps before and after the load have deadlines of their own.
+        if (IsClockSteady && job is { Once: null, Terms.Deadline: { } deadline })
             _deadlines.Add(job.Id, deadline + MaxWaitOf(job));
     }
 
@@ -107,8 +107,11 @@ public sealed class BestEffort() : Checker("best-effort", CheckerViews.Steps | C
         var min = isEnabled
             ? Math.Clamp(MinDcsOf(job.Spec), 1, job.Slots.Count)
             : job.Slots.Count;
-        var completed = job.Slots.Count(slot => slot.Outcome?.State == SlotState.Completed);
-        var open = job.Slots.Count(slot => slot.Outcome is null);
+        // A job that waits for its after steps takes further outcomes, but its verdict stands.
+        var late = job.Once?.Verdict?.Unreported ?? [];
+        var outcomes = job.Slots.Select(slot => late.Contains(slot.Slot) ? null : slot.Outcome).ToList();
+        var completed = outcomes.Count(outcome => outcome?.State == SlotState.Completed);
+        var open = outcomes.Count(outcome => outcome is null);
         var isWaiting = job.Spec.BestEffort is { WaitForAll: true };
         var reason = open == 0 ? CompletionReason.AllDcsReported
             : isEnabled && completed >= min && (!isWaiting || IsDue(job))

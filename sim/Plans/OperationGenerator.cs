@@ -21,6 +21,7 @@ internal static class OperationGenerator
             var submit = operations.Count;
             var job = WithRaces(seed, i, WithParts(seed, topology, JobOf(i, topology, rng)));
             job = WithTargets(seed, WithLists(seed, topology, job));
+            if (profile.HasOnceSteps) job = OncePlans.AddTo(job, seed);
             operations.Add(new PlannedOperation.Submit(at, client, job, Watches: rng.Chance(3, 4)));
             var after = at + (rng.Chance(1, 2)
                 ? rng.Between(Duration.FromMilliseconds(1), Duration.FromMilliseconds(200))

@@ -64,6 +64,14 @@ public sealed record PlannedJob(
     /// them.</summary>
     public bool UsesWebSocket { get; init; }
 
+    /// <summary>How long its <c>before</c> steps take; null without any.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Duration? Before { get; init; }
+
+    /// <summary>How long its <c>after</c> steps take; null without any.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Duration? After { get; init; }
+
     /// <summary>Host name of its target.</summary>
     public string Target { get; init; } = PlannedTarget.StandardHost;
 
@@ -71,7 +79,9 @@ public sealed record PlannedJob(
     [JsonIgnore]
     public PlannedJob Other => this with { Name = Name + "-other" };
 
-    public JobSpec ToSpec() => new(
+    public JobSpec ToSpec() => OncePlans.AddTo(LoadSpec(), this);
+
+    private JobSpec LoadSpec() => new(
         Name,
         new DatacenterChoice(Datacenters, Preferred, Only),
         RetryBudget,

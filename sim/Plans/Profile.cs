@@ -47,6 +47,9 @@ public sealed record Profile(
     /// <summary>Whether jobs bring files.</summary>
     public bool HasFiles { get; init; }
 
+    /// <summary>Whether jobs have steps before and after their load.</summary>
+    public bool HasOnceSteps { get; init; }
+
     /// <summary>Whether gates move ended jobs to files.</summary>
     public bool HasArchive { get; init; }
 
@@ -206,6 +209,13 @@ public sealed record Profile(
         HasFiles = true,
     };
 
+    public static readonly Profile Once = Smoke with
+    {
+        Name = "once",
+        About = "small clusters whose jobs have steps before and after their load",
+        HasOnceSteps = true,
+    };
+
     public static readonly Profile Upgrade = Smoke with
     {
         Name = "upgrade",
@@ -358,14 +368,14 @@ public sealed record Profile(
     public static IReadOnlyList<Profile> All =>
     [
         Smoke, Swarm, Liveness, Performance, Users, Files, Upgrade, Rollback, Harsh, Beyond, Metastable,
-        Large, Archive, Ledgers, OneFault, Guards,
+        Large, Archive, Ledgers, OneFault, Guards, Once,
     ];
 
     /// <summary>The seeds that CI runs, each from 1.</summary>
     public static IReadOnlyList<(Profile Profile, int Seeds)> InCi =>
     [
         (Smoke, 100), (Swarm, 30), (Users, 40), (Harsh, 40), (Archive, 10), (Ledgers, 80), (OneFault, 60),
-        (Guards, 60),
+        (Guards, 60), (Once, 40),
     ];
 
     /// <summary>The variant of a seed, with this profile's name and families.</summary>

@@ -173,8 +173,8 @@ public sealed class ProcessTable(World world)
         process.End(world.Now, exitCode, fault, stats);
         world.Checks.OnProcessEnded(process);
         _running[process.Host.Place.Index].Remove(process);
-        process.Host.Post(new NodeInput.WorkloadExited(
-            process.Attempt, exitCode, stats, ReadOnlyMemory<byte>.Empty, fault)
+        var output = process.Workflow.IsOnce && exitCode == 0 ? GivenValue.Encode(process.Extracted) : null;
+        process.Host.Post(new NodeInput.WorkloadExited(process.Attempt, exitCode, stats, output, fault)
         {
             Recent = recent,
         });

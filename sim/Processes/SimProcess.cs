@@ -69,6 +69,10 @@ public sealed class SimProcess(
     /// <summary>How many requests its last report included.</summary>
     public long RequestsTold { get; internal set; }
 
+    /// <summary>What it extracts if it succeeds: another value in each attempt of <c>before</c>.</summary>
+    public IReadOnlyList<GivenValue> Extracted =>
+        Workflow.IsOnce ? [new GivenValue("token", $"{Attempt}")] : [];
+
     public bool IsRunning => EndedAt == Instant.Never;
 
     public void End(Instant at, int? exitCode, string? fault, RunStats? told = null) =>

@@ -31,11 +31,12 @@ public sealed partial class JobLedger
 
         var (id, spec) = (new JobId(entry.Group, entry.Op), job.Spec);
         var stored = Specs.Store(new JobSpec(
-            spec.Name, spec.Datacenters with { Count = 1 }, null, null, null, null, [],
-            [job.AwaitsBefore ? spec.Before! : spec.After!]));
+            spec.Name, spec.Datacenters with { Count = 1 }, spec.RetryBudget, spec.RetryBudgetPerWorkflow,
+            BestEffort: null, Slo: null, [], [job.AwaitsBefore ? spec.Before! : spec.After!]));
+        var terms = _terms.Of(job.Terms with { MinDcs = 1, Deadline = null });
         Put(new LedgerJob(
             id, stored, entry.Stamp, JobState.Accepted, Unplaced, null, null, entry.Op, stored.Bytes.Length,
-            [LedgerSlot.Fresh(0, entry.Stamp)], null, _terms.Of(job.Terms with { MinDcs = 1, Deadline = null }))
+            [LedgerSlot.Fresh(0, entry.Stamp)], Key: null, terms)
         { Since = entry.Stamp, Parent = job.Id });
         var running = job.Once!.With(new OnceStatus(OnceState.Running, ""), id);
         Put(job.With(running, entry.Op) with { Reason = job.AwaitsBefore ? BeforeRuns : AfterRuns });
@@ -52,7 +53,9 @@ public sealed partial class JobLedger
             return;
         }
 
-        var once = job.Once! with { Verdict = new LoadVerdict(state, JobLimits.Clip(reason)) };
+        var unreported = job.Slots.Where(slot => slot.Outcome is null).Select(slot => slot.Slot);
+        var verdict = new LoadVerdict(state, JobLimits.Clip(reason), [.. unreported]);
+        var once = job.Once! with { Verdict = verdict };
         Settle(job.With(once, entry.Op).In(JobState.Cancelling, reason, entry.Stamp), entry, false);
     }
 
@@ -102,9 +105,10 @@ public sealed partial class JobLedger
         if (slot.Stage == SlotStage.Starting)
             return (status with { Reason = $"{slot.Datacenter} did not report; some may have run" }, []);
         if (slot.Outcome?.Workflows is not [var result, ..])
-            return (child.IsCancelling ? new OnceStatus(OnceState.Skipped, "the job was cancelled") : status, []);
+            return (child.IsCancelling ? new(OnceState.Skipped, "the job was cancelled") : status, []);
 
-        status = status with { Worker = result.Worker, Attempts = result.Attempts, Stats = NumbersOf(result) };
+        var stats = NumbersOf(result);
+        status = status with { Worker = result.Worker, Attempts = result.Attempts, Stats = stats };
         if (result.Outcome.State != AttemptState.Completed)
             return (status with { Reason = result.Outcome.Reason }, []);
         return (givesValues ? GivenValue.Decode(result.Outcome.Output.Span) : []) is { } given
@@ -175,7 +179,7 @@ public sealed partial class JobLedger
         if (job.Once is not { } once) return;
         Invariant.Holds(!job.AwaitsBefore || job.Slots.All(slot => slot.Stage == SlotStage.Unassigned));
         Invariant.Holds(!job.IsEnded || once.Given.Count == 0);
-        Invariant.Holds(!job.IsEnded || once is { Before: not { IsOpen: true }, After: not { IsOpen: true } });
+        Invariant.Holds(!job.IsEnded || !(job.AwaitsBefore || once.After is { IsOpen: true }));
     }
 
     /// <summary>Whether a parent and its child name each other.</summary>

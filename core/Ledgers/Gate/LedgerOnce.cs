@@ -40,7 +40,10 @@ public sealed partial record LedgerOnce([Field(1)] OnceStatus? Before, [Field(2)
 }
 
 /// <summary>How the load of a job has ended.</summary>
+/// <param name="Unreported">The slots that had no outcome then. A later one changes no verdict.</param>
 [Encoded]
 public sealed partial record LoadVerdict(
     [Field(1)] JobState State,
-    [Field(2, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason);
+    [Field(2, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason,
+    [Field(3, CountMax = JobLimits.DatacentersMax, Max = JobLimits.DatacentersMax - 1)]
+    IReadOnlyList<int> Unreported);

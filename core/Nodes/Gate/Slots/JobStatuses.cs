@@ -112,7 +112,8 @@ internal sealed class JobStatuses(
             IsUnheard = workflows.Count == 0 && (job.LacksNumbersOf(slot)
                 ? job.IsEnded || job.IsCancelling || silence is not null || IsInherited(work)
                 : job.IsRestored && slot.Stage == SlotStage.Unassigned),
-            IsLate = slot.Outcome is not null && slot.Since > job.Ended,
+            IsLate = slot.Outcome is not null
+                && (slot.Since > job.Ended || job.Once?.Verdict?.Unreported.Contains(slot.Slot) == true),
         };
     }
 

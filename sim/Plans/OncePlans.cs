@@ -1,0 +1,43 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
+
+namespace Hyperscale.Det.Sim.Plans;
+
+/// <summary>Gives jobs steps that run once, before and after their load.</summary>
+internal static class OncePlans
+{
+    public static PlannedJob AddTo(PlannedJob job, ulong seed)
+    {
+        var rng = Rng.Stream(seed, "before and after", job.Name);
+        return job with { Before = Length(), After = Length() };
+
+        Duration? Length() =>
+            rng.Chance(3, 4) ? rng.Between(Duration.FromMilliseconds(10), Duration.FromSeconds(3)) : null;
+    }
+
+    /// <summary>Gives the http workflows steps, because only steps get the values of <c>before</c>.</summary>
+    public static JobSpec AddTo(JobSpec spec, PlannedJob job) => job is { Before: null, After: null }
+        ? spec
+        : spec with
+        {
+            Before = StepsOf("before", job.Before, job.Target),
+            After = StepsOf("after", job.After, job.Target),
+            Workflows = [.. spec.Workflows.Select(WithStep)],
+        };
+
+    private static WorkflowSpec? StepsOf(string name, Duration? length, string target)
+    {
+        if (length is not { } time) return null;
+        var steps = new PlannedWorkflow(WorkflowKind.Http, Cores: 1, time, Duration.FromSeconds(2), []);
+        var workflow = WithStep(steps.ToSpec(0, target));
+        return workflow with { Name = name, Vus = 1, IsOnce = true, RestartsOnRetry = true };
+    }
+
+    private static WorkflowSpec WithStep(WorkflowSpec workflow)
+    {
+        if (workflow is not { Http: { } http, Scenario: null }) return workflow;
+        var request = new RequestSpec("GET", TextTemplate.Literal(http.Url), [], null, [], http.Timeout);
+        return workflow with { Scenario = new ScenarioSpec([new StepSpec("get", request)], [], [], Seed: 1) };
+    }
+}
