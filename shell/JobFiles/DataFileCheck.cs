@@ -20,12 +20,13 @@ internal static class DataFileCheck
         JobSpec spec, IReadOnlyList<LocalFile> local, List<JobFault> faults, List<JobNote> notes)
     {
         var tables = new Dictionary<string, DataTable>();
-        foreach (var (index, workflow) in spec.Workflows.Index().Where(one => one.Item.Part.Index == 0))
+        var whole = Enumerable.Range(0, spec.Workflows.Count).Where(i => spec.Workflows[i].Part.Index == 0)
+            .Select(index => SharedValues.WorkflowOf(spec, index));
+        foreach (var workflow in whole.Prepend(spec.Before).Append(spec.After).OfType<WorkflowSpec>())
         {
             if (workflow.Scenario is not { } scenario) continue;
             foreach (var note in BodyNotes(scenario, local)) Add(notes, note);
-            var lanes = SharedValues.WorkflowOf(spec, index).Lanes;
-            foreach (var used in new ScenarioProgram(scenario, lanes).Tables)
+            foreach (var used in new ScenarioProgram(scenario, workflow.Lanes).Tables)
             {
                 var file = local.FirstOrDefault(file => file.Description.Name == used.Data.File);
                 if (file is null) continue;
