@@ -26,7 +26,7 @@ internal sealed class LimitBoundary
 
     /// <summary>The answer, once there is no next step.</summary>
     public LimitOutcome Outcome => Missed is not { } missed ? LimitOutcome.MaximumHolds
-        : At(missed)[^1] == StepVerdict.GeneratorLimit ? LimitOutcome.GeneratorLimit
+        : At(missed)[^1] == LoadVerdict.GeneratorLimit ? LimitOutcome.GeneratorLimit
         : Held is null ? LimitOutcome.NothingHolds
         : LimitOutcome.TargetLimit;
 
@@ -51,12 +51,12 @@ internal sealed class LimitBoundary
     }
 
     private (long Level, StepPurpose Purpose)? Confirmation(long level) =>
-        At(level) is [.., var before, var last] && before == StepVerdict.Held == (last == StepVerdict.Held)
+        At(level) is [.., var before, var last] && before == LoadVerdict.Held == (last == LoadVerdict.Held)
             ? null
             : (level, StepPurpose.Confirm);
 
     private bool IsDoubtful(long missed) =>
-        !At(missed).Contains(StepVerdict.Held)
+        !At(missed).Contains(LoadVerdict.Held)
         && _steps.SkipWhile(step => step.Level != missed).Count(step => step.Level < missed) >= HeldInRowMin;
 
     // The rungs are a third of each other. The last one only doubles, which saves a step of narrowing where
@@ -83,8 +83,8 @@ internal sealed class LimitBoundary
         return (level + (unit / 2)) / unit * unit;
     }
 
-    private bool Holds(long level) => At(level)[^1] == StepVerdict.Held;
+    private bool Holds(long level) => At(level)[^1] == LoadVerdict.Held;
 
-    private List<StepVerdict> At(long level) =>
+    private List<LoadVerdict> At(long level) =>
         [.. _steps.Where(step => step.Level == level).Select(step => step.Verdict)];
 }

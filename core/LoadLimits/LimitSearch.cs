@@ -34,6 +34,7 @@ public sealed partial class LimitSearch : IMachine<LimitInput, LimitEffect, Limi
     {
         LimitInput.Tick => OnTick(now, outbox),
         LimitInput.JobEnded ended => OnJobEnded(ended, now, outbox),
+        LimitInput.Interrupted => OnInterrupted(outbox),
         _ => throw new UnreachableException($"unhandled {input}"),
     };
 
@@ -61,18 +62,24 @@ public sealed partial class LimitSearch : IMachine<LimitInput, LimitEffect, Limi
 
         _isRunning = false;
         _number++;
-        if (Take(ended) is { } outcome)
-        {
-            var boundary = new LimitBoundary(_steps, _config);
-            outbox.Emit(new LimitEffect.Finish(outcome, boundary.Held, boundary.Missed));
-        }
-        else
-        {
-            // The target has rested since the job ended, also while no client was there.
-            var rested = Duration.Longer(ended.Ago ?? Duration.Zero, Duration.Zero);
-            NextDeadline = now + Duration.Longer(Pause() - rested, Duration.Zero);
-        }
+        if (Take(ended) is { } outcome) return Finish(outcome, outbox);
 
+        // The target has rested since the job ended, also while no client was there.
+        var rested = Duration.Longer(ended.Ago ?? Duration.Zero, Duration.Zero);
+        NextDeadline = now + Duration.Longer(Pause() - rested, Duration.Zero);
+        return LimitVerdict.Accepted;
+    }
+
+    private LimitVerdict OnInterrupted(Outbox<LimitEffect> outbox) =>
+        _isRunning || NextDeadline != Instant.Never
+            ? Finish(LimitOutcome.Cancelled, outbox)
+            : LimitVerdict.Unexpected;
+
+    private LimitVerdict Finish(LimitOutcome outcome, Outbox<LimitEffect> outbox)
+    {
+        (_isRunning, NextDeadline) = (false, Instant.Never);
+        var boundary = new LimitBoundary(_steps, _config);
+        outbox.Emit(new LimitEffect.Finish(outcome, boundary.Held, boundary.Missed));
         return LimitVerdict.Accepted;
     }
 
@@ -80,11 +87,11 @@ public sealed partial class LimitSearch : IMachine<LimitInput, LimitEffect, Limi
     private LimitOutcome? Take(LimitInput.JobEnded ended)
     {
         // Such a job has ended an earlier client's search. Whoever starts again wants another try.
-        if (ended is { Verdict: StepVerdict.Failed or StepVerdict.Cancelled, Ago: not null }) return null;
-        if (ended.Verdict == StepVerdict.Failed) return LimitOutcome.Failed;
-        if (ended.Verdict == StepVerdict.Cancelled) return LimitOutcome.Cancelled;
+        if (ended is { Verdict: LoadVerdict.Failed or LoadVerdict.Cancelled, Ago: not null }) return null;
+        if (ended.Verdict == LoadVerdict.Failed) return LimitOutcome.Failed;
+        if (ended.Verdict == LoadVerdict.Cancelled) return LimitOutcome.Cancelled;
 
-        var (isCheck, isCrossed) = (_purpose == StepPurpose.Recovery, ended.Verdict == StepVerdict.Crossed);
+        var (isCheck, isCrossed) = (_purpose == StepPurpose.Recovery, ended.Verdict == LoadVerdict.Crossed);
         if (isCheck && isCrossed)
             return ++_failedChecks == LimitConfig.RecoveryChecksMax ? LimitOutcome.NotRecovered : null;
         _failedChecks = 0;

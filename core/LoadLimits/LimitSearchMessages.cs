@@ -11,7 +11,10 @@ public abstract record LimitInput
 
     /// <summary>The job of a <see cref="LimitEffect.RunJob"/> ended.</summary>
     /// <param name="Ago">How long ago, if it had ended before this client asked for it; else null.</param>
-    public sealed record JobEnded(int Number, StepVerdict Verdict, Duration? Ago = null) : LimitInput;
+    public sealed record JobEnded(int Number, LoadVerdict Verdict, Duration? Ago = null) : LimitInput;
+
+    /// <summary>The user ended the search. The host has cancelled the job that ran.</summary>
+    public sealed record Interrupted : LimitInput;
 }
 
 public abstract record LimitEffect
@@ -40,7 +43,7 @@ public enum StepPurpose : byte
 }
 
 /// <summary>What a job says about its load.</summary>
-public enum StepVerdict : byte
+public enum LoadVerdict : byte
 {
     Held,
 

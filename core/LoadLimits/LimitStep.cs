@@ -4,4 +4,4 @@ namespace Hyperscale.Det.LoadLimits;
 
 /// <summary>A level that the search has tried.</summary>
 [Fingerprinted]
-internal readonly partial record struct LimitStep(long Level, StepVerdict Verdict);
+internal readonly partial record struct LimitStep(long Level, LoadVerdict Verdict);

@@ -40,11 +40,11 @@ public sealed record StepResult(
 
     public GeneratorLag Lag { get; init; }
 
-    public StepVerdict Verdict => Conclusion == JobConclusion.Cancelled ? StepVerdict.Cancelled
-        : Trouble is not null ? StepVerdict.GeneratorLimit
-        : Conclusion == JobConclusion.ThresholdCrossed ? StepVerdict.Crossed
-        : Conclusion == JobConclusion.Failed || IsPartial ? StepVerdict.Failed
-        : StepVerdict.Held;
+    public LoadVerdict Verdict => Conclusion == JobConclusion.Cancelled ? LoadVerdict.Cancelled
+        : Trouble is not null ? LoadVerdict.GeneratorLimit
+        : Conclusion == JobConclusion.ThresholdCrossed ? LoadVerdict.Crossed
+        : Conclusion == JobConclusion.Failed || IsPartial ? LoadVerdict.Failed
+        : LoadVerdict.Held;
 
     /// <summary>Null if the generators did their part.</summary>
     public GeneratorTrouble? Trouble => IsKilled ? GeneratorTrouble.Killed

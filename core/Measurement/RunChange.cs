@@ -1,6 +1,7 @@
 namespace Hyperscale.Det.Measurement;
 
-/// <summary>How a metric has changed from one run to another.</summary>
+/// <summary>How a metric has changed from one run to another. Later values outweigh earlier
+/// ones.</summary>
 public enum ChangeVerdict : byte
 {
     /// <summary>A run has too few measurements.</summary>
@@ -38,4 +39,12 @@ public static class RunChange
         if (now > was == isMoreBetter) return ChangeVerdict.Better;
         return Math.Abs(now - was) > tolerance * was ? ChangeVerdict.Worse : ChangeVerdict.Tolerated;
     }
+
+    /// <summary>The verdict on a whole run: that of the metric that did worst.</summary>
+    public static ChangeVerdict Worst(IEnumerable<ChangeVerdict> metrics) =>
+        metrics.DefaultIfEmpty(ChangeVerdict.Unknown).Max();
+
+    /// <summary>Whether a run with this verdict fails. Like a threshold, it must not pass without
+    /// numbers.</summary>
+    public static bool Fails(ChangeVerdict run) => run is ChangeVerdict.Worse or ChangeVerdict.Unknown;
 }

@@ -33,7 +33,7 @@ public static class CliProgram
 
         Environment variables:
           NO_COLOR         if set, there are no colors
-          XDG_STATE_HOME   where 'submit' remembers its keys; ~/.local/state by default
+          XDG_STATE_HOME   where 'submit' and 'limit' remember their keys; ~/.local/state by default
           Nodes also read settings, such as RETRY_BUDGET_DEFAULT: see shell/docs/settings.md
         """;
 
@@ -101,6 +101,7 @@ public static class CliProgram
         {
             RunCommand.Create(context, verbose),
             SubmitCommand.Create(context, verbose),
+            LimitCommand.Create(context, verbose),
             StatusCommand.Create(context, verbose),
             ExplainCommand.Create(context),
             RouteCommand.Create(context),

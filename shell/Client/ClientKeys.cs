@@ -22,7 +22,10 @@ internal sealed class ClientKeys(string directory)
     private string StateFile => Path.Combine(directory, StateName);
 
     /// <summary>Keeps the file in the user's state directory.</summary>
-    public static ClientKeys OfUser()
+    public static ClientKeys OfUser() => new(StateDirectory());
+
+    /// <summary>Where this user's commands keep what they must remember.</summary>
+    public static string StateDirectory()
     {
         var state = Environment.GetEnvironmentVariable("XDG_STATE_HOME");
         if (string.IsNullOrEmpty(state) || !Path.IsPathRooted(state))
@@ -31,7 +34,7 @@ internal sealed class ClientKeys(string directory)
             state = Path.Combine(home.Length == 0 ? Path.GetTempPath() : home, ".local", "state");
         }
 
-        return new ClientKeys(Path.Combine(state, "hyperscale"));
+        return Path.Combine(state, "hyperscale");
     }
 
     /// <summary>The key for a new submission. If the file cannot be used, the key has a new client name, and

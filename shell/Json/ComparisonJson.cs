@@ -23,6 +23,10 @@ public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<Differen
         new("p99 ms", numbers => numbers.P99Ms, (interval, _) => interval.P99Ms),
     ];
 
+    /// <summary>Of the metric that did worst.</summary>
+    [JsonConverter(typeof(LowerCamel<ChangeVerdict>))]
+    public ChangeVerdict Verdict => RunChange.Worst(Differences.Select(difference => difference.Change));
+
     /// <summary>What could not be compared, in sentences.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
@@ -39,8 +43,16 @@ public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<Differen
                select difference,
         ])
     {
-        Notes = [.. OnlyIn(a, b), .. OnlyIn(b, a)],
+        Notes = [.. OtherLoads(a, b), .. OnlyIn(a, b), .. OnlyIn(b, a)],
     };
+
+    /// <summary>Whether a run has enough intervals to be compared.</summary>
+    public static bool IsLongEnough(ReportJson run) => run.Timeline?.Intervals.Count >= SecondsMin;
+
+    private static IEnumerable<string> OtherLoads(ReportJson a, ReportJson b) =>
+        (a.Load?.Rate, a.Load?.Vus) == (b.Load?.Rate, b.Load?.Vus) || a.Load is null || b.Load is null
+            ? []
+            : [$"the loads differ: job {a.Id} had {a.Load.Text}, job {b.Id} had {b.Load.Text}"];
 
     private static IEnumerable<string> OnlyIn(ReportJson run, ReportJson other) =>
     [

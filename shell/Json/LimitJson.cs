@@ -35,7 +35,7 @@ public sealed record LimitJobJson(
     JobId Id,
     [property: JsonConverter(typeof(LowerCamel<StepPurpose>))] StepPurpose Purpose,
     decimal Load,
-    [property: JsonConverter(typeof(LowerCamel<StepVerdict>))] StepVerdict Verdict,
+    [property: JsonConverter(typeof(LowerCamel<LoadVerdict>))] LoadVerdict Verdict,
     string Reason,
     decimal Throughput,
     NumbersJson Numbers);

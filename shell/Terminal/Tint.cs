@@ -9,7 +9,9 @@ internal static class Tint
     public static Style Of(string word) => word switch
     {
         "running" or "starting" or "passed with errors" => new Style(Color.Yellow),
-        "passed" or "ok" => new Style(Color.Green),
+        "passed" or "ok" or "held" or "recovered" or "not worse" => new Style(Color.Green),
+        "worse" or "different: worse" or "not compared" or "not recovered" => new Style(Color.Red),
+        "generators" => new Style(Color.Yellow),
         "failed" or "crossed" or "threshold crossed" or "lost" => new Style(Color.Red),
         "cancelled" or "cancelling" => new Style(Color.Fuchsia),
         "gone" or "silent" or "no leader" or "no workers" or "no quorum" or "disk full" or "unhealthy" =>

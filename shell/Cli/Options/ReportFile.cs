@@ -26,23 +26,30 @@ internal sealed class ReportFile
     public static ReportFile At(string path)
     {
         var file = new ReportFile(path, FormatOf(path));
-        Try(path, () =>
-        {
-            if (System.IO.Path.GetDirectoryName(path) is { Length: > 0 } directory)
-                Directory.CreateDirectory(directory);
-            var probe = path + ".new";
-            File.WriteAllBytes(probe, []);
-            File.Delete(probe);
-        });
+        Probe(path);
         return file;
     }
 
-    /// <summary>Writes the result of an ended job and replaces an older file in one step.</summary>
-    public void Write(StatusJson status) => Try(Path, () =>
+    /// <summary>Creates the file's directory.</summary>
+    /// <exception cref="CliException">The file cannot be written.</exception>
+    public static void Probe(string path) => Try(path, () =>
     {
-        File.WriteAllText(Path + ".new", _format(status));
-        File.Move(Path + ".new", Path, overwrite: true);
+        if (System.IO.Path.GetDirectoryName(path) is { Length: > 0 } directory)
+            Directory.CreateDirectory(directory);
+        var probe = path + ".new";
+        File.WriteAllBytes(probe, []);
+        File.Delete(probe);
     });
+
+    /// <summary>Replaces an older file in one step.</summary>
+    public static void Write(string path, string text) => Try(path, () =>
+    {
+        File.WriteAllText(path + ".new", text);
+        File.Move(path + ".new", path, overwrite: true);
+    });
+
+    /// <summary>Writes the result of an ended job.</summary>
+    public void Write(StatusJson status) => Write(Path, _format(status));
 
     private static Func<StatusJson, string> FormatOf(string path) =>
         System.IO.Path.GetExtension(path).ToUpperInvariant() switch

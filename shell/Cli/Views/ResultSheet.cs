@@ -33,10 +33,13 @@ internal static class ResultSheet
 
         foreach (var part in report.Datacenters)
             rows.Add(Row(Total, part.Name, part.Numbers, RateOf(part, report, plan)));
-        var all = report.Datacenters.Sum(part => RateOf(part, report, plan));
-        rows.Add(Row(Total, Merged, report.Totals, all));
+        rows.Add(Row(Total, Merged, report.Totals, RateOf(report, plan)));
         return new Sheet(columns, rows);
     }
+
+    /// <summary>Requests a second of the whole job.</summary>
+    public static double RateOf(ReportJson report, JobPlan plan) =>
+        report.Datacenters.Sum(part => RateOf(part, report, plan));
 
     private static double RateOf(CellJson cell, JobPlan plan) => Rate(
         cell.Numbers,

@@ -52,6 +52,7 @@ public sealed class ArgumentTests
     [InlineData("resume")]
     [InlineData("report")]
     [InlineData("compare")]
+    [InlineData("limit")]
     [InlineData("new")]
     [InlineData("convert")]
     [InlineData("validate")]

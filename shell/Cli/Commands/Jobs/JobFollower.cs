@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli.Views;
@@ -18,14 +19,20 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
     private static readonly TimeSpan CancelMax = TimeSpan.FromSeconds(30);
 
     /// <param name="key">Null for a new key.</param>
-    public async Task<AcceptedJson> SubmitAsync(LocalJob file, string? target, IdempotencyKey? key)
+    /// <param name="changed">A changed job file to send in its place.</param>
+    public async Task<AcceptedJson> SubmitAsync(
+        LocalJob file, string? target, IdempotencyKey? key, byte[]? changed = null)
     {
         gates.OnWait = context.WriteError;
         try
         {
             await gates.SendFilesAsync(file.Files, interrupts.Asked);
-            return await gates.SubmitAsync(
-                file.Bytes, target, key ?? ClientKeys.OfUser().Next(context.WriteError), interrupts.Asked);
+            var accepted = await gates.SubmitAsync(
+                changed is null ? file.Bytes : changed, target,
+                key ?? ClientKeys.OfUser().Next(context.WriteError), interrupts.Asked);
+            foreach (var note in accepted.Notes.Where(note => note.Path == JobSecrets.Path))
+                context.WriteError(note.Message);
+            return accepted;
         }
         catch (InterruptedInDoubtException e)
         {
@@ -66,8 +73,15 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
     public static void ShowResult(StatusJson status, JobPlan plan, bool isJson, CliContext context)
     {
         var report = EndedReport.Of(status);
-        if (isJson) context.Out.WriteLine(JsonSerializer.Serialize(report, ApiJson.Indented.ReportJson));
-        else ResultView.Draw(status, report, plan, context);
+        if (isJson)
+        {
+            context.Out.WriteLine(JsonSerializer.Serialize(report, ApiJson.Indented.ReportJson));
+            return;
+        }
+
+        ResultView.DrawDetails(status, report, plan, context);
+        ComparisonView.DrawBaseline(report, context);
+        ConclusionText.Draw(report, context);
     }
 
     private async Task CancelAsync(

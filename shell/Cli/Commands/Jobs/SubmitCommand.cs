@@ -18,9 +18,11 @@ internal static class SubmitCommand
         var file = SharedOptions.JobFile();
         var gates = SharedOptions.Gates();
         var target = SharedOptions.Target();
+        var variables = SharedOptions.Variables();
         var key = SharedOptions.Key();
         var wait = new Option<bool>("--wait") { Description = "Wait for the job and show its result" };
         var reports = SharedOptions.Reports();
+        var baseline = new BaselineOptions();
         var json = SharedOptions.Json("Print the answer as JSON; with --wait, the report");
         var command = new DescribedCommand("submit", "Submit a job to a running cluster", """
             Prints the job's id once the cluster has stored the job. With --wait, Ctrl-C cancels the job, and
@@ -34,17 +36,14 @@ internal static class SubmitCommand
               id=$(hyperscale submit job.yaml --json | jq -r .id)
             """)
         {
-            file, gates, target, key, wait, reports, json,
+            file, gates, target, variables, key, wait, reports, json,
         };
-        command.Validators.Add(result =>
-        {
-            if (result.GetResult(reports) is { Implicit: false } && !result.GetValue(wait))
-                result.AddError("--report needs --wait");
-        });
+        baseline.AddTo(command);
+        NeedWait(command, wait, reports, baseline.Run);
         command.SetAction(async (parsed, _) =>
         {
             var order = new Order(
-                LocalJob.Open(parsed.GetRequiredValue(file)),
+                LocalJob.Open(parsed.GetRequiredValue(file), parsed.GetValue(variables)),
                 parsed.GetValue(target),
                 parsed.GetValue(key),
                 parsed.GetValue(json));
@@ -56,11 +55,19 @@ internal static class SubmitCommand
                 return await Interrupts.RunChangeAsync(
                     cancellation => SubmitAsync(order, spec, client, context, cancellation), context);
             List<ReportFile> files = [.. (parsed.GetValue(reports) ?? []).Select(ReportFile.At)];
+            var before = await Baseline.OpenAsync(baseline.Read(parsed), spec, files, client);
             var shown = context with { IsVerbose = parsed.GetValue(verbose) };
-            return await WaitAsync(order, JobPlan.Of(spec), files, client, shown);
+            return await WaitAsync(order, JobPlan.Of(spec), files, before, client, shown);
         });
         return command;
     }
+
+    private static void NeedWait(Command command, Option<bool> wait, params Option[] options) =>
+        command.Validators.Add(result =>
+        {
+            foreach (var option in options.Where(option => result.GetResult(option) is { Implicit: false }))
+                if (!result.GetValue(wait)) result.AddError($"{option.Name} needs --wait");
+        });
 
     private static async Task SubmitAsync(
         Order order, JobSpec spec, GateClient client, CliContext context, CancellationToken cancellation)
@@ -70,21 +77,23 @@ internal static class SubmitCommand
         await client.SendFilesAsync(order.Job.Files, cancellation);
         var accepted = await client.SubmitAsync(order.Job.Bytes, order.Target, key, cancellation);
         accepted = accepted with { Load = LoadJson.Of(spec) };
-        foreach (var wait in accepted.Notes.Where(note => note.Path == "$.datacenters"))
-            context.WriteError(wait.Message);
+        foreach (var note in accepted.Notes.Where(note => note.Path is "$.datacenters" or JobSecrets.Path))
+            context.WriteError(note.Message);
         context.Out.WriteLine(order.IsJson
             ? JsonSerializer.Serialize(accepted, ApiJson.Compact.AcceptedJson)
             : accepted.Id.ToString());
     }
 
     private static async Task<int> WaitAsync(
-        Order order, JobPlan plan, IReadOnlyList<ReportFile> files, GateClient client, CliContext context)
+        Order order, JobPlan plan, IReadOnlyList<ReportFile> files, Baseline? baseline, GateClient client,
+        CliContext context)
     {
         using var interrupts = Interrupts.Listen(ExitCode.JobCancelled);
         var follower = new JobFollower(client, interrupts, context);
         var accepted = await follower.SubmitAsync(order.Job, order.Target, order.Key);
         var ended = await follower.FollowAsync(
             accepted.Id, ProgressViews.For(plan, order.IsJson, context));
+        ended = baseline?.Judge(ended) ?? ended;
         JobFollower.ShowResult(ended, plan, order.IsJson, context);
         foreach (var file in files) file.Write(ended);
         return (int)JobFollower.CodeOf(ended);

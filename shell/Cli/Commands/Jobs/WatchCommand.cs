@@ -1,8 +1,10 @@
 using System.CommandLine;
+using System.Text.Json;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Client;
+using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
@@ -14,6 +16,7 @@ internal static class WatchCommand
         var id = SharedOptions.JobId();
         var gates = SharedOptions.Gates();
         var json = SharedOptions.Json("Print each change as one line of JSON");
+        var baseline = new BaselineOptions();
         var command = new DescribedCommand("watch", "Follow one job live until it ends", """
             The exit code says how the job ended. Ctrl-C stops watching; the job keeps running.
 
@@ -24,28 +27,34 @@ internal static class WatchCommand
         {
             id, gates, json,
         };
+        baseline.AddTo(command);
         command.SetAction(async (parsed, _) =>
         {
             using var client = parsed.Client(gates, context);
             var shown = context with { IsVerbose = parsed.GetValue(verbose) };
-            return await RunAsync(parsed.GetValue(id), client, parsed.GetValue(json), shown);
+            return await RunAsync(parsed.GetValue(id), baseline.Read(parsed), client, parsed.GetValue(json), shown);
         });
         return command;
     }
 
-    private static async Task<int> RunAsync(JobId id, GateClient client, bool isJson, CliContext context)
+    private static async Task<int> RunAsync(
+        JobId id, BaselineOrder? order, GateClient client, bool isJson, CliContext context)
     {
         using var interrupts = Interrupts.Listen();
         client.OnWait = context.WriteError;
         try
         {
             var plan = JobPlan.Of(await client.GetAsync(id, interrupts.Asked));
+            var baseline = await Baseline.OpenAsync(order, null, [], client);
             var view = isJson ? new JsonProgress(context) : ProgressViews.For(plan, false, context);
             client.OnWait = view.Note;
             await view.FollowAsync(client.FollowAsync(id, interrupts.Asked));
             client.OnWait = context.WriteError;
             var ended = await client.GetAsync(id, interrupts.Asked, isPatient: true);
+            ended = baseline?.Judge(ended) ?? ended;
             if (!isJson) JobFollower.ShowResult(ended, plan, false, context);
+            else if (baseline is not null)
+                context.Out.WriteLine(JsonSerializer.Serialize(ended, ApiJson.Compact.StatusJson));
             return (int)JobFollower.CodeOf(ended);
         }
         catch (OperationCanceledException)

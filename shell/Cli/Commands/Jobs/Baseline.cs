@@ -1,0 +1,131 @@
+using System.Text.Json;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Cli.Views;
+using Hyperscale.Det.Shell.Client;
+using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Reports;
+using Hyperscale.Det.Shell.Terminal;
+
+namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
+
+/// <summary>An earlier run that a new one must not be worse than.</summary>
+/// <remarks>The comparison joins the result as thresholds, so every kind of report shows it.</remarks>
+internal sealed class Baseline(ReportJson before, decimal tolerance)
+{
+    /// <summary>Reads and checks the baseline; null if none was asked for.</summary>
+    /// <param name="job">What is about to be submitted; null for a job that has started.</param>
+    /// <param name="files">Where the new result will be written.</param>
+    /// <exception cref="CliException">The baseline is missing, or the job cannot be compared with
+    /// it.</exception>
+    public static async Task<Baseline?> OpenAsync(
+        BaselineOrder? order, JobSpec? job, IReadOnlyList<ReportFile> files, GateClient client)
+    {
+        if (order is null) return null;
+        var before = await ReadAsync(order.Run, client, CancellationToken.None);
+        var isReplaced = files.Any(file => Path.GetFullPath(file.Path) == Path.GetFullPath(order.Run));
+        var fault = isReplaced
+            ? "this run would write its result over it; copy it to another place first"
+            : FaultOf(before, job);
+        return fault is null
+            ? new Baseline(before, order.Tolerance)
+            : throw new CliException(ExitCode.Usage, $"cannot use {order.Run} as the baseline: {fault}");
+    }
+
+    /// <param name="run">A report.json, or the id of an ended job.</param>
+    /// <exception cref="CliException">It is neither.</exception>
+    public static async Task<ReportJson> ReadAsync(
+        string run, GateClient client, CancellationToken cancellation)
+    {
+        if (!File.Exists(run) && JobId.TryParse(run, out var id))
+            return (await client.GetAsync(id, cancellation)).Report
+                ?? throw new CliException(ExitCode.Usage, $"job {id} has not ended");
+        try
+        {
+            await using var file = File.OpenRead(run);
+            return await JsonSerializer.DeserializeAsync(file, ApiJson.Compact.ReportJson, cancellation)
+                ?? throw new JsonException("it is empty");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new CliException(
+                ExitCode.Usage, $"cannot read {run}: {e.Message}; use a job's id or a report.json");
+        }
+        catch (JsonException e)
+        {
+            throw new CliException(ExitCode.Usage, $"{run} is not a report.json: {e.Message}");
+        }
+    }
+
+    /// <summary>Why a job cannot be compared with a run; null if it can.</summary>
+    public static string? FaultOf(ReportJson before, JobSpec? job)
+    {
+        var shortest = $"runs need at least {ComparisonJson.SecondsMin} s of load to show their noise";
+        if (before.State != JobState.Completed) return "its job did not complete; use a run that did";
+        if (before.Totals.Requests == before.Totals.Errors) return "it has no successful request";
+        if (!ComparisonJson.IsLongEnough(before)) return $"it is too short, or has no timeline; {shortest}";
+        if (job is null) return null;
+        if (!job.Workflows.Any(workflow => workflow.MakesLoad)) return "this job makes no requests";
+        var measured = JobPlan.Of(job).LongestChain(
+            workflow => workflow.Duration - (workflow.WarmUp ?? Duration.Zero));
+        if (measured < Duration.FromSeconds(ComparisonJson.SecondsMin))
+            return $"this job measures for only {measured}; {shortest}";
+        return (before.Load, LoadJson.Of(job)) is ({ } was, { } now)
+            && (was.Rate, was.Vus) != (now.Rate, now.Vus)
+                ? $"it had {was.Text}, and this job has {now.Text}; use a run with the same load"
+                : null;
+    }
+
+    /// <summary>The ended job with the comparison in its report.</summary>
+    public StatusJson Judge(StatusJson ended)
+    {
+        var report = EndedReport.Of(ended);
+        if (report.State != JobState.Completed)
+        {
+            var note = "the run is not compared with its baseline, because it did not complete";
+            return ended with { Report = report with { Notes = [.. report.Notes, note] } };
+        }
+
+        var comparison = ComparisonJson.Of(before, report, tolerance);
+        var hasFailed = RunChange.Fails(comparison.Verdict);
+        return ended with
+        {
+            Report = report with
+            {
+                Baseline = new BaselineJson(before.Id, tolerance, comparison.Verdict, comparison.Differences),
+                Thresholds = [.. report.Thresholds, .. ThresholdsOf(comparison)],
+                ThresholdsPassed = report.ThresholdsPassed && !hasFailed,
+                Conclusion = hasFailed ? JobConclusion.ThresholdCrossed : report.Conclusion,
+                Notes = [.. report.Notes, .. NotesOf(comparison).Select(note => $"baseline: {note}")],
+            },
+        };
+    }
+
+    // The texts have no measured numbers, because CI servers follow a test over time by its name.
+    private IEnumerable<ThresholdJson> ThresholdsOf(ComparisonJson comparison) =>
+        comparison.Verdict == ChangeVerdict.Unknown
+            ? [new ThresholdJson("the run can be compared with its baseline", null, Passed: false)]
+            : from one in comparison.Differences
+              where one.Change == ChangeVerdict.Worse
+                  || one is { Datacenter: null, Change: not ChangeVerdict.Unknown }
+              select new ThresholdJson(
+                  $"{NameOf(one)} at most {ComparisonView.Share(tolerance)} worse than the baseline, or "
+                  + "within noise",
+                  one.B, one.Change != ChangeVerdict.Worse);
+
+    private static IEnumerable<string> NotesOf(ComparisonJson comparison)
+    {
+        if (comparison.A.Name != comparison.B.Name) yield return $"its job was named '{comparison.A.Name}'";
+        foreach (var note in comparison.Notes) yield return note;
+        List<string> unknown =
+            [.. comparison.Differences.Where(one => one.Change == ChangeVerdict.Unknown).Select(NameOf)];
+        if (unknown.Count > 0)
+            yield return $"too few intervals have numbers to compare {string.Join(", ", unknown)}";
+    }
+
+    private static string NameOf(DifferenceJson difference) =>
+        difference.Datacenter is { } datacenter ? $"{difference.Metric} in {datacenter}" : difference.Metric;
+}

@@ -1,0 +1,149 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.LoadLimits;
+using Hyperscale.Det.Shell.Cli.Views;
+using Hyperscale.Det.Shell.Client;
+using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Reports;
+using Hyperscale.Det.Shell.Terminal;
+
+namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
+
+/// <summary>Carries out what <see cref="LimitSearch"/> decides.</summary>
+internal sealed partial class LimitRun(
+    LimitPlan plan,
+    SearchBookmark bookmark,
+    LimitView view,
+    GateClient client,
+    Interrupts interrupts,
+    CliContext context)
+{
+    private readonly JobFollower _follower = new(client, interrupts, context);
+    private readonly long _began = context.Time.GetTimestamp();
+    private readonly List<LimitJobJson> _jobs = [];
+
+    private Instant Now => new(context.Time.GetElapsedTime(_began).Ticks * TimeSpan.NanosecondsPerTick);
+
+    public async Task<LimitJson> SearchAsync()
+    {
+        var search = new LimitSearch(plan.Config, Now);
+        var outbox = new Outbox<LimitEffect>();
+        LimitInput input = new LimitInput.Tick();
+        while (true)
+        {
+            outbox.Clear();
+            search.Step(input, Now, outbox);
+            switch (outbox.Effects)
+            {
+                case [LimitEffect.Finish finish]:
+                    return ResultOf(finish);
+                case [LimitEffect.RunJob job]:
+                    input = await RunAsync(job);
+                    break;
+                case []:
+                    // Timers count whole milliseconds, and must not end early.
+                    var wait = Math.Max(0, (search.NextDeadline - Now).Milliseconds + 1);
+                    await Task.WhenAny(
+                        Task.Delay(TimeSpan.FromMilliseconds(wait), context.Time, interrupts.Asked));
+                    input = new LimitInput.Tick();
+                    break;
+                default:
+                    throw new UnreachableException($"unhandled {outbox[0]}");
+            }
+
+            if (interrupts.Asked.IsCancellationRequested) input = new LimitInput.Interrupted();
+        }
+    }
+
+    /// <summary>The job that a gate names when it refuses an expired key; null for other refusals.</summary>
+    public static JobId? JobOfExpiredKey(string refusal) =>
+        JobId.TryParse(UsedFor().Match(refusal).Groups[1].Value, out var id) ? id : null;
+
+    private async Task<LimitInput> RunAsync(LimitEffect.RunJob job)
+    {
+        var name = string.Create(CultureInfo.InvariantCulture, $"{job.Number}-{job.Level}");
+        StatusJson first;
+        bool isKnown;
+        try
+        {
+            (first, isKnown) = await RememberedAsync(name) is { } remembered
+                ? (remembered, true)
+                : await SubmitAsync(name, job.Level);
+        }
+        catch (CliException e) when (e.Code == ExitCode.JobCancelled)
+        {
+            foreach (var message in e.Messages) context.WriteError(message);
+            return new LimitInput.Interrupted();
+        }
+
+        var load = plan.Jobs.LoadOf(job.Level);
+        var step = job.Purpose == StepPurpose.Recovery
+            ? (int?)null
+            : _jobs.Count(earlier => earlier.Step is not null) + 1;
+        view.JobBegan(step, job.Purpose, load, first);
+        var ended = first.IsTerminal
+            ? first
+            : await _follower.FollowAsync(first.Id, new SilentProgress(context));
+        var report = EndedReport.Of(ended);
+        var result = StepReports.Read(report, plan.Spec);
+        _jobs.Add(new LimitJobJson(
+            step, ended.Id, job.Purpose, load, result.Verdict, StepReports.Reason(result, report),
+            StepReports.Throughput(report, plan.Spec), report.Totals));
+        view.JobEnded(_jobs[^1]);
+        var now = new WallTime(context.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        return new LimitInput.JobEnded(job.Number, result.Verdict, isKnown ? now - first.Ended : null);
+    }
+
+    private async Task<StatusJson?> RememberedAsync(string name)
+    {
+        if (bookmark.Find(name) is not { } id) return null;
+        try
+        {
+            var status = await client.GetAsync(id, CancellationToken.None);
+            return bookmark.Has(name, status) ? status : null;
+        }
+        // The cluster does not have the job. If the refusal has another reason, the submission shows it.
+        catch (CliException e) when (e.Code == ExitCode.Usage)
+        {
+            return null;
+        }
+    }
+
+    private async Task<(StatusJson Job, bool IsKnown)> SubmitAsync(string name, long level)
+    {
+        Invariant.Holds(IdempotencyKey.TryParse($"{bookmark.Key}/{name}", out var key));
+        JobId id;
+        bool isKnown;
+        try
+        {
+            var accepted = await _follower.SubmitAsync(plan.File, plan.Target, key, plan.FileAt(level));
+            (id, isKnown) = (accepted.Id, accepted.WasDuplicate);
+        }
+        catch (CliException e) when (JobOfExpiredKey(e.Message) is { } known)
+        {
+            (id, isKnown) = (known, true);
+        }
+
+        var status = await client.GetAsync(id, CancellationToken.None, isPatient: true);
+        bookmark.Add(name, status);
+        return (status, isKnown);
+    }
+
+    private LimitJson ResultOf(LimitEffect.Finish finish)
+    {
+        var jobs = plan.Jobs;
+        var result = new LimitJson(
+            plan.Name, finish.Outcome, "", jobs.Unit, LoadOf(finish.Held), LoadOf(finish.Missed),
+            jobs.LoadOf(plan.Config.LevelMin), jobs.LoadOf(plan.Config.LevelMax),
+            [.. plan.Spec.Thresholds.Select(threshold => threshold.Described)], [.. jobs.Notes()], _jobs);
+        return result with { Text = view.Sentence(result) };
+
+        decimal? LoadOf(long? level) => level is { } known ? jobs.LoadOf(known) : null;
+    }
+
+    [GeneratedRegex(@"the key was used for job ([0-9-]+);")]
+    private static partial Regex UsedFor();
+}

@@ -1,0 +1,96 @@
+using System.Globalization;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.LoadLimits;
+using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Terminal;
+
+namespace Hyperscale.Det.Shell.Cli.Views;
+
+/// <summary>Shows a search for a limit: each job as it runs, then a table and the answer.</summary>
+internal sealed class LimitView(StepJobs jobs, CliContext context)
+{
+    public void Begin(LimitConfig config, Duration length) => context.Out.WriteLine(
+        $"search: {Load(jobs.LoadOf(config.LevelMin))} to {Load(jobs.LoadOf(config.LevelMax))} on the "
+        + $"target, in steps of {length}");
+
+    /// <param name="step">Null for a check of recovery.</param>
+    public void JobBegan(int? step, StepPurpose purpose, decimal load, StatusJson job) =>
+        context.Out.WriteLine(
+            (step is { } number ? $"step {Figures.Count(number)} ({Figures.Word(purpose)})" : "recovery check")
+            + $": {Load(load)}, job {job.Id}{(job.IsTerminal ? ", which has ended" : "")}");
+
+    public void JobEnded(LimitJobJson job) =>
+        Screen.Line(Figures.Clean($"  {Figures.WithReason(Word(job), job.Reason)}"), Word(job), context);
+
+    public void End(LimitJson result, IEnumerable<string> reports)
+    {
+        Screen.Draw(SheetOf(result), context);
+        foreach (var path in reports) context.Out.WriteLine($"report: {path}");
+        context.Out.WriteLine(Figures.Clean($"limit: {result.Text}"));
+    }
+
+    /// <summary>The outcome in words, and what to do next.</summary>
+    public string Sentence(LimitJson result)
+    {
+        var missed = result.Jobs.LastOrDefault(job => job.Step is not null && job.Load == result.Missed);
+        var soFar = (result.Held is { } held ? $"{Load(held)} held" : "no load has held")
+            + (missed is null ? "" : $", and {Load(missed.Load)} did not");
+        return result.Outcome switch
+        {
+            LimitOutcome.TargetLimit =>
+                $"{Load(result.Held!.Value)}; at {Load(missed!.Load)} the target crossed {missed.Reason}",
+            LimitOutcome.MaximumHolds =>
+                $"not reached; the thresholds hold at the maximum of {Load(result.Max)}. Raise --max to find it",
+            LimitOutcome.NothingHolds => $"not even {Load(result.Min)} held; the target crossed "
+                + $"{missed!.Reason}. Check the job with 'hyperscale try', or lower --min",
+            LimitOutcome.GeneratorLimit => OfGenerators(result, missed!),
+            LimitOutcome.NotRecovered => "unknown; the target did not recover, and still crossed "
+                + $"{result.Jobs[^1].Reason} at {Load(result.Jobs[^1].Load)}. Before that, {soFar}. Check "
+                + "the target, or raise --pause",
+            LimitOutcome.Unsteady => $"unknown; the same loads held in some of {result.Steps} steps, and "
+                + $"not in others. At the end, {soFar}. Raise --step",
+            LimitOutcome.Failed => $"unknown; job {result.Jobs[^1].Id} failed, and 'hyperscale explain' says "
+                + $"why. Before that, {soFar}",
+            LimitOutcome.Cancelled => $"unknown; the search was cancelled. Before that, {soFar}",
+        };
+    }
+
+    private string OfGenerators(LimitJson result, LimitJobJson missed)
+    {
+        var crossed = result.Jobs.Where(job => job is { Step: not null, Verdict: LoadVerdict.Crossed })
+            .Where(job => job.Load >= missed.Load).MinBy(job => job.Load);
+        return (result.Held is { } held ? $"at least {Load(held)}" : "unknown")
+            + $"; at {Load(missed.Load)} the load generators reached their own limit: {missed.Reason}. "
+            + (crossed is null ? "" : $"The target crossed a threshold at {Load(crossed.Load)}. ")
+            + "Give the job more workers, cores, budget, rows or maxVus, as the reason says";
+    }
+
+    private static Sheet SheetOf(LimitJson result) => new(
+        [
+            new("step", true), new(result.Unit, true), new("successes/s", true), new("errors", true),
+            new("dropped", true), new("p50 ms", true), new("p95 ms", true), new("p99 ms", true),
+            new("result"),
+        ],
+        result.Jobs.Select(job => (IReadOnlyList<string>)
+        [
+            job.Step is { } step ? Figures.Count(step) : Figures.None,
+            job.Load.ToString("0.###", CultureInfo.InvariantCulture),
+            Figures.Rate((double)job.Throughput),
+            ConclusionText.ErrorShare(job.Numbers.Errors, job.Numbers.Requests),
+            Figures.Count(job.Numbers.Dropped),
+            Figures.Milliseconds(job.Numbers.P50Ms),
+            Figures.Milliseconds(job.Numbers.P95Ms),
+            Figures.Milliseconds(job.Numbers.P99Ms),
+            Word(job),
+        ]));
+
+    private static string Word(LimitJobJson job) => (job.Step, job.Verdict) switch
+    {
+        (null, LoadVerdict.Held) => "recovered",
+        (null, LoadVerdict.Crossed) => "not recovered",
+        (_, LoadVerdict.GeneratorLimit) => "generators",
+        _ => Figures.Word(job.Verdict),
+    };
+
+    private string Load(decimal load) => jobs.Described(load);
+}

@@ -1,0 +1,83 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.LoadLimits;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Shell.Generator.Sockets;
+using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Terminal;
+
+namespace Hyperscale.Det.Shell.Cli.Views;
+
+/// <summary>Reads the report of one job of a search for a limit.</summary>
+internal static class StepReports
+{
+    public static StepResult Read(ReportJson report, JobSpec job)
+    {
+        var totals = report.Totals;
+        List<ThresholdVerdict> crossed =
+        [
+            .. report.Thresholds.Where(one => !one.Passed).Select(one => new ThresholdVerdict(
+                job.Thresholds.FirstOrDefault(own => own.Described == Described(one))
+                    ?? ThresholdVerdict.NoSuccess.Threshold,
+                (Int128?)(one.Value * 1_000_000), IsCrossed: true)),
+        ];
+        var conclusion = report.Conclusion ?? JobConclusion.Failed;
+        return new StepResult(conclusion, totals.Requests, totals.Dropped, crossed)
+        {
+            IsKilled = report.Killed is not null,
+            IsOutOfRows = totals.ErrorKinds.Any(IsOutOfRows),
+            IsPartial = report.Coverage.Completed < report.Coverage.Slots,
+            LatencyP50 = Time(totals.P50Ms ?? 0),
+            Lag = totals.Lag is { } lag
+                ? new GeneratorLag(Time(lag.P50Ms), Time(lag.P95Ms), Time(lag.P99Ms), Time(lag.MaxMs))
+                : default,
+        };
+    }
+
+    /// <summary>Successful requests a second.</summary>
+    public static decimal Throughput(ReportJson report, JobSpec job) => decimal.Round(
+        (decimal)ResultSheet.RateOf(report, JobPlan.Of(job)) * (1 - report.Totals.ErrorRate), 1);
+
+    /// <summary>Why the load did not hold; empty if it did.</summary>
+    public static string Reason(StepResult result, ReportJson report) => result.Verdict switch
+    {
+        LoadVerdict.Held => "",
+        LoadVerdict.Crossed => Crossed(report),
+        LoadVerdict.GeneratorLimit => Reason(result.Trouble!.Value, report),
+        LoadVerdict.Failed when report.State == JobState.Completed =>
+            $"only {report.Coverage.Completed} of {report.Coverage.Slots} datacenters completed",
+        LoadVerdict.Failed or LoadVerdict.Cancelled => report.Reason,
+    };
+
+    private static string Reason(GeneratorTrouble trouble, ReportJson report)
+    {
+        var totals = report.Totals;
+        var limit = totals.ErrorKinds.Select(error => error.Kind)
+            .FirstOrDefault(kind => kind.StartsWith(RequestErrors.NotSent, StringComparison.Ordinal));
+        return trouble switch
+        {
+            GeneratorTrouble.Killed =>
+                $"a guard killed workflow '{report.Killed![0].Workflow}': {report.Killed[0].Kill.Message}",
+            GeneratorTrouble.OutOfRows => totals.ErrorKinds.First(IsOutOfRows).Kind,
+            GeneratorTrouble.Dropped => $"{Figures.Count(totals.Dropped)} requests were due and "
+                + (limit ?? "not sent in time"),
+            GeneratorTrouble.Late => "they were short of CPU, and late by "
+                + $"{Figures.Milliseconds(totals.Lag?.P50Ms)} ms (p50) to "
+                + $"{Figures.Milliseconds(totals.Lag?.MaxMs)} ms",
+        };
+    }
+
+    private static string Crossed(ReportJson report) => string.Join(
+        ", ",
+        report.Thresholds.Where(one => !one.Passed)
+            .Select(one => $"{Described(one)} (measured {Figures.Exact(one.Value)})"));
+
+    private static bool IsOutOfRows(ErrorKindJson error) =>
+        error.Kind.StartsWith(DataSpec.NoRowLeftIn, StringComparison.Ordinal);
+
+    private static string Described(ThresholdJson threshold) =>
+        Threshold.Describe(threshold.Text, threshold.Workflow, threshold.Step, threshold.Check);
+
+    private static Duration Time(decimal milliseconds) => new((long)(milliseconds * 1_000_000));
+}
