@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Tests.Shell.Cli;
 public sealed class ArgumentTests
 {
     [Theory]
-    [InlineData("", "no command given; use one of run, submit, status, explain, route, watch, jobs, cancel,")]
+    [InlineData("", "no command given; use one of run, submit, limit, status, explain, route, watch, jobs,")]
     [InlineData("tagret", "unknown command 'tagret'; use one of run, submit")]
     [InlineData("submit", "Required argument 'JOB' missing for command: 'submit'.")]
     [InlineData("run a.json b.json", "Unrecognized command or argument 'b.json'.")]
@@ -28,6 +28,12 @@ public sealed class ArgumentTests
     [InlineData("dev --http localhost", "--http: 'localhost' is not allowed; use an IP address and port")]
     [InlineData("dev --gates 0", "--gates: '0' is not allowed; use a whole number from 1 to")]
     [InlineData("run a.json --gate http://g:1 --workers 2", "--workers cannot be used with --gate")]
+    [InlineData("run a.json --tolerance 5%", "--tolerance needs --baseline")]
+    [InlineData("run a.json --baseline b.json --tolerance 0.1", "'0.1' is not allowed; use 0% to 1000%")]
+    [InlineData("submit a.json --baseline b.json", "--baseline needs --wait")]
+    [InlineData("limit a.json", "--max is missing; name the highest load")]
+    [InlineData("limit a.json --max 0", "--max: '0' is not allowed; use a number above 0")]
+    [InlineData("limit a.json --max 9 --step 10ms", "--step: '10ms' is not allowed; use 1s to 30m")]
     [InlineData("validate no-such-file.json", "no-such-file.json: does not exist; ")]
     [InlineData("worker --config no-such-file.json", "no-such-file.json cannot be read: ")]
     public async Task A_wrong_argument_is_named_with_what_is_allowed(string arguments, string expected)
