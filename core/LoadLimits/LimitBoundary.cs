@@ -5,7 +5,7 @@ namespace Hyperscale.Det.LoadLimits;
 /// </remarks>
 internal sealed class LimitBoundary
 {
-    // A true boundary is seldom so close to a level that this many steps below it hold in a row.
+    // A true boundary is seldom so close to a level that this many levels below it hold in a row.
     private const int HeldInRowMin = 3;
 
     private readonly IReadOnlyList<LimitStep> _steps;
@@ -57,7 +57,8 @@ internal sealed class LimitBoundary
 
     private bool IsDoubtful(long missed) =>
         !At(missed).Contains(LoadVerdict.Held)
-        && _steps.SkipWhile(step => step.Level != missed).Count(step => step.Level < missed) >= HeldInRowMin;
+        && Levels.SkipWhile(level => level != missed).Where(level => level < missed).Distinct().Count()
+            >= HeldInRowMin;
 
     // The rungs are a third of each other. The last one only doubles, which saves a step of narrowing where
     // rising took the most steps.

@@ -20,4 +20,6 @@ public sealed record LimitConfig(long LevelMin, long LevelMax, Duration Pause)
 
     /// <summary>The pause before a check doubles with each failed check, from at least this.</summary>
     public static readonly Duration RecoveryPauseMin = Duration.FromSeconds(2);
+
+    public static long UsualLevelMin(long levelMax) => (levelMax + UsualRange - 1) / UsualRange;
 }

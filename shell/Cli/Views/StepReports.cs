@@ -71,7 +71,9 @@ internal static class StepReports
     private static string Crossed(ReportJson report) => string.Join(
         ", ",
         report.Thresholds.Where(one => !one.Passed)
-            .Select(one => $"{Described(one)} (measured {Figures.Exact(one.Value)})"));
+            .Select(one => $"{Described(one)} (measured {Figures.Exact(Short(one.Value))})"));
+
+    private static decimal? Short(decimal? value) => value > 10 ? decimal.Round(value.Value, 2) : value;
 
     private static bool IsOutOfRows(ErrorKindJson error) =>
         error.Kind.StartsWith(DataSpec.NoRowLeftIn, StringComparison.Ordinal);

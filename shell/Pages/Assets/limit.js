@@ -32,14 +32,14 @@ function plots() {
   const due = ({ numbers }) => numbers.requests + numbers.dropped;
   return [
     plotOf('Throughput', 'requests/s', perSecond, [
-      ['successful', job => job.throughput],
       ...search.unit === 'requests/s' ? [['planned', job => job.load]] : [],
+      ['successful', job => job.throughput],
     ]),
     plotOf('Latency', 'ms', msText,
       ['p50', 'p95', 'p99'].map(name => [name, job => job.numbers[`${name}Ms`]])),
     plotOf('Errors', '%', percent, [
-      ['failed', job => job.numbers.errorRate * 100],
       ['not sent', job => due(job) === 0 ? null : job.numbers.dropped * 100 / due(job)],
+      ['failed', job => job.numbers.errorRate * 100],
     ]),
     plotOf('Delay of the load generators', 'ms', msText,
       ['p50', 'p95'].map(name => [name, job => job.numbers.lag?.[`${name}Ms`]])),
@@ -51,7 +51,7 @@ function figures() {
   const entries = [
     ['highest load that held', loadText(search.held)],
     ['lowest load that did not', loadText(search.missed)],
-    ['successes a second where it held', figureText(best?.throughput)],
+    ['successes/s where it held', figureText(best?.throughput)],
     ['p95 where it held', msText(best?.numbers.p95Ms)],
     ['steps', numberText(search.steps)],
   ];
@@ -71,7 +71,7 @@ document.querySelector('main').append(
   el('h2', {}, 'Steps'),
   table('In their order. A check of recovery repeats a low load, and is no step.',
     ['#step', 'purpose', `#${search.unit}`, '#successes/s', '#errors', '#not sent', '#p50', '#p95', '#p99',
-      'result', '~reason', 'job'],
+      'result', '~reason', '#job'],
     search.jobs.map(job => [
       numberText(job.step), job.purpose, job.load.toLocaleString('en-US'), figureText(job.throughput),
       errorShareText(job.numbers), numberText(job.numbers.dropped), msText(job.numbers.p50Ms),

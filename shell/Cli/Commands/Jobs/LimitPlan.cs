@@ -26,7 +26,7 @@ internal sealed record LimitPlan(
         var max = LevelOf("--max", order.Max);
         var min = order.Min is { } load
             ? LevelOf("--min", load)
-            : Math.Max(jobs.LevelMin, max / LimitConfig.UsualRange);
+            : Math.Max(jobs.LevelMin, LimitConfig.UsualLevelMin(max));
         var config = new LimitConfig(min, max, order.Pause);
         var plan = new LimitPlan(spec.Name, file, target, jobs, config, order.Step);
         foreach (var note in jobs.Notes()) context.WriteError(note);
