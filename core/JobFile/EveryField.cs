@@ -52,6 +52,7 @@ public static class EveryField
               "http": {
                 "method": "POST", "url": "${TARGET}/", "headers": { "Accept": "*/*" }, "body": "{}",
                 "expect": [200], "timeout": "1s", "version": "2", "redirects": 1, "auth": { "bearer": "a" },
+                "proxy": "http://user:password@proxy.example:3128",
                 "tls": { "ca": "ca.pem", "certificate": "a.pem", "key": "a.key", "unchecked": false }
               }
             },

@@ -10,7 +10,7 @@ namespace Hyperscale.Det.JobFile;
 /// only one.</summary>
 internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
 {
-    private static readonly ImmutableArray<string> OfConnections = ["version", "streams", "tls"];
+    private static readonly ImmutableArray<string> OfConnections = ["version", "streams", "tls", "proxy"];
     private static readonly ImmutableArray<string> Versions = ["1.1", "2", "auto"];
 
     /// <summary>The fields of a workflow that belong to its <c>steps</c>.</summary>
@@ -50,6 +50,7 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
             read = [new StepSpec(StepNames.Of(request), request)];
         }
 
+        var proxy = block?.Find("proxy") is { } url ? ProxyReader.Read(url, texts, values.Variables) : null;
         var used = texts.UsedVariables;
         var version = (HttpVersion)(block?.Find("version")?.Choice(Versions) ?? 0);
         return new ScenarioSpec(read, used, texts.UsedData, values.Seed ?? JobDefaults.Seed)
@@ -59,6 +60,7 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
             Streams = block?.Find("streams") is { } streams ? Streams(streams, version) : 1,
             SetupAgain = workflow is null ? null : Again(workflow),
             Tls = block?.Find("tls") is { } tls ? Tls(tls) : null,
+            Proxy = proxy,
         };
     }
 

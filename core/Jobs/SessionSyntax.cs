@@ -6,7 +6,8 @@ namespace Hyperscale.Det.Jobs;
 /// them.</summary>
 public static class SessionSyntax
 {
-    public static bool IsUsedBy(JobSpec job) => job.AllWorkflows.Any(IsUsedBy);
+    public static bool IsUsedBy(JobSpec job) =>
+        job.AllWorkflows.Any(IsUsedBy) || job.Thresholds.Any(threshold => threshold.Phase is not null);
 
     public static bool IsUsedBy(WorkflowSpec workflow) =>
         workflow.IsOnce || workflow.Iterations is not null

@@ -40,6 +40,7 @@ internal sealed class HttpLoad : IDisposable
         VuRamp ramp,
         Action<SeenRequest>? onEach,
         TlsSettings tls,
+        HttpProxy? proxy,
         IReadOnlyList<StepSpec> steps,
         Func<int, int, Func<LoadLoop, int, LoadUser>> makeUsers,
         SecretMask? secrets = null)
@@ -47,7 +48,8 @@ internal sealed class HttpLoad : IDisposable
         (_order, _ramp, _isOnce) = (order, ramp, onEach is not null);
         _budget = order.Iterations is { } iterations && !_isOnce ? new RunBudget(iterations) : null;
         _origins = new Origins(
-            tls, () => Array.ForEach(_loops ?? [], loop => loop.Queue.Wake()), null, AllowedFor(order));
+            tls, () => Array.ForEach(_loops ?? [], loop => loop.Queue.Wake()), null, AllowedFor(order),
+            proxy);
         var wanted = (order.RateMillis is { } rate
             ? rate / RateMillisOfOneLoop
             : order.Vus!.Value / UsersOfOneLoop) / order.Place.Parts;
@@ -79,7 +81,7 @@ internal sealed class HttpLoad : IDisposable
         if (order.Vus is null == order.RateMillis is null) fault = "exactly one of vus and rate must be set";
         else if (order.Scenario is { } scenario) load = OfSteps(order, ramp, onEach, scenario, out fault);
         else if (HttpTarget.TryCreate(order, out var target, out fault))
-            load = new HttpLoad(order, ramp, onEach, TlsSettings.Default, [], (_, _) =>
+            load = new HttpLoad(order, ramp, onEach, TlsSettings.Default, null, [], (_, _) =>
                 (loop, number) => new FixedUser(loop, number, target));
         return load is not null;
     }
@@ -142,6 +144,8 @@ internal sealed class HttpLoad : IDisposable
         HttpOrder order, VuRamp ramp, Action<SeenRequest>? onEach, string text, out string? fault)
     {
         if (ScenarioText.Read(Encoding.UTF8.GetBytes(text), out fault) is not { } scenario) return null;
+        var proxy = ProxyReader.Of(scenario, out fault);
+        if (fault is not null) return null;
         scenario = GivenValue.Fill(scenario, order.Given);
         try
         {
@@ -155,7 +159,7 @@ internal sealed class HttpLoad : IDisposable
                 ? TlsSettings.Default
                 : new TlsSettings(scenario.Tls, files.PathOf);
             fault = null;
-            return new HttpLoad(order, ramp, onEach, tls, scenario.Steps, (index, loops) =>
+            return new HttpLoad(order, ramp, onEach, tls, proxy, scenario.Steps, (index, loops) =>
             {
                 var share = load.ShareOf(index, loops);
                 return (loop, number) => new StepUser(loop, number, share);

@@ -121,6 +121,7 @@ internal static class FieldTexts
             ["redirects"] = "How many redirects are followed. Default: 0",
             ["version"] = "The version of HTTP. Default: 1.1",
             ["tls"] = "Certificates for https",
+            ["proxy"] = "An HTTP proxy, such as http://user:password@host:3128",
         },
         ["steps"] = new()
         {
