@@ -16,9 +16,11 @@ internal sealed partial class StepReader
 
     private static readonly ImmutableArray<string> Conditions = ["status", "text", "latency", .. Sources];
 
-    /// <summary>What may stand beside a condition.</summary>
-    private static readonly ImmutableArray<string> OfCondition =
-        ["attribute", "is", "contains", .. AnswerNames.Comparisons, "count", "match", "not"];
+    // What may stand beside the condition of an awaited message or event, and of a check.
+    private static readonly ImmutableArray<string> OfAwaited =
+        ["attribute", "is", "contains", .. AnswerNames.Comparisons, "not"];
+
+    private static readonly ImmutableArray<string> OfCondition = [.. OfAwaited, "count", "match"];
 
     private static readonly ImmutableArray<MatchChoice> ChoicesOfExtract =
         [MatchChoice.First, MatchChoice.Last, MatchChoice.Random, MatchChoice.All];

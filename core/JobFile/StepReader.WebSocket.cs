@@ -103,7 +103,7 @@ internal sealed partial class StepReader
             return texts.Text(at, JobLimits.VariableLengthMax) is { } text
                 ? new AnswerTest.BodyText(text)
                 : null;
-        if (at.IsObject) return Test(at, conditions, OfCondition);
+        if (at.IsObject) return Test(at, conditions, OfAwaited);
         if (at.IsFlag) return at.Flag() == true ? WebSocketSpec.Any : null;
         at.Refuse("""a text that the message contains, true for any message, or { "json": "$.type" }""");
         return null;

@@ -17,6 +17,7 @@ public sealed class AnswerParts(IAnswerQueries? queries = null)
     // By the number of the event; a whole body has number 0.
     private readonly List<(IParsedBody? Body, string? Fault)> _json = [];
     private readonly List<(IParsedBody? Body, string? Fault)> _html = [];
+    private string? _text;
 
     /// <summary>Why the last search could not look everywhere; null if it could.</summary>
     internal string? Fault { get; set; }
@@ -26,6 +27,7 @@ public sealed class AnswerParts(IAnswerQueries? queries = null)
     {
         _json.Clear();
         _html.Clear();
+        _text = null;
     }
 
     /// <summary>The first match of a source without a query in a whole body; null if there is none.
@@ -34,7 +36,6 @@ public sealed class AnswerParts(IAnswerQueries? queries = null)
     {
         AnswerSource.Json json => JsonSearch.Find(answer.Body, json.Path),
         AnswerSource.Header header => answer.Header(header.Name),
-        AnswerSource.Cookie cookie => answer.Cookie(cookie.Name),
         AnswerSource.Regex regex => FirstMatch(regex.Pattern, answer.Body),
         _ => throw new System.Diagnostics.UnreachableException($"unhandled {source}"),
     };
@@ -61,7 +62,9 @@ public sealed class AnswerParts(IAnswerQueries? queries = null)
                     ?? Fault;
                 break;
             case AnswerSource.Regex regex:
-                AddMatches(RegexOf(regex.Pattern), Encoding.UTF8.GetString(body), found, countMax);
+                var text = (number == 0 ? _text : null) ?? Encoding.UTF8.GetString(body);
+                if (number == 0) _text = text;
+                AddMatches(RegexOf(regex.Pattern), text, found, countMax);
                 break;
             case AnswerSource.EventData:
                 found.Add(new FoundValue(Encoding.UTF8.GetString(body)));
@@ -104,7 +107,7 @@ public sealed class AnswerParts(IAnswerQueries? queries = null)
 
     private string? FirstMatch(string pattern, ReadOnlySpan<byte> body)
     {
-        var text = Encoding.UTF8.GetString(body);
+        var text = _text ??= Encoding.UTF8.GetString(body);
         return RegexOf(pattern).Match(text) is { Success: true } match ? TextOf(match, text) : null;
     }
 

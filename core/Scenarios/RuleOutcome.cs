@@ -15,19 +15,4 @@ public sealed record RuleOutcome(string Name, bool Holds, string Expected = "", 
         Holds: false,
         $"status {(expected.Count == 0 ? "200 to 399" : string.Join(" or ", expected))}",
         $"status {status}");
-
-    internal static RuleOutcome Of(ExtractSpec extract, string? value)
-    {
-        var wanted = extract.Source switch
-        {
-            AnswerSource.Json json => $"a value at {json.Path.Written}",
-            AnswerSource.Header header => $"a header {header.Name}",
-            AnswerSource.Cookie cookie => $"a cookie {cookie.Name}",
-            AnswerSource.Regex regex => $"a match of {regex.Pattern}",
-            _ => throw new System.Diagnostics.UnreachableException($"unhandled {extract.Source}"),
-        };
-        return value is null
-            ? new($"extract {extract.Variable}", Holds: false, wanted, "nothing found")
-            : new($"extract {extract.Variable}", Holds: true, Actual: value);
-    }
 }

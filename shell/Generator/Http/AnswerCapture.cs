@@ -51,15 +51,6 @@ internal sealed class AnswerCapture
         _body = [];
     }
 
-    /// <summary>Has what another one has kept, which is not to be used any more.</summary>
-    public void TakeOver(AnswerCapture other)
-    {
-        Clear();
-        (_headers, _headerLength) = (other._headers, other._headerLength);
-        (_body, _bodyLength) = (other._body, other._bodyLength);
-        IsTooLong = other.IsTooLong;
-    }
-
     public void AddHeader(ReadOnlySpan<byte> line)
     {
         // A folded line goes on with the header above it (RFC 9112, 5.2).

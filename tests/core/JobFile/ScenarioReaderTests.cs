@@ -132,7 +132,7 @@ public sealed class ScenarioReaderTests
     [InlineData("${TARGET}/pay", "${target}/pay", "$.workflows[0].steps[1].url", "did you mean TARGET?")]
     [InlineData("${token}", "${later}", "$.workflows[0].steps[1].auth.bearer", "which has no value here")]
     [InlineData("${accounts.user name}", "${accounts}", "$.workflows[0].steps[0].form.user", "name a column")]
-    [InlineData("$.token", "token", "$.workflows[0].steps[0].extract.token", "a path to one value")]
+    [InlineData("$.token", "token", "$.workflows[0].steps[0].extract.token", "use a JSON path")]
     [InlineData("./accounts.csv", "../accounts.csv", "$.data.accounts.file", "in the folder of the job file")]
     [InlineData("\"acme\"", "\"${vu}\"", "$.variables.tenant", "values can only have ${TARGET}")]
     [InlineData("\"ok\": { \"status\": 200 }", "\"status\": 200",
