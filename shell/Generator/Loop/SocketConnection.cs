@@ -1,4 +1,6 @@
+using System.Text;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios.Http;
 using Hyperscale.Det.Shell.Generator.Http;
 using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
@@ -227,12 +229,21 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
             return;
         }
 
+        if (_link.Forwarding is not null && !IsKeptByProxy()) isKept = false;
         // What is left of the request would be taken for the start of the next one.
         if (!isKept || _sent < _bytes.Length || _link.HasUnsent) Close();
         _user.Timing.Received(now);
         _user.Timing.Answered(_answer.Status);
         End();
         _user.OnAnswer(_answer.Status, _answer.BodyBytes, now - _from, now);
+    }
+
+    // Some proxies, such as tinyproxy, close after each answer unannounced. The next request would be lost.
+    private bool IsKeptByProxy()
+    {
+        var headers = _request.Capture is { } capture ? capture.Headers : default;
+        return HeaderLines.TryNext(ref headers, "Connection", out var value)
+            && Ascii.EqualsIgnoreCase(value, "keep-alive"u8);
     }
 
     private void Fail(string error)

@@ -68,9 +68,9 @@ internal static class RequestErrors
     /// <summary>An error on the way to the proxy, or of the proxy itself.</summary>
     public static string OfProxy(string error) => $"proxy: {error}";
 
-    /// <summary>The proxy has answered in place of the target.</summary>
+    /// <summary>The proxy has answered in place of the target. Some say 401 for a wrong password.</summary>
     public static string ProxyRefused(int status) =>
-        OfProxy(status == ProxyRoute.LoginStatus ? "login refused (407)" : $"tunnel refused ({status})");
+        OfProxy($"{(status is 401 or ProxyRoute.LoginStatus ? "login" : "tunnel")} refused ({status})");
 
     /// <summary>The server answered a handshake with something else than a WebSocket.</summary>
     public static string WebSocketRefused(int status) => $"WebSocket refused: status {status}";

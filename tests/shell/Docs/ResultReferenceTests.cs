@@ -12,6 +12,8 @@ public sealed partial class ResultReferenceTests
         ("Fields of report.json", typeof(ReportJson)),
         ("Numbers", typeof(NumbersJson)),
         ("steps", typeof(StepJson)),
+        ("phases", typeof(PhasesJson)),
+        ("apart", typeof(ApartJson)),
         ("checks", typeof(CheckJson)),
         ("failures", typeof(FailureJson)),
         ("timeline", typeof(TimelineJson)),
