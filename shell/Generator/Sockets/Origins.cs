@@ -24,8 +24,6 @@ internal sealed class Origins(
 
     public TlsSettings Tls => tls;
 
-    public AllowedTargets? Allowed => allowed;
-
     /// <summary>Grows with each look-up that found something else.</summary>
     public int Version => Volatile.Read(ref _version);
 
