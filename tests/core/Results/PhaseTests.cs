@@ -23,8 +23,7 @@ public sealed class PhaseTests
         """;
 
     private const string Tool = """
-        { "name": "t", "kind": "tool", "vus": 1, "duration": "9s",
-          "tool": { "name": "wrk", "url": "http://h/" } }
+        { "name": "t", "kind": "wrk", "vus": 1, "duration": "9s", "tool": { "url": "http://h/" } }
         """;
 
     private static readonly Gen<TrafficStats> Traffic =

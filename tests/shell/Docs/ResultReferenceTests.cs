@@ -13,6 +13,7 @@ public sealed partial class ResultReferenceTests
         ("Numbers", typeof(NumbersJson)),
         ("steps", typeof(StepJson)),
         ("phases", typeof(PhasesJson)),
+        ("A phase", typeof(PhaseJson)),
         ("apart", typeof(ApartJson)),
         ("checks", typeof(CheckJson)),
         ("failures", typeof(FailureJson)),
