@@ -43,6 +43,8 @@ public static class EveryField
               "sha256": "6b86b273ff34fce19d6b804eff5a3f5747ada4eaa22f1d49c01e52ddb7875b4b"
             }
           ],
+          "before": [{ "url": "${TARGET}/" }],
+          "after": [{ "url": "${TARGET}/" }],
           "workflows": [
             {
               "name": "plain", "kind": "http", "cores": 1, "duration": "10s", "timeout": "5s", "vus": 2,
@@ -52,7 +54,7 @@ public static class EveryField
               "http": {
                 "method": "POST", "url": "${TARGET}/", "headers": { "Accept": "*/*" }, "body": "{}",
                 "expect": [200], "timeout": "1s", "version": "2", "redirects": 1, "auth": { "bearer": "a" },
-                "proxy": "http://user:password@proxy.example:3128",
+                "streams": 2, "proxy": "http://user:password@proxy.example:3128",
                 "tls": { "ca": "ca.pem", "certificate": "a.pem", "key": "a.key", "unchecked": false }
               }
             },
@@ -87,17 +89,36 @@ public static class EveryField
                   "expect": [200], "timeout": "1s", "auth": { "bearer": "a" }, "redirects": 1,
                   "extract": {
                     "a": "$.a", "b": { "json": "$.b" }, "c": { "header": "ETag" },
-                    "d": { "regex": "id=(.*)" }, "e": { "cookie": "session" }
+                    "d": { "regex": "id=(.*)" }, "e": { "cookie": "session" },
+                    "f": { "css": "input", "attribute": "value", "match": "random", "default": "none" }
                   },
                   "check": {
                     "one status": { "status": 200 }, "statuses": { "status": [200, 201] },
                     "text": { "text": "Welcome" }, "latency": { "latency": "500ms" },
                     "json": { "json": "$.a", "is": "b" }, "header": { "header": "ETag", "contains": "b" },
-                    "regex": { "regex": "a" }, "cookie": { "cookie": "session" }
+                    "regex": { "regex": "a" }, "cookie": { "cookie": "session" },
+                    "css": { "css": "a", "attribute": "href", "match": "all", "not": true },
+                    "number": { "json": "$..a", "above": 0, "atLeast": 1, "below": 9, "atMost": 8 },
+                    "count": { "css": "li", "count": 3 },
+                    "counts": { "css": "p", "count": { "above": 0, "atLeast": 1, "below": 9, "atMost": 8 } }
                   },
                   "think": "1s", "if": "${vu}", "repeat": 2
                 },
                 { "url": "${TARGET}/a", "body": [1], "think": ["1s", "2s"] },
+                { "url": "${TARGET}/e", "stream": true },
+                {
+                  "url": "${TARGET}/f", "stream": { "format": "lines", "events": 9, "duration": "1s" },
+                  "check": { "event": { "event": "*" } }, "extract": { "g": { "event": "message" } }
+                },
+                { "url": "${TARGET}/g", "stream": { "until": "a" } },
+                { "url": "${TARGET}/h", "stream": { "until": true } },
+                { "url": "${TARGET}/i", "stream": { "until": { "text": "a", "not": true } } },
+                { "url": "${TARGET}/j", "stream": { "until": { "event": "a", "regex": "a", "is": "a" } } },
+                { "url": "${TARGET}/k", "stream": { "until": { "css": "a", "attribute": "id" } } },
+                {
+                  "url": "${TARGET}/l", "stream": { "until": {
+                    "json": "$.a", "contains": "1", "above": 0, "atLeast": 1, "below": 9, "atMost": 8 } }
+                },
                 { "url": "${TARGET}/b", "bodyFile": "order.json" },
                 { "url": "${TARGET}/c", "form": { "a": "b" }, "auth": { "basic": "a:b" } },
                 {
@@ -114,6 +135,12 @@ public static class EveryField
                 { "webSocket": { "auth": { "basic": "a:b" }, "url": "${TARGET}/", "await": true } },
                 { "webSocket": { "send": ["a", { "b": 1 }], "await": { "text": "a" } } },
                 { "webSocket": { "send": { "a": 1 }, "await": { "json": "$.a", "is": "b" } } },
+                { "webSocket": { "await": { "css": "a", "attribute": "id", "not": true } } },
+                {
+                  "webSocket": {
+                    "await": { "json": "$.a", "above": 0, "atLeast": 1, "below": 9, "atMost": 8 }
+                  }
+                },
                 { "webSocket": { "await": { "regex": "a", "contains": "b" } } }
               ]
             },

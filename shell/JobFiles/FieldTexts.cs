@@ -18,7 +18,9 @@ internal static class FieldTexts
             ["stopWithoutGate"] = "Stops the load in a datacenter that reaches no gate for this long",
             ["slo"] = "Latency targets, by which gates avoid slow datacenters",
             ["thresholds"] = "Conditions on the result, such as p95Ms < 200. A crossed one gives exit code 6",
+            ["before"] = "Steps that run once for the whole job, before its load",
             ["workflows"] = "The parts of the job, each with its own load and duration",
+            ["after"] = "Steps that run once for the whole job, after its load",
             ["variables"] = "Names and values for ${name}",
             ["data"] = "Names and files with rows for ${name.column}",
             ["seed"] = "The same seed draws the same random values. Default: 1, but new UUIDs in every job",
@@ -82,7 +84,8 @@ internal static class FieldTexts
             ["kind"] = "What makes the load: http, exec, or a load tool such as k6",
             ["cores"] = "Cores that the workflow takes on each of its workers. Default: 1",
             ["workers"] = "Workers in each datacenter that share the load. Default: 1",
-            ["duration"] = "How long the workflow runs. Required without stages",
+            ["duration"] = "How long the workflow runs. Required without stages and iterations",
+            ["iterations"] = "Ends the workflow after so many runs in each datacenter",
             ["timeout"] =
                 "Extra time before it counts as hung. Default: 30s, or the request's timeout if longer",
             ["vus"] = "Virtual users in each datacenter",
@@ -95,10 +98,22 @@ internal static class FieldTexts
             ["pause"] = "Time to wait after the workflows in dependsOn have completed",
             ["onRetry"] = "Whether a retry goes on where the load stopped, or starts again. Default: resume",
             ["http"] = "The request, or what all steps share",
+            ["setup"] = "Steps that each user sends once before its first run, such as a login",
+            ["setupAgain"] = "When a user repeats its setup",
             ["steps"] = "Requests that a user sends in order",
             ["exec"] = "The command of a workflow of kind exec",
             ["tool"] = "The script, URL and arguments of a load tool",
             ["budget"] = "Limits for the workflow's processes",
+        },
+        ["setupAgain"] = new()
+        {
+            ["after"] = "Repeats the setup when it is this old",
+            ["status"] = "Repeats the setup after an answer with one of these statuses",
+        },
+        ["choose"] = new()
+        {
+            ["weight"] = "The list's share of the runs",
+            ["steps"] = "The steps of a run that takes this list",
         },
         ["stages"] = new()
         {
@@ -119,7 +134,8 @@ internal static class FieldTexts
             ["expect"] = "Statuses that count as success. Default: 200 to 399",
             ["timeout"] = "Time limit of one request. Default: 10s, or the workflow's timeout if shorter",
             ["redirects"] = "How many redirects are followed. Default: 0",
-            ["version"] = "The version of HTTP. Default: 1.1",
+            ["version"] = "The version of HTTP; with auto the server chooses. Default: 1.1",
+            ["streams"] = "How many users share one connection of HTTP/2. Default: 1",
             ["tls"] = "Certificates for https",
             ["proxy"] = "An HTTP proxy, such as http://user:password@host:3128",
         },
@@ -127,11 +143,13 @@ internal static class FieldTexts
         {
             ["webSocket"] = "Opens a WebSocket or uses it, in place of a request",
             ["name"] = "The step's name, unique in the workflow. Default: method and path",
+            ["stream"] = "Reads the answer as events, while they come",
             ["extract"] = "Names for later steps, and where their values are in the answer",
             ["check"] = "Names and conditions on the answer. A failed check is an error",
             ["think"] = "Time to wait after the step, or the shortest and the longest time",
             ["if"] = "A condition, such as ${vu} == 1. If it does not hold, the step is left out",
             ["repeat"] = "How often the step is done. Default: 1",
+            ["choose"] = "Lists of steps, in place of a request; each run takes one",
         },
         ["webSocket"] = new()
         {
@@ -147,9 +165,46 @@ internal static class FieldTexts
         {
             ["text"] = "The message contains this text",
             ["json"] = "The message has a value at this JSON path",
+            ["css"] = "The message has an element for this CSS selector",
             ["regex"] = "The message matches this regular expression",
-            ["is"] = "The value of json or regex is this text",
-            ["contains"] = "The value of json or regex contains this text",
+            ["attribute"] = "With css: the attribute to look at, in place of the text",
+            ["is"] = "The value is this text",
+            ["contains"] = "The value contains this text",
+            ["above"] = "The value is a number above this one",
+            ["atLeast"] = "The value is a number, and at least this one",
+            ["below"] = "The value is a number below this one",
+            ["atMost"] = "The value is a number, and at most this one",
+            ["not"] = "Waits for the first message that does not fit. Default: false",
+        },
+        ["stream"] = new()
+        {
+            ["format"] = "Server-sent events, lines, or chunks. Default: events",
+            ["events"] = "Ends the step after so many events",
+            ["until"] = "Ends the step at an event that contains this text, or fits this object",
+            ["duration"] = "Ends the step after this time, in place of its timeout",
+        },
+        ["until"] = new()
+        {
+            ["event"] = "The event has this type",
+            ["text"] = "The event contains this text",
+            ["json"] = "The event has a value at this JSON path",
+            ["css"] = "The event has an element for this CSS selector",
+            ["regex"] = "The event matches this regular expression",
+            ["attribute"] = "With css: the attribute to look at, in place of the text",
+            ["is"] = "The value is this text",
+            ["contains"] = "The value contains this text",
+            ["above"] = "The value is a number above this one",
+            ["atLeast"] = "The value is a number, and at least this one",
+            ["below"] = "The value is a number below this one",
+            ["atMost"] = "The value is a number, and at most this one",
+            ["not"] = "Waits for the first event that does not fit. Default: false",
+        },
+        ["count"] = new()
+        {
+            ["above"] = "More matches than this fit",
+            ["atLeast"] = "At least so many matches fit",
+            ["below"] = "Fewer matches than this fit",
+            ["atMost"] = "At most so many matches fit",
         },
         ["extract"] = new()
         {
@@ -157,6 +212,11 @@ internal static class FieldTexts
             ["header"] = "Takes the value of this header",
             ["regex"] = "Takes the first group of this regular expression",
             ["cookie"] = "Takes the value of this cookie",
+            ["css"] = "Takes the text of the element for this CSS selector",
+            ["attribute"] = "With css: takes this attribute, in place of the text",
+            ["event"] = "In a stream: looks at events of this type. Alone, it takes their data",
+            ["match"] = "Which match it takes; all gives a JSON list. Default: first",
+            ["default"] = "The value if nothing is found. Without it, the step fails then",
         },
         ["check"] = new()
         {
@@ -167,8 +227,18 @@ internal static class FieldTexts
             ["header"] = "The answer has this header",
             ["regex"] = "The body matches this regular expression",
             ["cookie"] = "The step's answers set this cookie",
-            ["is"] = "The value of json, header, regex or cookie is this text",
-            ["contains"] = "The value of json, header, regex or cookie contains this text",
+            ["css"] = "The body has an element for this CSS selector",
+            ["attribute"] = "With css: the attribute to look at, in place of the text",
+            ["event"] = "In a stream: looks at events of this type. Alone, it looks at their data",
+            ["is"] = "The value is this text",
+            ["contains"] = "The value contains this text",
+            ["above"] = "The value is a number above this one",
+            ["atLeast"] = "The value is a number, and at least this one",
+            ["below"] = "The value is a number below this one",
+            ["atMost"] = "The value is a number, and at most this one",
+            ["count"] = "How many matches fit: a number, or an object such as { atLeast: 1 }",
+            ["match"] = "Which matches must fit",
+            ["not"] = "Passes if it would fail, and fails if it would pass. Default: false",
         },
         ["multipart"] = new()
         {
