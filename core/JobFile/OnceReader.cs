@@ -57,13 +57,25 @@ internal static class OnceReader
     }
 
     /// <summary>The steps with their files. They have no <c>http</c> block, so they connect like the first
-    /// workflow that has steps or settings.</summary>
+    /// workflow that has <c>tls</c> or <c>proxy</c>.</summary>
     public static WorkflowSpec? Complete(
         WorkflowSpec? once, IReadOnlyList<WorkflowSpec> workflows, IReadOnlyList<JobFileRef> files)
     {
         if (once?.Scenario is not { } scenario) return null;
-        if (workflows.Select(workflow => workflow.Scenario).OfType<ScenarioSpec>().FirstOrDefault() is { } like)
-            scenario = scenario with { Tls = like.Tls };
+        var like = workflows.Select(workflow => workflow.Scenario)
+            .FirstOrDefault(other => other is { Tls: not null } or { Proxy: not null });
+        if (like is not null)
+        {
+            // The proxy's URL can name variables.
+            var named = like.Variables.Where(variable => like.Proxy?.Names.Contains(variable.Name) == true);
+            scenario = scenario with
+            {
+                Tls = like.Tls,
+                Proxy = like.Proxy,
+                Variables = [.. scenario.Variables.UnionBy(named, variable => variable.Name)],
+            };
+        }
+
         return JobFileReader.Give([once with { Scenario = scenario }], files)[0];
     }
 

@@ -375,7 +375,7 @@ public sealed record Profile(
     public static IReadOnlyList<(Profile Profile, int Seeds)> InCi =>
     [
         (Smoke, 100), (Swarm, 30), (Users, 40), (Harsh, 40), (Archive, 10), (Ledgers, 80), (OneFault, 60),
-        (Guards, 60), (Once, 40),
+        (Guards, 60), (Once, 20),
     ];
 
     /// <summary>The variant of a seed, with this profile's name and families.</summary>

@@ -30,9 +30,9 @@ internal static class OnceLines
 
     private static string StateOf(OnceJson steps)
     {
-        var place = (steps.Worker ?? steps.Datacenter) is null ? ""
-            : steps.Worker is null ? $" in {steps.Datacenter}"
-            : $" on {steps.Worker} in {steps.Datacenter}";
+        var place = steps.Worker is { Length: > 0 } worker ? $" on {worker}"
+            : steps.Datacenter is { } datacenter ? $" in {datacenter}"
+            : "";
         var attempts = steps.Attempts > 1 ? $", attempt {Figures.Count(steps.Attempts)}" : "";
         return Figures.WithReason($"{Figures.Word(steps.State)}{place}{attempts}", steps.Reason);
     }
