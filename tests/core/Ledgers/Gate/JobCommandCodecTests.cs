@@ -25,6 +25,7 @@ public sealed class JobCommandCodecTests
         Gen.Select(JobGens.JobSpec, Name, (spec, name) => JobLedgerBench.Created(spec) with { Owner = name }),
         JobGens.JobId.Select(job => new JobCommand.JobHeld(job)),
         JobGens.JobId.Select(job => new JobCommand.JobResumed(job)),
+        JobGens.JobId.Select(job => new JobCommand.OnceStarted(job)),
         JobGens.AttemptKey.Select(attempt => new JobCommand.RetryCounted(attempt)),
         Gen.Select(JobGens.SlotKey, Gen.Int[1, JobLimits.RetryBudgetMax], Gen.Long[1, 1L << 40],
             (slot, amount, revision) => new JobCommand.BudgetShare(slot, amount, revision)),
