@@ -71,7 +71,7 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
         else _queue.Remove(request.Queued);
         if (_session is null)
         {
-            request.Timing.Linked(_link!.Times, isOwn: !IsClosed);
+            request.NoteLink(_link!.Times, isOwn: !IsClosed);
             Shut();
         }
         // A connection that is silent, or takes no request, may be dead.
@@ -233,7 +233,7 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
     private void NoteLink()
     {
         foreach (var request in _queue)
-            request.Timing.Linked(_link!.Times, isOwn: request.Queued == _queue.First);
+            request.NoteLink(_link!.Times, isOwn: request.Queued == _queue.First);
     }
 
     private void Defer()

@@ -36,9 +36,12 @@ internal sealed class Http2Connection : LoadConnection
     /// <summary>Whether its request only waits for the others of this turn of the loop.</summary>
     public bool IsBatched { get; set; }
 
-    public RequestTiming Timing => _user.Timing;
+    /// <summary>Whether another channel has had its request.</summary>
+    public bool HasMoved { get; set; }
 
     public override bool IsOpen => _fallback?.IsOpen ?? _group.IsOpen;
+
+    private RequestTiming Timing => _user.Timing;
 
     public override void Send(OutgoingRequest request, long from, long now)
     {
@@ -58,6 +61,12 @@ internal sealed class Http2Connection : LoadConnection
 
     /// <summary>Says from when the latency counts.</summary>
     public void CountFrom(long from) => Timing.Begin(_from = from);
+
+    /// <summary>Its request has waited for a link, which came so far.</summary>
+    /// <param name="isOwn">False if the connection counts for another request.</param>
+    public void NoteLink(LinkTimes times, bool isOwn) =>
+        // The time at other channels was no look-up; it counts as connecting.
+        Timing.Linked(HasMoved && times.Resolved != 0 ? times with { Resolved = _from } : times, isOwn);
 
     /// <summary>Hands a request that is not written yet to HTTP/1.1.</summary>
     /// <param name="link">An open one to use; null makes one.</param>

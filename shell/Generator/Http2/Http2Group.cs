@@ -54,6 +54,7 @@ internal sealed class Http2Group(
             return;
         }
 
+        request.HasMoved = !isNew;
         var closed = (Http2Channel?)null;
         foreach (var channel in _channels)
         {

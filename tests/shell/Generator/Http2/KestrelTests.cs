@@ -138,6 +138,20 @@ public sealed class KestrelTests : IAsyncDisposable
             await reset.Task.WaitAsync(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken);
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(1, true)]
+    [InlineData(2, true)]
+    public async Task A_request_on_an_open_connection_allocates_nothing(int streams, bool isTls)
+    {
+        await StartAsync(context => context.Response.WriteAsync("ok"), isTls: isTls);
+
+        var allocating = await Repeater.CountAllocatingAsync(_server!.Urls.Single(), streams);
+
+        // The meter's histograms grow now and then.
+        Assert.InRange(allocating, 0, Repeater.Requests / 2);
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (_server is not null) await _server.DisposeAsync();

@@ -1,10 +1,5 @@
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Generator.Http;
 using Hyperscale.Det.Shell.Generator.Http2;
-using Hyperscale.Det.Shell.Generator.Loop;
-using Hyperscale.Det.Shell.Generator.Meters;
-using Hyperscale.Det.Shell.Generator.Plans;
-using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Tests.Shell.Generator.Http;
 using static Hyperscale.Det.Tests.Shell.Generator.Http2.Frames;
 
@@ -71,29 +66,6 @@ public sealed class ScriptedFrameTests
         Assert.Equal(("", 3, 1), (Loads.Errors(stats), stats.Requests, stats.Traffic!.Connections));
     }
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public async Task A_request_on_an_open_connection_allocates_nothing(int streams)
-    {
-        using var target = new FrameTarget(
-            stream => (FrameTarget.FramesOf(stream, 200, ["Content-Length: 2"], [1, 2]), false));
-        Assert.True(HttpTarget.TryCreate(Loads.Order(target.Start(), 1, vus: 1), out var sent, out _));
-        using var origins = new Origins(TlsSettings.Default, () => { });
-        var recorder = new LoadRecorder(1, []);
-        recorder.Begin(MonotonicClock.Nanoseconds);
-        var allocated = new List<long>(Repeater.Requests);
-        using var loop = new LoadLoop(origins, recorder[0], recorder.Ignored, (own, _) =>
-            new Repeater(own, sent, new Http2Options(streams, MayFallBack: false), allocated));
-
-        await Task.Run(() => loop.Run(new OncePlan(loop)), TestContext.Current.CancellationToken);
-
-        // The meter's histograms grow now and then.
-        var growths = allocated.Zip(allocated.Skip(1)).Count(pair => pair.First != pair.Second);
-        Assert.Equal(Repeater.Requests, allocated.Count);
-        Assert.InRange(growths, 0, Repeater.Requests / 2);
-    }
-
     private static Task<RunStats> RunAsync(FrameTarget target, int users, int runs, string fields = "")
     {
         var url = target.Start();
@@ -105,38 +77,5 @@ public sealed class ScriptedFrameTests
                   "steps": [{ "url": "{{url}}/" {{fields}} }] }
                 """,
         });
-    }
-
-    // Notes after each answer how much its thread has allocated so far.
-    private sealed class Repeater(
-        LoadLoop loop, HttpTarget target, Http2Options options, List<long> allocated)
-        : LoadUser(loop, 0)
-    {
-        public const int Requests = 100;
-
-        private LoadConnection? _connection;
-
-        public override bool IsOpen => true;
-
-        public override void Begin(long now, LoadMeter meter)
-        {
-            _connection ??= Loop.AddConnection(target.Origin, this, options)!;
-            _connection.Send(target.Request, now, now);
-        }
-
-        public override void OnAnswer(int status, long bytes, long latency, long now)
-        {
-            allocated.Add(GC.GetAllocatedBytesForCurrentThread());
-            if (allocated.Count < Requests) Begin(now, Loop.Meter);
-            else Loop.Plan.Free(this);
-        }
-
-        public override void OnFailed(string error, long now) => Assert.Fail(error);
-
-        public override void OnTimedOut(long waited, long now) => Assert.Fail("timeout");
-
-        public override void OnRefused(string limit) => Assert.Fail(limit);
-
-        public override void OnStopped(bool wasSent) => Assert.Fail("stopped");
     }
 }
