@@ -15,6 +15,8 @@ public sealed class SecretMask
     private const int StartLength = 12;
     private const int CutStartLengthMin = 3;
 
+    private const int EncodedLengthMin = 4;
+
     private readonly List<string> _forms;
 
     public SecretMask(IEnumerable<string> values) => _forms =
@@ -33,7 +35,7 @@ public sealed class SecretMask
         var isHidden = new bool[text.Length];
         foreach (var layer in LayersOf(text))
         {
-            foreach (var (from, to) in FoundIn(layer.Text).Concat(FoundInBase64(layer.Text)))
+            foreach (var (from, to) in FoundIn(layer.Text, 1).Concat(FoundInBase64(layer.Text)))
                 isHidden.AsSpan(layer.Places[from]..layer.Places[to]).Fill(true);
         }
 
@@ -72,10 +74,10 @@ public sealed class SecretMask
     // Forms write a blank as +, and host names lose their case.
     private static string Comparable(string text) => text.Replace('+', ' ').ToLowerInvariant();
 
-    private IEnumerable<(int From, int To)> FoundIn(string written)
+    private IEnumerable<(int From, int To)> FoundIn(string written, int lengthMin)
     {
         var text = Comparable(written);
-        foreach (var form in _forms.Select(Comparable))
+        foreach (var form in _forms.Where(form => form.Length >= lengthMin).Select(Comparable))
         {
             var start = form[..Math.Min(form.Length, CutStartLengthMin)];
             for (var at = 0; (at = text.IndexOf(start, at, StringComparison.Ordinal)) >= 0; at++)
@@ -100,14 +102,18 @@ public sealed class SecretMask
             while (to < text.Length && DigitOf(text[to]) >= 0) to++;
             for (var skipped = 0; skipped < 4 && from + skipped + 1 < to; skipped++)
             {
-                // Only the end of the text can have cut a secret.
-                var decoded = FromBase64(text.AsSpan((from + skipped)..to)) + (to < text.Length ? "\0" : "");
-                if (!LayersOf(decoded).Any(layer => FoundIn(layer.Text).Any())) continue;
+                if (!HasSecret(FromBase64(text.AsSpan((from + skipped)..to)), to == text.Length)) continue;
                 yield return (from, to);
                 break;
             }
         }
     }
+
+    // Any word is Base64 of something, so a short secret counts only alone or as a password.
+    private bool HasSecret(string decoded, bool mayBeCut) =>
+        _forms.Exists(form => $":{decoded}".EndsWith($":{form}", StringComparison.Ordinal))
+        || LayersOf(mayBeCut ? decoded : $"{decoded}\0")
+            .Any(layer => FoundIn(layer.Text, EncodedLengthMin).Any());
 
     private static string FromBase64(ReadOnlySpan<char> word)
     {

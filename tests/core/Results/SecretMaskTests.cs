@@ -49,6 +49,14 @@ public sealed class SecretMaskTests
         Assert.Equal("pin=*** ok", new SecretMask(["42", ""]).Of("pin=42 ok"));
 
     [Fact]
+    public void A_short_secret_is_masked_in_Basic_authentication_but_not_in_every_word()
+    {
+        var (basic, other) = (Base64("me:7"), Base64("a 7 b"));
+
+        Assert.Equal($"***== {other}", new SecretMask(["7"]).Of($"{basic} {other}"));
+    }
+
+    [Fact]
     public void A_body_that_is_no_text_keeps_its_other_bytes()
     {
         var seen = new SeenRequest(0, null) { RequestBody = (byte[])[0xFF, .. "(pässword)"u8, 0xFE] };
