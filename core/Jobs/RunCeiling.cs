@@ -9,7 +9,8 @@ public static class RunCeiling
 {
     /// <summary>The most numbers that an attempt has used after some time of load.</summary>
     /// <param name="known">It had used at most <c>Runs</c> numbers after the time <c>At</c>.</param>
-    public static long After(WorkflowSpec workflow, Duration time, (Duration At, long Runs) known = default) =>
+    public static long After(
+        WorkflowSpec workflow, Duration time, (Duration At, long Runs) known = default) =>
         Math.Min(InTime(workflow, time, known), workflow.Part.Of(workflow.Iterations ?? long.MaxValue));
 
     /// <summary>Whether a rate or a think time limits its runs. Otherwise the ceiling is higher than the rows

@@ -10,8 +10,8 @@ namespace Hyperscale.Det.Shell.Generator.Plans;
 /// <param name="ramp">Says how many users there are to be now, in all loops.</param>
 /// <param name="share">This loop's users are every n-th one.</param>
 /// <param name="budget">Null if only the time ends the load.</param>
-internal sealed class UserPlan(LoadLoop loop, VuRamp ramp, LoopShare share, long end, RunBudget? budget = null)
-    : ILoadPlan
+internal sealed class UserPlan(
+    LoadLoop loop, VuRamp ramp, LoopShare share, long end, RunBudget? budget = null) : ILoadPlan
 {
     // Before more are sent, the answers that came meanwhile are read.
     private const int SendsPerTurnMax = 32;
