@@ -16,6 +16,9 @@ internal sealed record JobPlan(IReadOnlyList<WorkflowSpec> Workflows)
     /// <summary>Along the longest chain of workflows that wait for each other.</summary>
     public Duration Whole { get; } = LongestChain(Workflows, workflow => workflow.Duration);
 
+    /// <summary>Whether iterations can end it sooner than <see cref="Whole"/>.</summary>
+    public bool MayEndSooner => Workflows.Any(workflow => workflow.Iterations is not null);
+
     public static JobPlan Of(JobSpec spec) => new(spec.Workflows);
 
     /// <summary>As the job that a status carries.</summary>
@@ -53,7 +56,8 @@ internal sealed record JobPlan(IReadOnlyList<WorkflowSpec> Workflows)
                 ["http"] = new JsonObject { ["url"] = "http://masked.invalid/" },
             };
             foreach (var field in workflow.EnumerateObject())
-                if (field.Name is "name" or "workers" or "duration" or "stages" or "dependsOn" or "pause")
+                if (field.Name is "name" or "workers" or "duration" or "stages" or "dependsOn" or "pause"
+                    or "iterations")
                     times[field.Name] = JsonNode.Parse(field.Value.GetRawText());
             if (!times.ContainsKey("stages")) times["rate"] = 1000;
             workflows.Add((JsonNode)times);

@@ -24,7 +24,7 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
     public void Show(SeenRequest seen)
     {
         Pass(seen.Step);
-        var name = _steps.Count == 0 ? "request" : $"step '{_steps[seen.Step].Name}'";
+        var name = _steps.Count == 0 ? "request" : NameOf(_steps[seen.Step]);
         Line("");
         Line(seen.Step == _last ? $"{name}, next request" : name);
         _last = seen.Step;
@@ -70,10 +70,17 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         {
             Line("");
             Line(_hasFailed
-                ? $"step '{passed.Name}' was not reached"
-                : $"step '{passed.Name}' was skipped: if {passed.Condition?.Written}");
+                ? $"{NameOf(passed)} was not reached"
+                : $"{NameOf(passed)} was skipped: {WhySkipped(passed)}");
         }
     }
+
+    private static string NameOf(StepSpec step) => $"{(step.IsSetup ? "setup " : "")}step '{step.Name}'";
+
+    private static string WhySkipped(StepSpec step) =>
+        step.Branch is null ? $"if {step.Condition?.Written}"
+        : step.Condition is null ? "this run chose another list"
+        : $"this run chose another list, or because of: if {step.Condition.Written}";
 
     private void ShowRequest(SeenRequest seen)
     {

@@ -98,7 +98,9 @@ internal static class ValidateCommand
         var workflows = Figures.Counted(spec.Workflows.Count(w => w.Part.Index == 0), "workflow");
         var datacenters = Figures.Counted(spec.Datacenters.Count, "datacenter");
         var open = needsTarget ? "; uses ${TARGET}, so run it with --target URL" : "";
-        return $"'{spec.Name}', {workflows} in {datacenters}, {JobPlan.Of(spec).Whole}{open}";
+        var plan = JobPlan.Of(spec);
+        var time = plan.MayEndSooner ? $"at most {plan.Whole}" : $"{plan.Whole}";
+        return $"'{spec.Name}', {workflows} in {datacenters}, {time}{open}";
     }
 
     private static string Json(JobSpec? spec, List<JobFault> faults, List<JobNote> notes) =>
