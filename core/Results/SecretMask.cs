@@ -1,4 +1,5 @@
 using System.Text;
+using Hyperscale.Det.Scenarios.Http;
 
 namespace Hyperscale.Det.Results;
 

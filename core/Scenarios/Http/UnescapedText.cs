@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Hyperscale.Det.Results;
+namespace Hyperscale.Det.Scenarios.Http;
 
 /// <summary>A text without some layers of the escapes that URLs, JSON, HTML and XML have.</summary>
 /// <param name="Places">Where each character begins in the original text, and where that text ends.</param>
