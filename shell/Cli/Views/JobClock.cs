@@ -16,7 +16,7 @@ internal static class JobClock
         var elapsed = Figures.Seconds(Elapsed(status, plan, time));
         if (status.State == JobState.Accepted) return $"waiting for {elapsed}";
         return plan.Whole > Duration.Zero && status.State == JobState.Running
-            ? $"{elapsed} of {Figures.Seconds(plan.Whole)}"
+            ? $"{elapsed} of {(plan.MayEndSooner ? "at most " : "")}{Figures.Seconds(plan.Whole)}"
             : elapsed;
     }
 
@@ -31,7 +31,7 @@ internal static class JobClock
     /// <remarks>A datacenter that has not begun yet can take longer than the clock says.</remarks>
     public static Duration Left(StatusJson status, JobPlan plan, TimeProvider time)
     {
-        if (status.State != JobState.Running) return Duration.Zero;
+        if (status.State != JobState.Running || plan.MayEndSooner) return Duration.Zero;
         var byClock = plan.Whole - Elapsed(status, plan, time);
         // The clock already allows for retries, and knows how much of their load is done.
         return status.Slots.Where(slot => slot.Workflows.All(workflow => workflow.Retry is null))
