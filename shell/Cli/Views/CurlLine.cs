@@ -43,6 +43,8 @@ internal static class CurlLine
         if (scenario?.Version == HttpVersion.Http2) yield return "--http2-prior-knowledge";
         else if (isTls && scenario?.Version != HttpVersion.Auto) yield return "--http1.1";
         foreach (var word in Proxy(scenario)) yield return word;
+        if (!isTls && scenario is { Proxy: not null, Version: HttpVersion.Http2 })
+            yield return "--proxytunnel";
         if (seen.Url.AsSpan().ContainsAny("[]{}")) yield return "--globoff";
         if (seen.Url.Contains("/.", StringComparison.Ordinal)) yield return "--path-as-is";
         var host = seen.Url.Split('/')[2];

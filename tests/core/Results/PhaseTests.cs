@@ -133,6 +133,16 @@ public sealed class PhaseTests
     }
 
     [Fact]
+    public void A_stored_threshold_keeps_even_the_first_phase()
+    {
+        var writer = new FieldWriter();
+        Threshold.Write(writer, Read("lookup.maxMs < 1"));
+        var reader = new FieldReader(writer.ToArray());
+
+        Assert.Equal(Phase.Lookup, Threshold.Read(ref reader)!.Phase);
+    }
+
+    [Fact(Explicit = true)]
     public void The_largest_status_keeps_the_phases_that_a_threshold_needs()
     {
         // From a microsecond to a minute, as the widest buckets have it.

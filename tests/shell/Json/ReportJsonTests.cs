@@ -98,10 +98,11 @@ public sealed class ReportJsonTests
             "plannedRequests":null,"doneRequests":null,"repeatedRequests":0},"totals":{{numbers}},
             "thresholdsPassed":true,"thresholds":[],
             "workflows":[{"name":"browse","numbers":{{numbers}}}],
-            "datacenters":[{"name":"dc-a","numbers":{{numbers}}}],
+            "datacenters":[{"name":"dc-a","numbers":{{numbers}},"percentiles":[{"percent":0,"ms":2.5}]}],
             "workers":[{"name":"w","numbers":{{numbers}}}],
             "conclusion":"passed","notes":[],"repeats":[],
-            "cells":[{"workflow":"browse","datacenter":"dc-a","numbers":{{numbers}}}]}
+            "cells":[{"workflow":"browse","datacenter":"dc-a","numbers":{{numbers}}}],
+            "percentiles":[{"percent":0,"ms":2.5}]}
             """.ReplaceLineEndings(""),
             JsonSerializer.Serialize(ReportJson.Of(status), ApiJson.Compact.ReportJson));
     }
