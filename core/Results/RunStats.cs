@@ -142,8 +142,15 @@ public sealed partial record RunStats(
     public RunStats WithShortTimeline() => this with { Timeline = Timeline.WithoutLatencies() };
 
     /// <summary>Only what concerns all steps and the whole time.</summary>
-    public RunStats WithoutParts() =>
-        this with { Steps = [], Checks = [], Timeline = Timeline.Empty, Notes = [], Failures = [], Apart = [] };
+    public RunStats WithoutParts() => this with
+    {
+        Steps = [],
+        Checks = [],
+        Timeline = Timeline.Empty,
+        Notes = [],
+        Failures = [],
+        Apart = [],
+    };
 
     /// <summary>With at most so many samples of failures.</summary>
     public RunStats WithFailuresUpTo(int countMax) =>

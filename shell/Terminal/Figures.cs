@@ -10,7 +10,8 @@ internal static class Figures
 
     public static string Count(long value) => value.ToString(CultureInfo.InvariantCulture);
 
-    public static string Counted(long count, string what) => $"{Count(count)} {what}{(count == 1 ? "" : "s")}";
+    public static string Counted(long count, string what) =>
+        $"{Count(count)} {what}{(count == 1 ? "" : "s")}";
 
     public static string Rate(double value) => value.ToString("0.0", CultureInfo.InvariantCulture);
 
