@@ -73,7 +73,8 @@ internal sealed partial class StepReader
     }
 
     // Beside another source, event only says which events that one looks at.
-    private static List<(string Name, JsonValue Value)> KindsIn(JsonFields fields, ImmutableArray<string> known)
+    private static List<(string Name, JsonValue Value)> KindsIn(
+        JsonFields fields, ImmutableArray<string> known)
     {
         var kinds = fields.InOrder.Where(field => known.Contains(field.Name)).ToList();
         if (kinds.Count > 1) kinds.RemoveAll(field => field.Name == "event");

@@ -10,6 +10,7 @@ namespace Hyperscale.Det.JobFile;
 internal sealed partial class StepReader
 {
     private static readonly ImmutableArray<string> OfStream = ["format", "events", "until", "duration"];
+    private static readonly Duration LongestStream = Duration.FromSeconds(JobLimits.RequestTimeoutSecondsMax);
 
     // Of the step that is being read; null if it has no stream.
     private StreamFormat? _format;
@@ -24,7 +25,16 @@ internal sealed partial class StepReader
         if (stream.Format == StreamFormat.Events && headers.Count < JobLimits.HeadersMax
             && !headers.Any(header => header.Name.Equals("Accept", StringComparison.OrdinalIgnoreCase)))
             headers = [.. headers, new TemplateField("Accept", TextTemplate.Literal(StreamSpec.ContentType))];
-        return step with { Stream = stream, Request = step.Request with { Headers = headers } };
+        // A workflow waits for its longest timeout before it counts as hung. A stream that begins at the end
+        // of the load takes all its duration, and the result still has to be sent after it.
+        var timeout = stream.Duration is { } duration
+            ? Duration.Shorter(duration + JobDefaults.RequestTimeout, LongestStream)
+            : step.Request.Timeout;
+        return step with
+        {
+            Stream = stream,
+            Request = step.Request with { Headers = headers, Timeout = timeout },
+        };
     }
 
     private StreamSpec? Stream(JsonValue at)
@@ -41,6 +51,6 @@ internal sealed partial class StepReader
             _format.Value,
             fields.Find("events")?.Integer(1, int.MaxValue),
             until is { } awaited ? Awaited(awaited, [.. OfMessage, "event"]) : null,
-            fields.Find("duration")?.Duration(Duration.FromSeconds(JobLimits.RequestTimeoutSecondsMax)));
+            fields.Find("duration")?.Duration(LongestStream));
     }
 }

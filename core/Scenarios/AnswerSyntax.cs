@@ -12,7 +12,8 @@ public static class AnswerSyntax
 
     /// <summary>Whether anything in the answer's body matters to its checks and extracts.</summary>
     public static bool NeedsBody(StepSpec step) =>
-        step.Extracts.Any(extract => extract.Source.IsInBody) || step.Checks.Any(check => check.Test.IsOnBody);
+        step.Extracts.Any(extract => extract.Source.IsInBody)
+        || step.Checks.Any(check => check.Test.IsOnBody);
 
     /// <summary>Where its rules look.</summary>
     public static IEnumerable<AnswerSource> SourcesOf(StepSpec step) =>

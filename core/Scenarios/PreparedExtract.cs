@@ -34,9 +34,9 @@ internal sealed class PreparedExtract(ExtractSpec extract, ScenarioProgram progr
     public RuleOutcome Explain(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values)
     {
         var name = $"extract {extract.Variable}";
-        if (_default is null && Matches(answer, parts, values).Count == 0)
-            return new RuleOutcome(name, Holds: false, _source.Wanted(), PreparedSource.Nothing(answer, parts));
-        return new RuleOutcome(name, Holds: true, Actual: values[Slot]);
+        return _default is null && Matches(answer, parts, values).Count == 0
+            ? new RuleOutcome(name, Holds: false, _source.Wanted(), PreparedSource.Nothing(answer, parts))
+            : new RuleOutcome(name, Holds: true, Actual: values[Slot]);
     }
 
     private static string ListOf(List<FoundValue> found) => $"[{string.Join(',', found.Select(JsonOf))}]";

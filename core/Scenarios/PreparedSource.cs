@@ -37,7 +37,7 @@ internal sealed class PreparedSource
     {
         parts.Fault = null;
         if (_source is AnswerSource.Header header)
-            return answer.Headers(header.Name).ConvertAll(value => new FoundValue(value));
+            return [.. answer.Headers(header.Name).Select(value => new FoundValue(value))];
         if (_source is AnswerSource.Cookie)
             return First(answer, parts, values) is { } value ? [new FoundValue(value)] : [];
         var found = Find(answer, parts, values, AnswerParts.MatchesMax);

@@ -74,7 +74,8 @@ internal sealed class PreparedValueCheck(AnswerTest.Value test, ScenarioProgram 
     private bool Fits(string found, IReadOnlyList<string> values) =>
         (_is is null || found == _is.Value.Fill(values))
         && (_contains is null || found.Contains(_contains.Value.Fill(values), StringComparison.Ordinal))
-        && (_bounds is null || (ConditionSide.NumberOf(found) is { } number && _bounds.Allow(number, values)));
+        && (_bounds is null
+            || (ConditionSide.NumberOf(found) is { } number && _bounds.Allow(number, values)));
 
     private string Wanted(IReadOnlyList<string> values)
     {

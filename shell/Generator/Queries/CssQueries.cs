@@ -60,7 +60,8 @@ internal sealed class CssQueries : IQueryLanguage
     {
         public string? Find(string query, string? attribute, List<FoundValue> found, int countMax)
         {
-            if (selectors[query].Parsed is not { } selector) return "the selector with its values is not valid";
+            if (selectors[query].Parsed is not { } selector)
+                return "the selector with its values is not valid";
             foreach (var element in elements)
             {
                 if (found.Count >= countMax) break;

@@ -109,7 +109,12 @@ internal sealed class StepExchange
         var events = Capture.WantsBody ? Capture.Stream?.EventsIn(Capture.Body.Span) : null;
         if (events is not null && Capture.IsTooLong) _bodyFault = RequestErrors.BodyTooLong;
         var body = Capture.WantsBody && events is null ? ReadableBody() : default;
-        return new(status, Capture.Headers, body, latency) { Cookies = _cookies, Site = Site, Events = events };
+        return new(status, Capture.Headers, body, latency)
+        {
+            Cookies = _cookies,
+            Site = Site,
+            Events = events,
+        };
     }
 
     /// <summary>The error of the step, after <see cref="View"/>; null for none.</summary>

@@ -77,5 +77,6 @@ public sealed class EventParserTests
         return events;
     }
 
-    private static string Shown(EventParser parser) => $"{parser.Type}={Encoding.UTF8.GetString(parser.Data)}";
+    private static string Shown(EventParser parser) =>
+        $"{parser.Type}={Encoding.UTF8.GetString(parser.Data)}";
 }

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Tests.Shell.Generator.Queries;
 using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Generator.Steps;
@@ -87,6 +89,14 @@ public sealed class StreamTests
             """);
 
         Assert.Equal((1, ""), (stats.Requests, Loads.Errors(stats)));
+    }
+
+    [Fact]
+    public void A_workflow_does_not_count_as_hung_while_its_last_stream_runs()
+    {
+        var job = OneStep.Read("stream: { duration: 5m }", []);
+
+        Assert.True(job!.Workflows[0].Timeout > Duration.FromMinutes(5));
     }
 
     private static string Chunk(string text) => $"{text.Length:x}\r\n{text}\r\n";
