@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Bodies;
 
 namespace Hyperscale.Det.JobFile;
 

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Bodies;
 
 namespace Hyperscale.Det.JobFile;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios.Bodies;
 
 namespace Hyperscale.Det.Scenarios;
 

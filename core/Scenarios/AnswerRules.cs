@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios.Bodies;
 
 namespace Hyperscale.Det.Scenarios;
 
@@ -132,3 +133,13 @@ public abstract record AnswerTest
 public sealed record NumberBound(NumberRelation Relation, TextTemplate Number);
 
 public enum NumberRelation : byte { Above, AtLeast, Below, AtMost, Exactly }
+
+/// <summary>A step reads its answer as events, while they come. It ends when the server ends the answer, or
+/// at the first of the given ends.</summary>
+/// <param name="Events">After how many events it ends.</param>
+/// <param name="Until">The event that it ends with.</param>
+/// <param name="Duration">How long after the request's start it ends. It replaces the timeout.</param>
+public sealed record StreamSpec(StreamFormat Format, int? Events, AnswerTest? Until, Duration? Duration)
+{
+    public const string ContentType = "text/event-stream";
+}

@@ -1,5 +1,5 @@
 using System.Text;
-using static Hyperscale.Det.Scenarios.AnswerWords;
+using static Hyperscale.Det.Scenarios.Bodies.AnswerWords;
 
 namespace Hyperscale.Det.Scenarios;
 

@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios.Bodies;
 
 namespace Hyperscale.Det.Scenarios;
 

@@ -1,3 +1,5 @@
+using Hyperscale.Det.Scenarios.Bodies;
+
 namespace Hyperscale.Det.Scenarios;
 
 /// <summary>Finds the matches of one rule in an answer, or in the events of a stream.</summary>

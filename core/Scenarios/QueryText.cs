@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Hyperscale.Det.Scenarios.Bodies;
 
 namespace Hyperscale.Det.Scenarios;
 

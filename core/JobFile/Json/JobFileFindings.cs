@@ -1,5 +1,5 @@
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Bodies;
 
 namespace Hyperscale.Det.JobFile.Json;
 

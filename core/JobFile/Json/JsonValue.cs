@@ -5,7 +5,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Bodies;
 
 namespace Hyperscale.Det.JobFile.Json;
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Bodies;
 
 namespace Hyperscale.Det.Shell.Generator.Queries;
 

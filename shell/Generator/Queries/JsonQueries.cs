@@ -2,7 +2,7 @@ using System.Reflection;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Bodies;
 using Json.Path;
 using JsonPath = Json.Path.JsonPath;
 

@@ -25,8 +25,8 @@ internal sealed class StepRequest
     {
         var texts = step.Request;
         (Step, Spec) = (step.Step, step.Step.Request);
-        ReadsJson = Step.Extracts.Any(extract => extract.Source is AnswerSource.Json)
-            || Step.Checks.Any(check => check.Test is AnswerTest.Value { Source: AnswerSource.Json });
+        ReadsJson = AnswerSyntax.SourcesOf(Step)
+            .Any(one => one is AnswerSource.Json or AnswerSource.JsonQuery);
         _method = Encoding.ASCII.GetBytes($"{Spec.Method} ");
         _auth = Spec.Auth is { } auth ? (auth.IsBearer, texts.Auth!.Value) : null;
         _body = Spec.Body is null ? null : new StepBody(Spec.Body, texts, fileOf);

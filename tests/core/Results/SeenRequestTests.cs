@@ -2,6 +2,7 @@ using System.Text;
 using CsCheck;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Bodies;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Tests.Core.Results;

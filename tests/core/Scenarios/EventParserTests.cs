@@ -1,7 +1,7 @@
 using System.Net.ServerSentEvents;
 using System.Text;
 using CsCheck;
-using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Bodies;
 
 namespace Hyperscale.Det.Tests.Core.Scenarios;
 

@@ -1,5 +1,5 @@
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Bodies;
 using Hyperscale.Det.Shell.Generator.Queries;
 
 namespace Hyperscale.Det.Tests.Shell.Generator.Queries;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Hyperscale.Det.JobFile;
-using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Bodies;
 using Hyperscale.Det.Shell.Generator.Queries;
 
 namespace Hyperscale.Det.Tests.Shell.Generator.Queries;

@@ -2,6 +2,7 @@ using System.Text;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Bodies;
 using Hyperscale.Det.Shell.Generator.Queries;
 using Hyperscale.Det.Shell.JobFiles;
 

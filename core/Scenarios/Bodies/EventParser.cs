@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
 
-namespace Hyperscale.Det.Scenarios;
+namespace Hyperscale.Det.Scenarios.Bodies;
 
 /// <summary>Finds server-sent events or lines in bytes that come in any pieces.</summary>
 /// <remarks>Events are read as in the HTML standard, "Interpreting an event stream". It ignores <c>id</c> and
@@ -127,4 +127,17 @@ public sealed class EventParser
         Add(_data, line);
         Add(_data, "\n"u8);
     }
+}
+
+/// <summary>What an event of a stream is.</summary>
+public enum StreamFormat : byte
+{
+    /// <summary>A server-sent event.</summary>
+    Events,
+
+    /// <summary>A line that is not empty.</summary>
+    Lines,
+
+    /// <summary>A piece of the body, as it arrives.</summary>
+    Chunks,
 }

@@ -1,4 +1,4 @@
-namespace Hyperscale.Det.Scenarios;
+namespace Hyperscale.Det.Scenarios.Bodies;
 
 /// <summary>The events of a stream that has ended, for checks and extracts.</summary>
 public sealed class StreamEvents

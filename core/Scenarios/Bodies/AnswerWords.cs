@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Scenarios;
+namespace Hyperscale.Det.Scenarios.Bodies;
 
 /// <summary>Parts of answers as short texts for people.</summary>
 internal static class AnswerWords

@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
 using System.Globalization;
 
-namespace Hyperscale.Det.Scenarios;
+namespace Hyperscale.Det.Scenarios.Bodies;
 
 /// <summary>The place of one value in a JSON document, such as <c>$.items[0].id</c> or
 /// <c>$['first name']</c>.</summary>
 /// <remarks>It has the parts of RFC 9535 that name one value: members and indexes. A negative index counts
-/// from the end. Other paths are an <see cref="AnswerSource.JsonQuery"/>.</remarks>
+/// from the end. Other paths go to <see cref="IAnswerQueries"/>.</remarks>
 public sealed class JsonPath
 {
     private JsonPath(string written, ImmutableArray<JsonPathPart> parts) =>

@@ -1,4 +1,4 @@
-namespace Hyperscale.Det.Scenarios;
+namespace Hyperscale.Det.Scenarios.Bodies;
 
 /// <summary>JSON paths by RFC 9535 and CSS selectors. Libraries do the work, and core has none.</summary>
 /// <remarks>Each result depends on the arguments only.</remarks>

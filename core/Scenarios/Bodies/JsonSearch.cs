@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 
-namespace Hyperscale.Det.Scenarios;
+namespace Hyperscale.Det.Scenarios.Bodies;
 
 /// <summary>Finds one value in a JSON document without reading more of it than needed.</summary>
 public static class JsonSearch
