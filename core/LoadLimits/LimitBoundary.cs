@@ -46,6 +46,8 @@ internal sealed class LimitBoundary
             return held == _config.LevelMax ? Confirmation(held) : (RungAbove(held), StepPurpose.Rise);
         if (missed - held > 1 && held * 100 < missed * (100 - LimitConfig.GapPercentMax))
             return (Between(held, missed), StepPurpose.Narrow);
+        // A load that both held and missed lies on the boundary. It is enough that a lower one held since.
+        if (At(missed).Contains(LoadVerdict.Held) && _steps[^1].Level == held) return null;
         // One bad moment at a low level would give a limit that is far too low. So the doubt goes first.
         return Confirmation(IsDoubtful(missed) ? missed : held);
     }

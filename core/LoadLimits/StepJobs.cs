@@ -136,8 +136,9 @@ public sealed class StepJobs
     }
 
     /// <summary>A load in words, such as <c>250 requests/s</c>.</summary>
-    public string Described(decimal load) =>
-        $"{load.ToString("0.###", CultureInfo.InvariantCulture)} {Unit}";
+    public string Described(decimal load) => load == 1
+        ? $"1 {Unit.Split('/')[0][..^1]}{(IsRate ? "/s" : "")}"
+        : $"{load.ToString("0.###", CultureInfo.InvariantCulture)} {Unit}";
 
     /// <summary>What loads are counted in.</summary>
     public string Unit => !IsRate ? "users"

@@ -26,7 +26,7 @@ internal static class ComparisonView
         var (word, more) = baseline.Verdict switch
         {
             ChangeVerdict.Worse => ("worse", $"than job {baseline.Id} by more than {share} and noise"),
-            ChangeVerdict.Unknown => ("not compared", $"with job {baseline.Id}; this run has too few numbers"),
+            ChangeVerdict.Unknown => ("not compared", $"with job {baseline.Id}; too few numbers"),
             _ => ("not worse", $"than job {baseline.Id} by more than {share} and noise"),
         };
         Screen.Line($"baseline: {word} {more}", word, context);

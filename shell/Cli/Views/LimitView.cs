@@ -16,7 +16,7 @@ internal sealed class LimitView(StepJobs jobs, CliContext context)
     /// <param name="step">Null for a check of recovery.</param>
     public void JobBegan(int? step, StepPurpose purpose, decimal load, StatusJson job) =>
         context.Out.WriteLine(
-            (step is { } number ? $"step {Figures.Count(number)} ({Figures.Word(purpose)})" : "recovery check")
+            (step is { } n ? $"step {Figures.Count(n)} ({Figures.Word(purpose)})" : "recovery check")
             + $": {Load(load)}, job {job.Id}{(job.IsTerminal ? ", which has ended" : "")}");
 
     public void JobEnded(LimitJobJson job) =>
@@ -40,7 +40,7 @@ internal sealed class LimitView(StepJobs jobs, CliContext context)
             LimitOutcome.TargetLimit =>
                 $"{Load(result.Held!.Value)}; at {Load(missed!.Load)} the target crossed {missed.Reason}",
             LimitOutcome.MaximumHolds =>
-                $"not reached; the thresholds hold at the maximum of {Load(result.Max)}. Raise --max to find it",
+                $"not reached; even the maximum of {Load(result.Max)} holds. Raise --max to find it",
             LimitOutcome.NothingHolds => $"not even {Load(result.Min)} held; the target crossed "
                 + $"{missed!.Reason}. Check the job with 'hyperscale try', or lower --min",
             LimitOutcome.GeneratorLimit => OfGenerators(result, missed!),
@@ -60,9 +60,8 @@ internal sealed class LimitView(StepJobs jobs, CliContext context)
         var crossed = result.Jobs.Where(job => job is { Step: not null, Verdict: LoadVerdict.Crossed })
             .Where(job => job.Load >= missed.Load).MinBy(job => job.Load);
         return (result.Held is { } held ? $"at least {Load(held)}" : "unknown")
-            + $"; at {Load(missed.Load)} the load generators reached their own limit: {missed.Reason}. "
-            + (crossed is null ? "" : $"The target crossed a threshold at {Load(crossed.Load)}. ")
-            + "Give the job more workers, cores, budget, rows or maxVus, as the reason says";
+            + $"; at {Load(missed.Load)} the load generators reached their own limit: {missed.Reason}"
+            + (crossed is null ? "" : $". The target crossed a threshold at {Load(crossed.Load)}");
     }
 
     private static Sheet SheetOf(LimitJson result) => new(

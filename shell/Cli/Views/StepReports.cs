@@ -58,15 +58,21 @@ internal static class StepReports
         return trouble switch
         {
             GeneratorTrouble.Killed =>
-                $"a guard killed workflow '{report.Killed![0].Workflow}': {report.Killed[0].Kill.Message}",
-            GeneratorTrouble.OutOfRows => totals.ErrorKinds.First(IsOutOfRows).Kind,
+                $"a guard killed workflow '{report.Killed![0].Workflow}': {report.Killed[0].Kill.Message}; "
+                + "raise its budget",
+            GeneratorTrouble.OutOfRows => totals.ErrorKinds.First(IsOutOfRows).Kind + "; add rows",
             GeneratorTrouble.Dropped => $"{Figures.Count(totals.Dropped)} requests were due and "
-                + (limit ?? "not sent in time"),
+                + (limit is null ? "not sent in time; add workers" : $"{limit}; {AdviceOn(limit)}"),
             GeneratorTrouble.Late => "they were short of CPU, and late by "
                 + $"{Figures.Milliseconds(totals.Lag?.P50Ms)} ms (p50) to "
-                + $"{Figures.Milliseconds(totals.Lag?.MaxMs)} ms",
+                + $"{Figures.Milliseconds(totals.Lag?.MaxMs)} ms; add workers or cores",
         };
     }
+
+    private static string AdviceOn(string limit) =>
+        limit == RequestErrors.NotAllowed ? "ask an operator to allow it"
+        : limit.EndsWith("were busy", StringComparison.Ordinal) ? "raise maxVus"
+        : "add workers";
 
     private static string Crossed(ReportJson report) => string.Join(
         ", ",

@@ -31,7 +31,8 @@ internal sealed class JobCluster
     }
 
     /// <summary>Null if the command starts its own cluster.</summary>
-    public Uri[]? GatesOf(ParseResult parsed) => parsed.GetValue(_gates) is { Length: > 0 } named ? named : null;
+    public Uri[]? GatesOf(ParseResult parsed) =>
+        parsed.GetValue(_gates) is { Length: > 0 } named ? named : null;
 
     /// <summary>Starts the test server if the job needs a target, and the user named neither one nor a
     /// cluster.</summary>

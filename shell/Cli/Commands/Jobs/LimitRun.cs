@@ -27,7 +27,29 @@ internal sealed partial class LimitRun(
 
     private Instant Now => new(context.Time.GetElapsedTime(_began).Ticks * TimeSpan.NanosecondsPerTick);
 
+    /// <exception cref="CliException">A gate refused a step, or no gate answered.</exception>
     public async Task<LimitJson> SearchAsync()
+    {
+        try
+        {
+            return await StepUntilFinishedAsync();
+        }
+        catch (CliException e) when (e.Code == ExitCode.Unreachable)
+        {
+            throw new CliException(
+                e.Code, [.. WithoutKeyAdvice(e), "to go on with the search, repeat the same command"]);
+        }
+    }
+
+    /// <summary>The job that a gate names when it refuses an expired key; null for other refusals.</summary>
+    public static JobId? JobOfExpiredKey(string refusal) =>
+        JobId.TryParse(UsedFor().Match(refusal).Groups[1].Value, out var id) ? id : null;
+
+    // The advice for a single job names the key of a step, which would start another search.
+    private static IEnumerable<string> WithoutKeyAdvice(CliException error) =>
+        error.Messages.Select(message => message.Split("; to submit it again")[0]);
+
+    private async Task<LimitJson> StepUntilFinishedAsync()
     {
         var search = new LimitSearch(plan.Config, Now);
         var outbox = new Outbox<LimitEffect>();
@@ -58,10 +80,6 @@ internal sealed partial class LimitRun(
         }
     }
 
-    /// <summary>The job that a gate names when it refuses an expired key; null for other refusals.</summary>
-    public static JobId? JobOfExpiredKey(string refusal) =>
-        JobId.TryParse(UsedFor().Match(refusal).Groups[1].Value, out var id) ? id : null;
-
     private async Task<LimitInput> RunAsync(LimitEffect.RunJob job)
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"{job.Number}-{job.Level}");
@@ -75,7 +93,7 @@ internal sealed partial class LimitRun(
         }
         catch (CliException e) when (e.Code == ExitCode.JobCancelled)
         {
-            foreach (var message in e.Messages) context.WriteError(message);
+            foreach (var message in WithoutKeyAdvice(e)) context.WriteError(message);
             return new LimitInput.Interrupted();
         }
 

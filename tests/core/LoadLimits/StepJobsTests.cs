@@ -1,0 +1,104 @@
+using System.Text;
+using CsCheck;
+using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.LoadLimits;
+
+namespace Hyperscale.Det.Tests.Core.LoadLimits;
+
+public sealed class StepJobsTests
+{
+    private static readonly Duration Length = Duration.FromSeconds(10);
+
+    [Fact]
+    public void Workflows_keep_their_shares_and_the_load_is_that_of_all_datacenters()
+    {
+        var file = Job("'duration': '1h', 'rate': 30", "'stages': [{ 'duration': '1m', 'rate': 10 }]");
+
+        var step = StepOf(file, 400);
+
+        Assert.Equal([150m, 50m], step.Workflows.Select(workflow => workflow.Rate!.Value.Number));
+        Assert.All(step.Workflows, workflow => Assert.Equal(
+            (Duration.FromSeconds(12), Duration.FromSeconds(2), 0),
+            (workflow.Duration, workflow.WarmUp, workflow.Stages.Count)));
+    }
+
+    [Fact]
+    public void Users_start_during_the_jobs_own_warm_up_and_follow_the_rate_of_other_workflows()
+    {
+        var file = Job(
+            "'duration': '1h', 'vus': 4, 'ramp': '20m', 'warmUp': '30s'", "'duration': 9, 'rate': 5");
+
+        var users = StepOf(file, 100).Workflows[0];
+
+        Assert.Equal(
+            (40, Duration.FromSeconds(30), Duration.FromSeconds(40)),
+            (users.Vus, users.Ramp, users.Duration));
+    }
+
+    [Fact]
+    public void Steps_leave_out_thresholds_on_the_amount_of_load_and_say_so()
+    {
+        var file = Job("'duration': '1m', 'vus': 4");
+
+        Assert.Equal("p95Ms < 200", Assert.Single(StepOf(file, 10).Thresholds).Text);
+        var note = Assert.Single(new StepJobs(Read(file), Length).Notes());
+        Assert.Contains("requests > 400", note, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_job_needs_a_threshold_that_the_target_can_cross()
+    {
+        var spec = Read(Job("'duration': '1m', 'vus': 4"));
+
+        var faults = StepJobs.FaultsOf(spec with { Thresholds = [spec.Thresholds[0]] });
+
+        Assert.Contains("no threshold on latency", Assert.Single(faults), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Every_step_is_a_valid_job_with_no_more_than_the_load_that_was_allowed() =>
+        Gen.Select(Gen.Int[3, 500].Array[1, 4], Gen.Bool, Gen.Int[1, 5000]).Sample((shares, isRate, most) =>
+        {
+            var file = Job([.. shares.Select((share, i) =>
+                $"'duration': 60, 'workers': {(i % 3) + 1}, '{(isRate ? "rate" : "vus")}': {share}")]);
+            var jobs = new StepJobs(Read(file), Length);
+            if (jobs.LevelOf(most) is not { } highest)
+            {
+                Assert.True(jobs.LoadOf(jobs.LevelMin) > most);
+                return;
+            }
+
+            foreach (var level in (long[])[jobs.LevelMin, highest])
+            {
+                var load = TargetLoad.Of(Read(jobs.Write(file, level)))!;
+                var made = load.Rate.Number + load.Vus;
+                Assert.InRange(made, jobs.LoadOf(level) - 0.01m, Math.Min(most, jobs.LoadOf(level)));
+            }
+        });
+
+    private static JobSpec StepOf(byte[] file, decimal load)
+    {
+        var jobs = new StepJobs(Read(file), Length);
+        return Read(jobs.Write(file, jobs.LevelOf(load)!.Value));
+    }
+
+    private static JobSpec Read(byte[] file)
+    {
+        var faults = new List<JobFault>();
+        var spec = JobSpecReader.Read(file, null, faults);
+        Assert.Empty(faults);
+        return spec!;
+    }
+
+    private static byte[] Job(params string[] loads)
+    {
+        var workflows = loads.Select((load, i) =>
+            $"{{ 'name': 'w{i}', 'kind': 'http', 'http': {{ 'url': 'http://shop.test/' }}, {load} }}");
+        return Encoding.UTF8.GetBytes($$"""
+            { 'name': 'shop', 'datacenters': { 'count': 2 }, 'thresholds': ['requests > 400', 'p95Ms < 200'],
+              'workflows': [{{string.Join(", ", workflows)}}] }
+            """.Replace('\'', '"'));
+    }
+}

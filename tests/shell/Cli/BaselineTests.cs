@@ -1,0 +1,134 @@
+using System.Text.Json;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Cli;
+using Hyperscale.Det.Shell.Cli.Commands.Jobs;
+using Hyperscale.Det.Shell.Cli.Views;
+using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Reports;
+using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Tests.Shell.Json;
+
+namespace Hyperscale.Det.Tests.Shell.Cli;
+
+public sealed class BaselineTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("hyperscale-test-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public void A_slower_run_fails_in_every_kind_of_report()
+    {
+        var judged = new Baseline(Run(20).Report!, 0.1m).Judge(Run(30));
+
+        Assert.Equal(ExitCode.ThresholdCrossed, JobFollower.CodeOf(judged));
+        Assert.Contains("failures=\"3\"", JUnitReport.Write(judged), StringComparison.Ordinal);
+        var json = JsonSerializer.SerializeToElement(judged.Report!, ApiJson.Compact.ReportJson);
+        Assert.Equal("worse", json.GetProperty("baseline").GetProperty("verdict").GetString());
+        using var text = new StringWriter();
+        JobFollower.ShowResult(judged, new JobPlan([]), isJson: false, Context(text));
+        Assert.Matches(@"all +p95 ms +20 +30 +\+50.0% +different: worse", text.ToString());
+        Assert.Matches("baseline: worse than job .* by more than 10% and noise", text.ToString());
+    }
+
+    [Fact]
+    public void A_run_within_the_tolerance_passes()
+    {
+        var judged = new Baseline(Run(20).Report!, 0.6m).Judge(Run(30));
+
+        Assert.Equal(ExitCode.Ok, JobFollower.CodeOf(judged));
+        Assert.Equal(ChangeVerdict.Tolerated, judged.Report!.Baseline!.Verdict);
+    }
+
+    [Fact]
+    public void A_run_that_cannot_be_compared_fails_and_says_what_is_missing()
+    {
+        var judged = new Baseline(Run(20).Report!, 0.1m).Judge(Run(20, seconds: 3, "dc-b"));
+
+        Assert.Equal(ExitCode.ThresholdCrossed, JobFollower.CodeOf(judged));
+        var notes = string.Join('\n', judged.Report!.Notes);
+        Assert.Contains("ran in dc-b, so this datacenter is not compared", notes, StringComparison.Ordinal);
+        Assert.Contains("too few intervals have numbers to compare", notes, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("missing.json", "10s", 20, "cannot read")]
+    [InlineData("job.yaml", "10s", 20, "is not a report.json")]
+    [InlineData("short.json", "10s", 20, "it is too short")]
+    [InlineData("failed.json", "10s", 20, "its job did not complete")]
+    [InlineData("good.json", "3s", 20, "this job measures for only 3s")]
+    [InlineData("good.json", "10s", 40, "it had 20 requests/s, and this job has 40 requests/s")]
+    [InlineData("new.json", "10s", 20, "this run would write its result over it")]
+    public async Task An_unfit_baseline_is_refused_before_a_gate_is_asked(
+        string name, string duration, int rate, string expected)
+    {
+        var good = Run(20).Report! with { Load = new LoadJson(20, 0, "20 requests/s") };
+        Save("good.json", good);
+        Save("new.json", good);
+        Save("short.json", Run(20, seconds: 3).Report!);
+        Save("failed.json", good with { State = JobState.Failed });
+        await File.WriteAllTextAsync(
+            At("job.yaml"),
+            $"name: a\nworkflows: [{{ name: a, kind: http, duration: {duration}, rate: {rate}, "
+            + "http: { url: 'http://127.0.0.1:1/' } }]",
+            TestContext.Current.CancellationToken);
+
+        var (code, text) = await RunAsync(
+            "submit", At("job.yaml"), "--wait", "--gate", "http://127.0.0.1:1", "--baseline", At(name),
+            "--report", At("new.json"));
+
+        Assert.Equal(2, code);
+        Assert.Contains(expected, text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", 0)]
+    [InlineData("--tolerance 10%", 6)]
+    [InlineData("--tolerance 60%", 0)]
+    public async Task Compare_follows_the_same_rule_if_it_gets_a_tolerance(string options, int expected)
+    {
+        Save("a.json", Run(20).Report!);
+        Save("b.json", Run(30).Report!);
+
+        var (code, _) = await RunAsync(
+            ["compare", At("a.json"), At("b.json"), .. options.Split(' ').Where(word => word.Length > 0)]);
+
+        Assert.Equal(expected, code);
+    }
+
+    private static CliContext Context(TextWriter text) =>
+        new(text, text, false, false, 120, TimeProvider.System);
+
+    private static async Task<(int Code, string Text)> RunAsync(params string[] arguments)
+    {
+        await using var text = new StringWriter();
+        return (await CliProgram.RunAsync(arguments, Context(text)), text.ToString());
+    }
+
+    private static StatusJson Run(int milliseconds, int seconds = 10, string datacenter = "dc-a")
+    {
+        var stats = RunStats.None with
+        {
+            Requests = 20 * seconds,
+            Succeeded = LatencyHistogram.From([(milliseconds * 1000, 20 * seconds)]),
+            Timeline = Enumerable.Range(1_700_000_000, seconds)
+                .Select(second => Timeline.Of(second, new TimelineInterval(
+                    20, 0, 0, 1000, LatencyHistogram.From([(milliseconds * 1000, 20)]))))
+                .Aggregate((all, next) => all.Merge(next)),
+        };
+        var outcome = new AttemptOutcome(AttemptState.Completed, "", 0, stats, ReadOnlyMemory<byte>.Empty);
+        var slot = new SlotOutcome(SlotState.Completed, "", [new WorkflowResult(0, 1, "worker-1", outcome)]);
+        return JobJson.Full(JobSamples.Status(JobState.Completed, 9) with
+        {
+            Ended = new WallTime(1_700_000_010_000),
+            Slots = [new SlotStatus(0, datacenter, SlotPhase.Reported, "", slot, [])],
+        });
+    }
+
+    private string At(string name) => Path.Combine(_folder, name);
+
+    private void Save(string name, ReportJson report) =>
+        File.WriteAllText(At(name), JsonSerializer.Serialize(report, ApiJson.Compact.ReportJson));
+}

@@ -1,0 +1,117 @@
+using System.Text.Json;
+using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.LoadLimits;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Cli;
+using Hyperscale.Det.Shell.Cli.Commands.Jobs;
+using Hyperscale.Det.Shell.Client;
+using Hyperscale.Det.Shell.Http;
+using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Target;
+using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Tests.Shell.Json;
+using Hyperscale.Det.Tests.Shell.Pages;
+
+namespace Hyperscale.Det.Tests.Shell.Cli;
+
+public sealed class LimitTests : IDisposable
+{
+    private const string Errors = "[errorRate < 0.01]";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("hyperscale-test-").FullName;
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Theory]
+    [InlineData("[]", "rate: 5", "--max 100", "the job has no threshold on latency, errors or checks")]
+    [InlineData(Errors, "rate: 5", "--max 100 --min 200", "--min is above --max")]
+    [InlineData(Errors, "vus: 8, workers: 4", "--max 3", "--max is too low; this job needs at least 4 users")]
+    [InlineData(Errors, "vus: 8", "--max 200000", "a step with 200000 users is not a valid job")]
+    [InlineData(Errors, "vus: 8", "--max 20 --report a.csv", "use a name that ends with .html or .json")]
+    public async Task A_search_that_cannot_work_is_refused_before_any_load(
+        string thresholds, string load, string options, string expected)
+    {
+        await using var text = new StringWriter();
+
+        var code = await CliProgram.RunAsync(
+            ["limit", Job(thresholds, load), "--target", "http://127.0.0.1:1", .. options.Split(' ')],
+            new CliContext(text, text, false, false, 120, TimeProvider.System));
+
+        Assert.Equal(2, code);
+        Assert.Contains(expected, text.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_same_command_finds_its_key_and_jobs_until_the_search_ends_or_is_old()
+    {
+        var job = JobJson.Full(JobSamples.Status(JobState.Running, 1));
+        var first = Open("command", "first");
+        first.Add("1-20", job);
+
+        var second = Open("command", "second");
+
+        Assert.Equal((true, first.Key, job.Id), (second.IsTakenUp, second.Key, second.Find("1-20")));
+        Assert.True(second.Has("1-20", job));
+        Assert.False(second.Has("1-20", job with { Submitted = default }));
+        Assert.False(Open("another command", "third").IsTakenUp);
+        second.Remove();
+        Assert.False(Open("command", "fourth").IsTakenUp);
+        Assert.False(Open("command", "fifth", hoursLater: 2).IsTakenUp);
+    }
+
+    [Fact]
+    public void An_expired_key_still_leads_to_its_job()
+    {
+        Assert.Equal(JobSamples.Id, LimitRun.JobOfExpiredKey(Problems.KeyExpired(JobSamples.Id).Detail));
+        Assert.Null(LimitRun.JobOfExpiredKey(Problems.KeyExpired(null).Detail));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task After_a_lost_client_the_same_command_goes_on_and_repeats_no_load()
+    {
+        await using var target = await TargetServer.StartAsync(TargetOptions.Default, Cancellation);
+        await using var cluster = await ProcessCluster.StartAsync();
+        var page = Path.Combine(_folder, "limit.html");
+        string[] command =
+        [
+            "limit", Job(Errors, "rate: 5, warmUp: 1ms"), "--min", "10", "--max", "40", "--step", "2s",
+            "--pause", "0", "--gate", cluster.Url, "--target", target.Url, "--report", page,
+        ];
+        await using var lost = CliProcess.StartWith(("XDG_STATE_HOME", _folder), command);
+        var running = await lost.LineAsync("step 2");
+        await lost.KillAsync();
+
+        await using var next = CliProcess.StartWith(("XDG_STATE_HOME", _folder), [.. command, "--json"]);
+        var ended = await next.EndAsync();
+
+        var result = JsonSerializer.Deserialize(ended.Out, ApiJson.Compact.LimitJson)!;
+        Assert.Equal((0, LimitOutcome.MaximumHolds), (ended.Code, result.Outcome));
+        Assert.EndsWith(result.Jobs[1].Id.ToString(), running, StringComparison.Ordinal);
+        // The warm-up of each job has one request.
+        Assert.Equal(target.Served, result.Jobs.Sum(job => job.Numbers.Requests + 1));
+        await using var browser = await Browser.StartAsync();
+        await browser.Page.GoToAsync($"file://{page}");
+        Assert.Contains("load (requests/s)", await browser.TextAsync(".plots"), StringComparison.Ordinal);
+        Assert.Empty(browser.Errors);
+    }
+
+    private SearchBookmark Open(string command, string text, int hoursLater = 0)
+    {
+        Assert.True(IdempotencyKey.TryParse(text, out var key));
+        return SearchBookmark.Open(
+            _folder, command, key, TimeProvider.System.GetUtcNow().AddHours(hoursLater), Assert.Fail);
+    }
+
+    private string Job(string thresholds, string load)
+    {
+        var path = Path.Combine(_folder, "job.yaml");
+        File.WriteAllText(path, $$"""
+            name: shop
+            thresholds: {{thresholds}}
+            workflows: [{ name: get, kind: http, duration: 1m, {{load}}, http: { url: "${TARGET}/" } }]
+            """);
+        return path;
+    }
+}
