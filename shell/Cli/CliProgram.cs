@@ -138,13 +138,18 @@ public static class CliProgram
             NodeCommand.Create(NodeRole.Worker, context, verbose),
             verbose,
         };
+        AddWhatAllShare(root, context);
+        return root;
+    }
+
+    private static void AddWhatAllShare(RootCommand root, CliContext context)
+    {
         foreach (var asking in root.Subcommands.Where(SharedOptions.HasGates))
             asking.Add(SharedOptions.Authority);
         foreach (var help in root.Options.OfType<HelpOption>())
             help.Action = new FullHelp((HelpAction)help.Action!);
         VersionCommand.AddTo(root, context);
         Offers.AddTo(root);
-        return root;
     }
 
     private static int RefuseArguments(ParseResult parsed, CliContext context)

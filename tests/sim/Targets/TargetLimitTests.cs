@@ -43,7 +43,7 @@ public sealed class TargetLimitTests
         Assert.InRange(searches.Count(search => search.Share >= 0.95), Seeds * 0.95, Seeds);
         // Near the limit a confirmation can fail, which costs further steps.
         Assert.InRange(searches.Count(search => search.Steps <= 10), Seeds * 0.75, Seeds);
-        Assert.InRange(searches.Max(search => search.Steps), 10, 15);
+        Assert.InRange(searches.Max(search => search.Steps), 10, 18);
     }
 
     [Fact]

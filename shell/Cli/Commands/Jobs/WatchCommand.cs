@@ -32,7 +32,8 @@ internal static class WatchCommand
         {
             using var client = parsed.Client(gates, context);
             var shown = context with { IsVerbose = parsed.GetValue(verbose) };
-            return await RunAsync(parsed.GetValue(id), baseline.Read(parsed), client, parsed.GetValue(json), shown);
+            return await RunAsync(
+                parsed.GetValue(id), baseline.Read(parsed), client, parsed.GetValue(json), shown);
         });
         return command;
     }
