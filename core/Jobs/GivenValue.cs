@@ -14,7 +14,7 @@ public sealed partial record GivenValue(
 
     /// <summary>The names of the values that the steps extract, each once.</summary>
     public static IEnumerable<string> NamesIn(ScenarioSpec scenario) => scenario.Steps
-        .SelectMany(step => step.Extracts).Select(extract => extract.Variable).Distinct(StringComparer.Ordinal);
+        .SelectMany(step => step.Extracts).Select(one => one.Variable).Distinct(StringComparer.Ordinal);
 
     // A record prints its fields, and messages are printed in logs and traces.
     public override string ToString() => Name;

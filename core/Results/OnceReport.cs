@@ -20,7 +20,8 @@ internal static class OnceReport
     }
 
     /// <summary>The failures of the load, between those of the steps before and after it.</summary>
-    public static IReadOnlyList<WorkflowFailure> Around(IReadOnlyList<WorkflowFailure> ofLoad, JobStatus status)
+    public static IReadOnlyList<WorkflowFailure> Around(
+        IReadOnlyList<WorkflowFailure> ofLoad, JobStatus status)
     {
         return [.. Of("before", status.Before), .. ofLoad, .. Of("after", status.After)];
 

@@ -77,7 +77,7 @@ public sealed class LoadBetweenSteps() : OnceChecker("load-between-steps")
         if (!IsTimeKept) return;
         Require(process.Workflow.IsOnce || !job.Of("after").Any(),
             $"{process.Host.Id} starts {process.Attempt}, and the after steps of {job.Id} have begun");
-        var running = job.Load.FirstOrDefault(load => load is { IsRunning: true, IsStopped: false });
+        var running = job.Load.FirstOrDefault(load => load.IsRunning);
         Require(!process.Workflow.IsOnce || running is null,
             $"the after steps of {job.Id} begin, and {running?.Attempt} still makes load");
     }

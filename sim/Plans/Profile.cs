@@ -213,6 +213,7 @@ public sealed record Profile(
     {
         Name = "once",
         About = "small clusters whose jobs have steps before and after their load",
+        DatacentersMin = 2,
         HasOnceSteps = true,
     };
 

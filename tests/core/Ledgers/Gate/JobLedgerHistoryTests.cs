@@ -127,9 +127,10 @@ public sealed class JobLedgerHistoryTests
             },
             iter: 2000);
 
-        // JobLedgerArchiveTests has the entries that remove jobs.
+        // JobLedgerArchiveTests has the entries that remove jobs, JobLedgerOnceTests the one for children.
         var cases = Content.CasesOf(typeof(JobCommand))
-            .Except([typeof(JobCommand.JobsExpired), typeof(JobCommand.JobsArchived)]).ToList();
+            .Except([typeof(JobCommand.JobsExpired), typeof(JobCommand.JobsArchived)])
+            .Except([typeof(JobCommand.OnceStarted)]).ToList();
         Assert.Equal(
             cases.OrderBy(type => type.Name),
             seen.Keys.Select(key => key.Item1).Distinct().OrderBy(type => type.Name));

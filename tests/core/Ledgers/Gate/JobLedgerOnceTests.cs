@@ -1,3 +1,4 @@
+using CsCheck;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Ledgers.Gate;
@@ -10,11 +11,12 @@ namespace Hyperscale.Det.Tests.Core.Ledgers.Gate;
 public sealed class JobLedgerOnceTests
 {
     private static readonly GivenValue[] Values = [new("token", "hunter2")];
+    private static readonly JobSpec Spec = OnceReaderTests.Job();
 
     private readonly JobLedgerBench _bench = new();
     private readonly JobId _id;
 
-    public JobLedgerOnceTests() => _id = _bench.Create(OnceReaderTests.Job());
+    public JobLedgerOnceTests() => _id = _bench.Create(Spec);
 
     private LedgerJob Job => _bench.Job(_id);
 
@@ -130,6 +132,53 @@ public sealed class JobLedgerOnceTests
         Assert.Equal(0, _bench.Ledger.LiveCount);
     }
 
+    [Fact]
+    public void Invariants_hold_after_any_history() => JobLedgerMove.Gen.List[0, 80].Sample(moves =>
+    {
+        var bench = new JobLedgerBench();
+        foreach (var move in moves)
+        {
+            var (group, command) = move.Meaning(bench.Ledger);
+            bench.When(command is JobCommand.JobCreated job ? WithSteps(job, move.Choice) : command, group);
+            var live = bench.Ledger.Live.ToList();
+            if (live.Count > 0) Advance(bench, live[move.Slot % live.Count], move.Epoch);
+        }
+
+        bench.Restore();
+    });
+
+    private static JobCommand.JobCreated WithSteps(JobCommand.JobCreated created, int choice) => created with
+    {
+        Spec = created.Spec with
+        {
+            Before = choice % 3 == 0 ? null : Spec.Before,
+            After = choice % 5 == 0 ? null : Spec.After,
+        },
+    };
+
+    // Random entries alone would seldom take a child to its end.
+    private static void Advance(JobLedgerBench bench, LedgerJob job, int choice)
+    {
+        var key = job.Slots[0].KeyIn(job.Id);
+        bench.When(
+            (job.Parent, job.Slots[0].Stage) switch
+            {
+                (null, _) => new JobCommand.OnceStarted(job.Id),
+                (_, SlotStage.Unassigned) =>
+                    new JobCommand.SlotAssigned(key with { Epoch = key.Epoch + 1 }, "east"),
+                (_, SlotStage.Assigned) => new JobCommand.SlotStarting(key),
+                _ => EndOf(key, choice % 4 == 0 ? AttemptState.Failed : AttemptState.Completed),
+            },
+            job.Id.Group);
+    }
+
+    private static JobCommand.SlotReported EndOf(SlotKey slot, AttemptState state)
+    {
+        var attempt = new AttemptOutcome(state, "step 'a': why", 0, RunStats.None, GivenValue.Encode(Values));
+        var end = state == AttemptState.Completed ? SlotState.Completed : SlotState.Failed;
+        return new(slot, new SlotOutcome(end, "", [new WorkflowResult(0, 1, "worker", attempt)]));
+    }
+
     private SlotKey StartLoad()
     {
         EndSteps(StartSteps(), AttemptState.Completed);
@@ -145,10 +194,7 @@ public sealed class JobLedgerOnceTests
 
     private void EndSteps(SlotKey slot, AttemptState state)
     {
-        var attempt = new AttemptOutcome(state, "step 'a': why", 0, RunStats.None, GivenValue.Encode(Values));
-        var end = state == AttemptState.Completed ? SlotState.Completed : SlotState.Failed;
-        _bench.When(new JobCommand.SlotReported(
-            slot, new SlotOutcome(end, "", [new WorkflowResult(0, 1, "worker", attempt)])));
+        _bench.When(EndOf(slot, state));
         _bench.Restore();
     }
 }
