@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Shell.Json;
@@ -8,7 +9,11 @@ namespace Hyperscale.Det.Shell.Json;
 /// <param name="Datacenter">Null while no datacenter has them.</param>
 /// <param name="Worker">Null before their end, and if no worker got them.</param>
 public sealed record OnceJson(
-    OnceState State, string Reason, string? Datacenter, string? Worker, int Attempts)
+    [property: JsonConverter(typeof(LowerCamel<OnceState>))] OnceState State,
+    string Reason,
+    string? Datacenter,
+    string? Worker,
+    int Attempts)
 {
     internal static OnceJson? Of(OnceStatus? steps) => steps is null
         ? null
