@@ -17,7 +17,7 @@ internal sealed partial class StepReader
     /// <summary>The steps of each user's setup. They are read before the others.</summary>
     public List<StepSpec> ReadSetup(JsonValue list)
     {
-        var steps = ReadAll(list).ConvertAll(step => step with { IsSetup = true });
+        var steps = ReadAll(list).Select(step => step with { IsSetup = true }).ToList();
         // A WebSocket closes at the end of the setup, as it does at the end of a run.
         _hasWebSocket = false;
         return steps;
@@ -46,8 +46,8 @@ internal sealed partial class StepReader
             if (name != "choose") value.Fault("does not belong to choose; move it to the steps in its lists");
         var lists = choose.Items("""lists such as { "weight": 70, "steps": [...] }""", 1, ListsMax)
             .Select(list => list.Fields(["weight", "steps"])).OfType<JsonFields>().ToList();
-        var weights = lists.ConvertAll(list =>
-            list.Require("weight", "a whole number such as 70")?.Integer(0, WeightMax) ?? 1);
+        var weights = lists.Select(list =>
+            list.Require("weight", "a whole number such as 70")?.Integer(0, WeightMax) ?? 1).ToList();
         var steps = new List<StepSpec>();
         var (hadWebSocket, isEmpty) = (_hasWebSocket, lists.Count > 0);
         var hasWebSocket = hadWebSocket;

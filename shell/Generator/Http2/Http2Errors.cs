@@ -12,7 +12,6 @@ internal static class Http2Errors
     public const int Compression = 9;
     public const int Calm = 11;
 
-    public const string NotSpoken = "no HTTP/2";
     public const string Refused = "stream refused";
 
     /// <summary>The request was on its way when the server said that it takes no more.</summary>

@@ -48,7 +48,7 @@ internal sealed partial class Http2Session
         {
             var frame = Frame.Read(bytes);
             if (StreamsMax is null && (frame.Type != FrameType.Settings || frame.Has(Frame.Acknowledges)))
-                Break(Http2Errors.Protocol, Http2Errors.NotSpoken);
+                Break(Http2Errors.Protocol, RequestErrors.NoHttp2);
             else if (frame.Length > Frame.LengthMax) Break(Http2Errors.FrameSize, RequestErrors.Invalid);
             if (IsBroken || bytes.Length < Frame.HeadBytes + frame.Length) break;
             var code = OnFrame(frame, bytes.Slice(Frame.HeadBytes, frame.Length), now);

@@ -1,6 +1,5 @@
 using System.Net.Security;
 using System.Security.Authentication;
-using Hyperscale.Det.Shell.Generator.Http2;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Sockets;
@@ -35,7 +34,7 @@ internal sealed class TlsSession : IDisposable
 
     /// <summary>The name of the error, if they could not agree.</summary>
     public string Failure => Error != 0 ? RequestErrors.Of(Error)
-        : _needsHttp2 && IsOfferRefused ? Http2Errors.NotSpoken
+        : _needsHttp2 && IsOfferRefused ? RequestErrors.NoHttp2
         : RequestErrors.TlsFailed;
 
     /// <summary>Whether they have agreed on HTTP/2.</summary>

@@ -1,8 +1,8 @@
 using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Shell.Generator.Loop;
+using Hyperscale.Det.Shell.Generator.Http2;
 using Hyperscale.Det.Shell.Generator.Sockets;
 
-namespace Hyperscale.Det.Shell.Generator.Http2;
+namespace Hyperscale.Det.Shell.Generator.Loop;
 
 /// <summary>How the users of a scenario speak HTTP/2.</summary>
 /// <param name="Streams">How many of them share a connection.</param>

@@ -1,9 +1,9 @@
-using Hyperscale.Det.Shell.Generator.Loop;
+using Hyperscale.Det.Shell.Generator.Http2;
 using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform.Ports;
 
-namespace Hyperscale.Det.Shell.Generator.Http2;
+namespace Hyperscale.Det.Shell.Generator.Loop;
 
 /// <summary>One TCP connection of a group: moves bytes between a link and a session, and keeps the requests
 /// that are not written yet. It can be opened again after it was closed.</summary>
@@ -102,7 +102,7 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
             Write();
         }
         else if (group.Options.MayFallBack) FallBack();
-        else ((ILinkOwner)this).OnLinkFailed(Http2Errors.NotSpoken);
+        else ((ILinkOwner)this).OnLinkFailed(RequestErrors.NoHttp2);
     }
 
     void ILinkOwner.OnLinkFailed(string error)
@@ -129,7 +129,7 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
         // Nothing was agreed with this server, and the next connection would fare no better.
         if (session is { IsBroken: true, StreamsMax: null })
         {
-            var error = ended is null ? Http2Errors.NotSpoken : RequestErrors.NoAnswer;
+            var error = ended is null ? RequestErrors.NoHttp2 : RequestErrors.NoAnswer;
             foreach (var request in TakeQueue()) request.Fail(error);
         }
 

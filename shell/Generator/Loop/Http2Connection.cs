@@ -1,9 +1,9 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Generator.Http;
-using Hyperscale.Det.Shell.Generator.Loop;
+using Hyperscale.Det.Shell.Generator.Http2;
 using Hyperscale.Det.Shell.Generator.Meters;
 
-namespace Hyperscale.Det.Shell.Generator.Http2;
+namespace Hyperscale.Det.Shell.Generator.Loop;
 
 /// <summary>Sends one user's requests to a server as streams, over the channels of its group.</summary>
 /// <remarks>Each request is written at most once and told exactly once.</remarks>

@@ -1,7 +1,7 @@
-using Hyperscale.Det.Shell.Generator.Loop;
+using Hyperscale.Det.Shell.Generator.Http2;
 using Hyperscale.Det.Shell.Generator.Sockets;
 
-namespace Hyperscale.Det.Shell.Generator.Http2;
+namespace Hyperscale.Det.Shell.Generator.Loop;
 
 /// <summary>The users that share a connection to one server, and what they know of that server.</summary>
 /// <remarks>It has further channels while one is ending, or if the server allows too few streams. To wait for
