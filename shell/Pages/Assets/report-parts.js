@@ -79,13 +79,19 @@ function trafficSection(report) {
     traffic('datacenter', severalDatacenters(report).filter(isCounted))];
 }
 
-function apartSection({ apart = [] }) {
-  if (apart.length === 0) return [];
+function apartSection(status) {
+  const apart = status.report.apart ?? [];
+  const places = ['before', 'after'].filter(role => status[role]).map(role => {
+    const { state, worker, datacenter, reason } = status[role];
+    return [role, el('span', { class: state === 'failed' ? 'bad' : null }, wordText(state)), worker ?? datacenter ?? '–', reason];
+  });
+  if (apart.length === 0 && places.length === 0) return [];
   const rowsOf = (list, cells) => apart.flatMap(part => (part[list] ?? []).map(each =>
     [part.workflow ? `${part.role} of ${part.workflow}` : part.role, ...cells(each)]));
   const some = (caption, columns, rows) => rows.length === 0 ? '' : table(caption, ['part', ...columns], rows);
   return [el('h2', {}, 'Steps apart from the load'),
-    some('They are in no other number or plot', ['step', '#requests', '#errors', ...latencyColumns], rowsOf('steps',
+    some('Once for the whole job', ['state', 'where', '~why'], places),
+    some('These requests are in no other number or plot', ['step', '#requests', '#errors', ...latencyColumns], rowsOf('steps',
       step => [step.name, numberText(step.requests), numberText(step.errors), ...latencyCells(step.latency)])),
     some('Their checks', ['step', 'check', '#passed', '#failed'], rowsOf('checks',
       check => [check.step, check.name, numberText(check.passed), numberText(check.failed)])),

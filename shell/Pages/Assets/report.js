@@ -22,7 +22,7 @@ class ReportView {
     this.#notes.replaceChildren(...ReportView.#noteList(report.notes));
     this.#tables.replaceChildren(...ReportView.#cells(report), ...ReportView.#steps(report),
       ...ReportView.#errors(report.totals), ...phasesSection(report), ...streamsSection(report),
-      ...trafficSection(report), ...apartSection(report));
+      ...trafficSection(report), ...apartSection(status));
     this.#samples.show(report.failures);
     this.#rest.replaceChildren(...ReportView.#failures(status), ...ReportView.#generator(report),
       ...status.isTerminal ? ReportView.#coverage(report.coverage) : []);
