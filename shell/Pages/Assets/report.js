@@ -16,11 +16,10 @@ class ReportView {
   show(status) {
     const report = status.report;
     this.#verdict.replaceChildren(
-      ...ReportView.#thresholds(report, status.isTerminal), ...baselineSection(report),
-      ReportView.#figures(report.totals));
+      ...ReportView.#thresholds(report, status.isTerminal), ReportView.#figures(report.totals));
     this.#plots.show(report, status.isTerminal);
-    this.#notes.replaceChildren(...ReportView.#noteList(report.notes));
-    this.#tables.replaceChildren(...ReportView.#cells(report), ...ReportView.#steps(report),
+    this.#showNotes(report.notes);
+    this.#tables.replaceChildren(...baselineSection(report), ...ReportView.#cells(report), ...ReportView.#steps(report),
       ...ReportView.#errors(report.totals), ...phasesSection(report), ...streamsSection(report),
       ...trafficSection(report), ...apartSection(status));
     this.#samples.show(report.failures);
@@ -52,8 +51,14 @@ class ReportView {
       totals.dropped > 0 ? figure('never sent', numberText(totals.dropped)) : null);
   }
 
-  static #noteList(notes) {
-    return notes.length === 0 ? [] : [el('h2', {}, 'Notes'), el('ul', {}, notes.map(note => el('li', {}, note)))];
+  // A long note shows its first sentence. What the reader has opened stays open while the job runs.
+  #showNotes(notes) {
+    const opened = [...this.#notes.querySelectorAll('[open] summary')].map(summary => summary.textContent);
+    const item = note => {
+      const [, first, rest] = note.match(/^(.+?\.) ([A-Z].*)$/s) ?? [];
+      return el('li', {}, !rest ? note : el('details', { open: opened.includes(first) }, el('summary', {}, first), rest));
+    };
+    this.#notes.replaceChildren(...notes.length === 0 ? [] : [el('h2', {}, 'Notes'), el('ul', {}, notes.map(item))]);
   }
 
   static #row = numbers => [countText(numbers, 'requests'), countText(numbers, 'errors'), ...latencyCells(numbers)];
@@ -131,7 +136,6 @@ function reportHead(status) {
   return el('header', {},
     el('h1', {}, status.name),
     el('p', { class: 'bar' }, badge(report?.conclusion ?? status.state, report?.totals.errors),
-      report?.baseline?.verdict === 'worse' ? el('span', { class: 'badge bad' }, 'worse than the baseline') : null,
       status.reason && status.reason !== status.state ? el('span', {}, status.reason) : null),
     status.slots.filter(slot => slot.loadUntil).map(slot => el('p', { class: 'warn', role: 'alert' },
       `Load may still run in ${slot.datacenter} until ${timeText(slot.loadUntil)}.`

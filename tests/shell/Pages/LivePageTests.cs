@@ -65,8 +65,9 @@ public sealed class LivePageTests
         await using var cluster = await ServedCluster.StartAsync();
         await using var target = await TargetServer.StartAsync(
             TargetOptions.Default with { ErrorPerMille = 1000 }, Api.Cancellation);
+        var before = $$""" "before": [{ "url": "{{target.Url}}/", "expect": [503] }], """;
         using var submitted = await cluster.Gates[1].PostAsync(
-            "/v1/jobs", Job(target.Url, "2s"), Api.Cancellation);
+            "/v1/jobs", Job(target.Url, "2s", before), Api.Cancellation);
         submitted.EnsureSuccessStatusCode();
         await browser.Page.GoToAsync(cluster.Gates[0].BaseAddress!.ToString());
         await browser.WaitForTextAsync("threshold crossed");
@@ -78,6 +79,9 @@ public sealed class LivePageTests
         await browser.WaitForTextAsync("Failed requests");
         Assert.Contains($"GET {target.Url}/", await browser.TextAsync(".failure"), StringComparison.Ordinal);
         await browser.WaitForTextAsync("Errors by kind\n status 503");
+        await browser.WaitForTextAsync("503 ×");
+        await browser.WaitForTextAsync("before\tcompleted");
+        Assert.NotNull(await browser.Page.QuerySelectorAsync(".phases rect"));
 
         await browser.Page.ClickAsync("nav a + a");
         await browser.Page.WaitForFunctionAsync("() => document.querySelector('.dots[d^=M]')");
@@ -88,9 +92,10 @@ public sealed class LivePageTests
         Assert.Empty(browser.Errors);
     }
 
-    private static HttpContent Job(string url, string time = "60s") => Api.Json(Encoding.UTF8.GetBytes($$"""
-        { "name": "{{Name}}", "workflows": [
-          { "name": "browse", "kind": "http", "vus": 2, "duration": "{{time}}",
-            "http": { "url": "{{url}}/" } } ] }
-        """));
+    private static HttpContent Job(string url, string time = "60s", string more = "") =>
+        Api.Json(Encoding.UTF8.GetBytes($$"""
+            { "name": "{{Name}}", {{more}} "workflows": [
+              { "name": "browse", "kind": "http", "vus": 2, "duration": "{{time}}",
+                "http": { "url": "{{url}}/" } } ] }
+            """));
 }
