@@ -50,10 +50,23 @@ public abstract class OnceChecker(string name) : Checker(name, CheckerViews.Sent
 /// <c>after</c> steps have begun. A job that has begun does not end without a word on those.</summary>
 public sealed class LoadBetweenSteps() : OnceChecker("load-between-steps")
 {
+    // Jobs whose after steps have asked for a core.
+    private readonly SortedKeys<JobId> _asked = [];
+
     // A worker that stands still stops no workload, and leases count by clocks.
     private bool IsTimeKept => World.Plan.Options.Families
         .Concat(World.Plan.Faults.Select(fault => fault.Family))
         .All(family => family is not (FaultFamily.Clock or FaultFamily.Pause or FaultFamily.SlowProcess));
+
+    public override void OnSent(SimHost host, NodeId to, Message message)
+    {
+        base.OnSent(host, to, message);
+        if (message is not Message.ReserveSlot { Spec.Workflows: [{ IsOnce: true, Name: "after" }] } reserve)
+            return;
+        if (JobOf(reserve.Slot.Job) is not { } job || !_asked.Add(job.Id) || !IsTimeKept) return;
+        var running = job.Load.FirstOrDefault(load => load.IsRunning);
+        Require(running is null, $"the after steps of {job.Id} begin, and {running?.Attempt} still runs");
+    }
 
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
@@ -74,12 +87,8 @@ public sealed class LoadBetweenSteps() : OnceChecker("load-between-steps")
         if (process.Workflow is { IsOnce: true, Name: "before" }) return;
         Require(!job.HasBefore || job.Of("before").Any(before => before.ExitCode == 0),
             $"{process.Host.Id} starts {process.Attempt}, and no before steps of {job.Id} have succeeded");
-        if (!IsTimeKept) return;
-        Require(process.Workflow.IsOnce || !job.Of("after").Any(),
+        Require(process.Workflow.IsOnce || !_asked.Contains(job.Id) || !IsTimeKept,
             $"{process.Host.Id} starts {process.Attempt}, and the after steps of {job.Id} have begun");
-        var running = job.Load.FirstOrDefault(load => load.IsRunning);
-        Require(!process.Workflow.IsOnce || running is null,
-            $"the after steps of {job.Id} begin, and {running?.Attempt} still makes load");
     }
 }
 

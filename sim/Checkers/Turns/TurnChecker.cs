@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Processes;
@@ -21,6 +22,7 @@ public abstract class TurnChecker(string name)
     private readonly SortedMap<JobId, QueuedJob> _jobs = [];
     private readonly SortedMap<JobId, QueuedJob> _unstarted = [];
     private readonly SortedKeys<JobId> _ended = [];
+    private readonly SortedKeys<JobId> _children = [];
     private readonly SortedMap<string, SortedMap<(WallTime, SlotKey), SlotStay>> _queues = [];
 
     /// <summary>From when the cluster is healthy.</summary>
@@ -39,7 +41,9 @@ public abstract class TurnChecker(string name)
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
-        if (request is ClientRequest.SubmitJob submit && response is ClientResponse.Accepted accepted)
+        // A job with before steps asks for its cores only after them.
+        if (request is ClientRequest.SubmitJob { Spec.Before: null } submit
+            && response is ClientResponse.Accepted accepted)
             Learn(accepted.Job, submit.Spec, host);
         // A gate may crash before it tells that a job has ended.
         if (response is ClientResponse.Status { Job: { IsTerminal: true } status }) End(status.Id);
@@ -47,7 +51,9 @@ public abstract class TurnChecker(string name)
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
+        if (_children.Count > 0 && host.Node is GateNode gate) EndChildren(gate);
         if (message is not Message.ReserveSlot reserve) return;
+        if (reserve.Spec.Workflows[0].IsOnce) _children.Add(reserve.Slot.Job);
         var job = Learn(reserve.Slot.Job, reserve.Spec, host);
         var before = job.Slots[reserve.Slot.Slot];
         if (job.IsEnded || before?.Key.Epoch >= reserve.Slot.Epoch) return;
@@ -119,6 +125,17 @@ public abstract class TurnChecker(string name)
         _jobs.Add(id, job);
         if (!job.IsEnded) _unstarted.Add(id, job);
         return job;
+    }
+
+    /// <summary>A job that runs the steps of another one ends silently: it leaves the ledger.</summary>
+    private void EndChildren(GateNode gate)
+    {
+        var applied = _children.Where(id => gate.Ledger.AppliedOp(id.Group) >= id.Op);
+        foreach (var id in applied.Where(id => !gate.Ledger.TryGet(id, out _)).ToList())
+        {
+            _children.Remove(id);
+            End(id);
+        }
     }
 
     private void End(JobId id)
