@@ -100,6 +100,16 @@ public sealed class LimitSearchTests
     }
 
     [Fact]
+    public void Below_a_load_that_held_and_missed_one_new_step_is_enough()
+    {
+        var (jobs, end) = Search(
+            Usual, job => job.Purpose == StepPurpose.Confirm ? LoadVerdict.Crossed : LoadVerdict.Held);
+
+        Assert.Equal(Usual.LevelMax, Assert.Single(jobs, job => job.Purpose == StepPurpose.Confirm).Level);
+        Assert.Equal(new LimitEffect.Finish(LimitOutcome.TargetLimit, jobs[^1].Level, Usual.LevelMax), end);
+    }
+
+    [Fact]
     public void A_target_that_stays_down_gets_longer_pauses_and_no_further_step()
     {
         var starts = new List<Instant>();
@@ -115,7 +125,10 @@ public sealed class LimitSearchTests
     public void Steps_that_always_contradict_each_other_come_to_an_end()
     {
         var (jobs, end) = Search(
-            Usual, job => job.Purpose == StepPurpose.Confirm ? LoadVerdict.Crossed : LoadVerdict.Held);
+            Usual,
+            job => job.Purpose is StepPurpose.Rise or StepPurpose.Recovery
+                ? LoadVerdict.Held
+                : LoadVerdict.Crossed);
 
         Assert.Equal(LimitOutcome.Unsteady, end.Outcome);
         Assert.Equal(LimitConfig.StepsMax, jobs.Count(job => job.Purpose != StepPurpose.Recovery));
