@@ -141,6 +141,17 @@ public sealed class ScenarioRulesTests
     }
 
     [Fact]
+    public void An_older_worker_fails_a_plain_request_whose_iterations_it_would_ignore()
+    {
+        var workflow = Read(""" "iterations": 5, "http": { "url": "http://h/" } """, out _).Workflows[0];
+
+        var older = Decoded(RawFields.Without(Encoded(workflow), 29)).Scenario!;
+
+        Assert.Equal(["this job needs a newer release on every node.csv"], older.Files);
+        Assert.Null(Decoded(Encoded(workflow)).Scenario);
+    }
+
+    [Fact]
     public void A_stored_scenario_opens_although_today_it_would_be_refused() =>
         Assert.NotNull(ScenarioText.Read(
             """

@@ -28,6 +28,38 @@ public sealed class GateUpgradeTests
         Assert.IsType<ClientResponse.Accepted>(Submit(WithWebSocket()));
     }
 
+    [Theory]
+    [InlineData(""" "before": [{ "url": "http://h/" }], """, "", "")]
+    [InlineData(""" "after": [{ "url": "http://h/" }], """, "", "")]
+    [InlineData(""" "thresholds": ["waiting.p95Ms < 1"], """, "", "")]
+    [InlineData(""" "variables": { "a": { "time": "unix" } }, """, "", """, "body": "${a}" """)]
+    [InlineData(""" "variables": { "a": { "secret": true, "value": "b" } }, """, "", """, "body": "${a}" """)]
+    [InlineData("", """ "iterations": 1, """, "")]
+    [InlineData("", """ "setup": [{ "url": "http://h/" }], """, "")]
+    [InlineData("", """ "http": { "version": "auto" }, """, "")]
+    [InlineData("", """ "http": { "version": "2", "streams": 2 }, """, "")]
+    [InlineData("", """ "http": { "proxy": "http://p:3128" }, """, "")]
+    [InlineData("", "", """}, { "choose": [{ "weight": 1, "steps": [{ "url": "http://h/a" }] }] """)]
+    [InlineData("", "", """, "stream": true """)]
+    [InlineData("", "", """, "extract": { "a": "$.a[*]" } """)]
+    [InlineData("", "", """, "check": { "a": { "text": "b", "not": true } } """)]
+    public void A_job_with_a_field_of_sessions_waits_until_every_manager_knows_it(
+        string ofJob, string ofWorkflow, string ofStep)
+    {
+        var job = Read($$"""
+            { "name": "a", {{ofJob}} "workflows": [ { "name": "b", "kind": "http", "vus": 1, "duration": "1s",
+              {{ofWorkflow}} "steps": [ { "url": "http://h/" {{ofStep}} } ] } ] }
+            """);
+
+        Hear(minor: 4, version: 1);
+        Assert.StartsWith(
+            "east/manager-1 runs an older release",
+            Assert.IsType<ClientResponse.Unavailable>(Submit(job)).Reason, StringComparison.Ordinal);
+
+        Hear(minor: 5, version: 2);
+        Assert.IsType<ClientResponse.Accepted>(Submit(job));
+    }
+
     [Fact]
     public void A_group_gets_its_archive_only_when_all_its_gates_can_read_it()
     {
@@ -55,15 +87,15 @@ public sealed class GateUpgradeTests
         Minor = minor,
     });
 
-    private static JobSpec WithWebSocket()
+    private static JobSpec WithWebSocket() => Read("""
+        { "name": "chat", "workflows": [ { "name": "talk", "kind": "http", "vus": 1, "duration": "1s",
+          "steps": [ { "name": "join", "webSocket": { "url": "ws://chat.test/" } } ] } ] }
+        """);
+
+    private static JobSpec Read(string job)
     {
         var faults = new List<JobFault>();
-        var spec = JobSpecReader.Read(
-            Encoding.UTF8.GetBytes("""
-                { "name": "chat", "workflows": [ { "name": "talk", "kind": "http", "vus": 1, "duration": "1s",
-                  "steps": [ { "name": "join", "webSocket": { "url": "ws://chat.test/" } } ] } ] }
-                """),
-            null, faults);
+        var spec = JobSpecReader.Read(Encoding.UTF8.GetBytes(job), null, faults);
         Assert.Empty(faults);
         return spec!;
     }
