@@ -16,6 +16,15 @@ internal static class OncePlans
             rng.Chance(3, 4) ? rng.Between(Duration.FromMilliseconds(10), Duration.FromSeconds(3)) : null;
     }
 
+    /// <summary>How long after its submission a client cancels the job, mostly in the middle of its load;
+    /// null for never.</summary>
+    public static Duration? CancelOf(PlannedJob job, ulong seed)
+    {
+        var rng = Rng.Stream(seed, "cancellation before after", job.Name);
+        if (job.After is null || !rng.Chance(1, 3)) return null;
+        return (job.Before ?? Duration.Zero) + rng.Between(Duration.Zero, job.Workflows[0].Duration);
+    }
+
     /// <summary>Gives the http workflows steps, because only steps get the values of <c>before</c>.</summary>
     public static JobSpec AddTo(JobSpec spec, PlannedJob job) => job is { Before: null, After: null }
         ? spec

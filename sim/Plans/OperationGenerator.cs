@@ -35,6 +35,8 @@ internal static class OperationGenerator
                     after, any, (int)rng.Between(1, 50), LocalOnly: rng.Chance(1, 3)));
             }
 
+            if (OncePlans.CancelOf(job, seed) is { } wait)
+                operations.Add(new PlannedOperation.Cancel(at + wait, client, submit));
             var race = Rng.Stream(seed, "cancellation at the end", "", (ulong)i);
             if (race.Chance(1, 8))
                 operations.Add(new PlannedOperation.Cancel(at + EndOf(job, race), client, submit));

@@ -213,6 +213,8 @@ public sealed record Profile(
     {
         Name = "once",
         About = "small clusters whose jobs have steps before and after their load",
+        // With wrong clocks, nobody can tell whether a silent datacenter still makes load.
+        AlwaysOff = [FaultFamily.Clock],
         DatacentersMin = 2,
         HasOnceSteps = true,
     };
