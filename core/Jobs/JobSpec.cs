@@ -1,7 +1,5 @@
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Resources;
-using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Jobs;

@@ -1,4 +1,3 @@
-using Hyperscale.Det.Files;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Scenarios;

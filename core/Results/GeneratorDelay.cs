@@ -1,5 +1,4 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Measurement;
 
 namespace Hyperscale.Det.Results;
 

@@ -4,7 +4,6 @@ using System.Text.Json.Serialization;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Slo;
 using Hyperscale.Det.Wire;

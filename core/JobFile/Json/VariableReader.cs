@@ -41,7 +41,7 @@ internal static class VariableReader
             fields.Fault($"has {name}, which cannot be a secret; use secret with env, value or --var");
         // Without a UUID there is no such variable.
         if (name == "uuid") return value.Flag() == true ? new VariableSource.Uuid() : null;
-        return name switch
+        VariableSource? source = name switch
         {
             "random" => Range(value),
             "oneOf" => new VariableSource.OneOf(
@@ -51,7 +51,8 @@ internal static class VariableReader
             "time" => Time(value, fields.Find("shift")),
             "env" => RefuseEnvironment(value, fields.Find("default")),
             _ => isSecret ? Secret(value) : Constant(value, target),
-        } ?? (VariableSource)Unknown;
+        };
+        return source ?? Unknown;
     }
 
     private static VariableSource.Constant? Constant(JsonValue at, TargetPlaceholder target) =>
@@ -66,7 +67,7 @@ internal static class VariableReader
     }
 
     // The command has replaced these fields before anybody reads the job: see ClientValues.
-    private static VariableSource RefuseEnvironment(JsonValue name, JsonValue? fallback)
+    private static VariableSource.Secret RefuseEnvironment(JsonValue name, JsonValue? fallback)
     {
         name.Text(JobLimits.NameLengthMax);
         if (fallback is { } given) Secret(given);

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Shell.Generator.Http2;
 using Hyperscale.Det.Shell.Generator.Sockets;
 
 namespace Hyperscale.Det.Shell.Generator.Loop;

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Shell.Generator.Http2;
 using Hyperscale.Det.Shell.Generator.Loop;
 using Hyperscale.Det.Shell.Generator.Queries;
 using Hyperscale.Det.Shell.WorkloadPipe;

@@ -1,7 +1,6 @@
 using System.Text;
 using Hyperscale.Det.Shell.Cli;
 using Hyperscale.Det.Shell.Terminal;
-using Hyperscale.Det.Tests.Shell.Generator.Http;
 using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;

@@ -1,6 +1,5 @@
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Http;
-using Hyperscale.Det.Shell.Generator.Http2;
 using Hyperscale.Det.Shell.Generator.Loop;
 using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Plans;
