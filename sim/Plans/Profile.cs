@@ -236,7 +236,7 @@ public sealed record Profile(
     {
         Name = "rollback",
         About = "upgrades from a release with the same data format; some nodes go back to it",
-        Build = "0ff2dc47",
+        Build = "5d3ba19d",
         HasArchive = true,
     };
 

@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Cluster;
 using Hyperscale.Det.Tests.Shell.Cluster;
 
@@ -127,6 +128,26 @@ public sealed class ReleasedDataTests : IDisposable
         Assert.Equal(new JobEnding(JobConclusion.Cancelled, 664, 0), jobs[2].Ending);
         var result = (await cluster.EndOf(jobs[0].Id)).Slots[0].Outcome!.Workflows[0];
         Assert.True(Assert.Single(result.Earlier).IsHandedOver);
+    }
+
+    [Fact]
+    public async Task Data_of_format_8_opens_with_a_setup_steps_around_the_load_and_an_erased_secret()
+    {
+        await using var cluster = await OpenAsync(
+            "data-format-8.tgz", TestCluster.Small with { Gates = 1, Datacenters = 1 });
+
+        var jobs = Assert.IsType<ClientResponse.Jobs>(
+            await cluster.AskAsync(new ClientRequest.ListJobs(10, false)));
+        var job = await cluster.EndOf(Assert.Single(jobs.List).Id);
+
+        var totals = JobReport.Of(job).Totals.Stats;
+        Assert.Equal(6, totals.Requests);
+        Assert.Equal(2, totals.Apart.Single(apart => apart.Role == StepRole.Setup).Steps[0].Requests);
+        Assert.Equal((OnceState.Completed, OnceState.Completed), (job.Before?.State, job.After?.State));
+        Assert.NotNull(Assert.Single(job.Spec.Thresholds).Phase);
+        Assert.Contains(
+            new VariableSpec("password", new VariableSource.Secret(null)),
+            job.Spec.Workflows[0].Scenario!.Variables);
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
