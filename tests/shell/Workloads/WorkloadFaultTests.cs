@@ -21,7 +21,7 @@ public sealed class WorkloadFaultTests : IDisposable
     [InlineData("echo nonsense >&3; sleep 60", "malformed report")]
     [InlineData("echo '{}' >&3; sleep 60", "malformed report")]
     [InlineData("echo null >&3; sleep 60", "malformed report")]
-    [InlineData("head -c 9000000 /dev/zero >&3; sleep 60", "a line of over")]
+    [InlineData("head -c 17000000 /dev/zero >&3; sleep 60", "a line of over")]
     [InlineData("printf '{\"Numb' >&3", "malformed report")]
     [InlineData("echo out of memory; exit 9", "without a result (exit code 9): out of memory")]
     [InlineData("kill -SEGV $$", "without a result (exit code 139)")]

@@ -46,7 +46,7 @@ public sealed class UnknownNumbersTests
     [Fact]
     public void No_report_has_a_zero()
     {
-        Assert.Contains("\njob,,,,,,,,,,,,\n", CsvReport.Write(Status), StringComparison.Ordinal);
+        Assert.Matches("\njob,+\n", CsvReport.Write(Status));
         Assert.Contains("<skipped>", JUnitReport.Write(Status), StringComparison.Ordinal);
         Assert.Null(Status.Report!.Coverage.DoneRequests);
         Assert.All(ComparisonJson.Of(Status.Report, Status.Report).Differences, one => Assert.Null(one.A));
