@@ -163,6 +163,7 @@ internal sealed class GateTrio
                     "east", new BootId(1), ++_heartbeats, true, 1, 1, 4, 4, 4, 0)
                 {
                     Capacity = HeartbeatCapacity.None,
+                    Minor = AreOlder ? 0 : ProtocolVersion.Current.Minor,
                 }));
             }
 
