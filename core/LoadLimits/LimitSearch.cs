@@ -90,6 +90,7 @@ public sealed partial class LimitSearch : IMachine<LimitInput, LimitEffect, Limi
         if (ended is { Verdict: LoadVerdict.Failed or LoadVerdict.Cancelled, Ago: not null }) return null;
         if (ended.Verdict == LoadVerdict.Failed) return LimitOutcome.Failed;
         if (ended.Verdict == LoadVerdict.Cancelled) return LimitOutcome.Cancelled;
+        if (ended.Verdict == LoadVerdict.Undecided) return LimitOutcome.Undecided;
 
         var (isCheck, isCrossed) = (_purpose == StepPurpose.Recovery, ended.Verdict == LoadVerdict.Crossed);
         if (isCheck && isCrossed)

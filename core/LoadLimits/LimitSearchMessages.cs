@@ -47,7 +47,7 @@ public enum LoadVerdict : byte
 {
     Held,
 
-    /// <summary>The target crossed a threshold.</summary>
+    /// <summary>The target crossed a threshold, or failed a setup.</summary>
     Crossed,
 
     /// <summary>The generators could not make or measure the load. So the target was not tested.</summary>
@@ -55,6 +55,9 @@ public enum LoadVerdict : byte
 
     Failed,
     Cancelled,
+
+    /// <summary>A threshold measured nothing, and the target crossed no other.</summary>
+    Undecided,
 }
 
 /// <summary>How a search ended.</summary>
@@ -70,4 +73,7 @@ public enum LimitOutcome : byte
     Unsteady,
     Failed,
     Cancelled,
+
+    /// <summary>A threshold measured nothing, so no load can be judged.</summary>
+    Undecided,
 }

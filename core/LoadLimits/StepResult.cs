@@ -33,6 +33,10 @@ public sealed record StepResult(
 
     public bool IsOutOfRows { get; init; }
 
+    /// <summary>Failed requests of users' setups. No threshold sees them, but such a user makes no
+    /// load.</summary>
+    public long SetupErrors { get; init; }
+
     /// <summary>Whether a datacenter did not complete, so that the target got less than the load.</summary>
     public bool IsPartial { get; init; }
 
@@ -42,7 +46,8 @@ public sealed record StepResult(
 
     public LoadVerdict Verdict => Conclusion == JobConclusion.Cancelled ? LoadVerdict.Cancelled
         : Trouble is not null ? LoadVerdict.GeneratorLimit
-        : Conclusion == JobConclusion.ThresholdCrossed ? LoadVerdict.Crossed
+        : HasFailedSetups || Measured.Any() ? LoadVerdict.Crossed
+        : Conclusion == JobConclusion.ThresholdCrossed ? LoadVerdict.Undecided
         : Conclusion == JobConclusion.Failed || IsPartial ? LoadVerdict.Failed
         : LoadVerdict.Held;
 
@@ -50,12 +55,20 @@ public sealed record StepResult(
     public GeneratorTrouble? Trouble => IsKilled ? GeneratorTrouble.Killed
         : Conclusion is JobConclusion.Failed or JobConclusion.Cancelled ? null
         : IsSwamped ? GeneratorTrouble.Late
+        : HasFailedSetups ? null
         // A slow target also causes drops, because it keeps all connections busy.
-        : Requests > 0 && Crossed.Any(verdict => !IsAboutDrops(verdict) && !IsDueToLag(verdict)) ? null
+        : Requests > 0 && Measured.Any(verdict => !IsAboutDrops(verdict) && !IsDueToLag(verdict)) ? null
         : IsOutOfRows ? GeneratorTrouble.OutOfRows
         : HasDropped ? GeneratorTrouble.Dropped
         : Crossed.Any(IsDueToLag) ? GeneratorTrouble.Late
         : null;
+
+    // A job fails if no user gets through its setup. If it made load, it has failed for another reason.
+    private bool HasFailedSetups => SetupErrors > 0 && (Conclusion != JobConclusion.Failed || Requests == 0);
+
+    // A threshold that measured nothing fails a job, but says nothing about the target.
+    private IEnumerable<ThresholdVerdict> Measured => Crossed.Where(
+        verdict => Conclusion == JobConclusion.ThresholdCrossed && verdict.MeasuredMillionths is not null);
 
     private bool HasDropped => (Int128)Dropped * 100 > ((Int128)Requests + Dropped) * DroppedPercentMax
         || (Dropped > 0 && Crossed.Any(IsAboutDrops));

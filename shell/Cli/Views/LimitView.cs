@@ -25,6 +25,9 @@ internal sealed class LimitView(StepJobs jobs, CliContext context)
     public void End(LimitJson result, IEnumerable<string> reports)
     {
         Screen.Draw(SheetOf(result), context);
+        // The plan has shown its own notes before the load.
+        foreach (var note in result.Notes.Except(jobs.Notes()))
+            Screen.Line(Figures.Clean($"note: {note}"), "note", context);
         foreach (var path in reports) context.Out.WriteLine($"report: {path}");
         context.Out.WriteLine(Figures.Clean($"limit: {result.Text}"));
     }
@@ -38,29 +41,36 @@ internal sealed class LimitView(StepJobs jobs, CliContext context)
         return result.Outcome switch
         {
             LimitOutcome.TargetLimit =>
-                $"{Load(result.Held!.Value)}; at {Load(missed!.Load)} the target crossed {missed.Reason}",
+                $"{Load(result.Held!.Value)}; at {Load(missed!.Load)} the target {Deed(missed)}",
             LimitOutcome.MaximumHolds =>
                 $"not reached; even the maximum of {Load(result.Max)} holds. Raise --max to find it",
-            LimitOutcome.NothingHolds => $"not even {Load(result.Min)} held; the target crossed "
-                + $"{missed!.Reason}. Check the job with 'hyperscale try', or lower --min",
+            LimitOutcome.NothingHolds => $"not even {Load(result.Min)} held; the target "
+                + $"{Deed(missed!)}. Check the job with 'hyperscale try', or lower --min",
             LimitOutcome.GeneratorLimit => OfGenerators(result, missed!),
-            LimitOutcome.NotRecovered => "unknown; the target did not recover, and still crossed "
-                + $"{result.Jobs[^1].Reason} at {Load(result.Jobs[^1].Load)}. Before that, {soFar}. Check "
+            LimitOutcome.NotRecovered => "unknown; the target did not recover, and still "
+                + $"{Deed(result.Jobs[^1])} at {Load(result.Jobs[^1].Load)}. Before that, {soFar}. Check "
                 + "the target, or raise --pause",
             LimitOutcome.Unsteady => $"unknown; the same loads held in some of {result.Steps} steps, and "
                 + $"not in others. At the end, {soFar}. Raise --step",
             LimitOutcome.Failed => $"unknown; job {result.Jobs[^1].Id} failed, and 'hyperscale explain' says "
                 + $"why. Before that, {soFar}",
             LimitOutcome.Cancelled => $"unknown; the search was cancelled. Before that, {soFar}",
+            LimitOutcome.Undecided => $"undecided; at {Load(result.Jobs[^1].Load)} the threshold "
+                + $"{result.Jobs[^1].Reason}. Before that, {soFar}",
         };
     }
+
+    private static string Deed(LimitJobJson job) => StepReports.Deed(job.Reason);
 
     private string OfGenerators(LimitJson result, LimitJobJson missed)
     {
         var crossed = result.Jobs.Where(job => job is { Step: not null, Verdict: LoadVerdict.Crossed })
             .Where(job => job.Load >= missed.Load).MinBy(job => job.Load);
+        var cause = StepReports.IsAboutRows(missed.Reason)
+            ? "the job had too few rows to test the target"
+            : "the load generators reached their own limit";
         return (result.Held is { } held ? $"at least {Load(held)}" : "unknown")
-            + $"; at {Load(missed.Load)} the load generators reached their own limit: {missed.Reason}"
+            + $"; at {Load(missed.Load)} {cause}: {missed.Reason}"
             + (crossed is null ? "" : $". The target crossed a threshold at {Load(crossed.Load)}");
     }
 
@@ -87,6 +97,7 @@ internal sealed class LimitView(StepJobs jobs, CliContext context)
     {
         (null, LoadVerdict.Held) => "recovered",
         (null, LoadVerdict.Crossed) => "not recovered",
+        (_, LoadVerdict.GeneratorLimit) when StepReports.IsAboutRows(job.Reason) => "too few rows",
         (_, LoadVerdict.GeneratorLimit) => "generators",
         _ => Figures.Word(job.Verdict),
     };

@@ -12,6 +12,8 @@ namespace Hyperscale.Det.Shell.Cli.Views;
 /// <summary>Reads the report of one job of a search for a limit.</summary>
 internal static class StepReports
 {
+    private const string SetupsFailed = "failed the setup of users";
+
     public static StepResult Read(ReportJson report, JobSpec job)
     {
         var totals = report.Totals;
@@ -27,6 +29,7 @@ internal static class StepReports
         {
             IsKilled = report.Killed is not null,
             IsOutOfRows = totals.ErrorKinds.Any(IsOutOfRows),
+            SetupErrors = SetupsOf(report).SelectMany(setup => setup.Steps).Sum(step => step.Errors),
             IsPartial = report.Coverage.Completed < report.Coverage.Slots,
             LatencyP50 = Time(totals.P50Ms ?? 0),
             Lag = totals.Lag is { } lag
@@ -43,12 +46,30 @@ internal static class StepReports
     public static string Reason(StepResult result, ReportJson report) => result.Verdict switch
     {
         LoadVerdict.Held => "",
-        LoadVerdict.Crossed => Crossed(report),
+        LoadVerdict.Crossed => Crossed(result, report),
+        LoadVerdict.Undecided => string.Join("; ", result.Crossed.Select(one => Unmeasured(one.Threshold))),
         LoadVerdict.GeneratorLimit => Reason(result.Trouble!.Value, report),
         LoadVerdict.Failed when report.State == JobState.Completed =>
             $"only {report.Coverage.Completed} of {report.Coverage.Slots} datacenters completed",
         LoadVerdict.Failed or LoadVerdict.Cancelled => report.Reason,
     };
+
+    /// <summary>The reason of a crossed step, as what the target did.</summary>
+    public static string Deed(string reason) =>
+        reason.StartsWith(SetupsFailed, StringComparison.Ordinal) ? reason : $"crossed {reason}";
+
+    /// <summary>Whether the reason is a fault of the job, which more generators would not mend.</summary>
+    public static bool IsAboutRows(string reason) =>
+        reason.StartsWith(DataSpec.NoRowLeftIn, StringComparison.Ordinal);
+
+    private static string Unmeasured(Threshold threshold) => $"{threshold.Described} measured nothing"
+        + (threshold.Phase is null
+            ? ". Check with 'hyperscale try' that the job gets there, raise --step, or remove the threshold"
+            : ", because no request after the warm-up had this phase: users keep their connections. Remove "
+                + "the threshold here, and check it with 'hyperscale run'");
+
+    private static IEnumerable<ApartJson> SetupsOf(ReportJson report) =>
+        (report.Apart ?? []).Where(part => part.Role == "setup");
 
     private static string Reason(GeneratorTrouble trouble, ReportJson report)
     {
@@ -74,15 +95,22 @@ internal static class StepReports
         : limit.EndsWith("were busy", StringComparison.Ordinal) ? "raise maxVus"
         : "add workers";
 
-    private static string Crossed(ReportJson report) => string.Join(
-        ", ",
-        report.Thresholds.Where(one => !one.Passed)
-            .Select(one => $"{Described(one)} (measured {Figures.Exact(Short(one.Value))})"));
+    private static string Crossed(StepResult result, ReportJson report)
+    {
+        var crossed = string.Join(
+            ", ",
+            report.Thresholds.Where(one => one is { Passed: false, Value: not null })
+                .Select(one => $"{Described(one)} (measured {Figures.Exact(Short(one.Value))})"));
+        if (result.SetupErrors == 0) return crossed;
+        var kinds = SetupsOf(report).SelectMany(setup => setup.ErrorKinds).Select(error => error.Kind);
+        return $"{SetupsFailed} ({Figures.Counted(result.SetupErrors, "error")}: "
+            + $"{string.Join(", ", kinds.Distinct())}), so not all of them made load"
+            + (crossed == "" ? "" : $", and crossed {crossed}");
+    }
 
     private static decimal? Short(decimal? value) => value > 10 ? decimal.Round(value.Value, 2) : value;
 
-    private static bool IsOutOfRows(ErrorKindJson error) =>
-        error.Kind.StartsWith(DataSpec.NoRowLeftIn, StringComparison.Ordinal);
+    private static bool IsOutOfRows(ErrorKindJson error) => IsAboutRows(error.Kind);
 
     private static string Described(ThresholdJson threshold) =>
         Threshold.Describe(threshold.Text, threshold.Workflow, threshold.Step, threshold.Check);

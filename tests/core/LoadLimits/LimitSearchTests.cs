@@ -136,6 +136,7 @@ public sealed class LimitSearchTests
 
     [Theory]
     [InlineData(LoadVerdict.Failed, LimitOutcome.Failed)]
+    [InlineData(LoadVerdict.Undecided, LimitOutcome.Undecided)]
     [InlineData(LoadVerdict.Cancelled, LimitOutcome.Cancelled)]
     public void A_job_without_a_result_ends_the_search(LoadVerdict verdict, LimitOutcome outcome)
     {

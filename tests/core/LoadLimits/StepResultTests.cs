@@ -61,6 +61,30 @@ public sealed class StepResultTests
         Assert.Equal(GeneratorTrouble.OutOfRows, (Passed with { IsOutOfRows = true }).Trouble);
     }
 
+    [Fact]
+    public void Failed_setups_are_errors_of_the_target()
+    {
+        var some = Passed with { SetupErrors = 15 };
+        var failed = some with { Conclusion = JobConclusion.Failed };
+
+        Assert.Equal(LoadVerdict.Crossed, some.Verdict);
+        Assert.Equal(LoadVerdict.Crossed, (some with { Dropped = 500 }).Verdict);
+        Assert.Equal(LoadVerdict.Crossed, (failed with { Requests = 0 }).Verdict);
+        Assert.Equal(LoadVerdict.Failed, failed.Verdict);
+    }
+
+    [Fact]
+    public void A_threshold_that_measured_nothing_is_no_limit_of_the_target()
+    {
+        var slow = Crossed(ThresholdMetric.P95Ms, 900);
+        var empty = slow with { Crossed = [slow.Crossed[0] with { MeasuredMillionths = null }] };
+
+        Assert.Equal(LoadVerdict.Undecided, empty.Verdict);
+        Assert.Equal(GeneratorTrouble.OutOfRows, (empty with { IsOutOfRows = true }).Trouble);
+        Assert.Equal(
+            LoadVerdict.Crossed, (slow with { Crossed = [.. empty.Crossed, .. slow.Crossed] }).Verdict);
+    }
+
     private static GeneratorLag Lag(long p50, long p95) => new(
         Duration.FromMilliseconds(p50), Duration.FromMilliseconds(p95), Duration.FromSeconds(1),
         Duration.FromSeconds(1));

@@ -48,6 +48,7 @@ public sealed class BaselineTests : IDisposable
         var judged = new Baseline(Run(20).Report!, 0.1m).Judge(Run(20, seconds: 3, "dc-b"));
 
         Assert.Equal(ExitCode.ThresholdCrossed, JobFollower.CodeOf(judged));
+        Assert.StartsWith("not compared", judged.Report!.Thresholds[^1].Text, StringComparison.Ordinal);
         var notes = string.Join('\n', judged.Report!.Notes);
         Assert.Contains("ran in dc-b, so this datacenter is not compared", notes, StringComparison.Ordinal);
         Assert.Contains("too few intervals have numbers to compare", notes, StringComparison.Ordinal);
@@ -56,9 +57,12 @@ public sealed class BaselineTests : IDisposable
     [Theory]
     [InlineData("missing.json", "10s", 20, "cannot read")]
     [InlineData("job.yaml", "10s", 20, "is not a report.json")]
+    [InlineData(".", "10s", 20, "is a folder")]
     [InlineData("short.json", "10s", 20, "it is too short")]
     [InlineData("failed.json", "10s", 20, "its job did not complete")]
     [InlineData("good.json", "3s", 20, "this job measures for only 3s")]
+    [InlineData("good.json", "1m, iterations: 20", 20, "this job measures for only 1s")]
+    [InlineData("good.json", "1m, iterations: 280", 40, "it had 20 requests/s")]
     [InlineData("good.json", "10s", 40, "it had 20 requests/s, and this job has 40 requests/s")]
     [InlineData("new.json", "10s", 20, "this run would write its result over it")]
     public async Task An_unfit_baseline_is_refused_before_a_gate_is_asked(

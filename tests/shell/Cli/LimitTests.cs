@@ -4,6 +4,7 @@ using Hyperscale.Det.LoadLimits;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli;
 using Hyperscale.Det.Shell.Cli.Commands.Jobs;
+using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Client;
 using Hyperscale.Det.Shell.Http;
 using Hyperscale.Det.Shell.Json;
@@ -59,6 +60,22 @@ public sealed class LimitTests : IDisposable
         second.Remove();
         Assert.False(Open("command", "fourth").IsTakenUp);
         Assert.False(Open("command", "fifth", hoursLater: 2).IsTakenUp);
+    }
+
+    [Fact]
+    public void Each_note_of_the_steps_is_kept_once()
+    {
+        var notes = new LimitNotes();
+
+        notes.Add(1, ["the after steps failed", "a setup failed (once)"]);
+        notes.Add(2, ["the after steps failed", "a setup failed (7 times)", "late"]);
+
+        Assert.Equal(
+            [
+                "first in step 1: the after steps failed", "first in step 1: a setup failed (once)",
+                "first in step 2: late",
+            ],
+            notes.All);
     }
 
     [Fact]

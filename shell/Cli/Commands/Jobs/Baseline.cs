@@ -16,6 +16,10 @@ namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 /// <remarks>The comparison joins the result as thresholds, so every kind of report shows it.</remarks>
 internal sealed class Baseline(ReportJson before, decimal tolerance)
 {
+    // Only a run that fails has this threshold, so its text says what went wrong.
+    private static readonly string NotCompared = "not compared with the baseline: too few numbers; a run "
+        + $"needs at least {ComparisonJson.SecondsMin} s of load";
+
     /// <summary>Reads and checks the baseline; null if none was asked for.</summary>
     /// <param name="job">What is about to be submitted; null for a job that has started.</param>
     /// <param name="files">Where the new result will be written.</param>
@@ -43,6 +47,9 @@ internal sealed class Baseline(ReportJson before, decimal tolerance)
         if (!File.Exists(run) && JobId.TryParse(run, out var id))
             return (await client.GetAsync(id, cancellation)).Report
                 ?? throw new CliException(ExitCode.Usage, $"job {id} has not ended");
+        if (Directory.Exists(run))
+            throw new CliException(
+                ExitCode.Usage, $"{run} is a folder; name a file, such as {Path.Join(run, "report.json")}");
         try
         {
             await using var file = File.OpenRead(run);
@@ -54,9 +61,10 @@ internal sealed class Baseline(ReportJson before, decimal tolerance)
             throw new CliException(
                 ExitCode.Usage, $"cannot read {run}: {e.Message}; use a job's id or a report.json");
         }
-        catch (JsonException e)
+        catch (JsonException)
         {
-            throw new CliException(ExitCode.Usage, $"{run} is not a report.json: {e.Message}");
+            throw new CliException(
+                ExitCode.Usage, $"{run} is not a report.json; use one that 'hyperscale run --out' wrote");
         }
     }
 
@@ -69,8 +77,7 @@ internal sealed class Baseline(ReportJson before, decimal tolerance)
         if (!ComparisonJson.IsLongEnough(before)) return $"it is too short, or has no timeline; {shortest}";
         if (job is null) return null;
         if (!job.Workflows.Any(workflow => workflow.MakesLoad)) return "this job makes no requests";
-        var measured = JobPlan.Of(job).LongestChain(
-            workflow => workflow.Duration - (workflow.WarmUp ?? Duration.Zero));
+        var measured = JobPlan.Of(job).LongestChain(MeasuredTime);
         if (measured < Duration.FromSeconds(ComparisonJson.SecondsMin))
             return $"this job measures for only {measured}; {shortest}";
         return (before.Load, LoadJson.Of(job)) is ({ } was, { } now)
@@ -104,10 +111,27 @@ internal sealed class Baseline(ReportJson before, decimal tolerance)
         };
     }
 
+    // With a rate, iterations end a workflow when the next run would be due. With vus, the target decides.
+    private static Duration MeasuredTime(WorkflowSpec workflow)
+    {
+        if (workflow is not { Iterations: { } iterations, PlannedRuns: not null })
+            return workflow.Duration - (workflow.WarmUp ?? Duration.Zero);
+        var endless = workflow with { Iterations = null, Part = WorkflowPart.Whole };
+        var (low, high) = (0L, workflow.Duration.Milliseconds);
+        while (low < high)
+        {
+            var middle = (low + high + 1) / 2;
+            var runs = (endless with { Duration = Duration.FromMilliseconds(middle) }).PlannedRuns;
+            (low, high) = runs <= iterations ? (middle, high) : (low, middle - 1);
+        }
+
+        return Duration.FromMilliseconds(low);
+    }
+
     // The texts have no measured numbers, because CI servers follow a test over time by its name.
     private IEnumerable<ThresholdJson> ThresholdsOf(ComparisonJson comparison) =>
         comparison.Verdict == ChangeVerdict.Unknown
-            ? [new ThresholdJson("the run can be compared with its baseline", null, Passed: false)]
+            ? [new ThresholdJson(NotCompared, null, Passed: false)]
             : from one in comparison.Differences
               where one.Change == ChangeVerdict.Worse
                   || one is { Datacenter: null, Change: not ChangeVerdict.Unknown }

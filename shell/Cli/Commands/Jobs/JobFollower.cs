@@ -18,6 +18,9 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
     /// <summary>How long a cancelled job may take to end.</summary>
     private static readonly TimeSpan CancelMax = TimeSpan.FromSeconds(30);
 
+    // A search for a limit submits many jobs with the same notes.
+    private readonly HashSet<string> _told = [];
+
     /// <param name="key">Null for a new key.</param>
     /// <param name="changed">A changed job file to send in its place.</param>
     public async Task<AcceptedJson> SubmitAsync(
@@ -31,7 +34,7 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
                 changed is null ? file.Bytes : changed, target,
                 key ?? ClientKeys.OfUser().Next(context.WriteError), interrupts.Asked);
             foreach (var note in accepted.Notes.Where(note => note.Path == JobSecrets.Path))
-                context.WriteError(note.Message);
+                if (_told.Add(note.Message)) context.WriteError(note.Message);
             return accepted;
         }
         catch (InterruptedInDoubtException e)

@@ -136,6 +136,6 @@ internal sealed class LimitCommand
         LimitOutcome.NothingHolds => ExitCode.ThresholdCrossed,
         LimitOutcome.Cancelled => ExitCode.JobCancelled,
         LimitOutcome.GeneratorLimit or LimitOutcome.NotRecovered or LimitOutcome.Unsteady
-            or LimitOutcome.Failed => ExitCode.JobFailed,
+            or LimitOutcome.Failed or LimitOutcome.Undecided => ExitCode.JobFailed,
     };
 }

@@ -24,6 +24,7 @@ internal sealed partial class LimitRun(
     private readonly JobFollower _follower = new(client, interrupts, context);
     private readonly long _began = context.Time.GetTimestamp();
     private readonly List<LimitJobJson> _jobs = [];
+    private readonly LimitNotes _notes = new();
 
     private Instant Now => new(context.Time.GetElapsedTime(_began).Ticks * TimeSpan.NanosecondsPerTick);
 
@@ -110,6 +111,7 @@ internal sealed partial class LimitRun(
         _jobs.Add(new LimitJobJson(
             step, ended.Id, job.Purpose, load, result.Verdict, StepReports.Reason(result, report),
             StepReports.Throughput(report, plan.Spec), report.Totals));
+        _notes.Add(step, report.Notes);
         view.JobEnded(_jobs[^1]);
         var now = new WallTime(context.Time.GetUtcNow().ToUnixTimeMilliseconds());
         return new LimitInput.JobEnded(job.Number, result.Verdict, isKnown ? now - first.Ended : null);
@@ -156,7 +158,8 @@ internal sealed partial class LimitRun(
         var result = new LimitJson(
             plan.Name, finish.Outcome, "", jobs.Unit, LoadOf(finish.Held), LoadOf(finish.Missed),
             jobs.LoadOf(plan.Config.LevelMin), jobs.LoadOf(plan.Config.LevelMax),
-            [.. plan.Spec.Thresholds.Select(threshold => threshold.Described)], [.. jobs.Notes()], _jobs);
+            [.. plan.Spec.Thresholds.Select(threshold => threshold.Described)],
+            [.. jobs.Notes(), .. _notes.All], _jobs);
         return result with { Text = view.Sentence(result) };
 
         decimal? LoadOf(long? level) => level is { } known ? jobs.LoadOf(known) : null;
