@@ -12,6 +12,9 @@ public sealed partial record GivenValue(
     /// <summary>Limit for all values of a job together, as <see cref="Encode"/> writes them.</summary>
     public const int BytesMax = 32 * 1024;
 
+    // A shorter value is an id or a count. To mask it would garble every URL and number.
+    private const int SecretLengthMin = 6;
+
     /// <summary>The names of the values that the steps extract, each once.</summary>
     public static IEnumerable<string> NamesIn(ScenarioSpec scenario) => scenario.Steps
         .SelectMany(step => step.Extracts).Select(one => one.Variable).Distinct(StringComparer.Ordinal);
@@ -53,7 +56,9 @@ public sealed partial record GivenValue(
             Variables =
             [
                 .. scenario.Variables.Where(variable => values.All(given => given.Name != variable.Name)),
-                .. values.Select(one => new VariableSpec(one.Name, new VariableSource.Secret(one.Value))),
+                .. values.Select(one => new VariableSpec(one.Name, one.Value.Length < SecretLengthMin
+                    ? new VariableSource.Constant(one.Value)
+                    : new VariableSource.Secret(one.Value))),
             ],
         };
 }

@@ -46,12 +46,18 @@ internal static class ReportNotes
             group (run, part.Worker, part.Stats.Lag, effect) by run.Workflow into late
             select Lag([.. late]));
 
+        notes.AddRange(thresholds.Where(IsWithoutConnection).Select(one =>
+            $"threshold {one.Threshold.Described} measured nothing: no request of the load had this phase. "
+            + "Connections made in a setup or a warm-up do not count"));
         notes.AddRange(WithoutTraffic([.. runs.Where(run => run.Counts).Select(run => run.Stats)]));
         notes.AddRange(status.Spec.Workflows.Where(workflow => workflow.Part.Index == 0)
             .Where(workflow => workflow.Tool is not null)
             .Select(workflow => Source(workflow.Name, ToolRules.Of(workflow.Tool!.Tool))));
         return notes;
     }
+
+    private static bool IsWithoutConnection(ThresholdVerdict verdict) => verdict.MeasuredMillionths is null
+        && verdict.Threshold.Phase is Phase.Lookup or Phase.Connecting or Phase.Tls;
 
     private static IEnumerable<string> UsedUp(WorkflowRun run) =>
         from part in run.Parts

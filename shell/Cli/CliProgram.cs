@@ -165,13 +165,14 @@ public static class CliProgram
                 ? $"no command given; use one of {known}; 'hyperscale --help' explains them"
                 : $"unknown command '{name}'; use one of {known}"];
         }
-        else if (parsed.Tokens.Any(token => token.Value.StartsWith("--var", StringComparison.Ordinal)))
+        else if (parsed.Tokens.Any(token => token.Value.StartsWith("--var", StringComparison.Ordinal))
+            || parsed.UnmatchedTokens.Any(word => word.Contains('=') && !word.StartsWith('-')))
         {
             // A word that is left over can be a part of a secret.
             var hidden = errors.RemoveAll(error => parsed.UnmatchedTokens.Any(word =>
                 !word.StartsWith('-') && error.Contains($"'{word}'", StringComparison.Ordinal)));
             if (hidden > 0)
-                errors.Add("the command has a word too many; put a --var with blanks in quotes");
+                errors.Add("the command has a word too many; write --var NAME=VALUE, in quotes if it has blanks");
         }
 
         foreach (var error in errors) context.WriteError(error.ReplaceLineEndings(" "));

@@ -81,6 +81,9 @@ internal sealed class ValueTransfer(Assembly from, Assembly to)
         {
             var type = field.FieldType;
             if (type == typeof(string)) return "";
+            // An ImmutableArray without a value is not an empty one.
+            if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ImmutableArray<>))
+                return type.GetField(nameof(ImmutableArray<>.Empty))!.GetValue(null)!;
             if (type.IsValueType) return RuntimeHelpers.GetUninitializedObject(type);
             if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IReadOnlyList<>))
                 return Array.CreateInstance(type.GetGenericArguments()[0], 0);

@@ -77,8 +77,10 @@ public sealed class ClientValues(
             return Value.Missing;
         }
 
-        if (options.LastOrDefault(option => option.Name == name).Value is { } given)
-            return new Value(given, isSecret);
+        var given = options.LastOrDefault(option => option.Name == name).Value;
+        if (given is "" && isSecret)
+            findings.Fault(path, $"is a secret, and --var {name}= is empty; is the shell's variable set?");
+        if (given is not null) return new Value(given, isSecret);
         if (fields is null || sources is not ([] or ["env"])) return null;
         // An object without these fields is more likely a mistake, which the reader names.
         if (sources is [] && fields.InOrder.Any(field => field.Name != "secret")) return null;

@@ -36,7 +36,7 @@ internal sealed class StepLoad
 
     /// <summary>Why a load that has ended is a failure; null if it is none.</summary>
     public string? Fault => _hasSetupFailed && Runs == 0
-        ? "no user got through its setup, so there was no load; 'hyperscale try' shows each step"
+        ? "no user of this worker got through its setup; 'hyperscale try' shows each step"
         : null;
 
     public void OnSetupFailed() => _hasSetupFailed = true;
