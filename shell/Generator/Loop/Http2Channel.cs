@@ -122,7 +122,8 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
     {
         var session = _session!;
         _link!.Continue();
-        var ended = _link.Tls is not null || events != DescriptorEvents.Writable ? Read(session, now) : null;
+        var mayRead = _link.Tls is not null || events != DescriptorEvents.Writable;
+        var ended = mayRead ? Read(session, ref now) : null;
         if (ended is not null) session.OnClosed(ended);
         Learn(session);
         if (session.IsBroken) Close(session);
@@ -149,8 +150,8 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
         _link?.Dispose();
     }
 
-    // Returns how the connection has ended, if it has.
-    private string? Read(Http2Session session, long now)
+    // Returns how the connection has ended, if it has. The time becomes that of the newest bytes.
+    private string? Read(Http2Session session, ref long now)
     {
         // The socket does not tell what TLS holds already, so that has to be read to its end.
         var isTls = _hasMoreToRead = _link!.Tls is not null;
@@ -164,7 +165,7 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
             }
 
             if (received <= 0) return received == 0 ? RequestErrors.Closed : RequestErrors.Of(received);
-            _heardAt = now;
+            _heardAt = now = _link.ArrivedAt(Math.Max(_heardAt, _link.Times.Ready) - 1, now);
             session.Receive(loop.Buffer.AsSpan(0, received), now);
         }
 

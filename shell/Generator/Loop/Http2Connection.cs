@@ -140,10 +140,11 @@ internal sealed class Http2Connection : LoadConnection
             return;
         }
 
+        now = Math.Max(now, Timing.From);
         Timing.Received(now);
         Timing.Answered(Stream.Status);
         End();
-        _user.OnAnswer(Stream.Status, Stream.BodyBytes, now - _from, now);
+        _user.OnAnswer(Stream.Status, Stream.BodyBytes, now - Timing.From, now);
     }
 
     private void End()

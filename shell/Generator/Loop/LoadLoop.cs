@@ -171,7 +171,7 @@ internal sealed class LoadLoop(
         var (key, events) = told;
         if (key == ProbeKey) _probe.Read(meter, now);
         // The lower half is the link's number.
-        else if (key > 0) _links[(int)(key & int.MaxValue)]?.OnReady(key, events, now);
+        else if (key > 0) _links[(int)(key & int.MaxValue)]?.Handle(key, events, now);
     }
 
     private void OnAddresses()

@@ -82,7 +82,7 @@ internal sealed partial class SocketConnection
         var channel = _channel = new MessageChannel(_link.Send);
         _user.Timing.Answered(_answer.Status);
         End();
-        _user.OnAnswer(_answer.Status, _answer.BodyBytes, now - _from, now);
+        _user.OnAnswer(_answer.Status, _answer.BodyBytes, Math.Max(0, now - _user.Timing.From), now);
         if (_channel == channel) TakeMessages(rest, now);
     }
 
@@ -107,7 +107,7 @@ internal sealed partial class SocketConnection
             }
 
             if (received <= 0 && TryEndClosing()) return;
-            if (received > 0) TakeMessages(_loop.Buffer.AsMemory(0, received), now);
+            if (received > 0) TakeMessages(_loop.Buffer.AsMemory(0, received), _link.ArrivedAt(_from, now));
             else EndMessages(received == 0 ? RequestErrors.Closed : RequestErrors.Of(received), now);
         }
 

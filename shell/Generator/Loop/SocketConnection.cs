@@ -14,6 +14,11 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 {
     private const int TlsReadsMax = 16;
 
+    // A server that has kept a connection for so many answers does not close it right after the next one
+    // without a word. So a request that follows at once saves the system call that looks for that.
+    private const int TrustedAnswersMin = 8;
+    private const long TrustedNanosecondsMax = 1_000_000;
+
     private enum Stage : byte { Free, Linking, Asking, Flushing, Listening, Closing }
 
     private readonly LoadLoop _loop;
@@ -25,6 +30,9 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     // Whether no request has been timed with the making of the link yet.
     private bool _isLinkNew;
+
+    private int _answers;
+    private long _trustedUntil;
 
     // What of the request the socket has taken, and since when its latency counts.
     private OutgoingRequest _request = new();
@@ -63,7 +71,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         _answer.Begin(request.IsHead, request.Capture);
         _loop.Await(this, _timeout);
         // Not when the server has closed it, has sent something that nobody asked for, or has moved.
-        if (_link.IsOpen && _link.IsCurrent() && IsQuiet())
+        if (_link.IsOpen && _link.IsCurrent() && (now < _trustedUntil || IsQuiet()))
         {
             Ask();
             return;
@@ -128,7 +136,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     private void Close()
     {
         _channel?.Dispose();
-        (_channel, Ended) = (null, null);
+        (_channel, Ended, _answers, _trustedUntil) = (null, null, 0, 0);
         _link.Close();
     }
 
@@ -172,6 +180,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         if (_link.Tls is not null) WatchUnsent();
         else if (events.HasFlag(DescriptorEvents.Writable) && _sent < _bytes.Length) SendRest();
         if (_link.Tls is not null || (events & ~DescriptorEvents.Writable) != 0) ReadAnswer(now);
+        if (events.HasFlag(DescriptorEvents.Ended)) _trustedUntil = 0;
     }
 
     private void ReadAnswer(long now)
@@ -182,7 +191,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         {
             var received = _link.Receive();
             if (received == SocketResults.WouldWait) return;
-            if (received > 0) Take(received, now);
+            if (received > 0) Take(received, _link.ArrivedAt(_from, now));
             else OnClosed(received, now);
         }
 
@@ -232,10 +241,12 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         if (_link.Forwarding is not null && !IsKeptByProxy()) isKept = false;
         // What is left of the request would be taken for the start of the next one.
         if (!isKept || _sent < _bytes.Length || _link.HasUnsent) Close();
+        else if (_answers < TrustedAnswersMin) _answers++;
+        else _trustedUntil = now + TrustedNanosecondsMax;
         _user.Timing.Received(now);
         _user.Timing.Answered(_answer.Status);
         End();
-        _user.OnAnswer(_answer.Status, _answer.BodyBytes, now - _from, now);
+        _user.OnAnswer(_answer.Status, _answer.BodyBytes, Math.Max(0, now - _user.Timing.From), now);
     }
 
     // Some proxies, such as tinyproxy, close after each answer unannounced. The next request would be lost.

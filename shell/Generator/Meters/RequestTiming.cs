@@ -5,7 +5,18 @@ namespace Hyperscale.Det.Shell.Generator.Meters;
 
 /// <summary>When a new connection passed each stage, by <see cref="MonotonicClock"/>; 0 for a stage that it
 /// has not passed.</summary>
-internal readonly record struct LinkTimes(bool IsTls, long Resolved = 0, long Connected = 0, long Ready = 0);
+/// <param name="Delay">How long it has waited for the loop. The stages before a wait are moved by it.</param>
+internal readonly record struct LinkTimes(
+    bool IsTls, long Resolved = 0, long Connected = 0, long Ready = 0, long Delay = 0)
+{
+    /// <summary>As if it had begun so much later.</summary>
+    public LinkTimes Without(long delay) => this with
+    {
+        Resolved = Resolved + delay,
+        Connected = Connected == 0 ? 0 : Connected + delay,
+        Delay = Delay + delay,
+    };
+}
 
 /// <summary>Where the time of one request went. A user has one, which its connection fills for each
 /// request.</summary>
@@ -23,6 +34,9 @@ internal sealed class RequestTiming
 
     // When it was answered or took too long; else 0.
     private long _end;
+
+    /// <summary>The instant that its latency counts from.</summary>
+    public long From => _from;
 
     /// <summary>When the newest bytes of the answer came.</summary>
     public long LastByte { get; private set; }
@@ -43,8 +57,12 @@ internal sealed class RequestTiming
 
     /// <summary>It waited for a connection, which came so far.</summary>
     /// <param name="isOwn">False if the connection counts for another request.</param>
-    public void Linked(LinkTimes times, bool isOwn = true) =>
+    public void Linked(LinkTimes times, bool isOwn = true)
+    {
         (_isLinked, _link, HasNewConnection) = (true, times, isOwn && times.Connected != 0);
+        // Only those who waited from the connection's beginning have had all its delay.
+        if (times.Ready != 0 && _from <= times.Resolved - times.Delay) _from += times.Delay;
+    }
 
     public void Sent(long bytes) => BytesSent += bytes;
 

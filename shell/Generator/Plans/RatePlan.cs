@@ -27,10 +27,15 @@ internal sealed class RatePlan(
     // What was due just before the end leaves after it, as every late one does.
     private const long GraceNanoseconds = 10_000_000;
 
+    // To send what is older would be another load than the job's: a burst that never ends.
+    private const long LateNanosecondsMax = 1_000_000_000;
+
     // A few bad accounts must not keep good ones from logging in.
     private const int TroubledUsersFree = 3;
 
     private const string NoSession = $"{RequestErrors.NotSent}no user with a session was free";
+
+    private const string TooLate = $"{RequestErrors.NotSent}the load generator could not keep the rate";
 
     // Those that need no new connection, and those that do.
     private readonly Stack<LoadUser> _open = new();
@@ -57,7 +62,8 @@ internal sealed class RatePlan(
         if (IsOver) return long.MaxValue;
         if (now >= end && (_next >= _total || now >= end + GraceNanoseconds))
         {
-            Close(_total);
+            if (_next < _total && budget?.IsUsedUp != true) loop.Meter.Refuse(TooLate, _total - _next);
+            Close(_next = _total);
             return long.MaxValue;
         }
 
@@ -65,6 +71,7 @@ internal sealed class RatePlan(
         while (_held.TryPeek(out _, out var until) && until <= now) _closed.Push(_held.Dequeue());
         if (now >= _refusedUntil) _limit = null;
         var due = share.Of(times.CountAt(Math.Min(now, end - 1)));
+        DropLate(now);
         var isNew = false;
         for (var sends = 0; _next < due && sends < SendsPerTurnMax; sends++)
         {
@@ -143,6 +150,15 @@ internal sealed class RatePlan(
     private bool EndsNow() => IsOver = _isUsedUp || budget?.IsUsedUp == true
         ? _open.Count + _closed.Count + _held.Count + _retired == _users
         : _retired > 0 && _retired == _users && (_users == usersMax || IsSetupFailing);
+
+    private void DropLate(long now)
+    {
+        if (_next >= _total || now - times.DueAt(share.NumberOf(_next)) <= LateNanosecondsMax) return;
+        // In pieces, so that not every turn counts a few.
+        var kept = Math.Min(_total, share.Of(times.CountAt(now - (LateNanosecondsMax / 2))));
+        if (budget?.IsUsedUp != true) loop.MeterAt(now).Refuse(TooLate, kept - _next);
+        _next = kept;
+    }
 
     private bool TryBegin(long due, long now)
     {

@@ -35,6 +35,7 @@ internal sealed partial class NativeSocket : ISockets
         // A request leaves at once, whatever was not acknowledged yet.
         var on = 1;
         _ = SetOption(socket, Tcp, NoDelay, &on, sizeof(int));
+        _ = SetOption(socket, SocketLevel, Timestamps, &on, sizeof(int));
         return socket;
     }
 
@@ -66,20 +67,6 @@ internal sealed partial class NativeSocket : ISockets
         }
     }
 
-    public unsafe int Receive(int socket, Span<byte> buffer)
-    {
-        fixed (byte* start = buffer)
-        {
-            while (true)
-            {
-                var received = (int)Receive(socket, start, buffer.Length, 0);
-                if (received >= 0) return received;
-                var error = Marshal.GetLastPInvokeError();
-                if (error != Interrupted) return -error;
-            }
-        }
-    }
-
     public void Close(int socket) => NativeProcess.Close(socket);
 
     public IEventQueue NewQueue() => new EventQueue();
@@ -100,7 +87,4 @@ internal sealed partial class NativeSocket : ISockets
 
     [LibraryImport("libc", EntryPoint = "send", SetLastError = true)]
     private static unsafe partial nint Send(int socket, byte* bytes, nint length, int flags);
-
-    [LibraryImport("libc", EntryPoint = "recv", SetLastError = true)]
-    private static unsafe partial nint Receive(int socket, byte* bytes, nint length, int flags);
 }

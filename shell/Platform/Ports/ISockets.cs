@@ -22,6 +22,17 @@ internal interface ISockets
     /// <summary>How many bytes came; 0 when the other end has closed.</summary>
     int Receive(int socket, Span<byte> buffer);
 
+    /// <summary>When the bytes that this thread has received last reached the machine, by the monotonic
+    /// clock. 0 if the system has not told, or if it has received none since it last asked.</summary>
+    long TakeArrival();
+
+    /// <summary>When the newest bytes that wait to be received reached the machine; else 0.</summary>
+    /// <param name="scratch">Is overwritten.</param>
+    long PeekArrival(int socket, Span<byte> scratch);
+
+    /// <summary>How many nanoseconds a new connection took to be made; null if that is not known.</summary>
+    long? ConnectTimeOf(int socket);
+
     void Close(int socket);
 
     IEventQueue NewQueue();
