@@ -43,13 +43,14 @@ internal sealed class HttpLoad : IDisposable
         HttpProxy? proxy,
         IReadOnlyList<StepSpec> steps,
         Func<int, int, Func<LoadLoop, int, LoadUser>> makeUsers,
+        StandIn? standIn,
         SecretMask? secrets = null)
     {
         (_order, _ramp, _isOnce) = (order, ramp, onEach is not null);
         _budget = order.Iterations is { } iterations && !_isOnce ? new RunBudget(iterations) : null;
         _origins = new Origins(
-            tls, () => Array.ForEach(_loops ?? [], loop => loop.Queue.Wake()), null, AllowedFor(order),
-            proxy);
+            tls, () => Array.ForEach(_loops ?? [], loop => loop.Queue.Wake()), standIn?.LookUp,
+            AllowedFor(order), proxy);
         var wanted = (order.RateMillis is { } rate
             ? rate / RateMillisOfOneLoop
             : order.Vus!.Value / UsersOfOneLoop) / order.Place.Parts;
@@ -75,14 +76,15 @@ internal sealed class HttpLoad : IDisposable
         VuRamp ramp,
         [NotNullWhen(true)] out HttpLoad? load,
         [NotNullWhen(false)] out string? fault,
-        Action<SeenRequest>? onEach = null)
+        Action<SeenRequest>? onEach = null,
+        StandIn? standIn = null)
     {
         (load, fault) = (null, null);
         if (order.Vus is null == order.RateMillis is null) fault = "exactly one of vus and rate must be set";
-        else if (order.Scenario is { } scenario) load = OfSteps(order, ramp, onEach, scenario, out fault);
+        else if (order.Scenario is not null) load = OfSteps(order, ramp, onEach, standIn, out fault);
         else if (HttpTarget.TryCreate(order, out var target, out fault))
-            load = new HttpLoad(order, ramp, onEach, TlsSettings.Default, null, [], (_, _) =>
-                (loop, number) => new FixedUser(loop, number, target));
+            load = new HttpLoad(order, ramp, onEach, standIn?.Tls ?? TlsSettings.Default, null, [], (_, _) =>
+                (loop, number) => new FixedUser(loop, number, target), standIn);
         return load is not null;
     }
 
@@ -141,9 +143,12 @@ internal sealed class HttpLoad : IDisposable
         : null;
 
     private static HttpLoad? OfSteps(
-        HttpOrder order, VuRamp ramp, Action<SeenRequest>? onEach, string text, out string? fault)
+        HttpOrder order, VuRamp ramp, Action<SeenRequest>? onEach, StandIn? standIn, out string? fault)
     {
-        if (ScenarioText.Read(Encoding.UTF8.GetBytes(text), out fault) is not { } scenario) return null;
+        fault = null;
+        var scenario = standIn?.Scenario
+            ?? ScenarioText.Read(Encoding.UTF8.GetBytes(order.Scenario!), out fault);
+        if (scenario is null) return null;
         var proxy = ProxyReader.Of(scenario, out fault);
         if (fault is not null) return null;
         scenario = GivenValue.Fill(scenario, order.Given);
@@ -155,16 +160,15 @@ internal sealed class HttpLoad : IDisposable
             {
                 IsCounted = order.Iterations is not null,
             };
-            var tls = scenario.Tls is null
-                ? TlsSettings.Default
-                : new TlsSettings(scenario.Tls, files.PathOf);
+            var tls = standIn?.Tls
+                ?? (scenario.Tls is null ? TlsSettings.Default : new TlsSettings(scenario.Tls, files.PathOf));
             fault = null;
             return new HttpLoad(order, ramp, onEach, tls, proxy, scenario.Steps, (index, loops) =>
             {
                 var share = load.ShareOf(index, loops);
                 return (loop, number) => new StepUser(loop, number, share);
             },
-            new SecretMask(JobSecrets.In(scenario)))
+            standIn, new SecretMask(JobSecrets.In(scenario)))
             { Steps = load };
         }
         // A file did not come, or is not what the job says.
