@@ -45,6 +45,18 @@ public sealed class RatePlanTests
     }
 
     [Fact]
+    public async Task What_is_more_than_a_second_late_is_dropped_and_named()
+    {
+        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        // The first 2 s had passed before the loop ran.
+        var stats = await RunAsync(target.Url, 10, connections: 100, lateMilliseconds: 2000, length: 2400);
+        Assert.Equal((24, target.Requests.Count), (stats.Requests + stats.Dropped, stats.Requests));
+        Assert.Equal(
+            $"not sent: the load generator could not keep the rate {stats.Dropped}", Loads.Errors(stats));
+        Assert.InRange(stats.Dropped, 10, 24);
+    }
+
+    [Fact]
     public async Task What_is_due_while_every_connection_is_busy_is_dropped_and_named()
     {
         using var target = new ScriptedTarget(
@@ -54,20 +66,21 @@ public sealed class RatePlanTests
         Assert.Equal(40, stats.Requests + stats.Dropped);
         Assert.Equal(target.Requests.Count, stats.Requests);
         Assert.InRange(stats.Requests, 1, 7);
-        var named = Assert.Single(stats.ErrorKinds);
-        Assert.Equal("not sent: all 1 connections were busy", named.Kind);
+        var named = Assert.Single(
+            stats.ErrorKinds, kind => kind.Kind == "not sent: all 1 connections were busy");
         Assert.InRange(named.Count, 20, stats.Dropped);
         // A request that waited for the one before it would have taken twice as long. The target's timer may
         // end early.
         Assert.InRange(stats.Latency.Quantile(500_000).Milliseconds, 50, 110);
     }
 
-    private static Task<RunStats> RunAsync(string url, int rate, int connections, int lateMilliseconds) =>
-        Loads.RunAsync(Loads.Order(url, 400, rate: rate), loop =>
+    private static Task<RunStats> RunAsync(
+        string url, int rate, int connections, int lateMilliseconds, int length = 400) =>
+        Loads.RunAsync(Loads.Order(url, length, rate: rate), loop =>
         {
             var start = MonotonicClock.Nanoseconds - (lateMilliseconds * Millisecond);
             return new RatePlan(
                 loop, new ArrivalTimes(rate * 1000, start), new LoopShare(0, 1), connections,
-                RequestErrors.AllBusy(connections), start + (400 * Millisecond));
+                RequestErrors.AllBusy(connections), start + (length * Millisecond));
         });
 }
