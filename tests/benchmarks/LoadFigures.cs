@@ -2,16 +2,26 @@ using System.Globalization;
 
 namespace Hyperscale.Det.Benchmarks;
 
-/// <summary>What a load generator made of a few seconds.</summary>
-internal readonly record struct LoadFigures(
-    long Requests, int Seconds, double P50Ms, double P99Ms, double MaxMs)
+/// <summary>What a load generator reports of a few seconds.</summary>
+internal sealed record LoadFigures(long Requests, double PerSecond, double MaxMs)
 {
-    public const string Header = "                  requests/s  CPU/request       p50       p99       max";
+    /// <summary>Null if the generator does not report it.</summary>
+    public double? P50Ms { get; init; }
 
-    /// <summary>Of its processes, for each request.</summary>
+    /// <inheritdoc cref="P50Ms"/>
+    public double? P99Ms { get; init; }
+
+    public long Errors { get; init; }
+
+    public long Dropped { get; init; }
+
+    /// <summary>The share of requests that left more than 1 ms late.</summary>
+    public double LateShare { get; init; }
+
+    public long PeakMemoryBytes { get; init; }
+
+    /// <summary>Of its process, including the start, for each request.</summary>
     public double CpuMicroseconds { get; private init; }
-
-    public double PerSecond => (double)Requests / Seconds;
 
     /// <summary>Adds the processor time of the processes that run and end meanwhile.</summary>
     public static LoadFigures Measure(Func<LoadFigures> run)
@@ -24,13 +34,6 @@ internal readonly record struct LoadFigures(
             CpuMicroseconds = (ChildrenTicks() - before) * MicrosecondsPerTick / figures.Requests,
         };
     }
-
-    public static LoadFigures Better(LoadFigures a, LoadFigures b) => a.PerSecond >= b.PerSecond ? a : b;
-
-    public void Print(string name) => Console.WriteLine(string.Create(
-        CultureInfo.InvariantCulture,
-        $"{name,-16} {PerSecond,11:N0} {CpuMicroseconds,9:F1} us {P50Ms,6:F2} ms {P99Ms,6:F2} ms "
-        + $"{MaxMs,6:F1} ms"));
 
     // Fields 16 and 17 of the process's own numbers (proc(5)); its name, in brackets, may have blanks.
     private static long ChildrenTicks()

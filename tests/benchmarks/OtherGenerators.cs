@@ -1,69 +1,79 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace Hyperscale.Det.Benchmarks;
 
-/// <summary>wrk and hey, as far as they are installed.</summary>
-internal static partial class OtherGenerators
+/// <summary>Runs wrk, h2load and k6, and reads their reports.</summary>
+internal static class OtherGenerators
 {
-    public static bool Has(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
-        .Any(directory => File.Exists(Path.Combine(directory, program)));
+    private const string Time = @"([\d.]+)(us|ms|s)";
 
-    public static LoadFigures Wrk(string url, int connections, int seconds)
+    public static LoadFigures Wrk(Launcher launcher, string url, int connections, int seconds)
     {
-        var text = Run(
-            "wrk", $"-t{Math.Min(2, connections)}", $"-c{connections}", $"-d{seconds}", "--latency", url);
+        var text = launcher.Run(
+            "wrk", "-t1", $"-c{connections}", $"-d{seconds}", "--timeout", "10s", "--latency", url);
+        var errors = Regex.Matches(text, @"(?:connect|read|write|timeout|responses:) (\d+)");
         return new LoadFigures(
-            long.Parse(WrkRequests().Match(text).Groups[1].Value, CultureInfo.InvariantCulture), seconds,
-            WrkMs(WrkP50().Match(text)), WrkMs(WrkP99().Match(text)), WrkMs(WrkMax().Match(text)));
+            (long)Number(text, @"(\d+) requests in"), Number(text, @"Requests/sec:\s+([\d.]+)"),
+            Ms(text, $@"Latency\s+\S+\s+\S+\s+{Time}"))
+        {
+            P50Ms = Ms(text, $@" 50%\s+{Time}"),
+            P99Ms = Ms(text, $@" 99%\s+{Time}"),
+            Errors = (long)errors.Sum(Number),
+        };
     }
 
-    public static LoadFigures Hey(string url, int connections, int seconds)
+    public static LoadFigures H2load(Launcher launcher, string url, int connections, int seconds)
     {
-        var text = Run("hey", "-z", $"{seconds}s", "-c", $"{connections}", url);
-        var perSecond = Number(HeyRate().Match(text));
+        var text = launcher.Run("h2load", "-t1", "-m1", $"-c{connections}", $"-D{seconds}", url);
+        _ = Find(text, "Application protocol: h2");
         return new LoadFigures(
-            (long)(perSecond * seconds), seconds, Number(HeyP50().Match(text)) * 1000,
-            Number(HeyP99().Match(text)) * 1000, Number(HeyMax().Match(text)) * 1000);
+            (long)Number(text, @"(\d+) done"), Number(text, @"([\d.]+) req/s"),
+            Ms(text, $@"time for request:\s+\S+\s+{Time}"))
+        {
+            Errors = (long)Number(text, @"(\d+) failed"),
+        };
     }
 
-    private static string Run(string program, params string[] arguments)
+    /// <param name="script">Where its script can be written.</param>
+    public static LoadFigures K6(Launcher launcher, string url, int users, int seconds, string script)
     {
-        using var process = Process.Start(
-            new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
-        var text = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        return text;
+        File.WriteAllText(script, $$"""
+            import http from 'k6/http';
+            export const options = {
+              discardResponseBodies: true, summaryTrendStats: ['med', 'p(99)', 'max'] };
+            export default function () { http.get('{{url}}'); }
+            export function handleSummary({ metrics: m }) {
+              const t = m.http_req_duration.values;
+              return { stdout: `requests ${m.http_reqs.values.count} failed ${m.http_req_failed.values.passes}
+                p50 ${t.med} p99 ${t['p(99)']} max ${t.max}` };
+            }
+            """);
+        var text = launcher.Run(
+            "k6", "run", "--quiet", "--no-usage-report", "--address=", $"--vus={users}",
+            $"--duration={seconds}s", script);
+        var requests = Number(text, @"requests (\d+)");
+        return new LoadFigures((long)requests, requests / seconds, Number(text, @"max ([\d.]+)"))
+        {
+            P50Ms = Number(text, @"p50 ([\d.]+)"),
+            P99Ms = Number(text, @"p99 ([\d.]+)"),
+            Errors = (long)Number(text, @"failed (\d+)"),
+        };
     }
+
+    private static Match Find(string text, string pattern) =>
+        Regex.Match(text, pattern) is { Success: true } match
+            ? match
+            : throw new InvalidOperationException($"this report has no '{pattern}':\n{text}");
+
+    private static double Number(string text, string pattern) => Number(Find(text, pattern));
 
     private static double Number(Match match) =>
         double.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture);
 
-    private static double WrkMs(Match match) =>
-        Number(match) * match.Groups[2].Value switch { "us" => 0.001, "ms" => 1, _ => 1000 };
-
-    [GeneratedRegex(@"(\d+) requests in")]
-    private static partial Regex WrkRequests();
-
-    [GeneratedRegex(@"50%\s+([\d.]+)(us|ms|s)")]
-    private static partial Regex WrkP50();
-
-    [GeneratedRegex(@"99%\s+([\d.]+)(us|ms|s)")]
-    private static partial Regex WrkP99();
-
-    [GeneratedRegex(@"Latency\s+\S+\s+\S+\s+([\d.]+)(us|ms|s)")]
-    private static partial Regex WrkMax();
-
-    [GeneratedRegex(@"Requests/sec:\s+([\d.]+)")]
-    private static partial Regex HeyRate();
-
-    [GeneratedRegex(@"50%+ in ([\d.]+) secs")]
-    private static partial Regex HeyP50();
-
-    [GeneratedRegex(@"99%+ in ([\d.]+) secs")]
-    private static partial Regex HeyP99();
-
-    [GeneratedRegex(@"Slowest:\s+([\d.]+) secs")]
-    private static partial Regex HeyMax();
+    private static double Ms(string text, string pattern)
+    {
+        var match = Find(text, pattern);
+        return Number(match) * match.Groups[2].Value switch { "us" => 0.001, "ms" => 1, _ => 1000 };
+    }
 }

@@ -1,0 +1,136 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Hyperscale.Det.Benchmarks;
+
+/// <summary>An nginx on loopback: one process on the target's core, with its own files.</summary>
+internal sealed class Nginx : IDisposable
+{
+    private const int LargeBytes = 100_000;
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);
+
+    private readonly string _directory;
+    private readonly int[] _ports = FreePorts.Take(4);
+    private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false });
+    private readonly ChildProcess _process;
+    private long _ownRequests;
+
+    public Nginx(string directory)
+    {
+        _directory = Directory.CreateDirectory(directory).FullName;
+        WriteCertificates();
+        File.WriteAllText(PathOf("large"), new string('x', LargeBytes));
+        File.WriteAllText(PathOf("nginx.conf"), Configuration());
+        var command = Launcher.OfTarget.Command("nginx", "-p", _directory, "-c", "nginx.conf");
+        _process = ChildProcess.Start(command[0], command[1..], "getrlimit");
+    }
+
+    /// <summary>The file with the certificate that has signed the server's.</summary>
+    public string Authority => PathOf("ca.pem");
+
+    public string Plain => $"http://127.0.0.1:{_ports[0]}/";
+
+    public string Tls => $"https://127.0.0.1:{_ports[1]}/";
+
+    public string Http2 => $"https://127.0.0.1:{_ports[2]}/";
+
+    /// <summary>Resumes no TLS session, whatever the client offers.</summary>
+    public string TlsWithoutTickets => $"https://127.0.0.1:{_ports[3]}/";
+
+    private string Log => PathOf("resumed.log");
+
+    public void AwaitReady() => _process.AwaitReady(WaitMax);
+
+    /// <summary>Runs a load, and adds what nginx has seen of it.</summary>
+    public ServedLoad Serve(Func<LoadFigures> load)
+    {
+        var (requests, cpu) = (RequestsWhenIdle(), _process.CpuTime);
+        File.WriteAllText(Log, "");
+        var figures = LoadFigures.Measure(load);
+        var served = RequestsWhenIdle() - requests;
+        var log = File.ReadAllLines(Log);
+        return new ServedLoad(
+            figures, served, (_process.CpuTime - cpu).TotalSeconds * figures.PerSecond / figures.Requests,
+            log.Length == 0 ? null : (double)log.Count(line => line == "r") / log.Length);
+    }
+
+    public void Dispose()
+    {
+        _client.Dispose();
+        _process.Dispose();
+    }
+
+    // A generator that has ended can leave requests that nginx has not read yet.
+    private long RequestsWhenIdle()
+    {
+        for (var clock = Stopwatch.StartNew(); clock.Elapsed < WaitMax; Thread.Sleep(20))
+        {
+            var words = _client.GetStringAsync(new Uri($"{Plain}status")).Result
+                .Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
+            _ownRequests++;
+            // "Active connections: 1 server accepts handled requests 5 5 9"
+            if (words[2] == "1") return long.Parse(words[9], CultureInfo.InvariantCulture) - _ownRequests;
+        }
+
+        throw new InvalidOperationException($"nginx still has connections after {WaitMax.TotalSeconds} s");
+    }
+
+    private string PathOf(string name) => Path.Combine(_directory, name);
+
+    // With RSA, the server's signature would limit new connections, whatever the generator does.
+    private void WriteCertificates()
+    {
+        var (from, until) = (DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        using var authorityKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=benchmark", authorityKey, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
+        using var authority = request.CreateSelfSigned(from, until);
+
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddIpAddress(IPAddress.Loopback);
+        request = new CertificateRequest("CN=127.0.0.1", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(names.Build());
+        using var certificate = request.Create(authority, from, until, [1]);
+        File.WriteAllText(Authority, authority.ExportCertificatePem());
+        File.WriteAllText(PathOf("server.pem"), certificate.ExportCertificatePem());
+        File.WriteAllText(PathOf("server.key"), key.ExportPkcs8PrivateKeyPem());
+    }
+
+    // Only requests for /close are logged, as a log costs time.
+    private string Configuration() => $$"""
+        daemon off; master_process off; pid nginx.pid; error_log stderr notice;
+        events { worker_connections 16384; }
+        http {
+          client_body_temp_path temp; proxy_temp_path temp; fastcgi_temp_path temp;
+          uwsgi_temp_path temp; scgi_temp_path temp;
+          access_log off; log_format resumed $ssl_session_reused;
+          keepalive_requests 1000000000; open_file_cache max=8; output_buffers 1 128k; root .;
+          ssl_certificate server.pem; ssl_certificate_key server.key; ssl_protocols TLSv1.3;
+          server {
+            listen 127.0.0.1:{{_ports[0]}} backlog=4096;
+            listen 127.0.0.1:{{_ports[1]}} backlog=4096 ssl;
+            listen 127.0.0.1:{{_ports[2]}} backlog=4096 ssl http2;
+            location = / { return 200 ok; }
+            location = /close { keepalive_timeout 0; access_log resumed.log resumed; return 200 ok; }
+            location = /status { stub_status; }
+          }
+          server {
+            listen 127.0.0.1:{{_ports[3]}} backlog=4096 ssl; ssl_session_tickets off; ssl_session_cache off;
+            location = /close { keepalive_timeout 0; access_log resumed.log resumed; return 200 ok; }
+          }
+        }
+        """;
+}
+
+/// <summary>A load as its generator and nginx have seen it.</summary>
+/// <param name="Served">Requests that nginx has counted.</param>
+/// <param name="BusyShare">How much of its core nginx has used.</param>
+/// <param name="ResumedShare">Of the TLS sessions; null unless each request had its own connection.</param>
+internal sealed record ServedLoad(LoadFigures Figures, long Served, double BusyShare, double? ResumedShare)
+{
+    public bool IsCountedRight => Figures.Errors == 0 && Figures.Requests == Served;
+}
