@@ -13,7 +13,7 @@ internal sealed class GeneratorBenchmark : IBenchmark
 
     public string Summary =>
         "the load generator beside wrk, h2load and k6; "
-        + "--program FILE, --case NAME, --seconds N, --rounds N, --strict";
+        + "--exact, --program FILE, --case NAME, --seconds N, --rounds N, --strict";
 
     public int Run(string[] options)
     {
@@ -30,11 +30,20 @@ internal sealed class GeneratorBenchmark : IBenchmark
             return Refuse($"unknown case '{name}'; use one of {names}, {GeneratorRace.Alone}");
         }
 
-        string[] needed = ["nginx", .. cases.Select(one => one.Peer)];
+        var isExact = options.Contains("--exact");
+        if (isExact && (name is not null || rounds is not null))
+            return Refuse("--exact has no cases or rounds; remove --case and --rounds");
+        string[] needed = isExact ? ["wrk", "k6"] : ["nginx", .. cases.Select(one => one.Peer)];
         if (Launcher.FaultOf([program, .. needed]) is { } fault) return Refuse(fault);
 
         using var owned = new OwnedDirectory(Directory.CreateTempSubdirectory("hyperscale-load-").FullName);
         var own = new OwnGenerator(program);
+        if (isExact)
+        {
+            new GeneratorExactness(own, owned, goals, seconds).Run();
+            return goals.ExitCode;
+        }
+
         using var nginx = owned.Own(new Nginx(owned.Next(0)));
         nginx.Value.AwaitReady();
         var race = new GeneratorRace(own, nginx.Value, goals, seconds, rounds ?? RoundsDefault);

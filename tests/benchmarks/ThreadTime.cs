@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Hyperscale.Det.Benchmarks;
 
 /// <summary>The CPU time of this thread. Other processes on the machine do not add to it.</summary>
@@ -7,15 +5,11 @@ internal static class ThreadTime
 {
     private const int ThreadClock = 3;
 
-    private static readonly ReadClock Read = Marshal.GetDelegateForFunctionPointer<ReadClock>(
-        NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "clock_gettime"));
-
-    private delegate int ReadClock(int clock, [Out] long[] time);
-
     public static TimeSpan Now()
     {
         var time = new long[2];
-        if (Read(ThreadClock, time) != 0) throw new InvalidOperationException("clock_gettime failed");
+        if (CLibrary.ReadClock(ThreadClock, time) != 0)
+            throw new InvalidOperationException("clock_gettime failed");
         return TimeSpan.FromSeconds(time[0]) + TimeSpan.FromTicks(time[1] / TimeSpan.NanosecondsPerTick);
     }
 }
