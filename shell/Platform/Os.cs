@@ -9,6 +9,7 @@ internal static class Os
 {
     public static readonly IFiles Files = new NativeDisk();
     public static readonly ISockets Sockets = new NativeSocket();
+    public static readonly ITls Tls = new OpenSsl();
     public static readonly IOwnProcess Process = new OwnProcess();
 
     /// <summary>Its timestamps are nanoseconds. They go on while the machine sleeps, and all processes of the

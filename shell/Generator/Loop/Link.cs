@@ -39,6 +39,7 @@ internal sealed partial class Link : IDisposable
     private IPEndPoint? _endpoint;
     private AddressList? _addresses;
     private long _connectNanoseconds;
+    private TlsTicket? _ticket;
 
     // Where the next connection is tried, which of these is next, and what tells best why none was made.
     private IReadOnlyList<IPEndPoint> _endpoints = [];
@@ -164,6 +165,7 @@ internal sealed partial class Link : IDisposable
     public void Dispose()
     {
         Close();
+        _ticket?.Dispose();
         _loop.Remove(this);
     }
 
@@ -224,7 +226,7 @@ internal sealed partial class Link : IDisposable
         }
 
         _stage = Stage.Securing;
-        Tls = new TlsSession(_socket, _loop.Tls.OptionsFor(_origin.ServerName, Offer));
+        Tls = _loop.Tls.Begin(_socket, _origin.ServerName, Offer, _ticket ??= new TlsTicket());
         Secure();
     }
 
