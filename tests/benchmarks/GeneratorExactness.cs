@@ -9,6 +9,7 @@ namespace Hyperscale.Det.Benchmarks;
 internal sealed class GeneratorExactness(OwnGenerator own, OwnedDirectory owned, Goals goals, int? length)
 {
     private const double BusyWanted = 0.9;
+    private const double BusyMin = 0.85;
     private const double BusyTolerance = 0.03;
     private const int SearchesMax = 6;
     private const int UsersUnderQuota = 32;
@@ -26,7 +27,7 @@ internal sealed class GeneratorExactness(OwnGenerator own, OwnedDirectory owned,
         MarkdownTable.Begin(
             "Situation", "Generator", "Requests/s", "Busy, %", "p50, ms", "Target's p50", "p99, ms",
             "Target's p99", "Exact");
-        Compare($"busy loop, {users} users", Launcher.OfGenerator, users);
+        var busy = Compare($"busy loop, {users} users", Launcher.OfGenerator, users);
         if (CpuQuota.TryCreate(out var fault) is { } made)
         {
             using var quota = owned.Own(made);
@@ -39,6 +40,7 @@ internal sealed class GeneratorExactness(OwnGenerator own, OwnedDirectory owned,
         Judge("`rate` 500,000", over);
         Console.WriteLine($"\nExact: p50 and p99 are within {DifferenceShareMax:P0} or {DifferenceMsMax} ms");
         if (fault is not null) Console.WriteLine($"The CPU quota was NOT measured; run as root: {fault}");
+        goals.Speed($"the busy loop uses at least {BusyMin:P0} of its core", busy.BusyShare >= BusyMin);
         foreach (var (goal, isMet) in _verdicts) goals.Bound(goal, isMet);
         var (sent, dropped) = (over.Figures.Requests, over.Figures.Dropped);
         var planned = (long)RateTooHigh * _seconds;
@@ -72,14 +74,16 @@ internal sealed class GeneratorExactness(OwnGenerator own, OwnedDirectory owned,
         return tried.MinBy(one => one.Miss).Users;
     }
 
-    private void Compare(string situation, Launcher place, int users)
+    private TimedLoad Compare(string situation, Launcher place, int users)
     {
-        Judge(situation, Measure(place, _seconds, (launcher, url) =>
-            own.Run(launcher, OwnGenerator.Users(url, users, _seconds))));
+        var ours = Measure(place, _seconds, (launcher, url) =>
+            own.Run(launcher, OwnGenerator.Users(url, users, _seconds)));
+        Judge(situation, ours);
         Show("", "wrk", Measure(place, _seconds, (launcher, url) =>
             OtherGenerators.Wrk(launcher, url, users, _seconds)));
         Show("", "k6", Measure(place, _seconds, (launcher, url) =>
             OtherGenerators.K6(launcher, url, users, _seconds, Path.Combine(_directory, "k6.js"))));
+        return ours;
     }
 
     private void Judge(string situation, TimedLoad load)
