@@ -62,6 +62,8 @@ internal sealed class GeneratorRace(OwnGenerator own, Nginx nginx, Goals goals, 
                 $"{one.Name}: at least {one.Peer}'s requests/s, with at most its CPU for each",
                 peer.Figures.Requests > 0 && ours.Figures.PerSecond >= peer.Figures.PerSecond
                 && ours.Figures.CpuMicroseconds <= peer.Figures.CpuMicroseconds);
+            if (peer.Figures.Requests == 0)
+                Console.WriteLine($"  {one.Peer} got no answer in time; give it more with --seconds");
             if (peer.Figures.Errors > 0) Console.WriteLine($"  {one.Peer} had {peer.Figures.Errors} errors");
             if (wrong is not null) Console.WriteLine($"  {CountsOf(wrong)}");
         }
