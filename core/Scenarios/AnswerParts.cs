@@ -23,6 +23,15 @@ public sealed class AnswerParts(IAnswerQueries? queries = null)
     /// <summary>Why the last search could not look everywhere; null if it could.</summary>
     internal string? Fault { get; set; }
 
+    /// <summary>Builds the regular expressions of the steps now. Each takes milliseconds.</summary>
+    public AnswerParts ReadyFor(IEnumerable<StepSpec> steps)
+    {
+        foreach (var source in steps.SelectMany(AnswerSyntax.SourcesOf))
+            if (source is AnswerSource.Regex regex) _ = FirstMatch(regex.Pattern, "<a b=\"1\">"u8);
+        Forget();
+        return this;
+    }
+
     /// <summary>The next search is in another answer.</summary>
     public void Forget()
     {

@@ -12,8 +12,6 @@ internal static class HttpLoadCommand
     // What a shell reports of a process that SIGTERM ended.
     private const int Terminated = 143;
 
-    private static readonly TimeSpan ReportInterval = TimeSpan.FromMilliseconds(500);
-
     public static async Task<int> RunAsync()
     {
         Os.Process.DieWithParent();
@@ -32,18 +30,14 @@ internal static class HttpLoadCommand
         await WarmUp.RunAsync(order);
         using (load)
         {
-            var run = load.RunAsync(stopping.Token, control.Lease);
-            var reports = new Thread(() => Report(load, once, run, control)) { Name = "reports" };
-            reports.Start();
-            await run;
-            // The last report has the final numbers.
-            reports.Join();
+            var reports = new LoadReports(load, once, control.Report);
+            await reports.RunAsync(control.Lease, stopping.Token);
             var isOutOfLease = control.Lease.WasOver;
             var isCutOff = isOutOfLease || stopping.IsCancellationRequested;
             fault = isCutOff ? null : load.Fault;
             var exitCode = isCutOff ? Terminated : fault is null ? 0 : UserSession.NoSessionExitCode;
             var last = load.Snapshot(isLast: true);
-            var report = new WorkloadReport(NumbersOf(last, once), exitCode, fault)
+            var report = new WorkloadReport(reports.NumbersOf(last), exitCode, fault)
             {
                 IsOutOfLease = isOutOfLease,
             };
@@ -52,17 +46,6 @@ internal static class HttpLoadCommand
 
         return 0;
     }
-
-    // To add up all numbers takes some milliseconds, in which requests must leave on time.
-    private static void Report(HttpLoad load, OnceRun? once, Task run, WorkloadControl control)
-    {
-        Os.Process.GiveWay();
-        while (Task.WaitAny([run], ReportInterval) < 0)
-            control.Report(new WorkloadReport(NumbersOf(load.Snapshot(), once), null, null));
-    }
-
-    private static WorkloadNumbers NumbersOf(MeasuredLoad load, OnceRun? once) =>
-        WorkloadNumbers.Of(once?.Masked(load) ?? load);
 
     private static void Obey(byte command, CancellationTokenSource stopping, VuRamp ramp)
     {

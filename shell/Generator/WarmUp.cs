@@ -1,142 +1,120 @@
-using System.Net;
-using System.Net.Sockets;
 using System.Text;
-using Hyperscale.Det.Shell.Generator.Http;
-using Hyperscale.Det.Shell.Generator.Http2;
+using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Plans;
-using Hyperscale.Det.Shell.Generator.WebSockets;
+using Hyperscale.Det.Shell.Generator.Rehearsals;
+using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Generator;
 
-/// <summary>Runs a short load of the same model on a listener of our own before the clock starts, so that the
-/// first measured requests do not pay for the compilation of the client.</summary>
+/// <summary>Runs the job's own load on a listener of ours before the clock starts, so that no measured
+/// request waits for code to be loaded or compiled. A job pays only for what it uses.</summary>
+/// <remarks>Nothing reaches the target: every look-up of these loads gives the listener's address.</remarks>
 internal static class WarmUp
 {
-    private const long DurationNanoseconds = 40_000_000;
-    private const int Vus = 2;
-    private const long RateMillis = 2_000_000;
+    // Only a machine that is very busy takes so long; the load starts less warm there.
+    private const long LimitNanoseconds = 2_000_000_000;
+    private const long BriefNanoseconds = 1_000_000;
+    private const long RateMillis = 4_000_000;
 
-    // Both ends of a connection are files of this process, and the limit of open files may be low.
-    private const int ConnectionsMax = 8;
+    // The second run finds a connection and cookies.
+    private const int Runs = 2;
 
-    private const byte CloseFrame = 0x88;
-    private const string KeyHeader = "Sec-WebSocket-Key: ";
-
-    public static async Task RunAsync(HttpOrder order)
+    /// <param name="job">An order that <see cref="HttpLoad"/> has accepted.</param>
+    /// <param name="onReport">Gets the numbers of the warm-up's loads.</param>
+    public static async Task RunAsync(HttpOrder job, Action<WorkloadReport>? onReport = null)
     {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        var own = new HttpOrder(
-            "GET", $"http://{listener.LocalEndpoint}/", [], null, [], 1_000_000_000, DurationNanoseconds,
-            order.Vus is null ? null : Vus, null, order.RateMillis is null ? null : RateMillis)
+        using var listener = new OwnListener(isGuarded: job.AllowedTargets is not null);
+        var passes = job.Scenario is { } text ? OfSteps(job, text, listener) : OfRequest(job, listener);
+        foreach (var (order, standIn) in passes)
         {
-            MaxVus = ConnectionsMax,
-        };
-        using var done = new CancellationTokenSource();
-        var accepting = AcceptAsync(listener, done.Token);
-        await LoadAsync(own);
-        if (order.Scenario?.Contains("\"webSocket\"", StringComparison.Ordinal) == true)
-        {
-            await LoadAsync(own with
+            var once = order.IsOnce && standIn.Scenario is { } steps ? new OnceRun(steps) : null;
+            var ramp = new VuRamp(job.RampNanoseconds > 0 ? 1 : 0, order.Vus ?? 0, order.Curve);
+            Action<SeenRequest>? onEach = order.IsOnce ? seen => once?.Take(seen) : null;
+            if (!HttpLoad.TryCreate(order, ramp, out var load, out var fault, onEach, standIn))
+                throw new InvalidOperationException(fault);
+            using (load)
             {
-                Scenario = $$"""
-                    { "steps": [{ "webSocket": {
-                      "url": "{{own.Url}}", "send": "a", "await": { "json": "$" } } }] }
-                    """,
-            });
-        }
-
-        if (order.Scenario?.Contains("\"version\"", StringComparison.Ordinal) == true)
-        {
-            await LoadAsync(own with
-            {
-                Scenario = $$"""{ "http": { "version": "2" }, "steps": [{ "url": "{{own.Url}}" }] }""",
-            });
-        }
-
-        await done.CancelAsync();
-        await accepting;
-    }
-
-    private static async Task LoadAsync(HttpOrder order)
-    {
-        if (!HttpLoad.TryCreate(order, new VuRamp(0, Vus), out var load, out var fault))
-            throw new InvalidOperationException(fault);
-        using (load)
-        {
-            await load.RunAsync(CancellationToken.None);
-            _ = new WorkloadReport(WorkloadNumbers.Of(load.Snapshot()), null, null).ToLine();
-        }
-    }
-
-    private static async Task AcceptAsync(TcpListener listener, CancellationToken done)
-    {
-        var connections = new List<Task>();
-        try
-        {
-            while (true) connections.Add(ServeAsync(await listener.AcceptSocketAsync(done)));
-        }
-        // The client's ends of the connections are closed by now.
-        catch (OperationCanceledException)
-        {
-            await Task.WhenAll(connections);
-        }
-    }
-
-    private static async Task ServeAsync(Socket connection)
-    {
-        var answer = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"u8.ToArray();
-        var buffer = new byte[4096];
-        using var socket = connection;
-        // One request is under way at a time and fits one segment; the client's end of the connection ends
-        // it.
-        try
-        {
-            var (length, isHttp2) = (0, false);
-            while ((length = await socket.ReceiveAsync(buffer)) > 0 && buffer[0] != CloseFrame)
-            {
-                if (isHttp2 |= buffer.AsSpan(0, length).StartsWith(Http2Session.Preface))
-                {
-                    await socket.SendAsync(FramesFor(buffer.AsSpan(0, length)));
-                    continue;
-                }
-
-                var request = Encoding.ASCII.GetString(buffer, 0, length).Split(KeyHeader);
-                await socket.SendAsync(request.Length == 1 ? answer : Accept(request[1].Split('\r')[0]));
-                // From then on, each answer is a message with a number in it.
-                if (request.Length > 1) answer = [0x81, 1, (byte)'1'];
+                var reports = new LoadReports(load, once, onReport ?? (report => report.ToLine()));
+                await reports.RunAsync(new WorkloadLease(WorkloadLease.Endless), CancellationToken.None);
+                reports.Report();
             }
         }
-        // The client gave up on a request, on a machine that is very busy; the measured ones start cold then.
-        catch (SocketException)
-        {
-        }
     }
 
-    private static ReadOnlyMemory<byte> FramesFor(ReadOnlySpan<byte> received)
+    private static List<Pass> OfRequest(HttpOrder job, OwnListener listener)
     {
-        var frames = new ByteBuffer();
-        if (received.StartsWith(Http2Session.Preface))
+        var server = OwnSteps.ServerLike(job.Url);
+        // The bytes of the job's request are made once, before the clock starts.
+        var order = job with
         {
-            Setting.Write(frames, new Setting(Setting.MaxConcurrentStreams, 1));
-            received = received[Http2Session.Preface.Length..];
-        }
-
-        while (received.Length >= Frame.HeadBytes)
-        {
-            var frame = Frame.Read(received);
-            received = received[Math.Min(received.Length, Frame.HeadBytes + frame.Length)..];
-            if (frame.Type != FrameType.Headers) continue;
-            // Status 200, and "server: a" in the Huffman code.
-            Frame.Write(frames, FrameType.Headers, Frame.EndsHeaders, frame.Stream, [0x88, 0x76, 0x81, 0x1F]);
-            Frame.Write(frames, FrameType.Data, Frame.EndsStream, frame.Stream, "ok"u8);
-        }
-
-        return frames.Written;
+            Url = server + OwnAnswer.Plain,
+            Headers = [],
+            Body = null,
+            Expect = job.Expect.Count == 0 ? [] : [200],
+        };
+        return PassesOf(order, null, OwnSteps.IsTls(server), listener);
     }
 
-    private static byte[] Accept(string key) => Encoding.ASCII.GetBytes(
-        "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
-        + $"Sec-WebSocket-Accept: {WebSocketKey.AcceptOf(key)}\r\n\r\n");
+    private static List<Pass> OfSteps(HttpOrder job, string text, OwnListener listener)
+    {
+        var scenario = ScenarioText.Read(Encoding.UTF8.GetBytes(text), out var fault)
+            ?? throw new InvalidOperationException(fault);
+        var steps = new OwnSteps(GivenValue.Fill(scenario, job.Given), new Duration(LimitNanoseconds));
+        var passes = PassesOf(job with { Given = [] }, steps.All(), steps.MayUseTls, listener);
+        var (order, standIn) = passes[0];
+        // The server may choose the older version.
+        if (scenario.Version == HttpVersion.Auto && steps.MayUseTls)
+        {
+            var older = steps.All() with { Version = HttpVersion.Http11 };
+            passes.Add(new(order, standIn with { Scenario = older }));
+        }
+
+        // Between the requests of a single user, nobody waits for the compiler.
+        if (!job.IsOnce && steps.HasDecisions)
+            passes.Add(new(order with { Iterations = 1 }, standIn with { Scenario = steps.Failing() }));
+        return passes;
+    }
+
+    private static List<Pass> PassesOf(HttpOrder job, ScenarioSpec? steps, bool isTls, OwnListener listener)
+    {
+        var tls = isTls ? OwnTls.Trusting(steps?.Tls?.IsUnchecked == true) : TlsSettings.Default;
+        var (order, standIn) = (Counted(job), new StandIn(steps, tls, listener.LookUp));
+        List<Pass> passes = [new(order, standIn)];
+        if (!job.IsOnce) passes.Add(new(Timed(job), standIn));
+        if (!isTls || steps?.Tls is not null) return passes;
+        TlsSettings.Default.Load();
+        // It refuses our certificate, after the first search among the system's roots.
+        passes.Add(new(order with { Iterations = 1 }, standIn with { Tls = TlsSettings.Default }));
+        return passes;
+    }
+
+    private static HttpOrder Counted(HttpOrder order) => order with
+    {
+        TimeoutNanoseconds = LimitNanoseconds,
+        DurationNanoseconds = LimitNanoseconds,
+        Vus = order.Vus is null ? null : 1,
+        RateMillis = order.RateMillis is null ? null : RateMillis,
+        MaxVus = 1,
+        Stages = [],
+        WarmUpNanoseconds = 0,
+        Iterations = Runs,
+        Place = RunPlace.Only,
+        Lanes = [],
+        FirstRun = 0,
+    };
+
+    // It ends by the time, with the job's kind of curve.
+    private static HttpOrder Timed(HttpOrder order) => Counted(order) with
+    {
+        DurationNanoseconds = BriefNanoseconds,
+        Iterations = null,
+        Stages = order.Stages.Count == 0 ? [] : [BriefNanoseconds, order.Vus is null ? RateMillis : 1],
+    };
+
+    private sealed record Pass(HttpOrder Order, StandIn StandIn);
 }

@@ -23,6 +23,8 @@ internal sealed class StepLoad
         var seed = program.Scenario.Seed;
         _tables = [.. Program.Tables.Select(table =>
             DataRows.Of(table, seed, DataTable.Read(table.Data.File, files.Read(table.Data.File))))];
+        // The warm-up reads no files, so the code that draws a row is compiled here.
+        for (var i = 0; i < _tables.Length; i++) _ = RowOf(i, default);
     }
 
     public ScenarioProgram Program { get; }
@@ -75,7 +77,8 @@ internal sealed class StepShare(StepLoad load, RunPlace place, LoopShare share, 
 
     public IReadOnlyList<StepRequest> Requests { get; } = load.PrepareRequests();
 
-    public AnswerParts Parts { get; } = new(AnswerQueries.ReadyFor(load.Program.Scenario.Steps));
+    public AnswerParts Parts { get; } = new AnswerParts(AnswerQueries.ReadyFor(load.Program.Scenario.Steps))
+        .ReadyFor(load.Program.Scenario.Steps);
 
     public Http2Options? Http2 { get; } = Http2Options.Of(load.Program.Scenario);
 

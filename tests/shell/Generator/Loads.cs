@@ -13,9 +13,18 @@ namespace Hyperscale.Det.Tests.Shell.Generator;
 internal static class Loads
 {
     // What runs for the first time is compiled first, which takes longer than some tests do.
-    private static readonly Lazy<Task> Warm =
-        new(() => WarmUp.RunAsync(
-            Order("http://127.0.0.1/", 1, vus: 1) with { Scenario = """{ "webSocket": {} }""" }));
+    private static readonly Lazy<Task> Warm = new(async () =>
+    {
+        var order = Order("http://127.0.0.1/", 1, vus: 1);
+        await WarmUp.RunAsync(order);
+        await WarmUp.RunAsync(order with
+        {
+            Scenario = """
+                { "steps": [{ "webSocket": {
+                  "url": "ws://127.0.0.1/", "send": "a", "await": { "json": "$" } } }] }
+                """,
+        });
+    });
 
     public static HttpOrder Order(string url, int milliseconds, int? vus = null, int? rate = null) => new(
         "GET", url, [], null, [], 5_000_000_000, milliseconds * 1_000_000L, vus, null, rate * 1000L);

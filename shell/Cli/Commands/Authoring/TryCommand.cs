@@ -139,7 +139,7 @@ internal static class TryCommand
             throw new CliException(ExitCode.Usage, $"workflow '{workflow.Name}': {fault}");
         using (load)
         {
-            await WarmUp.RunAsync(once);
+            await WarmUp.RunAsync(once with { IsOnce = true });
             view.Begin();
             await load.RunAsync(stopping.Token);
             if (interrupted.IsCancellationRequested)

@@ -1,0 +1,34 @@
+using Hyperscale.Det.Shell.Generator.Meters;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.WorkloadPipe;
+
+namespace Hyperscale.Det.Shell.Generator;
+
+/// <summary>Runs a load, and reports its numbers while it runs.</summary>
+internal sealed class LoadReports(HttpLoad load, OnceRun? once, Action<WorkloadReport> report)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>No report follows its end, so the caller can send the last one.</summary>
+    public async Task RunAsync(WorkloadLease lease, CancellationToken stopping)
+    {
+        var run = load.RunAsync(stopping, lease);
+        var reports = new Thread(() => Follow(run)) { Name = "reports" };
+        reports.Start();
+        await run;
+        reports.Join();
+    }
+
+    public WorkloadNumbers NumbersOf(MeasuredLoad measured) =>
+        WorkloadNumbers.Of(once?.Masked(measured) ?? measured);
+
+    /// <summary>Reports the numbers so far.</summary>
+    public void Report() => report(new WorkloadReport(NumbersOf(load.Snapshot()), null, null));
+
+    // To add up all numbers takes some milliseconds, in which requests must leave on time.
+    private void Follow(Task run)
+    {
+        Os.Process.GiveWay();
+        while (Task.WaitAny([run], Interval) < 0) Report();
+    }
+}
