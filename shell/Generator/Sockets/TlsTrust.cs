@@ -10,8 +10,8 @@ namespace Hyperscale.Det.Shell.Generator.Sockets;
 /// <param name="authorities">Null trusts the system's.</param>
 internal sealed class TlsTrust(X509Certificate2Collection? authorities, TimeProvider clock)
 {
-    /// <summary>A target that shows ever new certificates must not fill the memory.</summary>
-    public const int KnownMax = 4096;
+    // A target that shows ever new certificates must not fill the memory.
+    private const int KnownMax = 4096;
 
     private const string ServerUse = "1.3.6.1.5.5.7.3.1";
 
