@@ -33,7 +33,8 @@ internal static unsafe partial class OpenSslCalls
     [LibraryImport(Ssl, EntryPoint = "SSL_CTX_use_certificate_ASN1")]
     public static partial int UseCertificate(nint context, int length, ReadOnlySpan<byte> der);
 
-    [LibraryImport(Ssl, EntryPoint = "SSL_CTX_use_PrivateKey_file", StringMarshalling = StringMarshalling.Utf8)]
+    [LibraryImport(
+        Ssl, EntryPoint = "SSL_CTX_use_PrivateKey_file", StringMarshalling = StringMarshalling.Utf8)]
     public static partial int UseKeyFile(nint context, string path, int format);
 
     [LibraryImport(Ssl, EntryPoint = "SSL_new")]
@@ -100,8 +101,13 @@ internal static unsafe partial class OpenSslCalls
     public static partial int SetBioWrite(nint method, delegate* unmanaged<nint, byte*, int, int> write);
 
     [LibraryImport(Crypto, EntryPoint = "BIO_meth_set_ctrl")]
-    public static partial int SetBioControl(
-        nint method, delegate* unmanaged<nint, int, nint, nint, nint> control);
+    public static partial int SetBioControl(nint method, nint control);
+
+    [LibraryImport(Crypto, EntryPoint = "BIO_meth_get_ctrl")]
+    public static partial nint BioControlOf(nint method);
+
+    [LibraryImport(Crypto, EntryPoint = "BIO_s_null")]
+    public static partial nint NullBioMethod();
 
     [LibraryImport(Crypto, EntryPoint = "BIO_new")]
     public static partial nint NewBio(nint method);

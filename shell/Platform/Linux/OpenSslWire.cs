@@ -11,7 +11,6 @@ internal sealed unsafe class OpenSslWire
     private const int OutputBytesMax = 128 * 1024;
     private const int SourceAndSink = 0x400;
     private const int RetryRead = 0x01 | 0x08;
-    private const int FlushControl = 11;
     private const int Rejected = 28;
 
     private static readonly nint Method = NewMethod();
@@ -84,7 +83,9 @@ internal sealed unsafe class OpenSslWire
         var method = NewBioMethod(NewBioIndex() | SourceAndSink, "hyperscale");
         _ = SetBioRead(method, &OnRead);
         _ = SetBioWrite(method, &OnWrite);
-        _ = SetBioControl(method, &OnControl);
+        // OpenSSL asks several times for each record whether the kernel encrypts. Its own sink says no, and
+        // that a flush has worked, without a call into .NET.
+        _ = SetBioControl(method, BioControlOf(NullBioMethod()));
         return method;
     }
 
@@ -116,10 +117,6 @@ internal sealed unsafe class OpenSslWire
         wire._written += taken;
         return taken;
     }
-
-    [UnmanagedCallersOnly]
-    private static nint OnControl(nint bio, int control, nint number, nint pointer) =>
-        control == FlushControl ? 1 : 0;
 
     private void Flush()
     {
