@@ -172,7 +172,7 @@ public static class CliProgram
             var hidden = errors.RemoveAll(error => parsed.UnmatchedTokens.Any(word =>
                 !word.StartsWith('-') && error.Contains($"'{word}'", StringComparison.Ordinal)));
             if (hidden > 0)
-                errors.Add("the command has a word too many; write --var NAME=VALUE, in quotes if it has blanks");
+                errors.Add("the command has a word too many; write --var NAME=VALUE, in quotes with blanks");
         }
 
         foreach (var error in errors) context.WriteError(error.ReplaceLineEndings(" "));

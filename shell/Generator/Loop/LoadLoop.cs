@@ -13,7 +13,8 @@ internal sealed class LoadLoop(
     Origins origins, LoadMeter meter, LoadMeter ignored, Func<LoadLoop, int, LoadUser> makeUser)
     : IDisposable
 {
-    private const int BufferBytes = 64 * 1024;
+    // One read takes an answer of 100 kB, also with TLS.
+    private const int BufferBytes = 160 * 1024;
     private const long ProbeKey = 0;
     private const int WakesPerTurnMax = 32;
 

@@ -180,7 +180,8 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         if (_link.Tls is not null) WatchUnsent();
         else if (events.HasFlag(DescriptorEvents.Writable) && _sent < _bytes.Length) SendRest();
         if (_link.Tls is not null || (events & ~DescriptorEvents.Writable) != 0) ReadAnswer(now);
-        if (events.HasFlag(DescriptorEvents.Ended)) _trustedUntil = 0;
+        // The end of the connection, or of its TLS session, can have come with the answer.
+        if (events.HasFlag(DescriptorEvents.Ended) || _link.Tls is { MayHaveUnread: true }) _trustedUntil = 0;
     }
 
     private void ReadAnswer(long now)
