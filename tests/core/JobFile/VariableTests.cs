@@ -54,6 +54,7 @@ public sealed class VariableTests
     [Theory]
     [InlineData("""{ "env": "EMPTY" }""", null, "needs the environment variable EMPTY")]
     [InlineData("""{ "secret": true }""", null, "has no value; use --var a=VALUE")]
+    [InlineData("""{ "env": "PASSWORD", "secret": true }""", "", "--var a= is empty")]
     [InlineData("""{ "env": "$SET" }""", null, "is not the name of an environment variable")]
     [InlineData("""{ "env": "PASSWORD", "secert": true }""", null, "is an unknown field")]
     [InlineData("""{ "env": "PASSWORD", "secret": "yes" }""", null, "is neither true nor false")]
@@ -70,6 +71,13 @@ public sealed class VariableTests
         Assert.Contains(told, Assert.Single(_faults).Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter", _faults[0].Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_short_value_of_the_before_steps_is_no_secret() =>
+        Assert.Equal(
+            [new VariableSource.Constant("12345"), new VariableSource.Secret("123456")],
+            GivenValue.Fill(new ScenarioSpec([], [], [], 1), [new("id", "12345"), new("code", "123456")])
+                .Variables.Select(variable => variable.Source));
 
     [Fact]
     public void An_option_for_an_unknown_variable_is_refused()
