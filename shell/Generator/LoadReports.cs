@@ -1,4 +1,3 @@
-using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
