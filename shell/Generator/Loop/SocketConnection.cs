@@ -71,7 +71,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         _answer.Begin(request.IsHead, request.Capture);
         _loop.Await(this, _timeout);
         // Not when the server has closed it, has sent something that nobody asked for, or has moved.
-        if (_link.IsOpen && _link.IsCurrent() && (now < _trustedUntil || IsQuiet()))
+        if (_link.IsOpen && _link.IsCurrent() && (IsTrusted(now) || IsQuiet()))
         {
             Ask();
             return;
@@ -140,6 +140,8 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         _link.Close();
     }
 
+    private bool IsTrusted(long now) => now < _trustedUntil && _link.Tls is not { MayHaveUnread: true };
+
     // TLS has messages of its own, which come at any time and are no answer.
     private bool IsQuiet()
     {
@@ -176,12 +178,12 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     private void Continue(DescriptorEvents events, long now)
     {
+        // The end of the connection can have come with the answer.
+        if (events.HasFlag(DescriptorEvents.Ended)) (_answers, _trustedUntil) = (0, 0);
         _link.Continue();
         if (_link.Tls is not null) WatchUnsent();
         else if (events.HasFlag(DescriptorEvents.Writable) && _sent < _bytes.Length) SendRest();
         if (_link.Tls is not null || (events & ~DescriptorEvents.Writable) != 0) ReadAnswer(now);
-        // The end of the connection, or of its TLS session, can have come with the answer.
-        if (events.HasFlag(DescriptorEvents.Ended) || _link.Tls is { MayHaveUnread: true }) _trustedUntil = 0;
     }
 
     private void ReadAnswer(long now)

@@ -61,7 +61,7 @@ internal sealed class RequestTiming
     {
         (_isLinked, _link, HasNewConnection) = (true, times, isOwn && times.Connected != 0);
         // Only those who waited from the connection's beginning have had all its delay.
-        if (times.Ready != 0 && _from <= times.Resolved - times.Delay) _from += times.Delay;
+        if (_from <= times.Resolved - times.Delay) _from += times.Delay;
     }
 
     public void Sent(long bytes) => BytesSent += bytes;
