@@ -27,8 +27,9 @@ public struct Fingerprint
 
     public void Add(bool value) => Add(value ? 1UL : 2UL);
 
-    /// <summary>Uses the exact bits.</summary>
-    public void Add(double value) => Add(Unsafe.BitCast<double, ulong>(value));
+    /// <summary>Uses the exact bits, except for NaN, whose sign differs between x64 and Arm.</summary>
+    public void Add(double value) =>
+        Add(Unsafe.BitCast<double, ulong>(double.IsNaN(value) ? double.NaN : value));
 
     public void Add(Instant instant) => Add(instant.Nanoseconds);
 

@@ -24,6 +24,17 @@ public sealed class FingerprintTests
         Assert.NotEqual(Of([a, b]), Of([b, a])));
 
     [Fact]
+    public void The_NaN_of_Arm_equals_the_NaN_of_x64()
+    {
+        var (arm, x64) = (new Fingerprint(), new Fingerprint());
+
+        arm.Add(BitConverter.UInt64BitsToDouble(0x7FF8_0000_0000_0000));
+        x64.Add(BitConverter.UInt64BitsToDouble(0xFFF8_0000_0000_0000));
+
+        Assert.Equal(x64.Value, arm.Value);
+    }
+
+    [Fact]
     public void Zeros_count() =>
         Assert.Equal(50, Enumerable.Range(0, 50).Select(n => Of(new ulong[n])).Distinct().Count());
 
