@@ -111,7 +111,7 @@ internal sealed class CoyoteOptions(string? active)
         var path = Path.Combine(parsed.GetRequiredValue(_folder).ToString(), $"{name}.schedule");
         File.WriteAllText(path, schedule.ToText());
         var mutant = active is null ? "" : $" --mutant {active}";
-        Console.WriteLine($"    hyperscale-sim explore --coyote --replay \"{path}\"{mutant}");
+        Console.WriteLine($"    hyperscale-sim explore --coyote --replay {PathArgument.Of(path)}{mutant}");
     }
 
     private static int Follow(FileInfo file)

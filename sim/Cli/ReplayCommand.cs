@@ -66,8 +66,10 @@ internal sealed class ReplayCommand(string? active)
             result.AddError(
                 "a journal is compared with its own record; remove --against-real, --against-plan");
         var files = result.Command.Options.OfType<Option<FileInfo?>>().Select(result.GetValue).ToList();
+        // Windows and macOS usually ignore case, so the file to write could be the file to read.
+        var names = OperatingSystem.IsLinux() ? StringComparer.Ordinal : StringComparer.OrdinalIgnoreCase;
         foreach (var written in new[] { _trace, _html }.Select(result.GetValue).OfType<FileInfo>())
-            if (files.Count(file => file?.FullName == written.FullName) > 1)
+            if (files.Count(file => names.Equals(file?.FullName, written.FullName)) > 1)
                 result.AddError($"{written}: is named twice; name another file to write");
 
         bool Has(Option option) => result.GetResult(option) is { Implicit: false };

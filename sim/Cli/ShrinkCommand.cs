@@ -54,7 +54,8 @@ internal static class ShrinkCommand
         foreach (var fault in shrunk.Plan.Faults) Console.WriteLine($"  {PlanFile.Line(fault)}");
         foreach (var operation in shrunk.Plan.Operations) Console.WriteLine($"  {PlanFile.Line(operation)}");
         Console.WriteLine(
-            $"hyperscale-sim replay --plan {output}" + (mutant is null ? "" : $" --mutant {mutant}"));
+            $"hyperscale-sim replay --plan {PathArgument.Of(output.ToString())}"
+            + (mutant is null ? "" : $" --mutant {mutant}"));
         if (test is not null)
         {
             var name = Path.GetFileNameWithoutExtension(test.Name);

@@ -24,6 +24,7 @@ public static class SimCommands
             RunCommand.Create(active),
             NightlyCommand.Create(),
             MergeCommand.Create(),
+            HashesCommand.Create(),
             ReplayCommand.Create(active),
             ShrinkCommand.Create(active),
             PlanCommand.Create(),

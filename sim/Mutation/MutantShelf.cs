@@ -10,6 +10,10 @@ public static class MutantShelf
 
     private static readonly Assembly Own = typeof(MutantShelf).Assembly;
 
+    // A build on Windows writes backslashes into the names of resources.
+    private static readonly Dictionary<string, string> ResourcesByPath =
+        Own.GetManifestResourceNames().ToDictionary(name => name.Replace('\\', '/'), StringComparer.Ordinal);
+
     /// <summary>Every mutant, by folder and name.</summary>
     /// <exception cref="InvalidDataException">A mutant is invalid.</exception>
     public static IReadOnlyList<Mutant> All =>
@@ -33,13 +37,13 @@ public static class MutantShelf
         new SortedDictionary<string, string>(
             Names(SourcePrefix).ToDictionary(name => name, Text), StringComparer.Ordinal);
 
-    private static IEnumerable<string> Names(string prefix) => Own.GetManifestResourceNames()
+    internal static IEnumerable<string> Names(string prefix) => ResourcesByPath.Keys
         .Where(name => name.StartsWith(prefix, StringComparison.Ordinal))
         .Order(StringComparer.Ordinal);
 
     private static string Text(string name)
     {
-        using var reader = new StreamReader(Own.GetManifestResourceStream(name)!);
+        using var reader = new StreamReader(Own.GetManifestResourceStream(ResourcesByPath[name])!);
         return reader.ReadToEnd().ReplaceLineEndings("\n");
     }
 }

@@ -49,7 +49,10 @@ internal static class RunPage
         using var bytes = new MemoryStream();
         using (var gzip = new GZipStream(bytes, CompressionLevel.SmallestSize))
             gzip.Write(Encoding.UTF8.GetBytes(text));
-        return Convert.ToBase64String(bytes.ToArray());
+        var packed = bytes.ToArray();
+        // The header names the operating system (RFC 1952, 2.3.1). 255 is "unknown".
+        packed[9] = 255;
+        return Convert.ToBase64String(packed);
     }
 
     private static string HashOf(string text) =>

@@ -12,6 +12,7 @@ public sealed record ResultFile(int Format, string Build, IReadOnlyList<BatchRes
     private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
     {
         WriteIndented = true,
+        NewLine = "\n",
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,
     };

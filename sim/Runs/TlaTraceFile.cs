@@ -14,9 +14,10 @@ public static class TlaTraceFile
         specification.KeepsSteps = true;
         var result = PlanRunner.Run(plan, checkers: checkers);
         folder.Create();
-        File.WriteAllLines(
+        File.WriteAllText(
             Path.Combine(folder.FullName, $"{plan.Profile}-{plan.Seed}.trace"),
-            specification.Traces.SelectMany(trace => trace.Lines()));
+            string.Concat(
+                specification.Traces.SelectMany(trace => trace.Lines()).Select(line => $"{line}\n")));
         return result;
     }
 }

@@ -105,6 +105,9 @@ public sealed class TraceFile(TextWriter writer) : ITrace
 
     private static string Of(RunStats stats) => $"{stats.Requests} requests, {stats.Errors} errors";
 
-    private void Line(string line) =>
-        writer.WriteLine(line.Length <= LineMax ? line : string.Concat(line.AsSpan(0, LineMax), "..."));
+    private void Line(string line)
+    {
+        writer.Write(line.Length <= LineMax ? line : string.Concat(line.AsSpan(0, LineMax), "..."));
+        writer.Write('\n');
+    }
 }

@@ -157,8 +157,23 @@ public sealed class BarChart
         /// <summary>Distance of a value from the top.</summary>
         public double Below(double value)
         {
-            var part = IsLogarithmic ? Math.Log10(value / Low) / Math.Log10(High / Low) : value / High;
+            var part = IsLogarithmic ? Log2(value / Low) / Log2(High / Low) : value / High;
             return BarsHeight * (1 - Math.Clamp(part, 0, 1));
+        }
+
+        // Math.Log2 rounds differently from system to system. Each squaring here gives one more bit.
+        private static double Log2(double value)
+        {
+            if (value <= 1) return 0;
+            var whole = Math.ILogB(value);
+            var (log, rest) = ((double)whole, Math.ScaleB(value, -whole));
+            for (var bit = 0.5; bit > 1e-12; bit /= 2)
+            {
+                rest *= rest;
+                if (rest >= 2) (log, rest) = (log + bit, rest / 2);
+            }
+
+            return log;
         }
 
         private static Axis Logarithmic(double least, double most)

@@ -91,7 +91,8 @@ public sealed class RuleTrial(StudyOptions options, int seeds, Action<long, long
             .ToList();
         var (with, without) = (runs.Average(run => run.With), runs.Average(run => run.Without));
         var more = without - with;
-        var error = Math.Sqrt(runs.Average(run => Math.Pow(run.Without - run.With - more, 2)) / runs.Count);
+        var deviations = runs.Select(run => run.Without - run.With - more);
+        var error = Math.Sqrt(deviations.Average(deviation => deviation * deviation) / runs.Count);
         return (with, without, more > row.Least && more > with / 50 && more > error * 3);
     }
 

@@ -20,7 +20,8 @@ internal static class GitSources
             if (entry.DataStream is null || !entry.Name.EndsWith(".cs", StringComparison.Ordinal)) continue;
             if (entry.Name.StartsWith("core/Generators/", StringComparison.Ordinal)) continue;
             using var text = new StreamReader(entry.DataStream, leaveOpen: true);
-            sources.Add(entry.Name, text.ReadToEnd());
+            // With core.autocrlf, git converts line ends in archives too.
+            sources.Add(entry.Name, text.ReadToEnd().ReplaceLineEndings("\n"));
         }
 
         return sources;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 using Hyperscale.Det.Sim.Cli;
 
 namespace Hyperscale.Det.Tests.Sim;
@@ -12,6 +13,8 @@ internal static class SimProcess
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            StandardOutputEncoding = Encoding.UTF8,
+            StandardErrorEncoding = Encoding.UTF8,
             ArgumentList = { typeof(SimCommands).Assembly.Location },
         };
         foreach (var argument in arguments) start.ArgumentList.Add(argument);

@@ -25,7 +25,7 @@ public sealed class MutantTests
     [Fact]
     public void Every_mutant_has_a_name_of_its_own_and_is_in_the_folder_that_it_changes()
     {
-        var files = typeof(MutantShelf).Assembly.GetManifestResourceNames();
+        var files = MutantShelf.Names("mutants/").ToList();
 
         Assert.All(
             MutantShelf.All, mutant => Assert.Contains($"mutants/{mutant.Folder}/{mutant.Name}", files));

@@ -19,4 +19,21 @@ public sealed class SameHashTests
             await others,
             other => Assert.Contains($"hash {own.Hash:x16}", other.Output, StringComparison.Ordinal));
     }
+
+    [Fact]
+    public async Task Hashes_are_listed_in_one_order_with_the_same_line_ends_on_every_system()
+    {
+        var others = Profile.All.Except([Profile.Smoke, Profile.Ledgers]).Select(profile => profile.Name);
+        var listed = SimProcess.Run(["hashes", "--seeds", "3", "--jobs", "3", "--without", .. others]);
+
+        var expected = Line(Profile.Smoke, 1) + Line(Profile.Ledgers, 1) + Line(Profile.Smoke, 2);
+
+        Assert.Equal((0, expected), await listed);
+
+        static string Line(Profile profile, ulong seed)
+        {
+            var run = PlanRunner.Run(PlanGenerator.Generate(seed, profile));
+            return $"{profile.Name} seed {seed}: hash {run.Hash:x16}, {run.Events} events\n";
+        }
+    }
 }

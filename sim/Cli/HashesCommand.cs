@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using System.CommandLine;
+using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Versions;
+
+namespace Hyperscale.Det.Sim.Cli;
+
+/// <summary>Prints one line for each seed. Two computers must print the same bytes.</summary>
+internal static class HashesCommand
+{
+    // The most that a parallel query accepts.
+    private const int JobsMax = 512;
+
+    public static Command Create()
+    {
+        var seeds = SimCommands.NumberOption("--seeds", 200, "Seeds of all profiles together.", 1, 1_000_000);
+        var without = new Option<string[]>("--without")
+        {
+            Description = "Leaves these profiles out.",
+            AllowMultipleArgumentsPerToken = true,
+        };
+        without.AcceptOnlyFromAmong([.. Profile.All.Select(profile => profile.Name)]);
+        var jobs = SimCommands.JobsOption();
+        RunCommand.AtLeast(jobs, 1);
+        var command = new Command("hashes", "Lists the hashes of seeds, to compare two computers.")
+        {
+            seeds, without, jobs,
+        };
+        command.SetAction(parsed =>
+        {
+            var leftOut = parsed.GetValue(without) ?? [];
+            var profiles = Profile.All.Where(profile => !leftOut.Contains(profile.Name)).ToList();
+            return profiles.Count == 0
+                ? RunCommand.Refuse("--without names every profile; keep at least one")
+                : Print(Spread(profiles, parsed.GetValue(seeds)), parsed.GetValue(jobs));
+        });
+        return command;
+    }
+
+    /// <summary>Seed 1 of each profile, then seed 2 of each, and so on.</summary>
+    private static List<(Profile Profile, ulong Seed)> Spread(List<Profile> profiles, int count) =>
+    [
+        .. Enumerable.Range(0, count)
+            .Select(index => (profiles[index % profiles.Count], (ulong)(index / profiles.Count) + 1)),
+    ];
+
+    private static int Print(List<(Profile Profile, ulong Seed)> seeds, int jobs)
+    {
+        foreach (var commit in seeds.SelectMany(one => one.Profile.Builds)) CoreBuild.Named(commit);
+        var results = Partitioner.Create(seeds, EnumerablePartitionerOptions.NoBuffering)
+            .AsParallel().AsOrdered().WithDegreeOfParallelism(Math.Min(jobs, JobsMax))
+            .WithMergeOptions(ParallelMergeOptions.NotBuffered)
+            .Select(one => (one.Profile.Name, one.Seed,
+                Run: PlanRunner.Run(PlanGenerator.Generate(one.Seed, one.Profile))));
+        var code = SimCommands.Ok;
+        foreach (var (profile, seed, run) in results)
+        {
+            var broken = run.Failure is null ? "" : $", breaks {run.Failure.Checker}";
+            Console.Write($"{profile} seed {seed}: hash {run.Hash:x16}, {run.Events} events{broken}\n");
+            if (run.Failure is not null) code = SimCommands.Failed;
+        }
+
+        return code;
+    }
+}
