@@ -198,10 +198,17 @@ async function showCluster(main, signal) {
         document.title = `${cluster.clusterId} – Hyperscale`;
         view.show(cluster, routing);
       });
-    const showJobs = read('/v1/jobs?limit=100', signal).then(list => jobs.replaceChildren(jobsTable(list)));
+    const showJobs = read('/v1/jobs?limit=100', signal).then(list => replaceKeepingFocus(jobs, jobsTable(list)));
     const error = (await Promise.allSettled([showNodes, showJobs])).find(each => each.reason)?.reason;
     if (error) throw error;
   });
+}
+
+// A reader who has moved to a link with the keyboard stays on it.
+function replaceKeepingFocus(parent, content) {
+  const href = parent.contains(document.activeElement) ? document.activeElement.getAttribute('href') : null;
+  parent.replaceChildren(content);
+  if (href) [...parent.querySelectorAll('a')].find(link => link.getAttribute('href') === href)?.focus({ preventScroll: true });
 }
 
 function jobsTable({ jobs, missing }) {
