@@ -13,14 +13,19 @@ public sealed class OneHistory() : ReplicaChecker("one-history", CheckerViews.No
     // The hash of each committed op. Op 0 is the empty log. Null if no log showed it so far.
     private readonly SortedMap<(string Home, int Group), List<ulong?>> _histories = [];
 
+    // The replicas that were primaries after their last change.
+    private readonly HashSet<VsrReplica> _primaries = [];
+
     protected override void OnMoved(SimHost host, VsrReplica replica, Outbox<NodeEffect> effects)
     {
         var key = LedgerOf(host, replica.Group);
         if (!_histories.TryGetValue(key, out var history))
             _histories.Add(key, history = [LogPosition.Start.Hash]);
         var log = replica.Log;
-        // A primary with a short log can commit entries and drop them in one step.
-        if (World.Plan.Build is not null || replica.IsPrimary)
+        var wasPrimary = _primaries.Remove(replica);
+        if (replica.IsPrimary) _primaries.Add(replica);
+        // A primary with a short log can commit entries, drop them and leave its view, all in one step.
+        if (World.Plan.Build is not null || wasPrimary || replica.IsPrimary)
             while (history.Count <= log.Base.Op) history.Add(null);
         Require(log.Base.Op < history.Count,
             $"{host.Id} has a state of group {replica.Group} up to op {log.Base.Op}; "
