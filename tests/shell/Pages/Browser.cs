@@ -46,6 +46,10 @@ internal sealed class Browser : IAsyncDisposable
         "text => document.body.innerText.includes(text)",
         new WaitForFunctionOptions { Timeout = 30_000 }, text);
 
+    /// <summary>Finds and focuses in one step, because the page can replace the element meanwhile.</summary>
+    public Task FocusAsync(string selector) =>
+        Page.EvaluateFunctionAsync("selector => document.querySelector(selector).focus()", selector);
+
     public Task<string> TextAsync(string selector) => Page.EvaluateFunctionAsync<string>(
         "selector => document.querySelector(selector).innerText", selector);
 

@@ -37,12 +37,15 @@ public sealed class LivePageTests
         using var submitted = await cluster.Gates[1].PostAsync("/v1/jobs", Job(target.Url), Api.Cancellation);
         submitted.EnsureSuccessStatusCode();
         await browser.WaitForTextAsync(Name);
-        await page.FocusAsync("td a");
+        await browser.FocusAsync("td a");
+        // The list is drawn again when it is refreshed, and the link keeps the focus.
+        await page.EvaluateExpressionAsync("void (window.drawn = document.querySelector('td a'))");
+        await page.WaitForFunctionAsync("() => !window.drawn.isConnected");
         await page.Keyboard.PressAsync("Enter");
         await browser.WaitForTextAsync("requests/s");
         Assert.Equal(Name, await browser.TextAsync("h1"));
         await browser.WaitForTextAsync("runs on");
-        Assert.NotEqual("0", await browser.TextAsync("dd"));
+        await page.WaitForFunctionAsync("() => document.querySelector('dd').innerText.match(/^[1-9]/)");
         // The gate has the latencies from the start, so a page that opens late has them as well.
         await page.ReloadAsync();
         await page.WaitForFunctionAsync("() => document.querySelector('[aria-label=Latency] path')");
@@ -54,7 +57,7 @@ public sealed class LivePageTests
         await page.FocusAsync("button");
         await page.Keyboard.PressAsync("Enter");
         await browser.WaitForTextAsync("the result is partial");
-        Assert.Equal("cancelled", await browser.TextAsync(".badge"));
+        await page.WaitForFunctionAsync("() => document.querySelector('.badge').innerText === 'cancelled'");
         Assert.Empty(browser.Errors);
     }
 
@@ -74,7 +77,7 @@ public sealed class LivePageTests
 
         Assert.Equal("threshold crossed", await browser.TextAsync("td .badge.bad"));
         Assert.Matches(@"^(100|99\.\d)%$", await browser.TextAsync("td.number"));
-        await browser.Page.FocusAsync("td a");
+        await browser.FocusAsync("td a");
         await browser.Page.Keyboard.PressAsync("Enter");
         await browser.WaitForTextAsync("Failed requests");
         Assert.Contains($"GET {target.Url}/", await browser.TextAsync(".failure"), StringComparison.Ordinal);
