@@ -23,7 +23,7 @@ public sealed class TargetLogTests : IDisposable
         using var target = new ScriptedTarget(
             request => request.Number % 3 == 0 ? ScriptedAnswer.None : ScriptedAnswer.Ok);
         var (code, report, _) = await RunAsync(
-            target.Url, """ "rate": 40, "duration": "1s" """, """ "method": "POST" """, "errorRate < 0.01");
+            target.Url, Counted(40), """ "method": "POST" """, "errorRate < 0.01");
 
         Assert.Equal(6, code);
         var sent = target.Requests.Count;
@@ -40,7 +40,7 @@ public sealed class TargetLogTests : IDisposable
             Delay = TimeSpan.FromMilliseconds(request.Number % 50 < 3 ? 500 : 0),
         });
         var (code, report, _) = await RunAsync(
-            target.Url, """ "rate": 100, "duration": "1s" """, "", "p95Ms < 450");
+            target.Url, Counted(100), "", "p95Ms < 450");
 
         Assert.Equal((6, 100), (code, report.Totals.Requests));
         Assert.InRange(report.Totals.P95Ms!.Value, 497.5m, 5_000m);
@@ -53,7 +53,7 @@ public sealed class TargetLogTests : IDisposable
             ? ScriptedAnswer.Ok
             : ScriptedAnswer.Status(504) with { Delay = TimeSpan.FromMilliseconds(300) });
         var (code, report, _) = await RunAsync(
-            target.Url, """ "rate": 50, "duration": "1s" """, "", "p95Ms < 250");
+            target.Url, Counted(50), "", "p95Ms < 250");
 
         Assert.Equal((6, 10), (code, report.Totals.Failed!.Count));
         Assert.InRange(report.Totals.P95Ms!.Value, 295m, 5_000m);
@@ -81,7 +81,7 @@ public sealed class TargetLogTests : IDisposable
     {
         using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
         await using var run = Start(
-            target.Url, """ "rate": 25, "duration": "6s", "onRetry": "restart" """, "");
+            target.Url, """ "rate": 25, "iterations": 150, "duration": "20s", "onRetry": "restart" """, "");
         await WaitFor.TrueAsync(() => target.Requests.Count >= 38);
         KillLoadOf(target.Url);
         Assert.Equal(0, (await run.EndAsync()).Code);
@@ -114,9 +114,8 @@ public sealed class TargetLogTests : IDisposable
     [Fact]
     public async Task A_job_whose_target_is_down_has_not_passed()
     {
-        string url;
-        using (var target = new ScriptedTarget(_ => ScriptedAnswer.Ok)) url = target.Url;
-        var (code, report, output) = await RunAsync(url, """ "rate": 10, "duration": "1s" """, "");
+        using var target = new ClosedPort();
+        var (code, report, output) = await RunAsync(target.Url, Counted(10), "");
 
         Assert.Equal((6, 10, 10), (code, report.Totals.Requests, report.Totals.Errors));
         Assert.Contains("threshold crossed: at least one request succeeds", output, StringComparison.Ordinal);
@@ -156,6 +155,10 @@ public sealed class TargetLogTests : IDisposable
         Assert.Contains("too many open files (limit 256)", result.Out, StringComparison.Ordinal);
         Assert.Equal(target.Requests.Count, (await ReportAsync()).Totals.Requests);
     }
+
+    // The requests of one second. At the end of a duration, a load that is a little late drops the last ones.
+    private static string Counted(int rate) =>
+        $""" "rate": {rate}, "iterations": {rate}, "duration": "20s" """;
 
     private async Task<(int Code, ReportJson Report, string Output)> RunAsync(
         string url, string load, string http, string? threshold = null, string path = "/", string query = "")

@@ -13,13 +13,13 @@ public sealed class AllowedTargetTests
     public async Task An_allowed_target_gets_the_load()
     {
         using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
-        var stats = await Loads.RunAsync(Loads.Order(target.Url, 200, vus: 1) with
+        var stats = await Loads.RunAsync(Loads.Counted(target.Url, 3, vus: 1) with
         {
             AllowedTargets = ["127.0.0.1"],
         });
 
         Assert.Equal("", Loads.Errors(stats));
-        Assert.InRange(stats.Requests, 1, long.MaxValue);
+        Assert.Equal(3, stats.Requests);
     }
 
     [Theory]
@@ -116,5 +116,5 @@ public sealed class AllowedTargetTests
     }
 
     private static Task<RunStats> RunAsync(string scenario, string url, params string[] allowed) =>
-        Loads.RunAsync(Loads.Order(url, 300, vus: 1) with { Scenario = scenario, AllowedTargets = allowed });
+        Loads.RunAsync(Loads.Counted(url, 1, vus: 1) with { Scenario = scenario, AllowedTargets = allowed });
 }

@@ -22,7 +22,7 @@ public sealed class Http2Tests
             await context.Response.WriteAsync("""{ "id": "n-1" }""");
         });
 
-        var stats = await Loads.RunAsync(Loads.Order(server.Urls.Single(), 400, vus: 2) with
+        var stats = await Loads.RunAsync(Loads.Counted(server.Urls.Single(), 10, vus: 2) with
         {
             Scenario = $$"""
                 { "http": { "version": "2" }, "steps": [
@@ -32,9 +32,7 @@ public sealed class Http2Tests
         });
 
         Assert.Equal("", Loads.Errors(stats));
-        Assert.InRange(seen.Count, 2, int.MaxValue);
-        // Requests that the end cut off have arrived or not.
-        Assert.InRange(stats.Requests - seen.Count, 0, 2);
+        Assert.Equal((20, 20), (seen.Count, stats.Requests));
         Assert.Contains("HTTP/2 POST /a?b=c  x", seen);
         Assert.Contains("HTTP/2 GET /d n-1 ", seen);
     }
@@ -50,7 +48,7 @@ public sealed class Http2Tests
             return Task.CompletedTask;
         });
 
-        var stats = await Loads.RunAsync(Loads.Order(server.Urls.Single(), 300, vus: 1) with
+        var stats = await Loads.RunAsync(Loads.Counted(server.Urls.Single(), 2, vus: 1) with
         {
             Scenario = $$"""
                 { "http": { "version": "2" }, "variables": { "name": "José" },
@@ -69,7 +67,7 @@ public sealed class Http2Tests
     {
         await using var server = await StartAsync(HttpProtocols.Http1, _ => Task.CompletedTask);
 
-        var stats = await Loads.RunAsync(Loads.Order(server.Urls.Single(), 300, rate: 10) with
+        var stats = await Loads.RunAsync(Loads.Counted(server.Urls.Single(), 3, rate: 10) with
         {
             Scenario = $$"""
                 { "http": { "version": "2" }, "steps": [{ "url": "{{server.Urls.Single()}}/" }] }

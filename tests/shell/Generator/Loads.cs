@@ -29,6 +29,10 @@ internal static class Loads
     public static HttpOrder Order(string url, int milliseconds, int? vus = null, int? rate = null) => new(
         "GET", url, [], null, [], 5_000_000_000, milliseconds * 1_000_000L, vus, null, rate * 1000L);
 
+    /// <summary>Ends after a number of runs. In a short duration, a busy machine may send nothing.</summary>
+    public static HttpOrder Counted(string url, int runs, int? vus = null, int? rate = null) =>
+        Order(url, 25_000, vus, rate) with { Iterations = runs };
+
     public static Task WarmUpAsync() => Warm.Value;
 
     public static async Task<RunStats> RunAsync(HttpOrder order, CancellationToken stopping = default)
@@ -45,12 +49,13 @@ internal static class Loads
 
     /// <summary>Runs a plan on a single loop of fixed requests.</summary>
     public static async Task<RunStats> RunAsync(
-        HttpOrder order, Func<LoadLoop, ILoadPlan> planOf, Func<Origin, TargetAddresses>? lookUp = null)
+        HttpOrder order, Func<LoadLoop, ILoadPlan> planOf, Func<Origin, TargetAddresses>? lookUp = null,
+        TlsSettings? tls = null)
     {
         await WarmUpAsync();
         Assert.True(HttpTarget.TryCreate(order, out var target, out var fault), fault);
         LoadLoop? loop = null;
-        using var origins = new Origins(TlsSettings.Default, () => loop?.Queue.Wake(), lookUp);
+        using var origins = new Origins(tls ?? TlsSettings.Default, () => loop?.Queue.Wake(), lookUp);
         var recorder = new LoadRecorder(1, []);
         recorder.Begin(MonotonicClock.Nanoseconds);
         using (loop = new LoadLoop(

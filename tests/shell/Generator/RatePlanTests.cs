@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Plans;
@@ -37,11 +38,14 @@ public sealed class RatePlanTests
     public async Task A_delay_of_the_generator_is_lag_and_no_latency()
     {
         using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
-        // The first 200 ms had passed before the loop ran.
-        var stats = await RunAsync(target.Url, rate: 100, connections: 100, lateMilliseconds: 200);
-        Assert.Equal(40, stats.Requests + stats.Dropped);
-        Assert.InRange(stats.Lag.Max.Milliseconds, 150, 1000);
-        Assert.InRange(stats.Latency.Quantile(500_000).Milliseconds, 0, 50);
+        await Loads.WarmUpAsync();
+        var took = Stopwatch.StartNew();
+
+        // All were due when the loop began, the first one 200 ms before.
+        var stats = await RunAsync(target.Url, 100, 100, lateMilliseconds: 200, length: 20_000, runs: 10);
+        Assert.Equal(10, stats.Requests);
+        Assert.InRange(stats.Lag.Max.Milliseconds, 190, 1100);
+        Assert.InRange(stats.Latency.Max.Milliseconds, 0, took.ElapsedMilliseconds + 1);
     }
 
     [Fact]
@@ -61,26 +65,29 @@ public sealed class RatePlanTests
     {
         using var target = new ScriptedTarget(
             _ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromMilliseconds(60) });
-        var stats = await RunAsync(target.Url, rate: 100, connections: 1, lateMilliseconds: 0);
+        await Loads.WarmUpAsync();
+        var took = Stopwatch.StartNew();
+
+        var stats = await RunAsync(target.Url, 100, 1, lateMilliseconds: 0, length: 20_000, runs: 7);
         Assert.Equal(1, target.Connections);
-        Assert.Equal(40, stats.Requests + stats.Dropped);
-        Assert.Equal(target.Requests.Count, stats.Requests);
-        Assert.InRange(stats.Requests, 1, 7);
+        Assert.Equal((7, 7), (target.Requests.Count, stats.Requests));
+        Assert.Equal(stats.Dropped, stats.ErrorKinds.Sum(kind => kind.Count));
         var named = Assert.Single(
             stats.ErrorKinds, kind => kind.Kind == "not sent: all 1 connections were busy");
-        Assert.InRange(named.Count, 20, stats.Dropped);
-        // A request that waited for the one before it would have taken twice as long. The target's timer may
-        // end early.
-        Assert.InRange(stats.Latency.Quantile(500_000).Milliseconds, 50, 110);
+        Assert.InRange(named.Count, 10, took.ElapsedMilliseconds / 10);
+        // If a request waited for the one before it, their latencies would overlap. The target's timer may
+        // end early, and the histogram rounds.
+        Assert.InRange(stats.Latency.Mean.Milliseconds, 50, 1.1 * took.ElapsedMilliseconds / 7);
     }
 
     private static Task<RunStats> RunAsync(
-        string url, int rate, int connections, int lateMilliseconds, int length = 400) =>
+        string url, int rate, int connections, int lateMilliseconds, int length, int? runs = null) =>
         Loads.RunAsync(Loads.Order(url, length, rate: rate), loop =>
         {
             var start = MonotonicClock.Nanoseconds - (lateMilliseconds * Millisecond);
             return new RatePlan(
                 loop, new ArrivalTimes(rate * 1000, start), new LoopShare(0, 1), connections,
-                RequestErrors.AllBusy(connections), start + (length * Millisecond));
+                RequestErrors.AllBusy(connections), start + (length * Millisecond),
+                runs is { } count ? new RunBudget(count) : null);
         });
 }

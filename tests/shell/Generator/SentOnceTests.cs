@@ -1,5 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Shell.Generator.Loop;
+using Hyperscale.Det.Shell.Generator.Meters;
+using Hyperscale.Det.Shell.Generator.Plans;
+using Hyperscale.Det.Shell.Generator.Sockets;
+using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Tests.Shell.Targets;
 using Hyperscale.Det.Tests.Shell.Workloads;
 
@@ -14,21 +21,36 @@ public sealed class SentOnceTests
     {
         using var target = new ScriptedTarget(
             request => request.Number % 3 == 0 ? ScriptedAnswer.None : ScriptedAnswer.Ok);
-        var order = Loads.Order($"{target.Url}/pay", 300, vus, rate) with { Method = "POST" };
+        var order = Loads.Counted($"{target.Url}/pay", 12, vus, rate) with { Method = "POST" };
         var stats = await Loads.RunAsync(order);
-        Assert.InRange(stats.Requests, 10, 100_000);
+        Assert.Equal(12, stats.Requests);
         Assert.Equal(target.Requests.Count, stats.Requests);
         Assert.Equal($"no answer {stats.Requests / 3}", Loads.Errors(stats));
     }
 
-    [Fact]
-    public async Task A_connection_that_the_server_closed_while_it_was_idle_is_replaced_without_an_error()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_connection_that_the_server_closed_while_it_was_idle_is_replaced_without_an_error(
+        bool isTls)
     {
+        using var certificate = isTls ? TlsTests.NewCertificate() : null;
         using var target = new ScriptedTarget(
-            _ => ScriptedAnswer.Ok with { ClosesAfter = TimeSpan.FromMilliseconds(20) });
-        var stats = await Loads.RunAsync(Loads.Order(target.Url, 500, rate: 10));
+            _ => ScriptedAnswer.Ok with { ClosesAfter = TimeSpan.FromMilliseconds(20) },
+            certificate: certificate);
+        var stats = await Loads.RunAsync(Loads.Order(target.Url, 1, vus: 1), loop =>
+        {
+            var plan = new UserPlan(
+                loop, new VuRamp(0, 1), new LoopShare(0, 1), MonotonicClock.Nanoseconds + 20_000_000_000,
+                new RunBudget(5));
+            // A request that meets the close on its way would be an error.
+            return new WatchedPlan(plan)
+            {
+                OnFree = () => WatchedPlan.HoldUntil(() => target.Closed == target.Connections),
+            };
+        }, tls: new TlsSettings(new TlsSpec(null, null, null, IsUnchecked: true), name => name));
         Assert.Equal("", Loads.Errors(stats));
-        Assert.InRange(stats.Requests, 2, 5);
+        Assert.Equal(5, stats.Requests);
         Assert.Equal(stats.Requests, target.Requests.Count);
         Assert.Equal(stats.Requests, target.Connections);
     }
@@ -37,7 +59,7 @@ public sealed class SentOnceTests
     public async Task A_user_keeps_its_connection()
     {
         using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
-        var stats = await Loads.RunAsync(Loads.Order(target.Url, 200, vus: 3));
+        var stats = await Loads.RunAsync(Loads.Counted(target.Url, 100, vus: 3));
         Assert.Equal("", Loads.Errors(stats));
         Assert.Equal(target.Requests.Count, stats.Requests);
         Assert.Equal(3, target.Connections);
@@ -53,8 +75,8 @@ public sealed class SentOnceTests
     {
         using var target = new ScriptedTarget(
             _ => new ScriptedAnswer(answer) { ClosesAfter = TimeSpan.Zero });
-        var stats = await Loads.RunAsync(Loads.Order(target.Url, 300, rate: 20));
-        Assert.InRange(stats.Requests, 1, 6);
+        var stats = await Loads.RunAsync(Loads.Counted(target.Url, 6, rate: 20));
+        Assert.Equal(6, stats.Requests);
         Assert.Equal(stats.Requests, target.Requests.Count);
         Assert.Equal(error == "" ? "" : $"{error} {stats.Requests}", Loads.Errors(stats));
     }
@@ -65,9 +87,9 @@ public sealed class SentOnceTests
         using var target = new ScriptedTarget(request => request.Number % 2 == 0
             ? ScriptedAnswer.Chunked("hello", new string('x', 100_000))
             : ScriptedAnswer.Status(200, new string('y', 5)).Split(7));
-        var stats = await Loads.RunAsync(Loads.Order(target.Url, 500, rate: 10));
+        var stats = await Loads.RunAsync(Loads.Counted(target.Url, 5, vus: 1));
         Assert.Equal("", Loads.Errors(stats));
-        Assert.InRange(stats.Requests, 2, 5);
+        Assert.Equal(5, stats.Requests);
         Assert.Equal((5 * stats.Requests) + (100_000 * (stats.Requests / 2)), stats.BytesReceived);
     }
 
@@ -89,13 +111,13 @@ public sealed class SentOnceTests
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        var order = Loads.Order($"http://{listener.LocalEndpoint}/", 100, vus: 1) with
+        var order = Loads.Counted($"http://{listener.LocalEndpoint}/", 1, vus: 1) with
         {
             Method = "POST",
             Body = new string('x', 20 * 1024 * 1024),
         };
         var run = Loads.RunAsync(order);
-        // Reads the first bytes only, and takes longer than the load for its answer.
+        // Reads the first bytes only, and answers when the sender's buffers are full.
         using var socket = await AcceptRequestAsync(listener);
         await Task.Delay(200, TestContext.Current.CancellationToken);
         await socket.SendAsync("HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
@@ -106,14 +128,14 @@ public sealed class SentOnceTests
     public async Task A_request_longer_than_what_the_system_buffers_arrives_whole()
     {
         using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
-        var order = Loads.Order(target.Url, 300, rate: 10) with
+        var order = Loads.Counted(target.Url, 2, vus: 1) with
         {
             Method = "POST",
             Body = new string('x', 3 * 1024 * 1024),
         };
         var stats = await Loads.RunAsync(order);
         Assert.Equal("", Loads.Errors(stats));
-        Assert.InRange(stats.Requests, 1, 3);
+        Assert.Equal(2, stats.Requests);
         Assert.All(target.Requests, request => Assert.EndsWith("\r\n\r\n" + order.Body, request.Text));
     }
 

@@ -57,7 +57,7 @@ public sealed class StepTests : IDisposable
         var all = await Task.WhenAll(places.Select(place => RunAsync(target.Url, """
             { "data": { "accounts": { "file": "accounts.csv", "pick": "unique" } },
               "steps": [{ "url": "${TARGET}/${accounts.id}?name=${accounts.Name}" }] }
-            """, users: 4, milliseconds: 20_000, place)));
+            """, users: 4, runs: 1000, place)));
 
         Assert.Equal(50, all.Sum(stats => stats.Requests));
         Assert.Equal(0, all.Sum(stats => stats.Errors + stats.Dropped));
@@ -91,8 +91,9 @@ public sealed class StepTests : IDisposable
                 new CheckCount("GET /a", "fine", stats.Errors, 0),
             ],
             stats.Checks);
-        // No run has succeeded, so this one takes a second.
-        Assert.Equal(1, stats.Requests);
+        // No run has succeeded, so the first one takes a second.
+        Assert.Equal(2, stats.Requests);
+        Assert.InRange(stats.Ran.Milliseconds, 1000, 20_000);
     }
 
     [Fact]
@@ -168,7 +169,9 @@ public sealed class StepTests : IDisposable
         Assert.Equal(target.Requests.Count, stats.Requests);
         Assert.Equal(0, stats.Errors);
         Assert.Equal($"not sent: set: a header has a line break {stats.Dropped}", Loads.Errors(stats));
-        Assert.InRange(stats.Dropped, 1, 4);
+        Assert.Equal(2, stats.Dropped);
+        // The user does not try again at once.
+        Assert.InRange(stats.Ran.Milliseconds, 100, 20_000);
     }
 
     [Fact]
@@ -306,27 +309,27 @@ public sealed class StepTests : IDisposable
     {
         using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
 
+        // The first request leaves in the warm-up, and the second one after it.
         var stats = await RunAsync(target.Url, """
-            { "steps": [{ "url": "${TARGET}/", "repeat": 1000, "think": "20ms" }] }
-            """, milliseconds: 600, warmUp: 300);
+            { "steps": [{ "url": "${TARGET}/", "think": "1100ms" }, { "url": "${TARGET}/" }] }
+            """, runs: 1, warmUp: 1000);
 
-        Assert.InRange(stats.Requests, 1, 15);
-        Assert.InRange(target.Requests.Count, stats.Requests + 1, 30);
+        Assert.Equal((1, 2), (stats.Requests, target.Requests.Count));
     }
 
     [Fact]
     public async Task Workers_share_the_most_users_exactly()
     {
         using var target = new ScriptedTarget(
-            _ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromSeconds(1) });
-        var order = Loads.Order(target.Url, 400, rate: 100) with { MaxVus = 5 };
+            _ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromSeconds(2) });
+        var order = Loads.Order(target.Url, 1000, rate: 100) with { MaxVus = 5 };
 
         var all = await Task.WhenAll(Enumerable.Range(0, 3).Select(part =>
             Loads.RunAsync(order with { Place = new RunPlace(0, 1, part, 3) })));
 
-        Assert.Equal((5, 5, 35), (
+        Assert.Equal((5, 5, 95), (
             target.Connections, all.Sum(stats => stats.Requests), all.Sum(stats => stats.Dropped)));
-        Assert.All(all, stats => Assert.StartsWith(
+        Assert.All(all, stats => Assert.Contains(
             "not sent: all 5 connections were busy", Loads.Errors(stats), StringComparison.Ordinal));
     }
 
@@ -334,12 +337,11 @@ public sealed class StepTests : IDisposable
     public async Task What_begins_during_the_warm_up_does_not_count()
     {
         using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
-        var order = Loads.Order(target.Url, 600, rate: 100) with { WarmUpNanoseconds = 300_000_000 };
+        var order = Loads.Counted(target.Url, 60, rate: 100) with { WarmUpNanoseconds = 300_000_000 };
 
         var stats = await Loads.RunAsync(order);
 
-        Assert.Equal(30, stats.Requests + stats.Dropped);
-        Assert.InRange(target.Requests.Count, 31, 60);
+        Assert.Equal((30, 60), (stats.Requests, target.Requests.Count));
     }
 
     private static ScriptedAnswer Answer(string body, params string[] headers) => new(
@@ -350,10 +352,9 @@ public sealed class StepTests : IDisposable
         target.Requests.ElementAt(request).Text.Split("\r\n");
 
     private async Task<RunStats> RunAsync(
-        string url, string scenario, int users = 1, int milliseconds = 300,
-        RunPlace? place = null, int warmUp = 0)
+        string url, string scenario, int users = 1, int runs = 2, RunPlace? place = null, int warmUp = 0)
     {
-        var order = Loads.Order(url, milliseconds, vus: users) with
+        var order = Loads.Counted(url, runs, vus: users) with
         {
             Scenario = scenario.Replace("${TARGET}", url.TrimEnd('/'), StringComparison.Ordinal),
             FilesDirectory = _files,

@@ -22,9 +22,9 @@ public sealed class TargetAddressTests
     public async Task Localhost_works_whichever_loopback_address_listens(string address)
     {
         using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok, IPAddress.Parse(address));
-        var stats = await Loads.RunAsync(Loads.Order($"http://localhost:{target.Port}/", 200, rate: 20));
+        var stats = await Loads.RunAsync(Loads.Counted($"http://localhost:{target.Port}/", 4, vus: 2));
         Assert.Equal("", Loads.Errors(stats));
-        Assert.InRange(stats.Requests, 1, 4);
+        Assert.Equal(4, stats.Requests);
         Assert.Equal(stats.Requests, target.Requests.Count);
     }
 
@@ -33,7 +33,8 @@ public sealed class TargetAddressTests
     {
         using var old = new ScriptedTarget(_ => ScriptedAnswer.Ok, First);
         using var next = new ScriptedTarget(_ => ScriptedAnswer.Ok, Second, old.Port);
-        var stats = await RunAsync(old.Port, 1500, () => old.Requests.Count < 5 ? [First] : [Second]);
+        var stats = await RunAsync(
+            old.Port, () => next.Requests.Count > 5, () => old.Requests.Count < 5 ? [First] : [Second]);
         Assert.Equal("", Loads.Errors(stats));
         Assert.Equal(1, old.Connections);
         Assert.Equal(1, next.Connections);
@@ -46,9 +47,10 @@ public sealed class TargetAddressTests
         using var first = new ScriptedTarget(_ => ScriptedAnswer.Ok, First);
         using var second = new ScriptedTarget(_ => ScriptedAnswer.Ok, Second, first.Port);
         var lookUps = 0;
-        var stats = await RunAsync(first.Port, 1000, () => ++lookUps % 3 == 1 ? [First] : [Second]);
+        var stats = await RunAsync(
+            first.Port, () => Volatile.Read(ref lookUps) > 10, () => ++lookUps % 3 == 1 ? [First] : [Second]);
         Assert.Equal("", Loads.Errors(stats));
-        Assert.InRange(lookUps, 4, 100);
+        Assert.InRange(lookUps, 11, 1 + (stats.Ran.Milliseconds / 50));
         Assert.Equal((1, 0), (first.Connections, second.Connections));
     }
 
@@ -58,10 +60,11 @@ public sealed class TargetAddressTests
         using var silent = new SilentListener(IPAddress.IPv6Loopback);
         using var target = new ScriptedTarget(_ => ScriptedAnswer.OkAndClose, First, silent.Port);
         var stats = await RunAsync(
-            target.Port, 1000, () => [IPAddress.IPv6Loopback, First], users: 2, timeoutMilliseconds: 600);
+            target.Port, () => target.Requests.Count >= 10, () => [IPAddress.IPv6Loopback, First], users: 2,
+            timeoutMilliseconds: 3000);
         Assert.Equal("", Loads.Errors(stats));
         // Only the first connection of each user waits for half of the timeout.
-        Assert.Equal(2, stats.Latency.CountAbove(Duration.FromMilliseconds(290)));
+        Assert.Equal(2, stats.Latency.CountAbove(Duration.FromMilliseconds(1400)));
         Assert.InRange(stats.Requests, 10, target.Requests.Count);
     }
 
@@ -85,7 +88,9 @@ public sealed class TargetAddressTests
         var refused = IPAddress.Parse("127.0.0.3");
         using var first = new ScriptedTarget(_ => ScriptedAnswer.Ok, First);
         using var second = new ScriptedTarget(_ => ScriptedAnswer.Ok, Second, first.Port);
-        var stats = await RunAsync(first.Port, 200, () => [First, refused, Second], users: 6);
+        var stats = await RunAsync(
+            first.Port, () => first.Connections + second.Connections >= 6, () => [First, refused, Second],
+            users: 6);
         Assert.Equal("", Loads.Errors(stats));
         Assert.Equal(2, first.Connections);
         Assert.Equal(4, second.Connections);
@@ -95,7 +100,7 @@ public sealed class TargetAddressTests
     public async Task A_name_without_an_address_is_an_error_for_each_look_up()
     {
         var lookUps = 0;
-        var stats = await RunAsync(1, 500, () =>
+        var stats = await RunAsync(1, () => Volatile.Read(ref lookUps) >= 3, () =>
         {
             lookUps++;
             throw new SocketException((int)SocketError.HostNotFound);
@@ -105,17 +110,24 @@ public sealed class TargetAddressTests
     }
 
     private static Task<RunStats> RunAsync(
-        int port, int milliseconds, Func<IPAddress[]> lookUp, int users = 1, int timeoutMilliseconds = 5000)
+        int port, Func<bool> isEnough, Func<IPAddress[]> lookUp, int users = 1,
+        int timeoutMilliseconds = 5000)
     {
-        var order = Loads.Order($"http://moving.example:{port}/", milliseconds, vus: users) with
+        var order = Loads.Order($"http://moving.example:{port}/", 20_000, vus: users) with
         {
             TimeoutNanoseconds = timeoutMilliseconds * 1_000_000L,
         };
         return Loads.RunAsync(
             order,
-            loop => new UserPlan(
+            loop => new WatchedPlan(new UserPlan(
                 loop, new VuRamp(0, users), new LoopShare(0, 1),
-                MonotonicClock.Nanoseconds + order.DurationNanoseconds),
+                MonotonicClock.Nanoseconds + order.DurationNanoseconds))
+            {
+                OnTurn = plan =>
+                {
+                    if (isEnough()) plan.Stop();
+                },
+            },
             origin => new TargetAddresses(
                 origin.Host, port, (_, _) => Task.FromResult(lookUp()), TimeSpan.FromMilliseconds(100)));
     }

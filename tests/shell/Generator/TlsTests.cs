@@ -18,7 +18,7 @@ public sealed class TlsTests
         using var target = new ScriptedTarget(
             request => request.Number == 2
                 ? ScriptedAnswer.Status(200, new string('x', 1_000_000))
-                : ScriptedAnswer.Ok with { ClosesAfter = TimeSpan.FromMilliseconds(200) },
+                : ScriptedAnswer.OkAndClose,
             certificate: certificate);
         var trusted = Path.GetTempFileName();
         await File.WriteAllTextAsync(
@@ -28,7 +28,7 @@ public sealed class TlsTests
         {
             // A process of its own, as the trusted certificates are read once.
             await using var attempts = new Attempts();
-            var exited = await attempts.RunAsync(Attempts.Http($"{url}:{target.Port}/", 2000, rate: 2));
+            var exited = await attempts.RunAsync(Attempts.Counted($"{url}:{target.Port}/", 4, vus: 1));
             Assert.Null(exited.Fault);
             Assert.Equal(4, exited.Stats.Requests);
             Assert.Equal(error == "" ? "" : $"{error} 4", Loads.Errors(exited.Stats));
@@ -56,7 +56,7 @@ public sealed class TlsTests
             TestContext.Current.CancellationToken);
         try
         {
-            var stats = await Loads.RunAsync(Loads.Order(target.Url, 400, rate: 5) with
+            var stats = await Loads.RunAsync(Loads.Counted(target.Url, 2, vus: 2) with
             {
                 FilesDirectory = files,
                 Scenario = $$"""

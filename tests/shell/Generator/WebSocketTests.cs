@@ -3,6 +3,7 @@ using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Generator.WebSockets;
 using Hyperscale.Det.Shell.Target;
 using Hyperscale.Det.Tests.Shell.Targets;
+using Hyperscale.Det.Tests.Shell.Workloads;
 
 namespace Hyperscale.Det.Tests.Shell.Generator;
 
@@ -24,11 +25,11 @@ public sealed class WebSocketTests
                   "webSocket": {
                     "send": { "say": "${vu}/${run}" }, "await": { "json": "$.say", "is": "${vu}/${run}" } } }
               ] }
-            """, users: 5, milliseconds: 500);
+            """, users: 5, runs: 20);
 
         Assert.Equal("", Loads.Errors(stats));
         var (open, say) = (stats.Steps[0], stats.Steps[1]);
-        Assert.InRange(open.Requests, 5, 100_000);
+        Assert.Equal(20, open.Requests);
         Assert.Equal((target.Served, target.Messages), (open.Requests, say.Requests));
         Assert.Equal((open.Requests, say.Requests), (open.Succeeded.Count, say.Succeeded.Count));
         Assert.InRange(say.Succeeded.Min.Nanoseconds, 1000, 100_000_000);
@@ -58,6 +59,7 @@ public sealed class WebSocketTests
               ] }
             """);
 
+        await Attempts.UntilAsync(() => target.Log.Count >= 3, "the close frame");
         Assert.Equal(["first", "first-1", "close 1000"], target.Log.Take(3));
         Assert.Contains("\r\nSec-WebSocket-Protocol: chat.v1\r\n", target.Handshakes.First());
         Assert.Contains("\r\nA: b\r\n", target.Handshakes.First());
@@ -95,9 +97,9 @@ public sealed class WebSocketTests
 
         var stats = await RunAsync(what == "refuse" ? plain.Url : $"http://127.0.0.1:{target.Port}", $$"""
             { "steps": [{ "webSocket": { "url": "${TARGET}/", "send": "a", "await": true,
-                                         "timeout": "{{(what == "silence" ? 200 : 20_000)}}ms" },
+                                         "timeout": "{{(what == "silence" ? 1500 : 20_000)}}ms" },
                           "think": "250ms" }] }
-            """, milliseconds: 100);
+            """);
 
         Assert.Equal((1, $"{error} 1"), (stats.Requests, Loads.Errors(stats)));
     }
@@ -122,7 +124,7 @@ public sealed class WebSocketTests
             """);
 
         Assert.Equal("", Loads.Errors(stats));
-        Assert.InRange(stats.Requests, 3, 9);
+        Assert.Equal(3, stats.Requests);
     }
 
     [Fact]
@@ -140,9 +142,9 @@ public sealed class WebSocketTests
 
         var stats = await RunAsync($"http://127.0.0.1:{target.Port}", """
             { "steps": [{ "webSocket": { "url": "${TARGET}/" }, "think": "900ms" },
-                        { "webSocket": { "send": "bye" }, "think": "100ms" },
+                        { "webSocket": { "send": "bye" }, "think": "1s" },
                         { "webSocket": { "send": "late" }, "think": "1s" }] }
-            """, milliseconds: 1500);
+            """);
 
         Assert.Equal((3, "WebSocket closed by the server: 1001 1"), (stats.Requests, Loads.Errors(stats)));
     }
@@ -163,10 +165,10 @@ public sealed class WebSocketTests
               "steps": [{ "webSocket": {
                             "url": "${TARGET}/", "send": ["{{{text}}}", "end"], "await": "end" } },
                         { "webSocket": { "send": "{{{text}}}!", "await": "!" } }] }
-            """, milliseconds: 3000);
+            """, runs: 3);
 
         Assert.Equal("", Loads.Errors(stats));
-        Assert.InRange(stats.Requests, 2, 10_000);
+        Assert.Equal(6, stats.Requests);
         Assert.Equal(250_001, target.Log.Max(entry => entry.Length));
         Assert.Equal(
             (3 * stats.Steps[0].Requests) + (250_001 * stats.Steps[1].Requests), stats.BytesReceived);
@@ -181,11 +183,11 @@ public sealed class WebSocketTests
         var stats = await RunAsync(target.Url, """
             { "steps": [{ "webSocket": { "url": "${TARGET}/" } },
                         { "name": "tell", "webSocket": { "send": ["a", "b"] }, "repeat": 10 }] }
-            """, users: 3);
+            """, users: 3, runs: 6);
 
         Assert.Equal("", Loads.Errors(stats));
         var tell = stats.Steps[1];
-        Assert.InRange(tell.Requests, 30, 1_000_000);
+        Assert.Equal(60, tell.Requests);
         Assert.Equal((0, 2 * tell.Requests), (tell.Succeeded.Count, target.Messages));
     }
 
@@ -198,15 +200,14 @@ public sealed class WebSocketTests
             { "steps": [{ "webSocket": { "url": "${TARGET}/" } },
                         { "webSocket": { "send": "{{{new string('x', 200_000)}}}", "timeout": "300ms" },
                           "repeat": 1000 }] }
-            """, milliseconds: 200);
+            """);
 
         Assert.Equal("timeout 1", Loads.Errors(stats));
         Assert.InRange(stats.Requests, 2, 100);
     }
 
-    private static Task<RunStats> RunAsync(
-        string url, string scenario, int users = 1, int milliseconds = 300) =>
-        Loads.RunAsync(Loads.Order(url, milliseconds, vus: users) with
+    private static Task<RunStats> RunAsync(string url, string scenario, int users = 1, int runs = 1) =>
+        Loads.RunAsync(Loads.Counted(url, runs, vus: users) with
         {
             Scenario = scenario.Replace("${TARGET}", url.TrimEnd('/'), StringComparison.Ordinal),
         });

@@ -24,6 +24,8 @@ public sealed class ScriptedTarget : IDisposable
     private readonly ConcurrentQueue<ScriptedRequest> _requests = new();
     private int _connections;
     private int _numbers;
+    private int _answers;
+    private int _closed;
 
     /// <param name="address">Null is 127.0.0.1.</param>
     /// <param name="port">0 is any that is free.</param>
@@ -50,6 +52,12 @@ public sealed class ScriptedTarget : IDisposable
 
     /// <summary>Connections that were accepted.</summary>
     public int Connections => Volatile.Read(ref _connections);
+
+    /// <summary>Answers that were written in full.</summary>
+    public int Answers => Volatile.Read(ref _answers);
+
+    /// <summary>Connections that it has closed.</summary>
+    public int Closed => Volatile.Read(ref _closed);
 
     public void Dispose()
     {
@@ -86,6 +94,7 @@ public sealed class ScriptedTarget : IDisposable
                 _requests.Enqueue(request);
                 var answer = _script(request);
                 await SendAsync(stream, answer);
+                Interlocked.Increment(ref _answers);
                 idleMax = answer.ClosesAfter ?? Timeout.InfiniteTimeSpan;
                 if (idleMax == TimeSpan.Zero) return;
             }
@@ -93,6 +102,10 @@ public sealed class ScriptedTarget : IDisposable
         // The client has closed the connection, or the test is over.
         catch (Exception e) when (IsEnd(e))
         {
+        }
+        finally
+        {
+            Interlocked.Increment(ref _closed);
         }
     }
 

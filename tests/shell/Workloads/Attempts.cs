@@ -88,6 +88,13 @@ internal sealed class Attempts : IAsyncDisposable
             new HttpSpec("GET", url, [], null, expect ?? [], Duration.FromMilliseconds(timeoutMs)),
             null, null);
 
+    /// <summary>Ends after a number of requests. At the end of a duration, a load that is a few milliseconds
+    /// late drops what is left.</summary>
+    public static WorkflowSpec Counted(
+        string url, int requests, int? vus = null, decimal? rate = null, int timeoutMs = 5000,
+        int[]? expect = null) =>
+        Http(url, 15_000, vus, rate, timeoutMs, expect) with { Iterations = requests };
+
     public static string Text(NodeInput.WorkloadExited exited) => Encoding.UTF8.GetString(exited.Output.Span);
 
     /// <summary>How many living processes were started with this text as an argument.</summary>

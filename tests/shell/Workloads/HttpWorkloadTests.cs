@@ -4,6 +4,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Target;
+using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;
 
@@ -24,10 +25,10 @@ public sealed class HttpWorkloadTests
         };
         await using var target = await TargetServer.StartAsync(options, Cancellation);
         await using var attempts = new Attempts();
-        var exited = await attempts.RunAsync(Attempts.Http($"{target.Url}/items", 1100, vus, rate));
+        var exited = await attempts.RunAsync(Attempts.Counted($"{target.Url}/items", 600, vus, rate));
         Assert.Null(exited.Fault);
         Assert.Equal(0, exited.ExitCode);
-        Assert.InRange(exited.Stats.Requests, 20, 100_000);
+        Assert.Equal((600, 0), (exited.Stats.Requests, exited.Stats.Dropped));
         Assert.Equal(target.Served, exited.Stats.Requests);
         Assert.Equal(target.Errors, exited.Stats.Errors);
         Assert.Equal([new ErrorCount("status 503", target.Errors)], exited.Stats.ErrorKinds);
@@ -35,8 +36,6 @@ public sealed class HttpWorkloadTests
         Assert.Equal(3 * exited.Stats.Requests, exited.Stats.BytesReceived);
         // No request is measured shorter than the target made it wait.
         Assert.InRange(exited.Stats.Latency.Min.Nanoseconds, 5_000_000, 5_000_000_000);
-        if (rate is not null) Assert.Equal(440, exited.Stats.Requests + exited.Stats.Dropped);
-        else Assert.Equal(0, exited.Stats.Dropped);
         AssertProgress(attempts, exited.Stats);
     }
 
@@ -82,9 +81,9 @@ public sealed class HttpWorkloadTests
         var options = TargetOptions.Default with { Latency = TimeSpan.FromSeconds(30) };
         await using var target = await TargetServer.StartAsync(options, Cancellation);
         await using var attempts = new Attempts();
-        var exited = await attempts.RunAsync(Attempts.Http(target.Url, 300, vus: 2, timeoutMs: 200));
+        var exited = await attempts.RunAsync(Attempts.Counted(target.Url, 4, vus: 2, timeoutMs: 200));
         Assert.Equal(0, exited.ExitCode);
-        Assert.InRange(exited.Stats.Requests, 2, 6);
+        Assert.Equal(4, exited.Stats.Requests);
         Assert.Equal([new ErrorCount("timeout", exited.Stats.Requests)], exited.Stats.ErrorKinds);
         // What was waited is the least that it would have taken.
         Assert.Equal(exited.Stats.Requests, exited.Stats.Latency.Count);
@@ -97,23 +96,21 @@ public sealed class HttpWorkloadTests
     {
         await using var target = await TargetServer.StartAsync(TargetOptions.Default, Cancellation);
         await using var attempts = new Attempts();
-        var exited = await attempts.RunAsync(Attempts.Http(target.Url, 200, rate: 50, expect: [201, 404]));
+        var exited = await attempts.RunAsync(Attempts.Counted(target.Url, 10, rate: 50, expect: [201, 404]));
         Assert.Equal([new ErrorCount("status 200", exited.Stats.Requests)], exited.Stats.ErrorKinds);
         Assert.Equal(exited.Stats.Requests, exited.Stats.Errors);
         Assert.Equal((0, exited.Stats.Requests), (exited.Stats.Succeeded.Count, exited.Stats.Failed.Count));
         Assert.Equal(3 * exited.Stats.Requests, exited.Stats.BytesReceived);
-        Assert.Equal(10, exited.Stats.Requests + exited.Stats.Dropped);
+        Assert.Equal(10, exited.Stats.Requests);
     }
 
     [Fact]
     public async Task A_target_that_nobody_serves_is_an_error_and_not_a_fault()
     {
-        var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        var url = $"http://{listener.LocalEndpoint}/";
-        listener.Stop();
+        using var closed = new ClosedPort();
+        var url = closed.Url;
         await using var attempts = new Attempts();
-        var exited = await attempts.RunAsync(Attempts.Http(url, 200, rate: 50));
+        var exited = await attempts.RunAsync(Attempts.Counted(url, 10, rate: 50));
         Assert.Null(exited.Fault);
         Assert.Equal([new ErrorCount("connection refused", exited.Stats.Requests)], exited.Stats.ErrorKinds);
         Assert.Equal(0, exited.Stats.Latency.Count);
@@ -156,7 +153,7 @@ public sealed class HttpWorkloadTests
     {
         using var server = new StallingServer(TimeSpan.Zero);
         await using var attempts = new Attempts();
-        var workflow = Attempts.Http($"{server.Url}pay?x=1", 100, rate: 20);
+        var workflow = Attempts.Counted($"{server.Url}pay?x=1", 2, rate: 20);
         var http = workflow.Http! with
         {
             Method = "POST",
@@ -164,7 +161,7 @@ public sealed class HttpWorkloadTests
             Headers = [new("Content-Type", "application/json"), new("X-A", "b")],
         };
         var exited = await attempts.RunAsync(workflow with { Http = http });
-        Assert.Equal(2, exited.Stats.Requests + exited.Stats.Dropped);
+        Assert.Equal(2, exited.Stats.Requests);
         Assert.StartsWith("POST /pay?x=1 HTTP/1.1\r\n", server.FirstRequest, StringComparison.Ordinal);
         Assert.Contains("Content-Type: application/json\r\n", server.FirstRequest, StringComparison.Ordinal);
         Assert.Contains("X-A: b\r\n", server.FirstRequest, StringComparison.Ordinal);

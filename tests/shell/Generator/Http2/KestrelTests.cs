@@ -3,6 +3,7 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Tests.Shell.Transport;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Hosting;
@@ -97,12 +98,15 @@ public sealed class KestrelTests : IAsyncDisposable
     [Fact]
     public async Task Requests_that_a_GOAWAY_allows_finish_and_later_ones_use_a_new_connection()
     {
-        await StartAsync(context =>
-        {
-            if (_seen.Count == 1)
+        var log = new LogLines();
+        await StartAsync(
+            context =>
+            {
+                if (_seen.Count > 1) return Task.CompletedTask;
                 context.Features.Get<IConnectionLifetimeNotificationFeature>()!.RequestClose();
-            return _seen.Count == 1 ? Task.Delay(100) : Task.CompletedTask;
-        });
+                return log.NextAsync("sending GOAWAY frame");
+            },
+            log: log);
 
         var stats = await RunAsync("\"version\": \"2\"", vus: 1, steps: 2);
 
@@ -173,10 +177,11 @@ public sealed class KestrelTests : IAsyncDisposable
 
     private async Task StartAsync(
         RequestDelegate answer, HttpProtocols protocols = HttpProtocols.Http2, bool isTls = false,
-        int streamsMax = 100)
+        int streamsMax = 100, ILogger? log = null)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
+        if (log is not null) builder.Logging.SetMinimumLevel(LogLevel.Trace).AddProvider(new OneLog(log));
         builder.WebHost.UseKestrelHttpsConfiguration().ConfigureKestrel(kestrel =>
         {
             kestrel.Limits.Http2.MaxStreamsPerConnection = streamsMax;
@@ -195,5 +200,14 @@ public sealed class KestrelTests : IAsyncDisposable
             return answer(context);
         });
         await _server.StartAsync();
+    }
+
+    private sealed class OneLog(ILogger log) : ILoggerProvider
+    {
+        public ILogger CreateLogger(string categoryName) => log;
+
+        public void Dispose()
+        {
+        }
     }
 }
