@@ -44,7 +44,8 @@ public sealed class RatePlanTests
         // All were due when the loop began, the first one 200 ms before.
         var stats = await RunAsync(target.Url, 100, 100, lateMilliseconds: 200, length: 20_000, runs: 10);
         Assert.Equal(10, stats.Requests);
-        Assert.InRange(stats.Lag.Max.Milliseconds, 190, 1100);
+        // A lag is rounded down by up to an eighth.
+        Assert.InRange(stats.Lag.Max.Milliseconds, 170, 1100);
         Assert.InRange(stats.Latency.Max.Milliseconds, 0, took.ElapsedMilliseconds + 1);
     }
 

@@ -42,11 +42,11 @@ public sealed class HttpWorkloadTests
     [Fact]
     public async Task The_open_model_measures_from_the_intended_start()
     {
-        using var stalling = new StallingServer(TimeSpan.FromMilliseconds(400));
+        using var stalling = new StallingServer(TimeSpan.FromMilliseconds(150), from: 80);
         await using var attempts = new Attempts();
-        var exited = await attempts.RunAsync(Attempts.Http(stalling.Url, 1000, rate: 200));
+        var exited = await attempts.RunAsync(Attempts.Counted(stalling.Url, 200, rate: 200));
         // Arrivals of 400 ms met a server that stood still; a closed loop would have seen one slow answer.
-        Assert.Equal(200, exited.Stats.Requests + exited.Stats.Dropped);
+        Assert.Equal((200, 0), (exited.Stats.Requests, exited.Stats.Errors));
         Assert.Equal(stalling.Served, exited.Stats.Requests);
         var slow = exited.Stats.Latency.Quantile(800_000);
         Assert.InRange(slow.Milliseconds, 100, 10_000);

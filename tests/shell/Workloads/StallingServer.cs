@@ -11,10 +11,13 @@ internal sealed class StallingServer : IDisposable
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly Task _stall;
     private readonly TaskCompletionSource _first = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly int _from;
     private long _served;
 
-    public StallingServer(TimeSpan stall)
+    /// <param name="from">The request whose arrival the stall counts from. Earlier ones wait too.</param>
+    public StallingServer(TimeSpan stall, int from = 1)
     {
+        _from = from;
         _listener.Start();
         _stall = StallAsync(stall);
         _ = AcceptAsync();
@@ -60,7 +63,7 @@ internal sealed class StallingServer : IDisposable
             if (text.StartsWith("POST", StringComparison.Ordinal) && !text.EndsWith('}')) continue;
             length = 0;
             if (Interlocked.Increment(ref _served) == 1) FirstRequest = text;
-            _first.TrySetResult();
+            if (Served >= _from) _first.TrySetResult();
             await _stall;
             await socket.SendAsync("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
         }
