@@ -5,12 +5,13 @@ scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 PATH="$PWD/.artifacts/bin/Hyperscale.Det.Sim/release:$PATH"
 
-passed=0 failed=0 skipped=0
+passed=0 failed=0 skipped=0 failures=
 
 # A step can fail without a failed test, by not building or by dying: that counts as one failure.
 broken() {
     echo "$1" >&2
     failed=$((failed + 1))
+    failures+=$'\n'$1
 }
 
 # Runs a command that counts as one test.
@@ -21,17 +22,22 @@ check() {
 
 # Adds the tests of a .trx file to the sum. It fails if no test ran.
 add_results() {
-    local counters total executed ok
+    local counters total executed ok line
     counters=$(grep -o '<Counters [^>]*>' "$1" 2>/dev/null)
     count() { sed -n "s/.* $1=\"\([0-9]*\)\".*/\1/p" <<<"$counters"; }
     total=$(count total) executed=$(count executed) ok=$(count passed)
     [ "${executed:-0}" -gt 0 ] || return 1
+    while IFS= read -r line; do failures+=$'\n'$line; done < <(
+        grep -zoP '(?s)<UnitTestResult [^>]*outcome="Failed".*?</Message>' "$1" | tr '\n\0' ' \n' |
+            sed 's/.* testName="\([^"]*\)".*<Message>\(.\{0,400\}\).*/failed: \1: \2/; s/<\/Message>//')
     passed=$((passed + ok))
     failed=$((failed + executed - ok))
     skipped=$((skipped + total - executed))
 }
 
+# The failures come again here, because a long log is often cut to its end.
 finish() {
+    if [ -n "$failures" ]; then echo "$failures"; fi
     echo "$passed passed, $failed failed, $skipped skipped"
     [ "$failed" -eq 0 ]
 }
