@@ -20,7 +20,7 @@ internal static class TokensFile
     private const int JobsPerMinuteMax = 100_000;
     private const int OpenJobsMax = 1000;
 
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
+    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true, NewLine = "\n" };
 
     /// <exception cref="ConfigException">The file cannot be used.</exception>
     public static byte[] ReadBytes(string file)

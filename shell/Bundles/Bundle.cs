@@ -18,7 +18,7 @@ internal static class Bundle
     public const string JoinTokens = "join/tokens.json";
     public const string Tokens = "access/tokens.json";
 
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
+    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true, NewLine = "\n" };
 
     public static string CertificateOf(string node) => $"tls/nodes/{node}.crt";
 

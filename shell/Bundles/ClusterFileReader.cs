@@ -25,7 +25,7 @@ internal sealed class ClusterFileReader
     private const string HostGrammar = "a host name or an IP address, with a port or without";
 
     private static readonly JsonSerializerOptions Indented =
-        new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+        new() { WriteIndented = true, NewLine = "\n", Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private readonly List<string> _faults = [];
     private readonly List<NodeDraft> _drafts = [];
@@ -180,7 +180,8 @@ internal sealed class ClusterFileReader
         {
             var (text, host) = (fileOf(draft).ToJsonString(Indented), draft.Address.Host);
             var faults = FaultsOf(() => nodes.Add(new PlannedNode(
-                host, text, NodeSettingsReader.Parse(Encoding.UTF8.GetBytes(text), "", "/", []))));
+                host, text,
+                NodeSettingsReader.Parse(Encoding.UTF8.GetBytes(text), "", Path.GetFullPath("/"), []))));
             _faults.AddRange(faults.Where(told.Add).Select(fault => $"in the file of {draft.Id}{fault}"));
             if (faults.Length > 0) continue;
             foreach (var used in new[] { nodes[^1].Settings.Listen, nodes[^1].Settings.HttpListen })

@@ -29,7 +29,8 @@ internal sealed record NodeDraft(
         if (Role != NodeRole.Worker)
         {
             file["listen"] = Listen(Address.Port);
-            file["dataDirectory"] = Path.Combine(data, name);
+            // For Linux, wherever this runs.
+            file["dataDirectory"] = data is "" or [.., '/'] ? data + name : $"{data}/{name}";
             file["join"] = JoinOf(shared);
         }
 

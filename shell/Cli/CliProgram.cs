@@ -9,6 +9,7 @@ using Hyperscale.Det.Shell.Cli.Commands.Operations;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Http;
+using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.Terminal;
 using Hyperscale.Det.Shell.Transport;
@@ -48,6 +49,13 @@ public static class CliProgram
         // By default "@x" means "read arguments from file x". Here it is plain text: keys may begin with @.
         var parsed = CreateRoot(context, verbose).Parse(
             arguments, new ParserConfiguration { ResponseFileTokenReplacer = null });
+        if ((PlatformSetting.Fault ?? (OperatingSystem.IsLinux() ? null : LinuxCommands.RefusalOf(parsed)))
+            is { } refusal)
+        {
+            context.WriteError(refusal);
+            return (int)ExitCode.Usage;
+        }
+
         if (parsed.Action is ParseErrorAction) return RefuseArguments(parsed, context);
         try
         {

@@ -46,10 +46,9 @@ internal sealed class ClientKeys(string directory)
         {
             Directory.CreateDirectory(directory);
             var path = Path.Combine(directory, "client.lock");
-            var descriptor = Os.Files.OpenOrCreateFile(path);
+            var descriptor = Lock(path);
             try
             {
-                Lock(descriptor, path);
                 return TakeNext();
             }
             finally
@@ -94,11 +93,12 @@ internal sealed class ClientKeys(string directory)
 
     /// <summary>Waits for another process of this user to release the lock. It polls, because the system has
     /// no lock call with a timeout.</summary>
-    private static void Lock(int descriptor, string path)
+    private static int Lock(string path)
     {
         var began = TimeProvider.System.GetTimestamp();
-        while (!Os.Files.TryLock(descriptor, path))
+        while (true)
         {
+            if (Os.Files.TryLock(path) is { } descriptor) return descriptor;
             if (TimeProvider.System.GetElapsedTime(began) > LockPatience)
                 throw new IOException($"another process has locked {path}");
             Thread.Sleep(LockPause);

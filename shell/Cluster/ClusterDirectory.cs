@@ -65,15 +65,7 @@ internal sealed class ClusterDirectory : IDisposable
 
     public void Dispose()
     {
-        if (!_isTemporary) return;
-        try
-        {
-            Directory.Delete(Path, recursive: true);
-        }
-        // It is gone already.
-        catch (DirectoryNotFoundException)
-        {
-        }
+        if (_isTemporary) JobFileDirectory.Delete(Path);
     }
 
     private static DataDirectoryException Refusal(string place, Exception cause) => new(

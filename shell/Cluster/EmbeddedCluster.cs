@@ -43,7 +43,7 @@ public sealed class EmbeddedCluster : IAsyncDisposable
             Log = LogOptions,
             EmptyDisk = EmptyDisk.LostDisk,
             Host = NodeHostOptions.Default with { StopWithin = StopWithin },
-            Transport = TransportOptions.Default with { FlushWithin = FlushWithin },
+            Transport = TransportOptions.Default with { FlushWithin = FlushWithin, IsLocal = true },
         };
         _directory = ClusterDirectory.Open(options.DataDirectory);
         _services = _services with { TemporaryDirectory = _directory.Path };

@@ -56,10 +56,8 @@ public sealed class DataDirectory : IDisk, IDisposable
         try
         {
             MakeDurably(path, isPrivate: true);
-            var held = Os.Files.OpenOrCreateFile(lockPath);
-            if (Os.Files.TryLock(held, lockPath))
+            if (Os.Files.TryLock(lockPath) is { } held)
                 return new DataDirectory(path, held, Os.Files.OpenDirectory(path));
-            Os.Files.Close(held, lockPath);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -201,7 +199,12 @@ public sealed class DataDirectory : IDisk, IDisposable
     {
         try
         {
-            return File.ReadAllBytes(path);
+            // Windows opens a file that its node writes only if the reader allows that.
+            using var file = new FileStream(
+                path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+            var bytes = new byte[file.Length];
+            file.ReadExactly(bytes);
+            return bytes;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -70,9 +70,7 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
                 return;
             }
 
-            var lockPath = Path.Combine(path, LockFile);
-            _lock = Os.Files.OpenOrCreateFile(lockPath);
-            Os.Files.TryLock(_lock.Value, lockPath);
+            _lock = Os.Files.TryLock(Path.Combine(path, LockFile));
             var parent = Path.GetDirectoryName(path)!;
             foreach (var left in Directory.EnumerateDirectories(parent, $"{TemporaryPrefix}*"))
                 if (left != path) DeleteIfLeft(left);
@@ -107,7 +105,7 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
         {
             Directory.Delete(directory, recursive: true);
         }
-        // A workload may have locked its own files, or still be writing: the rest goes with the node.
+        // A workload or a virus scanner may hold files. The rest goes with the node or the temporary files.
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
         }
@@ -148,8 +146,9 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
     {
         if (_lock is not { } held) return;
         _lock = null;
-        Delete(path);
+        // Windows deletes no open file.
         Os.Files.Close(held, path);
+        Delete(path);
     }
 
     private static FileId? IdOf(FileInfo file) =>
@@ -173,9 +172,9 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
         if (DateTime.UtcNow - Directory.GetLastWriteTimeUtc(directory) < YouthMax) return;
         try
         {
-            var held = Os.Files.OpenOrCreateFile(lockPath);
-            if (Os.Files.TryLock(held, lockPath)) Delete(directory);
+            if (Os.Files.TryLock(lockPath) is not { } held) return;
             Os.Files.Close(held, lockPath);
+            Delete(directory);
         }
         // Another user's, or another process deletes it too.
         catch (DiskFailureException)

@@ -9,7 +9,10 @@ using Hyperscale.Det.Jobs;
 namespace Hyperscale.Det.Shell.JobFiles;
 
 /// <summary>A file on this machine that travels with a job.</summary>
-internal sealed record LocalFile(JobFileRef Description, string Path);
+internal sealed record LocalFile(JobFileRef Description, string Path)
+{
+    public bool IsScriptWithCarriageReturns { get; init; }
+}
 
 /// <summary>The files beside a job file that the job uses.</summary>
 internal sealed class LocalFiles(string folder)
@@ -25,8 +28,7 @@ internal sealed class LocalFiles(string folder)
         foreach (var use in uses)
         {
             var path = Path.Combine(folder, use.Name);
-            if (Describe(use.Name, path, out var fault) is { } described)
-                found.Add(new LocalFile(described, path));
+            if (Describe(use.Name, path, out var fault) is { } file) found.Add(file);
             else faults.Add(new JobFault(use.Path, fault));
         }
 
@@ -40,6 +42,15 @@ internal sealed class LocalFiles(string folder)
                 "$",
                 $"uses files of {Size(bytes)} together; at most {Size(FileLimits.JobBytesMax)} are allowed"));
     }
+
+    /// <summary>Names the scripts that Linux would fail over, with a message that hides the reason.</summary>
+    public IEnumerable<JobNote> LineEndNotes() =>
+        from file in Found
+        where file.IsScriptWithCarriageReturns
+        select new JobNote(
+            "$",
+            $"the script {file.Description.Name} has the line ends of Windows (CRLF), so Linux and macOS "
+                + "cannot run it; save it with LF");
 
     /// <summary>The job file with its files described.</summary>
     /// <param name="described">Those that it describes itself.</param>
@@ -60,7 +71,7 @@ internal sealed class LocalFiles(string folder)
         return buffer.ToArray();
     }
 
-    private static JobFileRef? Describe(string name, string path, out string fault)
+    private static LocalFile? Describe(string name, string path, out string fault)
     {
         fault = "";
         try
@@ -70,7 +81,12 @@ internal sealed class LocalFiles(string folder)
             if (length <= FileLimits.BytesMax)
             {
                 var bytes = File.ReadAllBytes(path);
-                return new JobFileRef(name, Convert.ToHexStringLower(SHA256.HashData(bytes)), bytes.Length);
+                var hash = Convert.ToHexStringLower(SHA256.HashData(bytes));
+                return new LocalFile(new JobFileRef(name, hash, bytes.Length), path)
+                {
+                    IsScriptWithCarriageReturns = IsScript(name, bytes)
+                        && bytes.AsSpan(0, bytes.AsSpan().IndexOf((byte)'\n') + 1).EndsWith("\r\n"u8),
+                };
             }
 
             fault = $"names {path}, which has {Size(length)}; at most {Size(FileLimits.BytesMax)} are "
@@ -87,6 +103,9 @@ internal sealed class LocalFiles(string folder)
 
         return null;
     }
+
+    private static bool IsScript(string name, ReadOnlySpan<byte> bytes) =>
+        bytes.StartsWith("#!"u8) || name.EndsWith(".sh", StringComparison.OrdinalIgnoreCase);
 
     // Other systems do not tell the case of letters apart.
     private static string OtherCase(string path)

@@ -23,7 +23,7 @@ internal static class JoinTokensFile
     private const string TimeFormat = "yyyy-MM-dd'T'HH:mm:ss'Z'";
     private const string TimeGrammar = "a time in UTC such as 2030-01-31T12:00:00Z";
 
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
+    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true, NewLine = "\n" };
 
     /// <summary>The tokens; none if the file does not exist.</summary>
     /// <exception cref="ConfigException">Names every fault of the file.</exception>

@@ -23,6 +23,12 @@ public sealed record DoctorJson(
     /// file.</summary>
     public IReadOnlyList<string>? Unprotected { get; init; }
 
+    /// <summary><c>native</c> with Linux's own calls, else <c>portable</c>.</summary>
+    public string Platform { get; init; } = "";
+
+    /// <summary>How it differs from the native one, one sentence each.</summary>
+    public IReadOnlyList<string> Differences { get; init; } = [];
+
     /// <summary>What the host gives a node.</summary>
     public IReadOnlyList<HostCheckJson> Checks { get; init; } = [];
 }

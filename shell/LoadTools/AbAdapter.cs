@@ -22,7 +22,7 @@ internal sealed class AbAdapter : ToolAdapter
         // One lost connection does not end the run (-r).
         "-q", "-r", "-c", ToolRun.Text(run.Vus!.Value), "-t", run.Duration,
         "-n", ToolRun.Text(Math.Min(RequestsMax, run.Seconds * RequestsPerSecondMax)),
-        "-e", "/proc/self/fd/1",
+        "-e", run.Paths.Results,
         .. run.Spec.Arguments, WithPath(run.Spec.Url!),
     ];
 

@@ -15,7 +15,7 @@ internal sealed class ArtilleryAdapter : ToolAdapter
 
     public override IEnumerable<string> Arguments(ToolRun run) =>
     [
-        "run", "--output", ToolRun.Results,
+        "run", "--output", run.Paths.Results,
         .. run.Rate is { } rate ? ["--overrides", Phase(run, rate)] : (string[])[],
         .. run.Spec.Url is { } url ? ["--target", url] : (string[])[],
         .. run.Spec.Arguments, run.Spec.Script!,

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Platform.Linux;
+using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.LoadTools;
@@ -9,8 +9,8 @@ namespace Hyperscale.Det.Shell.LoadTools;
 /// </summary>
 internal abstract class CommandResults : IDisposable
 {
-    /// <summary>The descriptors that the command is started with.</summary>
-    public virtual int[] Descriptors => [-1, 1, 2];
+    /// <summary>Null unless the command is a load tool.</summary>
+    public virtual ToolOutput? Tool => null;
 
     public static CommandResults Of(CommandOrder order, Action<WorkloadReport> report) => order.Results switch
     {
@@ -21,8 +21,7 @@ internal abstract class CommandResults : IDisposable
         _ => throw new UnreachableException("results of nothing"),
     };
 
-    /// <summary>The command was started, or could not be.</summary>
-    public virtual void Begin()
+    public virtual void Begin(StartedCommand command)
     {
     }
 
@@ -31,21 +30,19 @@ internal abstract class CommandResults : IDisposable
     {
     }
 
-    /// <summary>Says why a command could not start, if it knows more than the system's error.</summary>
-    public virtual string? StartFault(int error) => null;
+    /// <summary>Says why a command could not start.</summary>
+    public virtual string StartFault(ProgramStartException cause) => cause.Message;
 
     /// <summary>The last report, once the whole tree has ended.</summary>
     public abstract WorkloadReport End(int exitCode);
 
-    public abstract void Dispose();
+    public virtual void Dispose()
+    {
+    }
 
     private sealed class None : CommandResults
     {
         public override WorkloadReport End(int exitCode) => new(null, exitCode, null);
-
-        public override void Dispose()
-        {
-        }
     }
 
     private sealed class OfTool(ToolRun run, Action<WorkloadReport> report) : CommandResults
@@ -53,20 +50,18 @@ internal abstract class CommandResults : IDisposable
         private readonly ResultPipe _pipe = new(run, report);
         private volatile bool _isInterrupted;
 
-        public override int[] Descriptors => _pipe.Descriptors;
+        public override ToolOutput Tool => new(run.Paths, ToolAdapter.Of(run.Spec.Tool).UsesOutput);
 
-        public override void Begin() => _pipe.Begin();
+        public override void Begin(StartedCommand command) => _pipe.Begin(command);
 
         public override void Interrupt() => _isInterrupted = true;
 
-        public override string? StartFault(int error) => error == NativeProcess.NoSuchFile
+        public override string StartFault(ProgramStartException cause) => cause.IsMissing
             ? $"{run.Name} is not installed on this worker; install it there "
                 + $"({ToolAdapter.Of(run.Spec.Tool).Install})"
-            : null;
+            : cause.Message;
 
         public override WorkloadReport End(int exitCode) => _pipe.End(exitCode, _isInterrupted);
-
-        public override void Dispose() => _pipe.Dispose();
     }
 
     /// <summary>The command runs in a directory of its own, so that no other one writes the same
@@ -95,8 +90,9 @@ internal abstract class CommandResults : IDisposable
 
         public override void Dispose()
         {
+            base.Dispose();
             if (_directory is null) return;
-            Directory.SetCurrentDirectory("/");
+            Directory.SetCurrentDirectory(_directory.Root.FullName);
             _directory.Delete(recursive: true);
         }
     }

@@ -25,7 +25,7 @@ internal sealed class JMeterAdapter : ToolAdapter
 
     public override IEnumerable<string> Arguments(ToolRun run) =>
     [
-        "-n", "-t", run.Spec.Script!, "-l", ToolRun.Results, "-j", "/proc/self/fd/2",
+        "-n", "-t", run.Spec.Script!, "-l", run.Paths.Results, "-j", run.Paths.Messages,
         $"{Save}output_format=csv", $"{Save}timestamp_format=ms", $"{Save}default_delimiter=,",
         "-Jsampleresult.timestamp.start=true",
         // Threads of plugins would keep it alive after the test.

@@ -13,7 +13,7 @@ internal sealed class K6Adapter : ToolAdapter
     public override IEnumerable<string> Arguments(ToolRun run) =>
     [
         // Not quiet: only its progress tells of iterations that were cut off.
-        "run", "--no-usage-report", "--address", "", "--out", $"csv={ToolRun.Results}",
+        "run", "--no-usage-report", "--address", "", "--out", $"csv={run.Paths.Results}",
         .. Load(run), .. Segment(run), .. run.Spec.Arguments, run.Spec.Script!,
     ];
 

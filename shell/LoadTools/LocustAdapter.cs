@@ -26,6 +26,7 @@ internal sealed class LocustAdapter : ToolAdapter
     [
         // The folder of our script can be read-only.
         "PYTHONDONTWRITEBYTECODE=1",
+        $"HYPERSCALE_RESULTS={run.Paths.Results}",
         .. run.Vus is { } vus ? [$"HYPERSCALE_VUS={vus}"] : (string[])[],
     ];
 

@@ -1,15 +1,15 @@
 using System.Diagnostics;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.LoadTools.Counts;
-using Hyperscale.Det.Shell.Platform.Linux;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.WorkloadPipe;
-using Microsoft.Win32.SafeHandles;
 
 namespace Hyperscale.Det.Shell.LoadTools;
 
 /// <summary>What the supervisor of a load tool does with the results: it reads them and the tool's messages
 /// while the tool runs, and tells the worker.</summary>
-internal sealed class ResultPipe : IDisposable
+internal sealed class ResultPipe
 {
     // A result in JSON can be one long line.
     private const int LineBytesMax = 64 * 1024 * 1024;
@@ -21,45 +21,28 @@ internal sealed class ResultPipe : IDisposable
     private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(10);
 
     private readonly ToolRun _run;
-    private readonly ToolAdapter _tool;
     private readonly Action<WorkloadReport> _report;
-    private readonly (int Reader, int Writer) _resultsPipe = NativeProcess.Pipe();
-    private readonly (int Reader, int Writer) _messagesPipe = NativeProcess.Pipe();
-    private readonly Thread[] _threads;
 
-    // Both threads use the reader and the results.
+    // All threads use the reader and the results.
     private readonly Lock _lock = new();
     private readonly ResultReader _reader;
     private readonly ToolResults _results = new();
+    private Thread[] _threads = [];
     private long _started;
 
-    public ResultPipe(ToolRun run, Action<WorkloadReport> report)
-    {
-        (_run, _tool, _report) = (run, ToolAdapter.Of(run.Spec.Tool), report);
-        _reader = _tool.NewReader(run);
-        _threads =
-        [
-            new Thread(ReadResults) { IsBackground = true, Name = "results" },
-            new Thread(ReadMessages) { IsBackground = true, Name = "messages" },
-        ];
-    }
-
-    /// <summary>The descriptors of the tool.</summary>
-    public int[] Descriptors =>
-    [
-        -1, _tool.UsesOutput ? _resultsPipe.Writer : _messagesPipe.Writer, _messagesPipe.Writer,
-        _resultsPipe.Writer,
-    ];
+    public ResultPipe(ToolRun run, Action<WorkloadReport> report) =>
+        (_run, _report, _reader) = (run, report, ToolAdapter.Of(run.Spec.Tool).NewReader(run));
 
     private Duration Elapsed => new((long)Stopwatch.GetElapsedTime(_started).TotalNanoseconds);
 
-    /// <summary>The tool has its descriptors, or could not start.</summary>
-    public void Begin()
+    public void Begin(StartedCommand tool)
     {
-        NativeProcess.Close(_resultsPipe.Writer);
-        NativeProcess.Close(_messagesPipe.Writer);
         _started = Stopwatch.GetTimestamp();
-        foreach (var thread in _threads) thread.Start();
+        _threads =
+        [
+            .. tool.Results.Select(input => Follow("results", input, ReadResults)),
+            .. tool.Messages.Select(input => Follow("messages", input, ReadMessages)),
+        ];
     }
 
     /// <summary>All numbers, and how the tool has ended.</summary>
@@ -77,18 +60,20 @@ internal sealed class ResultPipe : IDisposable
         return new WorkloadReport(Numbers(review.Ran), exitCode, fault);
     }
 
-    /// <summary>Once the threads read the pipes, the threads close them.</summary>
-    public void Dispose()
+    private static Thread Follow(string name, Stream input, Action<Stream, Stream> read)
     {
-        if (_started != 0) return;
-        NativeProcess.Close(_resultsPipe.Reader);
-        NativeProcess.Close(_messagesPipe.Reader);
+        var thread = new Thread(() =>
+        {
+            using var output = Os.Process.OpenOutput();
+            using (input) read(input, output);
+        })
+        { IsBackground = true, Name = name };
+        thread.Start();
+        return thread;
     }
 
-    private void ReadResults()
+    private void ReadResults(Stream input, Stream output)
     {
-        using var input = new FileStream(new SafeFileHandle(_resultsPipe.Reader, true), FileAccess.Read, 0);
-        using var output = OwnOutput();
         var (lines, told) = (new LineReader(input, LineBytesMax), _started);
         while (lines.TryRead(out var line))
         {
@@ -105,10 +90,8 @@ internal sealed class ResultPipe : IDisposable
         lock (_lock) _results.Refuse($"a line of results has over {lines.LengthMax} bytes");
     }
 
-    private void ReadMessages()
+    private void ReadMessages(Stream input, Stream output)
     {
-        using var input = new FileStream(new SafeFileHandle(_messagesPipe.Reader, true), FileAccess.Read, 0);
-        using var output = OwnOutput();
         var lines = new LineReader(input, MessageBytesMax) { SplitsLongLines = true };
         while (lines.TryRead(out var line))
         {
@@ -118,9 +101,7 @@ internal sealed class ResultPipe : IDisposable
         }
     }
 
-    private static FileStream OwnOutput() => new(new SafeFileHandle(1, false), FileAccess.Write, 0);
-
-    private static void Show(FileStream output, ReadOnlySpan<byte> line)
+    private static void Show(Stream output, ReadOnlySpan<byte> line)
     {
         try
         {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.LoadTools.Counts;
+using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.LoadTools;
@@ -18,7 +19,7 @@ internal abstract class ToolAdapter
     /// <summary>The command that installs it, or where it says how.</summary>
     public abstract string Install { get; }
 
-    /// <summary>Whether it writes its results to its output, and not to <see cref="ToolRun.Results"/>.
+    /// <summary>Whether it writes its results to its output, and not only to <see cref="ToolRun.Paths"/>.
     /// </summary>
     public virtual bool UsesOutput => false;
 
@@ -41,6 +42,9 @@ internal abstract class ToolAdapter
     public abstract ResultReader NewReader(ToolRun run);
 
     public static ToolAdapter Of(LoadTool tool) => All[(int)tool];
+
+    /// <summary>The tool's program, where a worker would find it; null if it is not in PATH.</summary>
+    public static string? Find(LoadTool tool) => ProgramSearch.Find(ToolRules.Of(tool).Name);
 }
 
 /// <summary>Reads results line by line.</summary>

@@ -19,6 +19,7 @@ internal sealed class WrkAdapter : ToolAdapter
 
     public override IEnumerable<string> Environment(ToolRun run) =>
     [
+        $"HYPERSCALE_RESULTS={run.Paths.Results}",
         $"HYPERSCALE_VUS={run.Option("-c", "--connections") ?? ToolRun.Text(run.Vus!.Value)}",
         .. run.Spec.Script is { } script ? [$"HYPERSCALE_SCRIPT={script}"] : (string[])[],
     ];

@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Shell.Platform.Linux;
@@ -8,6 +9,7 @@ namespace Hyperscale.Det.Shell.Resources;
 /// <remarks>A process that may write to another group can move itself there: one that runs as root anywhere,
 /// another one wherever its user was given a group. It is then neither counted nor held back; with its tree
 /// it is ended nevertheless, by its descent or its session.</remarks>
+[SupportedOSPlatform("linux")]
 internal sealed class CgroupEnforcer : IResourceEnforcer
 {
     // What does not go within half a second is left to the next worker.
@@ -112,6 +114,7 @@ internal interface ICgroupKind
 }
 
 /// <summary>A tree in a control group.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed class CgroupTree(ICgroupKind kind, string name, int root, bool holdsRoot) : IHeldTree
 {
     // A group counts what its processes took while they were in it: to be read before anything else.

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.Versioning;
 using System.Text;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Shell.Platform.Linux;
@@ -7,6 +8,7 @@ namespace Hyperscale.Det.Shell.Resources;
 
 /// <summary>Files of control groups. What the kernel does not allow is an <see cref="IOException"/> or an
 /// <see cref="UnauthorizedAccessException"/>.</summary>
+[SupportedOSPlatform("linux")]
 internal static class CgroupFiles
 {
     /// <summary>Looks at a group that is to freeze, a millisecond or so apart.</summary>

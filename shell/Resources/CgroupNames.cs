@@ -1,11 +1,13 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.Versioning;
 using Hyperscale.Det.Shell.Platform.Linux;
 
 namespace Hyperscale.Det.Shell.Resources;
 
 /// <summary>The names of groups that workers make, which tell whose they are, and the removal of what nobody
 /// owns any more.</summary>
+[SupportedOSPlatform("linux")]
 internal static class CgroupNames
 {
     public const string Prefix = "hyperscale-";
@@ -83,6 +85,7 @@ internal static class CgroupNames
 }
 
 /// <summary>Groups that could not be removed yet, each tried again from time to time.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed class CgroupLeftovers
 {
     // A group with processes that cannot be ended stays for as long as they do.

@@ -1,8 +1,11 @@
+using System.Runtime.Versioning;
+
 namespace Hyperscale.Det.Shell.Resources;
 
 /// <summary>Where this process is in one hierarchy of control groups, as files show it.</summary>
 /// <param name="Mount">Top of what can be seen of the hierarchy.</param>
 /// <param name="Own">This process's group, at or below <paramref name="Mount"/>.</param>
+[SupportedOSPlatform("linux")]
 internal sealed record CgroupPlace(string Mount, string Own)
 {
     /// <summary>The group and those around it, up to the top.</summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.Versioning;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Shell.Platform.Linux;
 
@@ -6,6 +7,7 @@ namespace Hyperscale.Det.Shell.Resources;
 
 /// <summary>Control groups of version 1: cpu for quotas, cpuacct and memory to count, freezer to kill at one
 /// stroke, pids against fork storms.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed class CgroupV1 : ICgroupKind
 {
     private const int PeriodMicroseconds = 100_000;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.Versioning;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Shell.Platform.Linux;
 
@@ -11,6 +12,7 @@ namespace Hyperscale.Det.Shell.Resources;
 /// leaves the group as it is.</remarks>
 /// <param name="find">Where this process is; null in no hierarchy.</param>
 /// <param name="controllers">That groups of trees are to have.</param>
+[SupportedOSPlatform("linux")]
 internal sealed class CgroupV2(Func<CgroupPlace?> find, IReadOnlyList<string> controllers) : ICgroupKind
 {
     private const int PeriodMicroseconds = 100_000;

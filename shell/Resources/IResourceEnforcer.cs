@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Shell.Resources;
 /// decides.</summary>
 public interface IResourceEnforcer : IDisposable
 {
-    /// <summary>For reports: <c>cgroup-v2</c>, <c>cgroup-v1</c> or <c>proc</c>.</summary>
+    /// <summary>For reports: <c>cgroup-v2</c>, <c>cgroup-v1</c>, <c>proc</c> or <c>portable</c>.</summary>
     string Name { get; }
 
     /// <summary>Takes a tree whose root has started nothing so far.</summary>
@@ -28,6 +28,11 @@ public interface IResourceEnforcer : IDisposable
 /// once it has started, is.</remarks>
 public interface IHeldTree : IDisposable
 {
+    /// <summary>Names the command that the root has started, for an enforcer that cannot find it.</summary>
+    void Add(int command)
+    {
+    }
+
     /// <summary>What the tree uses, as of the last refresh; null when it could not be read.</summary>
     TreeReading? Read(Instant at);
 

@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Shell.Platform.Linux;
@@ -11,6 +12,7 @@ namespace Hyperscale.Det.Shell.Resources;
 /// while they live; where several have, to each of them, as each is to end. What had started before the root
 /// belongs to whoever else is in this process, and what that starts in a session of its own while a tree is
 /// there cannot be told from an orphan.</remarks>
+[SupportedOSPlatform("linux")]
 internal sealed class ProcEnforcer : IResourceEnforcer
 {
     public const string Kind = "proc";
@@ -49,6 +51,7 @@ internal sealed class ProcEnforcer : IResourceEnforcer
 }
 
 /// <summary>A tree whose members are found by looking at all processes.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed class ProcTree(int root, bool holdsRoot, Action<ProcTree> forget) : IHeldTree
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);

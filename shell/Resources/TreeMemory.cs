@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Hyperscale.Det.Shell.Platform.Linux;
 
 namespace Hyperscale.Det.Shell.Resources;
@@ -7,6 +8,7 @@ namespace Hyperscale.Det.Shell.Resources;
 /// <remarks>The kernel tells quickly what a process has mapped, and slowly how much of that it shares. Shares
 /// are measured at most a twentieth of the time. Until the next time, what a process has allocated since
 /// counts in full, and what it has in common with others counts as it did when they were measured.</remarks>
+[SupportedOSPlatform("linux")]
 internal sealed class TreeMemory(TimeProvider time, string proc = "/proc")
 {
     private const int PauseFactor = 20;

@@ -24,7 +24,7 @@ internal static class SecretFile
                 isSecret ? Owner : Owner | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
         try
         {
-            using (var writer = new StreamWriter(draft, options)) writer.WriteLine(text);
+            using (var writer = new StreamWriter(draft, options)) writer.Write($"{text}\n");
             Os.Files.KeepOwner(draft, path);
             File.Move(draft, path, mayReplace);
         }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.Versioning;
 using Hyperscale.Det.Shell.Client;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Json;
@@ -30,8 +31,7 @@ internal static class HostChecks
     {
         var checks = new List<HostCheckJson>();
         if (node is { DataDirectory.Length: > 0 }) checks.AddRange(Disk(node.DataDirectory));
-        checks.Add(OpenFiles());
-        checks.Add(OutgoingPorts());
+        if (OperatingSystem.IsLinux()) checks.AddRange(OpenFiles(), OutgoingPorts());
         foreach (var address in new[] { node?.Listen, node?.HttpListen })
             if (address is { Port: > 0 }) checks.Add(Listen(address));
         if (node?.Tls is not null) checks.Add(Certificate(node));
@@ -82,6 +82,7 @@ internal static class HostChecks
         }
     }
 
+    [SupportedOSPlatform("linux")]
     private static HostCheckJson OpenFiles()
     {
         var line = Array.Find(
@@ -99,6 +100,7 @@ internal static class HostChecks
                 : null);
     }
 
+    [SupportedOSPlatform("linux")]
     private static HostCheckJson OutgoingPorts()
     {
         var range = File.ReadAllText("/proc/sys/net/ipv4/ip_local_port_range")

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Text;
 using Hyperscale.Det.Nodes;
@@ -11,6 +12,7 @@ namespace Hyperscale.Det.Shell.Serving;
 /// <remarks>It is an abstract Unix socket, so it needs no file and ends with the process. The node sends its
 /// id and reads one byte, the order. It then sends a line whenever what is left changes. An empty line says
 /// that no load runs. Only root and the node's user are obeyed, who could end the process as well.</remarks>
+[SupportedOSPlatform("linux")]
 internal sealed partial class LoadStopSocket : IAsyncDisposable
 {
     /// <summary>Longer than a manager waits for a worker that does not answer.</summary>

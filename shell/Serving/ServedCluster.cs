@@ -2,6 +2,7 @@ using System.Net;
 using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Shell.Cluster;
 using Hyperscale.Det.Shell.Config;
+using Hyperscale.Det.Shell.Disk;
 using Hyperscale.Det.Shell.Http;
 
 namespace Hyperscale.Det.Shell.Serving;
@@ -56,14 +57,7 @@ internal sealed class ServedCluster : IAsyncDisposable
     /// <summary>Removes data that nobody wants to keep; the nodes are not asked and may fail.</summary>
     public void DropData()
     {
-        try
-        {
-            if (_isTemporary) Directory.Delete(_cluster.DataDirectory, recursive: true);
-        }
-        catch (IOException)
-        {
-            // Something wrote in between; the process ends all the same.
-        }
+        if (_isTemporary) JobFileDirectory.Delete(_cluster.DataDirectory);
     }
 
     public async ValueTask DisposeAsync()

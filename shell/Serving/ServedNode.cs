@@ -32,7 +32,7 @@ internal sealed class ServedNode : IAsyncDisposable
     }
 
     /// <summary>Null on gates.</summary>
-    private LoadStopSocket? LoadStop { get; init; }
+    private IAsyncDisposable? LoadStop { get; init; }
 
     /// <summary>Where the node serves HTTP; null if it does not.</summary>
     public string? Url => _api?.Url;
@@ -48,6 +48,7 @@ internal sealed class ServedNode : IAsyncDisposable
             ? AccessTokens.Open(file, TimeProvider.System, logger)
             : null;
         WarnOfCommands(settings, logger);
+        if (!Os.IsNative) ShellLog.NodeIsPortable(logger, settings.Id);
         var metrics = new MetricsRegistry();
         RunningNode? node = null;
         try
@@ -70,7 +71,9 @@ internal sealed class ServedNode : IAsyncDisposable
                 : null;
             return new ServedNode(metrics, node, api, settings.Settings.Drain.Timeout)
             {
-                LoadStop = settings.Role == NodeRole.Gate ? null : LoadStopSocket.Open(node, logger),
+                LoadStop = settings.Role != NodeRole.Gate && OperatingSystem.IsLinux()
+                    ? LoadStopSocket.Open(node, logger)
+                    : null,
             };
         }
         catch

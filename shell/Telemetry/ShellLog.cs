@@ -130,6 +130,10 @@ public static partial class ShellLog
         "{Node}: the commands of jobs run as root; set commands.user in its node file to name another user")]
     public static partial void CommandsAreRoots(ILogger logger, NodeId node);
 
+    [LoggerMessage(303, LogLevel.Warning,
+        "{Node}: HYPERSCALE_PLATFORM=portable is for tests; with it, a power failure can lose stored jobs")]
+    public static partial void NodeIsPortable(ILogger logger, NodeId node);
+
     [LoggerMessage(47, LogLevel.Information,
         "{Node}: records its inputs in {File}; the file contains jobs with their secrets")]
     public static partial void JournalOpened(ILogger logger, NodeId node, string file);

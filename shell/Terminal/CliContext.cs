@@ -18,8 +18,10 @@ public sealed record CliContext(
     /// <summary>The context of this process.</summary>
     public static CliContext OfProcess()
     {
+        if (OperatingSystem.IsWindows()) WindowsConsole.UseUnicode();
         var term = Environment.GetEnvironmentVariable("TERM");
-        var isTerminal = !Console.IsOutputRedirected && term is not "dumb";
+        var isTerminal = !Console.IsOutputRedirected && term is not "dumb"
+            && (!OperatingSystem.IsWindows() || WindowsConsole.TryUseAnsi());
         var hasColors = isTerminal
             && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR"));
         return new CliContext(

@@ -27,11 +27,13 @@ internal sealed class DatagramSocket(
     private long? _logged;
 
     /// <summary>A socket at any free port, for a node that nobody needs to find.</summary>
-    public static Socket Unbound()
+    public static Socket Unbound(bool isLocal)
     {
-        var socket = new Socket(SocketType.Dgram, ProtocolType.Udp);
-        var isFour = socket.AddressFamily == AddressFamily.InterNetwork;
-        socket.Bind(new IPEndPoint(isFour ? IPAddress.Any : IPAddress.IPv6Any, 0));
+        var socket = isLocal
+            ? new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp)
+            : new Socket(SocketType.Dgram, ProtocolType.Udp);
+        var any = socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any;
+        socket.Bind(new IPEndPoint(isLocal ? IPAddress.Loopback : any, 0));
         return socket;
     }
 

@@ -76,7 +76,8 @@ public sealed class PeerTransport : IPeerTransport, IAsyncDisposable
         }
 
         _datagrams = new DatagramSocket(
-            parts.Listener?.Datagrams ?? DatagramSocket.Unbound(), parts.Topology.ClusterId,
+            parts.Listener?.Datagrams ?? DatagramSocket.Unbound(parts.Options.IsLocal),
+            parts.Topology.ClusterId,
             new PeerEndPoints(parts.Addresses, parts.Time, Dns.GetHostAddressesAsync), _context);
     }
 

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Runtime.Versioning;
 
 namespace Hyperscale.Det.Shell.Transport;
 
@@ -11,6 +12,13 @@ internal static class SocketSettings
     public static void Apply(Socket socket, TransportOptions options)
     {
         socket.NoDelay = true;
+        // Elsewhere all nodes are in one process, and no network is between them.
+        if (OperatingSystem.IsLinux()) LimitSilence(socket, options);
+    }
+
+    [SupportedOSPlatform("linux")]
+    private static void LimitSilence(Socket socket, TransportOptions options)
+    {
         // So a connection with nothing to send also has something to confirm.
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);

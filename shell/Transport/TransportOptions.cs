@@ -38,6 +38,10 @@ public sealed record TransportOptions(
         KeepMax: TimeSpan.FromSeconds(2),
         FlushWithin: TimeSpan.FromSeconds(1));
 
+    /// <summary>Whether all peers are at 127.0.0.1. Then no port is open to the network, so a laptop's
+    /// firewall asks nothing.</summary>
+    public bool IsLocal { get; init; }
+
     /// <inheritdoc cref="LinkTimes.SilenceMax"/>
     public TimeSpan SilenceMax => SilenceOf(WorkerLease);
 

@@ -1,6 +1,8 @@
 using System.Globalization;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.WorkloadPipe;
 
@@ -20,11 +22,11 @@ internal sealed record ToolRun(
     int Cores,
     WorkflowPart Part)
 {
-    /// <summary>Where a tool writes what it has measured: a pipe to its supervisor.</summary>
-    public const string Results = "/proc/self/fd/3";
-
     private const int ConnectionsMax = 4096;
     private const int RateOfConnection = 10;
+
+    /// <summary>Where the tool writes what it has measured, and its log.</summary>
+    public ToolPaths Paths { get; init; } = Os.Children.NewToolPaths();
 
     public string Name => ToolRules.Of(Spec.Tool).Name;
 

@@ -2,18 +2,15 @@ using System.Buffers.Binary;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Hyperscale.Det.Shell.Platform;
-using Microsoft.Win32.SafeHandles;
 
 namespace Hyperscale.Det.Shell.WorkloadPipe;
 
-/// <summary>A workload process's two pipes to its worker: orders come in on descriptor 0, reports leave on
-/// descriptor 3.</summary>
+/// <summary>A workload process's two pipes to its worker: orders come in, and reports leave.</summary>
 /// <remarks>First come the lease's end and an order in length-prefixed JSON. Each later order is one byte; a
 /// renewed lease has its end behind it. That the pipe ends means that the worker is gone, however it
 /// died.</remarks>
 internal sealed class WorkloadControl : IDisposable
 {
-    public const int ReportDescriptor = 3;
     public const byte Terminate = (byte)'T';
     public const byte Kill = (byte)'K';
     public const byte HoldRamp = (byte)'H';
@@ -23,11 +20,10 @@ internal sealed class WorkloadControl : IDisposable
     private const int PrefixBytes = sizeof(long) + sizeof(int);
     private const int OrderBytesMax = 64 * 1024 * 1024;
 
-    private readonly FileStream _orders = new(new SafeFileHandle(0, true), FileAccess.Read, 0);
-    private readonly FileStream _reports =
-        new(new SafeFileHandle(ReportDescriptor, true), FileAccess.Write, 0);
+    private readonly Stream _orders;
+    private readonly Stream _reports;
 
-    public WorkloadControl() => Os.Process.KeepFromChildren(ReportDescriptor);
+    public WorkloadControl() => (_orders, _reports) = Os.Process.OpenWorkerPipes();
 
     /// <summary>Until when this process may make load.</summary>
     public WorkloadLease Lease { get; } = new(WorkloadLease.Endless);

@@ -25,6 +25,10 @@ internal sealed record WorkloadReport(WorkloadNumbers? Numbers, int? ExitCode, s
     /// for any other workload.</summary>
     public byte[]? Values { get; init; }
 
+    /// <summary>The process of the command, where the worker cannot find it. Such a report has nothing else.
+    /// </summary>
+    public int? CommandId { get; init; }
+
     public byte[] ToLine() =>
         [.. JsonSerializer.SerializeToUtf8Bytes(this, WorkloadJson.Default.WorkloadReport), (byte)'\n'];
 
@@ -48,7 +52,7 @@ internal sealed record WorkloadReport(WorkloadNumbers? Numbers, int? ExitCode, s
         }
 
         if (report?.Fault is { } fault) report = report with { Fault = JobLimits.Clip(fault) };
-        if (report is { Numbers: null, ExitCode: null, Fault: null }) report = null;
+        if (report is { Numbers: null, ExitCode: null, Fault: null, CommandId: null }) report = null;
         if (report is null) error = "neither numbers nor an exit code nor a fault";
         return report is not null;
     }

@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Globalization;
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using Hyperscale.Det.JobCodec;
@@ -8,7 +7,6 @@ using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.LoadTools;
-using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
@@ -20,12 +18,17 @@ internal static class WorkloadOrders
     // The runtime's settings for our processes. None of the user's reach them, as load would be measured with
     // another collector, compiler or thread pool on each machine. A command of the user's gets the user's.
     private static readonly string[] RuntimeSettings =
-        ["DOTNET_gcServer=0", "DOTNET_gcConcurrent=0", "DOTNET_TieredPGO=0", "DOTNET_EnableDiagnostics=0"];
+    [
+        "DOTNET_gcServer=0", "DOTNET_gcConcurrent=0", "DOTNET_TieredPGO=0", "DOTNET_EnableDiagnostics=0",
+        // A portable socket only notes the time, which needs no second thread.
+        "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS=1",
+    ];
 
     private static readonly string[] RuntimePrefixes = ["DOTNET_", "COMPlus_", "CORECLR_"];
 
-    // Where the runtime is and which version may be taken: without these, some machines find none.
-    private static readonly string[] RuntimePlaces = ["DOTNET_ROOT", "DOTNET_ROLL_FORWARD"];
+    // Without these, some machines find no runtime, and Wine cannot run it.
+    private static readonly string[] RuntimePlaces =
+        ["DOTNET_ROOT", "DOTNET_ROLL_FORWARD", "DOTNET_EnableWriteXorExecute"];
 
     private static readonly string[] KeptNames = ["PATH", "HOME", "LANG", "TZ"];
 
@@ -84,14 +87,6 @@ internal static class WorkloadOrders
     /// <summary>The environment of our own processes.</summary>
     public static IReadOnlyList<string> OwnEnvironment() =>
         [.. Inherited().Where(variable => !IsRuntimeSetting(variable)), .. RuntimeSettings];
-
-    /// <summary>Says why a program could not be started.</summary>
-    public static string StartFault(string program, int error) => error switch
-    {
-        NativeProcess.NoSuchFile => $"command not found: {program}",
-        NativeProcess.AccessDenied => $"command not executable: {program}",
-        _ => $"command could not be started: {program}: {Marshal.GetPInvokeErrorMessage(error)}",
-    };
 
     /// <param name="index">Of the workflow in its job.</param>
     /// <param name="datacenter">Which of the job's datacenters this is.</param>

@@ -7,11 +7,10 @@ using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Disk;
 using Hyperscale.Det.Shell.Platform;
-using Hyperscale.Det.Shell.Platform.Linux;
+using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.Resources;
 using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Slo;
-using Microsoft.Win32.SafeHandles;
 
 namespace Hyperscale.Det.Shell.Workloads;
 
@@ -20,8 +19,11 @@ namespace Hyperscale.Det.Shell.Workloads;
 /// it, which the kernel's parent death signal needs; the other one reads its output.</remarks>
 internal sealed class WorkloadProcess
 {
-    // How long a process of ours may take to end its tree before the worker does it.
-    private static readonly TimeSpan KillGrace = TimeSpan.FromMilliseconds(300);
+    public const string Escaped = "a process left the workload's process tree and may still run";
+
+    // How long a process of ours may take to end its tree before the worker does it. A portable supervisor
+    // kills parents first, so nobody would find their children if it were killed meanwhile.
+    private static readonly TimeSpan KillGrace = TimeSpan.FromMilliseconds(Os.IsNative ? 300 : 4000);
 
     // A process that runs as another user, or is stuck in the kernel, would be waited for without end.
     private static readonly TimeSpan SweepMax = TimeSpan.FromSeconds(5);
@@ -42,12 +44,13 @@ internal sealed class WorkloadProcess
     // Whoever kills has it, and the end for as long as it takes to reap the root: while a kill is at work,
     // the root's id is to name nobody else. Never waited for while holding the other one.
     private readonly Lock _killing = new();
-    private FileStream? _control;
+
+    // Null before its start, and once it is reaped.
+    private IWorkloadChild? _child;
     private IHeldTree? _tree;
     private ThrottleOrder? _throttle;
     private bool _isRampHeld;
     private long _leaseEnd = WorkloadLease.Endless;
-    private int _pid;
 
     // Nothing is told before the first order, which the process could not tell from its length.
     private bool _isOrdered;
@@ -97,7 +100,7 @@ internal sealed class WorkloadProcess
         {
             _isTerminated = true;
             _isKilled |= signal == WorkloadSignal.Kill;
-            if (_pid != 0) PassOn(signal);
+            if (_child is not null) PassOn(signal);
         }
     }
 
@@ -117,8 +120,7 @@ internal sealed class WorkloadProcess
         {
             _isRampHeld = isHeld;
             // One that has ended has closed its pipe.
-            if (!_isOrdered || _pid == 0) return;
-            Tell([isHeld ? WorkloadControl.HoldRamp : WorkloadControl.ResumeRamp]);
+            if (_isOrdered) _child?.Tell([isHeld ? WorkloadControl.HoldRamp : WorkloadControl.ResumeRamp]);
         }
     }
 
@@ -128,7 +130,7 @@ internal sealed class WorkloadProcess
         lock (_lock)
         {
             _leaseEnd = until;
-            if (_isOrdered && _pid != 0) Tell(WorkloadControl.LeaseUntil(until));
+            if (_isOrdered) _child?.Tell(WorkloadControl.LeaseUntil(until));
         }
     }
 
@@ -151,6 +153,10 @@ internal sealed class WorkloadProcess
             if (_fault is null && (_workflow.Files.Count > 0 || (isCommand && _rules.Commands is not null)))
                 directory = _files!.MakeWorkDirectory(_workflow.Files, areCopies: isCommand, user);
             if (_fault is null) RunProcess(directory);
+        }
+        catch (ProgramStartException e)
+        {
+            _fault = e.Message;
         }
         // Whatever kept us from running it, the node must learn that this attempt has ended.
         catch (Exception e)
@@ -175,35 +181,15 @@ internal sealed class WorkloadProcess
     private void RunProcess(string? directory)
     {
         var (mode, order) = WorkloadOrders.For(_attempt, _workflow, directory, _rules);
-        var (orders, control) = NativeProcess.Pipe();
-        var (output, outputWriter) = NativeProcess.Pipe();
-        var (reports, reportWriter) = NativeProcess.Pipe();
-        using var controlStream = new FileStream(new SafeFileHandle(control, true), FileAccess.Write, 0);
-        using var reportStream = new FileStream(new SafeFileHandle(reports, true), FileAccess.Read, 0);
-        var outputStream = new FileStream(new SafeFileHandle(output, true), FileAccess.Read, 0);
-        var pid = Spawn.Start(
-            [_program.Path, .. _program.Arguments, mode],
-            WorkloadOrders.OwnEnvironment(),
-            [orders, outputWriter, outputWriter, reportWriter],
-            NativeProcess.SetSession,
-            out var error);
-        NativeProcess.Close(orders);
-        NativeProcess.Close(outputWriter);
-        NativeProcess.Close(reportWriter);
-        if (pid == 0)
-        {
-            outputStream.Dispose();
-            _fault = WorkloadOrders.StartFault(_program.Path, error);
-            return;
-        }
-
-        var outputReader = new Thread(() => ReadOutput(outputStream)) { IsBackground = true };
+        using var child = Os.Children.StartWorkload(
+            [_program.Path, .. _program.Arguments, mode], WorkloadOrders.OwnEnvironment());
+        var outputReader = new Thread(() => ReadOutput(child.Output)) { IsBackground = true };
         outputReader.Start();
         var exitCode = 0;
         try
         {
-            Attach(pid, controlStream, order);
-            ReadReports(reportStream);
+            Attach(child, order);
+            ReadReports(child.Reports);
         }
         catch (Exception e)
         {
@@ -212,35 +198,33 @@ internal sealed class WorkloadProcess
         }
         finally
         {
-            exitCode = End(pid);
+            exitCode = End(child);
         }
 
         // Everyone who could write has ended; only a process that slipped out of the tree can hold it open.
         var isOver = outputReader.Join(TimeSpan.FromSeconds(1));
         Judge(exitCode);
         if (!_isEmpty) AddFault("a process of the workload could not be killed");
-        else if (!isOver) AddFault("a process left the workload's process tree and may still run");
+        else if (!isOver) AddFault(Escaped);
     }
 
-    private void Attach(int pid, FileStream control, byte[] order)
+    private void Attach(IWorkloadChild child, byte[] order)
     {
         // Before the order: whatever the process starts is in the tree from its first moment on.
-        var tree = _enforcer.Hold(pid, _holdsRoot, _memoryLimit);
+        var tree = _enforcer.Hold(child.Id, _holdsRoot, _memoryLimit);
         lock (_lock)
         {
-            (_pid, _control, _tree) = (pid, control, tree);
+            (_child, _tree) = (child, tree);
             if (_throttle is not null) _tree.Throttle(_throttle);
             WorkloadControl.SetLease(order, _leaseEnd);
         }
 
-        Tell(order);
-        // A process that stands still reads nothing, and the worker must not wait for it.
-        NativeProcess.WriteWithoutWaiting((int)control.SafeFileHandle.DangerousGetHandle());
+        child.Order(order);
         lock (_lock)
         {
             _isOrdered = true;
-            Tell(WorkloadControl.LeaseUntil(_leaseEnd));
-            if (_isRampHeld) Tell([WorkloadControl.HoldRamp]);
+            child.Tell(WorkloadControl.LeaseUntil(_leaseEnd));
+            if (_isRampHeld) child.Tell([WorkloadControl.HoldRamp]);
             if (_isTerminated) PassOn(_isKilled ? WorkloadSignal.Kill : WorkloadSignal.Terminate);
         }
     }
@@ -249,20 +233,7 @@ internal sealed class WorkloadProcess
     {
         if (signal == WorkloadSignal.Kill) _ = KillAsync();
         if (!_isOrdered) return;
-        Tell([signal == WorkloadSignal.Kill ? WorkloadControl.Kill : WorkloadControl.Terminate]);
-    }
-
-    private void Tell(byte[] bytes)
-    {
-        try
-        {
-            _control!.Write(bytes);
-        }
-        // It has ended already, and the thread that reads its reports is about to learn so; or it has stood
-        // still for hours. An order that did not arrive shows as an end without numbers.
-        catch (IOException)
-        {
-        }
+        _child!.Tell([signal == WorkloadSignal.Kill ? WorkloadControl.Kill : WorkloadControl.Terminate]);
     }
 
     // The process kills its tree itself, unless it was stopped, killed or hangs.
@@ -273,10 +244,10 @@ internal sealed class WorkloadProcess
         if (!_killing.TryEnter()) return;
         try
         {
-            int pid;
+            IWorkloadChild? child;
             IHeldTree? tree;
-            lock (_lock) (pid, tree) = (_pid, _tree);
-            if (pid != 0) KillTree(pid, tree);
+            lock (_lock) (child, tree) = (_child, _tree);
+            if (child is not null) KillTree(child, tree);
         }
         finally
         {
@@ -284,24 +255,24 @@ internal sealed class WorkloadProcess
         }
     }
 
-    private static void KillTree(int pid, IHeldTree? tree)
+    private static void KillTree(IWorkloadChild child, IHeldTree? tree)
     {
         try
         {
             // Descendants first: they can be told apart only while their ancestor lives.
             tree?.Kill();
-            ProcessTree.KillAndReap(pid);
+            child.KillDescendants();
         }
         finally
         {
-            NativeProcess.Signal(pid, NativeProcess.SignalKill);
+            child.Kill();
         }
     }
 
-    private bool Sweep(int pid)
+    private bool Sweep(IWorkloadChild child)
     {
         var started = Stopwatch.GetTimestamp();
-        while ((_tree?.Kill() ?? 0) + ProcessTree.KillAndReap(pid) > 0)
+        while ((_tree?.Kill() ?? 0) + child.KillDescendants() > 0)
         {
             if (Stopwatch.GetElapsedTime(started) > SweepMax) return false;
             Thread.Sleep(1);
@@ -310,17 +281,17 @@ internal sealed class WorkloadProcess
         return true;
     }
 
-    private int End(int pid)
+    private int End(IWorkloadChild child)
     {
         // The reports have ended, so the process has, or it is garbled and must.
         if (_exitCode is null && _fault is not null)
         {
-            lock (_killing) KillTree(pid, _tree);
+            lock (_killing) KillTree(child, _tree);
         }
 
-        NativeProcess.AwaitEnd(pid);
+        child.AwaitEnd();
         // Not yet reaped, its id names nobody else: what is left of its session can be found by it.
-        _isEmpty = Sweep(pid);
+        _isEmpty = Sweep(child);
         _end = _tree?.ReadEnd();
         int exitCode;
         IHeldTree? tree;
@@ -328,8 +299,8 @@ internal sealed class WorkloadProcess
         {
             lock (_lock)
             {
-                _ = NativeProcess.Reap(pid, out exitCode);
-                (_pid, tree, _tree) = (0, _tree, null);
+                exitCode = child.Reap();
+                (_child, tree, _tree) = (null, _tree, null);
             }
         }
 
@@ -338,7 +309,8 @@ internal sealed class WorkloadProcess
     }
 
     // What is still there counts whatever else is wrong.
-    private void AddFault(string fault) => _fault = _fault is null ? fault : $"{_fault}; {fault}";
+    private void AddFault(string fault) =>
+        _fault = _fault is null || _fault == fault ? fault : $"{_fault}; {fault}";
 
     // After its output was read to the end, which tells best why there is no result.
     private void Judge(int exitCode)
@@ -359,6 +331,12 @@ internal sealed class WorkloadProcess
                 return;
             }
 
+            if (report.CommandId is { } command)
+            {
+                _tree!.Add(command);
+                continue;
+            }
+
             _stats = load?.Stats ?? _stats;
             var recent = load?.Recent ?? LatencyDigest.Empty;
             (_exitCode, _fault, _isOutOfLease) = (report.ExitCode, report.Fault, report.IsOutOfLease);
@@ -374,7 +352,7 @@ internal sealed class WorkloadProcess
         if (lines.IsBroken) _fault = $"the workload's process sent a line of over {lines.LengthMax} bytes";
     }
 
-    private void ReadOutput(FileStream output)
+    private void ReadOutput(Stream output)
     {
         using (output)
         {

@@ -11,6 +11,8 @@ public sealed record WorkloadProgram(string Path)
 
     private const string Name = "hyperscale";
 
+    private static readonly string Ending = OperatingSystem.IsWindows() ? ".exe" : "";
+
     /// <summary>The running file, or the one beside this assembly when another program hosts it.</summary>
     public static readonly WorkloadProgram Own = Find(Environment.ProcessPath!);
 
@@ -20,13 +22,16 @@ public sealed record WorkloadProgram(string Path)
     private static WorkloadProgram Find(string running)
     {
         // Compiled to one native file, it is this program under any name.
-        if (!RuntimeFeature.IsDynamicCodeSupported || System.IO.Path.GetFileName(running) == Name)
+        if (!RuntimeFeature.IsDynamicCodeSupported || Is(running, Name))
             return new WorkloadProgram(running);
         var beside = System.IO.Path.Combine(AppContext.BaseDirectory, Name);
-        if (File.Exists(beside)) return new WorkloadProgram(beside);
+        if (File.Exists(beside + Ending)) return new WorkloadProgram(beside + Ending);
         // The package of a tool has only the assembly, and 'dotnet' runs it.
-        return System.IO.Path.GetFileName(running) == "dotnet"
+        return Is(running, "dotnet")
             ? new WorkloadProgram(running) { Arguments = [$"{beside}.dll"] }
             : new WorkloadProgram(running);
     }
+
+    private static bool Is(string path, string name) =>
+        System.IO.Path.GetFileName(path).Equals(name + Ending, StringComparison.OrdinalIgnoreCase);
 }

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Generator.Sockets;
+using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Targets;
@@ -61,6 +62,10 @@ public sealed record WorkloadRules(AllowedTargets? Targets, CommandRules? Comman
     private static ProcessUser? UserOf(string? name)
     {
         if (name is null) return null;
+        if (!Os.IsNative)
+            throw new ConfigException(
+                $"$.commands.user: a portable worker cannot run commands as '{name}'; remove the variable "
+                + $"{PlatformSetting.Variable}, or this field");
         if (!Environment.IsPrivilegedProcess)
             throw new ConfigException(
                 $"$.commands.user: only a worker that runs as root can run commands as '{name}'; start it as "

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.Versioning;
 using System.Text.RegularExpressions;
 
 namespace Hyperscale.Det.Tests.Architecture;
@@ -7,6 +8,8 @@ namespace Hyperscale.Det.Tests.Architecture;
 public sealed partial class FolderArrowsTests
 {
     private const int FilesMax = 32;
+
+    private const string LinuxMark = """[SupportedOSPlatform("linux")]""";
 
     private const string Root = "Hyperscale.Det";
 
@@ -45,11 +48,26 @@ public sealed partial class FolderArrowsTests
                 .Any(method => method.Attributes.HasFlag(MethodAttributes.PinvokeImpl)))
             .Select(type => FolderArrows.FolderOf(type, Program.Root)).Distinct());
 
-    // The last three start and guard processes. The rest of the shell sees them through IWorkloadRunner.
+    // With this mark, the analyzer CA1416 refuses every call that another system could reach.
+    [Fact]
+    public void Every_native_call_is_marked_as_Linuxs() => Rule.IsKept(
+        from type in Program.Assemblies.SelectMany(assembly => assembly.GetTypes())
+        where type.GetMethods(FolderArrows.Declared)
+            .Any(method => method.Attributes.HasFlag(MethodAttributes.PinvokeImpl))
+        where type.GetCustomAttribute<SupportedOSPlatformAttribute>()?.PlatformName != "linux"
+        select $"{type.Name} needs {LinuxMark}");
+
+    [Fact]
+    public void Files_and_socket_options_of_Linux_are_used_only_beside_the_mark() => Rule.IsKept(
+        from file in Program.Files
+        where LinuxOnly().IsMatch(file.Text) && !file.Text.Contains(LinuxMark, StringComparison.Ordinal)
+        select $"{file.Path} needs {LinuxMark}");
+
+    // The last two look up users and guard processes, behind IWorkloadRunner.
     [Fact]
     public void Linux_is_behind_ports() => Rule.IsKept(Program.Uses.Where(use =>
         use.ToFolder == "Platform/Linux"
-        && use.FromFolder is not ("Platform" or "Workloads" or "Resources" or "LoadTools")));
+        && use.FromFolder is not ("Platform" or "Workloads" or "Resources")));
 
     [Fact]
     public void Every_namespace_follows_the_path_of_its_file() => Rule.IsKept(
@@ -108,6 +126,9 @@ public sealed partial class FolderArrowsTests
 
     private static bool IsIn(string folder, string outer) =>
         $"{folder}/".StartsWith($"{outer}/", StringComparison.Ordinal);
+
+    [GeneratedRegex(@"""/(proc|sys)\b|RawSocketOption")]
+    private static partial Regex LinuxOnly();
 
     [GeneratedRegex(@"^Microsoft\.(AspNetCore|Extensions)|^hyperscale$")]
     private static partial Regex ServerAssembly();

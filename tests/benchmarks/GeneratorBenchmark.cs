@@ -13,7 +13,7 @@ internal sealed class GeneratorBenchmark : IBenchmark
 
     public string Summary =>
         "the load generator beside wrk, h2load and k6; "
-        + "--exact, --program FILE, --case NAME, --seconds N, --rounds N, --strict";
+        + "--exact, --portable, --program FILE, --case NAME, --seconds N, --rounds N, --strict";
 
     public int Run(string[] options)
     {
@@ -30,10 +30,12 @@ internal sealed class GeneratorBenchmark : IBenchmark
             return Refuse($"unknown case '{name}'; use one of {names}, {GeneratorRace.Alone}");
         }
 
-        var isExact = options.Contains("--exact");
-        if (isExact && (name is not null || rounds is not null))
-            return Refuse("--exact has no cases or rounds; remove --case and --rounds");
-        string[] needed = isExact ? ["wrk", "k6"] : ["nginx", .. cases.Select(one => one.Peer)];
+        var (isExact, isPortable) = (options.Contains("--exact"), options.Contains("--portable"));
+        if (isExact && (name is not null || rounds is not null || isPortable))
+            return Refuse("--exact has no cases or rounds; remove --case, --rounds and --portable");
+        if (isPortable && cases.Count == 0) return Refuse($"--portable has no case '{name}'");
+        string[] needed =
+            isExact ? ["wrk", "k6"] : isPortable ? ["nginx"] : ["nginx", .. cases.Select(one => one.Peer)];
         if (Launcher.FaultOf([program, .. needed]) is { } fault) return Refuse(fault);
 
         using var owned = new OwnedDirectory(Directory.CreateTempSubdirectory("hyperscale-load-").FullName);
@@ -47,8 +49,9 @@ internal sealed class GeneratorBenchmark : IBenchmark
         using var nginx = owned.Own(new Nginx(owned.Next(0)));
         nginx.Value.AwaitReady();
         var race = new GeneratorRace(own, nginx.Value, goals, seconds, rounds ?? RoundsDefault);
-        if (cases.Count > 0) race.Race(cases);
-        if (name is null or GeneratorRace.Alone) race.RunAlone();
+        if (isPortable) race.RacePlatforms(cases, new OwnGenerator(program) { IsPortable = true });
+        else if (cases.Count > 0) race.Race(cases);
+        if (!isPortable && name is null or GeneratorRace.Alone) race.RunAlone();
         return goals.ExitCode;
     }
 

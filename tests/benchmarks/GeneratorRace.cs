@@ -71,6 +71,33 @@ internal sealed class GeneratorRace(OwnGenerator own, Nginx nginx, Goals goals, 
         goals.Bound("no errors, and nginx's count in every round", results.All(one => one.Wrong is null));
     }
 
+    /// <summary>The portable generator takes turns with the native one.</summary>
+    public void RacePlatforms(IReadOnlyList<Case> cases, OwnGenerator portable)
+    {
+        MarkdownTable.Begin("Case", "Requests/s", "Ratio", "CPU for each, µs", "p50, ms", "p99, ms");
+        var wrong = new List<ServedLoad>();
+        foreach (var one in cases)
+        {
+            List<ServedLoad> slow = [], fast = [];
+            for (var round = 0; round < rounds; round++)
+            {
+                slow.Add(nginx.Serve(() => portable.Run(_launcher, WorkflowOf(one))));
+                fast.Add(nginx.Serve(() => own.Run(_launcher, WorkflowOf(one))));
+            }
+
+            wrong.AddRange(slow.Concat(fast).Where(load => !load.IsCountedRight));
+            var (a, b) = (Median(slow).Figures, Median(fast).Figures);
+            MarkdownTable.Row(
+                $"{one.Title}", $"{a.PerSecond:N0} / {b.PerSecond:N0}", $"{a.PerSecond / b.PerSecond:F2}",
+                $"{a.CpuMicroseconds:F1} / {b.CpuMicroseconds:F1}", $"{a.P50Ms:F2} / {b.P50Ms:F2}",
+                $"{a.P99Ms:F2} / {b.P99Ms:F2}");
+        }
+
+        Console.WriteLine("\nEach pair is portable / native.");
+        foreach (var load in wrong) Console.WriteLine($"  {CountsOf(load)}");
+        goals.Bound("no errors, and nginx's count in every round", wrong.Count == 0);
+    }
+
     public void RunAlone()
     {
         var length = seconds ?? SecondsDefault;
@@ -112,11 +139,16 @@ internal sealed class GeneratorRace(OwnGenerator own, Nginx nginx, Goals goals, 
         return load;
     }
 
+    private WorkflowSpec WorkflowOf(Case one)
+    {
+        var workflow = OwnGenerator.Users(one.Url(nginx), one.Users, seconds ?? one.Seconds);
+        return one.Peer == "h2load" ? OwnGenerator.WithSteps(workflow, OverHttp2) : workflow;
+    }
+
     private (Case Case, ServedLoad Ours, ServedLoad Peer, ServedLoad? Wrong) Race(Case one)
     {
         var (url, length, isHttp2) = (one.Url(nginx), seconds ?? one.Seconds, one.Peer == "h2load");
-        var workflow = OwnGenerator.Users(url, one.Users, length);
-        if (isHttp2) workflow = OwnGenerator.WithSteps(workflow, OverHttp2);
+        var workflow = WorkflowOf(one);
         List<ServedLoad> ownRounds = [], peerRounds = [];
         for (var round = 0; round < rounds; round++)
         {

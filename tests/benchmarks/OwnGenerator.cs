@@ -12,6 +12,9 @@ namespace Hyperscale.Det.Benchmarks;
 /// <summary>Runs the load process of a program as a worker does.</summary>
 internal sealed class OwnGenerator(string program)
 {
+    /// <summary>Whether it works as on Windows and macOS.</summary>
+    public bool IsPortable { get; init; }
+
     public static WorkflowSpec Users(string url, int vus, int seconds) => Workflow(url, vus, null, seconds);
 
     public static WorkflowSpec Rate(string url, int rate, int seconds) =>
@@ -32,7 +35,10 @@ internal sealed class OwnGenerator(string program)
     public LoadFigures Run(Launcher launcher, WorkflowSpec workflow, bool watchesMemory = false)
     {
         var exited = new TaskCompletionSource<NodeInput.WorkloadExited>();
-        var command = launcher.Command(program);
+        // A portable process reports on its standard output, and this worker reads descriptor 3.
+        var command = IsPortable
+            ? launcher.Command("sh", "-c", "HYPERSCALE_PLATFORM=portable exec \"$0\" \"$@\" >&3", program)
+            : launcher.Command(program);
         // The other enforcers would move the process out of the launcher's cgroup.
         var runner = new ProcessWorkloadRunner(
             told =>

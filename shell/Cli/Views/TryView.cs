@@ -115,9 +115,11 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         if (seen.Method == "") return;
         var timeout = _steps.Count == 0 ? workflow.Http!.Timeout : _steps[seen.Step].Request.Timeout;
         var curl = CurlLine.Of(seen, workflow.Scenario, folder, timeout);
+        // cmd and PowerShell read quotes differently, and could take a value of the target for a command.
+        var again = $"send this request again {(OperatingSystem.IsWindows() ? "in Git Bash " : "")}with:";
         Line(JobSecrets.In(workflow.Scenario).Any() && curl.Contains(JobMask.Text, StringComparison.Ordinal)
-            ? $"  put the secrets in place of {JobMask.Text}, and send this request again with:"
-            : "  send this request again with:");
+            ? $"  put the secrets in place of {JobMask.Text}, and {again}"
+            : $"  {again}");
         context.Out.WriteLine($"    {curl}");
     }
 

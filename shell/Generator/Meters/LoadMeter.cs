@@ -3,6 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Generator.Sockets;
+using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Shell.Generator.Meters;
@@ -196,6 +197,8 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
     /// <summary>By how much this process was late in something that only depended on itself.</summary>
     public void Lag(long nanoseconds)
     {
+        // Timers are this late on an idle machine too, and more CPU would not help.
+        nanoseconds = Math.Max(0, nanoseconds - Os.Sockets.TimerSlack);
         var dropped = Math.Max(0, long.Log2(Math.Max(1, nanoseconds)) - LagBits);
         lock (_lock) _lag.Record(nanoseconds >> (int)dropped << (int)dropped);
     }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Hyperscale.Det.Shell.Platform;
 
 namespace Hyperscale.Det.Shell.Generator.Meters;
 
@@ -6,5 +7,5 @@ namespace Hyperscale.Det.Shell.Generator.Meters;
 internal static class MonotonicClock
 {
     // The stopwatch reads it in nanoseconds on Linux.
-    public static long Nanoseconds => Stopwatch.GetTimestamp();
+    public static long Nanoseconds => Os.IsNative ? Stopwatch.GetTimestamp() : Os.Clock.GetTimestamp();
 }

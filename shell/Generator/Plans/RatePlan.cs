@@ -1,6 +1,7 @@
 using Hyperscale.Det.Shell.Generator.Loop;
 using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
+using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Generator.Plans;
@@ -24,9 +25,6 @@ internal sealed class RatePlan(
     private const long RefusedPauseNanoseconds = 100_000_000;
     private const long TogetherNanoseconds = 200_000;
 
-    // What was due just before the end leaves after it, as every late one does.
-    private const long GraceNanoseconds = 10_000_000;
-
     // To send what is older would be another load than the job's: a burst that never ends.
     private const long LateNanosecondsMax = 1_000_000_000;
 
@@ -36,6 +34,9 @@ internal sealed class RatePlan(
     private const string NoSession = $"{RequestErrors.NotSent}no user with a session was free";
 
     private const string TooLate = $"{RequestErrors.NotSent}the load generator could not keep the rate";
+
+    // What was due just before the end leaves after it, as every late one does.
+    private static readonly long GraceNanoseconds = 10_000_000 + Os.Sockets.TimerSlack;
 
     // Those that need no new connection, and those that do.
     private readonly Stack<LoadUser> _open = new();
@@ -63,7 +64,8 @@ internal sealed class RatePlan(
         if (now >= end && (_next >= _total || now >= end + GraceNanoseconds))
         {
             if (_next < _total && budget?.IsUsedUp != true) loop.Meter.Refuse(TooLate, _total - _next);
-            Close(_next = _total);
+            _next = _total;
+            Close();
             return long.MaxValue;
         }
 
@@ -140,7 +142,10 @@ internal sealed class RatePlan(
     // What a stop cuts off was never due.
     public void Stop()
     {
-        if (!IsOver) Close(share.Of(times.CountAt(Math.Min(MonotonicClock.Nanoseconds, end - 1))));
+        if (IsOver) return;
+        var due = share.Of(times.CountAt(Math.Min(MonotonicClock.Nanoseconds, end - 1)));
+        if (budget?.IsUsedUp != true) loop.Meter.Drop(Math.Max(0, due - _next));
+        Close();
     }
 
     // New users would repeat a failing setup at the full rate, so there are none while most are in trouble.
@@ -208,9 +213,8 @@ internal sealed class RatePlan(
         session.SetUp(now);
     }
 
-    private void Close(long due)
+    private void Close()
     {
-        if (budget?.IsUsedUp != true) loop.Meter.Drop(Math.Max(0, due - _next));
         foreach (var user in _owing.ToList()) DropOwed(user);
         IsOver = true;
     }

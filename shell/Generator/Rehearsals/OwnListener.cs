@@ -18,6 +18,9 @@ internal sealed class OwnListener : IDisposable
     private const int ConnectionsMax = 1000;
     private const int WaitMilliseconds = 5000;
 
+    // Only Linux can end a wait for connections from another thread.
+    private const int LookMicroseconds = 2000;
+
     private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
     private readonly List<(Socket Socket, Thread Thread)> _connections = [];
     private readonly Thread _accepting;
@@ -44,7 +47,6 @@ internal sealed class OwnListener : IDisposable
     public void Dispose()
     {
         _isDone = true;
-        _socket.Shutdown(SocketShutdown.Both);
         _accepting.Join();
         _socket.Dispose();
         foreach (var (socket, thread) in _connections)
@@ -83,8 +85,9 @@ internal sealed class OwnListener : IDisposable
     {
         try
         {
-            while (_connections.Count < ConnectionsMax && _socket.Poll(-1, SelectMode.SelectRead) && !_isDone)
+            while (_connections.Count < ConnectionsMax && !_isDone)
             {
+                if (!_socket.Poll(LookMicroseconds, SelectMode.SelectRead)) continue;
                 var socket = _socket.Accept();
                 var thread = new Thread(() => Serve(socket)) { IsBackground = true, Name = "warm-up" };
                 _connections.Add((socket, thread));

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
@@ -32,7 +33,7 @@ internal static class OwnTls
             }
         }
         // A container may have no folder to write to. Then the check of a certificate stays cold.
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException || IsUnable(e))
         {
             return Trusting(isUnchecked: true);
         }
@@ -51,12 +52,16 @@ internal static class OwnTls
             });
             return secured;
         }
-        catch (AuthenticationException e)
+        catch (Exception e) when (e is AuthenticationException || IsUnable(e))
         {
             secured.Dispose();
             throw new IOException("the TLS handshake of the warm-up failed", e);
         }
     }
+
+    // A system may refuse us a key or the server's side of TLS. The load only starts less warm there.
+    private static bool IsUnable(Exception e) =>
+        e is CryptographicException or PlatformNotSupportedException or Win32Exception;
 
     // An elliptic key is made in a millisecond, an RSA key in a hundred.
     private static SslStreamCertificateContext NewCertificate()
@@ -69,7 +74,8 @@ internal static class OwnTls
         names.AddIpAddress(IPAddress.Loopback);
         request.CertificateExtensions.Add(names.Build());
         var now = DateTimeOffset.UtcNow;
-        var certificate = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
+        var certificate =
+            WindowsTls.WithUsableKey(request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1)));
         // With a list of its own, it does not read the system's roots.
         var trust = SslCertificateTrust.CreateForX509Collection([certificate]);
         return SslStreamCertificateContext.Create(certificate, null, offline: true, trust);

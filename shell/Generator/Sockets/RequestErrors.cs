@@ -41,18 +41,14 @@ internal static class RequestErrors
 
     public const string ProxyNotAllowed = $"{NotSent}proxy not allowed";
 
-    private const int Refused = -111;
-    private const int Reset = -104;
-    private const int Aborted = -103;
-
     /// <summary>The name of a system's error, which is negated.</summary>
-    public static string Of(int error) => -error switch
+    public static string Of(int error) => error switch
     {
-        111 => "connection refused",
-        104 or 32 => "connection reset",
-        103 => "connection aborted",
-        110 => "connection timed out",
-        101 or 113 => "host unreachable",
+        SocketResults.Refused => "connection refused",
+        SocketResults.Reset or SocketResults.BrokenPipe => "connection reset",
+        SocketResults.Aborted => "connection aborted",
+        SocketResults.TimedOut => "connection timed out",
+        SocketResults.NetworkUnreachable or SocketResults.HostUnreachable => "host unreachable",
         _ => "connection failed",
     };
 
@@ -60,7 +56,8 @@ internal static class RequestErrors
     /// and the network.</summary>
     public static string? OwnLimit(int error) => error switch
     {
-        SocketResults.TooManyFiles => $"{NotSent}too many open files (limit {Os.Process.OpenFilesMax})",
+        SocketResults.TooManyFiles => $"{NotSent}too many open files"
+            + (Os.Process.OpenFilesMax is { } limit ? $" (limit {limit})" : ""),
         SocketResults.TooManyFilesInSystem => $"{NotSent}too many open files on this machine",
         SocketResults.NoPortFree => $"{NotSent}no local port free",
         _ => null,
@@ -93,7 +90,7 @@ internal static class RequestErrors
         // Also what a machine without IPv6 says of any IPv6 address.
         SocketResults.NoPortFree when family == AddressFamily.InterNetworkV6 => 1,
         // The target answered.
-        Refused or Reset or Aborted => 4,
+        SocketResults.Refused or SocketResults.Reset or SocketResults.Aborted => 4,
         _ => OwnLimit(error) is null ? 2 : 3,
     };
 }

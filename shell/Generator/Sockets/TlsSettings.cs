@@ -41,7 +41,7 @@ internal sealed class TlsSettings
             // A file can have the certificates between the own one and the authority's.
             var chain = CertificatesIn(pathOf(file));
             var own = X509Certificate2.CreateFromPemFile(pathOf(file), keyPath = pathOf(tls.Key!));
-            _own = SslStreamCertificateContext.Create(own, chain, offline: true);
+            _own = SslStreamCertificateContext.Create(WindowsTls.WithUsableKey(own), chain, offline: true);
         }
 
         _context = new Lazy<ITlsContext?>(() => NewContext(isDirect, keyPath));
@@ -76,14 +76,14 @@ internal sealed class TlsSettings
 
     private ITlsContext? NewContext(bool isDirect, string? keyPath)
     {
-        isDirect = isDirect && Os.Tls.TryLoad();
+        var direct = isDirect && Os.Tls?.TryLoad() == true ? Os.Tls : null;
         // SslStream builds a chain even if any certificate will do.
-        if (!_isUnchecked || !isDirect) _trust.LoadRoots();
-        if (!isDirect) return null;
+        if (!_isUnchecked || direct is null) _trust.LoadRoots();
+        if (direct is null) return null;
         byte[][] chain = _own is null
             ? []
             : [_own.TargetCertificate.RawData, .. _own.IntermediateCertificates.Select(one => one.RawData)];
-        return Os.Tls.NewContext(chain, keyPath);
+        return direct.NewContext(chain, keyPath);
     }
 
     private SslClientAuthenticationOptions OptionsFor(string serverName, HttpOffer offer) => new()
@@ -96,7 +96,7 @@ internal sealed class TlsSettings
             HttpOffer.Both => [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11],
         },
         // All users of the process would share their sessions.
-        AllowTlsResume = false,
+        AllowTlsResume = WindowsTls.NeedsResume,
         CertificateChainPolicy = _trust.NewPolicy(),
         ClientCertificateContext = _own,
 #pragma warning disable CA5359 // The job says by an explicit word that any certificate will do.

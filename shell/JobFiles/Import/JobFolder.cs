@@ -45,7 +45,9 @@ internal sealed class JobFolder(string current, string? jobFile)
     /// <param name="isThere">Whether the job finds the file under this name.</param>
     public string NameOf(string path, out bool isThere)
     {
-        var below = Find(path) is { } file ? Path.GetRelativePath(_folder, file.FullName) : "";
+        var below = Find(path) is { } file
+            ? Path.GetRelativePath(_folder, file.FullName).Replace(Path.DirectorySeparatorChar, '/')
+            : "";
         isThere = IsName(below) && _pathsByName.GetValueOrDefault(below, path) is var other
             && Find(other)?.FullName == Find(path)?.FullName;
         var last = IsName(BaseName(path)) ? BaseName(path) : "upload.bin";

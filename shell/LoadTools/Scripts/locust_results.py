@@ -21,7 +21,7 @@ LATENCIES_PER_LINE = 100
 MESSAGE_LENGTH = 200
 VUS = int(os.environ.get("HYPERSCALE_VUS", 0))
 TARGET = urlsplit(os.environ.get("HYPERSCALE_URL", "")).netloc.lower()
-PIPE = os.open("/proc/self/fd/3", os.O_WRONLY)
+PIPE = os.open(os.environ["HYPERSCALE_RESULTS"], os.O_WRONLY | os.O_APPEND)
 
 # With these, a script leaves a task on purpose.
 JUMPS = (InterruptTaskSet, RescheduleTask, RescheduleTaskImmediately, StopUser)

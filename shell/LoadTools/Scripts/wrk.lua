@@ -30,7 +30,7 @@ local function measured(summary, latency)
 end
 
 function done(summary, latency, requests)
-  local results = io.open("/proc/self/fd/3", "w")
+  local results = io.open(os.getenv("HYPERSCALE_RESULTS"), "w")
   local count = summary.errors
   -- A timeout of wrk is an answer that came late. It can have a wrong status, too.
   count.status = math.min(count.status, summary.requests - count.timeout)

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Shell.Platform.Linux;
@@ -6,6 +7,7 @@ namespace Hyperscale.Det.Shell.Platform.Linux;
 /// <summary>The system's time, with timestamps that go on while the machine sleeps (CLOCK_BOOTTIME).
 /// </summary>
 /// <remarks>All processes of a machine read the same ones. Its timers stand still meanwhile.</remarks>
+[SupportedOSPlatform("linux")]
 internal sealed partial class BootClock : TimeProvider
 {
     private const int BootTime = 7;

@@ -1,10 +1,12 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>The event queue of Linux (epoll).</summary>
+[SupportedOSPlatform("linux")]
 internal sealed unsafe partial class EventQueue : IEventQueue
 {
     private const int EventsMax = 256;

@@ -1,9 +1,11 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>Keeps the owner of a file that is replaced: root may write files for the user of a service.
 /// </summary>
+[SupportedOSPlatform("linux")]
 internal static unsafe partial class FileOwner
 {
     private const int WorkingDirectory = -100;

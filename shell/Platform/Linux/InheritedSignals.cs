@@ -1,9 +1,11 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>How this process takes signals when it starts: a supervisor's ignored and blocked signals stay so
 /// in what it starts.</summary>
+[SupportedOSPlatform("linux")]
 internal static unsafe partial class InheritedSignals
 {
     private const int ChildEnded = 17;

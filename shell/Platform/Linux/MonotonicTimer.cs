@@ -1,9 +1,11 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>The timer of Linux that epoll can watch (timerfd).</summary>
+[SupportedOSPlatform("linux")]
 internal sealed unsafe partial class MonotonicTimer : IEventTimer
 {
     private const int Monotonic = 1;

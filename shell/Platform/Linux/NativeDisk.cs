@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Platform.Linux;
@@ -6,6 +7,7 @@ namespace Hyperscale.Det.Shell.Platform.Linux;
 /// <summary>The few system calls that durability rests on, with their errors.</summary>
 /// <remarks>.NET's own flush returns normally on EROFS, EINVAL and ENOTSUP, and never syncs a directory;
 /// hence these. Only EINTR is retried. The flag values are Linux's, equal on x86-64 and arm64.</remarks>
+[SupportedOSPlatform("linux")]
 internal sealed partial class NativeDisk : IFiles
 {
     private const int Interrupted = 4;
@@ -22,8 +24,6 @@ internal sealed partial class NativeDisk : IFiles
     private const int NotSupported = 95;
 
     public int OpenFile(string path) => Open(path, ReadWrite | CloseOnExec);
-
-    public int OpenOrCreateFile(string path) => Open(path, ReadWrite | Create | CloseOnExec);
 
     public int CreateFile(string path) => Open(path, ReadWrite | Create | Truncate | CloseOnExec);
 
@@ -109,15 +109,18 @@ internal sealed partial class NativeDisk : IFiles
         if (Unlink(path) != 0) throw Failure(path, "unlink");
     }
 
-    public bool TryLock(int descriptor, string path)
+    public int? TryLock(string path)
     {
+        var descriptor = Open(path, ReadWrite | Create | CloseOnExec);
         while (FileLock(descriptor, LockExclusive | LockNonBlocking) != 0)
         {
-            if (Marshal.GetLastPInvokeError() == WouldBlock) return false;
-            ThrowUnlessInterrupted(path, "flock");
+            var error = Marshal.GetLastPInvokeError();
+            if (error == Interrupted) continue;
+            Close(descriptor, path);
+            return error == WouldBlock ? null : throw new DiskFailureException(path, "flock", error);
         }
 
-        return true;
+        return descriptor;
     }
 
     public void Close(int descriptor, string path)

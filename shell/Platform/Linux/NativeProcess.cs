@@ -1,10 +1,12 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>The system calls that workloads are started, signalled and awaited with.</summary>
 /// <remarks>.NET's own process class cannot start a session, pass a descriptor or wait for a child that it
 /// adopted. The numbers are Linux's, equal on x86-64 and arm64.</remarks>
+[SupportedOSPlatform("linux")]
 internal static partial class NativeProcess
 {
     public const int SignalKill = 9;

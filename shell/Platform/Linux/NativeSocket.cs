@@ -1,12 +1,14 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>TCP sockets that never make their caller wait.</summary>
 /// <remarks>The numbers are Linux's, equal on x86-64 and arm64.</remarks>
+[SupportedOSPlatform("linux")]
 internal sealed partial class NativeSocket : ISockets
 {
     private const int InternetV4 = 2;
@@ -20,6 +22,8 @@ internal sealed partial class NativeSocket : ISockets
     private const int ErrorOption = 4;
     private const int NoSignal = 0x4000;
     private const int Interrupted = 4;
+
+    public long TimerSlack => 0;
 
     public unsafe int Open(AddressFamily family)
     {

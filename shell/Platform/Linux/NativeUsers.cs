@@ -1,9 +1,11 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>Finds the users of this host, and lets a process become one.</summary>
+[SupportedOSPlatform("linux")]
 internal static partial class NativeUsers
 {
     private const int GroupsMax = 65_536;

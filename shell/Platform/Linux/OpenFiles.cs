@@ -1,8 +1,10 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>How many files and sockets this process may have open (RLIMIT_NOFILE).</summary>
+[SupportedOSPlatform("linux")]
 internal static unsafe partial class OpenFiles
 {
     // For what the runtime opens while the load runs, as files of a library that is used late.

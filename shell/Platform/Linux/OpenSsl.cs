@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using Hyperscale.Det.Shell.Platform.Ports;
 using static Hyperscale.Det.Shell.Platform.Linux.OpenSslCalls;
@@ -6,6 +7,7 @@ using static Hyperscale.Det.Shell.Platform.Linux.OpenSslCalls;
 namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>TLS by the system's OpenSSL 3.</summary>
+[SupportedOSPlatform("linux")]
 internal sealed class OpenSsl : ITls
 {
     public bool TryLoad() => NativeLibrary.TryLoad(Ssl, out _) && NativeLibrary.TryLoad(Crypto, out _);

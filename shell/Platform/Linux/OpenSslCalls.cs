@@ -1,8 +1,10 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 
 namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>The functions of OpenSSL 3. A <c>long</c> of C is an <c>nint</c> on Linux.</summary>
+[SupportedOSPlatform("linux")]
 internal static unsafe partial class OpenSslCalls
 {
     public const string Ssl = "libssl.so.3";

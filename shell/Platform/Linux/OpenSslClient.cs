@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using System.Text;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Platform.Ports;
@@ -9,6 +10,7 @@ namespace Hyperscale.Det.Shell.Platform.Linux;
 /// <summary>One connection of OpenSSL.</summary>
 /// <remarks>Its caller reads ahead. OpenSSL would move all that it has read ahead once for each
 /// record.</remarks>
+[SupportedOSPlatform("linux")]
 internal sealed unsafe class OpenSslClient : ITlsClient
 {
     private const int ServerNameControl = 55;

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Hyperscale.Det.Shell.Platform.Ports;
 using static Hyperscale.Det.Shell.Platform.Linux.OpenSslCalls;
 
@@ -6,6 +7,7 @@ namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>What OpenSSL reads from and writes to during one call. Each thread has one.</summary>
 /// <remarks>It collects what a call writes, so that one system call sends it.</remarks>
+[SupportedOSPlatform("linux")]
 internal sealed unsafe class OpenSslWire
 {
     private const int OutputBytesMax = 128 * 1024;

@@ -1,7 +1,10 @@
+using System.Runtime.Versioning;
+
 namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>The processes that this one started itself: every other child of it is an orphan that it
 /// adopted.</summary>
+[SupportedOSPlatform("linux")]
 internal static class OwnChildren
 {
     private static readonly Lock Lock = new();

@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Globalization;
+using System.Runtime.Versioning;
 
 namespace Hyperscale.Det.Shell.Platform.Linux;
 
@@ -45,6 +46,7 @@ internal enum ProcessLook : byte
 
 /// <summary>Reads processes, and does to them only what was meant for them: an id is checked by its start, as
 /// ids are used again.</summary>
+[SupportedOSPlatform("linux")]
 internal static class ProcessScan
 {
     private const string Proc = "/proc";

@@ -1,8 +1,11 @@
+using System.Runtime.Versioning;
+
 namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>All processes of the machine at about one moment, with who is whose child.</summary>
 /// <param name="denied">Processes that are there and may not be read.</param>
 /// <param name="isPartial">Others could not be read: what is not here need not be gone.</param>
+[SupportedOSPlatform("linux")]
 internal sealed class ProcessSnapshot(
     List<ProcessStat> entries, IReadOnlySet<int> denied, bool isPartial)
 {

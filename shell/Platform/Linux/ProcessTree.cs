@@ -1,6 +1,9 @@
+using System.Runtime.Versioning;
+
 namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>Signals what belongs to a process: its descendants and the members of its session.</summary>
+[SupportedOSPlatform("linux")]
 internal static class ProcessTree
 {
     /// <summary>Looks for somebody who still runs before those that were stopped are killed. Each takes a

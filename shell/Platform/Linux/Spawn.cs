@@ -1,10 +1,12 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using System.Text;
 
 namespace Hyperscale.Det.Shell.Platform.Linux;
 
 /// <summary>Starts a program with exactly the descriptors, signals and environment that it is
 /// given.</summary>
+[SupportedOSPlatform("linux")]
 internal static unsafe partial class Spawn
 {
     // The C library's own types are at most 336 bytes long.

@@ -6,8 +6,6 @@ internal interface IFiles
 {
     int OpenFile(string path);
 
-    int OpenOrCreateFile(string path);
-
     int CreateFile(string path);
 
     /// <summary>Opens a directory for syncing.</summary>
@@ -46,9 +44,9 @@ internal interface IFiles
 
     void Delete(string path);
 
-    /// <summary>Takes the file's exclusive lock, which ends with the descriptor; false when another has it.
-    /// </summary>
-    bool TryLock(int descriptor, string path);
+    /// <summary>Opens or makes a file and takes its exclusive lock, which ends with the descriptor; null when
+    /// another has it.</summary>
+    int? TryLock(string path);
 
     /// <summary>Closes without retry: on Linux the descriptor is gone whatever close says.</summary>
     void Close(int descriptor, string path);

@@ -7,6 +7,9 @@ namespace Hyperscale.Det.Shell.Platform.Ports;
 /// <remarks>Results below 0 are <see cref="SocketResults"/>.</remarks>
 internal interface ISockets
 {
+    /// <summary>How many nanoseconds a wait can end too late on an idle machine.</summary>
+    long TimerSlack { get; }
+
     /// <summary>A new socket's descriptor.</summary>
     int Open(AddressFamily family);
 

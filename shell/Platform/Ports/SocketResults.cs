@@ -14,4 +14,13 @@ internal static class SocketResults
     public const int TooManyFilesInSystem = -23;
     public const int NoPortFree = -99;
     public const int TimedOut = -110;
+    public const int Refused = -111;
+    public const int Reset = -104;
+    public const int BrokenPipe = -32;
+    public const int Aborted = -103;
+    public const int NetworkUnreachable = -101;
+    public const int HostUnreachable = -113;
+
+    /// <summary>Stands for every error that has no name here.</summary>
+    public const int Failed = -5;
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Text;
 using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Workloads;
 
@@ -40,17 +41,24 @@ internal sealed class CliProcess : IAsyncDisposable
         Start(null, [program, .. arguments]);
 
     /// <summary>Has another program start it, which becomes it.</summary>
-    public static CliProcess StartBy(string[] starter, params string[] arguments) =>
-        Start(null, [.. starter, WorkloadProgram.Own.Path, .. arguments]);
+    public static CliProcess StartBy(string[] starter, params string[] arguments)
+    {
+        Needs.Linux();
+        return Start(null, [.. starter, WorkloadProgram.Own.Path, .. arguments]);
+    }
 
     private static CliProcess Start((string Name, string Value)? variable, string[] command)
     {
+        if (command is [_, "gate" or "manager" or "worker" or "up" or "stop-load", ..]) Needs.Linux();
         // A shell starts background jobs with SIGINT ignored, and their children inherit that.
-        var start = new ProcessStartInfo("env", ["--default-signal=INT,QUIT", .. command])
+        if (OperatingSystem.IsLinux()) command = ["env", "--default-signal=INT,QUIT", .. command];
+        var start = new ProcessStartInfo(command[0], command[1..])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             RedirectStandardInput = true,
+            StandardOutputEncoding = Encoding.UTF8,
+            StandardErrorEncoding = Encoding.UTF8,
         };
         // What a user keeps between two calls is not this user's.
         start.Environment["XDG_STATE_HOME"] = Path.Combine(Path.GetTempPath(), "hyperscale-test-state");
@@ -80,18 +88,17 @@ internal sealed class CliProcess : IAsyncDisposable
     /// <summary>The same of standard error.</summary>
     public Task<string> ErrorAsync(string text) => FindAsync(_errors, text);
 
-    public void Signal(PosixSignal signal) =>
-        NativeProcess.Signal(_process.Id, signal is PosixSignal.SIGINT ? 2 : 15);
+    public void Signal(PosixSignal signal) => Send(signal is PosixSignal.SIGINT ? 2 : 15);
 
     /// <summary>Stops it as a machine that sleeps would, without what it has started.</summary>
-    public void Pause() => NativeProcess.Signal(_process.Id, NativeProcess.SignalStop);
+    public void Pause() => Send(NativeProcess.SignalStop);
 
-    public void Resume() => NativeProcess.Signal(_process.Id, NativeProcess.SignalContinue);
+    public void Resume() => Send(NativeProcess.SignalContinue);
 
     /// <summary>Ends it as a power failure would.</summary>
     public async Task KillAsync()
     {
-        NativeProcess.Signal(_process.Id, 9);
+        _process.Kill();
         await _process.WaitForExitAsync().WaitAsync(Patience);
     }
 
@@ -102,6 +109,12 @@ internal sealed class CliProcess : IAsyncDisposable
         await _out.AllAsync();
         await _errors.AllAsync();
         _process.Dispose();
+    }
+
+    private void Send(int signal)
+    {
+        Needs.Linux();
+        NativeProcess.Signal(_process.Id, signal);
     }
 
     private async Task<string> FindAsync(LineWatch lines, string text) =>

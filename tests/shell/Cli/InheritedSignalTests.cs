@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 namespace Hyperscale.Det.Tests.Shell.Cli;
 
 /// <summary>The program below a supervisor that ignores or blocks signals, which outlasts exec.</summary>
+[NeedsNative]
 public sealed class InheritedSignalTests : IDisposable
 {
     // The last seven digits are the signals 1 to 28. The C library has 32 and 33 ignored for itself.

@@ -1,6 +1,7 @@
 using System.Runtime.Versioning;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Workloads;
 using Hyperscale.Det.Tests.Shell.Targets;
 using Hyperscale.Det.Tests.Shell.Workloads;
@@ -8,20 +9,24 @@ using Hyperscale.Det.Tests.Shell.Workloads;
 namespace Hyperscale.Det.Tests.Shell.Generator;
 
 [SupportedOSPlatform("linux")]
+[NeedsLinux]
 public sealed class OpenFilesTests
 {
     private const int Users = 300;
 
+    // .NET does not tell it.
+    private static readonly string Limit = Os.IsNative ? " (limit 200)" : "";
+
     [Theory]
     [InlineData("ulimit -Sn 200", "")]
-    [InlineData("ulimit -n 200", "not sent: too many open files (limit 200)")]
+    [InlineData("ulimit -n 200", "not sent: too many open files")]
     public async Task The_limit_of_open_files_is_raised_or_named(string limit, string error)
     {
         // Each user sends once, as the answer takes longer than the load. Those that are refused try again.
         using var target = new ScriptedTarget(
             _ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromSeconds(2) });
         var stats = await RunAsync(limit, Attempts.Http(target.Url, 1300, vus: Users, timeoutMs: 20_000));
-        Assert.Equal(error == "" ? "" : $"{error} {stats.Dropped}", Loads.Errors(stats));
+        Assert.Equal(error == "" ? "" : $"{error}{Limit} {stats.Dropped}", Loads.Errors(stats));
         Assert.Equal(target.Requests.Count, stats.Requests);
         Assert.Equal(Users, stats.Requests + stats.Dropped);
         Assert.Equal(error == "", stats.Dropped == 0);
@@ -36,7 +41,7 @@ public sealed class OpenFilesTests
         var stats = await RunAsync("ulimit -n 200", Attempts.Http(target.Url, 4000, rate: 600));
         Assert.Equal(0, stats.Errors);
         Assert.Equal(4 * 600, stats.Requests + stats.Dropped);
-        Assert.Contains("not sent: too many open files (limit 200) ", Loads.Errors(stats));
+        Assert.Contains($"not sent: too many open files{Limit} ", Loads.Errors(stats));
         // Some 160 at once, eight times.
         Assert.InRange(stats.Requests, 300, 1400);
         // A wait for a free connection would delay most requests. A stall of the machine delays a few.

@@ -4,7 +4,9 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
+using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Tests.Shell.Generator;
@@ -63,37 +65,39 @@ internal sealed class TlsServer : IDisposable
         HttpOffer offer = HttpOffer.Http1)
     {
         using var own = new TlsTicket();
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        socket.Connect(_listener.LocalEndpoint);
-        socket.Blocking = false;
+        using var queue = Os.Sockets.NewQueue();
+        var socket = Os.Sockets.Open(AddressFamily.InterNetwork);
+        _ = Os.Sockets.Connect(socket, _listener.LocalEndpoint.Serialize());
+        queue.Watch(socket, DescriptorEvents.Writable, 1);
+        Wait(queue);
         var accepted = _listener.AcceptSocket();
         var serving = Task.Run(() => ServeAsync(accepted));
         string error;
         // The test's synchronization context would take SslStream's work away from this thread.
         var context = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
-        using (var session = settings.Begin((int)socket.Handle, name, offer, ticket ?? own))
+        using (var session = settings.Begin(socket, name, offer, ticket ?? own))
         {
-            while (session.IsSecured is null) Wait(socket, session);
-            error = session.IsSecured == true ? Echo(socket, session, bytes) : session.Failure;
+            while (session.IsSecured is null) Wait(queue, socket, session);
+            error = session.IsSecured == true ? Echo(queue, socket, session, bytes) : session.Failure;
         }
 
         SynchronizationContext.SetSynchronizationContext(context);
-        socket.Close();
+        Os.Sockets.Close(socket);
         Assert.True(serving.Wait(TimeSpan.FromSeconds(30)));
         return error;
     }
 
     public void Dispose() => _listener.Dispose();
 
-    private static string Echo(Socket socket, TlsSession session, int bytes)
+    private static string Echo(IEventQueue queue, int socket, TlsSession session, int bytes)
     {
         var (sent, buffer) = (RandomNumberGenerator.GetBytes(bytes), new byte[2 * ITlsClient.RecordBytesMax]);
         session.Send(sent);
         for (var length = 0; length < bytes;)
         {
             var received = session.Receive(buffer);
-            if (received == SocketResults.WouldWait) Wait(socket, session);
+            if (received == SocketResults.WouldWait) Wait(queue, socket, session);
             else if (received <= 0) return RequestErrors.NoAnswer;
             else Assert.True(sent.AsSpan(length, received).SequenceEqual(buffer.AsSpan(0, received)));
             length += Math.Max(received, 0);
@@ -102,12 +106,19 @@ internal sealed class TlsServer : IDisposable
         return "";
     }
 
-    private static void Wait(Socket socket, TlsSession session)
+    private static void Wait(IEventQueue queue, int socket, TlsSession session)
     {
-        List<Socket> reading = [socket], writing = session.HasUnsent ? [socket] : [];
-        Socket.Select(reading, writing, null, TimeSpan.FromSeconds(30));
-        Assert.NotEqual(0, reading.Count + writing.Count);
+        var writable = session.HasUnsent ? DescriptorEvents.Writable : DescriptorEvents.None;
+        queue.Change(socket, DescriptorEvents.Readable | writable, 1);
+        Wait(queue);
         session.Continue();
+    }
+
+    private static void Wait(IEventQueue queue)
+    {
+        var until = MonotonicClock.Nanoseconds + 30_000_000_000;
+        while (queue.Wait(until, MonotonicClock.Nanoseconds) == 0)
+            Assert.True(MonotonicClock.Nanoseconds < until);
     }
 
     private async Task ServeAsync(Socket socket)

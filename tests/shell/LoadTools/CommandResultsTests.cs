@@ -1,6 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.LoadTools;
-using Hyperscale.Det.Shell.Platform.Linux;
+using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Tests.Shell.Workloads;
 
@@ -45,12 +45,11 @@ public sealed class CommandResultsTests
         var run = ToolRuns.Of(LoadTool.Hey);
         var order = new CommandOrder([], []) { Results = new ResultsOrder(run, null, 0) };
         using var results = CommandResults.Of(order, _ => { });
-        results.Begin();
 
         Assert.Equal(
             "hey is not installed on this worker; install it there (apt install hey)",
-            results.StartFault(NativeProcess.NoSuchFile));
-        Assert.Null(results.StartFault(NativeProcess.AccessDenied));
+            results.StartFault(ProgramStartException.Of("hey", ProgramStartException.NoSuchFile)));
+        Assert.Equal("broken", results.StartFault(new ProgramStartException("broken")));
     }
 
     private static WorkflowSpec Measuring(string script)

@@ -35,7 +35,7 @@ public sealed class InstalledToolTests
     private static async Task CompareAsync(LoadTool tool, string? script)
     {
         var name = ToolRules.Of(tool).Name;
-        Assert.SkipWhen(InstalledTools.Find(tool) is null, $"{name} is not installed");
+        Assert.SkipWhen(ToolAdapter.Find(tool) is null, $"{name} is not installed");
         await using var target = await TargetServer.StartAsync(
             TargetOptions.Default with { ErrorPerMille = 100 }, TestContext.Current.CancellationToken);
         await using var attempts = new Attempts();

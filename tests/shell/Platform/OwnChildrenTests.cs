@@ -2,6 +2,7 @@ using Hyperscale.Det.Shell.Platform.Linux;
 
 namespace Hyperscale.Det.Tests.Shell.Platform;
 
+[NeedsNative]
 public sealed class OwnChildrenTests
 {
     // More than the kernel ever gives.

@@ -4,6 +4,7 @@ using Hyperscale.Det.Shell.Platform.Linux;
 namespace Hyperscale.Det.Tests.Shell.Platform;
 
 /// <summary>What is read of processes, and to whom signals go.</summary>
+[NeedsNative]
 public sealed class ProcessScanTests : IDisposable
 {
     private readonly DirectoryInfo _proc = Directory.CreateTempSubdirectory("proc-");

@@ -7,6 +7,7 @@ using Hyperscale.Det.Shell.Resources;
 namespace Hyperscale.Det.Tests.Shell.Resources;
 
 /// <summary>What is read of groups and written to them, on files as the kernel writes them.</summary>
+[NeedsNative]
 public sealed class CgroupFilesTests : IDisposable
 {
     private const int Nobody = int.MaxValue;

@@ -8,6 +8,7 @@ namespace Hyperscale.Det.Tests.Shell.Resources;
 /// <summary>Groups of workers that have ended, on the hierarchy of version 1; skipped where that is not
 /// ours.</summary>
 [Collection(nameof(CgroupV2HostTests))]
+[NeedsNative]
 public sealed class CgroupLeftoverTests : IDisposable
 {
     private readonly List<Process> _processes = [];

@@ -7,6 +7,7 @@ namespace Hyperscale.Det.Tests.Shell.Resources;
 
 /// <summary>Where a worker is among control groups, what of that limits it, and what it does there: on
 /// directories with the kernel's files in them, and on a real hierarchy where there is one.</summary>
+[NeedsNative]
 public sealed class CgroupPlaceTests : IDisposable
 {
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("cgroup-");

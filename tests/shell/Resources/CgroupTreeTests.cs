@@ -6,6 +6,7 @@ using Hyperscale.Det.Shell.Resources;
 namespace Hyperscale.Det.Tests.Shell.Resources;
 
 /// <summary>A control group that the kernel does not let be read or written any more.</summary>
+[NeedsNative]
 public sealed class CgroupTreeTests
 {
     [Fact]

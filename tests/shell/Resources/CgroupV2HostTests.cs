@@ -11,6 +11,7 @@ public sealed class Alone;
 /// <summary>A delegated group of a real hierarchy of version 2, with the one controller that also hosts with
 /// version 1 leave there; skipped where there is none.</summary>
 [Collection(nameof(CgroupV2HostTests))]
+[NeedsNative]
 public sealed class CgroupV2HostTests
 {
     private const string Controller = "hugetlb";

@@ -8,6 +8,7 @@ using Hyperscale.Det.Tests.Shell.Workloads;
 namespace Hyperscale.Det.Tests.Shell.Resources;
 
 /// <summary>Every enforcer that this host has, on real processes, each bounded by itself.</summary>
+[NeedsNative]
 public sealed class EnforcerTests
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

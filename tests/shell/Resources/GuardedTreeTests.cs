@@ -6,6 +6,7 @@ using Hyperscale.Det.Tests.Shell.Workloads;
 namespace Hyperscale.Det.Tests.Shell.Resources;
 
 /// <summary>What a guard makes of a real workload, by every enforcer that this host has.</summary>
+[NeedsNative]
 public sealed class GuardedTreeTests
 {
     private const long Mib = 1024 * 1024;

@@ -43,6 +43,7 @@ public sealed class GuardedWorkTests
     };
 
     [Fact]
+    [NeedsNative]
     public async Task A_leak_is_warned_throttled_and_killed_with_all_that_broke_away_and_nothing_else_is()
     {
         var mark = Mark();
@@ -83,6 +84,7 @@ public sealed class GuardedWorkTests
     }
 
     [Fact]
+    [NeedsNative]
     public async Task A_leak_between_two_samples_ends_as_a_kill_by_the_guard_and_is_tried_again_if_wanted()
     {
         var enforcer = Enforcers.Probe().First(enforcer => enforcer.Fault is null);
@@ -130,6 +132,7 @@ public sealed class GuardedWorkTests
     }
 
     [Fact(Explicit = true)]
+    [NeedsNative]
     public async Task A_processor_hog_is_held_near_its_budget_and_completes()
     {
         await using var cluster = await TestCluster.StartAsync(Patient);

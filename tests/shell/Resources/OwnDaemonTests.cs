@@ -7,6 +7,7 @@ namespace Hyperscale.Det.Tests.Shell.Resources;
 /// <summary>Processes of a program that has a worker in it; trees of other tests would take those that start
 /// after them for theirs.</summary>
 [Collection(nameof(CgroupV2HostTests))]
+[NeedsNative]
 public sealed class OwnDaemonTests
 {
     [Theory]

@@ -6,6 +6,7 @@ using Hyperscale.Det.Tests.Shell.Workloads;
 namespace Hyperscale.Det.Tests.Shell.Resources;
 
 /// <summary>Throttles that meet processes which nobody has looked at.</summary>
+[NeedsNative]
 public sealed class ThrottledForkTests
 {
     private const int Rounds = 15;

@@ -5,6 +5,7 @@ using Hyperscale.Det.Shell.Resources;
 namespace Hyperscale.Det.Tests.Shell.Resources;
 
 /// <summary>What counts as the memory of a tree, by files such as those of <c>/proc</c>.</summary>
+[NeedsNative]
 public sealed class TreeMemoryTests : IDisposable
 {
     private const int Mebibyte = 1024;

@@ -73,7 +73,11 @@ internal sealed class Attempts : IAsyncDisposable
         "custom", WorkflowKind.Exec, 1, Duration.FromSeconds(10), Duration.FromSeconds(5), null, null, [],
         null, new ExecSpec(command), null);
 
-    public static WorkflowSpec Shell(string script) => Exec("sh", "-c", script);
+    public static WorkflowSpec Shell(string script)
+    {
+        Needs.Linux();
+        return Exec("sh", "-c", script);
+    }
 
     public static WorkflowSpec Http(
         string url,
@@ -101,12 +105,20 @@ internal sealed class Attempts : IAsyncDisposable
     public static int Living(string argument) =>
         Commands().Count(process => process.Command.Split('\0').Contains(argument));
 
+    /// <summary>A native attempt ends after its processes. A portable one has only killed them.</summary>
+    public static async Task NoneLivesAsync(string argument)
+    {
+        if (!Os.IsNative) await UntilAsync(() => Living(argument) == 0, "the end of what was killed");
+        Assert.Equal(0, Living(argument));
+    }
+
     /// <summary>Living processes that were started with this text somewhere in their arguments.</summary>
     public static List<int> Processes(string text) =>
         [.. Commands().Where(process => process.Command.Contains(text)).Select(process => process.Id)];
 
     private static IEnumerable<(int Id, string Command)> Commands()
     {
+        Needs.Linux();
         foreach (var directory in Directory.EnumerateDirectories("/proc"))
         {
             if (int.TryParse(Path.GetFileName(directory), out var id) && CommandOf(directory) is { } command)

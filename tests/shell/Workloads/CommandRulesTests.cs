@@ -70,6 +70,7 @@ public sealed class CommandRulesTests
     }
 
     [Fact]
+    [NeedsNative]
     public async Task A_command_runs_as_the_user_that_the_operator_names()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, NotRoot);
@@ -87,6 +88,7 @@ public sealed class CommandRulesTests
     }
 
     [Fact]
+    [NeedsNative]
     public async Task A_command_of_another_user_can_be_killed()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, NotRoot);

@@ -1,6 +1,8 @@
 using System.Diagnostics;
+using System.Globalization;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Workloads;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;
@@ -19,7 +21,9 @@ public sealed class ExecWorkloadTests
         var exited = await attempts.RunAsync(Attempts.Shell("echo one; echo two >&2; echo three; exit 7"));
         Assert.Null(exited.Fault);
         Assert.Equal(7, exited.ExitCode);
-        Assert.Equal("one\ntwo\nthree\n", Attempts.Text(exited));
+        if (Os.IsNative) Assert.Equal("one\ntwo\nthree\n", Attempts.Text(exited));
+        // With a pipe for each output, a line can overtake one of the other.
+        Assert.Equal(["", "one", "three", "two"], Attempts.Text(exited).Split('\n').Order());
         Assert.Single(attempts.Told.OfType<NodeInput.WorkloadExited>());
     }
 
@@ -83,13 +87,14 @@ public sealed class ExecWorkloadTests
         var stopped = Stopwatch.GetTimestamp();
         attempts.Stop(attempt, WorkloadSignal.Kill);
         var exited = await attempts.EndOf(attempt);
-        Assert.Equal(0, Attempts.Living(sleep));
+        await Attempts.NoneLivesAsync(sleep);
         Assert.Equal(128 + 9, exited.ExitCode);
         Assert.Equal("up\n", Attempts.Text(exited));
         Assert.True(Stopwatch.GetElapsedTime(stopped) < TimeSpan.FromSeconds(5));
     }
 
     [Fact]
+    [NeedsNative]
     public async Task Terminating_lets_a_command_end_in_its_own_way()
     {
         var sleep = NewSleep();
@@ -100,10 +105,11 @@ public sealed class ExecWorkloadTests
         var exited = await attempts.EndOf(attempt);
         Assert.Equal(3, exited.ExitCode);
         Assert.Equal("bye\n", Attempts.Text(exited));
-        Assert.Equal(0, Attempts.Living(sleep));
+        await Attempts.NoneLivesAsync(sleep);
     }
 
     [Fact]
+    [NeedsNative]
     public async Task A_command_that_ignores_termination_is_killed_by_the_next_signal()
     {
         var sleep = NewSleep();
@@ -115,10 +121,11 @@ public sealed class ExecWorkloadTests
         Assert.Equal(1, Attempts.Living(sleep));
         attempts.Stop(attempt, WorkloadSignal.Kill);
         Assert.Equal(128 + 9, (await attempts.EndOf(attempt)).ExitCode);
-        Assert.Equal(0, Attempts.Living(sleep));
+        await Attempts.NoneLivesAsync(sleep);
     }
 
     [Fact]
+    [NeedsNative]
     public async Task What_a_command_leaves_behind_is_killed_when_it_ends()
     {
         var sleep = NewSleep();
@@ -126,7 +133,21 @@ public sealed class ExecWorkloadTests
         var exited = await attempts.RunAsync(
             Attempts.Shell($"setsid sleep {sleep} & sleep {sleep} & exit 4"));
         Assert.Equal(4, exited.ExitCode);
-        Assert.Equal(0, Attempts.Living(sleep));
+        await Attempts.NoneLivesAsync(sleep);
+    }
+
+    [Fact]
+    public async Task A_portable_worker_tells_of_a_process_that_it_cannot_find()
+    {
+        Assert.SkipWhen(Os.IsNative, "a native worker finds it");
+        var sleep = NewSleep();
+        await using var attempts = new Attempts();
+        var exited = await attempts.RunAsync(Attempts.Shell($"sleep {sleep} & echo $!"));
+
+        var id = int.Parse(Attempts.Text(exited), CultureInfo.InvariantCulture);
+        using var left = Process.GetProcessById(id);
+        left.Kill();
+        Assert.Equal("a process left the workload's process tree and may still run", exited.Fault);
     }
 
     [Fact]
@@ -137,7 +158,7 @@ public sealed class ExecWorkloadTests
         var attempt = attempts.Start(Attempts.Exec("sleep", sleep));
         attempts.Stop(attempt, WorkloadSignal.Kill);
         await attempts.EndOf(attempt);
-        Assert.Equal(0, Attempts.Living(sleep));
+        await Attempts.NoneLivesAsync(sleep);
     }
 
     [Theory]
@@ -148,13 +169,15 @@ public sealed class ExecWorkloadTests
         var sleep = NewSleep();
         await using var attempts = new Attempts();
         // The parent of the command's shell is the supervisor.
+        // A portable one must have named its command to the worker first.
+        var pause = Os.IsNative ? 0 : 2;
         var exited = await attempts.RunAsync(
-            Attempts.Shell($"sleep {sleep} & kill -{signal} $PPID; sleep {sleep}"));
+            Attempts.Shell($"sleep {sleep} & sleep {pause}; kill -{signal} $PPID; sleep {sleep}"));
         // Either the signal was faster or the report that the command was killed.
         if (exited.ExitCode is null)
             Assert.Contains("without a result", exited.Fault, StringComparison.Ordinal);
         else Assert.Equal(128 + 9, exited.ExitCode);
-        Assert.Equal(0, Attempts.Living(sleep));
+        await Attempts.NoneLivesAsync(sleep);
     }
 
     [Fact]
@@ -167,7 +190,7 @@ public sealed class ExecWorkloadTests
         await Attempts.UntilAsync(() => Attempts.Living(sleep) == 2, "two sleeps");
         attempts.Stop(attempt, WorkloadSignal.Kill);
         await attempts.EndOf(attempt);
-        Assert.Equal(0, Attempts.Living(sleep));
+        await Attempts.NoneLivesAsync(sleep);
     }
 
     [Fact]
@@ -179,7 +202,7 @@ public sealed class ExecWorkloadTests
         attempts.Start(Attempts.Exec("sleep", sleep));
         await Attempts.UntilAsync(() => Attempts.Living(sleep) == 2, "two sleeps");
         await attempts.DisposeAsync();
-        Assert.Equal(0, Attempts.Living(sleep));
+        await Attempts.NoneLivesAsync(sleep);
         Assert.Empty(attempts.Told);
     }
 }

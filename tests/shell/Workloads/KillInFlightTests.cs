@@ -7,6 +7,7 @@ using Hyperscale.Det.Shell.Resources;
 namespace Hyperscale.Det.Tests.Shell.Workloads;
 
 /// <summary>A kill that takes its time.</summary>
+[NeedsNative]
 public sealed class KillInFlightTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);

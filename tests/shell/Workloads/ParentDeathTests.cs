@@ -8,6 +8,7 @@ namespace Hyperscale.Det.Tests.Shell.Workloads;
 
 /// <summary>What the kernel does when a worker dies, however it dies: its pipes end and its threads
 /// do.</summary>
+[NeedsNative]
 public sealed class ParentDeathTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using System.Text;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Shell.Workloads;
 using Hyperscale.Det.Slo;
@@ -66,8 +67,10 @@ public sealed class WorkloadFaultTests : IDisposable
 
     private WorkloadProgram Program(string script)
     {
+        Needs.Linux();
         var path = Path.Combine(_folder, "program");
-        File.WriteAllText(path, $"#!/bin/sh\n{script}\n");
+        // The scripts report on descriptor 3.
+        File.WriteAllText(path, $"#!/bin/sh\n{(Os.IsNative ? "" : "exec 3>&1 1>&2\n")}{script}\n");
         File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         return new WorkloadProgram(path);
     }

@@ -191,6 +191,7 @@ internal static class ConvertCommand
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         WriteIndented = true,
+        NewLine = "\n",
         TypeInfoResolver = ApiJson.Compact,
     };
 }

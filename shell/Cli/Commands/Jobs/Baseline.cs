@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
@@ -52,8 +53,10 @@ internal sealed class Baseline(ReportJson before, decimal tolerance)
                 ExitCode.Usage, $"{run} is a folder; name a file, such as {Path.Join(run, "report.json")}");
         try
         {
-            await using var file = File.OpenRead(run);
-            return await JsonSerializer.DeserializeAsync(file, ApiJson.Compact.ReportJson, cancellation)
+            // The > of Windows PowerShell saves UTF-16.
+            var saved = SavedText.ToUtf8(await File.ReadAllBytesAsync(run, cancellation), out var fault)
+                ?? throw new JsonException(fault);
+            return JsonSerializer.Deserialize(saved.Span, ApiJson.Compact.ReportJson)
                 ?? throw new JsonException("it is empty");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)

@@ -38,6 +38,9 @@ internal static class DoctorCommand
             why the others do not, and the limits' settings. It also lists the load tools, such as wrk, that
             it finds in PATH. It changes nothing on the host.
 
+            On Windows and macOS, it lists what differs from Linux. HYPERSCALE_PLATFORM=portable makes Linux
+            work like them.
+
             Examples:
               hyperscale doctor
               hyperscale doctor --config gate-1.json --gate http://gate-2.example:8400
@@ -60,6 +63,8 @@ internal static class DoctorCommand
         var settings = node?.Settings ?? GivenSettings.OfEnvironment(GivenSettings.OfProcess());
         var findings = Look(settings.Resources) with
         {
+            Platform = PlatformDifferences.Name,
+            Differences = PlatformDifferences.All(),
             Unprotected = node is null ? null : Exposure.Of(node),
             Checks = await HostChecks.LookAsync(node, gates, trust, cancellation),
         };
@@ -87,7 +92,7 @@ internal static class DoctorCommand
             guards.KillThreshold,
             [
                 .. Enum.GetValues<LoadTool>().Select(tool => new LoadToolJson(
-                    ToolRules.Of(tool).Name, InstalledTools.Find(tool), ToolAdapter.Of(tool).Install)),
+                    ToolRules.Of(tool).Name, ToolAdapter.Find(tool), ToolAdapter.Of(tool).Install)),
             ]);
     }
 
@@ -96,15 +101,16 @@ internal static class DoctorCommand
         var culture = CultureInfo.InvariantCulture;
         foreach (var (name, finding, advice) in findings.Checks)
             context.Out.WriteLine($"{name}: {finding}{(advice is null ? "" : $"\n  -> {advice}")}");
+        context.Out.WriteLine($"platform: {findings.Platform}");
+        foreach (var difference in findings.Differences) context.Out.WriteLine($"  {difference}");
         context.Out.WriteLine($"enforcer: {findings.Enforcer}");
         foreach (var (name, fault) in findings.Enforcers)
             context.Out.WriteLine(
                 $"  {name}: {(fault is null ? "can be used" : $"cannot be used: {fault}")}");
         context.Out.WriteLine($"workloads: {Enforcers.MemoryLimitOf(findings.Enforcer)}");
-        context.Out.WriteLine(string.Create(
-            culture,
-            $"machine: {findings.Cores} cores, {findings.MemoryUsedBytes / 1048576} of "
-            + $"{findings.MemoryTotalBytes / 1048576} MiB in use"));
+        var (used, total) = (findings.MemoryUsedBytes / 1048576, findings.MemoryTotalBytes / 1048576);
+        context.Out.WriteLine(
+            $"machine: {findings.Cores} cores{(total == 0 ? "" : $", {used} of {total} MiB in use")}");
         context.Out.WriteLine(findings.GuardsEnabled
             ? string.Create(
                 culture,

@@ -1,5 +1,7 @@
 using System.CommandLine;
+using System.Diagnostics;
 using System.Net.Sockets;
+using System.Runtime.Versioning;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Serving;
 using Hyperscale.Det.Shell.Terminal;
@@ -37,12 +39,14 @@ internal static class StopLoadCommand
             if (result.GetResult(all) is { Implicit: false } == result.GetResult(pid) is { Implicit: false })
                 result.AddError("give either --all or --pid");
         });
-        command.SetAction((parsed, cancellation) => parsed.GetValue(all) || parsed.GetValue(pid) is not null
-            ? StopAsync(parsed.GetValue(pid), context, cancellation)
-            : throw new CliException(ExitCode.Usage, "give either --all or --pid"));
+        command.SetAction((parsed, cancellation) => !parsed.GetValue(all) && parsed.GetValue(pid) is null
+            ? throw new CliException(ExitCode.Usage, "give either --all or --pid")
+            : OperatingSystem.IsLinux() ? StopAsync(parsed.GetValue(pid), context, cancellation)
+            : throw new UnreachableException("other systems refuse this command"));
         return command;
     }
 
+    [SupportedOSPlatform("linux")]
     private static async Task<int> StopAsync(int? pid, CliContext context, CancellationToken cancellation)
     {
         var nodes = LoadStopSocket.Find(pid);
@@ -63,6 +67,7 @@ internal static class StopLoadCommand
     }
 
     /// <returns>Whether the node had something to stop, and what is left at the end.</returns>
+    [SupportedOSPlatform("linux")]
     private static async Task<(string Node, bool Stopped, string Left)> StopAsync(
         UnixDomainSocketEndPoint address, CancellationToken cancellation)
     {

@@ -1,0 +1,75 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Security.Cryptography;
+using Hyperscale.Det.Shell.Platform.Ports;
+
+namespace Hyperscale.Det.Shell.Platform.Portable;
+
+/// <summary>Starts processes by .NET's own calls.</summary>
+internal sealed class PortableChildren : IChildren
+{
+    private const int KillTriesMax = 5;
+
+    public IWorkloadChild StartWorkload(IReadOnlyList<string> command, IReadOnlyList<string> environment) =>
+        new PortableWorkloadChild(Start(command, environment));
+
+    public ICommandTree NewCommandTree() => new PortableCommandTree();
+
+    /// <summary>Only names: the supervisor makes the folder.</summary>
+    public ToolPaths NewToolPaths()
+    {
+        var folder = Path.Combine(
+            Path.GetTempPath(), $"hyperscale-tool-{RandomNumberGenerator.GetHexString(16, lowercase: true)}");
+        return new ToolPaths(Path.Combine(folder, "results"), Path.Combine(folder, "messages"));
+    }
+
+    /// <summary>Starts a program with pipes for its input and both outputs.</summary>
+    public static Process Start(IReadOnlyList<string> command, IReadOnlyList<string> environment)
+    {
+        var program = ProgramSearch.Find(command[0])
+            ?? throw ProgramStartException.Of(command[0], ProgramStartException.NoSuchFile);
+        var start = OperatingSystem.IsWindows() && BatchFile.Is(program)
+            ? BatchFile.StartOf(program, command.Skip(1))
+            : new ProcessStartInfo(program, command.Skip(1));
+        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
+        // On Windows, this keeps the worker's Ctrl-C from it.
+        start.CreateNoWindow = true;
+        start.Environment.Clear();
+        foreach (var variable in environment)
+        {
+            // Windows has names that begin with the sign.
+            var sign = variable.IndexOf('=', 1);
+            start.Environment[variable[..sign]] = variable[(sign + 1)..];
+        }
+
+        try
+        {
+            return Process.Start(start)!;
+        }
+        catch (Win32Exception e)
+        {
+            throw ProgramStartException.Of(command[0], e.NativeErrorCode);
+        }
+    }
+
+    /// <summary>Kills a process and its descendants. Those whose parent has ended are not found, except for
+    /// this process's own children on Windows.</summary>
+    public static void KillTree(Process process)
+    {
+        for (var tries = 1; tries <= KillTriesMax; tries++)
+        {
+            try
+            {
+                // The last try depends on no other process.
+                process.Kill(entireProcessTree: tries < KillTriesMax);
+                return;
+            }
+            // .NET looks at all processes, and can fail over one that just starts or ends. If a process is
+            // left, whoever waits for its end tells the user.
+            catch (Exception e) when (
+                e is Win32Exception or AggregateException or InvalidOperationException or ArgumentException)
+            {
+            }
+        }
+    }
+}

@@ -1,0 +1,31 @@
+namespace Hyperscale.Det.Shell.Platform.Ports;
+
+/// <summary>Finds a program as a shell does. .NET would first look beside this program and in the working
+/// directory.</summary>
+internal static class ProgramSearch
+{
+    private const UnixFileMode Executable =
+        UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+
+    // Those that Windows can start, in its order.
+    private static readonly string[] Endings = [".com", ".exe", ".bat", ".cmd"];
+
+    /// <summary>The full path; null if there is none. A name without a folder is looked up in PATH.</summary>
+    public static string? Find(string name)
+    {
+        if (Path.GetFileName(name) != name)
+            return FilesOf(name).Where(File.Exists).Select(Path.GetFullPath).FirstOrDefault();
+        return (Environment.GetEnvironmentVariable("PATH") ?? "")
+            .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
+            .SelectMany(directory => FilesOf(Path.Combine(directory.Trim('"'), name)))
+            .Where(path => File.Exists(path)
+                && (OperatingSystem.IsWindows() || (File.GetUnixFileMode(path) & Executable) != 0))
+            .Select(Path.GetFullPath).FirstOrDefault();
+    }
+
+    // Beside "tool.cmd", npm puts a script "tool" that only Unix can run.
+    private static IEnumerable<string> FilesOf(string path) =>
+        !OperatingSystem.IsWindows() || Endings.Contains(Path.GetExtension(path).ToLowerInvariant())
+            ? [path]
+            : Endings.Select(ending => path + ending);
+}
