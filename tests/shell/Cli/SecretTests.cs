@@ -66,7 +66,7 @@ public sealed class SecretTests : IDisposable
             workflows:
               - name: main
                 kind: http
-                duration: 200ms
+                iterations: 2
                 vus: 1
                 steps:
                   - { url: "${TARGET}/${year}?q=${word}", auth: { basic: "me:${word}" }, think: 50ms }
