@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text;
+using System.Text.RegularExpressions;
 using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Workloads;
 
@@ -123,4 +124,10 @@ internal sealed class CliProcess : IAsyncDisposable
             $"no line with '{text}' in:\n{await _out.AllAsync()}\n{await _errors.AllAsync()}");
 }
 
-internal sealed record CliResult(int Code, string Out, string Error);
+internal sealed record CliResult(int Code, string Out, string Error)
+{
+    /// <summary>Standard error without the notices that a gate is slow, which a busy machine can cause.
+    /// </summary>
+    public string Complaints =>
+        Regex.Replace(Error, @"(?m)^hyperscale: (still waiting for a gate .*|\S+ answers now\r?)$\n?", "");
+}

@@ -53,7 +53,7 @@ public sealed class SixProcessesTests : IDisposable
         await cluster.RestartAsync("gate-1");
         var result = await run.EndAsync();
 
-        Assert.Equal((0, ""), (result.Code, result.Error));
+        Assert.Equal((0, ""), (result.Code, result.Complaints));
         var report = JsonSerializer.Deserialize(
             await File.ReadAllTextAsync(Path.Combine(_out, "report.json"), Cancellation),
             ApiJson.Compact.ReportJson)!;

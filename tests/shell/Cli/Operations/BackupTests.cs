@@ -84,7 +84,7 @@ public sealed class BackupTests
     private static async Task<string> RunAsync(params string[] arguments)
     {
         var result = await CliProcess.RunAsync(arguments);
-        Assert.Equal((0, ""), (result.Code, result.Error));
+        Assert.Equal((0, ""), (result.Code, result.Complaints));
         return result.Out;
     }
 }

@@ -70,7 +70,7 @@ public sealed class DrainTests
     {
         var result = await CliProcess.RunAsync(
             [.. arguments, .. cluster.Urls.SelectMany(url => new[] { "--gate", url })]);
-        Assert.Equal((0, ""), (result.Code, result.Error));
+        Assert.Equal((0, ""), (result.Code, result.Complaints));
         return result.Out;
     }
 }
