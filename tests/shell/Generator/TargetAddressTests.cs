@@ -48,7 +48,8 @@ public sealed class TargetAddressTests
         using var second = new ScriptedTarget(_ => ScriptedAnswer.Ok, Second, first.Port);
         var lookUps = 0;
         var stats = await RunAsync(
-            first.Port, () => Volatile.Read(ref lookUps) > 10, () => ++lookUps % 3 == 1 ? [First] : [Second]);
+            first.Port, () => Volatile.Read(ref lookUps) > 10,
+            () => first.Connections == 0 || ++lookUps % 3 == 0 ? [First] : [Second]);
         Assert.Equal("", Loads.Errors(stats));
         Assert.InRange(lookUps, 11, 1 + (stats.Ran.Milliseconds / 50));
         Assert.Equal((1, 0), (first.Connections, second.Connections));
