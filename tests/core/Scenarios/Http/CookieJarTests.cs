@@ -20,12 +20,14 @@ public sealed class CookieJarTests
 
     private readonly CookieJar _jar = new();
 
-    [Fact]
+    public static bool HasSuite => File.Exists(SuiteFile);
+
+    private static string SuiteFile => Path.Combine(Here(), "../../../../shared/suites/cookies.json");
+
+    [Fact(Skip = "the test data of the http-state working group is not there", SkipUnless = nameof(HasSuite))]
     public void The_test_data_of_the_IETF_passes()
     {
-        var file = Path.Combine(Here(), "../../../../shared/suites/cookies.json");
-        Assert.SkipUnless(File.Exists(file), "the test data of the http-state working group is not there");
-        using var suite = JsonDocument.Parse(File.ReadAllBytes(file));
+        using var suite = JsonDocument.Parse(File.ReadAllBytes(SuiteFile));
         var from = new Uri("http://home.example.org:8888/cookie-parser");
 
         Assert.All(suite.RootElement.EnumerateArray(), test =>
