@@ -142,6 +142,7 @@ internal static class CgroupFiles
 /// <param name="IsFrozen">Whether the group of a directory has come to that: the kernel takes its
 /// time.</param>
 /// <param name="HoldsTheKilled">Who is killed in a frozen group ends only once that is thawed.</param>
+[SupportedOSPlatform("linux")]
 internal sealed record FreezerFiles(
     string FileName, string Frozen, string Thawed, Func<string, bool> IsFrozen, bool HoldsTheKilled)
 {

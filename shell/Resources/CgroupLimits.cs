@@ -1,9 +1,11 @@
 using System.Globalization;
+using System.Runtime.Versioning;
 
 namespace Hyperscale.Det.Shell.Resources;
 
 /// <summary>The memory that the kernel lets a group have, and what it killed for it.</summary>
 /// <remarks>Swap would let a leak go on, and would slow down what is measured, so there is none.</remarks>
+[SupportedOSPlatform("linux")]
 internal static class CgroupLimits
 {
     /// <summary>The most that is asked of the kernel at once: it kills when that does not fit.</summary>

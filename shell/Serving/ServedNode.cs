@@ -32,7 +32,7 @@ internal sealed class ServedNode : IAsyncDisposable
     }
 
     /// <summary>Null on gates.</summary>
-    private IAsyncDisposable? LoadStop { get; init; }
+    private LoadStopSocket? LoadStop { get; init; }
 
     /// <summary>Where the node serves HTTP; null if it does not.</summary>
     public string? Url => _api?.Url;
@@ -111,7 +111,7 @@ internal sealed class ServedNode : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (_api is not null) await _api.DisposeAsync();
-        if (LoadStop is not null) await LoadStop.DisposeAsync();
+        if (OperatingSystem.IsLinux() && LoadStop is not null) await LoadStop.DisposeAsync();
         await _node.DisposeAsync();
         _metrics.Dispose();
     }

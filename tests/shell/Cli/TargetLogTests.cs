@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Tests.Shell.Targets;
 
@@ -152,7 +153,8 @@ public sealed class TargetLogTests : IDisposable
             ["run", file, "--target", target.Url, "--out", _out, .. SmallCluster]);
         var result = await run.EndAsync();
 
-        Assert.Contains("too many open files (limit 256)", result.Out, StringComparison.Ordinal);
+        var limit = Os.IsNative ? " (limit 256)" : "";
+        Assert.Contains($"too many open files{limit}", result.Out, StringComparison.Ordinal);
         Assert.Equal(target.Requests.Count, (await ReportAsync()).Totals.Requests);
     }
 

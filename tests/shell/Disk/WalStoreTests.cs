@@ -227,6 +227,7 @@ public sealed class WalStoreTests : IDisposable
     }
 
     [Fact]
+    [NeedsNative]
     public void A_sync_that_the_system_refuses_is_an_error()
     {
         // A device cannot be synced: EINVAL, which the runtime's own flush ignores.

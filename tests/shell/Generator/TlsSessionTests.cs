@@ -156,6 +156,7 @@ public abstract class TlsSessionTests(bool isDirect) : IDisposable
 
     public sealed class BySslStream() : TlsSessionTests(isDirect: false);
 
+    [NeedsNative]
     public sealed class Direct() : TlsSessionTests(isDirect: true)
     {
         [Fact]

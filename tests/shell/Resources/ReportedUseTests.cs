@@ -8,6 +8,7 @@ using Hyperscale.Det.Tests.Shell.Workloads;
 namespace Hyperscale.Det.Tests.Shell.Resources;
 
 /// <summary>What results say that a job used, against what the kernel told the job itself.</summary>
+[NeedsNative]
 public sealed partial class ReportedUseTests
 {
     // Holds 64 MiB for two samples and more, after it counted for a while.

@@ -11,6 +11,7 @@ public sealed class DoctorTests : IDisposable
     public void Dispose() => File.Delete(_file);
 
     [Fact]
+    [NeedsNative]
     public async Task The_enforcer_that_a_worker_would_use_is_the_best_that_can_be_used()
     {
         var ended = await CliProcess.RunAsync("doctor", "--json");
