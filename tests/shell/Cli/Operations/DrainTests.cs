@@ -37,12 +37,15 @@ public sealed class DrainTests
     public async Task A_worker_that_is_asked_to_stop_ends_its_workflow_first()
     {
         await using var cluster = await ProcessCluster.StartAsync(("DRAIN_TIMEOUT_SECONDS", "30"));
-        var starts = cluster.FileOf("starts");
-        var job = await SubmitAsync(cluster, seconds: 3, first: $"echo started >> {starts}");
+        var (starts, signalled) = (cluster.FileOf("starts"), cluster.FileOf("signalled"));
+        // The workflow must still run when the signal comes, however long it takes to find its worker.
+        var first = $"echo started >> {starts}; until [ -e {signalled} ]; do sleep 0.1; done";
+        var job = await SubmitAsync(cluster, seconds: 2, first, duration: "2m");
         await RunningAsync(cluster, job);
         var status = await RunAsync(cluster, "status", job);
         var worker = status.Contains("worker-1", StringComparison.Ordinal) ? "worker-1" : "worker-2";
         cluster.Node(worker).Signal(PosixSignal.SIGTERM);
+        await File.WriteAllTextAsync(signalled, "", Cancellation);
         Assert.Equal(0, (await cluster.Node(worker).EndAsync()).Code);
 
         var ended = await RunAsync(cluster, "watch", job);
@@ -51,12 +54,13 @@ public sealed class DrainTests
     }
 
     private static async Task<string> SubmitAsync(
-        ProcessCluster cluster, int seconds, string first = "true")
+        ProcessCluster cluster, int seconds, string first = "true", string duration = "9s")
     {
         await File.WriteAllTextAsync(
             cluster.FileOf("job"),
             $$"""
-            { "name": "sleep", "workflows": [ { "name": "work", "kind": "exec", "cores": 1, "duration": "9s",
+            { "name": "sleep", "workflows": [ { "name": "work", "kind": "exec", "cores": 1,
+              "duration": "{{duration}}",
               "exec": { "command": ["sh", "-c", "{{first}}; sleep {{seconds}}"] } } ] }
             """,
             Cancellation);
