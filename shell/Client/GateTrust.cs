@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Hyperscale.Det.Shell.Security;
@@ -40,6 +41,9 @@ internal sealed class GateTrust
     public static string Describe(HttpRequestException fault)
     {
         var cause = fault.InnerException ?? fault;
+        // Windows has a long sentence for it, in the user's language.
+        if (cause is SocketException { SocketErrorCode: SocketError.ConnectionRefused })
+            return "Connection refused";
         if (fault.HttpRequestError != HttpRequestError.SecureConnectionError) return cause.Message;
         return cause is UntrustedGateException
             ? cause.Message

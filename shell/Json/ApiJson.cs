@@ -39,6 +39,7 @@ public sealed partial class ApiJson : JsonSerializerContext
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
         WriteIndented = isIndented,
         IndentSize = 2,
+        NewLine = "\n",
         // Outside of pages, "p95Ms < 200" may be written as it is.
         Encoder = encoder ?? JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         RespectNullableAnnotations = true,

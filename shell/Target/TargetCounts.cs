@@ -9,7 +9,7 @@ internal sealed class TargetCounts(int namesMax, params string[] counters)
 {
     private const string Others = "(others)";
 
-    private static readonly JsonWriterOptions Readable = new() { Indented = true };
+    private static readonly JsonWriterOptions Readable = new() { Indented = true, NewLine = "\n" };
 
     private readonly ConcurrentDictionary<string, long[]> _counts = new(StringComparer.Ordinal);
 

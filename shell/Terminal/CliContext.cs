@@ -9,6 +9,10 @@ public sealed record CliContext(
 {
     private const int WidthOfFiles = 120;
 
+    public TextWriter Out { get; init; } = WithLineFeeds(Out);
+
+    public TextWriter Error { get; init; } = WithLineFeeds(Error);
+
     /// <summary>What gates are asked with; null for nothing.</summary>
     public string? Token { get; init; }
 
@@ -36,6 +40,13 @@ public sealed record CliContext(
 
     /// <summary>Writes one line <c>hyperscale: message</c>, with control codes replaced by blanks.</summary>
     public void WriteError(string message) => Error.WriteLine($"hyperscale: {Figures.Clean(message)}");
+
+    // So a script gets the same bytes on every system.
+    private static TextWriter WithLineFeeds(TextWriter writer)
+    {
+        writer.NewLine = "\n";
+        return writer;
+    }
 
     // A terminal that does not know its size says 0.
     private static int WidthOfTerminal() => Console.WindowWidth is var width and > 0 ? width : WidthOfFiles;

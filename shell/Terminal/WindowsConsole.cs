@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using Spectre.Console;
 
@@ -11,8 +12,10 @@ internal static class WindowsConsole
     public static void UseUnicode()
     {
         Console.OutputEncoding = Encoding.Unicode;
-        if (Console.IsOutputRedirected) Console.SetOut(Utf8Writer(Console.OpenStandardOutput()));
-        if (Console.IsErrorRedirected) Console.SetError(Utf8Writer(Console.OpenStandardError()));
+        Console.SetOut(
+            Console.IsOutputRedirected ? Utf8Writer(Console.OpenStandardOutput()) : new Lines(Console.Out));
+        Console.SetError(
+            Console.IsErrorRedirected ? Utf8Writer(Console.OpenStandardError()) : new Lines(Console.Error));
     }
 
     /// <summary>Switches the codes for colors and the cursor on; false if this console has none.</summary>
@@ -21,4 +24,18 @@ internal static class WindowsConsole
 
     private static StreamWriter Utf8Writer(Stream stream) =>
         new(stream, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false)) { AutoFlush = true };
+
+    // After TryUseAnsi, a line feed alone does not go back to the first column.
+    private sealed class Lines(TextWriter console) : TextWriter(CultureInfo.InvariantCulture)
+    {
+        public override Encoding Encoding => console.Encoding;
+
+        public override void Write(char value) => Write(value.ToString());
+
+        public override void Write(char[] buffer, int index, int count) =>
+            Write(new string(buffer, index, count));
+
+        public override void Write(string? value) =>
+            console.Write(value?.Replace("\n", "\r\n", StringComparison.Ordinal));
+    }
 }

@@ -41,6 +41,8 @@ internal sealed class SetupFolder : IDisposable
 
     public async Task<CliResult> TrySetUpAsync(string text, TimeProvider? time = null)
     {
+        // The tests read the modes of its files, and start its nodes.
+        Needs.Linux();
         var file = Path.Combine(_path, "cluster.yaml");
         await File.WriteAllTextAsync(file, text);
         return await RunAsync(time ?? TimeProvider.System, null, ["setup", file]);

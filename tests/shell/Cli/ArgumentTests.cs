@@ -38,6 +38,8 @@ public sealed class ArgumentTests
     [InlineData("worker --config no-such-file.json", "no-such-file.json cannot be read: ")]
     public async Task A_wrong_argument_is_named_with_what_is_allowed(string arguments, string expected)
     {
+        if (!OperatingSystem.IsLinux() && arguments.Split(' ')[0] is "gate" or "worker")
+            expected = "works only on Linux";
         var (code, output, errors) = await RunAsync(
             arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.RegularExpressions;
 using Hyperscale.Det.Shell.Platform.Linux;
+using Hyperscale.Det.Shell.Platform.Portable;
 using Hyperscale.Det.Shell.Workloads;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
@@ -105,7 +106,7 @@ internal sealed class CliProcess : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (!_process.HasExited) _process.Kill(entireProcessTree: true);
+        if (!_process.HasExited) PortableChildren.KillTree(_process);
         await _process.WaitForExitAsync();
         await _out.AllAsync();
         await _errors.AllAsync();

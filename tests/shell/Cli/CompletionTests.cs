@@ -43,6 +43,7 @@ public sealed class CompletionTests
     [Theory]
     [InlineData("bash", Bash)]
     [InlineData("fish", Fish)]
+    [NeedsLinux]
     public async Task Shells_ask_the_program(string shell, string script)
     {
         Assert.SkipUnless(File.Exists($"/usr/bin/{shell}"), $"{shell} is not installed");

@@ -11,8 +11,11 @@ internal static class FreePorts
     // Above the ports of the examples.
     private const int First = 10_000;
 
+    // Windows and macOS begin their range at the same port.
     private static readonly int Count = int.Parse(
-        File.ReadAllText("/proc/sys/net/ipv4/ip_local_port_range").Split()[0],
+        OperatingSystem.IsLinux()
+            ? File.ReadAllText("/proc/sys/net/ipv4/ip_local_port_range").Split()[0]
+            : "49152",
         CultureInfo.InvariantCulture) - First;
 
     // Two test processes on one machine begin at different ports.

@@ -141,6 +141,7 @@ public sealed class JobFileTests : IDisposable
     }
 
     [Fact]
+    [NeedsLinux]
     public async Task A_file_with_other_letter_case_is_named()
     {
         var name = Path.GetFileName(_file);

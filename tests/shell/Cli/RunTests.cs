@@ -61,6 +61,7 @@ public sealed partial class RunTests : IDisposable
     [Theory]
     [InlineData("exit 3", 3, "failed")]
     [InlineData("echo fine", 0, "completed")]
+    [NeedsLinux]
     public async Task A_command_decides_how_its_job_ends(string script, int code, string state)
     {
         var result = await CliProcess.RunAsync(
@@ -92,6 +93,7 @@ public sealed partial class RunTests : IDisposable
     }
 
     [Fact]
+    [NeedsLinux]
     public async Task Files_travel_with_the_job_to_each_command()
     {
         Directory.CreateDirectory(Path.Combine(_out, "data"));
@@ -117,6 +119,7 @@ public sealed partial class RunTests : IDisposable
     [Theory]
     [InlineData(PosixSignal.SIGINT)]
     [InlineData(PosixSignal.SIGTERM)]
+    [NeedsLinux]
     public async Task A_signal_cancels_the_job_and_leaves_no_process(PosixSignal signal)
     {
         var mark = $"64.{Random.Shared.Next()}";
@@ -161,7 +164,7 @@ public sealed partial class RunTests : IDisposable
 
         Assert.Equal((2, ""), (result.Code, result.Out));
         Assert.Matches(
-            @"^hyperscale: cannot write .*/report\.json: .*; choose another place", result.Error);
+            @"^hyperscale: cannot write .*[/\\]report\.json: .*; choose another place", result.Error);
     }
 
     private async Task<ReportJson> ReportAsync() => JsonSerializer.Deserialize(

@@ -203,6 +203,7 @@ public sealed class TargetLogTests : IDisposable
 
     private static int LoadOf(string target)
     {
+        Needs.Linux();
         var port = new Uri(target).Port;
         return Process.GetProcessesByName("hyperscale").Single(process => IsLoad(process.Id, port)).Id;
     }

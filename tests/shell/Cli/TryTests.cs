@@ -57,6 +57,7 @@ public sealed class TryTests : IDisposable
     [InlineData("""{ url: "${TARGET}/", method: GET, body: "@it's `id` $HOME\r\n\\n\u001bé" }""")]
     [InlineData("""{ url: "${TARGET}/", method: PUT, auth: { basic: "a:b" } }""")]
     [InlineData("""{ url: "${TARGET}/", multipart: [{ name: a, text: b }], headers: { Accept: a/b } }""")]
+    [NeedsLinux]
     public async Task The_curl_command_sends_the_same_request(string step)
     {
         await Cases.CurlAsync("--version");

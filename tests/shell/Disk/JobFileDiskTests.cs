@@ -58,6 +58,7 @@ public sealed class JobFileDiskTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [NeedsLinux]
     public async Task A_workload_finds_its_files_under_the_names_that_the_job_gives_them(bool areCopies)
     {
         var directory = JobFileDirectory.Temporary(_path);

@@ -6,6 +6,7 @@ namespace Hyperscale.Det.Tests.Shell.Disk;
 
 /// <summary>Only its owner can read a node's data.</summary>
 [SupportedOSPlatform("linux")]
+[NeedsLinux]
 public sealed class PrivateDataTests : IDisposable
 {
     private const UnixFileMode Open = (UnixFileMode)0b111_101_101;

@@ -119,6 +119,7 @@ public sealed class WalStoreTests : IDisposable
     [Theory]
     [InlineData("/proc/hyperscale")]
     [InlineData("/dev/null/data")]
+    [NeedsLinux]
     public void A_directory_that_cannot_be_written_is_refused(string path)
     {
         var refused = Assert.Throws<DataDirectoryException>(() => WalStore.Open(
@@ -175,6 +176,7 @@ public sealed class WalStoreTests : IDisposable
     }
 
     [Fact]
+    [NeedsLinux]
     public void A_start_removes_what_a_full_disk_left_half_made()
     {
         foreach (var name in new[] { "wal.tmp", "snap.tmp", "identity.tmp" })
@@ -186,6 +188,7 @@ public sealed class WalStoreTests : IDisposable
     }
 
     [Fact]
+    [NeedsLinux]
     public void A_disk_that_fills_up_holds_the_log_back_and_leaves_nothing_half_made()
     {
         var full = Path.Combine(_path, "wal.tmp");
@@ -214,6 +217,7 @@ public sealed class WalStoreTests : IDisposable
     }
 
     [Fact]
+    [NeedsLinux]
     public void A_write_that_finds_no_room_names_the_cause_and_what_to_do()
     {
         File.CreateSymbolicLink(Path.Combine(_path, "device"), "/dev/full");

@@ -77,12 +77,15 @@ internal sealed class ServedCluster : IAsyncDisposable
         }
     }
 
-    public static HttpContent Job(int datacenters, params string[] command) =>
-        Api.Json(Encoding.UTF8.GetBytes($$"""
+    public static HttpContent Job(int datacenters, params string[] command)
+    {
+        Needs.Linux();
+        return Api.Json(Encoding.UTF8.GetBytes($$"""
             { "name": "checkout", "datacenters": { "count": {{datacenters}} },
               "workflows": [ { "name": "custom", "kind": "exec", "cores": 1, "duration": "60s",
                 "exec": { "command": [{{string.Join(", ", command.Select(part => $"\"{part}\""))}}] } } ] }
             """));
+    }
 
     public static async Task<EventReader> FollowAsync(HttpClient gate, AcceptedJson job) => new(
         await gate.GetAsync(job.Events, HttpCompletionOption.ResponseHeadersRead, Api.Cancellation));

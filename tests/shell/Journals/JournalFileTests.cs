@@ -13,6 +13,7 @@ using Hyperscale.Det.Tests.Shell.Transport;
 namespace Hyperscale.Det.Tests.Shell.Journals;
 
 [SupportedOSPlatform("linux")]
+[NeedsLinux]
 public sealed class JournalFileTests : IDisposable
 {
     private const int BytesMax = 10_000;

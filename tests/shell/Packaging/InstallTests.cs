@@ -6,6 +6,7 @@ namespace Hyperscale.Det.Tests.Shell.Packaging;
 /// <summary>Installs the program as <c>shell/docs/install.md</c> says, into a new folder, and uses it there.
 /// </summary>
 /// <remarks>Each test compiles and packs for minutes, so it only runs when asked for by name.</remarks>
+[NeedsLinux]
 public sealed class InstallTests : IDisposable
 {
     private static readonly string Root = Path.GetFullPath(Path.Combine(Examples.Directory, "../.."));

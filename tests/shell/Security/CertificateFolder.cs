@@ -12,11 +12,13 @@ internal sealed class CertificateFolder : IDisposable
 {
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
 
+    private static ClusterAuthority? s_foreign;
+
+    private readonly ClusterAuthority _authority = NewAuthority();
     private readonly string _path = Directory.CreateTempSubdirectory("hyperscale-certs-").FullName;
-    private readonly ClusterAuthority _authority = ClusterAuthority.New("test", DateTimeOffset.UtcNow);
 
     /// <summary>Another authority, which the nodes do not trust.</summary>
-    public static ClusterAuthority Foreign { get; } = ClusterAuthority.New("test", DateTimeOffset.UtcNow);
+    public static ClusterAuthority Foreign => LazyInitializer.EnsureInitialized(ref s_foreign, NewAuthority);
 
     public static string NameOf(NodeRole role, NodeId node) => CertificateNames.Of("test", role, node);
 
@@ -47,6 +49,13 @@ internal sealed class CertificateFolder : IDisposable
         new(Write(name), node, name, TimeProvider.System, logger ?? NullLogger.Instance);
 
     public void Dispose() => Directory.Delete(_path, recursive: true);
+
+    private static ClusterAuthority NewAuthority()
+    {
+        // Only the nodes of a real cluster have certificates.
+        Needs.Linux();
+        return ClusterAuthority.New("test", DateTimeOffset.UtcNow);
+    }
 
     private TlsFiles FilesOf(string name)
     {

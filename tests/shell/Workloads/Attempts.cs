@@ -69,15 +69,15 @@ internal sealed class Attempts : IAsyncDisposable
         _runner.Files?.Close();
     }
 
-    public static WorkflowSpec Exec(params string[] command) => new(
-        "custom", WorkflowKind.Exec, 1, Duration.FromSeconds(10), Duration.FromSeconds(5), null, null, [],
-        null, new ExecSpec(command), null);
-
-    public static WorkflowSpec Shell(string script)
+    public static WorkflowSpec Exec(params string[] command)
     {
         Needs.Linux();
-        return Exec("sh", "-c", script);
+        return new(
+            "custom", WorkflowKind.Exec, 1, Duration.FromSeconds(10), Duration.FromSeconds(5), null, null,
+            [], null, new ExecSpec(command), null);
     }
+
+    public static WorkflowSpec Shell(string script) => Exec("sh", "-c", script);
 
     public static WorkflowSpec Http(
         string url,

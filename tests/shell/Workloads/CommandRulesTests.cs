@@ -105,6 +105,7 @@ public sealed class CommandRulesTests
     }
 
     [Fact]
+    [NeedsLinux]
     public void A_user_that_the_host_does_not_have_is_not_found() =>
         Assert.Null(NativeUsers.Find("no-such-user-of-a-test"));
 

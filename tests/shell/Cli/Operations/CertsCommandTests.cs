@@ -7,6 +7,7 @@ namespace Hyperscale.Det.Tests.Shell.Cli.Operations;
 
 /// <summary><c>hyperscale certs</c> makes what a cluster needs and never loses a file.</summary>
 [SupportedOSPlatform("linux")]
+[NeedsLinux]
 public sealed class CertsCommandTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("hyperscale-test-").FullName;

@@ -11,6 +11,7 @@ public sealed class DevTests
     [Theory]
     [InlineData(PosixSignal.SIGINT)]
     [InlineData(PosixSignal.SIGTERM)]
+    [NeedsLinux]
     public async Task It_serves_until_a_signal_and_leaves_no_data(PosixSignal signal)
     {
         var temporary = Directory.CreateTempSubdirectory("hyperscale-test-").FullName;
@@ -39,6 +40,7 @@ public sealed class DevTests
     }
 
     [Fact]
+    [NeedsLinux]
     public async Task Jobs_are_still_there_when_the_data_is_kept()
     {
         var data = Directory.CreateTempSubdirectory("hyperscale-test-").FullName;

@@ -27,6 +27,7 @@ public sealed class DoctorTests : IDisposable
     }
 
     [Fact]
+    [NeedsLinux]
     public async Task It_looks_at_the_disk_the_ports_the_peers_and_the_clock_of_a_gate()
     {
         await using var other = TestPeer.Listening(TestPeer.GateTwo, NodeRole.Gate);

@@ -8,6 +8,7 @@ namespace Hyperscale.Det.Tests.Shell.JobFiles.Import;
 /// why not.</summary>
 /// <remarks>The real bash reads what is quoted for it. For other shells, curl gets the words that were
 /// quoted.</remarks>
+[NeedsLinux]
 public sealed class CurlJudgeTests : IDisposable
 {
     // What a note allows to differ.
