@@ -180,8 +180,7 @@ internal sealed class ClusterFileReader
         {
             var (text, host) = (fileOf(draft).ToJsonString(Indented), draft.Address.Host);
             var faults = FaultsOf(() => nodes.Add(new PlannedNode(
-                host, text,
-                NodeSettingsReader.Parse(Encoding.UTF8.GetBytes(text), "", Path.GetFullPath("/"), []))));
+                host, text, NodeSettingsReader.Parse(Encoding.UTF8.GetBytes(text), "", "/", []))));
             _faults.AddRange(faults.Where(told.Add).Select(fault => $"in the file of {draft.Id}{fault}"));
             if (faults.Length > 0) continue;
             foreach (var used in new[] { nodes[^1].Settings.Listen, nodes[^1].Settings.HttpListen })

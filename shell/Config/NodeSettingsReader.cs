@@ -58,6 +58,8 @@ public sealed class NodeSettingsReader
         string directory,
         IReadOnlyList<GivenSetting> environment)
     {
+        // On Windows, "/" lacks its drive.
+        directory = Path.GetFullPath(directory);
         var reader = new NodeSettingsReader(new GivenSettings(environment));
         using var document = JsonText.Parse(saved, out var fault, allowDuplicates: false)
             ?? throw new ConfigException($"{file} {fault}");

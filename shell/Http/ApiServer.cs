@@ -112,10 +112,13 @@ public sealed class ApiServer : IAsyncDisposable
     {
         var socket = cause as SocketException ?? cause.GetBaseException() as SocketException;
         var (endpoint, port) = (options.Endpoint, options.Endpoint.Port);
+        var search = OperatingSystem.IsLinux() ? $"ss -ltnp 'sport = :{port}'"
+            : OperatingSystem.IsWindows() ? $"netstat -ano | findstr :{port}"
+            : $"lsof -i :{port}";
         var advice = socket?.SocketErrorCode switch
         {
             SocketError.AddressAlreadyInUse =>
-                $"it is in use; stop the program that uses it (find it with: ss -ltnp 'sport = :{port}'), or "
+                $"it is in use; stop the program that uses it (find it with: {search}), or "
                 + "choose another address; port 0 picks a free port",
             SocketError.AccessDenied =>
                 "this user may not use it; choose a port above 1023",

@@ -43,14 +43,23 @@ internal sealed class LocalFiles(string folder)
                 $"uses files of {Size(bytes)} together; at most {Size(FileLimits.JobBytesMax)} are allowed"));
     }
 
-    /// <summary>Names the scripts that Linux would fail over, with a message that hides the reason.</summary>
-    public IEnumerable<JobNote> LineEndNotes() =>
-        from file in Found
-        where file.IsScriptWithCarriageReturns
-        select new JobNote(
-            "$",
-            $"the script {file.Description.Name} has the line ends of Windows (CRLF), so Linux and macOS "
-                + "cannot run it; save it with LF");
+    /// <summary>Habits of Windows that make commands fail elsewhere, with a message that hides why.</summary>
+    /// <param name="words">Of all commands of the job.</param>
+    public IEnumerable<JobNote> NotesFor(IReadOnlyList<string> words)
+    {
+        // A load tool reads its script itself.
+        foreach (var file in Found.Where(file => words.Count > 0 && file.IsScriptWithCarriageReturns))
+            yield return new JobNote(
+                "$",
+                $"the script {file.Description.Name} has the line ends of Windows (CRLF), so Linux and macOS "
+                    + "cannot run it; save it with LF");
+        foreach (var word in words.Distinct().Where(word => word.Contains('\\', StringComparison.Ordinal)))
+        {
+            if (Found.Any(file => file.Description.Name == JobFileName.Of(word)))
+                yield return new JobNote(
+                    "$", $"a command has {word}, which only Windows finds; write {word.Replace('\\', '/')}");
+        }
+    }
 
     /// <summary>The job file with its files described.</summary>
     /// <param name="described">Those that it describes itself.</param>

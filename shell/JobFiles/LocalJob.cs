@@ -122,8 +122,7 @@ internal sealed class LocalJob
         _local.Read([.. uses.Where(use => described.All(file => file.Name != use.Name))], faults);
         if (faults.Count == 0 && spec is not null) DataFileCheck.Read(spec, _local.Found, faults, notes);
         if (faults.Count > 0 || spec is null) return null;
-        // A load tool reads its script itself.
-        if (spec.Workflows.Any(workflow => workflow.Exec is not null)) notes.AddRange(_local.LineEndNotes());
+        notes.AddRange(_local.NotesFor([.. spec.Workflows.SelectMany(one => one.Exec?.Command ?? [])]));
         if (_local.Found.Count > 0) Bytes = _local.DescribeIn(Bytes, described);
         return spec;
     }

@@ -16,10 +16,11 @@ internal static class PlatformDifferences
         $"timers can be {Os.Sockets.TimerSlack / 1_000_000} ms late, so requests at a rate leave in small "
             + "bursts",
         "TLS resumes no session: every new connection has a full handshake",
+        "TLS is the system's own, which lacks version 1.3 on macOS and Windows 10",
         "guards measure the load generator or the command itself, not what a command starts",
         "guards cannot slow a workload down: one that stays above its CPU budget is killed",
         "nobody watches the memory of the whole machine",
-        "a command is killed without being asked to end first",
+        "a stopped command is killed at once, so a load tool loses the results that it has not written",
         "lines of a command's output and of its error output can overtake each other",
         "a background process that a command leaves behind may not be found; end it yourself",
         "load tools write their results to a temporary file, which grows until they end",

@@ -76,7 +76,9 @@ internal static class OptionParsers
     private static Uri Url(ArgumentResult result, string name, string text, string example = LocalUrl)
     {
         if (Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https") return url;
-        result.AddError($"{name}: '{text}' is not a URL; use one such as {example}");
+        result.AddError(url?.Scheme is "ws" or "wss"
+            ? $"{name}: write http{url.Scheme[2..]}:// in place of {url.Scheme}://, also for WebSockets"
+            : $"{name}: '{text}' is not a URL; use one such as {example}");
         return null!;
     }
 

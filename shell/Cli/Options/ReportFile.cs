@@ -39,17 +39,44 @@ internal sealed class ReportFile
         var probe = path + ".new";
         File.WriteAllBytes(probe, []);
         File.Delete(probe);
+        // Windows replaces no file that another program has open, as Excel does.
+        if (OperatingSystem.IsWindows() && File.Exists(path))
+            File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.None).Dispose();
     });
 
     /// <summary>Replaces an older file in one step.</summary>
     public static void Write(string path, string text) => Try(path, () =>
     {
         File.WriteAllText(path + ".new", text);
-        File.Move(path + ".new", path, overwrite: true);
+        try
+        {
+            File.Move(path + ".new", path, overwrite: true);
+        }
+        finally
+        {
+            File.Delete(path + ".new");
+        }
     });
 
-    /// <summary>Writes the result of an ended job.</summary>
-    public void Write(StatusJson status) => Write(Path, _format(status));
+    /// <summary>Writes the result of an ended job. A file that fails does not cost the others.</summary>
+    /// <exception cref="CliException">Names each file that failed.</exception>
+    public static void WriteAll(IEnumerable<ReportFile> files, StatusJson status)
+    {
+        List<string> faults = [];
+        foreach (var file in files)
+        {
+            try
+            {
+                Write(file.Path, file._format(status));
+            }
+            catch (CliException e)
+            {
+                faults.AddRange(e.Messages);
+            }
+        }
+
+        if (faults.Count > 0) throw new CliException(ExitCode.Usage, faults);
+    }
 
     private static Func<StatusJson, string> FormatOf(string path) =>
         System.IO.Path.GetExtension(path).ToUpperInvariant() switch

@@ -11,7 +11,7 @@ internal sealed class PortableChildren : IChildren
     private const int KillTriesMax = 5;
 
     public IWorkloadChild StartWorkload(IReadOnlyList<string> command, IReadOnlyList<string> environment) =>
-        new PortableWorkloadChild(Start(command, environment));
+        new PortableWorkloadChild(Start(command, environment, isUsers: false));
 
     public ICommandTree NewCommandTree() => new PortableCommandTree();
 
@@ -24,16 +24,16 @@ internal sealed class PortableChildren : IChildren
     }
 
     /// <summary>Starts a program with pipes for its input and both outputs.</summary>
-    public static Process Start(IReadOnlyList<string> command, IReadOnlyList<string> environment)
+    /// <param name="isUsers">Whether it is a user's command, and this process is its supervisor.</param>
+    public static Process Start(
+        IReadOnlyList<string> command, IReadOnlyList<string> environment, bool isUsers)
     {
         var program = ProgramSearch.Find(command[0])
             ?? throw ProgramStartException.Of(command[0], ProgramStartException.NoSuchFile);
-        var start = OperatingSystem.IsWindows() && BatchFile.Is(program)
-            ? BatchFile.StartOf(program, command.Skip(1))
-            : new ProcessStartInfo(program, command.Skip(1));
+        var start = isUsers ? StartOf(program, command) : new ProcessStartInfo(program, command.Skip(1));
         start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
-        // On Windows, this keeps the worker's Ctrl-C from it.
-        start.CreateNoWindow = true;
+        // On Windows, a workload gets a hidden console of its own, which no Ctrl-C reaches.
+        start.CreateNoWindow = !isUsers;
         start.Environment.Clear();
         foreach (var variable in environment)
         {
@@ -71,5 +71,18 @@ internal sealed class PortableChildren : IChildren
             {
             }
         }
+    }
+
+    private static ProcessStartInfo StartOf(string program, IReadOnlyList<string> command)
+    {
+        if (OperatingSystem.IsWindows())
+            return BatchFile.Is(program)
+                ? BatchFile.StartOf(program, command.Skip(1))
+                : new ProcessStartInfo(program, command.Skip(1));
+        if (!ProgramSearch.IsExecutable(program))
+            throw ProgramStartException.Of(command[0], ProgramStartException.AccessDenied);
+        // It shares the worker's terminal. If a Ctrl-C ended it, nobody would find what it has started.
+        return new ProcessStartInfo(
+            "/bin/sh", ["-c", "trap '' INT QUIT HUP; exec \"$0\" \"$@\"", program, .. command.Skip(1)]);
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Platform.Portable;
@@ -26,7 +27,8 @@ internal sealed class PortableCommandTree : ICommandTree
             File.WriteAllBytes(tool.Paths.Messages, []);
         }
 
-        var process = PortableChildren.Start(command, environment);
+        if (OperatingSystem.IsWindows()) AskForUtf8();
+        var process = PortableChildren.Start(command, environment, isUsers: true);
         lock (_lock) _command = process;
         process.StandardInput.Close();
         var (output, errors) = (process.StandardOutput.BaseStream, process.StandardError.BaseStream);
@@ -72,6 +74,19 @@ internal sealed class PortableCommandTree : ICommandTree
         }
         // Whoever cleans temporary files does the rest.
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+        }
+    }
+
+    // Programs write in the code page of their console, and the command shares that of this process.
+    private static void AskForUtf8()
+    {
+        try
+        {
+            Console.OutputEncoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
+        }
+        // There is no console, so no code page.
+        catch (IOException)
         {
         }
     }

@@ -14,6 +14,10 @@ internal sealed class PortableSocket : Watchable
     private const int InboxBytes = 4 * 1024;
     private const int OutboxBytes = 64 * 1024;
 
+    // SIO_TCP_INITIAL_RTO of Windows takes a round trip, here "unspecified", and a number of retransmissions.
+    private const int InitialTimeoutCode = unchecked((int)0x98000011);
+    private const byte NoRetransmissions = 0xFE;
+
     private readonly Socket _socket;
     private readonly SocketAsyncEventArgs _read = new(unsafeSuppressExecutionContextFlow: true);
     private readonly SocketAsyncEventArgs _write = new(unsafeSuppressExecutionContextFlow: true);
@@ -63,9 +67,10 @@ internal sealed class PortableSocket : Watchable
         _ => SocketResults.Failed,
     };
 
-    public int Connect(EndPoint address)
+    public int Connect(IPEndPoint address)
     {
         (_write.RemoteEndPoint, _connectBegan, _isWriting) = (address, StopwatchClock.Nanoseconds, true);
+        if (OperatingSystem.IsWindows() && IPAddress.IsLoopback(address.Address)) TryOnlyOnce();
         try
         {
             if (_socket.ConnectAsync(_write)) return SocketResults.InProgress;
@@ -86,6 +91,8 @@ internal sealed class PortableSocket : Watchable
         var sent = _socket.Send(bytes, SocketFlags.None, out var error);
         // The answer gets its time only if a read waits for it, and the loop's next look can be late.
         if (TryBeginRead() && !_isReading) TellQueue();
+        // macOS says so when it is short of memory for a moment.
+        if (error == SocketError.NoBufferSpaceAvailable) return SocketResults.WouldWait;
         if (error != SocketError.WouldBlock) return error == SocketError.Success ? sent : ResultOf(error);
         if (sent > 0) return sent;
         // Only a write that waits tells when there is room again. If it fails, the next read shows why.
@@ -139,6 +146,19 @@ internal sealed class PortableSocket : Watchable
         _socket.Dispose();
         _read.Dispose();
         _write.Dispose();
+    }
+
+    // Else Windows asks a closed port for 2 s, which "localhost" adds to the latency of an IPv4 server.
+    private void TryOnlyOnce()
+    {
+        try
+        {
+            _socket.IOControl(InitialTimeoutCode, [0xFF, 0xFF, NoRetransmissions, 0], null);
+        }
+        // An older Windows goes on waiting.
+        catch (SocketException)
+        {
+        }
     }
 
     private bool TryBeginRead()

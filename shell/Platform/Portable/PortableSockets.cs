@@ -34,7 +34,8 @@ internal sealed class PortableSockets : ISockets
         }
     }
 
-    public int Connect(int socket, SocketAddress address) => Find(socket).Connect(AnyAddress.Create(address));
+    public int Connect(int socket, SocketAddress address) =>
+        Find(socket).Connect((IPEndPoint)AnyAddress.Create(address));
 
     public int ErrorOf(int socket) => Find(socket).ConnectError;
 

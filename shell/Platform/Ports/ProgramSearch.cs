@@ -18,10 +18,12 @@ internal static class ProgramSearch
         return (Environment.GetEnvironmentVariable("PATH") ?? "")
             .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
             .SelectMany(directory => FilesOf(Path.Combine(directory.Trim('"'), name)))
-            .Where(path => File.Exists(path)
-                && (OperatingSystem.IsWindows() || (File.GetUnixFileMode(path) & Executable) != 0))
+            .Where(path => File.Exists(path) && IsExecutable(path))
             .Select(Path.GetFullPath).FirstOrDefault();
     }
+
+    public static bool IsExecutable(string file) =>
+        OperatingSystem.IsWindows() || (File.GetUnixFileMode(file) & Executable) != 0;
 
     // Beside "tool.cmd", npm puts a script "tool" that only Unix can run.
     private static IEnumerable<string> FilesOf(string path) =>

@@ -8,14 +8,17 @@ internal sealed class ProgramStartException(string message, bool isMissing = fal
     /// <summary>The same number on Linux, macOS and Windows.</summary>
     public const int NoSuchFile = 2;
 
+    public static int AccessDenied => OperatingSystem.IsWindows() ? 5 : 13;
+
     public bool IsMissing => isMissing;
 
     /// <param name="error">The system's number.</param>
     public static ProgramStartException Of(string program, int error)
     {
-        if (error == NoSuchFile) return new($"command not found: {program}", isMissing: true);
-        var denied = OperatingSystem.IsWindows() ? 5 : 13;
-        return new(error == denied
+        var isHere = Path.GetFileName(program) == program && File.Exists(program);
+        var advice = isHere ? $"; write ./{program} for the file in its directory" : "";
+        if (error == NoSuchFile) return new($"command not found: {program}{advice}", isMissing: true);
+        return new(error == AccessDenied
             ? $"command not executable: {program}"
             : $"command could not be started: {program}: {Marshal.GetPInvokeErrorMessage(error)}");
     }

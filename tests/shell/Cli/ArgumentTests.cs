@@ -36,6 +36,7 @@ public sealed class ArgumentTests
     [InlineData("limit a.json --max 9 --step 10ms", "--step: '10ms' is not allowed; use 1s to 30m")]
     [InlineData("validate no-such-file.json", "no-such-file.json: does not exist; ")]
     [InlineData("worker --config no-such-file.json", "no-such-file.json cannot be read: ")]
+    [InlineData("try job.yaml --target wss://chat.example", "write https:// in place of wss://")]
     public async Task A_wrong_argument_is_named_with_what_is_allowed(string arguments, string expected)
     {
         if (!OperatingSystem.IsLinux() && arguments.Split(' ')[0] is "gate" or "worker")

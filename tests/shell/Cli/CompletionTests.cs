@@ -33,11 +33,11 @@ public sealed class CompletionTests
     [InlineData("hyperscale watch --gate ", "")]
     public async Task The_program_offers_commands_values_and_options(string line, string offers)
     {
-        using var output = new StringWriter { NewLine = " " };
+        using var output = new StringWriter();
         var context = new CliContext(output, TextWriter.Null, false, false, 120, TimeProvider.System);
 
         Assert.Equal(0, await CliProgram.RunAsync(["[suggest]", line], context));
-        Assert.Equal(offers, output.ToString().TrimEnd());
+        Assert.Equal(offers, output.ToString().Replace('\n', ' ').TrimEnd());
     }
 
     [Theory]

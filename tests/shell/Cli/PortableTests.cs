@@ -9,6 +9,7 @@ using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Workloads;
 using Hyperscale.Det.Tests.Shell.Targets;
+using Hyperscale.Det.Tests.Shell.Workloads;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 
@@ -107,6 +108,27 @@ public sealed class PortableTests : IDisposable
     }
 
     [Fact]
+    [NeedsLinux]
+    public async Task A_Ctrl_C_for_the_whole_terminal_leaves_no_child_of_a_command()
+    {
+        var mark = $"600.{Random.Shared.Next()}";
+        await using var run = CliProcess.StartBy(
+            ["setsid", "env", $"{PlatformSetting.Variable}={PlatformSetting.Portable}"],
+            Arguments(
+                $$"""
+                workflows:
+                  - { name: w, kind: exec, duration: 600s,
+                      exec: { command: [sh, -c, "sleep {{mark}} & wait"] } }
+                """));
+        await WaitFor.TrueAsync(() => Attempts.Living(mark) == 1);
+
+        NativeProcess.SignalGroup(run.Id, 2);
+
+        Assert.Equal(4, (await run.EndAsync()).Code);
+        await WaitFor.TrueAsync(() => Attempts.Living(mark) == 0);
+    }
+
+    [Fact]
     public async Task Doctor_says_what_differs()
     {
         await using var doctor = CliProcess.StartWith(Portable, "doctor", "--json");
@@ -145,6 +167,22 @@ public sealed class PortableTests : IDisposable
 
         Assert.NotNull(LocalJob.Open(job).Check(null, [], notes));
         Assert.Equal(hasNote, notes.Any(note => note.Message.Contains($"{name} has the line ends")));
+    }
+
+    [Fact]
+    public void A_command_that_names_its_file_with_a_backslash_gets_a_note()
+    {
+        File.WriteAllText(Path.Combine(_out, "run.sh"), "echo\n");
+        var job = Write(
+            "job.yaml",
+            """
+            files: [run.sh]
+            workflows: [{ name: w, kind: exec, duration: 1s, exec: { command: [sh, '.\run.sh', 'a\b'] } }]
+            """);
+        List<JobNote> notes = [];
+
+        Assert.NotNull(LocalJob.Open(job).Check(null, [], notes));
+        Assert.EndsWith("only Windows finds; write ./run.sh", Assert.Single(notes).Message);
     }
 
     private static async Task UntilClosedAsync(Socket connection, CancellationToken patience)

@@ -90,6 +90,7 @@ public sealed class WalWriterTests : IDisposable
     }
 
     [Fact]
+    [NeedsLinux]
     public void After_a_failed_sync_nothing_is_written_and_nothing_becomes_durable()
     {
         _disk.FailAtSync(2);

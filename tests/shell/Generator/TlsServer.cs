@@ -33,6 +33,8 @@ internal sealed class TlsServer : IDisposable
     public static X509Certificate2 Issue(
         string? name, X509Certificate2? issuer = null, int days = 5, string? use = null)
     {
+        // Other systems serve TLS only with a key from a key store.
+        Needs.Linux();
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={Guid.NewGuid():N}", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(name is null, false, 0, true));

@@ -75,6 +75,8 @@ public sealed class TlsTests
 
     internal static X509Certificate2 NewCertificate()
     {
+        // Other systems serve TLS only with a key from a key store.
+        Needs.Linux();
         using var key = RSA.Create(2048);
         var request = new CertificateRequest(
             "CN=localhost", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);

@@ -5,6 +5,7 @@ using Hyperscale.Det.Shell.Generator;
 
 namespace Hyperscale.Det.Tests.Shell.Generator;
 
+[NeedsLinux]
 public sealed class WarmUpTests
 {
     private const string Steps = """

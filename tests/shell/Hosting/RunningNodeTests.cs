@@ -76,7 +76,7 @@ public sealed class RunningNodeTests : IDisposable
         var settings = Settings() with { DataDirectory = Path.Combine(file, "data") };
         var error = Assert.Throws<DataDirectoryException>(
             () => RunningNode.Start(settings, Services, listener));
-        AssertSays($"{file}/data cannot be used", error);
+        AssertSays($"{settings.DataDirectory} cannot be used", error);
         PeerListener.Bind(listener.Address).Dispose();
     }
 

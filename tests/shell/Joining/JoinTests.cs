@@ -5,6 +5,7 @@ using Hyperscale.Det.Tests.Shell.Cli;
 namespace Hyperscale.Det.Tests.Shell.Joining;
 
 /// <summary>A real cluster from a bundle, and workers that join it.</summary>
+[NeedsLinux]
 public sealed class JoinTests : IDisposable
 {
     private const string Variable = "HYPERSCALE_JOIN_TOKEN";

@@ -44,7 +44,7 @@ public sealed class ReportFormatTests : IDisposable
             new[] { ("a.HTML", "<!doctype"), ("a.json", "{"), ("new/a.xml", "<?xml") })
         {
             var path = Path.Combine(_folder, name);
-            ReportFile.At(path).Write(Ended(JobState.Completed, ""));
+            ReportFile.WriteAll([ReportFile.At(path)], Ended(JobState.Completed, ""));
             Assert.StartsWith(start, File.ReadAllText(path), StringComparison.Ordinal);
         }
 

@@ -8,6 +8,7 @@ namespace Hyperscale.Det.Tests.Shell.Security;
 
 /// <summary>An operator adds a worker by copying the file of another one, which names that one's
 /// key.</summary>
+[NeedsLinux]
 public sealed class CopiedNodeFileTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("hyperscale-test-").FullName;

@@ -5,6 +5,7 @@ namespace Hyperscale.Det.Tests.Shell.Security;
 
 /// <summary>A gate, a manager and a worker with certificates of <c>hyperscale certs</c>, and the command line
 /// as their client.</summary>
+[NeedsLinux]
 public sealed class ProtectedClusterTests
 {
     private const string Topology = """

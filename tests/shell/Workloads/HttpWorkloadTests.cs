@@ -135,6 +135,7 @@ public sealed class HttpWorkloadTests
     [InlineData(WorkloadSignal.Kill, 128 + 9)]
     public async Task A_load_that_is_stopped_ends_at_once(WorkloadSignal signal, int exitCode)
     {
+        if (signal == WorkloadSignal.Kill && OperatingSystem.IsWindows()) exitCode = -1;
         var options = TargetOptions.Default with { Latency = TimeSpan.FromSeconds(60) };
         await using var target = await TargetServer.StartAsync(options, Cancellation);
         await using var attempts = new Attempts();

@@ -6,6 +6,7 @@ using Hyperscale.Det.Shell.Resources;
 namespace Hyperscale.Det.Tests.Shell.Workloads;
 
 /// <summary>A workload of which something cannot be killed.</summary>
+[NeedsLinux]
 public sealed class SurvivorTests
 {
     [Theory]

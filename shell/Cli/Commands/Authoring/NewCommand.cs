@@ -28,8 +28,9 @@ internal static class NewCommand
         {
             var name = parsed.GetRequiredValue(file);
             var isJson = Path.GetExtension(name).Equals(".json", StringComparison.OrdinalIgnoreCase);
-            NewFile.Write(name, (isJson ? FirstJob.Json : FirstJob.Yaml).Replace("FILE", name, default));
-            context.Out.WriteLine($"{name}: written; try it with: hyperscale run {name}");
+            var typed = name.Contains(' ', StringComparison.Ordinal) ? $"\"{name}\"" : name;
+            NewFile.Write(name, (isJson ? FirstJob.Json : FirstJob.Yaml).Replace("FILE", typed, default));
+            context.Out.WriteLine($"{name}: written; try it with: hyperscale run {typed}");
             return (int)ExitCode.Ok;
         });
         return command;

@@ -39,12 +39,8 @@ internal static class ReportCommand
                 throw new CliException(
                     ExitCode.Usage,
                     $"job {status.Id} has not ended; wait for it with 'hyperscale watch {status.Id}'");
-            foreach (var report in reports)
-            {
-                report.Write(status);
-                context.Out.WriteLine($"report: {report.Path}");
-            }
-
+            ReportFile.WriteAll(reports, status);
+            foreach (var report in reports) context.Out.WriteLine($"report: {report.Path}");
             return (int)ExitCode.Ok;
         });
         return command;

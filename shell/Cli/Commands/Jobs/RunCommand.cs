@@ -96,7 +96,7 @@ internal static class RunCommand
         var report = EndedReport.Of(ended);
         if (order.IsJson) JobFollower.ShowResult(ended, plan, isJson: true, context);
         else ResultView.DrawDetails(ended, report, plan, context);
-        foreach (var file in files) file.Write(ended);
+        ReportFile.WriteAll(files, ended);
         if (!order.IsJson)
         {
             ComparisonView.DrawBaseline(report, context);

@@ -95,7 +95,7 @@ internal static class SubmitCommand
             accepted.Id, ProgressViews.For(plan, order.IsJson, context));
         ended = baseline?.Judge(ended) ?? ended;
         JobFollower.ShowResult(ended, plan, order.IsJson, context);
-        foreach (var file in files) file.Write(ended);
+        ReportFile.WriteAll(files, ended);
         return (int)JobFollower.CodeOf(ended);
     }
 

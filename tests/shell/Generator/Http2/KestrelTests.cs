@@ -15,7 +15,7 @@ namespace Hyperscale.Det.Tests.Shell.Generator.Http2;
 
 public sealed class KestrelTests : IAsyncDisposable
 {
-    private static readonly X509Certificate2 Certificate = TlsTests.NewCertificate();
+    private static readonly Lazy<X509Certificate2> Certificate = new(TlsTests.NewCertificate);
 
     private readonly ConcurrentQueue<(string Connection, string Protocol)> _seen = new();
     private WebApplication? _server;
@@ -190,7 +190,7 @@ public sealed class KestrelTests : IAsyncDisposable
             kestrel.Listen(IPAddress.Loopback, 0, listen =>
             {
                 listen.Protocols = protocols;
-                if (isTls) listen.UseHttps(Certificate);
+                if (isTls) listen.UseHttps(Certificate.Value);
             });
         });
         _server = builder.Build();
