@@ -54,6 +54,7 @@ public sealed partial class RunTests : IDisposable
         // A tenth of the answers is an error, which is more than the job allows.
         Assert.Equal((6, ""), (result.Code, result.Error));
         var report = JsonSerializer.Deserialize(result.Out, ApiJson.Compact.ReportJson)!;
+        Assert.Equal([new ErrorKindJson("status 503", target.Errors)], report.Totals.ErrorKinds);
         Assert.Equal((target.Served, target.Errors), (report.Totals.Requests, report.Totals.Errors));
         Assert.Equal(target.Served, (await ReportAsync()).Totals.Requests);
     }

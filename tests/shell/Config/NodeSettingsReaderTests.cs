@@ -29,7 +29,7 @@ public class NodeSettingsReaderTests
         Assert.Equal(NodeRole.Gate, node.Role);
         Assert.Equal("127.0.0.1:7101", node.Listen!.ToString());
         Assert.Equal("127.0.0.1:8400", node.HttpListen!.ToString());
-        Assert.Equal("/etc/cluster/data/gate-1", node.DataDirectory);
+        Assert.Equal(Path.GetFullPath("/etc/cluster/data/gate-1"), node.DataDirectory);
         Assert.Equal(8, node.Topology.LedgerGroups);
         Assert.Equal("demo", node.Topology.ClusterId);
         Assert.Equal(NodeId.Of("dc-a/manager-1"), node.Topology.Datacenter("dc-a")!.Managers[0]);
@@ -75,7 +75,7 @@ public class NodeSettingsReaderTests
 
         var node = Parse(With(Gate, "$.tokens", "\"tokens.json\""));
         Assert.True(node.AsksForTokens);
-        Assert.Equal("/etc/cluster/tokens.json", node.TokensFile);
+        Assert.Equal(Path.GetFullPath("/etc/cluster/tokens.json"), node.TokensFile);
     }
 
     [Fact]

@@ -159,6 +159,7 @@ public sealed class RequestBodyTests
     }
 
     [Fact]
+    [NeedsLinux]
     public async Task An_answer_that_is_not_taken_is_given_up()
     {
         var log = new CollectedLog();

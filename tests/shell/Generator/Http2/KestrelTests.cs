@@ -146,6 +146,7 @@ public sealed class KestrelTests : IAsyncDisposable
     [InlineData(1, false)]
     [InlineData(1, true)]
     [InlineData(2, true)]
+    [NeedsNative]
     public async Task A_request_on_an_open_connection_allocates_nothing(int streams, bool isTls)
     {
         await StartAsync(context => context.Response.WriteAsync("ok"), isTls: isTls);
