@@ -6,7 +6,7 @@ using Hyperscale.Det.Shell.Platform.Ports;
 namespace Hyperscale.Det.Shell.Platform;
 
 /// <summary>The operating system behind its ports: Linux's own calls, or else only those of .NET.</summary>
-/// <remarks>The fields are static and read-only, so the compiler calls their targets directly.</remarks>
+/// <remarks>The fields are static and read-only, so the JIT calls their targets directly.</remarks>
 internal static class Os
 {
     [SupportedOSPlatformGuard("linux")]
