@@ -31,16 +31,17 @@ serve() {
     return 1
 }
 
-requests_in() { grep -om1 '"requests": *[0-9]*' | head -1 | tr -dc 0-9; }
+# The number of the first JSON field with this name.
+number_of() { grep -om1 "\"$1\": *[0-9]*" | head -1 | tr -dc 0-9; }
 
 # Runs the README's job with this command. The target must have served what the result says.
 is_counted_right() {
     local before served reported
-    before=$(curl -s "$target/stats" | requests_in)
+    before=$(curl -s "$target/stats" | number_of served)
     windows hyperscale "$@" 'shell\examples\ramp.yaml' --target "$target" --report "Z:$scratch/$1.json" ||
         return
-    served=$(($(curl -s "$target/stats" | requests_in) - before))
-    reported=$(sed -n '/"totals"/,$p' "$scratch/$1.json" | requests_in)
+    served=$(($(curl -s "$target/stats" | number_of served) - before))
+    reported=$(sed -n '/"totals"/,$p' "$scratch/$1.json" | number_of requests)
     echo "the result has $reported requests, and the target has served $served"
     [ "$served" -gt 0 ] && [ "$served" -eq "$reported" ]
 }
