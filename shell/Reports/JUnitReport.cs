@@ -16,7 +16,8 @@ internal static class JUnitReport
     {
         var report = EndedReport.Of(status);
         var text = new StringBuilder();
-        var settings = new XmlWriterSettings { Indent = true, OmitXmlDeclaration = true, NewLineChars = "\n" };
+        var settings =
+            new XmlWriterSettings { Indent = true, OmitXmlDeclaration = true, NewLineChars = "\n" };
         using (var xml = XmlWriter.Create(text, settings))
         {
             var hasCompleted = report.State == JobState.Completed;

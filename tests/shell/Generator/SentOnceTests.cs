@@ -1,8 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Shell.Generator.Loop;
 using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Plans;
 using Hyperscale.Det.Shell.Generator.Sockets;

@@ -61,7 +61,6 @@ public sealed class DatagramTests
                 datagram = DatagramFormat.Write("test", TestPeer.GateOne, new BootId(1), TestPeer.Slot(1));
                 break;
             case "long":
-                // Other systems drop it with an error.
                 Needs.Linux();
                 datagram = new byte[2000];
                 break;

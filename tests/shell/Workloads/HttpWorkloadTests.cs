@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Results;

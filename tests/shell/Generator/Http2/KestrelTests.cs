@@ -100,11 +100,11 @@ public sealed class KestrelTests : IAsyncDisposable
     {
         var log = new LogLines();
         await StartAsync(
-            context =>
+            async context =>
             {
-                if (_seen.Count > 1) return Task.CompletedTask;
+                if (_seen.Count > 1) return;
                 context.Features.Get<IConnectionLifetimeNotificationFeature>()!.RequestClose();
-                return log.NextAsync("sending GOAWAY frame");
+                await log.NextAsync("sending GOAWAY frame");
             },
             log: log);
 
