@@ -1,5 +1,4 @@
 using System.Text;
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios.Bodies;
 using Hyperscale.Det.Scenarios.Http;
 
@@ -18,9 +17,6 @@ public sealed class StreamReading(IStreamListener listener)
 
     /// <summary>Whether the step wants nothing more of the answer.</summary>
     public bool HasEnough { get; private set; }
-
-    /// <summary>Whether it is a success if the time of the request is over now.</summary>
-    public bool EndsAtDeadline => HasBegun && _spec.Duration is not null;
 
     /// <summary>Why the step fails; null if the stream gives no reason.</summary>
     public string? Fault { get; private set; }
@@ -55,10 +51,18 @@ public sealed class StreamReading(IStreamListener listener)
         if (_parser.IsTooLong) Fail("an event of the stream is longer than 1 MiB");
     }
 
-    /// <summary>The answer has ended, by the server's wish or by ours.</summary>
-    public void TakeEnd(Duration latency)
+    /// <summary>The time of the request is over. True if the stream was to be read for so long.</summary>
+    public bool TryEndAtDeadline()
     {
-        if (!HasBegun || HasEnough || latency >= _spec.Duration) return;
+        if (!HasBegun || _spec.Duration is null) return false;
+        HasEnough = true;
+        return true;
+    }
+
+    /// <summary>The answer has ended, by the server's wish or by ours.</summary>
+    public void TakeEnd()
+    {
+        if (!HasBegun || HasEnough) return;
         if (_parser.TryEnd()) TakeEvent();
         if (HasEnough) return;
         if (_spec.Until is not null) Fail("the stream ended before the awaited event");

@@ -32,9 +32,6 @@ internal sealed class AnswerCapture
     /// <summary>Whether the answer is complete for its step, whatever the server would still send.</summary>
     public bool HasEnough => Stream?.HasEnough == true;
 
-    /// <summary>Whether the end of the request's time completes the answer, and is no timeout.</summary>
-    public bool EndsAtDeadline => Stream?.EndsAtDeadline == true;
-
     public ReadOnlySpan<byte> Headers => _headers.AsSpan(0, _headerLength);
 
     /// <summary>What is kept of the body, as it came.</summary>

@@ -87,7 +87,7 @@ internal sealed class Http2Connection : LoadConnection
 
     public override void TimeOut(long now)
     {
-        var isWanted = Stream.Status != 0 && Stream.Request.Capture is { EndsAtDeadline: true };
+        var isWanted = Stream.Status != 0 && Stream.Request.Capture?.Stream?.TryEndAtDeadline() == true;
         Channel!.Cancel(this, suspectSince: isWanted ? null : _from);
         if (isWanted)
         {

@@ -105,7 +105,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     {
         if (TryEndClosing()) return;
         // A stream that was to be read for so long has not failed.
-        if (_stage == Stage.Asking && _request.Capture?.EndsAtDeadline == true)
+        if (_stage == Stage.Asking && _request.Capture?.Stream?.TryEndAtDeadline() == true)
         {
             Complete(now, isKept: false);
             return;

@@ -106,7 +106,7 @@ internal sealed class StepExchange
     /// </summary>
     public AnswerView View(int status, Duration latency)
     {
-        Capture.Stream?.TakeEnd(latency);
+        Capture.Stream?.TakeEnd();
         var events = Capture.WantsBody ? Capture.Stream?.EventsIn(Capture.Body.Span) : null;
         if (events is not null && Capture.IsTooLong) _bodyFault = RequestErrors.BodyTooLong;
         var body = Capture.WantsBody && events is null ? ReadableBody() : default;
