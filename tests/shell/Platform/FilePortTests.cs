@@ -21,10 +21,7 @@ public sealed class FilePortTests : IDisposable
         foreach (var other in Names) Assert.Null(Platforms.FilesOf(other.Data).TryLock(path));
         files.Close(held, path);
 
-        // A process that another test starts has a copy of the descriptor for a moment.
-        int? again = null;
-        Assert.True(SpinWait.SpinUntil(() => (again ??= files.TryLock(path)) is not null, 30_000));
-        files.Close(again!.Value, path);
+        files.Close(Assert.NotNull(files.TryLock(path)), path);
     }
 
     [Theory]
