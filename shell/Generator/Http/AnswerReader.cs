@@ -45,6 +45,9 @@ internal sealed class AnswerReader
 
     public int Status => _head.Status;
 
+    /// <summary>Whether the whole head of the final answer has come.</summary>
+    public bool HasHead => _phase > Phase.Headers;
+
     /// <summary>Bytes of the body so far, without the framing of chunks.</summary>
     public long BodyBytes { get; private set; }
 

@@ -109,7 +109,8 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
     {
         NoteLink();
         Shut();
-        foreach (var request in TakeQueue()) request.Fail(error);
+        var now = MonotonicClock.Nanoseconds;
+        foreach (var request in TakeQueue()) request.Fail(error, now);
     }
 
     void ILinkOwner.OnLinkRefused(string limit)
@@ -131,7 +132,7 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
         if (session is { IsBroken: true, StreamsMax: null })
         {
             var error = ended is null ? RequestErrors.NoHttp2 : RequestErrors.NoAnswer;
-            foreach (var request in TakeQueue()) request.Fail(error);
+            foreach (var request in TakeQueue()) request.Fail(error, now);
         }
 
         // A user can send its next request from here, or leave the group.

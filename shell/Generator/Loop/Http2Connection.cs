@@ -95,7 +95,7 @@ internal sealed class Http2Connection : LoadConnection
             return;
         }
 
-        Timing.TimedOut(now);
+        Timing.Failed(now);
         End();
         _user.OnTimedOut(Math.Max(now - _from, Stream.Request.TimeoutNanoseconds), now);
     }
@@ -107,10 +107,11 @@ internal sealed class Http2Connection : LoadConnection
         _user.OnStopped(wasSent: Stream.Id != 0);
     }
 
-    public void Fail(string error)
+    public void Fail(string error, long now)
     {
+        Timing.Failed(now);
         End();
-        _user.OnFailed(error, MonotonicClock.Nanoseconds);
+        _user.OnFailed(error, now);
     }
 
     /// <summary>A limit of this machine kept the request from being sent.</summary>
@@ -136,7 +137,7 @@ internal sealed class Http2Connection : LoadConnection
     {
         if (Stream.Error is { } error)
         {
-            Fail(error);
+            Fail(error, now);
             return;
         }
 
@@ -151,6 +152,7 @@ internal sealed class Http2Connection : LoadConnection
     {
         Channel = null;
         Deadlines.Remove(Waiting);
+        Timing.Got(Stream.Status, Stream.BodyBytes);
         _user.RecordTiming();
     }
 }

@@ -149,6 +149,7 @@ internal sealed partial class SocketConnection
         Close();
         Ended = reason;
         if (_stage == Stage.Free) return;
+        NoteFailure(now);
         End();
         _user.OnFailed(reason, now);
     }

@@ -84,7 +84,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     void ILinkOwner.OnLinked() => Ask();
 
-    void ILinkOwner.OnLinkFailed(string error) => Fail(error);
+    void ILinkOwner.OnLinkFailed(string error) => Fail(error, MonotonicClock.Nanoseconds);
 
     void ILinkOwner.OnLinkRefused(string limit)
     {
@@ -112,7 +112,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         }
 
         Close();
-        _user.Timing.TimedOut(now);
+        NoteFailure(now);
         End();
         _user.OnTimedOut(Math.Max(now - _from, _timeout), now);
     }
@@ -120,6 +120,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     public override void Stop()
     {
         if (TryEndClosing()) return;
+        if (_stage > Stage.Asking) _user.Timing.Got(0, 0);
         // What had not left yet never will.
         var wasSent = _stage >= Stage.Asking;
         Close();
@@ -214,10 +215,10 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
                 Complete(now, used == received && _answer.KeepsConnection && !_request.ClosesConnection);
                 break;
             case AnswerProgress.Invalid:
-                Fail(RequestErrors.Invalid);
+                Fail(RequestErrors.Invalid, now);
                 break;
             case AnswerProgress.TooLarge:
-                Fail(RequestErrors.TooLarge);
+                Fail(RequestErrors.TooLarge, now);
                 break;
             case AnswerProgress.Partial:
             default:
@@ -229,15 +230,17 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     {
         if (error == 0 && _answer.IsCompleteAtClose()) Complete(now, false);
         // Whether such a connection is closed or reset depends on what its server had read by then.
-        else if (!_answer.HasBegun) Fail(RequestErrors.NoAnswer);
-        else Fail(error == 0 ? RequestErrors.Closed : RequestErrors.Of(error));
+        else if (!_answer.HasBegun) Fail(RequestErrors.NoAnswer, now);
+        else Fail(error == 0 ? RequestErrors.Closed : RequestErrors.Of(error), now);
     }
 
     private void Complete(long now, bool isKept)
     {
         if (_answer.Status == ProxyRoute.LoginStatus && _link.Forwarding is not null)
         {
-            Fail(RequestErrors.ProxyRefused(_answer.Status));
+            // That is no answer of the target.
+            _answer.Begin(isToHead: false);
+            Fail(RequestErrors.ProxyRefused(ProxyRoute.LoginStatus), now);
             return;
         }
 
@@ -260,11 +263,18 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
             && Ascii.EqualsIgnoreCase(value, "keep-alive"u8);
     }
 
-    private void Fail(string error)
+    private void Fail(string error, long now)
     {
         Close();
+        _user.Timing.Failed(now);
         End();
-        _user.OnFailed(error, MonotonicClock.Nanoseconds);
+        _user.OnFailed(error, now);
+    }
+
+    private void NoteFailure(long now)
+    {
+        if (_stage > Stage.Asking) _user.Timing.FailedToWait(_from, now);
+        else _user.Timing.Failed(now);
     }
 
     private void End()
@@ -279,6 +289,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         if (_isLinkNew) _user.Timing.Linked(_link.Times);
         _isLinkNew = false;
         _user.Timing.Sent(_sent);
+        _user.Timing.Got(_answer.HasHead ? _answer.Status : 0, _answer.BodyBytes);
         _user.RecordTiming();
     }
 

@@ -32,7 +32,7 @@ internal sealed class RequestTiming
     private long _firstByte;
     private long _lastEvent;
 
-    // When it was answered or took too long; else 0.
+    // When it was answered or failed; else 0.
     private long _end;
 
     /// <summary>The instant that its latency counts from.</summary>
@@ -43,8 +43,18 @@ internal sealed class RequestTiming
 
     public long BytesSent { get; private set; }
 
-    /// <summary>0 without a whole answer.</summary>
+    /// <summary>0 unless the head of an answer has come. Its body may be missing.</summary>
     public int Status { get; private set; }
+
+    /// <summary>Of the answer's body, also if that is not whole.</summary>
+    public long BodyBytes { get; private set; }
+
+    /// <summary>Nanoseconds from <see cref="From"/> until it was answered or failed; 0 if it was cut off.
+    /// </summary>
+    public long Elapsed => Math.Max(0, _end - _from);
+
+    /// <summary>Whether it was sent a second time, because the server had not taken it.</summary>
+    public bool IsResent { get; private set; }
 
     public bool HasNewConnection { get; private set; }
 
@@ -52,7 +62,7 @@ internal sealed class RequestTiming
     public void Begin(long from)
     {
         (_from, _isLinked, _firstByte, _lastEvent, _end) = (from, false, 0, 0, 0);
-        (BytesSent, Status, HasNewConnection) = (0, 0, false);
+        (BytesSent, Status, BodyBytes, HasNewConnection, IsResent) = (0, 0, 0, false, false);
     }
 
     /// <summary>It waited for a connection, which came so far.</summary>
@@ -66,6 +76,13 @@ internal sealed class RequestTiming
 
     public void Sent(long bytes) => BytesSent += bytes;
 
+    /// <summary>It is sent a second time. Its latency goes on.</summary>
+    public void Resent() => IsResent = true;
+
+    /// <summary>So much of an answer has come, however the request ends.</summary>
+    /// <param name="status">0 without a whole head.</param>
+    public void Got(int status, long bodyBytes) => (Status, BodyBytes) = (status, bodyBytes);
+
     /// <summary>Bytes of the answer came.</summary>
     public void Received(long now)
     {
@@ -76,8 +93,17 @@ internal sealed class RequestTiming
     /// <summary>The answer ended with the bytes that came last.</summary>
     public void Answered(int status) => (Status, _end) = (status, LastByte);
 
-    /// <summary>The phase under way counts with the time that it has taken, as the latency does.</summary>
-    public void TimedOut(long now) => _end = now;
+    /// <summary>It has failed or timed out. The phase under way counts with the time that it has taken.
+    /// </summary>
+    public void Failed(long now) => _end = now;
+
+    /// <summary>A step has waited in vain for its WebSocket. That is no request, so it has no answer.
+    /// </summary>
+    public void FailedToWait(long from, long now)
+    {
+        (_from, _end) = (from, now);
+        Got(0, 0);
+    }
 
     /// <summary>An event of a streamed answer came; returns how long it took.</summary>
     public (Phase Phase, long Nanoseconds) Event(long now)

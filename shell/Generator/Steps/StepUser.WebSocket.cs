@@ -74,6 +74,7 @@ internal sealed partial class StepUser : IMessageUser
 
     private void UseWebSocket(long now)
     {
+        if (_webSocket?.Ended is not null) Timing.FailedToWait(now, now);
         if (_webSocket is { IsWebSocket: true }) Exchange(null, now);
         else if (_webSocket?.Ended is { } reason) OnFailed(reason, now);
         else Give("no WebSocket is open", now);

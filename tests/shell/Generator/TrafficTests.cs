@@ -57,7 +57,7 @@ public sealed class TrafficTests
         var timing = new RequestTiming();
         timing.Begin(100);
         timing.Linked(new LinkTimes(IsTls: true, Resolved: 101, Connected: 111));
-        timing.TimedOut(611);
+        timing.Failed(611);
 
         Assert.Equal(
             [(Phase.Lookup, 1), (Phase.Connecting, 10), (Phase.Tls, 500)],
