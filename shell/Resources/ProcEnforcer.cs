@@ -37,7 +37,7 @@ internal sealed class ProcEnforcer : IResourceEnforcer
         lock (_lock) trees = [.. _trees];
         if (trees.Length == 0) return;
         var all = ProcessScan.All();
-        foreach (var tree in trees) tree.Find(all);
+        foreach (var tree in trees) tree.Refresh(all);
     }
 
     public void Dispose()
@@ -107,7 +107,7 @@ internal sealed class ProcTree(int root, bool holdsRoot, Action<ProcTree> forget
         }
     }
 
-    public int Kill() => ProcessTree.Kill(root, Find);
+    public int Kill() => ProcessTree.KillAndReap(root, Find);
 
     public TreeEnd? ReadEnd() => ProcessScan.Read(root, out var ended) == ProcessLook.Found
         ? new TreeEnd((ended.CpuTicks + ended.ReapedTicks) * ProcessScan.NanosecondsPerTick)
@@ -119,9 +119,10 @@ internal sealed class ProcTree(int root, bool holdsRoot, Action<ProcTree> forget
         forget(this);
     }
 
+    public void Refresh(ProcessSnapshot all) => ProcessTree.Reap(root, Find(all));
+
     /// <summary>Finds the members among all processes: the root, what descends from a member or is in the
-    /// root's session, what was a member before, and once the root has ended the orphans. Members that ended
-    /// and that this process adopted are reaped.</summary>
+    /// root's session, what was a member before, and once the root has ended the orphans.</summary>
     internal List<ProcessStat> Find(ProcessSnapshot all)
     {
         lock (_lock)
@@ -132,18 +133,10 @@ internal sealed class ProcTree(int root, bool holdsRoot, Action<ProcTree> forget
             _isLost = all.IsPartial || unseen.Count > 0 || all.IsUnknown(root);
             var orphans = all.HasEnded(root) && !all.IsUnknown(root) ? all.Adopted(_start) : [];
             _members = all.Tree(root, _members.Concat(orphans));
-            Reap();
             var found = _members;
             if (unseen.Count > 0) _members = [.. found, .. unseen];
             return found;
         }
-    }
-
-    // The root is reaped by whoever waits for it; others of this process's children are somebody else's.
-    private void Reap()
-    {
-        foreach (var process in _members)
-            if (process.IsZombie && process.Id != root) ProcessScan.ReapAdopted(process);
     }
 
     private void Pace()

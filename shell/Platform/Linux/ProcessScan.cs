@@ -82,10 +82,8 @@ internal static class ProcessScan
         var entries = new List<ProcessStat>(256);
         var denied = new HashSet<int>();
         var isPartial = false;
-        foreach (var directory in Directory.EnumerateDirectories(proc))
+        foreach (var id in Ids(proc))
         {
-            var name = Path.GetFileName(directory.AsSpan());
-            if (!int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var id)) continue;
             var look = known is not null && known.TryGetValue(id, out var entry)
                 ? ProcessLook.Found
                 : Read(id, out entry, proc);
@@ -95,6 +93,20 @@ internal static class ProcessScan
         }
 
         return new ProcessSnapshot(entries, denied, isPartial);
+    }
+
+    /// <summary>The ids of all processes, in rising order.</summary>
+    /// <exception cref="IOException">They cannot be listed.</exception>
+    public static List<int> Ids(string proc = Proc)
+    {
+        var ids = new List<int>(256);
+        foreach (var directory in Directory.EnumerateDirectories(proc))
+        {
+            var name = Path.GetFileName(directory.AsSpan());
+            if (int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var id)) ids.Add(id);
+        }
+
+        return ids;
     }
 
     public static ProcessLook Read(int id, out ProcessStat entry, string proc = Proc)

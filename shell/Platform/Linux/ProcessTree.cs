@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Runtime.Versioning;
 
 namespace Hyperscale.Det.Shell.Platform.Linux;
@@ -9,6 +10,10 @@ internal static class ProcessTree
     /// <summary>Looks for somebody who still runs before those that were stopped are killed. Each takes a
     /// step of a storm that starts processes faster than they are found; the next round goes on.</summary>
     private const int LooksMax = 50;
+
+    // One step of a chase reads so few processes that it fits into one time slice of the scheduler.
+    private const int ChasedMax = 16;
+    private const int ChaseStepsMax = 100;
 
     /// <summary>Signals all that live under a root once; how many there were.</summary>
     /// <exception cref="IOException">Processes cannot be listed.</exception>
@@ -22,24 +27,33 @@ internal static class ProcessTree
 
     /// <summary>Ends all that live under a root; how many there were. Nobody is left only when it says
     /// 0.</summary>
-    public static int Kill(int root) => Kill(root, all => all.Tree(root, []));
+    public static int Kill(int root) => Kill(root, all => all.Tree(root, []), reap: _ => { });
 
     /// <summary>As <see cref="Kill(int)"/>; what ended of it and was adopted by this process is reaped, which
     /// nobody else may wait for.</summary>
-    public static int KillAndReap(int root) => Kill(root, all =>
+    public static int KillAndReap(int root) => KillAndReap(root, all => all.Tree(root, []));
+
+    /// <inheritdoc cref="KillAndReap(int)"/>
+    /// <param name="root">It is neither killed nor reaped.</param>
+    /// <param name="find">Picks the members of the tree.</param>
+    public static int KillAndReap(int root, Func<ProcessSnapshot, List<ProcessStat>> find) =>
+        Kill(root, find, members => Reap(root, members));
+
+    /// <summary>Reaps the members that have ended and that this process adopted. Whoever waits for the root
+    /// reaps that.</summary>
+    public static void Reap(int root, List<ProcessStat> members)
     {
-        var members = all.Tree(root, []);
         foreach (var member in members)
             if (member.IsZombie && member.Id != root) ProcessScan.ReapAdopted(member);
-        return members;
-    });
+    }
 
     /// <summary>Ends all that is found but the root; how many there were, at least 1 while they cannot be
     /// looked at.</summary>
     /// <remarks>All are stopped first, until nobody is found running: what is stopped starts nobody else, and
     /// leaves no orphan behind. What has just ended may have started another one that is not found yet, so
     /// as long as this process has somebody new to wait for, there may be more.</remarks>
-    public static int Kill(int root, Func<ProcessSnapshot, List<ProcessStat>> find)
+    private static int Kill(
+        int root, Func<ProcessSnapshot, List<ProcessStat>> find, Action<List<ProcessStat>> reap)
     {
         var stopped = new Dictionary<int, ProcessStat>();
         var seen = new HashSet<int> { root };
@@ -52,14 +66,13 @@ internal static class ProcessTree
                 // Only the first look can tell that nobody is left.
                 var all = look == 0 ? ProcessScan.AllWithZombies() : ProcessScan.All(known: others);
                 var members = find(all).FindAll(member => member.Id != root);
-                var running = members.FindAll(member => !member.IsZombie && !member.IsStopped);
                 if (members.Count == 0 && look == 0) return all.IsPartial ? 1 : 0;
-                foreach (var member in members)
-                    if (!member.IsZombie) stopped[member.Id] = member;
-                foreach (var member in running) ProcessScan.Signal(member, NativeProcess.SignalStop);
                 var seenBefore = seen.Count;
                 seen.UnionWith(members.Select(member => member.Id));
-                if (running.Count == 0 && seen.Count == seenBefore) break;
+                var isSettled = Stop(members, stopped) == 0 && seen.Count == seenBefore;
+                if (!isSettled) Chase(root, all, find, stopped);
+                reap(members);
+                if (isSettled) break;
                 others ??= all.Entries.ExceptBy(seen, entry => entry.Id).ToDictionary(entry => entry.Id);
             }
         }
@@ -70,5 +83,38 @@ internal static class ProcessTree
 
         foreach (var member in stopped.Values) ProcessScan.Signal(member, NativeProcess.SignalKill);
         return Math.Max(1, stopped.Count);
+    }
+
+    /// <summary>Stops the members that started after a look, until no new one appears.</summary>
+    /// <remarks>On a busy machine, a whole look finds only the zombies of a storm. While it reads and reaps
+    /// them, the storm makes as many new ones. So this reads only the newest processes.</remarks>
+    private static void Chase(
+        int root,
+        ProcessSnapshot all,
+        Func<ProcessSnapshot, List<ProcessStat>> find,
+        Dictionary<int, ProcessStat> stopped)
+    {
+        var listed = all.Entries.Select(entry => entry.Id).ToHashSet();
+        var living = all.Entries.Where(entry => !entry.IsZombie || entry.Id == root).ToList();
+        for (var step = 0; step < ChaseStepsMax; step++)
+        {
+            var newest = new List<ProcessStat>(ChasedMax);
+            foreach (var id in ProcessScan.Ids().FindAll(listed.Add).TakeLast(ChasedMax))
+                if (ProcessScan.Read(id, out var entry) == ProcessLook.Found) newest.Add(entry);
+            var part = new ProcessSnapshot([.. living, .. newest], FrozenSet<int>.Empty, isPartial: true);
+            var members = find(part).FindAll(newest.Contains);
+            if (members.Count == 0) return;
+            Stop(members, stopped);
+        }
+    }
+
+    /// <summary>How many of them were running.</summary>
+    private static int Stop(List<ProcessStat> members, Dictionary<int, ProcessStat> stopped)
+    {
+        foreach (var member in members)
+            if (!member.IsZombie) stopped[member.Id] = member;
+        var running = members.FindAll(member => !member.IsZombie && !member.IsStopped);
+        foreach (var member in running) ProcessScan.Signal(member, NativeProcess.SignalStop);
+        return running.Count;
     }
 }

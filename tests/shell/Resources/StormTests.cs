@@ -1,6 +1,9 @@
 using System.Globalization;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Resources;
 using Hyperscale.Det.Shell.Platform.Linux;
+using Hyperscale.Det.Shell.Resources;
 using Hyperscale.Det.Tests.Shell.Workloads;
 
 namespace Hyperscale.Det.Tests.Shell.Resources;
@@ -78,6 +81,18 @@ public sealed class StormTests : IDisposable
         await NothingLivesAsync(mark);
     }
 
+    [Fact]
+    public async Task A_storm_ends_although_a_look_at_all_processes_takes_longer_than_its_steps_live()
+    {
+        var mark = Mark();
+        await using var attempts = new Attempts(enforcer: new SlowLooks());
+
+        var exited = await attempts.RunAsync(Attempts.Shell(StormWithoutSupervisor(mark)));
+
+        Assert.DoesNotContain("could not be killed", exited.Fault);
+        await NothingLivesAsync(mark);
+    }
+
     private string StormWithoutSupervisor(string mark) =>
         $"{Storm(mark)}; until [ $(wc -l < {Log}) -gt {Lines * 10} ]; do sleep 0.1; done; kill -9 $PPID";
 
@@ -102,4 +117,38 @@ public sealed class StormTests : IDisposable
     private int Steps() => File.ReadLines(Log).Count();
 
     private static string Mark() => $"{71 + Random.Shared.Next(20)}.{Random.Shared.Next(1, 1_000_000_000)}";
+
+    /// <summary>The enforcer of a worker that gets little of the processor.</summary>
+    private sealed class SlowLooks : IResourceEnforcer
+    {
+        private readonly ProcEnforcer _inner = new();
+
+        public string Name => _inner.Name;
+
+        public IHeldTree Hold(int root, bool holdsRoot, long? memoryLimit = null) =>
+            new SlowTree(root, (ProcTree)_inner.Hold(root, holdsRoot));
+
+        public void Refresh() => _inner.Refresh();
+
+        public void Dispose() => _inner.Dispose();
+    }
+
+    private sealed class SlowTree(int root, ProcTree inner) : IHeldTree
+    {
+        private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(150);
+
+        public TreeReading? Read(Instant at) => inner.Read(at);
+
+        public void Throttle(ThrottleOrder? order) => inner.Throttle(order);
+
+        public int Kill() => ProcessTree.KillAndReap(root, all =>
+        {
+            if (!all.IsPartial) Thread.Sleep(Look);
+            return inner.Find(all);
+        });
+
+        public TreeEnd? ReadEnd() => inner.ReadEnd();
+
+        public void Dispose() => inner.Dispose();
+    }
 }
