@@ -138,7 +138,7 @@ public static partial class JobFields
         if (field != 14) writer.Bytes(14, ScenarioText.ForOlderNodes);
         writer.Bytes(field, text);
         // Any other seed says so by itself.
-        if (scenario is { RepeatsUuids: true, Seed: JobDefaults.Seed }) writer.Flag(24, true);
+        if (scenario is { RepeatsValues: true, Seed: JobDefaults.Seed }) writer.Flag(24, true);
     }
 
     private static void Write(FieldWriter writer, ValueLane lane)

@@ -5,8 +5,8 @@ using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.JobCodec;
 
-/// <summary>Keeps counters, unique rows and UUIDs apart between the workflows of a job, without any message
-/// between their workers.</summary>
+/// <summary>Keeps counters, unique rows and random values apart between the workflows of a job, without any
+/// message between their workers.</summary>
 public static class SharedValues
 {
     /// <summary>The workflow as its worker needs it: with its share of what other workflows use too. Shares
@@ -34,15 +34,16 @@ public static class SharedValues
         return lanes.Count == 0 ? workflow : workflow with { Lanes = lanes };
     }
 
-    /// <summary>Makes the UUIDs of a workflow differ from those of every other one, and without a
-    /// <c>seed</c> from those of every other job.</summary>
+    /// <summary>Makes the random values of an attempt differ from those of every other workflow and attempt,
+    /// and without a <c>seed</c> from those of every other job.</summary>
     /// <param name="index">Of the workflow in its job.</param>
     /// <param name="fresh">Random bits.</param>
-    public static ulong UuidSalt(WorkflowSpec workflow, int index, ulong fresh)
+    public static ulong Salt(WorkflowSpec workflow, int index, int epoch, int attempt, ulong fresh)
     {
-        if (workflow.Scenario is not { RepeatsUuids: true }) return fresh;
-        // A job of one workflow sends the same UUIDs for its seed in every release.
-        return index == workflow.Part.Index && !workflow.IsOnce ? 0 : Rng.HashText(workflow.Name);
+        if (workflow.Scenario is not { RepeatsValues: true }) return fresh;
+        // A job of one workflow sends the same values for its seed in every release.
+        if (index == workflow.Part.Index && !workflow.IsOnce && epoch <= 1 && attempt <= 1) return 0;
+        return Rng.Draw((ulong)epoch, workflow.IsOnce ? "once" : "workflow", workflow.Name, (ulong)attempt);
     }
 
     private static long WeightOf(WorkflowSpec workflow) =>

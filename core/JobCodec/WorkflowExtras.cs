@@ -15,7 +15,7 @@ internal sealed class WorkflowExtras
     private readonly List<ValueLane> _lanes = [];
     private ScenarioSpec? _scenario;
     private int _scenarioField;
-    private bool _repeatsUuids;
+    private bool _hasSeed;
     private bool _keepsFailures = true;
     private bool _restartsOnRetry;
     private bool _isOnce;
@@ -45,7 +45,7 @@ internal sealed class WorkflowExtras
             case 21: _datacenters = reader.Integer("datacenters", 1, JobLimits.DatacentersMax); break;
             case 30: _tool = reader.Nested("tool", ToolSpec.Read); break;
             case 22: reader.Element("files", _files, FileLimits.FilesMax, JobFileRef.Read); break;
-            case 24: _repeatsUuids = reader.Flag("repeatsUuids"); break;
+            case 24: _hasSeed = reader.Flag("hasSeed"); break;
             case 25: _keepsFailures = reader.Flag("failureSamples"); break;
             case 26: reader.Element("lanes", _lanes, 2 * JobLimits.VariablesMax, ReadLane); break;
             case 27: _restartsOnRetry = reader.Flag("restartsOnRetry"); break;
@@ -60,7 +60,7 @@ internal sealed class WorkflowExtras
     public WorkflowSpec AddTo(WorkflowSpec workflow) => workflow with
     {
         Scenario = _scenario is { } scenario
-            ? scenario with { RepeatsUuids = scenario.RepeatsUuids || (_repeatsUuids && scenario.HasUuids) }
+            ? scenario with { RepeatsValues = scenario.RepeatsValues || (_hasSeed && scenario.IsRandom) }
             : null,
         KeepsFailures = _keepsFailures,
         Lanes = _lanes,

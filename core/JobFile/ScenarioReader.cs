@@ -51,17 +51,17 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
         }
 
         var proxy = block?.Find("proxy") is { } url ? ProxyReader.Read(url, texts, values.Variables) : null;
-        var used = texts.UsedVariables;
         var version = (HttpVersion)(block?.Find("version")?.Choice(Versions) ?? 0);
-        return new ScenarioSpec(read, used, texts.UsedData, values.Seed ?? JobDefaults.Seed)
+        var seed = values.Seed ?? JobDefaults.Seed;
+        var spec = new ScenarioSpec(read, texts.UsedVariables, texts.UsedData, seed)
         {
-            RepeatsUuids = values.Seed is not null && used.Any(one => one.Source is VariableSource.Uuid),
             Version = version,
             Streams = block?.Find("streams") is { } streams ? Streams(streams, version) : 1,
             SetupAgain = workflow is null ? null : Again(workflow),
             Tls = block?.Find("tls") is { } tls ? Tls(tls) : null,
             Proxy = proxy,
         };
+        return spec with { RepeatsValues = values.Seed is not null && spec.IsRandom };
     }
 
     /// <summary>The first request of a run, by which datacenters are compared and the load's target is

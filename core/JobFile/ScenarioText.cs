@@ -53,7 +53,7 @@ public static class ScenarioText
             : null;
         // The text has the default seed also if the job has none.
         if (!findings.HasFaults)
-            return scenario?.Seed == JobDefaults.Seed ? scenario with { RepeatsUuids = false } : scenario;
+            return scenario?.Seed == JobDefaults.Seed ? scenario with { RepeatsValues = false } : scenario;
         fault = $"{faults[0].Path} {faults[0].Message}";
         return null;
     }

@@ -9,10 +9,10 @@ public static class RowDraw
     /// <param name="lane">Null unless other workflows draw unique rows from it too.</param>
     /// <returns>Null if every row has been used.</returns>
     public static long? RowOf(
-        DataSpec data, long seed, long run, long count, ValueLane? lane = null) => data.Pick switch
+        DataSpec data, ulong seed, long run, long count, ValueLane? lane = null) => data.Pick switch
         {
             RowPick.InOrder => run % count,
-            RowPick.Random => Rng.Stream((ulong)seed, "rows", data.Name, (ulong)run).Below(count),
+            RowPick.Random => Rng.Stream(seed, "rows", data.Name, (ulong)run).Below(count),
             RowPick.Unique => (lane?.NumberOf(run) ?? run) is var row && row < count ? row : null,
         };
 }

@@ -11,10 +11,10 @@ public sealed class ScenarioProgram
     private readonly IReadOnlyList<ValueLane> _lanes;
 
     /// <param name="lanes">Its shares of values that other workflows use too.</param>
-    /// <param name="uuidSalt">Another one gives other UUIDs.</param>
-    public ScenarioProgram(ScenarioSpec scenario, IReadOnlyList<ValueLane>? lanes = null, ulong uuidSalt = 0)
+    /// <param name="salt">Another one gives other random values.</param>
+    public ScenarioProgram(ScenarioSpec scenario, IReadOnlyList<ValueLane>? lanes = null, ulong salt = 0)
     {
-        (Scenario, _lanes, UuidSalt) = (scenario, lanes ?? [], uuidSalt);
+        (Scenario, _lanes, Seed) = (scenario, lanes ?? [], (ulong)scenario.Seed ^ salt);
         // What a step extracts replaces the variable of that name.
         var extracted = scenario.Steps.SelectMany(step => step.Extracts)
             .Select(extract => extract.Variable).ToList();
@@ -35,6 +35,9 @@ public sealed class ScenarioProgram
     }
 
     public ScenarioSpec Scenario { get; }
+
+    /// <summary>All its random values follow from this and from the number of a run.</summary>
+    public ulong Seed { get; }
 
     public ImmutableArray<ProgramStep> Steps { get; }
 
@@ -62,8 +65,6 @@ public sealed class ScenarioProgram
 
     /// <summary>The weights of each choice between lists of steps.</summary>
     internal ImmutableArray<IReadOnlyList<int>> Choices { get; }
-
-    internal ulong UuidSalt { get; }
 
     /// <summary>The values of a run by their names, without constants.</summary>
     public IEnumerable<(string Name, string Value)> Named(IReadOnlyList<string> values) =>

@@ -17,6 +17,7 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
     private Func<string, string>? _valueOf;
     private Rng? _rng;
     private RunNumber _number;
+    private ulong _setups;
     private int _next;
 
     // Repetitions of the current step that are still to come.
@@ -37,7 +38,7 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
     /// failed.</summary>
     public Duration? MissedThinking { get; private set; }
 
-    /// <summary>Whether the run has failed before its last step.</summary>
+    /// <summary>Whether the run has failed before its last step, or before the last repeat of it.</summary>
     public bool HasMissedSteps { get; private set; }
 
     /// <summary>Whether the steps are those of the user's setup.</summary>
@@ -79,10 +80,12 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
         Forget();
         _values[program.User] = Text(number.User + 1);
         _values[program.Run] = Text(number.OfUser + 1);
+        if (isSetup) _setups++;
+        var ofUser = isSetup ? Rng.Stream(program.Seed, "setup", n: (ulong)number.OfAll) : null;
         // A time is that of the run, also if the setup names it.
         foreach (var (slot, variable, lane, isPerUser) in program.Drawn)
             if (isPerUser == isSetup || variable.Source is VariableSource.Time)
-                _values[slot] = Draw(variable, lane);
+                _values[slot] = Draw(variable, lane, isPerUser ? ofUser : null);
         for (var i = 0; i < _chosen.Length; i++) _chosen[i] = Choose(program.Choices[i]);
         for (var i = 0; i < program.Tables.Length; i++)
         {
@@ -213,14 +216,17 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 
-    private Rng Random => _rng ??=
-        Rng.Stream((ulong)program.Scenario.Seed, IsInSetup ? "setup" : "scenario", n: (ulong)_number.OfAll);
+    // A user that repeats its setup keeps its values, but chooses and thinks anew.
+    private Rng Random => _rng ??= IsInSetup
+        ? Rng.Stream(Rng.Draw(program.Seed, "user", n: (ulong)_number.User), "setup", n: _setups)
+        : Rng.Stream(program.Seed, "scenario", n: (ulong)_number.OfAll);
 
     private int StepsEnd => IsInSetup ? program.SetupCount : program.Steps.Length;
 
     private StepVerdict End(StepVerdict verdict)
     {
         var missed = Thinking(Current, _left);
+        HasMissedSteps = _left > 0;
         foreach (var step in program.Steps.Take(StepsEnd).Skip(_next).Where(IsChosen))
         {
             missed = Duration.Shorter(missed + Thinking(step, step.Step.Repeat), PauseMax);
@@ -246,15 +252,16 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
         return (think.From + think.To) / 2 * times;
     }
 
-    private string Draw(VariableSpec variable, ValueLane? lane) => variable.Source switch
+    /// <param name="ofUser">Null for a value of this run or setup only.</param>
+    private string Draw(VariableSpec variable, ValueLane? lane, Rng? ofUser) => variable.Source switch
     {
         { Fixed: { } value } => value,
         VariableSource.Secret or VariableSource.Given => "",
         VariableSource.Time time => time.At(Now),
-        VariableSource.Random(var from, var to) => Text(Random.Between(from, to)),
-        VariableSource.OneOf(var values) => Random.Pick(values),
+        VariableSource.Random(var from, var to) => Text((ofUser ?? Random).Between(from, to)),
+        VariableSource.OneOf(var values) => (ofUser ?? Random).Pick(values),
         VariableSource.Counter(var first) => Text(first + (lane?.NumberOf(_number.OfAll) ?? _number.OfAll)),
-        _ => new Uuid(Random.Next() ^ program.UuidSalt, Random.Next() ^ program.UuidSalt).ToString(),
+        _ => new Uuid((ofUser ?? Random).Next(), (ofUser ?? Random).Next()).ToString(),
     };
 }
 

@@ -4,7 +4,7 @@ namespace Hyperscale.Det.Scenarios;
 
 /// <summary>What the virtual users of a workflow do: requests in order, and the values in them.</summary>
 /// <param name="Variables">Their values are drawn once for each run through the steps.</param>
-/// <param name="Seed">The same seed draws the same values.</param>
+/// <param name="Seed">The same seed draws the same values, if it <see cref="RepeatsValues"/>.</param>
 public sealed record ScenarioSpec(
     IReadOnlyList<StepSpec> Steps,
     IReadOnlyList<VariableSpec> Variables,
@@ -26,8 +26,17 @@ public sealed record ScenarioSpec(
 
     public bool HasUuids => Variables.Any(variable => variable.Source is VariableSource.Uuid);
 
-    /// <summary>Whether it has UUIDs that follow from a seed in the job file.</summary>
-    public bool RepeatsUuids { get; init; }
+    /// <summary>Whether chance decides anything in it.</summary>
+    public bool IsRandom => HasUuids
+        || Variables.Any(variable => variable.Source is VariableSource.Random or VariableSource.OneOf)
+        || Data.Any(data => data.Pick == RowPick.Random)
+        || Steps.Any(step => step.Branch is not null || step.Think?.From != step.Think?.To
+            || step.Extracts.Any(extract => extract.Match == MatchChoice.Random));
+
+    /// <summary>Whether it has random values that follow from a seed in the job file.</summary>
+    public bool RepeatsValues { get; init; }
+
+    public bool RepeatsUuids => RepeatsValues && HasUuids;
 
     /// <summary>The counters and data files that never give the same value twice. One file can have several
     /// names, so each comes with what it draws from.</summary>

@@ -155,7 +155,7 @@ internal sealed class HttpLoad : IDisposable
         try
         {
             var files = new WorkloadFiles(order.FilesDirectory);
-            var program = new ScenarioProgram(scenario, order.Lanes, order.UuidSalt);
+            var program = new ScenarioProgram(scenario, order.Lanes, order.Salt);
             var load = new StepLoad(program, order.Place, files, order.FirstRun)
             {
                 IsCounted = order.Iterations is not null,

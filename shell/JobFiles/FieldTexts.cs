@@ -23,7 +23,7 @@ internal static class FieldTexts
             ["after"] = "Steps that run once for the whole job, after its load",
             ["variables"] = "Names and values for ${name}",
             ["data"] = "Names and files with rows for ${name.column}",
-            ["seed"] = "The same seed draws the same random values. Default: 1, but new UUIDs in every job",
+            ["seed"] = "The same seed draws the same random values. Default: other values in every job",
             ["failureSamples"] = "Whether the result keeps samples of failed requests. Default: true",
             ["files"] = "Files that commands need",
         },

@@ -58,7 +58,8 @@ internal sealed record HttpOrder(
     /// <summary>What the job's <c>before</c> has extracted.</summary>
     public IReadOnlyList<GivenValue> Given { get; init; } = [];
 
-    public ulong UuidSalt { get; init; }
+    /// <summary>Another one gives other random values.</summary>
+    public ulong Salt { get; init; }
 
     public bool KeepsFailures { get; init; } = true;
 

@@ -48,11 +48,9 @@ internal static class WorkloadOrders
         {
             case WorkflowKind.Http:
                 Invariant.Holds(workflow.Http is not null);
-                var http = HttpOrderOf(workflow, attempt.Workflow, attempt.Slot.Slot) with
-                {
-                    FilesDirectory = directory,
-                    AllowedTargets = rules.Targets?.Written,
-                };
+                var http = HttpOrderOf(
+                    workflow, attempt.Workflow, attempt.Slot.Slot, attempt.Slot.Epoch, attempt.Attempt);
+                http = http with { FilesDirectory = directory, AllowedTargets = rules.Targets?.Written };
                 return (
                     WorkloadProgram.LoadHttp, WorkloadControl.Encode(http, WorkloadJson.Default.HttpOrder));
             case WorkflowKind.Exec:
@@ -90,7 +88,8 @@ internal static class WorkloadOrders
 
     /// <param name="index">Of the workflow in its job.</param>
     /// <param name="datacenter">Which of the job's datacenters this is.</param>
-    public static HttpOrder HttpOrderOf(WorkflowSpec workflow, int index, int datacenter) => new(
+    public static HttpOrder HttpOrderOf(
+        WorkflowSpec workflow, int index, int datacenter, int epoch = 1, int attempt = 1) => new(
         workflow.Http!.Method,
         workflow.Http.Url,
         [.. workflow.Http.Headers.SelectMany(h => new[] { h.Name, h.Value })],
@@ -114,8 +113,9 @@ internal static class WorkloadOrders
         FirstRun = workflow.FirstRun,
         IsOnce = workflow.IsOnce,
         Given = workflow.Given,
-        UuidSalt = SharedValues.UuidSalt(
-            workflow, index, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))),
+        Salt = SharedValues.Salt(
+            workflow, index, epoch, attempt,
+            BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))),
         KeepsFailures = workflow.KeepsFailures,
     };
 

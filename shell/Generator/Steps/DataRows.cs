@@ -6,10 +6,10 @@ namespace Hyperscale.Det.Shell.Generator.Steps;
 internal sealed class DataRows
 {
     private readonly ProgramTable _table;
-    private readonly long _seed;
+    private readonly ulong _seed;
     private readonly string[][] _rows;
 
-    private DataRows(ProgramTable table, long seed, string[][] rows) =>
+    private DataRows(ProgramTable table, ulong seed, string[][] rows) =>
         (_table, _seed, _rows) = (table, seed, rows);
 
     /// <summary>Where the workflow's rows are, for messages.</summary>
@@ -18,7 +18,7 @@ internal sealed class DataRows
     public bool IsPerUser => _table.IsPerUser;
 
     /// <exception cref="InvalidDataException">The file has no such column, or no rows.</exception>
-    public static DataRows Of(ProgramTable table, long seed, DataTable file)
+    public static DataRows Of(ProgramTable table, ulong seed, DataTable file)
     {
         var columns = table.Columns.Select(column => file.IndexOf(column.Column)).ToList();
         return new DataRows(

@@ -20,7 +20,7 @@ internal sealed class StepLoad
     public StepLoad(ScenarioProgram program, RunPlace place, WorkloadFiles files, long firstRun)
     {
         (Program, _place, _files, _firstRun) = (program, place, files, firstRun);
-        var seed = program.Scenario.Seed;
+        var seed = program.Seed;
         _tables = [.. Program.Tables.Select(table =>
             DataRows.Of(table, seed, DataTable.Read(table.Data.File, files.Read(table.Data.File))))];
         // The warm-up reads no files, so the code that draws a row is compiled here.

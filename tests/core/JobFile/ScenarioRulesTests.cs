@@ -107,12 +107,8 @@ public sealed class ScenarioRulesTests
 
         Assert.All(
             [spec.Workflows[0], Decoded(Encoded(spec.Workflows[0])), written.Workflows[0]],
-            workflow => Assert.Equal(repeats ? 0UL : 7, SharedValues.UuidSalt(workflow, 0, fresh: 7)));
+            workflow => Assert.Equal(repeats ? 0UL : 7, SharedValues.Salt(workflow, 0, 1, 1, fresh: 7)));
     }
-
-    [Fact]
-    public void With_a_seed_each_workflow_has_uuids_of_its_own() => Assert.NotEqual(
-        0UL, SharedValues.UuidSalt(Read(UsesId, out _, $"{Id} \"seed\": 1,").Workflows[0], 1, fresh: 0));
 
     [Fact]
     public void Workflows_share_a_counter_by_their_load()

@@ -141,6 +141,19 @@ public sealed class ScenarioRunTests
     }
 
     [Fact]
+    public void A_run_that_fails_before_the_last_repeat_of_its_last_step_has_missed_steps()
+    {
+        const string Twice = """{ "steps": [{ "url": "http://h/", "repeat": 2 }] }""";
+        var (early, late) = (Begin(Twice), Begin(Twice));
+
+        Assert.True(early.MoveNext() && late.MoveNext() && late.MoveNext());
+        early.Fail();
+        late.Fail();
+
+        Assert.Equal((true, false), (early.HasMissedSteps, late.HasMissedSteps));
+    }
+
+    [Fact]
     public void Headers_keep_letters_of_either_encoding()
     {
         var headers = (byte[])[.. "A: é\n"u8, .. "B: "u8, 0xE9, .. "\nSet-Cookie: c=ü; Path=/\n"u8];
