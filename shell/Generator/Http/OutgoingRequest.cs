@@ -6,7 +6,12 @@ internal sealed record OutgoingRequest
     // Time for a second try of the system's, which comes after one.
     private const long ConnectNanosecondsMax = 2_000_000_000;
 
+    /// <summary>The head, and the body without its shared parts.</summary>
     public ReadOnlyMemory<byte> Bytes { get; set; }
+
+    public ReadOnlyMemory<SharedPart> Shared { get; set; }
+
+    public RequestBytes Whole => new(Bytes, Shared);
 
     public bool IsHead { get; set; }
 

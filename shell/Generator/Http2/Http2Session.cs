@@ -72,7 +72,7 @@ internal sealed partial class Http2Session
         Invariant.Holds(CanOpen);
         var (request, start) = (stream.Request, _output.Length);
         var block = _blocks.Of(request.Bytes.Span, out var headLength);
-        (stream.Id, stream.Unsent, stream.SendWindow) = (_nextId, request.Bytes[headLength..], _streamWindow);
+        (stream.Id, stream.Framed, stream.SendWindow) = (_nextId, headLength, _streamWindow);
         _open.Add(stream.Id, stream);
         _nextId += 2;
         IsRetired = _nextId == IdMax || request.ClosesConnection;
@@ -145,7 +145,7 @@ internal sealed partial class Http2Session
         var room = Math.Min(Math.Min(_sendWindow, stream.SendWindow), Frame.LengthMax - Frame.HeadBytes);
         if (room <= 0) return false;
         var data = stream.Unsent.Span[..(int)Math.Min(room, stream.Unsent.Length)];
-        stream.Unsent = stream.Unsent[data.Length..];
+        stream.Framed += data.Length;
         Frame.Write(_output, FrameType.Data, stream.Unsent.IsEmpty ? Frame.EndsStream : 0, stream.Id, data);
         _sendWindow -= data.Length;
         stream.SendWindow -= data.Length;

@@ -29,8 +29,11 @@ internal sealed class Http2Stream(RequestTiming timing, Action<long> onEnded) : 
     /// <summary>0 until it is opened.</summary>
     public int Id { get; set; }
 
-    /// <summary>What is left to send of the body.</summary>
-    public ReadOnlyMemory<byte> Unsent { get; set; }
+    /// <summary>How many bytes of the request are in frames.</summary>
+    public long Framed { get; set; }
+
+    /// <summary>What is sent next of the body; empty at its end.</summary>
+    public ReadOnlyMemory<byte> Unsent => Request.Whole.From(Framed);
 
     public long SendWindow { get; set; }
 

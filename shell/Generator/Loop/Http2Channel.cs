@@ -166,7 +166,7 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
             }
 
             if (received <= 0) return received == 0 ? RequestErrors.Closed : RequestErrors.Of(received);
-            _heardAt = now = _link.ArrivedAt(Math.Max(_heardAt, _link.Times.Ready) - 1, now);
+            _heardAt = now = _link.ArrivedAt(Math.Max(_heardAt, _link.Times.Ready) - 1);
             session.Receive(loop.Buffer.AsSpan(0, received), now);
         }
 

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Shell.Generator.Sockets;
-using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Loop;
@@ -9,51 +8,63 @@ internal sealed partial class Link
 {
     private const DescriptorEvents Reading = DescriptorEvents.Readable | DescriptorEvents.Ended;
 
+    // So much is encrypted at once. It is all that a link keeps of an upload.
+    private const int PieceBytesMax = 64 * 1024;
+
     private int _socket = -1;
     private DescriptorEvents _watched;
 
-    // Keeps what a socket without TLS has not taken.
-    private SocketStream? _plain;
+    // Null until the socket is connected.
+    private SocketStream? _wire;
 
     /// <summary>Null without TLS.</summary>
     public TlsSession? Tls { get; private set; }
 
     /// <summary>Whether it keeps bytes that the socket has not taken yet.</summary>
-    public bool HasUnsent => Tls?.HasUnsent ?? _plain?.HasUnsent ?? false;
+    public bool HasUnsent => _wire?.HasUnsent == true;
+
+    /// <summary>How many bytes the socket has taken.</summary>
+    public long Written => _wire?.Written ?? 0;
 
     /// <summary>Goes on with what had to wait for the socket.</summary>
     public void Continue()
     {
-        if (Tls is not null) Tls.Continue();
-        else _plain?.Continue();
+        if (Tls is null)
+        {
+            _wire?.Continue();
+            return;
+        }
+
+        Tls.Continue();
+        NoteArrival();
     }
 
     /// <summary>Sends what the socket takes, and keeps a copy of the rest.</summary>
     public void Send(ReadOnlyMemory<byte> bytes)
     {
         if (Tls is not null) Tls.Send(bytes);
-        else (_plain ??= new SocketStream(_socket)).Send(bytes.Span);
+        else _wire!.Send(bytes.Span);
     }
 
     /// <summary>Like <see cref="Send"/>, for an owner that keeps the rest itself; returns how many bytes it
     /// need not offer again.</summary>
     public int SendSome(ReadOnlyMemory<byte> bytes)
     {
-        if (Tls is not null)
-        {
-            Tls.Send(bytes);
-            return bytes.Length;
-        }
-
-        var sent = Os.Sockets.Send(_socket, bytes.Span);
-        // After an error nothing more can be sent; there may be an answer all the same.
-        return sent > 0 ? sent : sent == SocketResults.WouldWait ? 0 : bytes.Length;
+        if (Tls is null) return _wire!.SendSome(bytes.Span);
+        if (HasUnsent || Tls.IsHolding) return 0;
+        var piece = bytes[..Math.Min(bytes.Length, PieceBytesMax)];
+        Tls.Send(piece);
+        return piece.Length;
     }
 
     /// <summary>Fills the loop's buffer. Returns how many bytes came: 0 when the other end has closed, or an
     /// error as a socket has it.</summary>
-    public int Receive() =>
-        Tls is null ? Os.Sockets.Receive(_socket, _loop.Buffer) : Tls.Receive(_loop.Buffer);
+    public int Receive()
+    {
+        var received = Tls is null ? _wire!.Receive(_loop.Buffer) : Tls.Receive(_loop.Buffer);
+        NoteArrival();
+        return received;
+    }
 
     public void WatchUnsent() => Watch(HasUnsent);
 

@@ -1,6 +1,5 @@
 using Hyperscale.Det.Shell.Generator.Http;
 using Hyperscale.Det.Shell.Generator.Sockets;
-using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Loop;
@@ -58,7 +57,8 @@ internal sealed partial class Link
         var room = !_origin.IsTls && Offer == HttpOffer.Http2 ? _loop.Buffer.AsSpan(0, 1) : _loop.Buffer;
         for (var reads = 0; reads < TunnelReadsMax; reads++)
         {
-            var received = Os.Sockets.Receive(_socket, room);
+            var received = _wire!.Receive(room);
+            NoteArrival();
             if (received == SocketResults.WouldWait) return;
             if (received <= 0)
             {

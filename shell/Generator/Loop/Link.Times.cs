@@ -1,46 +1,58 @@
 using Hyperscale.Det.Shell.Generator.Meters;
+using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Loop;
 
-/// <summary>Keeps the time that bytes wait for the loop out of the latencies.</summary>
+/// <summary>Keeps the time that bytes wait for the loop out of the latencies, and the time that they wait for
+/// the network in.</summary>
 internal sealed partial class Link
 {
+    private ArrivalCheck _arrivals;
     private long _arrived;
     private long _idleSince;
 
-    /// <summary>Like <see cref="OnReady"/>, and takes the loop's delay out of the link's times.</summary>
+    // How long the event that is being handled has waited for the loop.
+    private long _delay;
+
+    /// <summary>Goes on after events of its socket; those of an earlier one are ignored.</summary>
     public void Handle(long key, DescriptorEvents events, long now)
     {
         if (key != _key) return;
         if (_stage == Stage.Open)
         {
-            OnReady(key, events, now);
+            Owner.OnReady(events, now);
             return;
         }
 
-        Times = Times.Without(LoopDelay());
-        OnReady(key, events, now);
-        _idleSince = MonotonicClock.Nanoseconds;
-        // What a handshake has read must not date another link's answer.
-        _ = Os.Sockets.TakeArrival();
+        var written = Written;
+        _delay = LoopDelay();
+        GoOn();
+        // A part of the server's handshake needs no reply. The link would have waited for the rest anyway.
+        if (Written != written) LeaveOutDelay();
+        (_delay, _idleSince) = (0, MonotonicClock.Nanoseconds);
     }
 
-    /// <summary>When the bytes that it has just received reached the machine.</summary>
+    /// <summary>When the bytes that it has just received could first be read.</summary>
     /// <param name="from">Bytes from before this instant cannot be an answer, so their time is wrong.</param>
-    /// <param name="now">Counts if the system has not told.</param>
-    public long ArrivedAt(long from, long now)
+    public long ArrivedAt(long from) => _arrived > from ? _arrived : MonotonicClock.Nanoseconds;
+
+    // Follows each call that may read the socket. TLS can keep such bytes for later calls.
+    private void NoteArrival()
     {
-        // TLS can keep bytes of an earlier read.
-        if (Os.Sockets.TakeArrival() is > 0 and var arrival) _arrived = arrival;
-        return _arrived > from ? _arrived : Math.Max(from, now);
+        if (Os.Sockets.TakeArrival() is > 0 and var stamp) _arrived = Math.Max(_arrived, ReadableAt(stamp));
     }
+
+    private long ReadableAt(long stamp) =>
+        stamp == 0 ? 0 : _arrivals.ReadableAt(stamp, Os.Sockets.OrderOf(_socket), MonotonicClock.Nanoseconds);
+
+    private void LeaveOutDelay() => (Times, _delay) = (Times.Without(_delay), 0);
 
     private long LoopDelay()
     {
         var connectedAt = ConnectDeadline - _connectNanoseconds;
-        var since = _stage != Stage.Connecting ? Os.Sockets.PeekArrival(_socket, _loop.Buffer)
+        var since = _stage != Stage.Connecting ? ReadableAt(Os.Sockets.PeekArrival(_socket, _loop.Buffer))
             : Os.Sockets.ConnectTimeOf(_socket) is { } roundTrip ? connectedAt + roundTrip
             : 0;
         // Bytes that came while it worked on earlier ones have not delayed anything.

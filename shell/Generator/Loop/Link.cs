@@ -126,20 +126,6 @@ internal sealed partial class Link : IDisposable
         Connect();
     }
 
-    /// <summary>Goes on after events of its socket; those of an earlier one are ignored.</summary>
-    public void OnReady(long key, DescriptorEvents events, long now)
-    {
-        if (key != _key) return;
-        if (_stage == Stage.Open) Owner.OnReady(events, now);
-        else if (_stage == Stage.Connecting) OnConnected();
-        else
-        {
-            Continue();
-            if (_stage == Stage.Tunnelling) ReadTunnelAnswer();
-            else Secure();
-        }
-    }
-
     /// <summary>Whether the name still has the address that it is connected to, and load may still go
     /// there.</summary>
     public bool IsCurrent()
@@ -155,7 +141,8 @@ internal sealed partial class Link : IDisposable
     public void Close()
     {
         Tls?.Dispose();
-        (Tls, _plain) = (null, null);
+        _wire?.Dispose();
+        (Tls, _wire, _arrivals, _arrived) = (null, null, default, 0);
         Deadlines.Remove(Connecting);
         if (_socket >= 0) Os.Sockets.Close(_socket);
         (_socket, _key, _stage) = (-1, -1, Stage.Closed);
@@ -167,6 +154,19 @@ internal sealed partial class Link : IDisposable
         Close();
         _ticket?.Dispose();
         _loop.Remove(this);
+    }
+
+    private void GoOn()
+    {
+        if (_stage == Stage.Connecting)
+        {
+            OnConnected();
+            return;
+        }
+
+        Continue();
+        if (_stage == Stage.Tunnelling) ReadTunnelAnswer();
+        else Secure();
     }
 
     // Tries one address after another.
@@ -201,6 +201,7 @@ internal sealed partial class Link : IDisposable
 
     private void OnConnected()
     {
+        LeaveOutDelay();
         var error = Os.Sockets.ErrorOf(_socket);
         if (error != 0)
         {
@@ -211,6 +212,7 @@ internal sealed partial class Link : IDisposable
 
         Deadlines.Remove(Connecting);
         _known.Trust(_endpoint!);
+        _wire = new SocketStream(_socket);
         Watch(wantsToWrite: false);
         if (_needsTunnel) AskForTunnel();
         else OnReached();
@@ -218,6 +220,7 @@ internal sealed partial class Link : IDisposable
 
     private void OnReached()
     {
+        LeaveOutDelay();
         Times = Times with { Connected = MonotonicClock.Nanoseconds };
         if (!_origin.IsTls)
         {
@@ -226,7 +229,8 @@ internal sealed partial class Link : IDisposable
         }
 
         _stage = Stage.Securing;
-        Tls = _loop.Tls.Begin(_socket, _origin.ServerName, Offer, _ticket ??= new TlsTicket());
+        Tls = _loop.Tls.Begin(_wire!, _origin.ServerName, Offer, _ticket ??= new TlsTicket());
+        NoteArrival();
         Secure();
     }
 
@@ -239,12 +243,14 @@ internal sealed partial class Link : IDisposable
 
     private void BeReady(long now)
     {
+        LeaveOutDelay();
         (_stage, Times) = (Stage.Open, Times with { Ready = now });
         Owner.OnLinked();
     }
 
     private void Fail(string error)
     {
+        LeaveOutDelay();
         Close();
         Owner.OnLinkFailed(error);
     }

@@ -14,6 +14,9 @@ internal sealed partial class SocketConnection
 
     private MessageChannel? _channel;
 
+    // TLS may hold bytes that the socket does not tell of.
+    private bool _mayHaveMessages;
+
     public bool IsWebSocket => _channel is not null;
 
     /// <summary>Why the WebSocket is not open any more; null if its user has closed it.</summary>
@@ -80,6 +83,8 @@ internal sealed partial class SocketConnection
     private void BeginMessages(ReadOnlyMemory<byte> rest, long now)
     {
         var channel = _channel = new MessageChannel(_link.Send);
+        _mayHaveMessages = _link.Tls is not null;
+        WatchUnsent();
         _user.Timing.Answered(_answer.Status);
         End();
         _user.OnAnswer(_answer.Status, _answer.BodyBytes, Math.Max(0, now - _user.Timing.From), now);
@@ -96,23 +101,23 @@ internal sealed partial class SocketConnection
         }
 
         // The socket does not tell what TLS holds already, so that has to be read to its end.
-        var reads = _link.Tls is null ? 1 : TlsReadsMax;
+        _mayHaveMessages = _link.Tls is not null;
+        var reads = _mayHaveMessages ? TlsReadsMax : 1;
         while (reads-- > 0 && _channel is not null)
         {
             var received = _link.Receive();
             if (received == SocketResults.WouldWait)
             {
-                WatchUnsent();
-                return;
+                _mayHaveMessages = false;
+                break;
             }
 
             if (received <= 0 && TryEndClosing()) return;
-            if (received > 0) TakeMessages(_loop.Buffer.AsMemory(0, received), _link.ArrivedAt(_from, now));
+            if (received > 0) TakeMessages(_loop.Buffer.AsMemory(0, received), _link.ArrivedAt(_from));
             else EndMessages(received == 0 ? RequestErrors.Closed : RequestErrors.Of(received), now);
         }
 
-        if (_channel is null) return;
-        _link.Watch(_link.Tls is not null || _link.HasUnsent);
+        if (_channel is not null) WatchUnsent();
     }
 
     private void TakeMessages(ReadOnlyMemory<byte> bytes, long now)

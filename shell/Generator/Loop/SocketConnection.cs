@@ -12,7 +12,9 @@ namespace Hyperscale.Det.Shell.Generator.Loop;
 /// <remarks>Each request is written at most once and told exactly once.</remarks>
 internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 {
+    // Then other connections have their turn.
     private const int TlsReadsMax = 16;
+    private const int WritesMax = 8;
 
     // A server that has kept a connection for so many answers does not close it right after the next one
     // without a word. So a request that follows at once saves the system call that looks for that.
@@ -36,13 +38,13 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     // What of the request the socket has taken, and since when its latency counts.
     private OutgoingRequest _request = new();
-    private ReadOnlyMemory<byte> _bytes;
-    private int _sent;
+    private RequestBytes _bytes;
+    private long _sent;
     private long _from;
     private long _timeout;
 
     // The request as a proxy gets it.
-    private ByteBuffer? _forwarded;
+    private RequestBuffer? _forwarded;
 
     /// <param name="user">Is told how each request ends.</param>
     public SocketConnection(
@@ -97,7 +99,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     void ILinkOwner.OnReady(DescriptorEvents events, long now)
     {
         if (_channel is not null) Listen(now);
-        else if (_stage != Stage.Free) Continue(events, now);
+        else if (_stage != Stage.Free) Continue(events);
         else if (!IsQuiet()) Close();
     }
 
@@ -137,7 +139,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     private void Close()
     {
         _channel?.Dispose();
-        (_channel, Ended, _answers, _trustedUntil) = (null, null, 0, 0);
+        (_channel, Ended, _mayHaveMessages, _answers, _trustedUntil) = (null, null, false, 0, 0);
         _link.Close();
     }
 
@@ -153,41 +155,35 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     private void Ask()
     {
         _stage = Stage.Asking;
-        _bytes = _link.Forwarding is { } route ? Forwarded(route, _request.Bytes.Span) : _request.Bytes;
+        _bytes = _link.Forwarding is { } route
+            ? route.Forward(_request.Whole, _forwarded ??= new RequestBuffer())
+            : _request.Whole;
         SendRest();
-    }
-
-    // With the whole URL and the login. The request itself has neither, so no sample shows the password.
-    private ReadOnlyMemory<byte> Forwarded(ProxyRoute route, ReadOnlySpan<byte> request)
-    {
-        var (path, headers) = (request.IndexOf((byte)' ') + 1, request.IndexOf((byte)'\n') + 1);
-        _forwarded ??= new ByteBuffer();
-        _forwarded.Clear();
-        _forwarded.Add(request[..path]);
-        _forwarded.Add(route.UrlStart);
-        _forwarded.Add(request[path..headers]);
-        _forwarded.Add(route.LoginLine);
-        _forwarded.Add(request[headers..]);
-        return _forwarded.Written;
     }
 
     private void SendRest()
     {
-        _sent += _link.SendSome(_bytes[_sent..]);
+        for (var writes = 0; writes < WritesMax && _bytes.From(_sent) is { IsEmpty: false } rest; writes++)
+        {
+            var sent = _link.SendSome(rest);
+            _sent += sent;
+            if (sent == 0 || (sent < rest.Length && _link.Tls is null)) break;
+        }
+
         WatchUnsent();
     }
 
-    private void Continue(DescriptorEvents events, long now)
+    private void Continue(DescriptorEvents events)
     {
         // The end of the connection can have come with the answer.
         if (events.HasFlag(DescriptorEvents.Ended)) (_answers, _trustedUntil) = (0, 0);
         _link.Continue();
-        if (_link.Tls is not null) WatchUnsent();
-        else if (events.HasFlag(DescriptorEvents.Writable) && _sent < _bytes.Length) SendRest();
-        if (_link.Tls is not null || (events & ~DescriptorEvents.Writable) != 0) ReadAnswer(now);
+        if (events.HasFlag(DescriptorEvents.Writable)) SendRest();
+        else WatchUnsent();
+        if (_link.Tls is not null || (events & ~DescriptorEvents.Writable) != 0) ReadAnswer();
     }
 
-    private void ReadAnswer(long now)
+    private void ReadAnswer()
     {
         // The socket does not tell what TLS holds already, so that has to be read to its end.
         var reads = _link.Tls is null ? 1 : TlsReadsMax;
@@ -195,8 +191,8 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         {
             var received = _link.Receive();
             if (received == SocketResults.WouldWait) return;
-            if (received > 0) Take(received, _link.ArrivedAt(_from, now));
-            else OnClosed(received, now);
+            if (received > 0) Take(received, _link.ArrivedAt(_from));
+            else OnClosed(received, MonotonicClock.Nanoseconds);
         }
 
         // Others have their turn. A socket that can be written to brings this one back at once.
@@ -293,6 +289,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         _user.RecordTiming();
     }
 
-    private void WatchUnsent() =>
-        _link.Watch(_link.HasUnsent || (_stage == Stage.Asking && _sent < _bytes.Length));
+    // A socket that can be written to brings this connection back at once.
+    private void WatchUnsent() => _link.Watch(
+        _link.HasUnsent || _mayHaveMessages || (_stage == Stage.Asking && _sent < _bytes.Length));
 }

@@ -1,4 +1,3 @@
-using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Sockets;
@@ -15,8 +14,6 @@ internal sealed class TlsDirectSession : TlsSession, ITlsOwner
     [ThreadStatic]
     private static byte[]? _ciphertext;
 
-    private readonly int _socket;
-    private readonly SocketStream _sending;
     private readonly string _serverName;
     private readonly TlsTrust? _trust;
     private readonly TlsTicket _ticket;
@@ -24,7 +21,6 @@ internal sealed class TlsDirectSession : TlsSession, ITlsOwner
 
     private bool? _isSecured;
     private bool _isClosed;
-    private int _error;
 
     // Null until a chain has passed.
     private DateTimeOffset? _trustedUntil;
@@ -41,11 +37,11 @@ internal sealed class TlsDirectSession : TlsSession, ITlsOwner
     /// <param name="trust">Null accepts any certificate.</param>
     /// <param name="ticket">Is used now, and filled again when this session is disposed.</param>
     public TlsDirectSession(
-        int socket, ITlsContext context, TlsTrust? trust, string serverName, HttpOffer offer,
+        SocketStream wire, ITlsContext context, TlsTrust? trust, string serverName, HttpOffer offer,
         TlsTicket ticket)
-        : base(offer)
+        : base(wire, offer)
     {
-        (_socket, _sending, _trust, _ticket) = (socket, new SocketStream(socket), trust, ticket);
+        (_trust, _ticket) = (trust, ticket);
         _serverName = TlsTrust.PlainName(serverName);
         // RFC 6066, 3: SNI has no addresses.
         var sni = _serverName == "" || System.Net.IPAddress.IsValid(_serverName) ? null : _serverName;
@@ -55,9 +51,7 @@ internal sealed class TlsDirectSession : TlsSession, ITlsOwner
         Handshake([]);
     }
 
-    public override bool HasUnsent => _sending.HasUnsent;
-
-    public override int Error => _error;
+    public override bool IsHolding => _held.Length > 0;
 
     public override bool? IsSecured => _isSecured;
 
@@ -74,7 +68,7 @@ internal sealed class TlsDirectSession : TlsSession, ITlsOwner
 
     public override void Continue()
     {
-        if (_sending.HasUnsent) _sending.Continue();
+        Wire.Continue();
         _isDrained = false;
         for (var reads = 0; reads < ReadsMax && _isSecured is null && !_isDrained; reads++)
         {
@@ -102,7 +96,7 @@ internal sealed class TlsDirectSession : TlsSession, ITlsOwner
             if (length > 0) return length;
         }
 
-        return HasEnded ? _error : SocketResults.WouldWait;
+        return HasEnded ? Wire.Error : SocketResults.WouldWait;
     }
 
     public override void Dispose()
@@ -110,10 +104,9 @@ internal sealed class TlsDirectSession : TlsSession, ITlsOwner
         if (_isSecured == true) _ticket.Keep(_client.KeepSession(), _trustedUntil!.Value);
         _isSecured = false;
         _client.Dispose();
-        _sending.Dispose();
     }
 
-    void ITlsOwner.Transmit(ReadOnlySpan<byte> ciphertext) => _sending.Send(ciphertext);
+    void ITlsOwner.Transmit(ReadOnlySpan<byte> ciphertext) => Wire.Send(ciphertext);
 
     bool ITlsOwner.Trusts(byte[][] chain)
     {
@@ -142,10 +135,10 @@ internal sealed class TlsDirectSession : TlsSession, ITlsOwner
     private ReadOnlySpan<byte> ReadSocket(int bytesMax)
     {
         var room = Ciphertext.AsSpan(0, Math.Min(bytesMax, CiphertextBytesMax));
-        var received = Os.Sockets.Receive(_socket, room);
+        var received = Wire.Receive(room);
         _isDrained = received < room.Length;
         if (received > 0) return room[..received];
-        if (received != SocketResults.WouldWait) (_isClosed, _error) = (true, received);
+        if (received != SocketResults.WouldWait) _isClosed = true;
         return [];
     }
 }

@@ -1,18 +1,16 @@
 namespace Hyperscale.Det.Shell.Generator.Sockets;
 
 /// <summary>TLS over a socket of an event loop. Nothing here waits: each call does what it can.</summary>
-internal abstract class TlsSession(HttpOffer offer) : IDisposable
+internal abstract class TlsSession(SocketStream wire, HttpOffer offer) : IDisposable
 {
-    public abstract bool HasUnsent { get; }
-
-    /// <summary>The system's error that ended the connection, negated; 0 without one.</summary>
-    public abstract int Error { get; }
+    /// <summary>Whether it keeps plaintext until another handshake has ended.</summary>
+    public virtual bool IsHolding => false;
 
     /// <summary>Whether both sides have agreed; null while they have not.</summary>
     public abstract bool? IsSecured { get; }
 
     /// <summary>The name of the error, if they could not agree.</summary>
-    public string Failure => Error != 0 ? RequestErrors.Of(Error)
+    public string Failure => wire.Error != 0 ? RequestErrors.Of(wire.Error)
         : offer == HttpOffer.Http2 && IsOfferRefused ? RequestErrors.NoHttp2
         : RequestErrors.TlsFailed;
 
@@ -21,6 +19,8 @@ internal abstract class TlsSession(HttpOffer offer) : IDisposable
 
     /// <summary>False if <see cref="Receive"/> has nothing to tell until the socket has an event.</summary>
     public abstract bool MayHaveUnread { get; }
+
+    protected SocketStream Wire => wire;
 
     protected abstract bool IsOfferRefused { get; }
 

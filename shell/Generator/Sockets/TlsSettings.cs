@@ -62,10 +62,10 @@ internal sealed class TlsSettings
 
     /// <summary>Begins a handshake on a socket that is connected.</summary>
     /// <param name="ticket">Belongs to one user and one server.</param>
-    public TlsSession Begin(int socket, string serverName, HttpOffer offer, TlsTicket ticket) =>
+    public TlsSession Begin(SocketStream wire, string serverName, HttpOffer offer, TlsTicket ticket) =>
         _context.Value is { } context
-            ? new TlsDirectSession(socket, context, _isUnchecked ? null : _trust, serverName, offer, ticket)
-            : new TlsStreamSession(socket, OptionsFor(serverName, offer), offer);
+            ? new TlsDirectSession(wire, context, _isUnchecked ? null : _trust, serverName, offer, ticket)
+            : new TlsStreamSession(wire, OptionsFor(serverName, offer), offer);
 
     private static X509Certificate2Collection CertificatesIn(string path)
     {

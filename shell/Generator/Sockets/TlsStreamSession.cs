@@ -7,23 +7,17 @@ namespace Hyperscale.Det.Shell.Generator.Sockets;
 /// <summary>TLS by <see cref="SslStream"/>, for a machine without OpenSSL 3. It resumes no session.</summary>
 internal sealed class TlsStreamSession : TlsSession
 {
-    private readonly SocketStream _socket;
     private readonly SslStream _tls;
     private readonly Task _handshake;
     private readonly byte[] _received = new byte[ITlsClient.RecordBytesMax];
     private ValueTask<int>? _read;
 
-    public TlsStreamSession(int socket, SslClientAuthenticationOptions options, HttpOffer offer)
-        : base(offer)
+    public TlsStreamSession(SocketStream wire, SslClientAuthenticationOptions options, HttpOffer offer)
+        : base(wire, offer)
     {
-        _socket = new SocketStream(socket);
-        _tls = new SslStream(_socket);
+        _tls = new SslStream(wire);
         _handshake = _tls.AuthenticateAsClientAsync(options);
     }
-
-    public override bool HasUnsent => _socket.HasUnsent;
-
-    public override int Error => _socket.Error;
 
     public override bool? IsSecured => _handshake.IsCompleted ? _handshake.IsCompletedSuccessfully : null;
 
@@ -35,7 +29,7 @@ internal sealed class TlsStreamSession : TlsSession
     protected override bool IsOfferRefused => _handshake.Exception?.ToString()
         .Contains("no application protocol", StringComparison.Ordinal) == true;
 
-    public override void Continue() => _socket.Continue();
+    public override void Continue() => Wire.Continue();
 
     public override void Send(ReadOnlyMemory<byte> bytes)
     {
@@ -56,18 +50,18 @@ internal sealed class TlsStreamSession : TlsSession
         {
             var length = read.GetAwaiter().GetResult();
             _received.AsSpan(0, length).CopyTo(buffer);
-            return length == 0 ? Error : length;
+            return length == 0 ? Wire.Error : length;
         }
         // The connection was cut in the middle of a record, or what came is no TLS.
         catch (Exception e) when (e is IOException or InvalidOperationException or AuthenticationException)
         {
-            return Error;
+            return Wire.Error;
         }
     }
 
     public override void Dispose()
     {
-        _socket.Dispose();
+        Wire.Dispose();
         _tls.Dispose();
         // Nobody asks why a handshake failed that was given up.
         _ = _handshake.Exception;

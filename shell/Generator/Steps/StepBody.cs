@@ -47,16 +47,14 @@ internal sealed class StepBody
     /// <summary>What the body is, unless the step has the header; null if that is up to the step.</summary>
     public string? ContentType { get; }
 
+    /// <summary>One after another, they are the body.</summary>
+    public IReadOnlyList<PlacedText> Pieces => _pieces;
+
     /// <summary>The content type with the boundary that the parts really have.</summary>
     public static string WithBoundary(string type) => string.Join("; ", type
         .Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
         .Where(part => !part.StartsWith("boundary=", StringComparison.OrdinalIgnoreCase))
         .Append($"boundary={Boundary}"));
-
-    public void WriteTo(ByteBuffer buffer, IReadOnlyList<string> values)
-    {
-        foreach (var piece in _pieces) piece.WriteTo(buffer, values);
-    }
 
     // As the content type says, or as it looks.
     private static TextPlace PlaceOf(RequestBody.Text body, PreparedRequest texts)

@@ -13,6 +13,10 @@ namespace Hyperscale.Det.Shell.Generator.Steps;
 /// keeps cookies, follows redirects and makes the body readable.</summary>
 internal sealed class StepExchange
 {
+    // A sample of a failure looks at no more of a body.
+    private const int SampledBytesMax = 16 * 1024;
+
+    private readonly RequestBuffer _buffer = new();
     private readonly CookieJar _cookies = new();
     private readonly ByteBuffer _target = new();
     private StepRequest _step = null!;
@@ -33,8 +37,8 @@ internal sealed class StepExchange
 
     public StepExchange() => Request = new OutgoingRequest { Capture = Capture };
 
-    /// <summary>The bytes of the request under way.</summary>
-    public ByteBuffer Bytes { get; } = new();
+    /// <summary>The bytes of the request under way, without the parts that all users share.</summary>
+    public ByteBuffer Bytes => _buffer.Own;
 
     public AnswerCapture Capture { get; } = new();
 
@@ -42,10 +46,6 @@ internal sealed class StepExchange
 
     /// <summary>Where the request under way goes.</summary>
     public Destination To => _hop.To;
-
-    /// <summary>The URL of the request under way, with the host that its Host header names.</summary>
-    public string Url =>
-        $"{(To.Origin.IsTls ? "https" : "http")}://{Encoding.ASCII.GetString(To.Host)}{Target}";
 
     private static WallTime Now => new(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
 
@@ -64,13 +64,18 @@ internal sealed class StepExchange
         if (step.Url.WriteTo(_target, values, out fault) is not { } to) return false;
         (_own, _hop) = (to, new Hop(to, IsOwnServer: true, KeepsMethod: true));
         _cookies.BeginStep(Now);
-        return step.TryWrite(Bytes, to, _target.Written.Span, _cookies, values, out fault);
+        return step.TryWrite(_buffer, to, _target.Written.Span, _cookies, values, out fault);
     }
 
-    /// <summary>Gets ready for the answer to the request that is sent next, which may be a stream.</summary>
+    /// <summary>A copy of the request under way, to be shown.</summary>
+    /// <param name="isWhole">False leaves out the end of a long body.</param>
+    public byte[] Shown(bool isWhole) =>
+        _buffer.Written.Start(isWhole ? long.MaxValue : Bytes.Length + SampledBytesMax);
+
+    /// <summary>Gets ready to send the request, and for its answer, which may be a stream.</summary>
     public void Expect(LoadUser user, ScenarioRun run)
     {
-        Capture.Stream = null;
+        (Request.Shared, Capture.Stream) = (_buffer.Written.Shared, null);
         if (_step.Step.Stream is not { } stream) return;
         Capture.Stream = _stream ??= new StreamReading(new StreamListener(user, run));
         _stream.Expect(stream);
@@ -99,7 +104,7 @@ internal sealed class StepExchange
         _hop = _next.Hop;
         _target.Clear();
         _target.Add(_next.Target);
-        _step.WriteRedirect(Bytes, _hop, _target.Written.Span, _cookies, values);
+        _step.WriteRedirect(_buffer, _hop, _target.Written.Span, _cookies, values);
     }
 
     /// <summary>The last answer as checks and extracts see it. It is valid until the capture is cleared.

@@ -15,10 +15,10 @@ internal sealed class StepRequest
     private readonly PlacedText? _cookie;
     private readonly bool _hasHost;
     private readonly bool _hasLength;
-    private readonly StepBody? _body;
+    private readonly PlacedText[] _body;
 
     // Bodies are written here first, as the head tells their length; so are the step's own cookies.
-    private readonly ByteBuffer _content = new();
+    private readonly RequestBuffer _content = new();
 
     /// <param name="fileOf">The bytes of a file that came with the job.</param>
     public StepRequest(ProgramStep step, Func<string, byte[]> fileOf)
@@ -29,11 +29,12 @@ internal sealed class StepRequest
             .Any(one => one is AnswerSource.Json or AnswerSource.JsonQuery);
         _method = Encoding.ASCII.GetBytes($"{Spec.Method} ");
         _auth = Spec.Auth is { } auth ? (auth.IsBearer, texts.Auth!.Value) : null;
-        _body = Spec.Body is null ? null : new StepBody(Spec.Body, texts, fileOf);
-        _hasLength = _body is not null || HttpTarget.HasBody(Spec.Method);
+        var body = Spec.Body is null ? null : new StepBody(Spec.Body, texts, fileOf);
+        _body = [.. body?.Pieces ?? []];
+        _hasLength = body is not null || HttpTarget.HasBody(Spec.Method);
         var headers = texts.Headers.Select(header => (header.Name, Value: header.Value)).ToList();
         var typed = headers.FindIndex(header => Is(header.Name, "Content-Type"));
-        if (typed < 0 && _body?.ContentType is { } type) headers.Add(("Content-Type", SlotText.Of(type)));
+        if (typed < 0 && body?.ContentType is { } type) headers.Add(("Content-Type", SlotText.Of(type)));
         else if (Spec.Body is RequestBody.Multipart && headers[typed].Value.Fixed is { } own)
             headers[typed] = (headers[typed].Name, SlotText.Of(StepBody.WithBoundary(own)));
         // A request has one line of cookies, so the visitor's follow the step's own.
@@ -78,10 +79,11 @@ internal sealed class StepRequest
     /// impossible.</summary>
     /// <param name="target">Path and query.</param>
     public bool TryWrite(
-        ByteBuffer buffer, Destination to, ReadOnlySpan<byte> target, CookieJar cookies,
+        RequestBuffer request, Destination to, ReadOnlySpan<byte> target, CookieJar cookies,
         IReadOnlyList<string> values, out string fault)
     {
-        buffer.Clear();
+        request.Clear();
+        var buffer = request.Own;
         buffer.Add(_method);
         AddTarget(buffer, to, target, withHost: !_hasHost);
         buffer.Add(_fixedHeaders);
@@ -90,16 +92,17 @@ internal sealed class StepRequest
         if (!TryAddAuth(buffer, values, out fault)) return false;
         var site = new CookieSite(to.Origin.IsTls, to.Host, target);
         if (!TryAddCookies(buffer, _cookie, cookies, site, values, out fault)) return false;
-        AddBody(buffer, values);
+        AddBody(request, values);
         return true;
     }
 
     /// <summary>Writes the request that a redirect asks for (RFC 9110, 15.4).</summary>
     public void WriteRedirect(
-        ByteBuffer buffer, Hop hop, ReadOnlySpan<byte> target, CookieJar cookies,
+        RequestBuffer request, Hop hop, ReadOnlySpan<byte> target, CookieJar cookies,
         IReadOnlyList<string> values)
     {
-        buffer.Clear();
+        request.Clear();
+        var buffer = request.Own;
         buffer.Add(hop.KeepsMethod || Spec.Method == "HEAD" ? _method : "GET "u8);
         AddTarget(buffer, hop.To, target, withHost: !_hasHost || !hop.IsOwnServer);
         // The step's own request had the same values, so none of them can fail.
@@ -108,7 +111,7 @@ internal sealed class StepRequest
         if (hop.IsOwnServer) _ = TryAddAuth(buffer, values, out _);
         var site = new CookieSite(hop.To.Origin.IsTls, hop.To.Host, target);
         _ = TryAddCookies(buffer, hop.IsOwnServer ? _cookie : null, cookies, site, values, out _);
-        if (hop.KeepsMethod) AddBody(buffer, values);
+        if (hop.KeepsMethod) AddBody(request, values);
         else buffer.Add("\r\n"u8);
     }
 
@@ -157,11 +160,11 @@ internal sealed class StepRequest
         fault = "";
         if (own is null && cookies.IsEmpty) return true;
         _content.Clear();
-        own?.WriteTo(_content, values);
+        own?.WriteTo(_content.Own, values);
         var line = buffer.Length;
         buffer.Add("Cookie: "u8);
         var start = buffer.Length;
-        cookies.Write(buffer, site, _content.Written.Span);
+        cookies.Write(buffer, site, _content.Own.Written.Span);
         if (buffer.Length > start) return TryEndLine(buffer, start, out fault);
         buffer.CutTo(line);
         return true;
@@ -178,18 +181,23 @@ internal sealed class StepRequest
         return TryEndLine(buffer, start, out fault);
     }
 
-    private void AddBody(ByteBuffer buffer, IReadOnlyList<string> values)
+    private void AddBody(RequestBuffer request, IReadOnlyList<string> values)
     {
         _content.Clear();
-        _body?.WriteTo(_content, values);
-        if (_hasLength)
+        foreach (var piece in _body)
         {
-            buffer.Add("Content-Length: "u8);
-            buffer.Add(_content.Length);
-            buffer.Add("\r\n"u8);
+            if (piece.Fixed is { } bytes) _content.Share(bytes);
+            else piece.WriteTo(_content.Own, values);
         }
 
-        buffer.Add("\r\n"u8);
-        buffer.Add(_content.Written.Span);
+        if (_hasLength)
+        {
+            request.Own.Add("Content-Length: "u8);
+            request.Own.Add(_content.Written.Length);
+            request.Own.Add("\r\n"u8);
+        }
+
+        request.Own.Add("\r\n"u8);
+        request.Add(_content.Written);
     }
 }

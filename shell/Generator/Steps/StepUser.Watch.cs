@@ -58,7 +58,8 @@ internal sealed partial class StepUser
         return step.WebSocket is { Opens: false }
             ? seen
             : RequestWatch.WithRequest(
-                seen with { Phases = Timing.Phases() }, _exchange.To.Origin, _exchange.Bytes.Written.Span);
+                seen with { Phases = Timing.Phases() }, _exchange.To.Origin,
+                _exchange.Shown(isWhole: _meter.Watch?.WantsAll == true));
     }
 
     private string TextOf(PlacedText message) => Encoding.UTF8.GetString(BytesOf(message).Span);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Platform.Linux;
 
@@ -10,13 +11,21 @@ internal sealed unsafe partial class NativeSocket
     private const int Timestamps = 35;
     private const int Peek = 2;
 
-    // TCP_INFO, and where tcpi_rtt and tcpi_total_retrans are in it, in 32-bit words.
+    // TCP_INFO, and where these are in it, in 32-bit words: tcpi_last_data_recv, tcpi_rtt,
+    // tcpi_total_retrans, and from Linux 5.4 on tcpi_rcv_ooopack.
     private const int TcpInfo = 11;
+    private const int DataAgeAt = 13;
     private const int RoundTripAt = 17;
     private const int RetransmitsAt = 25;
+    private const int EarlySegmentsAt = 56;
+
+    private const int CoarseClock = 6;
 
     private const long OffsetAgeMax = 10_000_000;
     private const long OffsetErrorMax = 5_000;
+
+    // The kernel counts the age of data in these.
+    private static readonly long Tick = TickLength();
 
     [ThreadStatic]
     private static long _stamp;
@@ -39,6 +48,20 @@ internal sealed unsafe partial class NativeSocket
         var stamp = 0L;
         _ = Receive(socket, scratch, Peek, ref stamp);
         return Monotonic(stamp);
+    }
+
+    public SegmentOrder OrderOf(int socket)
+    {
+        var info = stackalloc int[EarlySegmentsAt + 1];
+        var size = (EarlySegmentsAt + 1) * sizeof(int);
+        if (GetOption(socket, Tcp, TcpInfo, info, &size) != 0 || size <= DataAgeAt * sizeof(int))
+            return SegmentOrder.Kept;
+        var early = size > EarlySegmentsAt * sizeof(int) ? (uint?)info[EarlySegmentsAt] : null;
+        if (early == 0) return SegmentOrder.Kept;
+        // Only a segment that comes in order sets this age, as does one that fills a gap.
+        var now = Stopwatch.GetTimestamp();
+        var readable = now - ((uint)info[DataAgeAt] * 1_000_000L);
+        return new SegmentOrder(early, readable - Tick, Math.Min(readable + Tick, now));
     }
 
     public long? ConnectTimeOf(int socket)
@@ -71,6 +94,13 @@ internal sealed unsafe partial class NativeSocket
         }
     }
 
+    private static long TickLength()
+    {
+        var length = stackalloc long[2];
+        // No kernel ticks less than 100 times a second.
+        return ClockResolution(CoarseClock, length) == 0 ? length[1] : 10_000_000;
+    }
+
     private long Monotonic(long stamp)
     {
         if (stamp == 0) return 0;
@@ -93,6 +123,9 @@ internal sealed unsafe partial class NativeSocket
 
     [LibraryImport("libc", EntryPoint = "recvmsg", SetLastError = true)]
     private static partial nint ReceiveMessage(int socket, Header* header, int flags);
+
+    [LibraryImport("libc", EntryPoint = "clock_getres")]
+    private static partial int ClockResolution(int clock, long* length);
 
     // struct iovec
     [StructLayout(LayoutKind.Sequential)]

@@ -56,6 +56,9 @@ internal sealed class PortableSockets : ISockets
 
     public long PeekArrival(int socket, Span<byte> scratch) => Find(socket).Arrival;
 
+    // Its times are those at which reads ended.
+    public SegmentOrder OrderOf(int socket) => SegmentOrder.Kept;
+
     public long? ConnectTimeOf(int socket) => Find(socket).ConnectTime;
 
     public void Close(int socket)

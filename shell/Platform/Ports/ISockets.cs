@@ -3,6 +3,16 @@ using System.Net.Sockets;
 
 namespace Hyperscale.Det.Shell.Platform.Ports;
 
+/// <summary>What a socket knows about the order in which its segments came.</summary>
+/// <param name="Early">How many came before one that they had to wait for; null if it does not count them.
+/// </param>
+/// <param name="ReadableFrom">Its newest bytes became readable between this instant and the next.</param>
+internal readonly record struct SegmentOrder(uint? Early, long ReadableFrom, long ReadableBy)
+{
+    /// <summary>Says that the times of all bytes are right.</summary>
+    public static SegmentOrder Kept => new(0, 0, 0);
+}
+
 /// <summary>TCP sockets that never make their caller wait.</summary>
 /// <remarks>Results below 0 are <see cref="SocketResults"/>.</remarks>
 internal interface ISockets
@@ -32,6 +42,10 @@ internal interface ISockets
     /// <summary>When the newest bytes that wait to be received reached the machine; else 0.</summary>
     /// <param name="scratch">Is overwritten.</param>
     long PeekArrival(int socket, Span<byte> scratch);
+
+    /// <summary>What tells whether the times of a socket's bytes are those at which they could be read.
+    /// </summary>
+    SegmentOrder OrderOf(int socket);
 
     /// <summary>How many nanoseconds a new connection took to be made; null if that is not known.</summary>
     long? ConnectTimeOf(int socket);

@@ -78,42 +78,43 @@ internal sealed class TlsServer : IDisposable
         // The test's synchronization context would take SslStream's work away from this thread.
         var context = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
-        using (var session = settings.Begin(socket, name, offer, ticket ?? own))
+        using var wire = new SocketStream(socket);
+        using (var session = settings.Begin(wire, name, offer, ticket ?? own))
         {
-            while (session.IsSecured is null) Wait(queue, socket, session);
-            error = session.IsSecured == true ? Echo(queue, socket, session, bytes) : session.Failure;
+            while (session.IsSecured is null) Await(session);
+            error = session.IsSecured == true ? Echo(session, Await, bytes) : session.Failure;
         }
 
         SynchronizationContext.SetSynchronizationContext(context);
         Os.Sockets.Close(socket);
         Assert.True(serving.Wait(TimeSpan.FromSeconds(30)));
         return error;
+
+        void Await(TlsSession session)
+        {
+            var writable = wire.HasUnsent ? DescriptorEvents.Writable : DescriptorEvents.None;
+            queue.Change(socket, DescriptorEvents.Readable | writable, 1);
+            Wait(queue);
+            session.Continue();
+        }
     }
 
     public void Dispose() => _listener.Dispose();
 
-    private static string Echo(IEventQueue queue, int socket, TlsSession session, int bytes)
+    private static string Echo(TlsSession session, Action<TlsSession> wait, int bytes)
     {
         var (sent, buffer) = (RandomNumberGenerator.GetBytes(bytes), new byte[2 * ITlsClient.RecordBytesMax]);
         session.Send(sent);
         for (var length = 0; length < bytes;)
         {
             var received = session.Receive(buffer);
-            if (received == SocketResults.WouldWait) Wait(queue, socket, session);
+            if (received == SocketResults.WouldWait) wait(session);
             else if (received <= 0) return RequestErrors.NoAnswer;
             else Assert.True(sent.AsSpan(length, received).SequenceEqual(buffer.AsSpan(0, received)));
             length += Math.Max(received, 0);
         }
 
         return "";
-    }
-
-    private static void Wait(IEventQueue queue, int socket, TlsSession session)
-    {
-        var writable = session.HasUnsent ? DescriptorEvents.Writable : DescriptorEvents.None;
-        queue.Change(socket, DescriptorEvents.Readable | writable, 1);
-        Wait(queue);
-        session.Continue();
     }
 
     private static void Wait(IEventQueue queue)
