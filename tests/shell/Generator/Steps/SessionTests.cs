@@ -121,7 +121,7 @@ public sealed class SessionTests
     private static Task<RunStats> RunAsync(
         string fields, ScriptedTarget target, int datacenters = 1, int rows = 1) => WholeJobs.RunAsync(
         JsonSerializer.Deserialize<JsonElement>($$"""
-            { 'name': 'job', 'datacenters': { 'count': {{datacenters}} },
+            { 'name': 'job', 'seed': 1, 'datacenters': { 'count': {{datacenters}} },
               'data': { 'row': { 'file': 'rows.jsonl', 'pick': 'unique' } },
               'workflows': [{ 'name': 'main', 'kind': 'http', {{fields}} }] }
             """.Replace('\'', '"')),
