@@ -26,6 +26,10 @@ internal sealed class AnswerCapture
     /// <summary>Whether the start of every body is kept. From status 300 on, it always is.</summary>
     public bool WantsStart { get; set; }
 
+    /// <summary>Tells by its status whether anything is kept of an answer of HTTP/1.1; null keeps each.
+    /// </summary>
+    public Func<int, bool>? IsWanted { get; init; }
+
     /// <summary>Sees the answer while it comes; null unless the step reads a stream.</summary>
     public StreamReading? Stream { get; set; }
 

@@ -21,8 +21,10 @@ internal struct AnswerHead
 
     public bool IsChunked { get; private set; }
 
+    public KeepAlive KeepAlive { get; private set; }
+
     public readonly bool KeepsConnection =>
-        !_saysClose && (!_isVersion10 || _saysKeep) && Status != 101;
+        !_saysClose && (!_isVersion10 || _saysKeep) && Status != 101 && !KeepAlive.IsUsedUp;
 
     /// <summary>Takes for example <c>HTTP/1.1 200 OK</c>; false when it is no status line.</summary>
     public bool TryTakeStatus(ReadOnlySpan<byte> line)
@@ -50,6 +52,9 @@ internal struct AnswerHead
         {
             case 10 when Ascii.EqualsIgnoreCase(name, "connection"u8):
                 TakeConnection(value);
+                return true;
+            case 10 when Ascii.EqualsIgnoreCase(name, "keep-alive"u8):
+                KeepAlive = KeepAlive.With(value);
                 return true;
             case 14 when Ascii.EqualsIgnoreCase(name, "content-length"u8):
                 var isFirst = Length is null;

@@ -54,8 +54,12 @@ internal sealed class AnswerReader
     /// <summary>Whether the server takes another request on this connection.</summary>
     public bool KeepsConnection => _head.KeepsConnection && _phase == Phase.Over;
 
+    public KeepAlive KeepAlive => _head.KeepAlive;
+
     /// <summary>Whether a byte of the final answer has come.</summary>
     public bool HasBegun => _phase != Phase.Status || _lines.IsWithin;
+
+    private bool IsInterim => _head.Status is >= 100 and < 200 and not 101;
 
     /// <summary>Gets ready for the next answer.</summary>
     /// <param name="isToHead">Answers to HEAD have no body, whatever their headers say.</param>
@@ -133,7 +137,9 @@ internal sealed class AnswerReader
         {
             case Phase.Status:
                 _phase = Phase.Headers;
-                return _head.TryTakeStatus(line);
+                if (!_head.TryTakeStatus(line)) return false;
+                if (!IsInterim && _capture?.IsWanted?.Invoke(Status) == false) _capture = null;
+                return true;
             case Phase.Headers:
                 if (!line.IsEmpty)
                 {
@@ -163,7 +169,7 @@ internal sealed class AnswerReader
     // RFC 9112, 6.3.
     private void BeginBody()
     {
-        if (_head.Status is >= 100 and < 200 and not 101)
+        if (IsInterim)
         {
             BeginHead();
             return;

@@ -11,6 +11,7 @@ internal static class Http2Errors
     public const int Cancel = 8;
     public const int Compression = 9;
     public const int Calm = 11;
+    public const int Http1Required = 13;
 
     public const string Refused = "stream refused";
 

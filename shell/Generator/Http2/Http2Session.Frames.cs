@@ -20,10 +20,26 @@ internal sealed partial class Http2Session
     private int _consumed;
     private int _repliesUnsent;
     private string? _goAwayError;
+    private bool _isServerLeaving;
+
+    // Streams up to this one were opened before the server lowered its limit below their number.
+    private int _lastOverLimit;
 
     /// <summary>How many requests the server took, if it has ended the connection in order before it had read
     /// them all.</summary>
     public int? RequestsTaken { get; private set; }
+
+    /// <summary>Whether the server has ended a stream or the connection with HTTP_1_1_REQUIRED.</summary>
+    public bool NeedsHttp1 { get; private set; }
+
+    /// <summary>Whether the server has said that it did not process an ended stream, and that another
+    /// connection would. A refusal without such a reason tells of overload, which must show.</summary>
+    public bool WasTurnedAway(Http2Stream stream) => stream.Status == 0 && stream.Error switch
+    {
+        Http2Errors.TooLate => true,
+        Http2Errors.Refused => _isServerLeaving || stream.Id <= _lastOverLimit,
+        _ => false,
+    };
 
     /// <summary>Takes bytes, which come in any pieces.</summary>
     public void Receive(ReadOnlySpan<byte> bytes, long now)
@@ -106,10 +122,17 @@ internal sealed partial class Http2Session
     {
         if (!frame.TryUnwrap(ref payload)) return Http2Errors.Protocol;
         _consumed = GiveRoom(0, _consumed + frame.Length);
-        if (!_open.TryGetValue(frame.Stream, out var stream)) return Http2Errors.None;
         var isLast = frame.Has(Frame.EndsStream);
+        if (!_open.TryGetValue(frame.Stream, out var stream))
+        {
+            // It goes on sending what nobody wants.
+            if (_left.Remove(frame.Stream) && !isLast) WriteReset(frame.Stream, Http2Errors.Cancel);
+            return Http2Errors.None;
+        }
+
         stream.TakeData(payload, isLast, now);
-        if (!TryEnd(stream, isLast)) stream.Consumed = GiveRoom(stream.Id, stream.Consumed + frame.Length);
+        if (!TryEnd(stream, isLast, now))
+            stream.Consumed = GiveRoom(stream.Id, stream.Consumed + frame.Length);
         return Http2Errors.None;
     }
 
@@ -144,16 +167,21 @@ internal sealed partial class Http2Session
     {
         if (_open.TryGetValue(first.Stream, out var stream)) stream.BeginBlock(now);
         if (!_decoder.TryDecode(block, stream)) return Http2Errors.Compression;
+        if (first.Has(Frame.EndsStream)) _left.Remove(first.Stream);
         if (stream is null) return Http2Errors.None;
         stream.EndBlock(first.Has(Frame.EndsStream));
-        _ = TryEnd(stream, first.Has(Frame.EndsStream));
+        _ = TryEnd(stream, first.Has(Frame.EndsStream), now);
         return Http2Errors.None;
     }
 
     private int OnReset(Frame frame, ReadOnlySpan<byte> payload)
     {
-        if (_open.TryGetValue(frame.Stream, out var stream))
-            End(stream, Http2Errors.OfReset(BinaryPrimitives.ReadUInt32BigEndian(payload)));
+        _left.Remove(frame.Stream);
+        if (!_open.TryGetValue(frame.Stream, out var stream)) return Http2Errors.None;
+        var code = BinaryPrimitives.ReadUInt32BigEndian(payload);
+        stream.NeedsHttp1 = code == Http2Errors.Http1Required && stream.Status == 0;
+        NeedsHttp1 |= stream.NeedsHttp1;
+        End(stream, Http2Errors.OfReset(code));
         return Http2Errors.None;
     }
 
@@ -184,6 +212,7 @@ internal sealed partial class Http2Session
                 break;
             case (Setting.MaxConcurrentStreams, var count):
                 StreamsMax = (int)Math.Min(count, int.MaxValue);
+                if (Count > StreamsMax) _lastOverLimit = _nextId - 2;
                 break;
             default:
                 break;
@@ -206,8 +235,15 @@ internal sealed partial class Http2Session
         IsRetired = true;
         if (code != Http2Errors.None) _goAwayError = Http2Errors.OfGoAway(code);
         else if (last > 0 && last < _nextId - 2) RequestsTaken = (last + 1) / 2;
+        _isServerLeaving |= code == Http2Errors.None;
+        NeedsHttp1 |= code == Http2Errors.Http1Required;
         foreach (var stream in _open.Values)
-            if (stream.Id > last) End(stream, _goAwayError ?? Http2Errors.TooLate);
+        {
+            if (stream.Id <= last) continue;
+            stream.NeedsHttp1 = code == Http2Errors.Http1Required && stream.Status == 0;
+            End(stream, _goAwayError ?? Http2Errors.TooLate);
+        }
+
         return Http2Errors.None;
     }
 
@@ -228,11 +264,12 @@ internal sealed partial class Http2Session
     }
 
     // Ends a stream whose answer is whole, is wrong, or is long enough for its user.
-    private bool TryEnd(Http2Stream stream, bool isLast)
+    private bool TryEnd(Http2Stream stream, bool isLast, long now)
     {
         // A server can answer before it has the whole request (RFC 9113, 8.1).
         if (isLast && stream.Unsent.IsEmpty) End(stream, stream.Error);
         else if (stream.Error is not null) Reset(stream, Http2Errors.Protocol, stream.Error);
+        else if (stream.HasEnough && stream.Unsent.IsEmpty) LeaveToServer(stream, now);
         else if (isLast || stream.HasEnough) Reset(stream, Http2Errors.Cancel, null);
         else return false;
         return true;
@@ -240,7 +277,7 @@ internal sealed partial class Http2Session
 
     private void Reset(Http2Stream stream, int code, string? error)
     {
-        Frame.WriteNumbers(_output, FrameType.Reset, stream.Id, code);
+        WriteReset(stream.Id, code);
         End(stream, error);
     }
 

@@ -70,12 +70,14 @@ internal sealed partial class Http2Session
     public void Open(Http2Stream stream)
     {
         Invariant.Holds(CanOpen);
+        // The server still counts the streams that were left to it.
+        if (Count + _left.Count >= StreamsMax) ResetLeft(long.MaxValue);
         var (request, start) = (stream.Request, _output.Length);
         var block = _blocks.Of(request.Bytes.Span, out var headLength);
         (stream.Id, stream.Framed, stream.SendWindow) = (_nextId, headLength, _streamWindow);
         _open.Add(stream.Id, stream);
         _nextId += 2;
-        IsRetired = _nextId == IdMax || request.ClosesConnection;
+        IsRetired |= _nextId == IdMax || request.ClosesConnection;
         var (type, flags) = (FrameType.Headers, stream.Unsent.IsEmpty ? Frame.EndsStream : 0);
         for (; block.Length > Frame.LengthMax; block = block[Frame.LengthMax..])
         {
@@ -92,7 +94,7 @@ internal sealed partial class Http2Session
     public void Cancel(Http2Stream stream)
     {
         Forget(stream);
-        Frame.WriteNumbers(_output, FrameType.Reset, stream.Id, Http2Errors.Cancel);
+        WriteReset(stream.Id, Http2Errors.Cancel);
     }
 
     public void Retire() => IsRetired = true;

@@ -48,6 +48,16 @@ internal sealed class Http2Stream(RequestTiming timing, Action<long> onEnded) : 
     /// <summary>Why it has failed; null if it has not.</summary>
     public string? Error { get; set; }
 
+    /// <summary>Whether the server has ended it with HTTP_1_1_REQUIRED, in place of an answer.</summary>
+    public bool NeedsHttp1 { get; set; }
+
+    /// <summary>Whether it has failed although the server is well, and has certainly not processed it.
+    /// </summary>
+    public bool IsUntaken { get; set; }
+
+    /// <summary>How many bytes its link had written before it was opened.</summary>
+    public long WrittenBefore { get; set; }
+
     /// <summary>Whether its user wants no more of the answer.</summary>
     public bool HasEnough => Request.Capture is { HasEnough: true };
 
@@ -57,6 +67,7 @@ internal sealed class Http2Stream(RequestTiming timing, Action<long> onEnded) : 
     {
         Request = request;
         (Id, Consumed, Status, BodyBytes, Error, _length) = (0, 0, 0, 0, null, null);
+        (NeedsHttp1, IsUntaken) = (false, false);
         request.Capture?.Clear();
     }
 

@@ -7,7 +7,8 @@ namespace Hyperscale.Det.Shell.Generator.Loop;
 
 /// <summary>One TCP connection of a group: moves bytes between a link and a session, and keeps the requests
 /// that are not written yet. It can be opened again after it was closed.</summary>
-/// <remarks>Only requests that are not written yet ever move to another channel.</remarks>
+/// <remarks>A request moves to another channel only if it is not written yet, or if the server has not taken
+/// it.</remarks>
 internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner, IDisposable
 {
     // Then other connections have their turn.
@@ -15,6 +16,7 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
     private const int WritesMax = 16;
 
     private readonly LinkedList<Http2Connection> _queue = new();
+    private readonly List<Http2Stream> _ended = [];
     private Link? _link;
 
     // Null until the link is open.
@@ -22,6 +24,7 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
     private long _heardAt;
     private bool _isDeferred;
     private bool _isReading;
+    private bool _isReminded;
     private bool _hasMoreToRead;
 
     public bool IsClosed { get; private set; } = true;
@@ -57,8 +60,21 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
     /// <summary>Takes no more requests if the server's name has lost this address.</summary>
     public void FollowName()
     {
-        if (_session is not { IsRetired: false } session || _link!.IsCurrent()) return;
-        session.Retire();
+        if (_session is { IsRetired: false } && !_link!.IsCurrent()) Retire();
+    }
+
+    /// <summary>Takes no more requests, and closes when those that are written have ended.</summary>
+    public void Retire()
+    {
+        _session?.Retire();
+        Defer();
+    }
+
+    /// <inheritdoc cref="Http2Session.ResetLeft"/>
+    public void ResetLeft(long now)
+    {
+        _isReminded = false;
+        _session?.ResetLeft(now);
         Defer();
     }
 
@@ -127,6 +143,12 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
         var ended = mayRead ? Read(session, ref now) : null;
         if (ended is not null) session.OnClosed(ended);
         Learn(session);
+        while (session.TryTakeEnded(out var stream))
+        {
+            stream.IsUntaken = stream.Error is not null && IsUntaken(session, stream);
+            _ended.Add(stream);
+        }
+
         if (session.IsBroken) Close(session);
         // Nothing was agreed with this server, and the next connection would fare no better.
         if (session is { IsBroken: true, StreamsMax: null })
@@ -137,7 +159,8 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
 
         // A user can send its next request from here, or leave the group.
         _isReading = true;
-        while (session.TryTakeEnded(out var stream)) stream.OnEnded(now);
+        foreach (var stream in _ended) stream.OnEnded(now);
+        _ended.Clear();
         _isReading = false;
         if (IsClosed) PassOn();
         else if (IsShared) Defer();
@@ -177,6 +200,15 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
     {
         group.StreamsMax = session.StreamsMax ?? group.StreamsMax;
         if (session.RequestsTaken is { } taken) group.RequestsMax = taken;
+        if (session.NeedsHttp1 && group.Options.MayFallBack) group.FallBack();
+    }
+
+    private bool IsUntaken(Http2Session session, Http2Stream stream)
+    {
+        if (stream.NeedsHttp1 && group.Options.MayFallBack) return true;
+        // A server that closes a new connection is not well, and that must show.
+        return session.WasTurnedAway(stream) || (stream is { Id: > 1, Error: RequestErrors.NoAnswer }
+            && _link!.ServerHadNothingFrom(stream.WrittenBefore));
     }
 
     private void Write()
@@ -188,6 +220,12 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
             Close(session);
             PassOn();
             return;
+        }
+
+        if (session.HasLeft && !_isReminded)
+        {
+            _isReminded = true;
+            loop.Http2.Remind(this);
         }
 
         var writes = 0;
@@ -216,7 +254,9 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
 
         while (_queue.Count > 0 && session is { CanOpen: true, IsPinging: false } && !_link!.HasUnsent)
         {
-            session.Open(Dequeue().Stream);
+            var stream = Dequeue().Stream;
+            stream.WrittenBefore = _link.Written;
+            session.Open(stream);
             // The answer to the ping comes after the GOAWAY, if the server sends one now.
             if (IsShared && session.Opened == group.RequestsMax) session.Ping();
             else if (session.Opened - 1 == group.RequestsMax) group.RequestsMax = null;
@@ -226,7 +266,8 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
     private void FallBack()
     {
         var link = _link!;
-        (_link, IsClosed, group.IsHttp1, link.Offer) = (null, true, true, HttpOffer.Http1);
+        (_link, IsClosed, link.Offer) = (null, true, HttpOffer.Http1);
+        group.FallBack();
         Dequeue().FallBack(link);
         PassOn();
     }

@@ -6,7 +6,8 @@ using Hyperscale.Det.Shell.Generator.Meters;
 namespace Hyperscale.Det.Shell.Generator.Loop;
 
 /// <summary>Sends one user's requests to a server as streams, over the channels of its group.</summary>
-/// <remarks>Each request is written at most once and told exactly once.</remarks>
+/// <remarks>Each request is told exactly once. It is written a second time only if the server has not taken
+/// it.</remarks>
 internal sealed class Http2Connection : LoadConnection
 {
     private readonly LoadLoop _loop;
@@ -36,9 +37,6 @@ internal sealed class Http2Connection : LoadConnection
     /// <summary>Whether its request only waits for the others of this turn of the loop.</summary>
     public bool IsBatched { get; set; }
 
-    /// <summary>Whether another channel has had its request.</summary>
-    public bool HasMoved { get; set; }
-
     public override bool IsOpen => _fallback?.IsOpen ?? _group.IsOpen;
 
     private RequestTiming Timing => _user.Timing;
@@ -64,9 +62,7 @@ internal sealed class Http2Connection : LoadConnection
 
     /// <summary>Its request has waited for a link, which came so far.</summary>
     /// <param name="isOwn">False if the connection counts for another request.</param>
-    public void NoteLink(LinkTimes times, bool isOwn) =>
-        // The time at other channels was no look-up; it counts as connecting.
-        Timing.Linked(HasMoved && times.Resolved != 0 ? times with { Resolved = _from } : times, isOwn);
+    public void NoteLink(LinkTimes times, bool isOwn) => Timing.Linked(times, isOwn);
 
     /// <summary>Hands a request that is not written yet to HTTP/1.1.</summary>
     /// <param name="link">An open one to use; null makes one.</param>
@@ -74,7 +70,8 @@ internal sealed class Http2Connection : LoadConnection
     {
         var fallback = Fallback(link);
         Channel = null;
-        fallback.Send(Stream.Request, _from, Deadline - Stream.Request.TimeoutNanoseconds);
+        if (link is null) Timing.Moved();
+        fallback.TakeOver(Stream.Request, _from, Deadline - Stream.Request.TimeoutNanoseconds);
         // Deadlines are kept in order, so it takes this one's place.
         if (fallback.Waiting.List is { } list)
         {
@@ -135,6 +132,14 @@ internal sealed class Http2Connection : LoadConnection
 
     private void OnEnded(long now)
     {
+        if (Stream.IsUntaken && !Timing.IsResent)
+        {
+            Timing.Resent();
+            Stream.Begin(Stream.Request);
+            _group.Place(this);
+            return;
+        }
+
         if (Stream.Error is { } error)
         {
             Fail(error, now);

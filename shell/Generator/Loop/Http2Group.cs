@@ -22,7 +22,7 @@ internal sealed class Http2Group(
     public Http2Options Options => options;
 
     /// <summary>Whether the server has chosen HTTP/1.1.</summary>
-    public bool IsHttp1 { get; set; }
+    public bool IsHttp1 { get; private set; }
 
     /// <summary>How many streams the server last allowed on a connection.</summary>
     public int StreamsMax { get; set; } = int.MaxValue;
@@ -33,6 +33,13 @@ internal sealed class Http2Group(
 
     /// <summary>Whether a request may need no new connection.</summary>
     public bool IsOpen => _channels.Exists(static channel => channel.HasRoom);
+
+    /// <summary>Sends all further requests with HTTP/1.1. Those under way finish where they are.</summary>
+    public void FallBack()
+    {
+        IsHttp1 = true;
+        foreach (var channel in _channels) channel.Retire();
+    }
 
     public void Join() => _users++;
 
@@ -53,7 +60,7 @@ internal sealed class Http2Group(
             return;
         }
 
-        request.HasMoved = !isNew;
+        if (!isNew) request.Stream.Timing.Moved();
         var closed = (Http2Channel?)null;
         foreach (var channel in _channels)
         {

@@ -1,4 +1,6 @@
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Shell.Generator.Http2;
+using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
 
 namespace Hyperscale.Det.Shell.Generator.Loop;
@@ -19,6 +21,7 @@ internal sealed class Http2Pool(LoadLoop loop)
 {
     private readonly Dictionary<(Origin Origin, int Number), Http2Group> _groups = [];
     private readonly Queue<Http2Channel> _due = new();
+    private readonly Queue<(Http2Channel Channel, long At)> _reminded = new();
 
     /// <summary>Users with neighbouring numbers are a group.</summary>
     public Http2Connection Connect(
@@ -37,9 +40,16 @@ internal sealed class Http2Pool(LoadLoop loop)
 
     public void Defer(Http2Channel channel) => _due.Enqueue(channel);
 
+    /// <summary>Calls <see cref="Http2Channel.ResetLeft"/> when the streams left so far are overdue.</summary>
+    public void Remind(Http2Channel channel) =>
+        _reminded.Enqueue((channel, MonotonicClock.Nanoseconds + Http2Session.LeftNanosecondsMax));
+
     /// <summary>Writes what this turn of the loop has queued, with one write for each channel.</summary>
     public void Flush()
     {
+        // The lag probe brings the loop here every 10 ms.
+        while (_reminded.TryPeek(out var next) && next.At <= MonotonicClock.Nanoseconds)
+            _reminded.Dequeue().Channel.ResetLeft(next.At);
         while (_due.TryDequeue(out var channel)) channel.Flush();
     }
 }

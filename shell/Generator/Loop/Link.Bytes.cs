@@ -66,6 +66,10 @@ internal sealed partial class Link
         return received;
     }
 
+    /// <inheritdoc cref="SocketStream.HadNothingFrom"/>
+    /// <param name="written">An earlier value of <see cref="Written"/>.</param>
+    public bool ServerHadNothingFrom(long written) => _wire!.HadNothingFrom(written);
+
     public void WatchUnsent() => Watch(HasUnsent);
 
     /// <param name="wantsToWrite">Whether the owner also hears when the socket takes more.</param>

@@ -9,9 +9,12 @@ using Hyperscale.Det.Shell.Platform.Ports;
 namespace Hyperscale.Det.Shell.Generator.Loop;
 
 /// <summary>Speaks HTTP/1.1 over a connection that it makes, keeps and replaces.</summary>
-/// <remarks>Each request is written at most once and told exactly once.</remarks>
+/// <remarks>Each request is told exactly once. It is written a second time only if the server has closed a
+/// used connection before it had a byte of that request.</remarks>
 internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 {
+    private const int RequestTimeout = 408;
+
     // Then other connections have their turn.
     private const int TlsReadsMax = 16;
     private const int WritesMax = 8;
@@ -35,6 +38,13 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     private int _answers;
     private long _trustedUntil;
+
+    // When the last answer came, or 0 on a new connection; and how long the server waits after an answer.
+    private long _answeredAt;
+    private long _idleMax = long.MaxValue;
+
+    // How many bytes the link had written before the request.
+    private long _askedAt;
 
     // What of the request the socket has taken, and since when its latency counts.
     private OutgoingRequest _request = new();
@@ -65,23 +75,22 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     public override void Send(OutgoingRequest request, long from, long now)
     {
+        _user.Timing.Begin(from);
+        TakeOver(request, from, now);
+    }
+
+    /// <summary>Like <see cref="Send"/>, for a request that its user is timing already.</summary>
+    /// <param name="began">Its timeout counts from then.</param>
+    public void TakeOver(OutgoingRequest request, long from, long began)
+    {
         Invariant.Holds(_stage == Stage.Free);
         (_request, _from, _sent) = (request, from, 0);
         _timeout = request.TimeoutNanoseconds;
-        Deadline = now + _timeout;
-        _user.Timing.Begin(from);
+        Deadline = began + _timeout;
         _answer.Begin(request.IsHead, request.Capture);
         _loop.Await(this, _timeout);
-        // Not when the server has closed it, has sent something that nobody asked for, or has moved.
-        if (_link.IsOpen && _link.IsCurrent() && (IsTrusted(now) || IsQuiet()))
-        {
-            Ask();
-            return;
-        }
-
-        Close();
-        (_stage, _isLinkNew) = (Stage.Linking, true);
-        _link.Open(request.ConnectNanoseconds, isForwardable: !request.IsHandshake);
+        if (IsUsable(began)) Ask();
+        else Connect();
     }
 
     void ILinkOwner.OnLinked() => Ask();
@@ -139,8 +148,32 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     private void Close()
     {
         _channel?.Dispose();
-        (_channel, Ended, _mayHaveMessages, _answers, _trustedUntil) = (null, null, false, 0, 0);
+        (_channel, Ended, _mayHaveMessages) = (null, null, false);
+        (_answers, _trustedUntil, _answeredAt) = (0, 0, 0);
         _link.Close();
+    }
+
+    private void Connect()
+    {
+        Close();
+        (_stage, _isLinkNew) = (Stage.Linking, true);
+        _link.Open(_request.ConnectNanoseconds, isForwardable: !_request.IsHandshake);
+    }
+
+    // Not when the server has closed it or soon will, has sent something that nobody asked for, or has moved.
+    private bool IsUsable(long now) =>
+        _link.IsOpen && (_answeredAt == 0 || now - _answeredAt < _idleMax) && _link.IsCurrent()
+        && (IsTrusted(now) || IsQuiet());
+
+    // A server that closes a new connection is not well, and that must show.
+    private bool TryResend()
+    {
+        if (_answeredAt == 0 || _user.Timing.IsResent || !_link.ServerHadNothingFrom(_askedAt)) return false;
+        _user.Timing.Resent();
+        _answer.Begin(_request.IsHead, _request.Capture);
+        _sent = 0;
+        Connect();
+        return true;
     }
 
     private bool IsTrusted(long now) => now < _trustedUntil && _link.Tls is not { MayHaveUnread: true };
@@ -154,7 +187,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     private void Ask()
     {
-        _stage = Stage.Asking;
+        (_stage, _askedAt) = (Stage.Asking, _link.Written);
         _bytes = _link.Forwarding is { } route
             ? route.Forward(_request.Whole, _forwarded ??= new RequestBuffer())
             : _request.Whole;
@@ -207,6 +240,9 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
             case AnswerProgress.Complete when _request.IsHandshake && _answer.Status == 101:
                 BeginMessages(_loop.Buffer.AsMemory(used, received - used), now);
                 break;
+            // Some servers say so when they close an idle connection.
+            case AnswerProgress.Complete when _answer.Status == RequestTimeout && TryResend():
+                break;
             case AnswerProgress.Complete:
                 Complete(now, used == received && _answer.KeepsConnection && !_request.ClosesConnection);
                 break;
@@ -224,6 +260,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     private void OnClosed(int error, long now)
     {
+        if ((!_answer.HasBegun || _answer.Status == RequestTimeout) && TryResend()) return;
         if (error == 0 && _answer.IsCompleteAtClose()) Complete(now, false);
         // Whether such a connection is closed or reset depends on what its server had read by then.
         else if (!_answer.HasBegun) Fail(RequestErrors.NoAnswer, now);
@@ -241,6 +278,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         }
 
         if (_link.Forwarding is not null && !IsKeptByProxy()) isKept = false;
+        (_answeredAt, _idleMax) = (now, _answer.KeepAlive.IdleMax ?? _idleMax);
         // What is left of the request would be taken for the start of the next one.
         if (!isKept || _sent < _bytes.Length || _link.HasUnsent) Close();
         else if (_answers < TrustedAnswersMin) _answers++;

@@ -28,6 +28,7 @@ internal sealed class RequestTiming
 
     private long _from;
     private bool _isLinked;
+    private bool _hasMoved;
     private LinkTimes _link;
     private long _firstByte;
     private long _lastEvent;
@@ -56,28 +57,37 @@ internal sealed class RequestTiming
     /// <summary>Whether it was sent a second time, because the server had not taken it.</summary>
     public bool IsResent { get; private set; }
 
-    public bool HasNewConnection { get; private set; }
+    /// <summary>How many connections were made for it; two only if it was sent again.</summary>
+    public int NewConnections { get; private set; }
+
+    // The time at other connections was no look-up.
+    private long Resolved => _hasMoved && _link.Resolved != 0 ? _from : _link.Resolved;
 
     /// <param name="from">The instant that its latency counts from.</param>
     public void Begin(long from)
     {
         (_from, _isLinked, _firstByte, _lastEvent, _end) = (from, false, 0, 0, 0);
-        (BytesSent, Status, BodyBytes, HasNewConnection, IsResent) = (0, 0, 0, false, false);
+        (BytesSent, Status, BodyBytes, NewConnections, IsResent, _hasMoved) = (0, 0, 0, 0, false, false);
     }
 
     /// <summary>It waited for a connection, which came so far.</summary>
     /// <param name="isOwn">False if the connection counts for another request.</param>
     public void Linked(LinkTimes times, bool isOwn = true)
     {
-        (_isLinked, _link, HasNewConnection) = (true, times, isOwn && times.Connected != 0);
+        (_isLinked, _link) = (true, times);
+        if (isOwn && times.Connected != 0) NewConnections++;
         // Only those who waited from the connection's beginning have had all its delay.
         if (_from <= times.Resolved - times.Delay) _from += times.Delay;
     }
 
     public void Sent(long bytes) => BytesSent += bytes;
 
-    /// <summary>It is sent a second time. Its latency goes on.</summary>
-    public void Resent() => IsResent = true;
+    /// <summary>It goes to another connection. The time so far counts as connecting, if that one is new.
+    /// </summary>
+    public void Moved() => _hasMoved = true;
+
+    /// <summary>It is sent a second time, and its latency goes on.</summary>
+    public void Resent() => (IsResent, _hasMoved, _firstByte, BytesSent) = (true, true, 0, 0);
 
     /// <summary>So much of an answer has come, however the request ends.</summary>
     /// <param name="status">0 without a whole head.</param>
@@ -118,8 +128,8 @@ internal sealed class RequestTiming
     /// <summary>In nanoseconds, or <see cref="None"/>.</summary>
     public long LengthOf(Phase phase) => phase switch
     {
-        Phase.Lookup when _isLinked => Between(_from, _link.Resolved),
-        Phase.Connecting when _isLinked => Between(_link.Resolved, _link.Connected),
+        Phase.Lookup when _isLinked => Between(_from, Resolved),
+        Phase.Connecting when _isLinked => Between(Resolved, _link.Connected),
         Phase.Tls when _isLinked && _link.IsTls => Between(_link.Connected, _link.Ready),
         Phase.Waiting => Between(_isLinked ? _link.Ready : _from, _firstByte),
         Phase.Receiving => Between(_firstByte, _end),

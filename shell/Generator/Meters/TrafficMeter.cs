@@ -19,7 +19,7 @@ internal sealed class TrafficMeter
     {
         for (var phase = Phase.Lookup; phase <= Phase.Receiving; phase++)
             if (timing.LengthOf(phase) is not RequestTiming.None and var length) Record(phase, length);
-        if (timing.HasNewConnection) _connections++;
+        _connections += timing.NewConnections;
         _bytes += timing.BytesSent;
         if (timing.Status != 0) CollectionsMarshal.GetValueRefOrAddDefault(_statuses, timing.Status, out _)++;
     }

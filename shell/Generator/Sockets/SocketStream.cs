@@ -91,6 +91,14 @@ internal sealed class SocketStream(int socket) : LoopStream
         return sent < 0 ? bytes.Length : sent;
     }
 
+    /// <summary>Whether the other end had none of the bytes from a position on when it sent what was read
+    /// last. False if that is not certain.</summary>
+    /// <remarks>Data and an orderly close acknowledge all that their sender has. A reset does not, so it may
+    /// come from a server that has read everything.</remarks>
+    public bool HadNothingFrom(long position) =>
+        Written == position
+        || (Error == 0 && Os.Sockets.UnacknowledgedOf(socket) >= Written - position);
+
     protected override void Dispose(bool disposing)
     {
         _start = _end;

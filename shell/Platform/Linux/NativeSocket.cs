@@ -23,6 +23,9 @@ internal sealed partial class NativeSocket : ISockets
     private const int NoSignal = 0x4000;
     private const int Interrupted = 4;
 
+    // SIOCOUTQ
+    private const int SendQueue = 0x5411;
+
     public long TimerSlack => 0;
 
     public unsafe int Open(AddressFamily family)
@@ -71,6 +74,12 @@ internal sealed partial class NativeSocket : ISockets
         }
     }
 
+    public unsafe int? UnacknowledgedOf(int socket)
+    {
+        var bytes = 0;
+        return Ask(socket, SendQueue, &bytes) == 0 ? bytes : null;
+    }
+
     public void Close(int socket) => NativeProcess.Close(socket);
 
     public IEventQueue NewQueue() => new EventQueue();
@@ -88,6 +97,9 @@ internal sealed partial class NativeSocket : ISockets
 
     [LibraryImport("libc", EntryPoint = "getsockopt", SetLastError = true)]
     private static unsafe partial int GetOption(int socket, int level, int option, int* value, int* size);
+
+    [LibraryImport("libc", EntryPoint = "ioctl")]
+    private static unsafe partial int Ask(int socket, nuint request, int* value);
 
     [LibraryImport("libc", EntryPoint = "send", SetLastError = true)]
     private static unsafe partial nint Send(int socket, byte* bytes, nint length, int flags);

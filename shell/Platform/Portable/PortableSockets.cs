@@ -61,6 +61,8 @@ internal sealed class PortableSockets : ISockets
 
     public long? ConnectTimeOf(int socket) => Find(socket).ConnectTime;
 
+    public int? UnacknowledgedOf(int socket) => null;
+
     public void Close(int socket)
     {
         _open.Remove(socket)!.Dispose();

@@ -50,6 +50,10 @@ internal interface ISockets
     /// <summary>How many nanoseconds a new connection took to be made; null if that is not known.</summary>
     long? ConnectTimeOf(int socket);
 
+    /// <summary>How many of the bytes that it took the other end has not acknowledged; null if that is not
+    /// known.</summary>
+    int? UnacknowledgedOf(int socket);
+
     void Close(int socket);
 
     IEventQueue NewQueue();
