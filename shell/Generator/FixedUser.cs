@@ -20,9 +20,13 @@ internal sealed class FixedUser : LoadUser
         : base(loop, number)
     {
         (_target, _meter) = (target, loop.Meter);
-        _request = _meter.Watch is not { } watch ? target.Request : target.Request with
+        _request = _meter.Watch is null ? target.Request : target.Request with
         {
-            Capture = new AnswerCapture { WantsStart = watch.WantsAll || target.Expect.Count > 0 },
+            Capture = new AnswerCapture
+            {
+                WantsStart = true,
+                IsWanted = status => _meter.WatchFor(0, ErrorOf(status)) is not null,
+            },
         };
         // One host is never too many.
         _connection = loop.AddConnection(target.Origin, this)!;
@@ -40,7 +44,7 @@ internal sealed class FixedUser : LoadUser
 
     public override void OnAnswer(int status, long bytes, long latency, long now)
     {
-        var error = _target.IsExpected(status) ? null : HttpTarget.StatusError(status);
+        var error = ErrorOf(status);
         if (error is null) _meter.Answer(0, latency, bytes, now);
         else _meter.Fail(0, error, latency, bytes, now);
         if (_meter.WatchFor(0, error) is { } watch)
@@ -77,6 +81,8 @@ internal sealed class FixedUser : LoadUser
         else _meter.Drop(1);
         Loop.Plan.Free(this);
     }
+
+    private string? ErrorOf(int status) => _target.IsExpected(status) ? null : HttpTarget.StatusError(status);
 
     private void EndUnanswered(string error, long now)
     {
