@@ -27,6 +27,9 @@ internal static class HttpSpecReader
         if (block.Fields(Known) is not { } fields) return null;
         var timeout = fields.Find("timeout")
             ?.Duration(Duration.FromSeconds(JobLimits.RequestTimeoutSecondsMax));
+        NoteNullBody(fields);
+        if (fields.Find("method") is null)
+            fields.Find("body")?.Note("is sent with GET; add method: POST, or method: GET if you mean that");
         var spec = new HttpSpec(
             fields.Find("method") is { } method ? Method(method) : JobDefaults.Method,
             fields.Require("url", "an http or https URL") is { } url ? Url(url, target) : "",
@@ -35,6 +38,14 @@ internal static class HttpSpecReader
             fields.Find("expect") is { } expect ? Statuses(expect) : [],
             JobDefaults.RequestTimeout);
         return (spec, timeout);
+    }
+
+    /// <summary>With other methods, people write null for no body.</summary>
+    internal static void NoteNullBody(JsonFields fields)
+    {
+        if (fields.Find("method") is { } at && at.IsText(out var method)
+            && method.Trim().ToUpperInvariant() is "POST" or "PUT" or "PATCH")
+            fields.NoteNull("body", RequestReader.ForNull);
     }
 
     internal static string Method(JsonValue at)

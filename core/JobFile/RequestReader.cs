@@ -10,6 +10,8 @@ namespace Hyperscale.Det.JobFile;
 /// <summary>Reads a request of a scenario: a step, or what all steps share.</summary>
 internal sealed class RequestReader(TemplateReader texts, Duration timeout)
 {
+    public const string ForNull = "to send a null of JSON, write \"null\" in quotes";
+
     public static readonly ImmutableArray<string> Known =
     [
         "method", "url", "headers", "body", "bodyFile", "form", "multipart", "auth", "expect", "timeout",
@@ -184,9 +186,13 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         }).Select(header => new TemplateField(header.Name, header.Value)),
     ];
 
-    private AuthSpec? Auth(JsonFields fields, IReadOnlyList<TemplateField> headers, RequestSpec? shared) =>
-        fields.Find("auth") is { } auth ? Auth(auth)
-        : headers.Any(header => IsSame(header.Name, "Authorization")) ? null : shared?.Auth;
+    private AuthSpec? Auth(JsonFields fields, IReadOnlyList<TemplateField> headers, RequestSpec? shared)
+    {
+        if (fields.Find("auth") is { } auth) return Auth(auth);
+        if (shared?.Auth is null || headers.Any(header => IsSame(header.Name, "Authorization"))) return null;
+        fields.NoteNull("auth", "the step sends the auth of http, so move that to the steps that need it");
+        return shared.Auth;
+    }
 
     private AuthSpec? Auth(JsonValue block)
     {
@@ -208,6 +214,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
     private RequestBody? Body(JsonFields fields)
     {
         var found = Bodies.Where(name => fields.Find(name) is not null).ToList();
+        if (found.Count == 0) HttpSpecReader.NoteNullBody(fields);
         if (found.Count == 0) return null;
         if (found.Count > 1) fields.Fault($"has {FoundText.Listed(found)}; use one of them");
         var at = fields.Find(found[0])!.Value;

@@ -37,9 +37,10 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
         var block = http?.Fields(Http);
         if (http is not null && block is null) return null;
         List<StepSpec> read;
+        RequestSpec? shared = null;
         if (steps is { } list)
         {
-            var shared = block is null ? null : requests.ReadShared(block);
+            shared = block is null ? null : requests.ReadShared(block);
             var reader = new StepReader(texts, requests, shared);
             read = workflow?.Find("setup") is { } setup ? reader.ReadSetup(setup) : [];
             read.AddRange(reader.ReadAll(list));
@@ -61,7 +62,25 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
             Tls = block?.Find("tls") is { } tls ? Tls(tls) : null,
             Proxy = proxy,
         };
-        return spec with { RepeatsValues = values.Seed is not null && spec.IsRandom };
+        spec = spec with { RepeatsValues = values.Seed is not null && spec.IsRandom };
+        return shared is not null && block?.Find("headers") is { } at ? Sharing(spec, shared, at) : spec;
+    }
+
+    private static ScenarioSpec Sharing(ScenarioSpec scenario, RequestSpec shared, JsonValue headers)
+    {
+        var sharing = scenario with { SharedHeaders = shared.Headers };
+        var names = SetupValues.OnlyInSharedHeaders(sharing).ToList();
+        foreach (var name in names)
+        {
+            if (scenario.Data.Any(data => data.Name == name))
+                headers.Note($"sends a row of {name} in the setup, and draws a row for each run again; to "
+                    + "keep one row for each user, name it in a setup step, or move the header to steps");
+            else if (scenario.UniqueValues.Any(unique => unique.Name == name))
+                headers.Note($"sends the counter ${{{name}}} in the setup too, with a number that a run also "
+                    + "gets; use a uuid, or move the header to the steps");
+        }
+
+        return names.Count > 0 ? sharing : scenario;
     }
 
     /// <summary>The first request of a run, by which datacenters are compared and the load's target is

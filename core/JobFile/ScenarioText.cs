@@ -18,10 +18,15 @@ public static class ScenarioText
         {"data":{"a":"this job needs a newer release on every node.csv"},"steps":[{"url":"${a.url}"}]}
         """u8;
 
+    // Older nodes take what follows for a comment.
+    private static ReadOnlySpan<byte> Comment => "//"u8;
+
     /// <summary>Whether nodes of protocol 4.2 read the scenario's text as we do.</summary>
     internal static bool SuitsOlderNodes(ScenarioSpec scenario, ReadOnlySpan<byte> text) =>
         scenario.Steps.All(step => step.Condition?.IsPlain != false) && text.IndexOf("${TARGET}"u8) < 0;
 
+    /// <summary>If nodes of protocol 4.5 would misread it, it begins with <see cref="ForOlderNodes"/>, and
+    /// that is all that they read.</summary>
     public static byte[] Of(ScenarioSpec scenario)
     {
         var buffer = new ArrayBufferWriter<byte>();
@@ -34,12 +39,16 @@ public static class ScenarioText
             writer.WriteEndObject();
         }
 
-        return buffer.WrittenSpan.ToArray();
+        return scenario.HasValueSyntax
+            ? [.. ForOlderNodes, .. Comment, .. buffer.WrittenSpan]
+            : buffer.WrittenSpan.ToArray();
     }
 
     /// <summary>Null, with what is wrong, if nobody of ours wrote it.</summary>
     public static ScenarioSpec? Read(ReadOnlySpan<byte> json, out string fault)
     {
+        if (json.StartsWith(ForOlderNodes) && json[ForOlderNodes.Length..].StartsWith(Comment))
+            json = json[(ForOlderNodes.Length + Comment.Length)..];
         var faults = new List<JobFault>();
         var findings = new JobFileFindings(faults, []) { IsStored = true };
         using var document = JsonText.Parse(json.ToArray(), out fault);

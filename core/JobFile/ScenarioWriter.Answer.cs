@@ -86,6 +86,7 @@ internal static partial class ScenarioWriter
     private static void WriteValueTest(Utf8JsonWriter writer, AnswerTest.Value value)
     {
         Write(writer, value.Source);
+        if (value.IsNull) writer.WriteNull("is");
         Optional(writer, "is", value.Is?.Written);
         Optional(writer, "contains", value.Contains?.Written);
         foreach (var bound in value.Bounds) Write(writer, bound);

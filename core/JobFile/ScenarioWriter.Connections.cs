@@ -8,8 +8,9 @@ internal static partial class ScenarioWriter
 {
     private static void WriteConnections(Utf8JsonWriter writer, ScenarioSpec scenario)
     {
-        if (scenario is { Version: HttpVersion.Http11, Tls: null, Proxy: null }) return;
+        if (scenario is { Version: HttpVersion.Http11, Tls: null, Proxy: null, SharedHeaders.Count: 0 }) return;
         writer.WriteStartObject("http");
+        Fields(writer, "headers", scenario.SharedHeaders);
         if (scenario.Version != HttpVersion.Http11)
             writer.WriteString("version", scenario.Version == HttpVersion.Http2 ? "2" : "auto");
         if (scenario.Streams > 1) writer.WriteNumber("streams", scenario.Streams);

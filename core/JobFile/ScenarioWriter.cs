@@ -4,13 +4,14 @@ using Hyperscale.Det.Scenarios;
 namespace Hyperscale.Det.JobFile;
 
 /// <summary>Writes scenarios as the job file has them; the inverse of <see cref="ScenarioReader"/>. What
-/// steps share is written with each of them.</summary>
+/// steps share is written with each of them, except <see cref="ScenarioSpec.SharedHeaders"/>.</summary>
 internal static partial class ScenarioWriter
 {
     public static void WriteSteps(Utf8JsonWriter writer, ScenarioSpec scenario)
     {
         WriteConnections(writer, scenario);
-        List<StepSpec> setup = [.. scenario.Steps.Where(step => step.IsSetup)];
+        var steps = scenario.Steps.Select(step => step.Without(scenario.SharedHeaders)).ToList();
+        var setup = steps.FindAll(step => step.IsSetup);
         if (setup.Count > 0) WriteList(writer, "setup", setup);
         if (scenario.SetupAgain is { } again)
         {
@@ -20,7 +21,7 @@ internal static partial class ScenarioWriter
             writer.WriteEndObject();
         }
 
-        WriteList(writer, "steps", [.. scenario.Steps.Skip(setup.Count)]);
+        WriteList(writer, "steps", [.. steps.Skip(setup.Count)]);
     }
 
     public static void WriteList(Utf8JsonWriter writer, string name, IReadOnlyList<StepSpec> steps)

@@ -3,6 +3,7 @@ using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Bodies;
 
 namespace Hyperscale.Det.JobFile;
 
@@ -57,8 +58,9 @@ internal sealed partial class StepReader
         if (Source(kind, value, fields) is not { } source) return null;
         return new ExtractSpec(name, source)
         {
-            Match = Choice(fields, ChoicesOfExtract) ?? MatchChoice.First,
-            Default = Wanted(fields, "default"),
+            Match = Choice(source, fields, ChoicesOfExtract) ?? MatchChoice.First,
+            Default =
+                fields.FindNull("default") is null ? Wanted(fields, "default") : TextTemplate.Literal(""),
         };
     }
 
@@ -81,8 +83,14 @@ internal sealed partial class StepReader
         return kinds;
     }
 
-    private static MatchChoice? Choice(JsonFields fields, ImmutableArray<MatchChoice> allowed) =>
-        fields.Find("match")?.Choice([.. allowed.Select(AnswerNames.Of)]) is { } at ? allowed[at] : null;
+    private MatchChoice? Choice(AnswerSource source, JsonFields fields, ImmutableArray<MatchChoice> allowed)
+    {
+        if (fields.Find("match") is not { } match) return null;
+        if (source is AnswerSource.Json && _format is null or StreamFormat.Chunks)
+            match.Note("has one match to choose from, also if that is a list; for the elements of a list, "
+                + $"write {FoundText.Shown(source.Written)}[*]");
+        return match.Choice([.. allowed.Select(AnswerNames.Of)]) is { } at ? allowed[at] : null;
+    }
 
     private CheckSpec? Check(string name, JsonValue at)
     {
@@ -94,7 +102,10 @@ internal sealed partial class StepReader
             return null;
         }
 
-        return Test(at, Conditions, OfCondition) is { } test ? new CheckSpec(name, test) : null;
+        if (Test(at, Conditions, OfCondition) is not { } test) return null;
+        if (test is AnswerTest.BodyText { Text.Written: "" } or AnswerTest.Value { Contains.Written: "" })
+            at.Note("looks for an empty text, which every text contains; for an empty value, use is: \"\"");
+        return new CheckSpec(name, test);
     }
 
     /// <param name="beside">The fields that may stand beside one of the conditions.</param>
@@ -121,6 +132,7 @@ internal sealed partial class StepReader
         switch (kind)
         {
             case "status" when at.IsList:
+                if (at.IsEmptyList) at.Fault("is empty, so no answer has it; list at least one status");
                 return new AnswerTest.Status(HttpSpecReader.Statuses(at));
             case "status":
                 return at.Integer(100, 599) is { } status ? new AnswerTest.Status([status]) : null;
@@ -141,12 +153,21 @@ internal sealed partial class StepReader
     {
         if (fields.Find("count") is not null)
             fields.Find("match")?.Fault("does not go with count, which looks at all matches; remove one");
-        return new AnswerTest.Value(source, Wanted(fields, "is"), Wanted(fields, "contains"))
+        var test = new AnswerTest.Value(source, Wanted(fields, "is"), Wanted(fields, "contains"))
         {
             Bounds = Bounds(fields),
             Count = fields.Find("count") is { } count ? Count(count) : [],
-            Match = Choice(fields, ChoicesOfCheck),
+            Match = Choice(source, fields, ChoicesOfCheck),
         };
+        fields.NoteNull("contains", "to find a null in a list, end the path with [*] and use is: null");
+        fields.NoteNull("count", "for no match, use count: 0");
+        if (fields.FindNull("is") is null) return test;
+        if (source is not (AnswerSource.Json or AnswerSource.JsonQuery))
+            fields.NoteNull("is", "only JSON has null; for something that must not be there, use not: true");
+        else if (test.Contains is not null || test.Bounds.Count > 0)
+            fields.NoteNull("is", "a null cannot meet the other conditions, so give it a check of its own");
+        else return test with { IsNull = true };
+        return test;
     }
 
     private List<NumberBound> Count(JsonValue at)
@@ -158,12 +179,16 @@ internal sealed partial class StepReader
         return Bounds(fields);
     }
 
-    private List<NumberBound> Bounds(JsonFields fields) =>
-    [
-        .. AnswerNames.Comparisons
-            .Select((name, i) => fields.Find(name) is { } at ? Bound((NumberRelation)i, at) : null)
-            .OfType<NumberBound>(),
-    ];
+    private List<NumberBound> Bounds(JsonFields fields)
+    {
+        foreach (var name in AnswerNames.Comparisons) fields.NoteNull(name, "use a number, or remove it");
+        return
+        [
+            .. AnswerNames.Comparisons
+                .Select((name, i) => fields.Find(name) is { } at ? Bound((NumberRelation)i, at) : null)
+                .OfType<NumberBound>(),
+        ];
+    }
 
     private NumberBound? Bound(NumberRelation relation, JsonValue at)
     {

@@ -46,6 +46,7 @@ internal sealed partial class StepReader
         if (at.Fields(OfStream) is not { } fields) return null;
         _format = (StreamFormat?)fields.Find("format")?.Choice(AnswerNames.Formats) ?? _format;
         var until = fields.Find("until");
+        fields.NoteNull("until", ForNullMessage);
         if (_format == StreamFormat.Chunks)
             until?.Fault("needs the format events or lines, because a chunk can end anywhere");
         return new StreamSpec(

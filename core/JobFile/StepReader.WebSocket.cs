@@ -9,6 +9,7 @@ namespace Hyperscale.Det.JobFile;
 internal sealed partial class StepReader
 {
     private const string Subprotocol = "Sec-WebSocket-Protocol";
+    private const string ForNullMessage = "to wait for a null, use { json: $.name, is: null }";
 
     private static readonly ImmutableArray<string> OfHandshake =
         ["url", "headers", "auth", "timeout", "subprotocol"];
@@ -39,6 +40,8 @@ internal sealed partial class StepReader
             if (step.Find(name) is { IsObject: true } rules) RefusePartsOfAnswers(rules);
         if (at.Fields(OfWebSocket) is not { } fields)
             return new StepSpec("", new RequestSpec("", TextTemplate.Literal(""), [], null, [], default));
+        fields.NoteNull("send", RequestReader.ForNull);
+        fields.NoteNull("await", ForNullMessage);
         var handshake = Handshake(fields);
         var opens = fields.Find("url") is not null;
         var webSocket = new WebSocketSpec(

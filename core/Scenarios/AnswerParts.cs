@@ -42,11 +42,12 @@ public sealed class AnswerParts(IAnswerQueries? queries = null)
 
     /// <summary>The first match of a source without a query in a whole body; null if there is none.
     /// </summary>
-    internal string? Find(AnswerSource source, in AnswerView answer) => source switch
+    internal FoundValue? Find(AnswerSource source, in AnswerView answer) => source switch
     {
-        AnswerSource.Json json => JsonSearch.Find(answer.Body, json.Path),
-        AnswerSource.Header header => answer.Header(header.Name),
-        AnswerSource.Regex regex => FirstMatch(regex.Pattern, answer.Body),
+        AnswerSource.Json json =>
+            JsonSearch.FindValue(answer.Body, json.Path) is { IsNull: false } value ? value : null,
+        AnswerSource.Header header => FoundValue.Of(answer.Header(header.Name)),
+        AnswerSource.Regex regex => FoundValue.Of(FirstMatch(regex.Pattern, answer.Body)),
         _ => throw new System.Diagnostics.UnreachableException($"unhandled {source}"),
     };
 

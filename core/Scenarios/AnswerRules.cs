@@ -119,6 +119,9 @@ public abstract record AnswerTest
     /// <summary>A part of the answer is there and, if given, is or contains a text.</summary>
     public sealed record Value(AnswerSource Source, TextTemplate? Is, TextTemplate? Contains) : AnswerTest
     {
+        /// <summary>Whether the part must be a null of JSON. Then it has no other condition.</summary>
+        public bool IsNull { get; init; }
+
         /// <summary>If there are any, the part is a number within them.</summary>
         public IReadOnlyList<NumberBound> Bounds { get; init; } = [];
 

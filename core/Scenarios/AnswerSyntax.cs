@@ -10,6 +10,10 @@ public static class AnswerSyntax
             extract.Source.Query is not null || extract.Match != MatchChoice.First
             || extract.Default is not null);
 
+    /// <summary>Whether a rule of the step has <c>is: null</c>.</summary>
+    public static bool ComparesWithNull(StepSpec step) =>
+        TestsOf(step).Any(test => test is AnswerTest.Value { IsNull: true });
+
     /// <summary>Whether anything in the answer's body matters to its checks and extracts.</summary>
     public static bool NeedsBody(StepSpec step) =>
         step.Extracts.Any(extract => extract.Source.IsInBody)

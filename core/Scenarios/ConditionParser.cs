@@ -10,7 +10,7 @@ internal sealed class ConditionParser
 {
     private const int DepthMax = 32;
 
-    private const string Allowed = "use ==, !=, <, <=, > or >=, or ${name} alone for not empty, "
+    private const string Allowed = "use ==, !=, <, <=, > or >=, or ${name} alone, "
         + "and join such comparisons with and, or and not";
 
     // Texts can contain < and >, so == and != go first.
@@ -41,7 +41,8 @@ internal sealed class ConditionParser
             : Has(rest, "==") && written[at + 2] != '=';
         if (isTwice || Text(at < 0 ? written : written[..at]) is not { } left) return null;
         if (Text(rest) is not { } right || !(left.HasNames || right.HasNames)) return null;
-        return at < 0 && left.Parts.Length > 1 ? null : new(new(left), relation, new(right));
+        if (at < 0 && left.Parts.Length > 1) return null;
+        return new(new(left) { IsQuoted = true }, relation, new(right));
     }
 
     private static bool Has(string text, string sign) => text.Contains(sign, StringComparison.Ordinal);
@@ -104,9 +105,13 @@ internal sealed class ConditionParser
         }
 
         if (at >= 0) return Comparison(text.Part(0, at), relation, text.Part(after, text.Length));
-        return Text(text.Written) is { Parts.Length: 1 } name
-            ? new ConditionTerm.Comparison(new(name), Relation.Unequal, new(TextTemplate.Literal("")))
-            : Refuse($"is no comparison in \"{Shown(text)}\"; {Allowed}");
+        if (Text(text.Written) is not { Parts.Length: 1 } name)
+            return Refuse($"is no comparison in \"{Shown(text)}\"; {Allowed}");
+        var alone = new ConditionSide(name) { IsQuoted = IsQuoted(text.Written) };
+        return new ConditionTerm.Comparison(alone, Relation.Unequal, new(TextTemplate.Literal("")))
+        {
+            IsAlone = true,
+        };
     }
 
     private ConditionTerm? Comparison(ConditionText leftText, Relation relation, ConditionText rightText)
@@ -137,11 +142,13 @@ internal sealed class ConditionParser
             return new ConditionSide(number, divisor);
         var looksCalculated = text.HasName && text.Mask.Any(c => c is '+' or '-' or '*' or '/' or '%' or '(')
             && ConditionSide.NumberOf(other.Written) is not null;
-        var looksLikeCode = text.Mask is "null" or "undefined" || text.Mask is [ConditionText.Name, .., ')']
+        var looksLikeCode = text.Mask is "undefined" || text.Mask is [ConditionText.Name, .., ')']
             || text.Mask.EndsWith($"{ConditionText.Name}.length", StringComparison.Ordinal);
         var isDoubtful = !IsQuoted(text.Written) && (looksCalculated || looksLikeCode
             || text.Mask.Any(char.IsWhiteSpace) || text.InBrackets() is not null);
-        return Text(text.Written) is { } own ? new ConditionSide(own) { IsDoubtful = isDoubtful } : null;
+        return Text(text.Written) is { } own
+            ? new ConditionSide(own) { IsDoubtful = isDoubtful, IsQuoted = IsQuoted(text.Written) }
+            : null;
     }
 
     private static string Shown(ConditionText text) => Shown(text.Written);

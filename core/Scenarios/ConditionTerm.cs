@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Hyperscale.Det.Scenarios.Bodies;
 
 namespace Hyperscale.Det.Scenarios;
 
@@ -43,13 +44,18 @@ internal abstract record ConditionTerm
     {
         public override IEnumerable<ConditionSide> Sides => [Left, Right];
 
+        /// <summary>Whether the left side stands alone, and is compared with all that counts as false.
+        /// </summary>
+        public bool IsAlone { get; init; }
+
         public bool IsOfTexts =>
             Relation is Relation.Equal or Relation.Unequal && Left.Divisor is null && Right.Divisor is null;
 
         public override bool? Holds(Func<string, string> valueOf)
         {
             if (IsOfTexts)
-                return Left.Text.Fill(valueOf) == Right.Text.Fill(valueOf) == (Relation == Relation.Equal);
+                return AreEqual(Left.Text.Fill(valueOf), Right.Text.Fill(valueOf))
+                    == (Relation == Relation.Equal);
             if (Left.Number(valueOf) is not { } left || Right.Number(valueOf) is not { } right) return null;
             return Relation switch
             {
@@ -61,6 +67,12 @@ internal abstract record ConditionTerm
                 Relation.AtLeast => left >= right,
             };
         }
+
+        // A null in a data file, and a default of null, give an empty value.
+        private bool AreEqual(string left, string right) =>
+            Left.IsQuoted || Right.IsQuoted ? left == right
+            : IsAlone ? JsonValues.IsFalse(left)
+            : JsonValues.AreEqual(left, right) || (left, right) is ("", "null") or ("null", "");
     }
 }
 
@@ -70,6 +82,9 @@ internal enum Relation : byte { Equal, Unequal, Less, AtMost, Greater, AtLeast }
 internal sealed record ConditionSide(TextTemplate Text, TextTemplate? Divisor = null)
 {
     public bool IsDoubtful { get; init; }
+
+    /// <summary>Whether it is a text only, also if it looks like a number or a null.</summary>
+    public bool IsQuoted { get; init; }
 
     public IEnumerable<string> Names => Text.Names.Concat(Divisor?.Names ?? []);
 

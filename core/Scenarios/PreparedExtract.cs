@@ -22,7 +22,7 @@ internal sealed class PreparedExtract(ExtractSpec extract, ScenarioProgram progr
     public string? Find(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values, Rng? rng)
     {
         if (extract.Match == MatchChoice.First)
-            return _source.First(answer, parts, values) ?? _default?.Fill(values);
+            return _source.First(answer, parts, values)?.Text ?? _default?.Fill(values);
         var found = Matches(answer, parts, values);
         return found.Count == 0 ? _default?.Fill(values)
             : extract.Match == MatchChoice.All ? ListOf(found)
@@ -47,5 +47,7 @@ internal sealed class PreparedExtract(ExtractSpec extract, ScenarioProgram progr
         : $"\"{JsonEncodedText.Encode(value.Text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
 
     private List<FoundValue> Matches(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values) =>
-        _source.All(answer, parts, values, keepsNulls: extract.Match == MatchChoice.All);
+        _source.All(
+            answer, parts, values,
+            keepsNulls: extract is { Match: MatchChoice.All, Source: AnswerSource.JsonQuery });
 }

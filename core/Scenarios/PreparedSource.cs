@@ -22,15 +22,16 @@ internal sealed class PreparedSource
         _source is AnswerSource.Css ? QueryLanguage.Css : QueryLanguage.JsonPath;
 
     /// <summary>Null if there is none. A null of JSON is no match.</summary>
-    public string? First(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values)
+    public FoundValue? First(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values)
     {
         parts.Fault = null;
         // A login that sets no cookie must fail its check, even if an earlier page has set one of that name.
-        if (_source is AnswerSource.Cookie cookie) return answer.Cookie(cookie.Name, isOfStep: _isOfCheck);
+        if (_source is AnswerSource.Cookie cookie)
+            return FoundValue.Of(answer.Cookie(cookie.Name, isOfStep: _isOfCheck));
         if (!_source.IsInBody || (_query is null && !answer.IsOfStream)) return parts.Find(_source, answer);
         // Only a JSON query can find nulls before its first value.
         var countMax = _source is AnswerSource.JsonQuery ? AnswerParts.MatchesMax : 1;
-        return Find(answer, parts, values, countMax).Find(one => !one.IsNull).Text;
+        return Find(answer, parts, values, countMax, keepsNulls: false) is [var first, ..] ? first : null;
     }
 
     /// <param name="keepsNulls">Whether a null of JSON is a match.</param>
@@ -41,10 +42,8 @@ internal sealed class PreparedSource
         if (_source is AnswerSource.Header header)
             return [.. answer.Headers(header.Name).Select(value => new FoundValue(value))];
         if (_source is AnswerSource.Cookie)
-            return First(answer, parts, values) is { } value ? [new FoundValue(value)] : [];
-        var found = Find(answer, parts, values, AnswerParts.MatchesMax);
-        if (!keepsNulls) found.RemoveAll(one => one.IsNull);
-        return found;
+            return First(answer, parts, values) is { } value ? [value] : [];
+        return Find(answer, parts, values, AnswerParts.MatchesMax, keepsNulls);
     }
 
     /// <summary>What it looks for, in words for people.</summary>
@@ -69,7 +68,7 @@ internal sealed class PreparedSource
         : "nothing found";
 
     private List<FoundValue> Find(
-        in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values, int countMax)
+        in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values, int countMax, bool keepsNulls)
     {
         var found = new List<FoundValue>();
         var query = _query is { } text ? _fixedQuery ?? QueryText.Fill(text, Language, values) : null;
@@ -79,15 +78,17 @@ internal sealed class PreparedSource
             return found;
         }
 
-        if (answer.Events is not { } events)
+        var events = answer.Events;
+        for (var i = 0; i < (events?.Count ?? 1) && found.Count < countMax; i++)
         {
-            if (LooksAt(answer.EventType)) parts.AddMatches(_source, query, answer.Body, 0, found, countMax);
-            return found;
+            if (!LooksAt(events is null ? answer.EventType : events.TypeOf(i))) continue;
+            var body = events is null ? answer.Body : events.DataOf(i);
+            parts.AddMatches(_source, query, body, i, found, countMax);
+            // A null in one event must not end the search.
+            if (!keepsNulls && found is [.., { IsNull: true }]) found.RemoveAt(found.Count - 1);
         }
 
-        for (var i = 0; i < events.Count && found.Count < countMax; i++)
-            if (LooksAt(events.TypeOf(i)))
-                parts.AddMatches(_source, query, events.DataOf(i), i, found, countMax);
+        if (!keepsNulls) found.RemoveAll(one => one.IsNull);
         return found;
     }
 

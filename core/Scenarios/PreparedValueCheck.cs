@@ -13,15 +13,17 @@ internal sealed class PreparedValueCheck(AnswerTest.Value test, ScenarioProgram 
     private readonly PreparedBounds? _bounds = test.Bounds.Count == 0 ? null : new(test.Bounds, program);
     private readonly PreparedBounds? _count = test.Count.Count == 0 ? null : new(test.Count, program);
 
-    private bool Compares => _is is not null || _contains is not null || _bounds is not null;
+    private bool Compares => test.IsNull || _is is not null || _contains is not null || _bounds is not null;
 
     /// <summary>Whether its condition holds, also if the check is negated.</summary>
     public bool Holds(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values)
     {
         var choice = ChoiceFor(answer);
-        if (_count is null && (choice == MatchChoice.First || !Compares))
+        if (_count is null && !test.IsNull && (choice == MatchChoice.First || !Compares))
             return _source.First(answer, parts, values) is { } first && Fits(first, values);
         var found = Judged(choice, answer, parts, values);
+        // What is missing is neither null nor "not null".
+        if (test.IsNull && _count is null && found.Count == 0) return test.IsNegated;
         var fitting = Fitting(found, values);
         return _count?.Allow(fitting, values)
             ?? (fitting > 0 && (choice != MatchChoice.All || fitting == found.Count));
@@ -43,9 +45,9 @@ internal sealed class PreparedValueCheck(AnswerTest.Value test, ScenarioProgram 
         if (test.IsNegated) wanted = Compares ? $"not {wanted}" : "no match";
         if (found.Count == 0) return (wanted, PreparedSource.Nothing(answer, parts));
         // The match to show is the first one that speaks against the check.
-        var at = Math.Max(0, found.FindIndex(one => Fits(one.Text, values) == test.IsNegated));
+        var at = Math.Max(0, found.FindIndex(one => Fits(one, values) == test.IsNegated));
         var place = found.Count == 1 ? "" : $" (match {Text(at + 1)} of {Text(found.Count)})";
-        return (wanted, Quoted(found[at].Text) + place);
+        return (wanted, (found[at].IsNull ? "null" : Quoted(found[at].Text)) + place);
     }
 
     // A simple path and a cookie have one match in a whole body. A regex is judged by its first one there.
@@ -58,7 +60,10 @@ internal sealed class PreparedValueCheck(AnswerTest.Value test, ScenarioProgram 
     private List<FoundValue> Judged(
         MatchChoice choice, in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values)
     {
-        var found = _source.All(answer, parts, values);
+        var found = _source.All(answer, parts, values, keepsNulls: test.IsNull);
+        // A simple path has one match, so who counts a list means its elements.
+        if (_count is not null && test.Source is AnswerSource.Json && answer.Events is null
+            && found is [var only]) return JsonSearch.ElementsOf(only) ?? found;
         return found.Count == 0 ? found
             : choice == MatchChoice.First ? [found[0]]
             : choice == MatchChoice.Last ? [found[^1]]
@@ -69,15 +74,19 @@ internal sealed class PreparedValueCheck(AnswerTest.Value test, ScenarioProgram 
     {
         var count = 0;
         foreach (var one in found)
-            if (Fits(one.Text, values)) count++;
+            if (Fits(one, values)) count++;
         return count;
     }
 
-    private bool Fits(string found, IReadOnlyList<string> values) =>
-        (_is is null || found == _is.Value.Fill(values))
-        && (_contains is null || found.Contains(_contains.Value.Fill(values), StringComparison.Ordinal))
+    private bool Fits(FoundValue found, IReadOnlyList<string> values) =>
+        (!Compares || found.IsNull == test.IsNull)
+        && (_is is null || Is(found, _is.Value.Fill(values)))
+        && (_contains is null || found.Text.Contains(_contains.Value.Fill(values), StringComparison.Ordinal))
         && (_bounds is null
-            || (ConditionSide.NumberOf(found) is { } number && _bounds.Allow(number, values)));
+            || (ConditionSide.NumberOf(found.Text) is { } number && _bounds.Allow(number, values)));
+
+    private static bool Is(FoundValue found, string wanted) =>
+        found.IsJson ? JsonValues.AreEqual(found.Text, wanted) : found.Text == wanted;
 
     private string Wanted(IReadOnlyList<string> values)
     {
@@ -86,7 +95,7 @@ internal sealed class PreparedValueCheck(AnswerTest.Value test, ScenarioProgram 
             ({ } whole, null) => Quoted(whole.Fill(values)),
             (null, { } part) => $"a value that contains {Quoted(part.Fill(values))}",
             ({ } whole, { } part) => $"{Quoted(whole.Fill(values))}, containing {Quoted(part.Fill(values))}",
-            _ => null,
+            _ => test.IsNull ? "null" : null,
         };
         var number = _bounds is null ? null : $"a number {_bounds.Wanted(values)}";
         return text is not null && number is not null ? $"{text}, {number}" : text ?? number ?? "any value";

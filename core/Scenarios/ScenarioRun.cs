@@ -82,20 +82,35 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
         _values[program.Run] = Text(number.OfUser + 1);
         if (isSetup) _setups++;
         var ofUser = isSetup ? Rng.Stream(program.Seed, "setup", n: (ulong)number.OfAll) : null;
+        // Shared headers need values in the setup too, and those last for the setup only.
+        var drawsAll = isSetup && program.Scenario.SharedHeaders.Count > 0;
         // A time is that of the run, also if the setup names it.
         foreach (var (slot, variable, lane, isPerUser) in program.Drawn)
-            if (isPerUser == isSetup || variable.Source is VariableSource.Time)
+            if (isPerUser == isSetup || drawsAll || variable.Source is VariableSource.Time)
                 _values[slot] = Draw(variable, lane, isPerUser ? ofUser : null);
         for (var i = 0; i < _chosen.Length; i++) _chosen[i] = Choose(program.Choices[i]);
         for (var i = 0; i < program.Tables.Length; i++)
         {
-            if (program.Tables[i].IsPerUser != isSetup) continue;
-            if (rows(i, number) is not { } row) return false;
-            var columns = program.Tables[i].Columns;
-            for (var c = 0; c < columns.Length; c++) _values[columns[c].Slot] = row[c];
+            var table = program.Tables[i];
+            if (table.IsPerUser == isSetup)
+            {
+                if (rows(i, number) is not { } row) return false;
+                Put(table, row);
+            }
+            else if (drawsAll)
+            {
+                // Only the runs use these rows up, so a setup always has one.
+                var own = table.Data.Pick == RowPick.Random ? Random.Below(long.MaxValue) : number.OfAll;
+                if ((rows(i, number with { OfAll = own }) ?? rows(i, default)) is { } row) Put(table, row);
+            }
         }
 
         return true;
+    }
+
+    private void Put(ProgramTable table, IReadOnlyList<string> row)
+    {
+        for (var c = 0; c < table.Columns.Length; c++) _values[table.Columns[c].Slot] = row[c];
     }
 
     private void Forget()

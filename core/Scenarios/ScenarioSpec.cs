@@ -24,6 +24,13 @@ public sealed record ScenarioSpec(
     /// <summary>Null if each user sends its setup steps only once.</summary>
     public SetupAgain? SetupAgain { get; init; }
 
+    /// <summary>The headers that its steps share, as the very objects that the steps have. It is empty unless
+    /// that decides how long a value lasts (<see cref="SetupValues"/>).</summary>
+    public IReadOnlyList<TemplateField> SharedHeaders { get; init; } = [];
+
+    /// <summary>Whether nodes of protocol 4.5 would read its text, and do something else.</summary>
+    public bool HasValueSyntax => SharedHeaders.Count > 0 || Steps.Any(AnswerSyntax.ComparesWithNull);
+
     public bool HasUuids => Variables.Any(variable => variable.Source is VariableSource.Uuid);
 
     /// <summary>Whether chance decides anything in it.</summary>

@@ -37,6 +37,15 @@ public sealed record StepSpec(string Name, RequestSpec Request)
         .. Request.Body?.Texts ?? [], .. (WebSocket?.Sends ?? []).Select(message => message.Value),
         .. AnswerSyntax.TextsOf(this),
     ]).OfType<TextTemplate>();
+
+    /// <summary>The step without these objects among its headers. An equal header of its own stays.</summary>
+    public StepSpec Without(IEnumerable<TemplateField> headers) => this with
+    {
+        Request = Request with
+        {
+            Headers = [.. Request.Headers.Where(own => !headers.Any(other => ReferenceEquals(own, other)))],
+        },
+    };
 }
 
 /// <summary>Which list of which <c>choose</c> a step is in, both from 0.</summary>

@@ -86,6 +86,7 @@ public sealed class ClientValues(
         if (sources is [] && fields.InOrder.Any(field => field.Name != "secret")) return null;
         // A CI system sets a variable to the empty text if it does not have the secret.
         if (source is not null && environment(source) is { Length: > 0 } set) return new Value(set, isSecret);
+        if (source is not null && fields.FindNull("default") is not null) return new Value("", isSecret);
         if (fields.Find("default") is { } fallback)
         {
             if (fallback.Scalar(int.MaxValue) is { } text) return new Value(text, isSecret);

@@ -39,6 +39,14 @@ internal sealed class JsonFields
     public JsonValue? Find(string name) =>
         _fields.TryGetValue(name, out var value) && !value.IsNull ? value : null;
 
+    /// <summary>The field if it is null, for places where people can mean that as a value.</summary>
+    public JsonValue? FindNull(string name) =>
+        _fields.TryGetValue(name, out var value) && value.IsNull ? value : null;
+
+    /// <summary>Notes that the field is null, if it is.</summary>
+    public void NoteNull(string name, string advice) =>
+        FindNull(name)?.Note($"is null, so it counts as left out; {advice}");
+
     /// <summary>The field. Reports a fault if it is absent.</summary>
     public JsonValue? Require(string name, string needed)
     {

@@ -29,4 +29,7 @@ public interface IParsedBody
 public readonly record struct FoundValue(string Text, bool IsJson = false)
 {
     public bool IsNull => IsJson && Text == "null";
+
+    /// <summary>A text as a match; null without one.</summary>
+    internal static FoundValue? Of(string? text) => text is null ? null : new FoundValue(text);
 }

@@ -11,9 +11,10 @@ public static class JsonSearch
 
     /// <summary>A text without its quotes, and anything else as it is written. Null if there is no such
     /// value, it is null, or the document is no JSON.</summary>
-    public static string? Find(ReadOnlySpan<byte> json, JsonPath path) => FindValue(json, path)?.Text;
+    public static string? Find(ReadOnlySpan<byte> json, JsonPath path) =>
+        FindValue(json, path) is { IsNull: false } value ? value.Text : null;
 
-    /// <summary>Like <see cref="Find"/>, and tells texts from other values.</summary>
+    /// <summary>Like <see cref="Find"/>, but it finds a null, and tells texts from other values.</summary>
     internal static FoundValue? FindValue(ReadOnlySpan<byte> json, JsonPath path)
     {
         // Some servers send a mark of the encoding, which is no JSON.
@@ -39,6 +40,30 @@ public static class JsonSearch
         }
     }
 
+    /// <summary>The elements of a list that was found; null for any other value.</summary>
+    internal static List<FoundValue>? ElementsOf(FoundValue list)
+    {
+        if (list is not { IsJson: true, Text: ['[', ..] }) return null;
+        var json = Encoding.UTF8.GetBytes(list.Text);
+        var reader = new Utf8JsonReader(json, Options);
+        var elements = new List<FoundValue>();
+        reader.Read();
+        while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
+        {
+            try
+            {
+                elements.Add(ValueAt(ref reader, json));
+            }
+            // A text with half a character counts as it is written.
+            catch (InvalidOperationException)
+            {
+                elements.Add(new FoundValue(Encoding.UTF8.GetString(reader.ValueSpan)));
+            }
+        }
+
+        return elements;
+    }
+
     /// <summary>Whether it is the beginning of an object or a list that never ends.</summary>
     public static bool IsCut(ReadOnlySpan<byte> json)
     {
@@ -54,10 +79,9 @@ public static class JsonSearch
         }
     }
 
-    private static FoundValue? ValueAt(ref Utf8JsonReader reader, ReadOnlySpan<byte> json)
+    private static FoundValue ValueAt(ref Utf8JsonReader reader, ReadOnlySpan<byte> json)
     {
         if (reader.TokenType == JsonTokenType.String) return new FoundValue(reader.GetString()!);
-        if (reader.TokenType == JsonTokenType.Null) return null;
         var start = (int)reader.TokenStartIndex;
         reader.Skip();
         return new FoundValue(Encoding.UTF8.GetString(json[start..(int)reader.BytesConsumed]), IsJson: true);

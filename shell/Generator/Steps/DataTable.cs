@@ -132,9 +132,9 @@ internal sealed class DataTable
             var row = new Dictionary<string, string>();
             foreach (var member in element.EnumerateObject())
             {
-                row[member.Name] = member.Value.ValueKind == JsonValueKind.Null
-                    ? ""
-                    : member.Value.ToString();
+                row[member.Name] = member.Value.ValueKind is JsonValueKind.Null or JsonValueKind.String
+                    ? member.Value.GetString() ?? ""
+                    : member.Value.GetRawText();
                 if (!columns.Contains(member.Name)) columns.Add(member.Name);
             }
 

@@ -35,7 +35,7 @@ public sealed class ScenarioRulesTests
     }
 
     [Theory]
-    [InlineData(""" "http": { "url": "${TARGET}/", "body": "${TARGET} ${" } """)]
+    [InlineData(""" "http": { "method": "PUT", "url": "${TARGET}/", "body": "${TARGET} ${" } """)]
     [InlineData(""" "steps": [{ "url": "${TARGET}/${vu}", "body": "$${a}", "if": "${vu} != 'a b'" }] """)]
     public void Placeholders_that_are_replaced_get_no_note(string requests)
     {

@@ -23,13 +23,31 @@ public sealed class StepConditionTests
     [InlineData("${a} == YQ==", "YQ==", true)]
     [InlineData("${a} == it's :(", "it's :(", true)]
     [InlineData("id-${a} == id-1", "1", true)]
-    [InlineData("${a} == 1.0", "1", false)]
+    [InlineData("${a} == '1.0'", "1", false)]
     public void One_comparison_of_texts_means_what_it_means_to_older_nodes(
         string written, string value, bool holds)
     {
         var condition = StepCondition.TryParse(written, out _)!;
 
         Assert.Equal((holds, true), (condition.Holds(_ => value), condition.IsPlain));
+    }
+
+    [Theory]
+    [InlineData("${a}", "true|1|-1|0.5|000|no|[0]|{\"a\":0}|1e-99", "|false|FALSE|null|0|0.0|[]|[ ]|{}")]
+    [InlineData("'${a}'", "false|0|[]", "")]
+    [InlineData("${a} == null", "|null", "0|false|[]")]
+    [InlineData("null != ${a}", "0|false", "|null")]
+    [InlineData("${a} == 'null'", "null", "")]
+    [InlineData("${a} == 10", "10|10.0|1e1", "010|+10|10.|100|")]
+    [InlineData("${a} == [1,2]", "[1, 2.0]", "[2,1]|[1,2|[]")]
+    public void Null_false_numbers_and_lists_mean_what_they_mean_in_json(
+        string written, string holding, string failing)
+    {
+        var condition = StepCondition.TryParse(written, out _)!;
+
+        Assert.All(holding.Split('|'), value => Assert.True(condition.Holds(_ => value)));
+        Assert.All(failing.Split('|'), value => Assert.False(condition.Holds(_ => value)));
+        Assert.Empty(condition.Doubtful);
     }
 
     [Theory]

@@ -12,7 +12,7 @@ namespace Hyperscale.Det.Tests.Shell.Generator.Queries;
 internal static class OneStep
 {
     /// <param name="rules">Fields of the step, in YAML.</param>
-    public static JobSpec? Read(string rules, List<JobFault> faults)
+    public static JobSpec? Read(string rules, List<JobFault> faults, List<JobNote>? notes = null)
     {
         var job = JobText.Of("job.yaml", Encoding.UTF8.GetBytes($$"""
             name: a
@@ -21,7 +21,7 @@ internal static class OneStep
               - { name: a, kind: http, duration: 1s, vus: 1, steps: [{ url: "http://a.test/", {{rules}} }] }
             """));
         Assert.Null(job.Fault);
-        return JobSpecReader.Read(job.Json, null, faults, [], [], null, new AnswerQueries());
+        return JobSpecReader.Read(job.Json, null, faults, notes ?? [], [], null, new AnswerQueries());
     }
 
     /// <summary>As a worker gets it.</summary>
