@@ -35,8 +35,6 @@ internal static partial class NativeProcess
     private const int NoHang = 1;
     private const int SetDescriptorFlags = 2;
     private const int DescriptorCloseOnExec = 1;
-    private const int SetStatusFlags = 4;
-    private const int NoWaiting = 0x800;
     private const int ParentDeathSignal = 1;
     private const int ChildSubreaper = 36;
     private const int SignalInfoBytes = 128;
@@ -173,13 +171,6 @@ internal static partial class NativeProcess
     public static void KeepFromChildren(int descriptor)
     {
         if (DescriptorControl(descriptor, SetDescriptorFlags, DescriptorCloseOnExec) != 0)
-            throw Failure("fcntl", Marshal.GetLastPInvokeError());
-    }
-
-    /// <summary>Makes writes to a pipe fail while it is full.</summary>
-    public static void WriteWithoutWaiting(int descriptor)
-    {
-        if (DescriptorControl(descriptor, SetStatusFlags, NoWaiting) != 0)
             throw Failure("fcntl", Marshal.GetLastPInvokeError());
     }
 

@@ -8,12 +8,12 @@ namespace Hyperscale.Det.Shell.Platform.Linux;
 [SupportedOSPlatform("linux")]
 internal sealed class NativeWorkloadChild : IWorkloadChild
 {
-    private readonly FileStream _orders;
+    private readonly OrderWriter _orders;
 
     public NativeWorkloadChild(IReadOnlyList<string> command, IReadOnlyList<string> environment)
     {
         var (orders, output, reports) = (NativeProcess.Pipe(), NativeProcess.Pipe(), NativeProcess.Pipe());
-        _orders = NativeChildren.StreamOf(orders.Write, FileAccess.Write);
+        _orders = new OrderWriter(NativeChildren.StreamOf(orders.Write, FileAccess.Write));
         Reports = NativeChildren.StreamOf(reports.Read, FileAccess.Read);
         Output = NativeChildren.StreamOf(output.Read, FileAccess.Read);
         Id = Spawn.Start(
@@ -34,24 +34,9 @@ internal sealed class NativeWorkloadChild : IWorkloadChild
 
     public Stream Output { get; }
 
-    public void Order(byte[] order)
-    {
-        Tell(order);
-        NativeProcess.WriteWithoutWaiting((int)_orders.SafeFileHandle.DangerousGetHandle());
-    }
+    public void Order(byte[] order) => _orders.WriteFirst(order);
 
-    public void Tell(byte[] order)
-    {
-        try
-        {
-            _orders.Write(order);
-        }
-        // It has ended already, and the thread that reads its reports is about to learn so; or it has stood
-        // still for hours.
-        catch (IOException)
-        {
-        }
-    }
+    public void Tell(byte[] order) => _orders.Add(order);
 
     public int KillDescendants() => ProcessTree.KillAndReap(Id);
 

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using Hyperscale.Det.Shell.Platform.Ports;
 
@@ -7,20 +6,14 @@ namespace Hyperscale.Det.Shell.Platform.Portable;
 /// <summary>Orders come in on its standard input, and reports leave on its standard output.</summary>
 internal sealed class PortableWorkloadChild : IWorkloadChild
 {
-    // The renewals of its lease for about an hour.
-    private const int OrdersMax = 4096;
-
     private readonly Process _process;
-
-    // .NET's pipes cannot refuse a write, so a thread does the waiting.
-    private readonly BlockingCollection<byte[]> _orders = new(OrdersMax);
+    private readonly OrderWriter _orders;
 
     public PortableWorkloadChild(Process process)
     {
         (_process, Id) = (process, process.Id);
         (Reports, Output) = (process.StandardOutput.BaseStream, process.StandardError.BaseStream);
-        var input = process.StandardInput.BaseStream;
-        new Thread(() => Write(input)) { IsBackground = true, Name = "orders" }.Start();
+        _orders = new OrderWriter(process.StandardInput.BaseStream);
         // On Windows, the command of a killed supervisor would hold the reports open.
         process.Exited += (_, _) => Kill();
         process.EnableRaisingEvents = true;
@@ -32,9 +25,9 @@ internal sealed class PortableWorkloadChild : IWorkloadChild
 
     public Stream Output { get; }
 
-    public void Order(byte[] order) => Tell(order);
+    public void Order(byte[] order) => _orders.WriteFirst(order);
 
-    public void Tell(byte[] order) => _orders.TryAdd(order);
+    public void Tell(byte[] order) => _orders.Add(order);
 
     // .NET kills them only together with it.
     public int KillDescendants() => 0;
@@ -51,27 +44,8 @@ internal sealed class PortableWorkloadChild : IWorkloadChild
 
     public void Dispose()
     {
-        _orders.CompleteAdding();
+        _orders.Dispose();
         Reports.Dispose();
         _process.Dispose();
-    }
-
-    private void Write(Stream input)
-    {
-        try
-        {
-            using (input)
-            {
-                foreach (var order in _orders.GetConsumingEnumerable())
-                {
-                    input.Write(order);
-                    input.Flush();
-                }
-            }
-        }
-        // It has ended already, and the thread that reads its reports is about to learn so.
-        catch (IOException)
-        {
-        }
     }
 }

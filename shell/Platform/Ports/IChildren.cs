@@ -30,7 +30,7 @@ internal interface IWorkloadChild : IDisposable
     void Order(byte[] order);
 
     /// <summary>Writes a later order. It never waits: a process that stands still reads nothing.</summary>
-    /// <remarks>An order that did not arrive shows as an end without numbers.</remarks>
+    /// <remarks>The first byte is the order's kind. It replaces an order of its kind that waits.</remarks>
     void Tell(byte[] order);
 
     /// <summary>Kills what it has started; how many processes were left.</summary>

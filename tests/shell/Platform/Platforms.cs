@@ -13,6 +13,9 @@ internal static class Platforms
     public static ISockets SocketsOf(string name) =>
         name == PlatformSetting.Native ? Os.Sockets : new PortableSockets();
 
+    public static IChildren ChildrenOf(string name) =>
+        name == PlatformSetting.Native ? Os.Children : new PortableChildren();
+
     public static IFiles FilesOf(string name) =>
         name == PlatformSetting.Native ? Os.Files : new PortableFiles();
 }
