@@ -29,6 +29,9 @@ internal sealed record WorkloadReport(WorkloadNumbers? Numbers, int? ExitCode, s
     /// </summary>
     public int? CommandId { get; init; }
 
+    /// <summary>Whether a process of the command got away from its supervisor.</summary>
+    public bool HasLostProcess { get; init; }
+
     public byte[] ToLine() =>
         [.. JsonSerializer.SerializeToUtf8Bytes(this, WorkloadJson.Default.WorkloadReport), (byte)'\n'];
 

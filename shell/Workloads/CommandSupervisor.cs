@@ -54,8 +54,7 @@ internal sealed class CommandSupervisor(WorkloadControl control, ICommandTree tr
             (exitCode, isOutOfLease) = (code, control.Lease.WasOver);
             KillAllSoon();
         });
-        var report = results.End(exitCode) with { IsOutOfLease = isOutOfLease };
-        return isEmpty ? report : report with { Fault = report.Fault ?? WorkloadProcess.Escaped };
+        return results.End(exitCode) with { IsOutOfLease = isOutOfLease, HasLostProcess = !isEmpty };
     }
 
     private void OnOrder(byte order)

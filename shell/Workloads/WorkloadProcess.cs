@@ -19,12 +19,6 @@ namespace Hyperscale.Det.Shell.Workloads;
 /// it, which the kernel's parent death signal needs; the other one reads its output.</remarks>
 internal sealed class WorkloadProcess
 {
-    public const string Escaped = "a process left the workload's process tree and may still run";
-
-    // How long a process of ours may take to end its tree before the worker does it. A portable supervisor
-    // kills parents first, so nobody would find their children if it were killed meanwhile.
-    private static readonly TimeSpan KillGrace = TimeSpan.FromMilliseconds(Os.IsNative ? 300 : 4000);
-
     // A process that runs as another user, or is stuck in the kernel, would be waited for without end.
     private static readonly TimeSpan SweepMax = TimeSpan.FromSeconds(5);
 
@@ -64,6 +58,7 @@ internal sealed class WorkloadProcess
     private string? _fault;
     private byte[]? _values;
     private bool _isOutOfLease;
+    private bool _hasLostProcess;
     private TreeEnd? _end;
 
     // Nothing is left of the tree.
@@ -205,7 +200,8 @@ internal sealed class WorkloadProcess
         var isOver = outputReader.Join(TimeSpan.FromSeconds(1));
         Judge(exitCode);
         if (!_isEmpty) AddFault("a process of the workload could not be killed");
-        else if (!isOver) AddFault(Escaped);
+        else if (!isOver || _hasLostProcess)
+            AddFault("a process left the workload's process tree and may still run");
     }
 
     private void Attach(IWorkloadChild child, byte[] order)
@@ -231,15 +227,15 @@ internal sealed class WorkloadProcess
 
     private void PassOn(WorkloadSignal signal)
     {
-        if (signal == WorkloadSignal.Kill) _ = KillAsync();
+        if (signal == WorkloadSignal.Kill) _ = KillAsync(_child!.KillGrace);
         if (!_isOrdered) return;
         _child!.Tell([signal == WorkloadSignal.Kill ? WorkloadControl.Kill : WorkloadControl.Terminate]);
     }
 
     // The process kills its tree itself, unless it was stopped, killed or hangs.
-    private async Task KillAsync()
+    private async Task KillAsync(TimeSpan grace)
     {
-        if (await Task.WhenAny(Gone, Task.Delay(KillGrace)) == Gone) return;
+        if (await Task.WhenAny(Gone, Task.Delay(grace)) == Gone) return;
         // Whoever is at it ends the root, too.
         if (!_killing.TryEnter()) return;
         try
@@ -309,8 +305,7 @@ internal sealed class WorkloadProcess
     }
 
     // What is still there counts whatever else is wrong.
-    private void AddFault(string fault) =>
-        _fault = _fault is null || _fault == fault ? fault : $"{_fault}; {fault}";
+    private void AddFault(string fault) => _fault = _fault is null ? fault : $"{_fault}; {fault}";
 
     // After its output was read to the end, which tells best why there is no result.
     private void Judge(int exitCode)
@@ -342,7 +337,7 @@ internal sealed class WorkloadProcess
             (_exitCode, _fault, _isOutOfLease) = (report.ExitCode, report.Fault, report.IsOutOfLease);
             if (_exitCode is not null || _fault is not null)
             {
-                (_recent, _values) = (recent, report.Values);
+                (_recent, _values, _hasLostProcess) = (recent, report.Values, report.HasLostProcess);
                 return;
             }
 

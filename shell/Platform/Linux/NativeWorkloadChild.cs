@@ -34,6 +34,8 @@ internal sealed class NativeWorkloadChild : IWorkloadChild
 
     public Stream Output { get; }
 
+    public TimeSpan KillGrace => TimeSpan.FromMilliseconds(300);
+
     public void Order(byte[] order) => _orders.WriteFirst(order);
 
     public void Tell(byte[] order) => _orders.Add(order);

@@ -10,8 +10,12 @@ internal sealed class PortableChildren : IChildren
 {
     private const int KillTriesMax = 5;
 
-    public IWorkloadChild StartWorkload(IReadOnlyList<string> command, IReadOnlyList<string> environment) =>
-        new PortableWorkloadChild(Start(command, environment, isUsers: false));
+    public IWorkloadChild StartWorkload(IReadOnlyList<string> command, IReadOnlyList<string> environment)
+    {
+        // On Windows, a workload gets a hidden console of its own, which no Ctrl-C reaches.
+        var start = new ProcessStartInfo(Find(command[0]), command.Skip(1)) { CreateNoWindow = true };
+        return new PortableWorkloadChild(Start(command[0], start, environment));
+    }
 
     public ICommandTree NewCommandTree() => new PortableCommandTree();
 
@@ -23,34 +27,9 @@ internal sealed class PortableChildren : IChildren
         return new ToolPaths(Path.Combine(folder, "results"), Path.Combine(folder, "messages"));
     }
 
-    /// <summary>Starts a program with pipes for its input and both outputs.</summary>
-    /// <param name="isUsers">Whether it is a user's command, and this process is its supervisor.</param>
-    public static Process Start(
-        IReadOnlyList<string> command, IReadOnlyList<string> environment, bool isUsers)
-    {
-        var program = ProgramSearch.Find(command[0])
-            ?? throw ProgramStartException.Of(command[0], ProgramStartException.NoSuchFile);
-        var start = isUsers ? StartOf(program, command) : new ProcessStartInfo(program, command.Skip(1));
-        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
-        // On Windows, a workload gets a hidden console of its own, which no Ctrl-C reaches.
-        start.CreateNoWindow = !isUsers;
-        start.Environment.Clear();
-        foreach (var variable in environment)
-        {
-            // Windows has names that begin with the sign.
-            var sign = variable.IndexOf('=', 1);
-            start.Environment[variable[..sign]] = variable[(sign + 1)..];
-        }
-
-        try
-        {
-            return Process.Start(start)!;
-        }
-        catch (Win32Exception e)
-        {
-            throw ProgramStartException.Of(command[0], e.NativeErrorCode);
-        }
-    }
+    /// <summary>Starts a user's command. This process is its supervisor.</summary>
+    public static Process StartCommand(IReadOnlyList<string> command, IReadOnlyList<string> environment) =>
+        Start(command[0], StartOf(Find(command[0]), command), environment);
 
     /// <summary>Kills a process and its descendants. Those whose parent has ended are not found, except for
     /// this process's own children on Windows.</summary>
@@ -70,6 +49,31 @@ internal sealed class PortableChildren : IChildren
                 e is Win32Exception or AggregateException or InvalidOperationException or ArgumentException)
             {
             }
+        }
+    }
+
+    private static string Find(string name) =>
+        ProgramSearch.Find(name) ?? throw ProgramStartException.Of(name, ProgramStartException.NoSuchFile);
+
+    /// <summary>Starts a program with pipes for its input and both outputs.</summary>
+    private static Process Start(string name, ProcessStartInfo start, IReadOnlyList<string> environment)
+    {
+        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
+        start.Environment.Clear();
+        foreach (var variable in environment)
+        {
+            // Windows has names that begin with the sign.
+            var sign = variable.IndexOf('=', 1);
+            start.Environment[variable[..sign]] = variable[(sign + 1)..];
+        }
+
+        try
+        {
+            return Process.Start(start)!;
+        }
+        catch (Win32Exception e)
+        {
+            throw ProgramStartException.Of(name, e.NativeErrorCode);
         }
     }
 

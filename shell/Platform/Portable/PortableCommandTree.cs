@@ -28,7 +28,7 @@ internal sealed class PortableCommandTree : ICommandTree
         }
 
         if (OperatingSystem.IsWindows()) AskForUtf8();
-        var process = PortableChildren.Start(command, environment, isUsers: true);
+        var process = PortableChildren.StartCommand(command, environment);
         lock (_lock) _command = process;
         process.StandardInput.Close();
         var (output, errors) = (process.StandardOutput.BaseStream, process.StandardError.BaseStream);
@@ -59,9 +59,14 @@ internal sealed class PortableCommandTree : ICommandTree
     public bool AwaitEnd(Action<int> onEnded)
     {
         _command!.WaitForExit();
-        onEnded(_command.ExitCode);
-        Kill();
-        _hasEnded = true;
+        // Under the lock, so that a kill which the callback starts finds the work done.
+        lock (_lock)
+        {
+            onEnded(_command.ExitCode);
+            PortableChildren.KillTree(_command);
+            _hasEnded = true;
+        }
+
         // Only a process that was not found can still hold the output open.
         return _copiers.TrueForAll(copier => copier.Join(OutputEndMax));
     }

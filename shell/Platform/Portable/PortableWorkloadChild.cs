@@ -8,6 +8,8 @@ internal sealed class PortableWorkloadChild : IWorkloadChild
 {
     private readonly Process _process;
     private readonly OrderWriter _orders;
+    private readonly Lock _ending = new();
+    private bool _isSwept;
 
     public PortableWorkloadChild(Process process)
     {
@@ -15,7 +17,7 @@ internal sealed class PortableWorkloadChild : IWorkloadChild
         (Reports, Output) = (process.StandardOutput.BaseStream, process.StandardError.BaseStream);
         _orders = new OrderWriter(process.StandardInput.BaseStream);
         // On Windows, the command of a killed supervisor would hold the reports open.
-        process.Exited += (_, _) => Kill();
+        process.Exited += (_, _) => KillLeftovers();
         process.EnableRaisingEvents = true;
     }
 
@@ -24,6 +26,9 @@ internal sealed class PortableWorkloadChild : IWorkloadChild
     public Stream Reports { get; }
 
     public Stream Output { get; }
+
+    // A supervisor kills parents first, so nobody would find their children if it were killed meanwhile.
+    public TimeSpan KillGrace => TimeSpan.FromSeconds(4);
 
     public void Order(byte[] order) => _orders.WriteFirst(order);
 
@@ -37,7 +42,7 @@ internal sealed class PortableWorkloadChild : IWorkloadChild
     public void AwaitEnd()
     {
         _process.WaitForExit();
-        Kill();
+        KillLeftovers();
     }
 
     public int Reap() => _process.ExitCode;
@@ -47,5 +52,15 @@ internal sealed class PortableWorkloadChild : IWorkloadChild
         _orders.Dispose();
         Reports.Dispose();
         _process.Dispose();
+    }
+
+    // Two threads learn of the end. The second one only waits until the first is done.
+    private void KillLeftovers()
+    {
+        lock (_ending)
+        {
+            if (!_isSwept) Kill();
+            _isSwept = true;
+        }
     }
 }

@@ -26,6 +26,9 @@ internal interface IWorkloadChild : IDisposable
     /// <summary>What the user sees. Its reader closes it.</summary>
     Stream Output { get; }
 
+    /// <summary>How long it may take to kill its own tree before the worker does that.</summary>
+    TimeSpan KillGrace { get; }
+
     /// <summary>Writes the first order, which can be long; this may wait for the process.</summary>
     void Order(byte[] order);
 
