@@ -65,7 +65,7 @@ internal sealed class ClusterDirectory : IDisposable
 
     public void Dispose()
     {
-        if (_isTemporary) JobFileDirectory.Delete(Path);
+        if (_isTemporary) TemporaryFolder.Delete(Path);
     }
 
     private static DataDirectoryException Refusal(string place, Exception cause) => new(

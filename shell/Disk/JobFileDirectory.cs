@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Platform;
@@ -26,9 +25,8 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
     private int? _lock;
 
     /// <summary>For a node without a data directory. Nothing is made before the first file comes.</summary>
-    public static JobFileDirectory Temporary(string parent) => new(
-        Path.Combine(parent, TemporaryPrefix + RandomNumberGenerator.GetHexString(16, lowercase: true)),
-        isTemporary: true);
+    public static JobFileDirectory Temporary(string parent) =>
+        new(TemporaryFolder.NewPath(parent, TemporaryPrefix), isTemporary: true);
 
     /// <summary>For a node with a data directory.</summary>
     public static JobFileDirectory In(string dataDirectory) =>
@@ -85,7 +83,7 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
         IReadOnlyList<JobFileRef> files, bool areCopies, ProcessUser? owner = null)
     {
         Make();
-        var work = Path.Combine(path, $"work-{RandomNumberGenerator.GetHexString(16, lowercase: true)}");
+        var work = TemporaryFolder.NewPath(path, "work-");
         Os.Files.MakePrivateDirectory(work);
         foreach (var file in files)
         {
@@ -96,19 +94,6 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
 
         if (owner is not null) Give(work, owner);
         return work;
-    }
-
-    /// <summary>Deletes a directory and what a workload left in it.</summary>
-    public static void Delete(string directory)
-    {
-        try
-        {
-            Directory.Delete(directory, recursive: true);
-        }
-        // A workload or a virus scanner may hold files. The rest goes with the node or the temporary files.
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-        }
     }
 
     /// <summary>Deletes what is in a directory. The user of a workload does that itself: in a directory that
@@ -148,7 +133,7 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
         _lock = null;
         // Windows deletes no open file.
         Os.Files.Close(held, path);
-        Delete(path);
+        TemporaryFolder.Delete(path);
     }
 
     private static FileId? IdOf(FileInfo file) =>
@@ -174,7 +159,7 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
         {
             if (Os.Files.TryLock(lockPath) is not { } held) return;
             Os.Files.Close(held, lockPath);
-            Delete(directory);
+            TemporaryFolder.Delete(directory);
         }
         // Another user's, or another process deletes it too.
         catch (DiskFailureException)

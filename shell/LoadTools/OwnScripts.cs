@@ -1,3 +1,5 @@
+using Hyperscale.Det.Shell.Platform.Ports;
+
 namespace Hyperscale.Det.Shell.LoadTools;
 
 /// <summary>The files of this program that some tools read.</summary>
@@ -14,7 +16,7 @@ internal static class OwnScripts
     private static string Unpack()
     {
         var folder = Directory.CreateTempSubdirectory("hyperscale-scripts-").FullName;
-        AppDomain.CurrentDomain.ProcessExit += (_, _) => Delete(folder);
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => TemporaryFolder.Delete(folder);
         var program = typeof(OwnScripts).Assembly;
         foreach (var name in program.GetManifestResourceNames())
         {
@@ -25,17 +27,5 @@ internal static class OwnScripts
         }
 
         return folder;
-    }
-
-    private static void Delete(string folder)
-    {
-        try
-        {
-            Directory.Delete(folder, recursive: true);
-        }
-        // Whoever cleans temporary files does the rest.
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-        }
     }
 }

@@ -4,6 +4,7 @@ using Hyperscale.Det.Shell.Cluster;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Disk;
 using Hyperscale.Det.Shell.Http;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Serving;
 
@@ -57,7 +58,7 @@ internal sealed class ServedCluster : IAsyncDisposable
     /// <summary>Removes data that nobody wants to keep; the nodes are not asked and may fail.</summary>
     public void DropData()
     {
-        if (_isTemporary) JobFileDirectory.Delete(_cluster.DataDirectory);
+        if (_isTemporary) TemporaryFolder.Delete(_cluster.DataDirectory);
     }
 
     public async ValueTask DisposeAsync()

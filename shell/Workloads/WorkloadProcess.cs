@@ -160,7 +160,7 @@ internal sealed class WorkloadProcess
         }
 
         if (directory is not null && user is not null) JobFileDirectory.DeleteEmptied(directory);
-        else if (directory is not null) JobFileDirectory.Delete(directory);
+        else if (directory is not null) TemporaryFolder.Delete(directory);
 
         // The output of steps that run once is what they have extracted.
         var output = _workflow.IsOnce ? _values ?? [] : _output.ToArray();

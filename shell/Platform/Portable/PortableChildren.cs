@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using System.Security.Cryptography;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Platform.Portable;
@@ -22,8 +21,7 @@ internal sealed class PortableChildren : IChildren
     /// <summary>Only names: the supervisor makes the folder.</summary>
     public ToolPaths NewToolPaths()
     {
-        var folder = Path.Combine(
-            Path.GetTempPath(), $"hyperscale-tool-{RandomNumberGenerator.GetHexString(16, lowercase: true)}");
+        var folder = TemporaryFolder.NewPath(Path.GetTempPath(), "hyperscale-tool-");
         return new ToolPaths(Path.Combine(folder, "results"), Path.Combine(folder, "messages"));
     }
 

@@ -73,14 +73,7 @@ internal sealed class PortableCommandTree : ICommandTree
 
     public void Dispose()
     {
-        try
-        {
-            if (_folder is not null) Directory.Delete(_folder, recursive: true);
-        }
-        // Whoever cleans temporary files does the rest.
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-        }
+        if (_folder is not null) TemporaryFolder.Delete(_folder);
     }
 
     // Programs write in the code page of their console, and the command shares that of this process.

@@ -4,6 +4,7 @@ using Hyperscale.Det.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Disk;
+using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Tests.Shell.Disk;
 
@@ -77,7 +78,7 @@ public sealed class JobFileDiskTests : IDisposable
             Assert.Equal(
                 UnixFileMode.UserRead | UnixFileMode.UserExecute,
                 new FileInfo(Path.Combine(work, "c")).UnixFileMode);
-            JobFileDirectory.Delete(work);
+            TemporaryFolder.Delete(work);
             Assert.False(Directory.Exists(work));
         }
 
