@@ -53,7 +53,7 @@ internal sealed class ClientKeys(string directory)
             }
             finally
             {
-                Os.Files.Close(descriptor, path);
+                Os.Files.Unlock(descriptor, path);
             }
         }
         catch (Exception e) when (e is DiskFailureException or IOException or UnauthorizedAccessException)

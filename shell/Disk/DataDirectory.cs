@@ -178,7 +178,7 @@ public sealed class DataDirectory : IDisk, IDisposable
         _isDisposed = true;
         foreach (var name in _open.Keys.ToArray()) CloseFile(name);
         Os.Files.Close(_directory, _path);
-        Os.Files.Close(_lock, PathOf(LockFile));
+        Os.Files.Unlock(_lock, PathOf(LockFile));
     }
 
     /// <summary>Makes the directory and those above it, each with its name on disk.</summary>

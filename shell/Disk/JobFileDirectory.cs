@@ -132,7 +132,7 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
         if (_lock is not { } held) return;
         _lock = null;
         // Windows deletes no open file.
-        Os.Files.Close(held, path);
+        Os.Files.Unlock(held, path);
         TemporaryFolder.Delete(path);
     }
 
@@ -158,7 +158,7 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
         try
         {
             if (Os.Files.TryLock(lockPath) is not { } held) return;
-            Os.Files.Close(held, lockPath);
+            Os.Files.Unlock(held, lockPath);
             TemporaryFolder.Delete(directory);
         }
         // Another user's, or another process deletes it too.

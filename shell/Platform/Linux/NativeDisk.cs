@@ -19,7 +19,7 @@ internal sealed partial class NativeDisk : IFiles
     private const int CloseOnExec = 0x80000;
     private const int LockExclusive = 2;
     private const int LockNonBlocking = 4;
-    private const int Unlock = 8;
+    private const int LockNone = 8;
     private const int NotPermitted = 1;
     private const int TooManyLinks = 31;
     private const int NotSupported = 95;
@@ -124,10 +124,15 @@ internal sealed partial class NativeDisk : IFiles
         return descriptor;
     }
 
+    public void Unlock(int descriptor, string path)
+    {
+        // A child that is just being started has a copy of the descriptor, which would keep the lock.
+        _ = FileLock(descriptor, LockNone);
+        Close(descriptor, path);
+    }
+
     public void Close(int descriptor, string path)
     {
-        // A child that is just being started has a copy of the descriptor, which would keep a lock.
-        _ = FileLock(descriptor, Unlock);
         if (CloseDescriptor(descriptor) == 0) return;
         ThrowUnlessInterrupted(path, "close");
     }

@@ -97,6 +97,9 @@ internal sealed class PortableFiles : IFiles
         }
     });
 
+    // .NET gives the lock back before it closes the file.
+    public void Unlock(int descriptor, string path) => Close(descriptor, path);
+
     public void Close(int descriptor, string path) =>
         Do(path, "close", () => _open.Remove(descriptor)?.Dispose());
 

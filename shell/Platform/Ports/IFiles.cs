@@ -44,9 +44,12 @@ internal interface IFiles
 
     void Delete(string path);
 
-    /// <summary>Opens or makes a file and takes its exclusive lock, which ends with the descriptor; null when
+    /// <summary>Opens or makes a file and takes its exclusive lock, which ends with this process; null when
     /// another has it.</summary>
     int? TryLock(string path);
+
+    /// <summary>Gives a lock back and closes its file.</summary>
+    void Unlock(int descriptor, string path);
 
     /// <summary>Closes without retry: on Linux the descriptor is gone whatever close says.</summary>
     void Close(int descriptor, string path);

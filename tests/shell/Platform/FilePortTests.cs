@@ -13,15 +13,15 @@ public sealed class FilePortTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void A_lock_keeps_out_both_platforms_until_it_is_closed(string platform)
+    public void A_lock_keeps_out_both_platforms_until_it_is_given_back(string platform)
     {
         var (files, path) = (Platforms.FilesOf(platform), Path.Combine(_folder, "lock"));
         var held = files.TryLock(path)!.Value;
 
         foreach (var other in Names) Assert.Null(Platforms.FilesOf(other.Data).TryLock(path));
-        files.Close(held, path);
+        files.Unlock(held, path);
 
-        files.Close(Assert.NotNull(files.TryLock(path)), path);
+        files.Unlock(Assert.NotNull(files.TryLock(path)), path);
     }
 
     [Theory]
