@@ -1,3 +1,4 @@
+using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.LoadTools;
@@ -15,7 +16,8 @@ internal static class OwnScripts
 
     private static string Unpack()
     {
-        var folder = Directory.CreateTempSubdirectory("hyperscale-scripts-").FullName;
+        var folder = TemporaryFolder.NewPath(ParentFor(Path.GetTempPath()), "hyperscale-scripts-");
+        Os.Files.MakePrivateDirectory(folder);
         AppDomain.CurrentDomain.ProcessExit += (_, _) => TemporaryFolder.Delete(folder);
         var program = typeof(OwnScripts).Assembly;
         foreach (var name in program.GetManifestResourceNames())
@@ -27,5 +29,15 @@ internal static class OwnScripts
         }
 
         return folder;
+    }
+
+    /// <summary>The folder for temporary files, unless its path has a comma. Locust splits the paths of its
+    /// scripts at each comma, and has no escape for one.</summary>
+    internal static string ParentFor(string temporary)
+    {
+        if (!temporary.Contains(',', StringComparison.Ordinal)) return temporary;
+        return OperatingSystem.IsWindows()
+            ? Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData)
+            : "/tmp";
     }
 }

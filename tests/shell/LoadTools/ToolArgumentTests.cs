@@ -33,6 +33,14 @@ public sealed class ToolArgumentTests
     public void Ab_needs_a_path_in_its_url() =>
         Assert.EndsWith(" http://t/", ArgumentsOf(LoadTool.Ab, vus: 5, rate: null), StringComparison.Ordinal);
 
+    [Fact]
+    public void Our_script_for_locust_avoids_a_temporary_folder_with_a_comma()
+    {
+        Assert.Equal("/scratch/a", OwnScripts.ParentFor("/scratch/a"));
+        var other = OwnScripts.ParentFor("/scratch/a,b");
+        Assert.True(Directory.Exists(other) && !other.Contains(',', StringComparison.Ordinal), other);
+    }
+
     private static string ArgumentsOf(LoadTool tool, int? vus, int? rate)
     {
         var run = ToolRun.Of(new WorkflowSpec(
