@@ -209,15 +209,12 @@ internal sealed class ClusterFileReader
     /// <summary>Nodes on other hosts cannot reach a gate or manager at such an address.</summary>
     private void CheckLoopback()
     {
-        if (_drafts.Find(draft => !IsLoopback(draft.Address.Host)) is not { } remote) return;
+        if (_drafts.Find(draft => !draft.Address.IsLoopback) is not { } remote) return;
         _faults.AddRange(
             from draft in _drafts
-            where draft.Role != NodeRole.Worker && IsLoopback(draft.Address.Host)
+            where draft.Role != NodeRole.Worker && draft.Address.IsLoopback
             select $"{draft.Place}: {remote.Id} cannot reach {draft.Address.Host}; use the host's address");
     }
-
-    private static bool IsLoopback(string host) =>
-        host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
 
     // The system would take 10.0.1 for 10.0.0.1, and look 10.0.0.300 up as a name.
     private static bool IsMistypedNumber(string host) => host.All(c => c is (>= '0' and <= '9') or '.')

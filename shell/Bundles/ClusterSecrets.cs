@@ -101,8 +101,7 @@ internal sealed class ClusterSecrets
                 + "would not trust the new certificates");
         if (File.Exists(file)) return ClusterAuthority.Read(file, keyFile);
         var authority = make();
-        SecretFile.Write(keyFile, authority.KeyPem, isSecret: true, mayReplace: false);
-        SecretFile.Write(file, authority.CertificatePem, isSecret: false, mayReplace: false);
+        authority.Write(file, keyFile);
         return authority;
     }
 

@@ -71,11 +71,9 @@ internal sealed record NodeDraft(
     /// its addresses, unless it is meant for this machine alone.</summary>
     private string Listen(int port)
     {
-        var given = Address.Host == "localhost" ? IPAddress.Loopback
-            : IPAddress.TryParse(Address.Host, out var parsed) ? parsed
-            : IPAddress.Any;
-        var all = given.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any;
-        return new IPEndPoint(IPAddress.IsLoopback(given) ? given : all, port).ToString();
+        var ip = Address.Ip;
+        var all = ip?.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any;
+        return new IPEndPoint(Address.IsLoopback ? ip! : all, port).ToString();
     }
 
     private static void Copy(JsonObject from, JsonObject to, params string[] fields)

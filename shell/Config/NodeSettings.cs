@@ -59,6 +59,13 @@ public sealed record PeerAddress(string Host, int Port)
     public const string Grammar =
         "host:port with a host name or IP address (IPv6 in brackets) and a port from 1 to 65535";
 
+    /// <summary>The IP address; null if the host is a name that has to be looked up.</summary>
+    public IPAddress? Ip =>
+        Host == "localhost" ? IPAddress.Loopback : IPAddress.TryParse(Host, out var ip) ? ip : null;
+
+    /// <summary>Whether only its own machine can reach it.</summary>
+    public bool IsLoopback => Ip is { } ip && IPAddress.IsLoopback(ip);
+
     public static bool TryParse(string text, out PeerAddress address)
     {
         address = null!;

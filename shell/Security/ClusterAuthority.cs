@@ -78,6 +78,13 @@ internal sealed class ClusterAuthority
         throw new ConfigException($"{keyFile} is not the key of a certificate in {certificateFile}");
     }
 
+    /// <summary>Writes a new authority. It never replaces a file.</summary>
+    public void Write(string certificateFile, string keyFile)
+    {
+        SecretFile.Write(keyFile, KeyPem, isSecret: true, mayReplace: false);
+        SecretFile.Write(certificateFile, CertificatePem, isSecret: false, mayReplace: false);
+    }
+
     /// <summary>Makes a certificate for a node, with a new key.</summary>
     /// <param name="name">Of <see cref="CertificateNames.Of"/>.</param>
     /// <param name="hosts">Host names and addresses where the node serves HTTPS.</param>

@@ -73,13 +73,23 @@ internal static class OptionParsers
             },
         };
 
+    /// <summary>Reads an HTTP URL. Null if the text is none; the fault then says what to write.</summary>
+    /// <param name="name">Of the option or variable that has the text.</param>
+    public static Uri? UrlOf(string name, string text, string example, out string fault)
+    {
+        fault = "";
+        if (Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https") return url;
+        fault = url?.Scheme is "ws" or "wss"
+            ? $"{name}: write http{url.Scheme[2..]}:// in place of {url.Scheme}://, also for WebSockets"
+            : $"{name}: '{text}' is not a URL; use one such as {example}";
+        return null;
+    }
+
     private static Uri Url(ArgumentResult result, string name, string text, string example = LocalUrl)
     {
-        if (Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https") return url;
-        result.AddError(url?.Scheme is "ws" or "wss"
-            ? $"{name}: write http{url.Scheme[2..]}:// in place of {url.Scheme}://, also for WebSockets"
-            : $"{name}: '{text}' is not a URL; use one such as {example}");
-        return null!;
+        var url = UrlOf(name, text, example, out var fault);
+        if (url is null) result.AddError(fault);
+        return url!;
     }
 
     private static Option<T> Of<T>(

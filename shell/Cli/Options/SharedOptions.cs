@@ -133,8 +133,6 @@ internal static class SharedOptions
             : [DefaultGate];
 
     private static Uri GateOf(string text) =>
-        Uri.TryCreate(text.Trim(), UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
-            ? url
-            : throw new CliException(
-                ExitCode.Usage, $"{GatesVariable}: '{text}' is not a URL; use one such as {DefaultGate}");
+        OptionParsers.UrlOf(GatesVariable, text.Trim(), $"{DefaultGate}", out var fault)
+        ?? throw new CliException(ExitCode.Usage, fault);
 }

@@ -128,8 +128,7 @@ internal static class CertsCommand
         }
 
         var authority = ClusterAuthority.New(node.Cluster, context.Time.GetUtcNow());
-        SecretFile.Write(keyFile, authority.KeyPem, isSecret: true, mayReplace: false);
-        SecretFile.Write(file, authority.CertificatePem, isSecret: false, mayReplace: false);
+        authority.Write(file, keyFile);
         context.Out.WriteLine(
             $"created the authority {Shown(file)}; keep its key {Shown(keyFile)} off the nodes");
         return authority;
@@ -166,8 +165,7 @@ internal static class CertsCommand
             is not { } files || File.Exists(files.Authority) || File.Exists(files.Key))
             return;
         var authority = ClusterAuthority.NewForWorkers(nodes[0].Cluster, context.Time.GetUtcNow());
-        SecretFile.Write(files.Key, authority.KeyPem, isSecret: true, mayReplace: false);
-        SecretFile.Write(files.Authority, authority.CertificatePem, isSecret: false, mayReplace: false);
+        authority.Write(files.Authority, files.Key);
         context.Out.WriteLine(
             $"created {Shown(files.Authority)} for all gates and managers, and its key {Shown(files.Key)} "
             + "for all gates");
