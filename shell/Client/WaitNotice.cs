@@ -11,7 +11,7 @@ internal sealed class WaitNotice : IDisposable
     private readonly Lock _lock = new();
     private readonly Action<string>? _tell;
     private readonly TimeSpan _patience;
-    private readonly Timer _timer;
+    private readonly Timer? _timer;
 
     // What is known of each gate that was asked, in the order of asking.
     private readonly OrderedDictionary<Uri, string> _reasons = [];
@@ -24,7 +24,7 @@ internal sealed class WaitNotice : IDisposable
     public WaitNotice(Action<string>? tell, TimeSpan patience)
     {
         (_tell, _patience) = (tell, patience);
-        _timer = new Timer(_ => Tell(), null, patience, patience * 2);
+        if (tell is not null) _timer = new Timer(_ => Tell(), null, patience, patience * 2);
     }
 
     public void OnAsked(Uri gate)
@@ -48,14 +48,14 @@ internal sealed class WaitNotice : IDisposable
             _reasons.Clear();
             _reasons[gate] = $"{GateClient.Name(gate)} has gone silent";
             // The gate itself is silent for as long as the usual patience, before it sends a sign of life.
-            _timer.Change(_patience * 1.5, _patience * 2);
+            _timer?.Change(_patience * 1.5, _patience * 2);
         }
     }
 
     public void Dispose()
     {
         lock (_lock) _isOver = true;
-        _timer.Dispose();
+        _timer?.Dispose();
     }
 
     private void Tell()

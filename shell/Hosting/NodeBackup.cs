@@ -41,7 +41,8 @@ public static class NodeBackup
 
         var ledgers = new LedgerCopies();
         AddCopy(into, ledgers);
-        return [.. FaultsIn(into, ArchiveOf(ledgers, gate.Topology, into))];
+        var archive = CopiedArchive.FilesOf(ledgers, () => LedgerOf(gate.Topology)) ?? throw Unreadable(into);
+        return [.. FaultsIn(into, archive)];
     }
 
     /// <summary>Makes the data directories of new gates from copies of an earlier cluster's gates.</summary>
@@ -59,8 +60,7 @@ public static class NodeBackup
         if (layouts.Refusal(gates[0].Topology, ledgers) is { } refusal)
             throw new DataDirectoryException(refusal);
         if (layouts.Warning(gates[0].Topology, ledgers) is { } warning) warn?.Invoke(warning);
-        var archive = ArchiveOf(ledgers, gates[0].Topology, string.Join(", ", copies));
-        var held = CopiedJobs.Hold(ledgers, () => LedgerOf(gates[0].Topology))
+        var (held, archive) = CopiedJobs.Hold(ledgers, () => LedgerOf(gates[0].Topology))
             ?? throw Unreadable(string.Join(", ", copies));
         var faults = new List<string>();
         foreach (var gate in gates)
@@ -109,10 +109,8 @@ public static class NodeBackup
         layouts?.Add(owner, files!);
     }
 
-    private static IReadOnlyList<FileId> ArchiveOf(LedgerCopies ledgers, Topology topology, string copies) =>
-        CopiedArchive.FilesOf(ledgers, () => LedgerOf(topology)) ?? throw Unreadable(copies);
-
-    private static JobLedger LedgerOf(Topology topology) =>
+    /// <summary>An empty ledger with a gate's limits.</summary>
+    internal static JobLedger LedgerOf(Topology topology) =>
         new GateNode(topology.Gates[0], topology, GateConfig.Default).Ledger;
 
     private static DataDirectoryException Unreadable(string copies) =>

@@ -1,7 +1,6 @@
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Nodes.Gate.Archive;
 using Hyperscale.Det.Nodes.Layouts;
 using Hyperscale.Det.Shell.Config;
@@ -105,8 +104,7 @@ internal sealed class NodeResize(IReadOnlyList<NodeSettings> nodes, IReadOnlyLis
 
     private IReadOnlyList<FileId> ArchiveOf(LedgerMove move) => move.To.Managers.Count > 0
         ? []
-        : CopiedArchive.FilesOf(
-            move.Copies, () => new GateNode(Topology.Gates[0], Topology, GateConfig.Default).Ledger)
+        : CopiedArchive.FilesOf(move.Copies, () => NodeBackup.LedgerOf(Topology))
         ?? throw Refused("this release cannot read the jobs of the gates");
 
     private static void Stage(NodeSettings node, LedgerMove move, IReadOnlyList<FileId> archive)

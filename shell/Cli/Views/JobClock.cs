@@ -50,14 +50,14 @@ internal static class JobClock
     private static Duration LostByRetries(StatusJson status, JobPlan plan, WallTime began, WallTime now)
     {
         var lost = Duration.Zero;
+        var ends = JobShape.EndsOf(plan.Workflows, one => one.Duration);
         foreach (var slot in status.Slots)
         {
             foreach (var (index, workflow) in plan.Workflows.Index())
             {
                 if (slot.Workflows.ElementAtOrDefault(index)?.Retry is not { } retry) continue;
                 var rest = workflow.Duration - Duration.FromMilliseconds((long)(retry.FromSeconds * 1000));
-                var planned = JobShape.EndsOf(plan.Workflows, one => one.Duration)[index];
-                var late = Duration.Longer((retry.Started ?? now) - began + rest - planned, Duration.Zero);
+                var late = Duration.Longer((retry.Started ?? now) - began + rest - ends[index], Duration.Zero);
                 var whole = plan.LongestChain(
                     one => ReferenceEquals(one, workflow) ? one.Duration + late : one.Duration);
                 lost = Duration.Longer(lost, whole - plan.Whole);

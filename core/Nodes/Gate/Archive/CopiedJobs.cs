@@ -1,3 +1,4 @@
+using Hyperscale.Det.Files;
 using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Replication;
 using Hyperscale.Det.Results;
@@ -10,15 +11,17 @@ public static class CopiedJobs
 {
     /// <summary>Adds an entry for each open job. One that was being cancelled ends with it.</summary>
     /// <param name="newLedger">Makes an empty ledger with a gate's limits.</param>
-    /// <returns>The jobs that will be held, as they are in the copies; null if a ledger cannot be
-    /// read.</returns>
-    public static IReadOnlyList<JobSummary>? Hold(LedgerCopies copies, Func<JobLedger> newLedger)
+    /// <returns>The jobs that will be held, as they are in the copies, and the archive files that restored
+    /// gates will need. Null if a ledger cannot be read.</returns>
+    public static (IReadOnlyList<JobSummary> Held, IReadOnlyList<FileId> Archive)? Hold(
+        LedgerCopies copies, Func<JobLedger> newLedger)
     {
-        var held = new List<JobSummary>();
+        var (held, archive) = (new List<JobSummary>(), new List<FileId>());
         foreach (var group in copies.Groups)
         {
             var jobs = newLedger();
             if (!CopiedArchive.TryReplay(copies, group, jobs)) return null;
+            archive.AddRange(jobs.ArchiveOf(group)?.Files ?? []);
             foreach (var job in jobs.Live.Where(job => job.Parent is null))
             {
                 copies.Append(group, JobCommandCodec.Encode(new JobCommand.JobHeld(job.Id)));
@@ -26,6 +29,6 @@ public static class CopiedJobs
             }
         }
 
-        return held;
+        return (held, archive);
     }
 }

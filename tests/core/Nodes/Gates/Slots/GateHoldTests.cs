@@ -71,7 +71,7 @@ public sealed class GateHoldTests
         var copies = new LedgerCopies();
         Assert.True(copies.TryAdd(_bench.Log.Snapshot, _bench.Log.Records.Select(record => record.Payload)));
         var held = CopiedJobs.Hold(
-            copies, () => new GateNode(_bench.Id, _bench.Topology, _bench.Config).Ledger)!;
+            copies, () => new GateNode(_bench.Id, _bench.Topology, _bench.Config).Ledger)!.Value.Held;
         _bench.Forget();
         _bench.Restore(copies.RecordsOf(copies.Groups), Week);
         _bench.Heartbeat("east", GateBench.East);
