@@ -95,12 +95,14 @@ public sealed record CorePlan(
         List<CoreGrant> offers = [];
         foreach (var ask in together)
         {
-            // A slot whose other datacenters have no cores yet cannot start, so it blocks no later slot.
-            var free = ask.OthersAt > now ? left.Copy() : left;
-            var seats = kept?.For == ask.Key && free.TryTake(kept.Seats)
+            var mayUseKept = MayUseKept(ask, kept, now);
+            var seats = kept?.For == ask.Key && left.AreFree(kept.Seats)
                 ? kept.Seats
-                : free.TryTake(ask.Needs, MayUseKept(ask, kept, now));
-            if (seats is not null) offers.Add(new CoreGrant(ask, seats));
+                : left.SeatsFor(ask.Needs, mayUseKept);
+            if (seats is null) continue;
+            offers.Add(new CoreGrant(ask, seats));
+            // A slot whose other datacenters have no cores yet cannot start, so it blocks no later slot.
+            if (ask.OthersAt <= now) Invariant.Holds(left.TryTake(seats, mayUseKept));
         }
 
         return offers;

@@ -62,22 +62,23 @@ public sealed partial class FreeCores(IEnumerable<WorkerCores> workers)
 
     /// <summary>Takes cores for all the needs. Takes nothing and returns null if they do not fit.</summary>
     public IReadOnlyList<Seat>? TryTake(IReadOnlyList<CoreNeed> needs, bool mayUseKept = true) =>
-        Take(needs, mayUseKept)?.Select(one => new Seat(_workers[one.At].Id, one.Need)).ToList();
+        SeatsOf(Take(needs, mayUseKept));
 
-    public bool Fits(IReadOnlyList<CoreNeed> needs, bool mayUseKept = true)
-    {
-        if (Take(needs, mayUseKept) is not { } taken) return false;
-        Undo(taken, mayUseKept);
-        return true;
-    }
+    public bool Fits(IReadOnlyList<CoreNeed> needs, bool mayUseKept = true) =>
+        Find(needs, mayUseKept) is not null;
+
+    /// <summary>The cores that the needs would get; null if they do not fit. It takes nothing.</summary>
+    public IReadOnlyList<Seat>? SeatsFor(IReadOnlyList<CoreNeed> needs, bool mayUseKept) =>
+        SeatsOf(Find(needs, mayUseKept));
+
+    public bool AreFree(IReadOnlyList<Seat> seats) => seats.GroupBy(seat => seat.Worker).All(on =>
+        IndexOf(on.Key) is var at and >= 0 && _workers[at].Free >= on.Sum(seat => seat.Need.Cores));
 
     /// <summary>Takes exactly these cores. Takes nothing and returns false if some are not free.</summary>
-    public bool TryTake(IReadOnlyList<Seat> seats)
+    public bool TryTake(IReadOnlyList<Seat> seats, bool mayUseKept = true)
     {
-        var areFree = seats.GroupBy(seat => seat.Worker).All(on =>
-            IndexOf(on.Key) is var at and >= 0 && _workers[at].Free >= on.Sum(seat => seat.Need.Cores));
-        if (!areFree) return false;
-        foreach (var seat in seats) Change(IndexOf(seat.Worker), -seat.Need.Cores, mayUseKept: true);
+        if (!AreFree(seats)) return false;
+        foreach (var seat in seats) Change(IndexOf(seat.Worker), -seat.Need.Cores, mayUseKept);
         return true;
     }
 
@@ -104,6 +105,16 @@ public sealed partial class FreeCores(IEnumerable<WorkerCores> workers)
             var spare = Math.Min(_workers[at].Spare, then._workers[at].Free);
             _workers[at] = _workers[at] with { Spare = spare - seat.Need.Cores };
         }
+    }
+
+    private List<Seat>? SeatsOf(List<(int At, CoreNeed Need)>? places) =>
+        places?.ConvertAll(one => new Seat(_workers[one.At].Id, one.Need));
+
+    private List<(int At, CoreNeed Need)>? Find(IReadOnlyList<CoreNeed> needs, bool mayUseKept)
+    {
+        var taken = Take(needs, mayUseKept);
+        if (taken is not null) Undo(taken, mayUseKept);
+        return taken;
     }
 
     private List<(int At, CoreNeed Need)>? Take(IReadOnlyList<CoreNeed> needs, bool mayUseKept)

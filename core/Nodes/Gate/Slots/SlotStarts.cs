@@ -31,9 +31,11 @@ internal sealed class SlotStarts(GateConfig config, JobWorks works, DatacenterRo
 
     /// <summary>When enough other slots expect cores for this one to start. Never if they have no
     /// workers.</summary>
-    public Instant OthersAt(LedgerJob job, LedgerSlot slot, Instant now) => job.Slots
-        .Where(other => other != slot).Select(other => Instant.Later(CoresAt(job, other, now), now))
-        .Append(now).Order().ElementAt(job.Terms.MinDcs - 1);
+    public Instant OthersAt(LedgerJob job, LedgerSlot slot, Instant now) => job.Terms.MinDcs == 1
+        ? now
+        : job.Slots.Where(other => other != slot)
+            .Select(other => Instant.Later(CoresAt(job, other, now), now))
+            .Append(now).Order().ElementAt(job.Terms.MinDcs - 1);
 
     private Instant CoresAt(LedgerJob job, LedgerSlot slot, Instant now) => slot.Stage switch
     {
