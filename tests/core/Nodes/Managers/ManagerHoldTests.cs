@@ -228,6 +228,20 @@ public sealed class ManagerHoldTests
         Assert.Equal(3, _bench.SentTo<Message.ManagerHeartbeat>(Gate)[0].CoresFree);
     }
 
+    [Fact]
+    public void An_older_slot_that_comes_to_a_long_queue_is_told_the_wait_of_its_front()
+    {
+        var bench = new ManagerBench(ManagerConfig.Default with { ForecastMax = 2 });
+        bench.Join(Worker1);
+        bench.Run(Job(), job: 1);
+        foreach (var (job, submitted) in new[] { (2, 200), (3, 300), (4, 400), (5, 100) })
+            bench.Receive(
+                Gate, new Message.ReserveSlot(Slot(job), 1, Job()) { Submitted = new WallTime(submitted) });
+
+        var told = bench.SentTo<Message.SlotReserved>(Gate).Last(reserved => reserved.Slot == Slot(5));
+        Assert.Equal((Duration.FromSeconds(10), 0), (told.Wait, told.Ahead));
+    }
+
     private static JobSpec Spread(int cores) =>
         Job(Workflow("a") with { Cores = cores }) with { Datacenters = new DatacenterChoice(2, [], []) };
 
