@@ -18,13 +18,16 @@ public sealed class ManagerFailoverTests : IDisposable
     {
         var attempts = Path.Combine(_directory, "attempts");
         var job = Path.Combine(_directory, "job.json");
+        // A backoff can be very short. A leader that saw two ends would take the second line with it.
+        var turn = Path.Combine(_directory, "turn-");
+        var wait = $"until [ -e {turn}$HYPERSCALE_ATTEMPT ]; do sleep 0.1; done";
         await File.WriteAllTextAsync(
             job,
             $$"""
             {
               "name": "fails", "retryBudget": {{Budget}}, "retryBudgetPerWorkflow": {{Budget}}, "workflows": [
-                { "name": "bad", "kind": "exec", "cores": 1, "duration": "5s",
-                  "exec": { "command": ["sh", "-c", "echo tried >> {{attempts}}; exit 3"] } } ]
+                { "name": "bad", "kind": "exec", "cores": 1, "duration": "2m",
+                  "exec": { "command": ["sh", "-c", "echo tried >> {{attempts}}; {{wait}}; exit 3"] } } ]
             }
             """,
             TestContext.Current.CancellationToken);
@@ -32,6 +35,7 @@ public sealed class ManagerFailoverTests : IDisposable
         var id = (await CliProcess.RunAsync("submit", job, "--gate", cluster.Url)).Out.Trim();
         for (var attempt = 1; attempt <= Budget; attempt++)
         {
+            File.WriteAllText($"{turn}{attempt}", "");
             // Its end is on disk when it is told.
             var ended = $"attempt {id}/0.1/w0#{attempt} on ";
             var leader = "";
@@ -39,6 +43,7 @@ public sealed class ManagerFailoverTests : IDisposable
             await cluster.RestartAsync(leader);
         }
 
+        File.WriteAllText($"{turn}{1 + Budget}", "");
         var end = await CliProcess.RunAsync("watch", id, "--gate", cluster.Url);
         Assert.Equal(3, end.Code);
         Assert.Equal(1 + Budget, File.ReadAllLines(attempts).Length);
