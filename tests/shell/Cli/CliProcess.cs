@@ -127,8 +127,11 @@ internal sealed class CliProcess : IAsyncDisposable
 
 internal sealed record CliResult(int Code, string Out, string Error)
 {
-    /// <summary>Standard error without the notices that a gate is slow, which a busy machine can cause.
-    /// </summary>
-    public string Complaints =>
-        Regex.Replace(Error, @"(?m)^hyperscale: (still waiting for a gate .*|\S+ answers now\r?)$\n?", "");
+    /// <summary>Standard error without the notices that a gate took 10 s or more, which a busy machine can
+    /// cause. An earlier notice stays, and so does an all-clear that follows none.</summary>
+    public string Complaints => Regex.Replace(
+        Error,
+        @"(?m)^(hyperscale: still waiting for a gate after \d\d+ s: .*\n)+"
+        + @"(hyperscale: \S+ answers now\r?\n)?",
+        "");
 }
