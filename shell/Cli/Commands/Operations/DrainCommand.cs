@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Client;
@@ -14,6 +15,9 @@ internal static class DrainCommand
 
     /// <summary>How long the node may take to say that it drains.</summary>
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(15);
+
+    /// <summary>How long the gates may take to learn of a worker that has just started.</summary>
+    private static readonly TimeSpan ListedWithin = TimeSpan.FromSeconds(3);
 
     public static Command Create(CliContext context)
     {
@@ -86,9 +90,16 @@ internal static class DrainCommand
         GateClient client, NodeId node, bool isDraining, CliContext context, CancellationToken cancellation)
     {
         var began = context.Time.GetTimestamp();
-        while (Find(await client.DrainAsync(node, isDraining, cancellation), node) is not null != isDraining)
+        while (true)
         {
-            if (context.Time.GetElapsedTime(began) > AnswerMax)
+            var cluster = await client.DrainAsync(node, isDraining, cancellation);
+            if (Find(cluster, node) is not null == isDraining) return;
+            var waited = context.Time.GetElapsedTime(began);
+            if (waited > ListedWithin && IsUnknown(cluster, node))
+                throw new CliException(
+                    ExitCode.Unreachable,
+                    $"the cluster has no node {node}; 'hyperscale status --cluster --all' lists the ids");
+            if (waited > AnswerMax)
                 throw new CliException(
                     ExitCode.Unreachable,
                     $"{node} does not answer; check its id, and that the node runs. A node that was asked to "
@@ -96,6 +107,14 @@ internal static class DrainCommand
             await Task.Delay(Pause, context.Time, cancellation);
         }
     }
+
+    /// <summary>False also if the gate's list may lack a worker: a datacenter has no leader that lists its
+    /// workers, or has more than a list holds.</summary>
+    internal static bool IsUnknown(ClusterJson cluster, NodeId node) =>
+        cluster.Nodes is { Count: < ManagerReport.WorkersMax } nodes
+        && nodes.All(one => one.Id != node.Name)
+        && cluster.Datacenters.All(datacenter => nodes.Any(one => one.Datacenter == datacenter.Name
+            && one is { Leads: true, IsProblem: false, Version: not NodeJson.Older }));
 
     private static DrainingJson? Find(ClusterJson cluster, NodeId node) =>
         cluster.Draining.FirstOrDefault(draining => draining.Node == node.Name);

@@ -1,5 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Shell.Cli.Commands.Operations;
 using Hyperscale.Det.Shell.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.Operations;
@@ -51,6 +53,26 @@ public sealed class DrainTests
         var ended = await RunAsync(cluster, "watch", job);
         Assert.Contains("completed", ended, StringComparison.Ordinal);
         Assert.Single(await File.ReadAllLinesAsync(starts, Cancellation));
+    }
+
+    [Theory]
+    [InlineData("dc-a/worker-9", true, "1.0", true)]
+    [InlineData("dc-a/worker-1", true, "1.0", false)]
+    [InlineData("dc-a/worker-9", false, "1.0", false)]
+    [InlineData("dc-a/worker-9", true, NodeJson.Older, false)]
+    public void An_id_is_unknown_only_if_every_datacenter_lists_its_workers(
+        string id, bool leads, string version, bool isUnknown)
+    {
+        var cluster = new ClusterJson("test", "gate-1", ["gate-1"], [new("dc-a", [], null, null)], [], [])
+        {
+            Nodes =
+            [
+                new("manager-1", "manager", "up") { Datacenter = "dc-a", Leads = leads, Version = version },
+                new("dc-a/worker-1", "worker", "up") { Datacenter = "dc-a" },
+            ],
+        };
+
+        Assert.Equal(isUnknown, DrainCommand.IsUnknown(cluster, NodeId.Of(id)));
     }
 
     private static async Task<string> SubmitAsync(
