@@ -49,8 +49,10 @@ public static class CliProgram
         // By default "@x" means "read arguments from file x". Here it is plain text: keys may begin with @.
         var parsed = CreateRoot(context, verbose).Parse(
             arguments, new ParserConfiguration { ResponseFileTokenReplacer = null });
-        if ((PlatformSetting.Fault ?? (OperatingSystem.IsLinux() ? null : LinuxCommands.RefusalOf(parsed)))
-            is { } refusal)
+        var lack = OperatingSystem.IsLinux()
+            ? CryptoCommands.RefusalOf(parsed)
+            : LinuxCommands.RefusalOf(parsed);
+        if ((PlatformSetting.Fault ?? lack) is { } refusal)
         {
             context.WriteError(refusal);
             return (int)ExitCode.Usage;

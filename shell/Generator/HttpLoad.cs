@@ -50,7 +50,7 @@ internal sealed class HttpLoad : IDisposable
         _budget = order.Iterations is { } iterations && !_isOnce ? new RunBudget(iterations) : null;
         _origins = new Origins(
             tls, () => Array.ForEach(_loops ?? [], loop => loop.Queue.Wake()), standIn?.LookUp,
-            AllowedFor(order), proxy);
+            AllowedFor(order), proxy, firstTurn: order.Place.NumberOf(order.Place.Part));
         var wanted = (order.RateMillis is { } rate
             ? rate / RateMillisOfOneLoop
             : order.Vus!.Value / UsersOfOneLoop) / order.Place.Parts;
@@ -160,8 +160,9 @@ internal sealed class HttpLoad : IDisposable
             {
                 IsCounted = order.Iterations is not null,
             };
-            var tls = standIn?.Tls
-                ?? (scenario.Tls is null ? TlsSettings.Default : new TlsSettings(scenario.Tls, files.PathOf));
+            var tls = standIn?.Tls ?? (scenario.Tls is null
+                ? TlsSettings.Default
+                : new TlsSettings(scenario.Tls, files.PathOf).Load());
             fault = null;
             return new HttpLoad(order, ramp, onEach, tls, proxy, scenario.Steps, (index, loops) =>
             {

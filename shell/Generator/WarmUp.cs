@@ -87,9 +87,8 @@ internal static class WarmUp
         List<Pass> passes = [new(order, standIn)];
         if (!job.IsOnce) passes.Add(new(Timed(job), standIn));
         if (!isTls || steps?.Tls is not null) return passes;
-        TlsSettings.Default.Load();
         // It refuses our certificate, after the first search among the system's roots.
-        passes.Add(new(order with { Iterations = 1 }, standIn with { Tls = TlsSettings.Default }));
+        passes.Add(new(order with { Iterations = 1 }, standIn with { Tls = TlsSettings.Default.Load() }));
         return passes;
     }
 

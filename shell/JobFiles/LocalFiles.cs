@@ -5,6 +5,7 @@ using Hyperscale.Det.Files;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Shell.Platform;
 
 namespace Hyperscale.Det.Shell.JobFiles;
 
@@ -24,6 +25,12 @@ internal sealed class LocalFiles(string folder)
     /// <summary>Looks at the files; reports those that are missing or too large.</summary>
     public void Read(IReadOnlyList<JobFileUse> uses, List<JobFault> faults)
     {
+        if (uses.Count > 0 && CryptoLibrary.Fault is { } lack)
+        {
+            faults.Add(new JobFault("$", $"uses files, but {lack}"));
+            return;
+        }
+
         var found = new List<LocalFile>();
         foreach (var use in uses)
         {

@@ -121,6 +121,7 @@ internal sealed class LocalJob
         var described = spec?.Files ?? [];
         _local.Read([.. uses.Where(use => described.All(file => file.Name != use.Name))], faults);
         if (faults.Count == 0 && spec is not null) DataFileCheck.Read(spec, _local.Found, faults, notes);
+        if (faults.Count == 0 && spec is not null) TlsFileCheck.Read(spec, _local.Found, faults, notes);
         if (faults.Count > 0 || spec is null) return null;
         notes.AddRange(_local.NotesFor([.. spec.Workflows.SelectMany(one => one.Exec?.Command ?? [])]));
         if (_local.Found.Count > 0) Bytes = _local.DescribeIn(Bytes, described);

@@ -106,12 +106,21 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         else Body("  < ", seen.Body, seen.BodyBytes);
     }
 
+    private static string? AdviceFor(string error) => error switch
+    {
+        TlsErrors.UnknownAuthority => "for a certificate of your own, set tls.ca or tls.unchecked in the job",
+        TlsErrors.WrongName => "use a name of the certificate in the URL, or in the header Host",
+        TlsErrors.NoTls => "use http:// in place of https://, or another port",
+        _ when error.StartsWith(TlsErrors.Alert, StringComparison.Ordinal) =>
+            "if the server wants a client certificate, check tls.certificate and tls.key in the job",
+        _ => null,
+    };
+
     private void ShowError(SeenRequest seen)
     {
         _hasFailed = true;
         Line($"  failed: {seen.Error}");
-        if (seen.Error == RequestErrors.TlsFailed)
-            Line("  curl says why. For a certificate of your own, set tls.ca or tls.unchecked in the job");
+        if (AdviceFor(seen.Error!) is { } advice) Line($"  {advice}");
         if (seen.Method == "") return;
         var timeout = _steps.Count == 0 ? workflow.Http!.Timeout : _steps[seen.Step].Request.Timeout;
         var curl = CurlLine.Of(seen, workflow.Scenario, folder, timeout);

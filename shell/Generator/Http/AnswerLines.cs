@@ -4,7 +4,7 @@ namespace Hyperscale.Det.Shell.Generator.Http;
 internal sealed class AnswerLines
 {
     /// <summary>Longest head, longest trailers and longest line of a chunk.</summary>
-    public const int BytesMax = 64 * 1024;
+    public const int BytesMax = 300 * 1024;
 
     private byte[] _held = [];
     private int _heldLength;

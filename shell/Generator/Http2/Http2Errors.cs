@@ -5,6 +5,7 @@ internal static class Http2Errors
 {
     public const int None = 0;
     public const int Protocol = 1;
+    public const int Internal = 2;
     public const int FlowControl = 3;
     public const int FrameSize = 6;
     public const int RefusedStream = 7;

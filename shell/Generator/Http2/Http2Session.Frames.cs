@@ -20,7 +20,9 @@ internal sealed partial class Http2Session
     private int _consumed;
     private int _repliesUnsent;
     private string? _goAwayError;
-    private bool _isServerLeaving;
+
+    // The last stream that a server takes which is leaving; null if it is not.
+    private int? _lastTaken;
 
     // Streams up to this one were opened before the server lowered its limit below their number.
     private int _lastOverLimit;
@@ -34,12 +36,10 @@ internal sealed partial class Http2Session
 
     /// <summary>Whether the server has said that it did not process an ended stream, and that another
     /// connection would. A refusal without such a reason tells of overload, which must show.</summary>
-    public bool WasTurnedAway(Http2Stream stream) => stream.Status == 0 && stream.Error switch
-    {
-        Http2Errors.TooLate => true,
-        Http2Errors.Refused => _isServerLeaving || stream.Id <= _lastOverLimit,
-        _ => false,
-    };
+    public bool WasTurnedAway(Http2Stream stream) =>
+        stream.Status == 0 && (stream.Error == Http2Errors.Refused
+            ? _lastTaken is not null || stream.Id <= _lastOverLimit
+            : stream.Id > _lastTaken);
 
     /// <summary>Takes bytes, which come in any pieces.</summary>
     public void Receive(ReadOnlySpan<byte> bytes, long now)
@@ -235,7 +235,8 @@ internal sealed partial class Http2Session
         IsRetired = true;
         if (code != Http2Errors.None) _goAwayError = Http2Errors.OfGoAway(code);
         else if (last > 0 && last < _nextId - 2) RequestsTaken = (last + 1) / 2;
-        _isServerLeaving |= code == Http2Errors.None;
+        // Apache says INTERNAL_ERROR when it reloads.
+        if (code is Http2Errors.None or Http2Errors.Internal) _lastTaken = last;
         NeedsHttp1 |= code == Http2Errors.Http1Required;
         foreach (var stream in _open.Values)
         {

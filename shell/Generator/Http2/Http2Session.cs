@@ -134,11 +134,12 @@ internal sealed partial class Http2Session
 
     /// <summary>The connection has ended.</summary>
     /// <param name="error">Names how, for answers that had begun.</param>
-    public void OnClosed(string error)
+    /// <param name="unanswered">Names it for the others.</param>
+    public void OnClosed(string error, string unanswered = RequestErrors.NoAnswer)
     {
         (IsRetired, IsBroken) = (true, true);
         foreach (var stream in _open.Values)
-            End(stream, _goAwayError ?? (stream.Status == 0 ? RequestErrors.NoAnswer : error));
+            End(stream, _goAwayError ?? (stream.Status == 0 ? unanswered : error));
     }
 
     private bool TryWriteData(Http2Stream stream)

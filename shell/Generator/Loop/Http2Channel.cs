@@ -44,7 +44,7 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
         Add(first, isNew: false);
         var offer = group.Options.MayFallBack ? HttpOffer.Both : HttpOffer.Http2;
         _link ??= new Link(loop, group.Origin, group.Addresses, this, offer);
-        _link.Open(first.Stream.Request.ConnectNanoseconds);
+        _link.Open(first.Stream.Request.ConnectNanoseconds, isBrief: first.Stream.Request.ClosesConnection);
     }
 
     /// <param name="isNew">Whether the request has not waited for anything yet.</param>
@@ -141,7 +141,8 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
         _link!.Continue();
         var mayRead = _link.Tls is not null || events != DescriptorEvents.Writable;
         var ended = mayRead ? Read(session, ref now) : null;
-        if (ended is not null) session.OnClosed(ended);
+        var unanswered = ended is null ? RequestErrors.NoHttp2 : _link.Tls?.Fault ?? RequestErrors.NoAnswer;
+        if (ended is not null) session.OnClosed(ended, unanswered);
         Learn(session);
         while (session.TryTakeEnded(out var stream))
         {
@@ -152,10 +153,7 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
         if (session.IsBroken) Close(session);
         // Nothing was agreed with this server, and the next connection would fare no better.
         if (session is { IsBroken: true, StreamsMax: null })
-        {
-            var error = ended is null ? RequestErrors.NoHttp2 : RequestErrors.NoAnswer;
-            foreach (var request in TakeQueue()) request.Fail(error, now);
-        }
+            foreach (var request in TakeQueue()) request.Fail(unanswered, now);
 
         // A user can send its next request from here, or leave the group.
         _isReading = true;
@@ -188,7 +186,7 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
                 break;
             }
 
-            if (received <= 0) return received == 0 ? RequestErrors.Closed : RequestErrors.Of(received);
+            if (received <= 0) return _link.NameOfEnd(received);
             _heardAt = now = _link.ArrivedAt(Math.Max(_heardAt, _link.Times.Ready) - 1);
             session.Receive(loop.Buffer.AsSpan(0, received), now);
         }

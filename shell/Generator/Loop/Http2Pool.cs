@@ -40,7 +40,7 @@ internal sealed class Http2Pool(LoadLoop loop)
 
     public void Defer(Http2Channel channel) => _due.Enqueue(channel);
 
-    /// <summary>Calls <see cref="Http2Channel.ResetLeft"/> when the streams left so far are overdue.</summary>
+    /// <summary>Calls <see cref="Http2Channel.ResetLeft"/> when its left streams are overdue.</summary>
     public void Remind(Http2Channel channel) =>
         _reminded.Enqueue((channel, MonotonicClock.Nanoseconds + Http2Session.LeftNanosecondsMax));
 

@@ -66,6 +66,10 @@ internal sealed partial class Link
         return received;
     }
 
+    /// <param name="received">What <see cref="Receive"/> has returned in place of a count.</param>
+    public string NameOfEnd(int received) =>
+        Tls?.Fault ?? (received == 0 ? RequestErrors.Closed : RequestErrors.Of(received));
+
     /// <inheritdoc cref="SocketStream.HadNothingFrom"/>
     /// <param name="written">An earlier value of <see cref="Written"/>.</param>
     public bool ServerHadNothingFrom(long written) => _wire!.HadNothingFrom(written);

@@ -40,10 +40,11 @@ internal sealed partial class Link : IDisposable
     private AddressList? _addresses;
     private long _connectNanoseconds;
     private TlsTicket? _ticket;
+    private bool _asksForHost;
+    private bool _isBrief;
 
-    // Where the next connection is tried, which of these is next, and what tells best why none was made.
-    private IReadOnlyList<IPEndPoint> _endpoints = [];
-    private int _next;
+    // Where this connection was tried, and what tells best why it was not made.
+    private readonly List<IPEndPoint> _tried = [];
     private int _error;
     private int _errorWeight;
 
@@ -82,9 +83,11 @@ internal sealed partial class Link : IDisposable
     /// <param name="connectNanoseconds">For one of several addresses to answer.</param>
     /// <param name="isForwardable">Whether a proxy can read what is sent and pass it on, unless there is
     /// TLS.</param>
-    public void Open(long connectNanoseconds, bool isForwardable = false)
+    /// <param name="isBrief">Whether it will probably carry one request only.</param>
+    public void Open(long connectNanoseconds, bool isForwardable = false, bool isBrief = false)
     {
         Close();
+        _isBrief = isBrief;
         _needsTunnel = _route is not null && (_origin.IsTls || !isForwardable);
         (_stage, _connectNanoseconds) = (Stage.LookingUp, connectNanoseconds);
         Times = new LinkTimes(_origin.IsTls);
@@ -111,8 +114,8 @@ internal sealed partial class Link : IDisposable
         }
 
         Times = Times with { Resolved = MonotonicClock.Nanoseconds };
-        _endpoints = _known.InOrder(addresses, Number, Times.Resolved);
-        (_next, _error, _errorWeight) = (0, 0, 0);
+        _tried.Clear();
+        (_error, _errorWeight) = (0, 0);
         Connect();
     }
 
@@ -120,8 +123,8 @@ internal sealed partial class Link : IDisposable
     public void MoveOn(long now)
     {
         Deadlines.Remove(Connecting);
-        _known.Avoid(_endpoint!, now);
-        if (_next == _endpoints.Count) return;
+        _known.Shares.Avoid(_endpoint!, now);
+        if (_tried.Count == _addresses!.Endpoints.Count) return;
         Note(SocketResults.TimedOut);
         Connect();
     }
@@ -145,7 +148,8 @@ internal sealed partial class Link : IDisposable
         (Tls, _wire, _arrivals, _arrived) = (null, null, default, 0);
         Deadlines.Remove(Connecting);
         if (_socket >= 0) Os.Sockets.Close(_socket);
-        (_socket, _key, _stage) = (-1, -1, Stage.Closed);
+        if (_endpoint is not null) _known.Shares.Leave(_endpoint);
+        (_socket, _key, _endpoint, _stage) = (-1, -1, null, Stage.Closed);
     }
 
     /// <summary>Closes it for good, so that another link can have its number.</summary>
@@ -172,10 +176,13 @@ internal sealed partial class Link : IDisposable
     // Tries one address after another.
     private void Connect()
     {
-        while (_next < _endpoints.Count)
+        while (true)
         {
             Close();
-            (_endpoint, _stage) = (_endpoints[_next++], Stage.Connecting);
+            _endpoint = _known.Shares.Take(_addresses!, _tried, _isBrief, MonotonicClock.Nanoseconds);
+            if (_endpoint is null) break;
+            _tried.Add(_endpoint);
+            _stage = Stage.Connecting;
             _socket = Os.Sockets.Open(_endpoint.AddressFamily);
             var error = _socket < 0 ? _socket : Os.Sockets.Connect(_socket, _endpoint.Serialize());
             if (error is 0 or SocketResults.InProgress)
@@ -195,6 +202,7 @@ internal sealed partial class Link : IDisposable
 
     private void Note(int error)
     {
+        _known.Shares.Tell(_endpoint!, isConnected: false);
         var weight = RequestErrors.WeightOf(error, _endpoint!.AddressFamily);
         if (weight > _errorWeight) (_error, _errorWeight) = (error, weight);
     }
@@ -211,7 +219,7 @@ internal sealed partial class Link : IDisposable
         }
 
         Deadlines.Remove(Connecting);
-        _known.Trust(_endpoint!);
+        _known.Shares.Tell(_endpoint!, isConnected: true);
         _wire = new SocketStream(_socket);
         Watch(wantsToWrite: false);
         if (_needsTunnel) AskForTunnel();
@@ -229,7 +237,9 @@ internal sealed partial class Link : IDisposable
         }
 
         _stage = Stage.Securing;
-        Tls = _loop.Tls.Begin(_wire!, _origin.ServerName, Offer, _ticket ??= new TlsTicket());
+        var (host, server) = (_origin.Host, _origin.ServerName);
+        var names = _asksForHost ? ServerNames.Of(host, server) : ServerNames.Of(server, host);
+        Tls = _loop.Tls.Begin(_wire!, names, Offer, _ticket ??= new TlsTicket());
         NoteArrival();
         Secure();
     }
@@ -237,8 +247,20 @@ internal sealed partial class Link : IDisposable
     private void Secure()
     {
         if (Tls!.IsSecured == true) BeReady(MonotonicClock.Nanoseconds);
-        else if (Tls.IsSecured == false) Fail(Tls.Failure);
-        else WatchUnsent();
+        else if (Tls.IsSecured is null) WatchUnsent();
+        else if (!TryOtherName(Tls.Failure)) Fail(Tls.Failure);
+    }
+
+    // A server may know only the name in the URL, which curl asks for, and not that in the Host header.
+    private bool TryOtherName(string error)
+    {
+        if (_origin.ServerName == _origin.Host || !TlsErrors.MayBeAboutName(error)) return false;
+        _asksForHost = !_asksForHost;
+        if (!_asksForHost) return false;
+        (Times, _delay) = (Times with { Connected = 0 }, 0);
+        _tried.Clear();
+        Connect();
+        return true;
     }
 
     private void BeReady(long now)

@@ -114,7 +114,7 @@ internal sealed partial class SocketConnection
 
             if (received <= 0 && TryEndClosing()) return;
             if (received > 0) TakeMessages(_loop.Buffer.AsMemory(0, received), _link.ArrivedAt(_from));
-            else EndMessages(received == 0 ? RequestErrors.Closed : RequestErrors.Of(received), now);
+            else EndMessages(_link.NameOfEnd(received), MonotonicClock.Nanoseconds);
         }
 
         if (_channel is not null) WatchUnsent();

@@ -43,7 +43,8 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     private long _answeredAt;
     private long _idleMax = long.MaxValue;
 
-    // How many bytes the link had written before the request.
+    // How many requests the last connection has carried, and how many bytes before the last one.
+    private long _asked;
     private long _askedAt;
 
     // What of the request the socket has taken, and since when its latency counts.
@@ -157,7 +158,9 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     {
         Close();
         (_stage, _isLinkNew) = (Stage.Linking, true);
-        _link.Open(_request.ConnectNanoseconds, isForwardable: !_request.IsHandshake);
+        var isBrief = _request.ClosesConnection || (_asked == 1 && !_request.IsHandshake);
+        _asked = 0;
+        _link.Open(_request.ConnectNanoseconds, isForwardable: !_request.IsHandshake, isBrief);
     }
 
     // Not when the server has closed it or soon will, has sent something that nobody asked for, or has moved.
@@ -187,7 +190,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     private void Ask()
     {
-        (_stage, _askedAt) = (Stage.Asking, _link.Written);
+        (_stage, _asked, _askedAt) = (Stage.Asking, _asked + 1, _link.Written);
         _bytes = _link.Forwarding is { } route
             ? route.Forward(_request.Whole, _forwarded ??= new RequestBuffer())
             : _request.Whole;
@@ -260,6 +263,12 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     private void OnClosed(int error, long now)
     {
+        if (_link.Tls?.Fault is { } fault)
+        {
+            Fail(fault, now);
+            return;
+        }
+
         if ((!_answer.HasBegun || _answer.Status == RequestTimeout) && TryResend()) return;
         if (error == 0 && _answer.IsCompleteAtClose()) Complete(now, false);
         // Whether such a connection is closed or reset depends on what its server had read by then.

@@ -18,14 +18,14 @@ internal static class OwnTls
     /// <param name="isUnchecked">Whether it accepts any.</param>
     public static TlsSettings Trusting(bool isUnchecked)
     {
-        if (isUnchecked) return new TlsSettings(new TlsSpec(null, null, null, true), path => path);
+        if (isUnchecked) return new TlsSettings(new TlsSpec(null, null, null, true), path => path).Load();
         try
         {
             var file = Path.GetTempFileName();
             try
             {
                 File.WriteAllText(file, Certificate.Value.TargetCertificate.ExportCertificatePem());
-                return new TlsSettings(new TlsSpec(file, null, null, false), path => path);
+                return new TlsSettings(new TlsSpec(file, null, null, false), path => path).Load();
             }
             finally
             {

@@ -7,20 +7,18 @@ namespace Hyperscale.Det.Shell.Generator.Sockets;
 /// of the other family are for when none of these can be reached.</remarks>
 internal sealed class AddressList
 {
-    private readonly IReadOnlyList<IPEndPoint> _endpoints;
     private readonly HashSet<IPEndPoint> _valid;
-    private readonly int _preferred;
 
     /// <param name="earlier">Addresses of earlier look-ups: existing connections to them are kept.</param>
     public AddressList(IReadOnlyList<IPAddress> addresses, IEnumerable<IPAddress> earlier, int port)
     {
-        _preferred = addresses.Count(address => address.AddressFamily == addresses[0].AddressFamily);
-        _endpoints =
+        Preferred = addresses.Count(address => address.AddressFamily == addresses[0].AddressFamily);
+        Endpoints =
         [
             .. addresses.OrderBy(address => address.AddressFamily != addresses[0].AddressFamily)
                 .Select(address => new IPEndPoint(address, port)),
         ];
-        _valid = [.. _endpoints, .. earlier.Select(address => new IPEndPoint(address, port))];
+        _valid = [.. Endpoints, .. earlier.Select(address => new IPEndPoint(address, port))];
     }
 
     /// <summary>Whether it is empty because load may not go to the target.</summary>
@@ -29,23 +27,18 @@ internal sealed class AddressList
     /// <summary>Whether the name also has addresses that load may not go to.</summary>
     public bool IsPartlyForbidden { get; init; }
 
-    public bool IsEmpty => _endpoints.Count == 0;
+    public IReadOnlyList<IPEndPoint> Endpoints { get; }
+
+    /// <summary>So many of the first <see cref="Endpoints"/> are of the family that the system prefers.
+    /// </summary>
+    public int Preferred { get; }
+
+    public bool IsEmpty => Endpoints.Count == 0;
 
     /// <summary>Whether a connection to it is still one to the target.</summary>
     public bool Has(IPEndPoint endpoint) => _valid.Contains(endpoint);
 
-    /// <summary>The order in which a connection tries them.</summary>
-    /// <param name="turn">Connections with neighbouring numbers begin at neighbouring addresses.</param>
-    public IReadOnlyList<IPEndPoint> InOrder(int turn)
-    {
-        if (_endpoints.Count == 1) return _endpoints;
-        var ordered = new IPEndPoint[_endpoints.Count];
-        for (var i = 0; i < ordered.Length; i++)
-            ordered[i] = _endpoints[i < _preferred ? (turn + i) % _preferred : i];
-        return ordered;
-    }
-
     public bool IsSameAs(AddressList? other) =>
-        other is not null && _endpoints.ToHashSet().SetEquals(other._endpoints)
+        other is not null && Endpoints.ToHashSet().SetEquals(other.Endpoints)
             && _valid.SetEquals(other._valid) && IsPartlyForbidden == other.IsPartlyForbidden;
 }

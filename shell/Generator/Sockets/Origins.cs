@@ -9,12 +9,14 @@ namespace Hyperscale.Det.Shell.Generator.Sockets;
 /// <param name="lookUp">Makes what looks a host up; null asks the system.</param>
 /// <param name="allowed">Where load may go; null for everywhere.</param>
 /// <param name="proxy">All connections go to it; null for none.</param>
+/// <param name="firstTurn">Says which address of a name gets the first connection.</param>
 internal sealed class Origins(
     TlsSettings tls,
     Action onChange,
     Func<Origin, TargetAddresses>? lookUp = null,
     AllowedTargets? allowed = null,
-    HttpProxy? proxy = null) : IDisposable
+    HttpProxy? proxy = null,
+    long firstTurn = 0) : IDisposable
 {
     // A target that redirects to ever new hosts must not fill the memory.
     private const int CountMax = 1000;
@@ -54,7 +56,7 @@ internal sealed class Origins(
         if (_addresses.TryGetValue(key, out var known)) return known;
         if (_addresses.Count >= CountMax) return null;
         var added = lookUp?.Invoke(origin)
-            ?? new TargetAddresses(origin.Host, origin.Port, allowed: allowed);
+            ?? new TargetAddresses(origin.Host, origin.Port, allowed: allowed) { Shares = new(firstTurn) };
         if (!_addresses.TryAdd(key, added)) return _addresses[key];
         added.Start(() =>
         {

@@ -22,7 +22,6 @@ internal static class RequestErrors
     public const string MessageTooLong = "message too long";
     public const string InvalidMessage = "invalid message";
     public const string NameNotResolved = "name not resolved";
-    public const string TlsFailed = "tls failed";
     public const string NoHttp2 = "no HTTP/2";
     public const string Invalid = "invalid response";
     public const string TooLarge = "response too large";

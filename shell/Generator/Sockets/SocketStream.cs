@@ -30,6 +30,9 @@ internal sealed class SocketStream(int socket) : LoopStream
     /// <summary>How many bytes the socket has taken.</summary>
     public long Written { get; private set; }
 
+    /// <summary>The first byte that came since this was null.</summary>
+    public byte? FirstByte { get; set; }
+
     /// <summary>Goes on with what had to wait; the socket is ready for some of it.</summary>
     public void Continue()
     {
@@ -63,6 +66,7 @@ internal sealed class SocketStream(int socket) : LoopStream
     {
         var received = Os.Sockets.Receive(socket, buffer);
         _isDrained = received > 0 && received < buffer.Length;
+        if (received > 0) FirstByte ??= buffer[0];
         if (received is > 0 or SocketResults.WouldWait) return received;
         if (Error == 0) Error = received == 0 && _sendError == SocketResults.Reset ? _sendError : received;
         return Error;

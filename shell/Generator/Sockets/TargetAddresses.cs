@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Hyperscale.Det.Targets;
@@ -13,7 +12,6 @@ namespace Hyperscale.Det.Shell.Generator.Sockets;
 internal sealed class TargetAddresses : IDisposable
 {
     private const int MissesMax = 5;
-    private const long AvoidNanoseconds = 30_000_000_000;
 
     private static readonly TimeSpan IntervalAfterFailure = TimeSpan.FromMilliseconds(200);
 
@@ -26,9 +24,6 @@ internal sealed class TargetAddresses : IDisposable
 
     // How many look-ups in a row did not have an address.
     private readonly Dictionary<IPAddress, int> _misses = [];
-
-    // Those that do not answer, and until when they are tried last.
-    private readonly ConcurrentDictionary<IPEndPoint, long> _avoided = new();
     private volatile AddressList? _current;
 
     /// <param name="lookUp">Null asks the system.</param>
@@ -56,28 +51,13 @@ internal sealed class TargetAddresses : IDisposable
     /// <summary>What the last look-up found; null before the first has ended.</summary>
     public AddressList? Current => _current;
 
+    public AddressShares Shares { get; init; } = new();
+
     /// <summary>Begins to look up, unless the host is an address.</summary>
     /// <param name="onChange">Is called after each look-up that found something else, or failed.</param>
     public void Start(Action onChange)
     {
         if (_current is null) _ = Task.Run(() => FollowAsync(onChange, _end.Token));
-    }
-
-    /// <summary>The order in which a new connection tries the addresses; those that do not answer come
-    /// last.</summary>
-    public IReadOnlyList<IPEndPoint> InOrder(AddressList addresses, int turn, long now)
-    {
-        var endpoints = addresses.InOrder(turn);
-        return _avoided.IsEmpty ? endpoints : [.. endpoints.OrderBy(endpoint => IsAvoided(endpoint, now))];
-    }
-
-    /// <summary>An address did not answer in time.</summary>
-    public void Avoid(IPEndPoint endpoint, long now) => _avoided[endpoint] = now + AvoidNanoseconds;
-
-    /// <summary>An address has answered.</summary>
-    public void Trust(IPEndPoint endpoint)
-    {
-        if (!_avoided.IsEmpty) _avoided.TryRemove(endpoint, out _);
     }
 
     public void Dispose()
@@ -114,7 +94,10 @@ internal sealed class TargetAddresses : IDisposable
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException or ArgumentException)
         {
-            return new AddressList([], [], _port);
+            // Not every system knows that these names are loopback too.
+            return $".{_host.TrimEnd('.')}".EndsWith(".localhost", StringComparison.Ordinal)
+                ? ListOf([IPAddress.Loopback, IPAddress.IPv6Loopback])
+                : new AddressList([], [], _port);
         }
     }
 
@@ -138,9 +121,4 @@ internal sealed class TargetAddresses : IDisposable
         foreach (var address in found) _misses[address] = 0;
         return [.. _misses.Keys];
     }
-
-    // One connection looks whether it answers again, and the others wait for what that one finds.
-    private bool IsAvoided(IPEndPoint endpoint, long now) =>
-        _avoided.TryGetValue(endpoint, out var until)
-        && (until > now || !_avoided.TryUpdate(endpoint, now + AvoidNanoseconds, until));
 }

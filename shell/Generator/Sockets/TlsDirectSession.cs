@@ -14,13 +14,16 @@ internal sealed class TlsDirectSession : TlsSession, ITlsOwner
     [ThreadStatic]
     private static byte[]? _ciphertext;
 
-    private readonly string _serverName;
+    private readonly ServerNames _names;
     private readonly TlsTrust? _trust;
     private readonly TlsTicket _ticket;
     private readonly ITlsClient _client;
 
     private bool? _isSecured;
     private bool _isClosed;
+
+    // What is wrong with the server's certificate.
+    private string? _refusal;
 
     // Null until a chain has passed.
     private DateTimeOffset? _trustedUntil;
@@ -37,14 +40,13 @@ internal sealed class TlsDirectSession : TlsSession, ITlsOwner
     /// <param name="trust">Null accepts any certificate.</param>
     /// <param name="ticket">Is used now, and filled again when this session is disposed.</param>
     public TlsDirectSession(
-        SocketStream wire, ITlsContext context, TlsTrust? trust, string serverName, HttpOffer offer,
+        SocketStream wire, ITlsContext context, TlsTrust? trust, ServerNames names, HttpOffer offer,
         TlsTicket ticket)
         : base(wire, offer)
     {
-        (_trust, _ticket) = (trust, ticket);
-        _serverName = TlsTrust.PlainName(serverName);
+        (_trust, _ticket, _names) = (trust, ticket, names);
         // RFC 6066, 3: SNI has no addresses.
-        var sni = _serverName == "" || System.Net.IPAddress.IsValid(_serverName) ? null : _serverName;
+        var sni = names.Asked == "" || System.Net.IPAddress.IsValid(names.Asked) ? null : names.Asked;
         using var session = ticket.Take();
         var mayResume = trust is null || trust.Now < ticket.TrustedUntil;
         _client = context.NewClient(this, sni, ProtocolsOf(offer), mayResume ? session : null);
@@ -59,7 +61,8 @@ internal sealed class TlsDirectSession : TlsSession, ITlsOwner
 
     public override bool MayHaveUnread => _early.Length > 0 || HasEnded;
 
-    protected override bool IsOfferRefused => _client.State == TlsState.OfferRefused;
+    public override string? Fault =>
+        _refusal ?? (_client.Fault is var (reason, text) ? TlsErrors.Of(reason, text) : null);
 
     private static byte[] Ciphertext =>
         _ciphertext ??= GC.AllocateUninitializedArray<byte>(CiphertextBytesMax);
@@ -110,9 +113,9 @@ internal sealed class TlsDirectSession : TlsSession, ITlsOwner
 
     bool ITlsOwner.Trusts(byte[][] chain)
     {
-        var until = _trust is null ? DateTimeOffset.MaxValue : _trust.Check(_serverName, chain);
-        _trustedUntil = until ?? DateTimeOffset.MinValue;
-        return until is not null;
+        var verdict = _trust?.Check(_names, chain) ?? new(DateTimeOffset.MaxValue, null);
+        (_trustedUntil, _refusal) = (verdict.Until, verdict.Fault);
+        return _refusal is null;
     }
 
     private static ReadOnlySpan<byte> ProtocolsOf(HttpOffer offer) => offer switch

@@ -3,6 +3,10 @@ namespace Hyperscale.Det.Shell.Generator.Sockets;
 /// <summary>TLS over a socket of an event loop. Nothing here waits: each call does what it can.</summary>
 internal abstract class TlsSession(SocketStream wire, HttpOffer offer) : IDisposable
 {
+    // RFC 8446, 5.1.
+    private const byte FirstRecordType = 20;
+    private const byte LastRecordType = 23;
+
     /// <summary>Whether it keeps plaintext until another handshake has ended.</summary>
     public virtual bool IsHolding => false;
 
@@ -10,9 +14,14 @@ internal abstract class TlsSession(SocketStream wire, HttpOffer offer) : IDispos
     public abstract bool? IsSecured { get; }
 
     /// <summary>The name of the error, if they could not agree.</summary>
-    public string Failure => wire.Error != 0 ? RequestErrors.Of(wire.Error)
-        : offer == HttpOffer.Http2 && IsOfferRefused ? RequestErrors.NoHttp2
-        : RequestErrors.TlsFailed;
+    public string Failure =>
+        wire.FirstByte is < FirstRecordType or > LastRecordType ? TlsErrors.NoTls
+        : offer == HttpOffer.Http2 && Fault == TlsErrors.OfferRefused ? RequestErrors.NoHttp2
+        : Fault ?? (wire.Error != 0 ? RequestErrors.Of(wire.Error) : TlsErrors.Closed);
+
+    /// <summary>Why TLS itself has ended the connection; else null. With TLS 1.3, a server refuses the
+    /// client's certificate only after the handshake.</summary>
+    public abstract string? Fault { get; }
 
     /// <summary>Whether they have agreed on HTTP/2.</summary>
     public abstract bool IsHttp2 { get; }
@@ -21,8 +30,6 @@ internal abstract class TlsSession(SocketStream wire, HttpOffer offer) : IDispos
     public abstract bool MayHaveUnread { get; }
 
     protected SocketStream Wire => wire;
-
-    protected abstract bool IsOfferRefused { get; }
 
     /// <summary>Goes on with what had to wait for the socket.</summary>
     public abstract void Continue();

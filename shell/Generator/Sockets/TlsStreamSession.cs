@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Sockets;
@@ -11,10 +12,17 @@ internal sealed class TlsStreamSession : TlsSession
     private readonly Task _handshake;
     private readonly byte[] _received = new byte[ITlsClient.RecordBytesMax];
     private ValueTask<int>? _read;
+    private string? _fault;
 
-    public TlsStreamSession(SocketStream wire, SslClientAuthenticationOptions options, HttpOffer offer)
+    /// <param name="trust">Null accepts any certificate.</param>
+    public TlsStreamSession(
+        SocketStream wire, SslClientAuthenticationOptions options, TlsTrust? trust, ServerNames names,
+        HttpOffer offer)
         : base(wire, offer)
     {
+        // What SslStream refuses gets the same check as with direct calls, which also names the reason.
+        options.RemoteCertificateValidationCallback = (_, own, chain, errors) =>
+            errors == SslPolicyErrors.None || (_fault = trust?.Check(names, Sent(own, chain)).Fault) is null;
         _tls = new SslStream(wire);
         _handshake = _tls.AuthenticateAsClientAsync(options);
     }
@@ -25,9 +33,7 @@ internal sealed class TlsStreamSession : TlsSession
 
     public override bool IsHttp2 => _tls.NegotiatedApplicationProtocol == SslApplicationProtocol.Http2;
 
-    // The server's alert (RFC 7301, 3.2) shows only in the text of OpenSSL's error.
-    protected override bool IsOfferRefused => _handshake.Exception?.ToString()
-        .Contains("no application protocol", StringComparison.Ordinal) == true;
+    public override string? Fault => _fault ?? (_handshake.Exception is { } e ? TlsErrors.Of(e) : null);
 
     public override void Continue() => Wire.Continue();
 
@@ -55,6 +61,7 @@ internal sealed class TlsStreamSession : TlsSession
         // The connection was cut in the middle of a record, or what came is no TLS.
         catch (Exception e) when (e is IOException or InvalidOperationException or AuthenticationException)
         {
+            if (e is not InvalidOperationException) _fault ??= TlsErrors.Of(e);
             return Wire.Error;
         }
     }
@@ -65,5 +72,12 @@ internal sealed class TlsStreamSession : TlsSession
         _tls.Dispose();
         // Nobody asks why a handshake failed that was given up.
         _ = _handshake.Exception;
+    }
+
+    private static byte[][] Sent(X509Certificate? own, X509Chain? chain)
+    {
+        if (own is null || chain is null) return [];
+        var others = chain.ChainPolicy.ExtraStore.Concat(chain.ChainElements.Select(one => one.Certificate));
+        return [own.GetRawCertData(), .. others.Select(other => other.RawData)];
     }
 }

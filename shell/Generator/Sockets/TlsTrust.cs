@@ -1,13 +1,14 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 
 namespace Hyperscale.Det.Shell.Generator.Sockets;
 
+/// <summary>Until when a chain is valid, or why it is not.</summary>
+internal readonly record struct TrustVerdict(DateTimeOffset Until, string? Fault);
+
 /// <summary>Checks the certificates of servers, once for each name and chain. All loops share it.</summary>
-/// <param name="authorities">Null trusts the system's.</param>
+/// <param name="authorities">Null trusts the system's. They need not be roots, as with curl.</param>
 internal sealed class TlsTrust(X509Certificate2Collection? authorities, TimeProvider clock)
 {
     // A target that shows ever new certificates must not fill the memory.
@@ -16,28 +17,13 @@ internal sealed class TlsTrust(X509Certificate2Collection? authorities, TimeProv
     private const string ServerUse = "1.3.6.1.5.5.7.3.1";
 
     // Until when each chain that has passed is valid, by the SHA-256 of its bytes.
-    private readonly ConcurrentDictionary<(string Name, string Chain), DateTimeOffset> _known = new();
+    private readonly ConcurrentDictionary<(ServerNames Names, string Chain), DateTimeOffset> _known = new();
     private int _checks;
 
     public DateTimeOffset Now => clock.GetUtcNow();
 
     /// <summary>How many chains were checked in full.</summary>
     public int Checks => Volatile.Read(ref _checks);
-
-    /// <summary>A name as SNI and certificates have it: in ASCII, and without a dot at its end.</summary>
-    public static string PlainName(string name)
-    {
-        name = name.TrimEnd('.');
-        try
-        {
-            return Ascii.IsValid(name) ? name : new IdnMapping().GetAscii(name);
-        }
-        // No certificate has such a name.
-        catch (ArgumentException)
-        {
-            return "";
-        }
-    }
 
     /// <summary>Reads the system's authorities if it needs them. That takes longer than many
     /// requests.</summary>
@@ -69,23 +55,27 @@ internal sealed class TlsTrust(X509Certificate2Collection? authorities, TimeProv
         return policy;
     }
 
-    /// <summary>Until when the chain is valid for the name; null if it is not.</summary>
-    /// <param name="name">A <see cref="PlainName"/>.</param>
     /// <param name="sent">In DER, the server's own certificate first.</param>
-    public DateTimeOffset? Check(string name, byte[][] sent)
+    public TrustVerdict Check(ServerNames names, byte[][] sent)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         foreach (var der in sent) hash.AppendData(der);
-        var key = (name, Convert.ToBase64String(hash.GetHashAndReset()));
-        if (_known.TryGetValue(key, out var known) && Now < known) return known;
-        if (CheckInFull(name, sent) is not { } until) return null;
+        var key = (names, Convert.ToBase64String(hash.GetHashAndReset()));
+        if (_known.TryGetValue(key, out var known) && Now < known) return new(known, null);
+        var verdict = CheckInFull(names, sent);
+        if (verdict.Fault is not null) return verdict;
         if (_known.Count >= KnownMax) _known.Clear();
-        return _known[key] = until;
+        _known[key] = verdict.Until;
+        return verdict;
     }
 
-    private DateTimeOffset? CheckInFull(string name, byte[][] sent)
+    private static bool HasName(X509Certificate2 certificate, string name) =>
+        Uri.CheckHostName(name) != UriHostNameType.Unknown && certificate.MatchesHostname(name);
+
+    private TrustVerdict CheckInFull(ServerNames names, byte[][] sent)
     {
         Interlocked.Increment(ref _checks);
+        if (sent.Length == 0) return new(default, TlsErrors.InvalidCertificate);
         var loaded = new List<X509Certificate2>();
         using var chain = new X509Chain { ChainPolicy = NewPolicy() };
         try
@@ -94,18 +84,47 @@ internal sealed class TlsTrust(X509Certificate2Collection? authorities, TimeProv
             var own = loaded[0];
             chain.ChainPolicy.ExtraStore.AddRange(loaded.Skip(1).ToArray());
             var isValid = chain.Build(own);
-            loaded.AddRange(chain.ChainElements.Select(element => element.Certificate));
-            if (!isValid || !own.MatchesHostname(name)) return null;
-            return chain.ChainElements.Min(element => element.Certificate.NotAfter.ToUniversalTime());
+            var path = chain.ChainElements.ToList();
+            loaded.AddRange(path.Select(element => element.Certificate));
+            var fault = isValid ? null : FaultOf(chain, path);
+            if (fault is null && !HasName(own, names.Asked) && !HasName(own, names.Other))
+                fault = TlsErrors.WrongName;
+            return fault is null
+                ? new(path.Min(element => element.Certificate.NotAfter.ToUniversalTime()), null)
+                : new(default, fault);
         }
-        // A certificate cannot be read, or the name is no host's.
-        catch (Exception e) when (e is CryptographicException or ArgumentException)
+        // A certificate cannot be read.
+        catch (CryptographicException)
         {
-            return null;
+            return new(default, TlsErrors.InvalidCertificate);
         }
         finally
         {
             foreach (var certificate in loaded) certificate.Dispose();
         }
+    }
+
+    // .NET wants a root. What lies beyond the first trusted certificate is cut off the path here.
+    private string? FaultOf(X509Chain chain, List<X509ChainElement> path)
+    {
+        const X509ChainStatusFlags Rootless =
+            X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
+        var trusted = path.FindIndex(element => authorities?.Any(
+            one => one.RawDataMemory.Span.SequenceEqual(element.Certificate.RawDataMemory.Span)) == true);
+        if (trusted >= 0) path.RemoveRange(trusted + 1, path.Count - trusted - 1);
+        var faults = (trusted < 0 ? chain.ChainStatus : path.SelectMany(one => one.ChainElementStatus))
+            .Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status);
+        if (trusted < 0 && (faults & Rootless) != 0) return TlsErrors.UnknownAuthority;
+        if (trusted >= 0 && (faults & ~Rootless) == 0) return null;
+        if (faults.HasFlag(X509ChainStatusFlags.NotTimeValid))
+        {
+            return path.Exists(one => one.Certificate.NotBefore.ToUniversalTime() > Now)
+                ? TlsErrors.NotYetValid
+                : TlsErrors.Expired;
+        }
+
+        return (faults & ~Rootless) == X509ChainStatusFlags.NotValidForUsage
+            ? TlsErrors.NotForServers
+            : TlsErrors.InvalidCertificate;
     }
 }

@@ -1,6 +1,5 @@
 using System.Text;
 using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Shell.Generator.Http;
 
 namespace Hyperscale.Det.Shell.Generator.Steps;
 

@@ -10,6 +10,8 @@ namespace Hyperscale.Det.Shell.Platform.Linux;
 [SupportedOSPlatform("linux")]
 internal sealed class OpenSsl : ITls
 {
+    private const uint ReasonMask = 0x7FFFFF;
+
     public bool TryLoad() => NativeLibrary.TryLoad(Ssl, out _) && NativeLibrary.TryLoad(Crypto, out _);
 
     public ITlsContext NewContext(IReadOnlyList<byte[]> chain, string? keyPath)
@@ -17,9 +19,18 @@ internal sealed class OpenSsl : ITls
         var context = new Context();
         if (keyPath is null || context.TryIdentify(chain, keyPath)) return context;
         context.Dispose();
+        throw new CryptographicException(TakeError()?.Text ?? "no reason given");
+    }
+
+    /// <summary>The last error of this thread; null without one. It clears them all, as .NET would take them
+    /// for its own.</summary>
+    public static (int Reason, string Text)? TakeError()
+    {
+        var error = LastError();
+        if (error == 0) return null;
         ClearErrors();
-        throw new CryptographicException(
-            "OpenSSL refuses the client's certificate or key; check that the key is long enough");
+        var reason = (int)(error & ReasonMask);
+        return (reason, Marshal.PtrToStringUTF8(ReasonOf(error)) ?? $"reason {reason}");
     }
 
     private sealed unsafe class Context : SafeHandle, ITlsContext
@@ -55,6 +66,8 @@ internal sealed class OpenSsl : ITls
             AllowLateIdentity(handle, 1);
             return UseCertificate(handle, chain[0].Length, chain[0]) == 1
                 && UseKeyFile(handle, keyPath, Pem) == 1
+                // A key of another algorithm is taken for that of a further certificate.
+                && CheckKey(handle) == 1
                 && chain.Skip(1).All(TryAddIssuer);
         }
 

@@ -39,6 +39,9 @@ internal static unsafe partial class OpenSslCalls
         Ssl, EntryPoint = "SSL_CTX_use_PrivateKey_file", StringMarshalling = StringMarshalling.Utf8)]
     public static partial int UseKeyFile(nint context, string path, int format);
 
+    [LibraryImport(Ssl, EntryPoint = "SSL_CTX_check_private_key")]
+    public static partial int CheckKey(nint context);
+
     [LibraryImport(Ssl, EntryPoint = "SSL_new")]
     public static partial nint NewSsl(SafeHandle context);
 
@@ -143,6 +146,9 @@ internal static unsafe partial class OpenSslCalls
 
     [LibraryImport(Crypto, EntryPoint = "ERR_peek_last_error")]
     public static partial nuint LastError();
+
+    [LibraryImport(Crypto, EntryPoint = "ERR_reason_error_string")]
+    public static partial nint ReasonOf(nuint error);
 
     [LibraryImport(Crypto, EntryPoint = "ERR_clear_error")]
     public static partial void ClearErrors();

@@ -15,8 +15,6 @@ internal sealed unsafe class OpenSslClient : ITlsClient
 {
     private const int ServerNameControl = 55;
     private const int BothShutDown = 3;
-    private const uint ReasonMask = 0x7FFFFF;
-    private const uint NoProtocolAlert = 1120;
 
     private readonly ITlsOwner _owner;
     private nint _ssl;
@@ -36,6 +34,8 @@ internal sealed unsafe class OpenSslClient : ITlsClient
     }
 
     public TlsState State { get; private set; }
+
+    public (int Reason, string Text)? Fault { get; private set; }
 
     public bool IsResumed => IsSessionReused(_ssl) == 1;
 
@@ -115,12 +115,7 @@ internal sealed unsafe class OpenSslClient : ITlsClient
         }
     }
 
-    // The errors belong to the thread, and .NET would take them for its own.
-    private void End()
-    {
-        State = (LastError() & ReasonMask) == NoProtocolAlert ? TlsState.OfferRefused : TlsState.Ended;
-        ClearErrors();
-    }
+    private void End() => (State, Fault) = (TlsState.Ended, OpenSsl.TakeError());
 
     private sealed class Session : SafeHandle
     {

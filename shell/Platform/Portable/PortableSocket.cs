@@ -32,6 +32,9 @@ internal sealed class PortableSocket : Watchable
     private long _connectBegan;
     private bool _isClosed;
 
+    // The system tells it once, maybe to a call that has bytes to return.
+    private int _error;
+
     public PortableSocket(Socket socket)
     {
         _socket = socket;
@@ -108,6 +111,7 @@ internal sealed class PortableSocket : Watchable
     {
         arrival = 0;
         if (_isReading) return SocketResults.WouldWait;
+        if (_error != 0) return _error;
         if (!_hasRead) return ReceiveNow(buffer, ref arrival);
         // The end and an error stay, so each further call gets them too.
         if (_read.SocketError != SocketError.Success) return ResultOf(_read.SocketError);
@@ -187,6 +191,7 @@ internal sealed class PortableSocket : Watchable
     {
         var received = _socket.Receive(buffer, SocketFlags.None, out var error);
         if (received > 0) arrival = StopwatchClock.Nanoseconds;
+        if (error is not (SocketError.Success or SocketError.WouldBlock)) _error = ResultOf(error);
         return error == SocketError.Success ? received : ResultOf(error);
     }
 

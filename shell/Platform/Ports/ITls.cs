@@ -42,9 +42,6 @@ internal enum TlsState : byte
 
     /// <summary>The server has closed the connection, or it has failed.</summary>
     Ended,
-
-    /// <summary>The server speaks none of the offered protocols (RFC 7301, 3.2).</summary>
-    OfferRefused,
 }
 
 /// <summary>The client's end of one TLS connection.</summary>
@@ -54,6 +51,9 @@ internal interface ITlsClient : IDisposable
     const int RecordBytesMax = 16 * 1024;
 
     TlsState State { get; }
+
+    /// <summary>OpenSSL's number and words for why it has failed; null if it has not.</summary>
+    (int Reason, string Text)? Fault { get; }
 
     bool IsResumed { get; }
 

@@ -106,7 +106,7 @@ public sealed class AllowedTargetTests
         await found.Task.WaitAsync(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken);
 
         Assert.Equal(
-            ["10.0.0.1:80"], addresses.Current!.InOrder(0).Select(endpoint => endpoint.ToString()));
+            ["10.0.0.1:80"], addresses.Current!.Endpoints.Select(endpoint => endpoint.ToString()));
     }
 
     private static void IsRefused(RunStats stats)

@@ -23,6 +23,8 @@ public sealed class LoopDelayTests
         Assert.Equal((1, 0), (stats.Requests, stats.Errors));
         // However slow the machine is, neither of the two stalls counts.
         Assert.InRange(stats.Latency.Max.Milliseconds, 0, (all.Elapsed - (1.6 * Stall)).TotalMilliseconds);
+        // They count as lag, also where the usual delay of timers does not.
+        Assert.InRange(stats.Lag.Max.Milliseconds, 0.7 * Stall.TotalMilliseconds, 30_000);
     }
 
     // Once while the connection is made, and once while the answer is there.

@@ -42,10 +42,15 @@ public sealed class OpenFilesTests
         Assert.Equal(0, stats.Errors);
         Assert.Equal(4 * 600, stats.Requests + stats.Dropped);
         Assert.Contains($"not sent: too many open files{Limit} ", Loads.Errors(stats));
+        // A stall of the machine can drop requests too, for a reason of its own.
+        Assert.All(stats.ErrorKinds, kind => Assert.StartsWith("not sent: ", kind.Kind));
         // Some 160 at once, eight times.
         Assert.InRange(stats.Requests, 300, 1400);
         // A wait for a free connection would delay most requests. A stall of the machine delays a few.
         Assert.InRange(stats.Latency.Quantile(250_000).Milliseconds, 490, 900);
+        // Such a wait would come before connecting, where only the generator's own lag can add anything.
+        var waited = stats.Traffic!.Of(Phase.Lookup).Quantile(900_000);
+        Assert.InRange(waited.Milliseconds, 0, 50 + stats.Lag.Max.Milliseconds);
     }
 
     private static async Task<RunStats> RunAsync(string limit, WorkflowSpec workflow)

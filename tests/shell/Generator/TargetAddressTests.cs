@@ -93,8 +93,7 @@ public sealed class TargetAddressTests
             first.Port, () => first.Connections + second.Connections >= 6, () => [First, refused, Second],
             users: 6);
         Assert.Equal("", Loads.Errors(stats));
-        Assert.Equal(2, first.Connections);
-        Assert.Equal(4, second.Connections);
+        Assert.Equal((3, 3), (first.Connections, second.Connections));
     }
 
     [Fact]

@@ -79,7 +79,7 @@ internal sealed class TlsServer : IDisposable
         var context = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
         using var wire = new SocketStream(socket);
-        using (var session = settings.Begin(wire, name, offer, ticket ?? own))
+        using (var session = settings.Begin(wire, ServerNames.Of(name, name), offer, ticket ?? own))
         {
             while (session.IsSecured is null) Await(session);
             error = session.IsSecured == true ? Echo(session, Await, bytes) : session.Failure;
@@ -109,7 +109,7 @@ internal sealed class TlsServer : IDisposable
         {
             var received = session.Receive(buffer);
             if (received == SocketResults.WouldWait) wait(session);
-            else if (received <= 0) return RequestErrors.NoAnswer;
+            else if (received <= 0) return session.Fault ?? RequestErrors.NoAnswer;
             else Assert.True(sent.AsSpan(length, received).SequenceEqual(buffer.AsSpan(0, received)));
             length += Math.Max(received, 0);
         }

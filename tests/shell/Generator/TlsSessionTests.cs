@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Sockets;
@@ -10,7 +11,6 @@ namespace Hyperscale.Det.Tests.Shell.Generator;
 /// <summary>What holds for both kinds of sessions.</summary>
 public abstract class TlsSessionTests(bool isDirect) : IDisposable
 {
-    private const string Failed = RequestErrors.TlsFailed;
     private const string ClientUse = "1.3.6.1.5.5.7.3.2";
 
     private readonly string _files = Directory.CreateTempSubdirectory("tls-").FullName;
@@ -20,15 +20,15 @@ public abstract class TlsSessionTests(bool isDirect) : IDisposable
     [Theory]
     [InlineData("localhost", "localhost", "")]
     [InlineData("localhost", "LocalHost.", "")]
-    [InlineData("localhost", "other", Failed)]
-    [InlineData("localhost", "127.0.0.1", Failed)]
-    [InlineData("localhost", "", Failed)]
+    [InlineData("localhost", "other", TlsErrors.WrongName)]
+    [InlineData("localhost", "127.0.0.1", TlsErrors.WrongName)]
+    [InlineData("localhost", "", TlsErrors.WrongName)]
     [InlineData("127.0.0.1", "127.0.0.1", "")]
-    [InlineData("127.0.0.1", "127.0.0.2", Failed)]
+    [InlineData("127.0.0.1", "127.0.0.2", TlsErrors.WrongName)]
     [InlineData("::1", "::1", "")]
     [InlineData("*.shop.test", "a.shop.test", "")]
-    [InlineData("*.shop.test", "a.b.shop.test", Failed)]
-    [InlineData("*.shop.test", "shop.test", Failed)]
+    [InlineData("*.shop.test", "a.b.shop.test", TlsErrors.WrongName)]
+    [InlineData("*.shop.test", "shop.test", TlsErrors.WrongName)]
     [InlineData("a_b.shop.test", "a_b.shop.test", "")]
     [InlineData("bücher.test", "bücher.test", "")]
     public void The_certificate_must_have_the_name(string certified, string asked, string error)
@@ -48,13 +48,13 @@ public abstract class TlsSessionTests(bool isDirect) : IDisposable
     }
 
     [Theory]
-    [InlineData("expired")]
-    [InlineData("unknown authority")]
-    [InlineData("wrong name")]
-    [InlineData("for clients")]
-    [InlineData("issuer not sent")]
-    [InlineData("issuer is no authority")]
-    public void A_bad_certificate_fails_after_a_good_one_unless_unchecked(string fault)
+    [InlineData("expired", TlsErrors.Expired)]
+    [InlineData("unknown authority", TlsErrors.UnknownAuthority)]
+    [InlineData("wrong name", TlsErrors.WrongName)]
+    [InlineData("for clients", TlsErrors.NotForServers)]
+    [InlineData("issuer not sent", TlsErrors.UnknownAuthority)]
+    [InlineData("issuer is no authority", TlsErrors.InvalidCertificate)]
+    public void A_bad_certificate_fails_after_a_good_one_unless_unchecked(string fault, string error)
     {
         var settings = Settings();
         var between = Issue(null, _root);
@@ -73,8 +73,8 @@ public abstract class TlsSessionTests(bool isDirect) : IDisposable
                 _ => Issue("localhost", plain),
             },
             plain);
-        Assert.Equal(Failed, server.Visit(settings));
-        Assert.Equal(Failed, server.Visit(settings));
+        Assert.Equal(error, server.Visit(settings));
+        Assert.Equal(error, server.Visit(settings));
         Assert.Equal("", server.Visit(Settings(new TlsSpec(null, null, null, IsUnchecked: true))));
     }
 
@@ -84,7 +84,7 @@ public abstract class TlsSessionTests(bool isDirect) : IDisposable
         var settings = Settings();
         using var server = new TlsServer(Issue("localhost", _root));
         Assert.Equal("", server.Visit(settings));
-        Assert.Equal(Failed, server.Visit(settings, "other"));
+        Assert.Equal(TlsErrors.WrongName, server.Visit(settings, "other"));
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public abstract class TlsSessionTests(bool isDirect) : IDisposable
         Assert.Equal("", server.Visit(settings, ticket: ticket));
         Assert.Equal("", server.Visit(settings, ticket: ticket));
         _clock.Ahead = TimeSpan.FromDays(3);
-        Assert.Equal(Failed, server.Visit(settings, ticket: ticket));
+        Assert.Equal(TlsErrors.Expired, server.Visit(settings, ticket: ticket));
     }
 
     [Theory]
@@ -120,6 +120,62 @@ public abstract class TlsSessionTests(bool isDirect) : IDisposable
 
         Assert.NotEqual("", server.Visit(Settings()));
         Assert.Equal("", server.Visit(Settings(new TlsSpec("ca.pem", "own.pem", "own.key", false))));
+    }
+
+    [Theory]
+    [InlineData("issuer", "")]
+    [InlineData("own", "")]
+    [InlineData("sibling", TlsErrors.UnknownAuthority)]
+    public void The_authority_need_not_be_a_root(string trusted, string error)
+    {
+        var issuer = Issue(null, _root);
+        var own = Issue("localhost", issuer);
+        var pem = (trusted == "issuer" ? issuer : trusted == "own" ? own : Issue(null, _root))
+            .ExportCertificatePem();
+        // As two files of Windows that were joined.
+        var other = Issue(null).ExportCertificatePem();
+        Write("part.pem", $"\uFEFF{other}\n\uFEFF{pem}".ReplaceLineEndings("\r\n"));
+        var settings = Settings(new TlsSpec("part.pem", null, null, false));
+        using var server = new TlsServer(own, issuer);
+        Assert.Equal(error, server.Visit(settings));
+    }
+
+    [Fact]
+    public void An_authority_that_is_no_root_vouches_only_for_what_it_has_signed()
+    {
+        var issuer = Issue(null, _root);
+        var trust = new TlsTrust([issuer], _clock);
+        var (names, good) = (ServerNames.Of("a", "localhost"), Issue("localhost", issuer).RawData);
+        byte[] forged = [.. good[..^1], (byte)(good[^1] ^ 1)];
+
+        Assert.Null(trust.Check(names, [good]).Fault);
+        Assert.NotNull(trust.Check(names, [forged, issuer.RawData]).Fault);
+        Assert.Equal(TlsErrors.Expired, trust.Check(names, [Issue("localhost", issuer, -1).RawData]).Fault);
+        Assert.Equal(
+            TlsErrors.NotForServers, trust.Check(names, [Issue("a", issuer, use: ClientUse).RawData]).Fault);
+    }
+
+    [Theory]
+    [InlineData("own.key", "own.pem", "own.key", "tls.ca: own.key has no certificate")]
+    [InlineData("ca.pem", "own.key", "own.key", "tls.certificate: own.key has no certificate")]
+    [InlineData("ca.pem", "own.pem", "own.pem", "tls.key: own.pem has no private key")]
+    [InlineData("ca.pem", "own.pem", "locked.key", "tls.key: locked.key is encrypted with a password")]
+    [InlineData("ca.pem", "own.pem", "other.key", "tls.key: other.key does not fit")]
+    [InlineData("ca.pem", "own.pem", "rsa.key", "tls.key: rsa.key does not fit")]
+    public void A_file_that_cannot_work_is_named(string ca, string certificate, string key, string message)
+    {
+        var own = Issue("anna", _root);
+        var locking = new PbeParameters(PbeEncryptionAlgorithm.Aes128Cbc, HashAlgorithmName.SHA256, 1);
+        using var rsa = RSA.Create(key == "rsa.key" ? 2048 : 512);
+        Write("own.pem", own.ExportCertificatePem());
+        Write("own.key", own.GetECDsaPrivateKey()!.ExportECPrivateKeyPem());
+        Write("locked.key", own.GetECDsaPrivateKey()!.ExportEncryptedPkcs8PrivateKeyPem("word", locking));
+        Write("other.key", _root.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
+        Write("rsa.key", rsa.ExportRSAPrivateKeyPem());
+
+        var refusal = Assert.Throws<InvalidDataException>(() => Settings(new(ca, certificate, key, false)));
+
+        Assert.StartsWith(message, refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

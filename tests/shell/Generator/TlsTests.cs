@@ -11,7 +11,7 @@ public sealed class TlsTests
 
     [Theory]
     [InlineData("https://localhost", "")]
-    [InlineData("https://127.0.0.1", "tls failed")]
+    [InlineData("https://127.0.0.1", "tls failed: certificate is for another name")]
     public async Task A_trusted_certificate_of_the_right_name_is_needed(string url, string error)
     {
         using var certificate = NewCertificate();
@@ -45,7 +45,7 @@ public sealed class TlsTests
     [Theory]
     [InlineData("{ \"ca\": \"ca.pem\" }", "")]
     [InlineData("{ \"unchecked\": true }", "")]
-    [InlineData("{ \"unchecked\": false }", "tls failed")]
+    [InlineData("{ \"unchecked\": false }", "tls failed: certificate of an unknown authority")]
     public async Task A_job_says_which_servers_it_trusts(string tls, string error)
     {
         using var certificate = NewCertificate();

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Generator;
+using Hyperscale.Det.Shell.Generator.Sockets;
 
 namespace Hyperscale.Det.Tests.Shell.Generator;
 
@@ -47,9 +48,24 @@ public sealed class WarmUpTests
 
         // The system's roots do not have the warm-up's certificate.
         var errors = seen.SelectMany(stats => stats.ErrorKinds);
-        Assert.All(errors, error => Assert.Equal("tls failed", error.Kind));
+        Assert.All(errors, error => Assert.Equal(TlsErrors.UnknownAuthority, error.Kind));
         // Six of the steps, three of the redirects, and one for each of charset, gzip and br.
         Assert.Contains((12, ""), seen.Select(stats => ((int)stats.Requests, Loads.Errors(stats))));
         Assert.False(target.Pending());
+    }
+
+    // Its listener needs a file for each connection, and the limit of open files can be low.
+    [Fact]
+    public async Task The_warm_up_of_a_high_rate_has_one_connection_at_a_time()
+    {
+        var connections = new List<long>();
+
+        await WarmUp.RunAsync(Loads.Order("https://127.0.0.1/", 60_000, rate: 100_000), report =>
+        {
+            if (report.Numbers!.TryRead(out var load, out _))
+                connections.Add(load.Stats.Traffic?.Connections ?? 0);
+        });
+
+        Assert.Equal(1, connections.Max());
     }
 }

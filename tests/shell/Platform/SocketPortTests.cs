@@ -37,6 +37,22 @@ public sealed class SocketPortTests
 
     [Theory]
     [MemberData(nameof(Names))]
+    [NeedsLinux]
+    public void A_reset_behind_bytes_that_fill_a_buffer_is_no_close(string platform)
+    {
+        using var pair = new Pair(platform);
+        var buffer = new byte[8192];
+        pair.Server.Send(new byte[4096]);
+        pair.Await(DescriptorEvents.Readable);
+        pair.Server.Close(0);
+
+        Assert.Equal(4096, pair.Sockets.Receive(pair.Own, buffer));
+        pair.Await(DescriptorEvents.Readable);
+        Assert.Equal(SocketResults.Reset, pair.Sockets.Receive(pair.Own, buffer));
+    }
+
+    [Theory]
+    [MemberData(nameof(Names))]
     public async Task More_than_the_socket_takes_goes_both_ways_in_order(string platform)
     {
         using var pair = new Pair(platform);

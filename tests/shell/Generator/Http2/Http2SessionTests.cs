@@ -1,5 +1,7 @@
 using System.Text;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Bodies;
 using Hyperscale.Det.Shell.Generator.Http;
 using Hyperscale.Det.Shell.Generator.Http2;
 using Hyperscale.Det.Shell.Generator.Http2.Hpack;
@@ -53,6 +55,39 @@ public sealed class Http2SessionTests
 
         Assert.Equal("3: stream refused: GOAWAY, 1: 200 0", Ended());
         Assert.Equal((false, 1), (_session.CanOpen, _session.RequestsTaken));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void HTTP_1_1_REQUIRED_asks_for_another_try_only_in_place_of_an_answer(bool isGoAway)
+    {
+        var (begun, unanswered) = (Open(), Open());
+        var code = Http2Errors.Http1Required;
+
+        Receive(Head(1));
+        if (isGoAway) Receive(Numbers(FrameType.GoAway, 0, 0, code));
+        else Receive(Numbers(FrameType.Reset, 1, code), Numbers(FrameType.Reset, 3, code));
+
+        Assert.Equal((false, true, true), (begun.NeedsHttp1, unanswered.NeedsHttp1, _session.NeedsHttp1));
+    }
+
+    [Fact]
+    public void A_stream_that_its_user_has_left_is_reset_only_if_the_server_keeps_it_open()
+    {
+        foreach (var id in (int[])[1, 3])
+        {
+            var reading = Open().Request.Capture!.Stream = new StreamReading(null!);
+            // The answer is no stream of events, so the user wants no more of it.
+            reading.Expect(new StreamSpec(StreamFormat.Events, null, null, null));
+            Receive(Head(id));
+        }
+
+        Assert.Equal(("1: 200 0, 3: 200 0", "Headers 1, Headers 3"), (Ended(), Sent()));
+        Receive(Data(1, 0, isLast: true));
+        _session.ResetLeft(1 + Http2Session.LeftNanosecondsMax);
+
+        Assert.Equal("Reset 3", Sent());
     }
 
     [Fact]
@@ -138,12 +173,12 @@ public sealed class Http2SessionTests
     {
         Open();
         Open();
-        byte[] repeated = [0x88, 0x40, 1, (byte)'a', 1, (byte)'b', .. Enumerable.Repeat((byte)0xBE, 2000)];
+        byte[] repeated = [0x88, 0x40, 1, (byte)'a', 1, (byte)'b', .. Enumerable.Repeat((byte)0xBE, 10_000)];
         var more = Of(FrameType.Continuation, 0, 3, new byte[Frame.LengthMax]);
 
         Receive(Of(FrameType.Headers, Frame.EndsHeaders, 1, repeated));
         Assert.Equal(("1: response too large", false), (Ended(), _session.IsBroken));
-        Receive(Of(FrameType.Headers, 0, 3, 0x88), more, more, more, more);
+        Receive([Of(FrameType.Headers, 0, 3, 0x88), .. Enumerable.Repeat(more, 19)]);
         Assert.Equal(("3: response too large", true), (Ended(), _session.IsBroken));
     }
 
