@@ -37,11 +37,8 @@ public abstract class Checker(string name, CheckerViews views)
     /// <summary>Whether only targets and workloads misbehave. Nodes, disks and the network work.</summary>
     protected bool IsSteady => _isSteady ??= HasOnly(FaultFamilies.OfWorkloads);
 
-    /// <summary>The fault of a world of <see cref="Profile.OneFault"/>; null in other worlds.</summary>
-    /// <remarks>One fault alone is not enough: that profile also keeps the network and the disks fast.
-    /// </remarks>
-    protected PlannedFault? OnlyFault =>
-        World.Plan is { Faults: [var fault] } plan && plan.Profile == Profile.OneFault.Name ? fault : null;
+    /// <inheritdoc cref="SingleFault.Of"/>
+    protected PlannedFault? OnlyFault => SingleFault.Of(World.Plan);
 
     /// <summary>Whether the wall clock of a gate has jumped so far. Keys expire by these clocks.</summary>
     protected bool HasGateClockJumped => World.Plan.Faults.OfType<PlannedFault.WallJump>()

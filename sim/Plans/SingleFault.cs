@@ -8,6 +8,28 @@ internal static class SingleFault
 {
     private static readonly Duration Second = Duration.FromSeconds(1);
 
+    // The cluster has formed by then.
+    private static readonly Duration Earliest = Second * 10;
+
+    // A probe through another member takes two round trips, and has half a second for them.
+    private static readonly Duration WanLatencyMax = Duration.FromMilliseconds(40);
+
+    /// <summary>The plan's only fault, if it hits one node or cuts the datacenters off, and all else is
+    /// healthy and fast. Null for other plans.</summary>
+    public static PlannedFault? Of(Plan plan)
+    {
+        if (plan is not { Faults: [var fault], Overrides: [], Build: null }) return null;
+        if (fault.At < Earliest || plan.Options.Network.WanLatencyMax > WanLatencyMax) return null;
+        if (plan.Options.Families.Any(family => family != fault.Family)) return null;
+        return fault switch
+        {
+            PlannedFault.Partition { OneWay: false } cut when IsSimple(cut, plan) => fault,
+            PlannedFault.DiskLoss { Kind: DiskLossKind.Everything } or PlannedFault.Stop
+                or PlannedFault.Crash { Point: CrashPoint.Anywhere } => fault,
+            _ => null,
+        };
+    }
+
     public static Plan AddTo(Plan plan)
     {
         var rng = Rng.Stream(plan.Seed, "single fault");
@@ -15,7 +37,7 @@ internal static class SingleFault
         var role = rng.Pick(["gate-", "dc-a/manager-"]);
         List<string> ledger =
             [.. all.Where(name => name.StartsWith(role, StringComparison.Ordinal)).OrderBy(_ => rng.Next())];
-        var (node, at) = (ledger[0], rng.Between(Second * 10, Second * 14));
+        var (node, at) = (ledger[0], rng.Between(Earliest, Second * 14));
         var length = rng.Pick([Second / 10, Second * 4, Second * 34]);
         var kind = rng.Below(7);
         if (kind == 4) plan = WithCancelledChain(plan, at);
@@ -32,8 +54,7 @@ internal static class SingleFault
             _ => new PlannedFault.Crash(
                 at, node, CrashPoint.Anywhere, rng.Pick(Enum.GetValues<CrashExtent>()), length),
         };
-        // A probe through another member takes two round trips, and has half a second for them.
-        var network = plan.Options.Network with { WanLatencyMax = Duration.FromMilliseconds(40) };
+        var network = plan.Options.Network with { WanLatencyMax = WanLatencyMax };
         return plan with
         {
             Faults = [fault],
@@ -62,6 +83,10 @@ internal static class SingleFault
             ],
         };
     }
+
+    private static bool IsSimple(PlannedFault.Partition cut, Plan plan) => cut is { From: [_], To: [_] }
+        || (cut.From.Count + cut.To.Count == WorldNames.Of(plan.Topology).Count()
+            && (cut.From.Count == 1 || (cut.From.All(InDatacenter) && !cut.To.Any(InDatacenter))));
 
     private static bool InDatacenter(string node) => node.Contains('/', StringComparison.Ordinal);
 }

@@ -7,6 +7,19 @@ public sealed class PlanTests
 {
     public static TheoryData<string> Profiles => [.. Profile.All.Select(profile => profile.Name)];
 
+    [Fact]
+    public void The_rules_for_one_fault_follow_the_plan_and_not_its_name()
+    {
+        for (var seed = 1UL; seed <= 30; seed++)
+        {
+            var plan = PlanGenerator.Generate(seed, Profile.OneFault) with { Profile = "mine" };
+            var lossy = plan.Options with { Families = [.. plan.Options.Families, FaultFamily.Loss] };
+
+            Assert.Equal(Assert.Single(plan.Faults), SingleFault.Of(plan));
+            Assert.Null(SingleFault.Of(plan with { Options = lossy }));
+        }
+    }
+
     [Theory]
     [MemberData(nameof(Profiles))]
     public void A_plan_is_the_same_after_writing_and_reading(string profile) =>
