@@ -14,6 +14,9 @@ internal sealed record Waiter(QueuedJob Job, IReadOnlyList<Need> Needs, int? Wor
     /// again.</summary>
     public bool HasFailed { get; init; }
 
+    /// <summary>Whether its retry is granted, so that it waits only for cores.</summary>
+    public bool IsGranted { get; init; }
+
     public bool IsReady => Workflow is not null;
 }
 

@@ -33,6 +33,9 @@ public sealed partial class JobsStart
             yield return new Waiter(stay.Job, needs, index)
             {
                 HasFailed = attempts.Count > 0,
+                // A part also has to avoid the workers of the other parts.
+                IsGranted = workflow.Part.Count == 1
+                    && _granted.Any(retry => retry.Slot == stay.Key && retry.Workflow == index),
                 ExpectedAt = attempts.Count > 0
                     ? World.Now
                     : ExpectedAt(stay.Datacenter, needs, one => one.StartedAt <= readyAt),

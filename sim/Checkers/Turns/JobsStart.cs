@@ -1,4 +1,6 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Worker;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Engine;
@@ -21,8 +23,24 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
     // By worker: the cores that were in use just before each recent end of a process.
     private readonly SortedMap<int, List<(Instant At, int Cores)>> _peaks = [];
     private readonly List<SlotStay> _started = [];
+
+    // Retries that their managers have granted, and that have not started.
+    private readonly SortedKeys<AttemptKey> _granted = [];
     private SortedMap<(JobId Job, string Datacenter, int Workflow), Instant> _hasRoomSince = [];
     private Instant _lookedAt = Instant.Zero;
+
+    // Retries are judged from the start where only workloads fail: their jobs end before the faults do.
+    private Instant LookFrom => IsSteady ? Instant.Zero + Forming : HealthyFrom;
+
+    public override void OnEffect(SimHost host, NodeEffect effect)
+    {
+        base.OnEffect(host, effect);
+        if (!IsSteady || effect is not NodeEffect.Emit { Event: var told }) return;
+        if (told is TelemetryEvent.RetryGranted granted) _granted.Add(granted.Attempt);
+        if (told is TelemetryEvent.AttemptStarted started) _granted.Remove(started.Attempt);
+        if (told is not TelemetryEvent.SlotEnded ended) return;
+        foreach (var retry in _granted.Where(one => one.Slot == ended.Slot).ToList()) _granted.Remove(retry);
+    }
 
     public override void OnProcessEnded(SimProcess process)
     {
@@ -41,7 +59,7 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
 
     public override void OnSample()
     {
-        if (World.Now < _lookedAt + LookEvery || World.Now < HealthyFrom) return;
+        if (World.Now < _lookedAt + LookEvery || World.Now < LookFrom) return;
         _lookedAt = World.Now;
         // An earlier release has other rules.
         if (!World.Hosts.Any(host => host.IsOtherBuild)) Look();
@@ -53,7 +71,7 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
     {
         _started.RemoveAll(stay => stay.Job.IsEnded);
         var ready = _started.SelectMany(stay => ReadyOf(stay).Select(one => (stay.Datacenter, one))).ToList();
-        var (before, waiting) = (_hasRoomSince, Unstarted.ToList());
+        var (before, waiting) = (_hasRoomSince, World.Now < HealthyFrom ? [] : Unstarted.ToList());
         _hasRoomSince = [];
         if (ready.Count + waiting.Count == 0) return;
         var cores = World.Plan.Topology.Datacenters.Select(datacenter => datacenter.Name).ToDictionary(
@@ -70,7 +88,8 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
         }
 
         // After a fault, a workflow may also wait for a gate.
-        foreach (var (datacenter, waiter) in ready.Where(its => IsCalm && !its.one.HasFailed))
+        foreach (var (datacenter, waiter) in ready.Where(its => its.one.IsGranted
+            || (IsCalm && !its.one.HasFailed)))
         {
             var key = (waiter.Job.Id, datacenter, waiter.Workflow!.Value);
             if (!cores[datacenter].Now.HasRoomFor(waiter, isHere: true) || !IsDue(key)) continue;

@@ -16,8 +16,8 @@ public abstract class TurnChecker(string name)
     // Time for nodes to find each other after the faults.
     private static readonly Duration Recovery = Duration.FromSeconds(90);
 
-    // Time for the cluster to form.
-    private static readonly Duration Forming = Duration.FromSeconds(10);
+    /// <summary>Time for the cluster to form.</summary>
+    private protected static readonly Duration Forming = Duration.FromSeconds(10);
 
     private readonly SortedMap<JobId, QueuedJob> _jobs = [];
     private readonly SortedMap<JobId, QueuedJob> _unstarted = [];
