@@ -108,10 +108,17 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
         if (_expired.Contains(id)) return true;
         var since = _jobs.TryGetValue(id, out var job) ? job.Ended ?? job.Since : _first;
         // A job that another build has moved to a file also expires unseen after that build is gone.
-        var until = job is null && _unseenUntil != default ? Latest : _unseenUntil;
+        var until = job is null && _unseenUntil != default && !IsFiled(id) ? Latest : _unseenUntil;
         return Config!.Retention > Duration.Zero && since + Config.Retention <= until
             && Excuse(Probe.ExcusedJobExpiredUnseen);
     }
+
+    /// <summary>Whether the newest ledger of the job's group still has a file for it.</summary>
+    private bool IsFiled(JobId id) =>
+        World.Hosts.Select(host => (host.Node as GateNode)?.Ledger).OfType<JobLedger>()
+            .MaxBy(ledger => ledger.AppliedOp(id.Group)) is { } newest
+        && newest.AppliedOp(id.Group) >= _applied.GetValueOrDefault(id.Group)
+        && newest.FileOf(id) is not null && !World.Hosts.Any(host => host.IsOtherBuild);
 
     private void Follow(JobLedger ledger, int group)
     {
