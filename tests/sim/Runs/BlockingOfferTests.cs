@@ -1,6 +1,8 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Clients;
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Runs;
 using Workload = Hyperscale.Det.Sim.Processes.SimProcess;
@@ -150,14 +152,28 @@ public sealed class BlockingOfferTests
 
         Assert.Null(run.Failure?.Message);
         var (waiter, younger) = (starts.Job("job-12"), starts.Job("job-1"));
+        // The situation: the older job had an offer in one datacenter, and waited in the other one.
+        Assert.Equal([("dc-a", false), ("dc-b", true)], starts.HasCoresAt(waiter, younger.AcceptedAt));
         Assert.True(waiter.AcceptedAt < younger.AcceptedAt);
         Assert.True(starts.Of(younger) < waiter.EndedAt, "job-1 waited for the end of job-12");
         Assert.True(starts.Of(younger) < starts.Of(waiter), "job-12 did not wait for the cores of 'uneven'");
     }
 
-    private sealed class Starts() : Checker("starts", CheckerViews.None)
+    private sealed class Starts() : Checker("starts", CheckerViews.Sent)
     {
         private readonly Dictionary<JobId, Instant> _first = [];
+        private readonly List<(Instant At, string Datacenter, Message.SlotReserved Told)> _reserved = [];
+
+        public override void OnSent(SimHost host, NodeId to, Message message)
+        {
+            if (message is Message.SlotReserved told) _reserved.Add((World.Now, host.Place.Datacenter, told));
+        }
+
+        /// <summary>What each datacenter had last told about the job's cores.</summary>
+        public IEnumerable<(string, bool)> HasCoresAt(AcceptedJob job, Instant at) => _reserved
+            .Where(one => one.Told.Slot.Job == job.Id && one.At <= at - Duration.FromSeconds(1))
+            .GroupBy(one => one.Datacenter).OrderBy(told => told.Key, StringComparer.Ordinal)
+            .Select(told => (told.Key, told.Last().Told.Wait == Duration.Zero));
 
         public override void OnProcessStarted(Workload process) =>
             _first.TryAdd(process.Attempt.Slot.Job, process.StartedAt);
