@@ -2,7 +2,6 @@ using System.Net;
 using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Shell.Cluster;
 using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Disk;
 using Hyperscale.Det.Shell.Http;
 using Hyperscale.Det.Shell.Platform.Ports;
 
