@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Text;
+using System.Text.RegularExpressions;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
@@ -34,7 +36,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
     {
         var body = Body(fields);
         var headers = fields.Find("headers") is { } own ? Headers(own) : [];
-        return new RequestSpec(
+        var request = new RequestSpec(
             fields.Find("method") is { } method
                 ? HttpSpecReader.Method(method)
                 : body is null ? JobDefaults.Method : "POST",
@@ -47,6 +49,8 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
             Auth = Auth(fields, headers, shared),
             Redirects = Redirects(fields) ?? shared?.Redirects ?? 0,
         };
+        NoteType(request, fields);
+        return request;
     }
 
     /// <summary>Reads the handshake of a WebSocket; its URL is empty if the WebSocket is open.</summary>
@@ -220,7 +224,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         var at = fields.Find(found[0])!.Value;
         return found[0] switch
         {
-            "body" => TextBody(at, fields),
+            "body" => TextBody(at),
             "bodyFile" => JobValues.FileName(at) is { } file ? new RequestBody.File(file) : null,
             "form" => Form(at),
             _ => new RequestBody.Multipart([.. at
@@ -230,29 +234,33 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
     }
 
     /// <summary>A text, or an object or a list that is sent as JSON.</summary>
-    /// <param name="fields">The request that has the text as its body; null without one.</param>
-    public RequestBody.Text? TextBody(JsonValue at, JsonFields? fields = null)
+    public RequestBody.Text? TextBody(JsonValue at)
     {
         if (at.IsObject || at.IsList)
         {
             if (at.Json(JobLimits.BodyLengthMax) is not { } json) return null;
             var written = texts.Of(at, json, JobLimits.BodyLengthMax);
-            return written is null ? null : new RequestBody.Text(written, IsJson: true, IsObject: true);
+            return written is null ? null : new RequestBody.Text(written, IsObject: true);
         }
 
         if (texts.Text(at, JobLimits.BodyLengthMax) is not { } text) return null;
-        return new RequestBody.Text(text, IsJson(text, fields), IsObject: false);
+        return new RequestBody.Text(text, IsObject: false);
     }
 
-    // As the content type says, or as it looks.
-    private static bool IsJson(TextTemplate text, JsonFields? fields)
+    // Servers ignore a body whose type they are not told, and misread one in another charset.
+    private void NoteType(RequestSpec request, JsonFields fields)
     {
-        var type = fields?.Find("headers") is { IsObject: true } headers
-            ? headers.AnyFields("")?.InOrder.FirstOrDefault(h => IsSame(h.Name, "Content-Type")) : null;
-        if (type is { Name: not null } given && given.Value.IsText(out var found))
-            return found.Contains("json", StringComparison.OrdinalIgnoreCase);
-        // A message of Socket.IO has a number before its JSON.
-        return text.Written.AsSpan().TrimStart().TrimStart("0123456789") is ['{' or '[', ..];
+        var type = request.Headers.FirstOrDefault(header => IsSame(header.Name, "Content-Type"))?.Value;
+        var text = request.Body is RequestBody.Text body ? body.Value : null;
+        var needsType = text is not null
+            ? texts.Sample(text, "1") is var sample && BodyType.Of(sample) is null
+                && Regex.IsMatch(sample, @"^(\s*\{|[^\s=]+=\S*$)", RegexOptions.NonBacktracking)
+            : request.Body is RequestBody.File file && file.Name.Split('.')[^1] is "json" or "xml";
+        if (type is null && needsType) fields.Note("sends its body without a Content-Type; add that header");
+        if (type is null || text is null || (!text.HasNames && Ascii.IsValid(text.Written))) return;
+        if (type.Written.ToLowerInvariant().Split("charset=") is [_, var rest]
+            && Charsets.Find(rest.Split(';')[0].Trim('"', ' ')) is not (null or UTF8Encoding))
+            fields.Note("sends its body in UTF-8, but Content-Type names another charset; correct it");
     }
 
     private RequestBody.Form Form(JsonValue at)

@@ -8,7 +8,8 @@ internal static partial class ScenarioWriter
 {
     private static void WriteConnections(Utf8JsonWriter writer, ScenarioSpec scenario)
     {
-        if (scenario is { Version: HttpVersion.Http11, Tls: null, Proxy: null, SharedHeaders.Count: 0 }) return;
+        if (scenario is { Version: HttpVersion.Http11, Tls: null, Proxy: null, SharedHeaders.Count: 0 })
+            return;
         writer.WriteStartObject("http");
         Fields(writer, "headers", scenario.SharedHeaders);
         if (scenario.Version != HttpVersion.Http11)

@@ -91,9 +91,8 @@ public abstract record RequestBody
         _ => [],
     };
 
-    /// <param name="IsJson">Whether values are escaped as parts of JSON texts.</param>
     /// <param name="IsObject">Whether the job file has it as JSON. Then it brings its content type.</param>
-    public sealed record Text(TextTemplate Value, bool IsJson, bool IsObject) : RequestBody;
+    public sealed record Text(TextTemplate Value, bool IsObject) : RequestBody;
 
     public sealed record File(string Name) : RequestBody
     {

@@ -123,7 +123,7 @@ internal static class FieldTexts
         },
         ["http"] = new()
         {
-            ["method"] = "Default: GET; POST with a body, unless it is a plain request",
+            ["method"] = "Default: GET, or POST with a body, unless it is a plain request",
             ["url"] = "An http or https URL; --target replaces ${TARGET}",
             ["headers"] = "Names and values of the request's headers",
             ["body"] = "The request's body. An object or a list is sent as JSON",

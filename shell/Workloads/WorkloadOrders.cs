@@ -90,34 +90,35 @@ internal static class WorkloadOrders
     /// <param name="datacenter">Which of the job's datacenters this is.</param>
     public static HttpOrder HttpOrderOf(
         WorkflowSpec workflow, int index, int datacenter, int epoch = 1, int attempt = 1) => new(
-        workflow.Http!.Method,
-        workflow.Http.Url,
-        [.. workflow.Http.Headers.SelectMany(h => new[] { h.Name, h.Value })],
-        workflow.Http.Body,
-        workflow.Http.Expect,
-        workflow.Http.Timeout.Nanoseconds,
-        workflow.Duration.Nanoseconds,
-        workflow.Vus,
-        workflow.Ramp?.Nanoseconds,
-        workflow.Rate?.Thousandths)
-    {
-        Scenario = workflow.Scenario is { } scenario
-            ? Encoding.UTF8.GetString(ScenarioText.Of(scenario))
-            : null,
-        Stages = [.. workflow.Stages.SelectMany(stage => new[] { stage.Duration.Nanoseconds, stage.Level })],
-        MaxVus = workflow.MaxVus,
-        Iterations = workflow.Iterations is { } runs ? workflow.Part.Of(runs) : null,
-        WarmUpNanoseconds = workflow.WarmUp?.Nanoseconds ?? 0,
-        Place = new RunPlace(datacenter, workflow.Datacenters, workflow.Part.Index, workflow.Part.Count),
-        Lanes = workflow.Lanes,
-        FirstRun = workflow.FirstRun,
-        IsOnce = workflow.IsOnce,
-        Given = workflow.Given,
-        Salt = SharedValues.Salt(
-            workflow, index, epoch, attempt,
-            BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))),
-        KeepsFailures = workflow.KeepsFailures,
-    };
+            workflow.Http!.Method,
+            workflow.Http.Url,
+            [.. workflow.Http.Headers.SelectMany(h => new[] { h.Name, h.Value })],
+            workflow.Http.Body,
+            workflow.Http.Expect,
+            workflow.Http.Timeout.Nanoseconds,
+            workflow.Duration.Nanoseconds,
+            workflow.Vus,
+            workflow.Ramp?.Nanoseconds,
+            workflow.Rate?.Thousandths)
+        {
+            Scenario = workflow.Scenario is { } scenario
+                ? Encoding.UTF8.GetString(ScenarioText.Of(scenario))
+                : null,
+            Stages =
+                [.. workflow.Stages.SelectMany(stage => new[] { stage.Duration.Nanoseconds, stage.Level })],
+            MaxVus = workflow.MaxVus,
+            Iterations = workflow.Iterations is { } runs ? workflow.Part.Of(runs) : null,
+            WarmUpNanoseconds = workflow.WarmUp?.Nanoseconds ?? 0,
+            Place = new(datacenter, workflow.Datacenters, workflow.Part.Index, workflow.Part.Count),
+            Lanes = workflow.Lanes,
+            FirstRun = workflow.FirstRun,
+            IsOnce = workflow.IsOnce,
+            Given = workflow.Given,
+            Salt = SharedValues.Salt(
+                workflow, index, epoch, attempt,
+                BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))),
+            KeepsFailures = workflow.KeepsFailures,
+        };
 
     /// <summary>What a command has of the worker's environment if its operator limits commands.</summary>
     private static IEnumerable<string> Kept(ProcessUser? user, string directory)

@@ -3,6 +3,7 @@ using System.Collections.Frozen;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Scenarios.Http;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
@@ -79,6 +80,8 @@ internal sealed class HttpTarget
             head.Append("Host: ").Append(Origin.HostHeader(uri)).Append("\r\n");
         for (var i = 0; i + 1 < order.Headers.Count; i += 2)
             head.Append(order.Headers[i]).Append(": ").Append(order.Headers[i + 1]).Append("\r\n");
+        if (HeaderOf(order, "Content-Type") is null && BodyType.Of(order.Body ?? "") is { } type)
+            head.Append("Content-Type: ").Append(type).Append("\r\n");
         var body = Encoding.UTF8.GetBytes(order.Body ?? "");
         if (order.Body is not null || MethodsWithBody.Contains(order.Method))
             head.Append("Content-Length: ").Append(body.Length).Append("\r\n");

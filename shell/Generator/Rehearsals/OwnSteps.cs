@@ -13,7 +13,7 @@ internal sealed class OwnSteps(ScenarioSpec job, Duration timeout)
     private const char Unknown = '\0';
 
     private static readonly TextTemplate OwnHost = TextTemplate.Literal(OwnListener.Name);
-    private static readonly RequestBody.Text Text = new(TextTemplate.Literal("1"), false, false);
+    private static readonly RequestBody.Text Text = new(TextTemplate.Literal("1"), false);
 
     /// <summary>Whether a step needs TLS, or may need it after a redirect.</summary>
     public bool MayUseTls => job.Steps.Any(step => step.Request.Redirects > 0 || IsTls(UrlOf(step)));

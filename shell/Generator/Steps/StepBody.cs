@@ -1,5 +1,6 @@
 using System.Text;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Http;
 
 namespace Hyperscale.Det.Shell.Generator.Steps;
 
@@ -16,8 +17,9 @@ internal sealed class StepBody
         switch (body)
         {
             case RequestBody.Text text:
-                ContentType = text.IsObject ? "application/json" : null;
-                _pieces.Add(new PlacedText(texts.Body!.Value, PlaceOf(text, texts)));
+                var sample = string.Concat(texts.Body!.Value.Parts.Select(part => part.Text ?? "1"));
+                ContentType = text.IsObject ? BodyType.Json : BodyType.Of(sample);
+                _pieces.Add(new PlacedText(texts.Body.Value, PlaceOf(text, texts)));
                 break;
             case RequestBody.File file:
                 _pieces.Add(new PlacedText(fileOf(file.Name)));
@@ -28,7 +30,7 @@ internal sealed class StepBody
                 {
                     var (name, value) = texts.Fields[i];
                     Add($"{(i == 0 ? "" : "&")}{System.Net.WebUtility.UrlEncode(name)}=");
-                    _pieces.Add(new PlacedText(value, TextPlace.Form));
+                    _pieces.Add(new PlacedText(value, TextPlace.Field));
                 }
 
                 break;
@@ -55,20 +57,12 @@ internal sealed class StepBody
         .Where(part => !part.StartsWith("boundary=", StringComparison.OrdinalIgnoreCase))
         .Append($"boundary={Boundary}"));
 
-    // As the content type says, or as it looks.
-    private static TextPlace PlaceOf(RequestBody.Text body, PreparedRequest texts)
-    {
-        var type = texts.Headers
+    private static TextPlace PlaceOf(RequestBody.Text body, PreparedRequest texts) =>
+        body.IsObject ? TextPlace.Json
+        : texts.Headers
             .Where(header => header.Name.Equals("Content-Type", StringComparison.OrdinalIgnoreCase))
-            .Select(header => header.Value.Fixed).FirstOrDefault();
-        if (body.IsJson || Says("json")) return TextPlace.Json;
-        if (Says("x-www-form-urlencoded")) return TextPlace.WrittenForm;
-        var isXml = type is null ? body.Value.Written.TrimStart().StartsWith('<') : Says("xml");
-        return isXml ? TextPlace.Xml : TextPlace.Plain;
-
-        bool Says(string word) =>
-            type?.Split(';')[0].Contains(word, StringComparison.OrdinalIgnoreCase) == true;
-    }
+            .Select(header => header.Value.Fixed).FirstOrDefault() is { } type ? ValuePlaces.OfType(type)
+        : TextPlace.Untyped;
 
     // RFC 7578, with names as browsers write them.
     private void AddPart(FormPart part, Queue<SlotText> texts, Func<string, byte[]> fileOf)
@@ -78,7 +72,7 @@ internal sealed class StepBody
         Add($"--{Boundary}\r\nContent-Disposition: form-data; name=\"{Quoted(part.Name)}\"{file}\r\n"
             + (type is null ? "\r\n" : $"Content-Type: {type}\r\n\r\n"));
         _pieces.Add(part.File is null
-            ? new PlacedText(texts.Dequeue(), TextPlace.Plain)
+            ? new PlacedText(texts.Dequeue(), type is null ? TextPlace.Inner : ValuePlaces.OfType(type))
             : new PlacedText(fileOf(part.File)));
         Add("\r\n");
     }

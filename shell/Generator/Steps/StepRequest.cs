@@ -40,19 +40,18 @@ internal sealed class StepRequest
         // A request has one line of cookies, so the visitor's follow the step's own.
         if (headers.Find(header => Is(header.Name, "Cookie")) is { Name: not null } cookie)
         {
-            _cookie = new PlacedText(cookie.Value, TextPlace.Plain);
+            _cookie = new PlacedText(cookie.Value, TextPlace.Cookie);
             headers.Remove(cookie);
         }
 
-        _headers = [.. headers.Select(h => ($"{h.Name}: ", new PlacedText(h.Value, TextPlace.Plain)))];
+        _headers = [.. headers.Select(h => ($"{h.Name}: ", new PlacedText(h.Value, TextPlace.Header)))];
         _fixedHeaders = [.. _headers.Where(header => header.Value.Fixed is not null)
             .SelectMany(header =>
                 (byte[])[.. Encoding.UTF8.GetBytes(header.Name), .. header.Value.Fixed!, .. "\r\n"u8])];
         var host = headers.Find(header => Is(header.Name, "Host")).Value;
         _hasHost = !host.Parts.IsDefault;
         WebSocket = step.Step.WebSocket;
-        Messages = [.. (WebSocket?.Sends ?? []).Zip(step.Messages, (text, message) =>
-            new PlacedText(message, text.IsJson ? TextPlace.Json : TextPlace.Plain))];
+        Messages = [.. step.Messages.Select(message => new PlacedText(message, TextPlace.Untyped))];
         Url = new StepUrl(texts.Url, _hasHost ? host.Fixed : null, WebSocket is not null);
         ClosesConnection = headers.Exists(header =>
             Is(header.Name, "Connection") && header.Value.Fixed is { } option && Is(option.Trim(), "close"));

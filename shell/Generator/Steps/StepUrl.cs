@@ -11,6 +11,7 @@ namespace Hyperscale.Det.Shell.Generator.Steps;
 internal sealed class StepUrl
 {
     private readonly SlotText _url;
+    private readonly Func<string, string>?[] _escapes;
     private readonly string? _hostHeader;
     private readonly bool _isWebSocket;
     private readonly Destination _known;
@@ -31,6 +32,7 @@ internal sealed class StepUrl
         }
 
         _url = new SlotText([new SlotPart(start, -1, IsValue: false), .. url.Parts[count..]]);
+        _escapes = ValuePlaces.Of(_url, TextPlace.Url);
         var end = UrlPath.StartIn(start);
         // A step that uses an open WebSocket has no URL.
         if (end < 0 && (count < url.Parts.Length || start == "")) return;
@@ -52,11 +54,10 @@ internal sealed class StepUrl
         }
 
         var url = "";
-        foreach (var part in _url.Parts)
+        for (var i = 0; i < _escapes.Length; i++)
         {
-            var isEscaped = part.IsValue && UrlPath.StartIn(url) >= 0;
-            var text = part.In(values);
-            url += isEscaped ? PlacedText.Escaped(text, TextPlace.Url) : text;
+            var text = _url.Parts[i].In(values);
+            url += _escapes[i] is { } escape && UrlPath.StartIn(url) >= 0 ? escape(text) : text;
         }
 
         if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || !IsKnown(uri.Scheme)

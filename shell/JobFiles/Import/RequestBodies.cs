@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Scenarios.Http;
 
 namespace Hyperscale.Det.Shell.JobFiles.Import;
 
@@ -27,6 +28,8 @@ internal static class RequestBodies
         if (!isText || !job.TryHold(text))
             return ("bodyFile", Save(request, isText ? "is too long for a job file" : "is not UTF-8", job));
         var type = request.Header("Content-Type");
+        if (type is null && BodyType.Of(body) is { } added)
+            job.Note($"{request}: has no Content-Type; the job sends {added}");
         var (name, implied, value) = type?.Split(';')[0].Trim().ToLowerInvariant() switch
         {
             Json => ("body", Json, JsonOf(text)),

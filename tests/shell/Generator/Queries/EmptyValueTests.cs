@@ -99,12 +99,15 @@ public sealed class EmptyValueTests
     [InlineData("extract: { a: { json: $.a, match: random } }", "extract.a.match", "write $.a[*]")]
     [InlineData("stream: { until: null }", "stream.until", "counts as left out")]
     [InlineData("method: PUT, body: null", "body", "in quotes")]
+    [InlineData("body: 'a=${two}'", "", "without a Content-Type")]
+    [InlineData("bodyFile: a.json", "", "without a Content-Type")]
+    [InlineData("body: é, headers: { content-type: 'text/plain; charset=latin1' }", "", "in UTF-8")]
     public void What_cannot_mean_what_it_seems_gets_a_note(string rules, string place, string reason)
     {
         var notes = new List<JobNote>();
 
         Assert.NotNull(OneStep.Read(rules, [], notes));
-        var note = Assert.Single(notes, note => note.Path == $"$.workflows[0].steps[0].{place}");
+        var note = Assert.Single(notes, note => note.Path == $"$.workflows[0].steps[0].{place}".Trim('.'));
         Assert.Contains(reason, note.Message, StringComparison.Ordinal);
     }
 

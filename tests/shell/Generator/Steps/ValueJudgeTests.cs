@@ -4,6 +4,8 @@ using System.Text.Json.Nodes;
 using System.Web;
 using System.Xml.Linq;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Shell.Generator.Steps;
 using Hyperscale.Det.Tests.Shell.Generator.Http;
 using Hyperscale.Det.Tests.Shell.Targets;
 
@@ -14,9 +16,14 @@ namespace Hyperscale.Det.Tests.Shell.Generator.Steps;
 public sealed class ValueJudgeTests
 {
     private const string Value = "${row.value}";
+    private const string InJson = $"{{\"v\": \"{Value}\"}}";
+    private const string InGraphQl = $"query {{ find(v: \"{Value}\") {{ id }} }}";
 
     private static readonly string[] Pieces =
-        ["a", " b", "&", "=", "+", "%20", "\"", "'", "\\", "<", ">", "/", "?", "#", "é", "😀", "${x}"];
+    [
+        "a", " b", "&", "=", "+", "%20", "\"", "'", "\\", "<", ">", "/", "?", "#", "é", "😀", "${x}",
+        "\n", "\t", "]]>", ",", ";",
+    ];
 
     private static readonly (string Name, object Step, Func<string, string, string?> Read)[] Places =
     [
@@ -31,6 +38,27 @@ public sealed class ValueJudgeTests
         ("XML attribute", Typed("application/soap+xml", $"<a v='{Value}'/>"),
             (_, body) => Xml(body)?.Attribute("v")?.Value),
         ("plain text", Typed("text/plain", $"v={Value}"), (_, body) => body[2..]),
+        ("JSON without quotes", Typed("APPLICATION/LD+JSON", $$"""{"v": {{Value}} }"""), (_, b) => Json(b)),
+        ("JSON lines", Untyped($$"""{"a":1}{{'\n'}}{"v":"{{Value}}"}"""), (_, b) => Json(b.Split('\n')[1])),
+        ("JSON in JSON", Untyped(new { v = InJson }), (_, body) => Json(Json(body)!)),
+        ("JSON in a form", new { url = "${TARGET}/", form = new { v = InJson } }, (_, b) => Json(Field(b)!)),
+        ("JSON in a query", new { url = $"${{TARGET}}/?v=%7B%22v%22:%22{Value}%22%7D" },
+            (url, _) => Json(Field(url.Split('?', 2)[1])!)),
+        ("JSON in a part",
+            new { url = "${TARGET}/", multipart = new[] { new { name = "v", text = InJson } } },
+            (_, body) => Json(body.Split("\r\n")[3])),
+        ("JSON in a written part",
+            Typed("multipart/mixed; boundary=b", $"--b\r\nContent-Type: a/json\r\n\r\n{InJson}\r\n--b--\r\n"),
+            (_, body) => Json(body.Split("\r\n")[3])),
+        ("GraphQL", Typed("application/graphql", InGraphQl), (_, body) => Argument(body)),
+        ("GraphQL in JSON", Untyped(new { v = InGraphQl }), (_, body) => Argument(Json(body)!)),
+        ("name in a form", Typed("application/x-www-form-urlencoded", $"{Value}=1"),
+            (_, body) => HttpUtility.ParseQueryString(body).Keys[0]),
+        ("CDATA", Untyped($"<a><![CDATA[{Value}]]></a>"), (_, body) => Xml(body)?.Value),
+        ("XML in CDATA", Untyped($"<a><![CDATA[<b>{Value}</b>]]></a>"), (_, b) => Xml(Xml(b)!.Value)?.Value),
+        ("HTML", Typed("text/html", $"<p>{Value}</p>"), (_, body) => Xml(body)?.Value),
+        ("CSV", Typed("text/csv", $"w,v\n1,{Value}\n"),
+            (_, body) => DataTable.Read("body", Encoding.UTF8.GetBytes(body)).Rows[0][1]),
     ];
 
     [Fact]
@@ -52,6 +80,50 @@ public sealed class ValueJudgeTests
             [.. inputs.Select(input => input.value)],
             [.. inputs.Zip(target.Requests, (input, request) => input.place.Read(
                 request.Line.Split(' ')[1], BodyOf(request)) ?? "nothing")]);
+    }
+
+    [Theory]
+    [InlineData("""{"id": ${row.v}}""", 7, "application/json", """{"id": 7}""")]
+    [InlineData("""{"id": ${row.v}}""", true, "application/json", """{"id": true}""")]
+    [InlineData("""{"id": ${row.v}}""", null, "application/json", """{"id": null}""")]
+    [InlineData("""{"id": ${row.v}}""", "007", "application/json", """{"id": "007"}""")]
+    [InlineData("""{"id": ${row.v}.5}""", 7, "application/json", """{"id": 7.5}""")]
+    [InlineData("[${row.v}]", "1,2", "application/json", "[1,2]")]
+    [InlineData("[${row.v}]", "", "application/json", "[]")]
+    [InlineData("""{"a":"[${row.v}]"}""", "b", "application/json", """{"a":"[b]"}""")]
+    [InlineData("{}\n[${row.v}]\n", 1, "application/x-ndjson", "{}\n[1]\n")]
+    [InlineData("[${row.v}] says", "a", null, "[a] says")]
+    [InlineData("<a>${row.v}</a>", "<p:b/>", "application/xml", "<a><p:b/></a>")]
+    [InlineData("<a>${row.v}</a>", "<none>", "application/xml", "<a>&lt;none&gt;</a>")]
+    [InlineData("<a b='${row.v}'/>", "<c/>", "application/xml", "<a b='&lt;c/&gt;'/>")]
+    public async Task A_text_without_a_type_is_sent_as_what_it_is(
+        string body, object? v, string? type, string sent)
+    {
+        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+
+        await WholeJobs.RunAsync(WholeJobs.OncePerRow([Untyped(body)]), target.Url, [new { v }]);
+
+        var request = Assert.Single(target.Requests);
+        Assert.Equal((type, sent), (request.Header("Content-Type"), BodyOf(request)));
+    }
+
+    [Theory]
+    [InlineData("Cookie", "a=@; b=1", "a=\"<%3B; b=1")]
+    [InlineData("Cookie", "@", "\"<;")]
+    [InlineData("Header", "file; name=\"@\"", "file; name=\"\\\"<;\"")]
+    [InlineData("Header", "{\"a\":@}", "{\"a\":\"\\\"<;\"}")]
+    [InlineData("Untyped", "<body>@</body>", "<body>&quot;&lt;;</body>")]
+    [InlineData("Untyped", "42/chat,[\"@\"]", "42/chat,[\"\\\"<;\"]")]
+    [InlineData("Untyped", "SEND\nto:a\n\n[\"@\"]\0", "SEND\nto:a\n\n[\"\\\"<;\"]\0")]
+    [InlineData("Untyped", "<@> says", "<\"<;> says")]
+    public void A_value_in_a_header_or_a_message_is_escaped(string place, string text, string sent)
+    {
+        var written = text.Split('@');
+        SlotPart[] parts = [new(written[0], -1, false), new("\"<;", -1, true), new(written[1], -1, false)];
+
+        var placed = new PlacedText(new SlotText([.. parts]), Enum.Parse<TextPlace>(place));
+
+        Assert.Equal(sent, Encoding.UTF8.GetString(placed.Fixed!));
     }
 
     [Theory]
@@ -113,6 +185,10 @@ public sealed class ValueJudgeTests
 
     private static object Typed(string type, string body) =>
         new { url = "${TARGET}/", headers = new JsonObject { ["Content-Type"] = type }, body };
+
+    private static object Untyped(object body) => new { url = "${TARGET}/", body };
+
+    private static string? Argument(string query) => JsonElement.Parse(query[16..^10]).GetString();
 
     private static string BodyOf(ScriptedRequest request) =>
         Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(request.Text.Split("\r\n\r\n", 2)[1]));

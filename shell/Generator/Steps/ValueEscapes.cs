@@ -1,0 +1,100 @@
+using System.Buffers;
+using System.Globalization;
+using System.Security;
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Xml;
+
+namespace Hyperscale.Det.Shell.Generator.Steps;
+
+/// <summary>Writes a value so that a parser of the text around it reads the same value.</summary>
+internal static class ValueEscapes
+{
+    private static readonly SearchValues<char> Unreserved = SearchValues.Create(
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~");
+
+    public static string InUrl(string value) =>
+        value.AsSpan().ContainsAnyExcept(Unreserved) ? Uri.EscapeDataString(value) : value;
+
+    public static string InJsonText(string value) =>
+        JsonEncodedText.Encode(value, JavaScriptEncoder.UnsafeRelaxedJsonEscaping).ToString();
+
+    /// <summary>In place of a whole value of JSON.</summary>
+    public static string AsJson(string value) =>
+        value == "" ? "null" : IsJson(value) ? value : $"\"{InJsonText(value)}\"";
+
+    /// <summary>In a list of JSON, where a value can be several elements.</summary>
+    public static string AsJsonElements(string value) =>
+        value.Contains(',', StringComparison.Ordinal) && IsJson($"[{value}]") ? value : AsJson(value);
+
+    /// <summary>Between tags, where a value that is made of elements stays so.</summary>
+    public static string InElement(string value) => AreElements(value) ? value : InXmlText(value);
+
+    // Parsers turn a written return into a line feed. Older HTML has no name for an apostrophe.
+    public static string InXmlText(string value) => SecurityElement.Escape(value)
+        .Replace("&apos;", "&#39;", StringComparison.Ordinal)
+        .Replace("\r", "&#13;", StringComparison.Ordinal);
+
+    // Parsers turn written line breaks and tabs of an attribute into blanks.
+    public static string InAttribute(string value) => InXmlText(value)
+        .Replace("\n", "&#10;", StringComparison.Ordinal).Replace("\t", "&#9;", StringComparison.Ordinal);
+
+    public static string InCData(string value) =>
+        value.Replace("]]>", "]]]]><![CDATA[>", StringComparison.Ordinal);
+
+    public static string InGraphQlBlock(string value) =>
+        value.Replace("\"\"\"", "\\\"\"\"", StringComparison.Ordinal);
+
+    public static string InCsvQuotes(string value) => value.Replace("\"", "\"\"", StringComparison.Ordinal);
+
+    public static string AsCsvField(string value) =>
+        value.AsSpan().ContainsAny("\",;\t\r\n") ? $"\"{InCsvQuotes(value)}\"" : value;
+
+    // RFC 9110, 5.6.4.
+    public static string InHeaderQuotes(string value) => value
+        .Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
+
+    // A value that a server has set must go back as it is, and it cannot have a semicolon.
+    public static string InCookie(string value) => value.Replace(";", "%3B", StringComparison.Ordinal);
+
+    private static bool IsJson(string value)
+    {
+        // An exception for each word would be slow.
+        if (value.AsSpan().Trim() is not ("true" or "false" or "null" or ['{', .., '}'] or ['[', .., ']']
+            or ['"', .., '"'] or ['-' or (>= '0' and <= '9'), ..])) return false;
+        if (value is ['-' or (>= '0' and <= '9'), ..] && !double.TryParse(
+            value, NumberStyles.Float, CultureInfo.InvariantCulture, out _)) return false;
+        var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(value), new() { MaxDepth = int.MaxValue });
+        try
+        {
+            return reader.Read() && reader.TrySkip() && !reader.Read();
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
+
+    private static bool AreElements(string value)
+    {
+        if (value.AsSpan().Trim() is not ['<', .., '>']) return false;
+        // The text around it can declare its prefixes.
+        using var reader = new XmlTextReader(new StringReader($"<a>{value}</a>"))
+        {
+            Namespaces = false,
+            DtdProcessing = DtdProcessing.Prohibit,
+            XmlResolver = null,
+        };
+        try
+        {
+            reader.Read();
+            reader.Skip();
+            return reader.EOF;
+        }
+        catch (XmlException)
+        {
+            return false;
+        }
+    }
+}
