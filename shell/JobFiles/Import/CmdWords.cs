@@ -13,6 +13,8 @@ internal sealed partial class CmdWords(string text, ConvertedJob job) : ShellWor
     {
         if (!IsInWord && ReadWholeWord()) return;
         if (!_isShellQuoted && Skip(Continuation()) is not null) return;
+        if (Text.AsSpan(At).StartsWith("%%", StringComparison.Ordinal))
+            Note("the job has %% as the prompt of cmd passes it on; a batch file would send one %");
         if (KeepUnknown(Variable())) return;
         if (!_isShellQuoted && Skip("^\"")) _isQuoted = !_isQuoted;
         else if (!_isShellQuoted && Skip("^")) Add(IsAtEnd ? "" : Text.AsSpan(At++, 1));

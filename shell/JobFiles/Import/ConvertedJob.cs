@@ -48,11 +48,11 @@ internal sealed class ConvertedJob(JobFolder folder)
         else _furtherNotes++;
     }
 
-    /// <summary>Sets <c>version</c> and <c>tls</c>, which all steps share.</summary>
+    /// <summary>Sets <c>version</c>, <c>tls</c> and <c>proxy</c>, which all steps share.</summary>
     public void Connect(JsonObject settings)
     {
         if (_connections is not null && !JsonNode.DeepEquals(_connections, settings))
-            Note("the commands differ in their HTTP version or TLS options; all steps share those in http");
+            Note("the commands differ in HTTP version, proxy or TLS options; all steps share those in http");
         _connections ??= [];
         foreach (var (name, value) in settings) _connections[name] ??= value!.DeepClone();
     }

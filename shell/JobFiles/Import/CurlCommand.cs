@@ -244,7 +244,27 @@ internal sealed class CurlCommand
         }
 
         if (tls.Count > 0) settings["tls"] = tls;
+        if (Proxy() is { } proxy) settings["proxy"] = proxy;
         return settings;
+    }
+
+    private string? Proxy()
+    {
+        if (_options.Last("proxy") is not { Length: > 0 } written) return null;
+        var parts = written.Split("://", 2);
+        if (parts is [var scheme, _] && !RecordedRequest.Is(scheme, "http"))
+        {
+            _job.Note($"left out --proxy, because a job can only use an http proxy, not {scheme}");
+            return null;
+        }
+
+        if (_options.Has("noproxy")) _job.Note("left out --noproxy; all requests of the job use the proxy");
+        var end = parts[^1].LastIndexOf('@');
+        var login = end >= 0 ? parts[^1][..end] : _options.Last("proxy-user");
+        var address = parts[^1][(end + 1)..].Split('/')[0];
+        // This is the port that curl takes.
+        if (address.LastIndexOf(':') <= address.LastIndexOf(']')) address += ":1080";
+        return RequestParts.Literal(RawText.Mended($"http://{login}{(login is null ? "" : "@")}{address}"));
     }
 
     /// <param name="jars">The files that earlier commands wrote cookies to; the job has those.</param>

@@ -50,8 +50,38 @@ internal abstract partial class ShellWords(string text, ConvertedJob job)
         var hasWindowsLines = !BareLineFeed().IsMatch(text);
         if (hasWindowsLines) text = text.Replace("\r\n", "\n", StringComparison.Ordinal);
         if (!text.Contains('\n', StringComparison.Ordinal)) text = text.Replace('\r', '\n');
-        kind ??= KindOf(text, job);
+        var isGuess = false;
+        var shell = kind ?? KindOf(text, job, out isGuess);
         text = TerminalPrompts.Remove(text, job);
+        var commands = Read(text, shell, hasWindowsLines, job);
+        if (isGuess) TellOfOtherReadings(text, shell, commands, job);
+        return commands;
+    }
+
+    // Another shell counts if it finds nothing wrong with the text, and gives curl as many words.
+    private static void TellOfOtherReadings(
+        string text, ShellKind guess, List<ShellCommand> commands, ConvertedJob job)
+    {
+        var words = WordsOfCurl(commands);
+        foreach (var other in Enum.GetValues<ShellKind>().Where(kind => kind != guess))
+        {
+            var trial = new ConvertedJob(job.Folder);
+            var theirs = WordsOfCurl(Read(text, other, hasWindowsLines: false, trial));
+            if (trial.Notes.Count > 0 || theirs.Count != words.Count) continue;
+            if (words.Zip(theirs).FirstOrDefault(pair => pair.First != pair.Second) is not ({ } own, { } its))
+                continue;
+            var (name, option) = (guess.ToString().ToLowerInvariant(), other.ToString().ToLowerInvariant());
+            job.Note($"read {RawText.Shown(own)} as {name} does; if the command means {RawText.Shown(its)}, "
+                + $"add --shell {option}");
+        }
+    }
+
+    private static List<string> WordsOfCurl(List<ShellCommand> commands) =>
+        [.. commands.Where(command => CurlCommand.Is(command.Words[0])).SelectMany(command => command.Words)];
+
+    private static List<ShellCommand> Read(
+        string text, ShellKind kind, bool hasWindowsLines, ConvertedJob job)
+    {
         ShellWords words = kind switch
         {
             ShellKind.Cmd => new CmdWords(text, job),
@@ -185,8 +215,9 @@ internal abstract partial class ShellWords(string text, ConvertedJob job)
     }
 
     // The first sign outside of quotes decides.
-    private static ShellKind KindOf(string text, ConvertedJob job)
+    private static ShellKind KindOf(string text, ConvertedJob job, out bool isGuess)
     {
+        isGuess = false;
         var (isWindows, isDoubled, hasSingleQuotes) = (false, false, false);
         for (var sign = Sign().Match(text); sign.Success; sign = sign.NextMatch())
         {
@@ -198,9 +229,14 @@ internal abstract partial class ShellWords(string text, ConvertedJob job)
             hasSingleQuotes |= sign.Value[0] == '\'';
         }
 
-        var kind = !isWindows ? ShellKind.Bash
+        isGuess = true;
+        // Bash drops doubled quotes, so nobody writes them for it.
+        var kind = !isWindows && (hasSingleQuotes || !isDoubled) ? ShellKind.Bash
             : hasSingleQuotes || text.Contains('`') ? ShellKind.PowerShell : ShellKind.Cmd;
-        if (isDoubled && !isWindows)
+        if (kind == ShellKind.Bash && JsonOfOlderPowerShell().IsMatch(text))
+            job.Note("the job has \\\" as bash passes it on; if the command is for PowerShell before 7.3, "
+                + "remove the backslashes");
+        if (kind == ShellKind.Bash && isDoubled)
             job.Note("read the text as bash does, which drops doubled quotes; if it is for another shell, "
                 + "add --shell cmd or --shell powershell");
         // The kind is a guess, so the variables of the other shells count too.
@@ -213,12 +249,16 @@ internal abstract partial class ShellWords(string text, ConvertedJob job)
 
     [GeneratedRegex("""
         (?<bash>\\\r?\n|\$'|<<)
-        | (?<cmd>[ \t]\^[ \t]*\r?\n|[ ]\^"|^[A-Z]:\\[^>\n]*>)
-        | (?<power>[ \t]`[ \t]*\r?\n|[ ]--%[ ]|^PS[ ][^>\n]*>|@['"]\r?\n)
+        | (?<cmd>[ \t]\^[ \t]*\r?\n|[ ]\^"|^[A-Z]:\\[^>\n]*>|\^[&|<>]
+            |"[^"\n]*\^\\\^"|"\^[{\[][^"\n]*\^[}\]]")
+        | (?<power>[ \t]`[ \t]*\r?\n|[ ]--%[ ]|^PS[ ][^>\n]*>|@['"]\r?\n|"[^"`\\\n]*`"|`&)
         | (?<exe>curl\.exe) | (?<!\S)\#.* | \\.
         | '[^']*'(?<doubled>(?='))? | "(?>[^"\\]+|\\[\s\S])*"(?<doubled>(?="))?
         """, RegexOptions.IgnorePatternWhitespace | RegexOptions.Multiline)]
     private static partial Regex Sign();
+
+    [GeneratedRegex("""'[\[{\s]+\\" """, RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex JsonOfOlderPowerShell();
 
     [GeneratedRegex(CmdVariable)]
     private static partial Regex VariableOfCmd();

@@ -65,13 +65,23 @@ public sealed class CurlCommandTests
     [InlineData(
         "curl.exe bücher.test -d @\"\na=$([char]233)`u{41}\n\"@ -H 'Content-Type:'",
         "{'method':'POST','url':'http://xn--bcher-kva.test/','body':'a=éA'}")]
+    [InlineData("curl a.test/?a=1^&b=2", "{'url':'http://a.test/?a=1&b=2'}")]
+    [InlineData(
+        """curl a.test -H "A: ^\^"b^\^"" -s""", "{'url':'http://a.test/','headers':{'A':'\\\"b\\\"'}}")]
+    [InlineData(
+        """curl a.test -H "A: ""b"" c" -s""", "{'url':'http://a.test/','headers':{'A':'\\\"b\\\" c'}}")]
+    [InlineData("""curl a.test -H "A: `"b`"" -s""", "{'url':'http://a.test/','headers':{'A':'\\\"b\\\"'}}")]
     [InlineData("curl a.test ^\r\nMore? -X PUT", "{'method':'PUT','url':'http://a.test/'}")]
     [InlineData("curl.exe a.test `\n>> -X PUT", "{'method':'PUT','url':'http://a.test/'}")]
     public void A_command_for_windows_becomes_a_step(string command, string step) =>
         AssertStep(command, step);
 
     [Theory]
-    [InlineData("--proxy http://p.test", "left out --proxy, which a job file does not have")]
+    [InlineData("--proxy socks5://p.test", "can only use an http proxy")]
+    [InlineData("-u shop\\anna:x", "add --shell cmd")]
+    [InlineData("-d \"a\\\\b\"", "add --shell cmd")]
+    [InlineData("-d '{\\\"a\\\":1}'", "PowerShell before 7.3")]
+    [InlineData("^\n -d a%%20b", "a batch file")]
     [InlineData("-0", "left out --http1.0")]
     [InlineData("--new-option", "left out --new-option")]
     [InlineData("-r 1-2 -d a", "left out --range")]
@@ -122,6 +132,18 @@ public sealed class CurlCommandTests
     [InlineData("curl -c jar a.test/login -d a=1\n# then\ncurl -Lb jar a.test")]
     [InlineData("curl a.test/%C3%BCber%20a?b=%E2%82%AC")]
     public void What_cannot_change_a_request_is_not_told(string text) => Assert.Empty(Of(text).Notes);
+
+    [Theory]
+    [InlineData("-x p.test", "http://p.test:1080")]
+    [InlineData("-x http://p.test:3128/ -U anna:x", "http://anna:x@p.test:3128")]
+    public void A_proxy_is_kept(string options, string proxy)
+    {
+        var job = Of($"curl a.test {options}");
+
+        Assert.Equal(proxy, (string?)job.ToJson("x")["workflows"]![0]!["http"]!["proxy"]);
+        Assert.Empty(job.Notes);
+        ConvertedJobs.AssertValid(job);
+    }
 
     [Fact]
     public void Options_for_connections_are_shared_by_all_steps()
