@@ -19,21 +19,26 @@ internal static class DataFileCheck
     public static void Read(
         JobSpec spec, IReadOnlyList<LocalFile> local, List<JobFault> faults, List<JobNote> notes)
     {
+        ReadBodies(spec, local, faults, notes);
         var tables = new Dictionary<string, DataTable>();
         var whole = Enumerable.Range(0, spec.Workflows.Count).Where(i => spec.Workflows[i].Part.Index == 0)
             .Select(index => SharedValues.WorkflowOf(spec, index));
         foreach (var workflow in whole.Prepend(spec.Before).Append(spec.After).OfType<WorkflowSpec>())
         {
             if (workflow.Scenario is not { } scenario) continue;
-            foreach (var note in BodyNotes(scenario, local)) Add(notes, note);
             foreach (var used in new ScenarioProgram(scenario, workflow.Lanes).Tables)
             {
                 var file = local.FirstOrDefault(file => file.Description.Name == used.Data.File);
                 if (file is null) continue;
                 var path = $"$.data.{used.Data.Name}";
-                if (Fault(file, used, tables) is { } fault) Add(faults, new JobFault(path, fault));
-                else if ((Shortage(workflow, used, tables[file.Path]) ?? Gaps(used, tables[file.Path]))
-                    is { } note) Add(notes, new JobNote(path, note));
+                if (Fault(file, used, tables) is { } fault)
+                {
+                    Add(faults, new JobFault(path, fault));
+                    continue;
+                }
+
+                if (Shortage(workflow, used, tables[file.Path]) is { } few) Add(notes, new(path, few));
+                foreach (var gap in Gaps(used, tables[file.Path])) Add(notes, new(path, gap));
             }
         }
     }
@@ -69,23 +74,37 @@ internal static class DataFileCheck
     }
 
     // In JSON Lines, a value that is null or missing is empty too.
-    private static string? Gaps(ProgramTable used, DataTable table) =>
-        (from column in used.Columns
-         let index = table.IndexOf(column.Column)
-         let rows = table.Rows.Count(row => row[index] == "")
-         where rows > 0
-         select $"has no value for {column.Column} in {Figures.Counted(rows, "row")}; such a run uses an "
-             + "empty text").FirstOrDefault();
+    private static IEnumerable<string> Gaps(ProgramTable used, DataTable table) =>
+        from column in used.Columns
+        let index = table.IndexOf(column.Column)
+        let rows = table.Rows.Count(row => row[index] == "")
+        where rows > 0
+        select $"has no value for {column.Column} in {Figures.Counted(rows, "row")}; such a run uses an "
+            + "empty text";
 
-    private static IEnumerable<JobNote> BodyNotes(ScenarioSpec scenario, IReadOnlyList<LocalFile> local) =>
-        from name in scenario.Steps.Select(step => step.Request.Body).OfType<RequestBody.File>()
-            .Select(body => body.Name).Distinct()
-        from file in local.Where(file => file.Description.Name == name)
-        let found = UnfilledTexts.NamesIn(File.ReadAllText(file.Path))
-            .FirstOrDefault(text => text.Length <= JobLimits.NameLengthMax && text.All(IsInName))
-        where found is not null
-        select new JobNote(
-            "$", $"sends {name} as it is, with ${{{found}}} as plain text; use body for placeholders");
+    private static void ReadBodies(
+        JobSpec spec, IReadOnlyList<LocalFile> local, List<JobFault> faults, List<JobNote> notes)
+    {
+        var bodies = spec.AllWorkflows.SelectMany(workflow => workflow.Scenario?.Steps ?? [])
+            .Select(step => step.Request.Body).OfType<RequestBody.File>().Select(body => body.Name).ToList();
+        foreach (var file in local.Where(file => bodies.Contains(file.Description.Name)))
+        {
+            var name = file.Description.Name;
+            try
+            {
+                var found = UnfilledTexts.NamesIn(File.ReadAllText(file.Path))
+                    .FirstOrDefault(text => text.Length <= JobLimits.NameLengthMax && text.All(IsInName));
+                if (found is null) continue;
+                notes.Add(new JobNote(
+                    "$",
+                    $"sends {name} as it is, with ${{{found}}} as plain text; use body for placeholders"));
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                faults.Add(new("$", $"sends {name}, which cannot be read: {Figures.Clean(e.Message)}"));
+            }
+        }
+    }
 
     private static bool IsInName(char c) => char.IsAsciiLetterOrDigit(c) || c is '_' or '-' or '.';
 

@@ -1,0 +1,36 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Shell.JobFiles;
+
+namespace Hyperscale.Det.Tests.Shell.JobFiles;
+
+public sealed class DataFileCheckTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("data-check-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public void Each_flaw_of_a_file_is_told_and_a_body_that_is_gone_is_a_fault()
+    {
+        File.WriteAllText(Path.Combine(_folder, "rows.csv"), "a,b,c\n1,,\n");
+        File.WriteAllText(Path.Combine(_folder, "body.txt"), "${a}");
+        File.WriteAllText(Path.Combine(_folder, "job.yaml"), """
+            name: a
+            data: { rows: { file: rows.csv, pick: unique } }
+            workflows:
+              - { name: a, kind: http, duration: 1s, vus: 2,
+                  steps: [{ url: "http://a.test/${rows.b}/${rows.c}", bodyFile: body.txt }] }
+            """);
+        var job = LocalJob.Open(Path.Combine(_folder, "job.yaml"));
+        var (faults, notes) = (new List<JobFault>(), new List<JobNote>());
+
+        var spec = job.Check(null, faults, notes)!;
+        File.Delete(Path.Combine(_folder, "body.txt"));
+        DataFileCheck.Read(spec, job.Files, faults, []);
+
+        Assert.All(
+            ["1 row for 2 users", "no value for b", "no value for c", "${a} as plain text"],
+            (string told) => Assert.Single(notes, note => note.Message.Contains(told)));
+        Assert.StartsWith("sends body.txt, which cannot be read", Assert.Single(faults).Message);
+    }
+}
