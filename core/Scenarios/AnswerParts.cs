@@ -54,10 +54,11 @@ public sealed class AnswerParts(IAnswerQueries? queries = null)
     /// <summary>Adds the matches in one body or event, until the list has <paramref name="countMax"/>.
     /// </summary>
     /// <param name="query">That of the source, with its values.</param>
+    /// <param name="type">The Content-Type of the body, if a selector looks at it.</param>
     /// <param name="number">Of the event.</param>
     internal void AddMatches(
-        AnswerSource source, string? query, ReadOnlySpan<byte> body, int number, List<FoundValue> found,
-        int countMax)
+        AnswerSource source, string? query, ReadOnlySpan<byte> body, string? type, int number,
+        List<FoundValue> found, int countMax)
     {
         switch (source)
         {
@@ -65,12 +66,12 @@ public sealed class AnswerParts(IAnswerQueries? queries = null)
                 if (JsonSearch.FindValue(body, json.Path) is { } value) found.Add(value);
                 break;
             case AnswerSource.JsonQuery:
-                Fault = Parsed(QueryLanguage.JsonPath, body, number)?.Find(query!, null, found, countMax)
-                    ?? Fault;
+                var document = Parsed(QueryLanguage.JsonPath, body, type, number);
+                Fault = document?.Find(query!, null, found, countMax) ?? Fault;
                 break;
             case AnswerSource.Css css:
-                Fault = Parsed(QueryLanguage.Css, body, number)?.Find(query!, css.Attribute, found, countMax)
-                    ?? Fault;
+                var page = Parsed(QueryLanguage.Css, body, type, number);
+                Fault = page?.Find(query!, css.Attribute, found, countMax) ?? Fault;
                 break;
             case AnswerSource.Regex regex:
                 var text = (number == 0 ? _text : null) ?? Encoding.UTF8.GetString(body);
@@ -105,13 +106,13 @@ public sealed class AnswerParts(IAnswerQueries? queries = null)
         return text[start..end];
     }
 
-    private IParsedBody? Parsed(QueryLanguage language, ReadOnlySpan<byte> body, int number)
+    private IParsedBody? Parsed(QueryLanguage language, ReadOnlySpan<byte> body, string? type, int number)
     {
         Invariant.Holds(queries is not null);
         var known = language == QueryLanguage.Css ? _html : _json;
         while (known.Count <= number) known.Add(default);
         if (known[number] is (null, null))
-            known[number] = (queries!.Parse(language, body, out var fault), fault);
+            known[number] = (queries!.Parse(language, body, type, out var fault), fault);
         Fault = known[number].Fault ?? Fault;
         return known[number].Body;
     }

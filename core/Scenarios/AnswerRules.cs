@@ -63,7 +63,7 @@ public abstract record AnswerSource
     /// <summary>The values of a JSON body that any other path of RFC 9535 selects.</summary>
     public sealed record JsonQuery(TextTemplate Path) : AnswerSource;
 
-    /// <summary>Elements of an HTML body.</summary>
+    /// <summary>Elements of an HTML or XML body.</summary>
     /// <param name="Attribute">Null for the element's text.</param>
     public sealed record Css(TextTemplate Selector, string? Attribute) : AnswerSource;
 

@@ -79,11 +79,12 @@ internal sealed class PreparedSource
         }
 
         var events = answer.Events;
+        var type = _source is AnswerSource.Css ? answer.Header("Content-Type") : null;
         for (var i = 0; i < (events?.Count ?? 1) && found.Count < countMax; i++)
         {
             if (!LooksAt(events is null ? answer.EventType : events.TypeOf(i))) continue;
             var body = events is null ? answer.Body : events.DataOf(i);
-            parts.AddMatches(_source, query, body, i, found, countMax);
+            parts.AddMatches(_source, query, body, type, i, found, countMax);
             // A null in one event must not end the search.
             if (!keepsNulls && found is [.., { IsNull: true }]) found.RemoveAt(found.Count - 1);
         }

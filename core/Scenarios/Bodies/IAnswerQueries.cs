@@ -8,7 +8,8 @@ public interface IAnswerQueries
     string? FaultOf(QueryLanguage language, string query);
 
     /// <summary>Null, with the reason, if the body cannot be read.</summary>
-    IParsedBody? Parse(QueryLanguage language, ReadOnlySpan<byte> body, out string? fault);
+    /// <param name="type">Its Content-Type; null without one.</param>
+    IParsedBody? Parse(QueryLanguage language, ReadOnlySpan<byte> body, string? type, out string? fault);
 }
 
 public enum QueryLanguage : byte { JsonPath, Css }
@@ -18,7 +19,7 @@ public interface IParsedBody
 {
     /// <summary>Adds the matches in their order, and stops when the list has
     /// <paramref name="countMax"/>.</summary>
-    /// <param name="attribute">Of an HTML element; null for its text.</param>
+    /// <param name="attribute">Of an element; null for its text.</param>
     /// <returns>Why the query could not be evaluated; null if it was.</returns>
     string? Find(string query, string? attribute, List<FoundValue> found, int countMax);
 }

@@ -14,6 +14,9 @@ internal sealed class AnswerQueries : IAnswerQueries
 
     private static ReadOnlySpan<byte> Document => """{ "a": [{ "b": 1, "c": "d" }] }"""u8;
 
+    private static ReadOnlySpan<byte> Xml =>
+        """<?xml version="1.0"?><a:b xmlns:a="a"><d c="a">&amp;<![CDATA[a]]></d><d/></a:b>"""u8;
+
     private static ReadOnlySpan<byte> Page => """
         <!DOCTYPE html><title>a</title><script>a</script><p>a &amp; <a href="a">a</a></p>
         <form><input name="a"></form><table><tr><td>a</table><ul><li>a</ul>
@@ -28,8 +31,9 @@ internal sealed class AnswerQueries : IAnswerQueries
         {
             if (source is AnswerSource.JsonQuery query)
                 queries.Rehearse(QueryLanguage.JsonPath, Document, "$..[?@.b > 0]", query.Path);
-            if (source is AnswerSource.Css css)
-                queries.Rehearse(QueryLanguage.Css, Page, "form [name=a], p", css.Selector);
+            if (source is not AnswerSource.Css css) continue;
+            queries.Rehearse(QueryLanguage.Css, Page, "form [name=a], p", css.Selector);
+            queries.Rehearse(QueryLanguage.Css, Xml, "a|b [c], d", css.Selector);
         }
 
         return queries;
@@ -37,12 +41,13 @@ internal sealed class AnswerQueries : IAnswerQueries
 
     public string? FaultOf(QueryLanguage language, string query) => Of(language).FaultOf(query);
 
-    public IParsedBody? Parse(QueryLanguage language, ReadOnlySpan<byte> body, out string? fault) =>
-        Of(language).Parse(body, out fault);
+    public IParsedBody? Parse(
+        QueryLanguage language, ReadOnlySpan<byte> body, string? type, out string? fault) =>
+        Of(language).Parse(body, type, out fault);
 
     private void Rehearse(QueryLanguage language, ReadOnlySpan<byte> body, string matching, TextTemplate own)
     {
-        var parsed = Parse(language, body, out _)!;
+        var parsed = Parse(language, body, null, out _)!;
         foreach (var query in (string[])[matching, own.Fill(_ => "1")]) _ = parsed.Find(query, null, [], 1);
     }
 
@@ -62,5 +67,5 @@ internal interface IQueryLanguage
 {
     string? FaultOf(string query);
 
-    IParsedBody? Parse(ReadOnlySpan<byte> body, out string? fault);
+    IParsedBody? Parse(ReadOnlySpan<byte> body, string? type, out string? fault);
 }

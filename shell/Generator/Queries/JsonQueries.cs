@@ -31,7 +31,7 @@ internal sealed class JsonQueries : IQueryLanguage
 
     public string? FaultOf(string query) => _paths[query].Fault;
 
-    public IParsedBody? Parse(ReadOnlySpan<byte> body, out string? fault)
+    public IParsedBody? Parse(ReadOnlySpan<byte> body, string? type, out string? fault)
     {
         fault = null;
         if (body.StartsWith("\uFEFF"u8)) body = body[3..];

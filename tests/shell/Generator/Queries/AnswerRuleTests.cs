@@ -152,10 +152,11 @@ public sealed class AnswerRuleTests
 
         public string? FaultOf(QueryLanguage language, string query) => _queries.FaultOf(language, query);
 
-        public IParsedBody? Parse(QueryLanguage language, ReadOnlySpan<byte> body, out string? fault)
+        public IParsedBody? Parse(
+            QueryLanguage language, ReadOnlySpan<byte> body, string? type, out string? fault)
         {
             Parsed++;
-            return _queries.Parse(language, body, out fault);
+            return _queries.Parse(language, body, type, out fault);
         }
     }
 }

@@ -36,12 +36,14 @@ internal static class OneStep
     }
 
     public static IReadOnlyList<RuleOutcome> Judge(
-        ScenarioSpec scenario, string body, long number = 0, IAnswerQueries? queries = null)
+        ScenarioSpec scenario, string body, long number = 0, IAnswerQueries? queries = null,
+        string? type = null)
     {
         var parts = new AnswerParts(queries ?? new AnswerQueries());
         var run = new ScenarioRun(new ScenarioProgram(scenario), parts);
         Assert.True(run.Begin(new RunNumber(0, 0, number), (_, _) => []) && run.MoveNext());
-        var answer = new AnswerView(200, "Link: a\nLink: b\n"u8, Encoding.UTF8.GetBytes(body), default);
+        var headers = Encoding.UTF8.GetBytes(type is null ? "Link: a\nLink: b\n" : $"Content-Type: {type}\n");
+        var answer = new AnswerView(200, headers, Encoding.UTF8.GetBytes(body), default);
         var verdict = run.Take(answer);
         var rules = run.Explain(answer, verdict);
         Assert.Equal(verdict.Error is null, rules.All(rule => rule.Holds));
