@@ -14,6 +14,8 @@ internal static class ValueEscapes
     private static readonly SearchValues<char> Unreserved = SearchValues.Create(
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~");
 
+    private static readonly SearchValues<char> MarksOfCsv = SearchValues.Create("\",;\t\r\n");
+
     public static string InUrl(string value) =>
         value.AsSpan().ContainsAnyExcept(Unreserved) ? Uri.EscapeDataString(value) : value;
 
@@ -49,7 +51,7 @@ internal static class ValueEscapes
     public static string InCsvQuotes(string value) => value.Replace("\"", "\"\"", StringComparison.Ordinal);
 
     public static string AsCsvField(string value) =>
-        value.AsSpan().ContainsAny("\",;\t\r\n") ? $"\"{InCsvQuotes(value)}\"" : value;
+        value.AsSpan().ContainsAny(MarksOfCsv) ? $"\"{InCsvQuotes(value)}\"" : value;
 
     // RFC 9110, 5.6.4.
     public static string InHeaderQuotes(string value) => value
