@@ -108,7 +108,7 @@ public sealed partial class FreeCores(IEnumerable<WorkerCores> workers)
     }
 
     private List<Seat>? SeatsOf(List<(int At, CoreNeed Need)>? places) =>
-        places?.ConvertAll(one => new Seat(_workers[one.At].Id, one.Need));
+        places?.Select(one => new Seat(_workers[one.At].Id, one.Need)).ToList();
 
     private List<(int At, CoreNeed Need)>? Find(IReadOnlyList<CoreNeed> needs, bool mayUseKept)
     {

@@ -57,7 +57,8 @@ internal static class JobClock
             {
                 if (slot.Workflows.ElementAtOrDefault(index)?.Retry is not { } retry) continue;
                 var rest = workflow.Duration - Duration.FromMilliseconds((long)(retry.FromSeconds * 1000));
-                var late = Duration.Longer((retry.Started ?? now) - began + rest - ends[index], Duration.Zero);
+                var end = (retry.Started ?? now) - began + rest;
+                var late = Duration.Longer(end - ends[index], Duration.Zero);
                 var whole = plan.LongestChain(
                     one => ReferenceEquals(one, workflow) ? one.Duration + late : one.Duration);
                 lost = Duration.Longer(lost, whole - plan.Whole);
