@@ -44,8 +44,9 @@ internal sealed partial class Link
         if (Os.Sockets.TakeArrival() is > 0 and var stamp) _arrived = Math.Max(_arrived, ReadableAt(stamp));
     }
 
-    private long ReadableAt(long stamp) =>
-        stamp == 0 ? 0 : _arrivals.ReadableAt(stamp, Os.Sockets.OrderOf(_socket), MonotonicClock.Nanoseconds);
+    private long ReadableAt(long stamp) => stamp == 0 || _arrivals.Skips(MonotonicClock.Nanoseconds - stamp)
+        ? stamp
+        : _arrivals.ReadableAt(stamp, Os.Sockets.OrderOf(_socket), MonotonicClock.Nanoseconds);
 
     private void LeaveOutDelay() => (Times, _delay) = (Times.Without(_delay), 0);
 

@@ -7,8 +7,18 @@ namespace Hyperscale.Det.Shell.Generator.Sockets;
 /// could read it then. Such bytes get the coarser time at which the gap was filled.</remarks>
 internal struct ArrivalCheck
 {
+    private const int SampleReads = 16;
+    private const long SkippedNanosecondsMax = 1_000_000;
+
     private uint _early;
     private long _checkedAt;
+    private long _reads;
+
+    /// <summary>Whether a read needs no check, which costs a system call. While a socket has had no early
+    /// segment, only some of the reads are checked whose time can be wrong by less than 1 ms.</summary>
+    /// <param name="waited">Nanoseconds since the last segment of the read came.</param>
+    public bool Skips(long waited) =>
+        ++_reads > SampleReads && _reads % SampleReads != 0 && _early == 0 && waited < SkippedNanosecondsMax;
 
     /// <param name="stamp">When the last segment of a read came.</param>
     /// <param name="order">Asked after that read.</param>

@@ -22,6 +22,17 @@ public sealed class ArrivalTests
         Assert.Equal(72, check.ReadableAt(72, new SegmentOrder(1, 70, 78), now: 900));
     }
 
+    [Fact]
+    public void Checks_are_left_out_only_for_short_waits_on_a_socket_without_gaps()
+    {
+        var check = default(ArrivalCheck);
+
+        Assert.Equal(30, Enumerable.Range(0, 48).Count(_ => check.Skips(waited: 999_999)));
+        Assert.False(check.Skips(waited: 1_000_000));
+        check.ReadableAt(1, new SegmentOrder(1, 1, 2), now: 3);
+        Assert.False(check.Skips(waited: 1));
+    }
+
     [Theory]
     [InlineData(29, 38)]
     [InlineData(31, 31)]
