@@ -191,10 +191,23 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     private void Ask()
     {
         (_stage, _asked, _askedAt) = (Stage.Asking, _asked + 1, _link.Written);
-        _bytes = _link.Forwarding is { } route
-            ? route.Forward(_request.Whole, _forwarded ??= new RequestBuffer())
-            : _request.Whole;
+        _bytes = _link.Forwarding is { } route ? Forwarded(route, _request.Whole) : _request.Whole;
         SendRest();
+    }
+
+    // With the whole URL and the login. The request itself has neither, so no sample shows the password.
+    private RequestBytes Forwarded(ProxyRoute route, RequestBytes request)
+    {
+        var own = request.Own.Span;
+        var (path, headers) = (own.IndexOf((byte)' ') + 1, own.IndexOf((byte)'\n') + 1);
+        _forwarded ??= new RequestBuffer();
+        _forwarded.Clear();
+        _forwarded.Own.Add(own[..path]);
+        _forwarded.Own.Add(route.UrlStart);
+        _forwarded.Own.Add(own[path..headers]);
+        _forwarded.Own.Add(route.LoginLine);
+        _forwarded.Add(request, skipped: headers);
+        return _forwarded.Written;
     }
 
     private void SendRest()

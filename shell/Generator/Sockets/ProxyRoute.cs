@@ -1,6 +1,5 @@
 using System.Text;
 using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Shell.Generator.Http;
 
 namespace Hyperscale.Det.Shell.Generator.Sockets;
 
@@ -10,12 +9,6 @@ internal sealed class ProxyRoute
     /// <summary>Proxy Authentication Required.</summary>
     public const int LoginStatus = 407;
 
-    // Stands before the path of a request without a tunnel (RFC 9112, 3.2.2).
-    private readonly byte[] _urlStart;
-
-    // A header with its line break; empty without a login.
-    private readonly byte[] _loginLine;
-
     /// <param name="guard">See <see cref="Guard"/>.</param>
     public ProxyRoute(HttpProxy proxy, string host, int port, TargetAddresses? guard)
     {
@@ -24,8 +17,8 @@ internal sealed class ProxyRoute
             ? $"Proxy-Authorization: Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(text))}\r\n"
             : "";
         Guard = guard;
-        _loginLine = Encoding.ASCII.GetBytes(login);
-        _urlStart = Encoding.ASCII.GetBytes(port == 80 ? $"http://{name}" : $"http://{name}:{port}");
+        LoginLine = Encoding.ASCII.GetBytes(login);
+        UrlStart = Encoding.ASCII.GetBytes(port == 80 ? $"http://{name}" : $"http://{name}:{port}");
         Connect = Encoding.ASCII.GetBytes(
             $"CONNECT {name}:{port} HTTP/1.1\r\nHost: {name}:{port}\r\n{login}\r\n");
     }
@@ -37,18 +30,9 @@ internal sealed class ProxyRoute
     /// <summary>Asks for a tunnel (RFC 9110, 9.3.6).</summary>
     public byte[] Connect { get; }
 
-    /// <summary>A request with the whole URL and the login. The request itself has neither, so no sample
-    /// shows the password.</summary>
-    public RequestBytes Forward(RequestBytes request, RequestBuffer buffer)
-    {
-        var own = request.Own.Span;
-        var (path, headers) = (own.IndexOf((byte)' ') + 1, own.IndexOf((byte)'\n') + 1);
-        buffer.Clear();
-        buffer.Own.Add(own[..path]);
-        buffer.Own.Add(_urlStart);
-        buffer.Own.Add(own[path..headers]);
-        buffer.Own.Add(_loginLine);
-        buffer.Add(request, skipped: headers);
-        return buffer.Written;
-    }
+    /// <summary>Stands before the path of a request without a tunnel (RFC 9112, 3.2.2).</summary>
+    public byte[] UrlStart { get; }
+
+    /// <summary>A header with its line break; empty without a login.</summary>
+    public byte[] LoginLine { get; }
 }
