@@ -23,13 +23,14 @@ public static partial class JobFields
         if (spec.Before is { } before) writer.Nested(11, before, Write);
         if (spec.After is { } after) writer.Nested(12, after, Write);
         for (var i = 0; i < spec.Given.Count; i++) writer.Nested(13, spec.Given[i], GivenValue.Write);
+        if (spec.MaxMissingLoad is { } missing) writer.Number(14, missing);
     }
 
     public static JobSpec? ReadJobSpec(ref FieldReader reader)
     {
         const int eachMax = JobLimits.RetryBudgetPerWorkflowMax, givenMax = JobLimits.VariablesMax;
         var (name, datacenters) = ("", (DatacenterChoice?)null);
-        int? budget = null, each = null;
+        int? budget = null, each = null, missing = null;
         (BestEffortSpec? bestEffort, SloSpec? slo) = (null, null);
         var (thresholds, workflows) = (new List<Threshold>(), new List<WorkflowSpec>());
         Duration? maxWait = null, silence = null;
@@ -56,6 +57,7 @@ public static partial class JobFields
                 case 11: before = reader.Nested("before", ReadOnce); break;
                 case 12: after = reader.Nested("after", ReadOnce); break;
                 case 13: reader.Element("given", given ??= [], givenMax, GivenValue.Read); break;
+                case 14: missing = reader.Integer("maxMissingLoad", 0, JobLimits.MillionthsMax); break;
                 default: break;
             }
         }
@@ -66,6 +68,7 @@ public static partial class JobFields
             {
                 MaxWait = maxWait,
                 StopWithoutGate = silence,
+                MaxMissingLoad = missing,
                 Before = before,
                 After = after,
                 Given = given ?? (IReadOnlyList<GivenValue>)[],

@@ -37,6 +37,7 @@ public static partial class JobFields
         if (status.IsHeld) writer.Flag(14, true);
         if (status.Before is { } before) writer.Nested(20, before, OnceStatus.Write);
         if (status.After is { } after) writer.Nested(21, after, OnceStatus.Write);
+        if (status.MaxMissingLoad is { } missing) writer.Number(22, missing);
     }
 
     public static JobStatus? ReadJobStatus(ref FieldReader reader)
@@ -78,6 +79,7 @@ public static partial class JobFields
         14 => job with { IsHeld = reader.Flag("isHeld") },
         20 => job with { Before = reader.Nested("before", OnceStatus.Read) },
         21 => job with { After = reader.Nested("after", OnceStatus.Read) },
+        22 => job with { MaxMissingLoad = reader.Integer("maxMissingLoad", 0, JobLimits.MillionthsMax) },
         _ => job,
     };
 

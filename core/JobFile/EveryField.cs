@@ -15,6 +15,7 @@ public static class EveryField
           "bestEffort": { "enabled": true, "minDcs": 1, "deadline": "1h", "waitForAll": false },
           "maxWait": "10m",
           "stopWithoutGate": "1m",
+          "maxMissingLoad": "20%",
           "slo": { "p50Ms": 50, "p95Ms": 200, "p99Ms": 500 },
           "thresholds": [
             "p95Ms < 200",
@@ -61,6 +62,7 @@ public static class EveryField
             {
               "name": "form", "kind": "http", "duration": "10s", "rate": 1, "maxVus": 5,
               "onRetry": "restart",
+              "firstRun": 1000,
               "http": { "url": "${TARGET}/", "form": { "a": "b" } }
             },
             {

@@ -17,7 +17,7 @@ public static class JobSpecReader
     [
         "name", "datacenters", "retryBudget", "retryBudgetPerWorkflow", "bestEffort", "maxWait", "slo",
         "thresholds", "workflows", "files", "failureSamples", "stopWithoutGate", "before", "after",
-        .. JobValues.Known,
+        "maxMissingLoad", .. JobValues.Known,
     ];
 
     /// <summary>The job; null if faults were added to <paramref name="faults"/>.</summary>
@@ -99,6 +99,7 @@ public static class JobSpecReader
         {
             MaxWait = fields.Find("maxWait")?.Duration(Duration.FromSeconds(JobLimits.DurationSecondsMax)),
             StopWithoutGate = fields.Find("stopWithoutGate") is { } silence ? StopWithoutGate(silence) : null,
+            MaxMissingLoad = fields.Find("maxMissingLoad") is { } missing ? PercentText.Read(missing) : null,
         };
         var after = OnceReader.Read(fields, "after", values, target, keepsFailures);
         return job with

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using System.Text.Json;
+using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Scenarios;
 
@@ -35,14 +36,16 @@ public static class JobSpecWriter
         if (spec.BestEffort is { } bestEffort) Write(writer, bestEffort);
         if (spec.MaxWait is { } wait) writer.WriteString("maxWait", wait.ToString());
         if (spec.StopWithoutGate is { } silence) writer.WriteString("stopWithoutGate", silence.ToString());
+        if (spec.MaxMissingLoad is { } missing) writer.WriteString("maxMissingLoad", PercentText.Of(missing));
         if (spec.Slo is { } slo) Write(writer, slo);
         writer.WriteStartArray("thresholds");
         foreach (var threshold in spec.Thresholds) Write(writer, threshold);
         writer.WriteEndArray();
         var scenarios = spec.AllWorkflows.Select(w => w.Scenario).OfType<ScenarioSpec>().ToList();
         ScenarioWriter.WriteValues(writer, [.. scenarios.Select(WithoutGiven)]);
-        // With the default seed written out, the job would repeat its UUIDs.
-        if (scenarios.Count > 0 && scenarios.All(scenario => scenario.RepeatsUuids == scenario.HasUuids))
+        // With the default seed written out, the job would repeat its random values.
+        if (scenarios.Count > 0 && scenarios.All(scenario =>
+                scenario.RepeatsValues || !scenario.IsRandom || scenario.Seed != JobDefaults.Seed))
             writer.WriteNumber("seed", scenarios[0].Seed);
         if (spec.Workflows.Any(w => !w.KeepsFailures)) writer.WriteBoolean("failureSamples", false);
         if (spec.Files.Count > 0) WriteFiles(writer, spec.Files);
@@ -129,6 +132,7 @@ public static class JobSpecWriter
         WriteLoad(writer, workflow);
         Texts(writer, "dependsOn", workflow.DependsOn.Select(index => names[index]).Distinct());
         if (workflow.Pause is { } pause) writer.WriteString("pause", pause.ToString());
+        if (workflow.FirstRun > 0) writer.WriteNumber("firstRun", workflow.FirstRun);
         if (workflow.RestartsOnRetry) writer.WriteString("onRetry", "restart");
         if (workflow.Scenario is { } scenario) ScenarioWriter.WriteSteps(writer, scenario);
         else if (workflow.Http is { } http) Write(writer, http);

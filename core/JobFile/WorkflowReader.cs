@@ -14,7 +14,7 @@ internal sealed class WorkflowReader(
     [
         "name", "kind", "cores", "workers", "duration", "timeout", "vus", "ramp", "rate", "stages", "maxVus",
         "warmUp", "dependsOn", "pause", "http", "steps", "exec", "tool", "budget", "onRetry", "iterations",
-        .. ScenarioReader.OfSetup,
+        "firstRun", .. ScenarioReader.OfSetup,
     ];
 
     private static readonly ImmutableArray<string> OfExec = ["command", "results"];
@@ -107,6 +107,7 @@ internal sealed class WorkflowReader(
             Iterations = load.Iterations,
             Pause = Pause(fields),
             RestartsOnRetry = fields.Find("onRetry") is { } onRetry && Restarts(onRetry, kind),
+            FirstRun = fields.Find("firstRun") is { } firstRun ? FirstRun(firstRun, kind) : 0,
             Scenario = scenario,
             Datacenters = datacenters,
             KeepsFailures = keepsFailures,
@@ -139,6 +140,13 @@ internal sealed class WorkflowReader(
         if (scenario is null || scenario.Steps.All(step => step.IsSetup)) return default;
         var first = scenarios.FirstRequest(scenario);
         return (scenario, (first, first.Timeout));
+    }
+
+    private static long FirstRun(JsonValue at, WorkflowKind? kind)
+    {
+        if (kind is null or WorkflowKind.Http) return at.Whole(0, JobLimits.FirstRunMax) ?? 0;
+        at.Fault("is only for kind http, because commands and tools draw their own values; remove it");
+        return 0;
     }
 
     private static bool Restarts(JsonValue at, WorkflowKind? kind)

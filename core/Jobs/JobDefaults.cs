@@ -21,6 +21,9 @@ public static class JobDefaults
     /// <summary>A <c>bestEffort</c> block turns best effort on unless it says otherwise.</summary>
     public const bool IsBestEffort = true;
 
+    /// <summary>Which share of a workflow's load may be missing: 5%.</summary>
+    public const int MaxMissingLoadMillionths = 50_000;
+
     /// <summary>How long a workflow may take beyond its duration.</summary>
     public static readonly Duration WorkflowTimeout = Duration.FromSeconds(30);
 

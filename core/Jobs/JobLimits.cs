@@ -101,6 +101,12 @@ public static class JobLimits
     /// <summary>Longest duration, wait for cores and deadline: 30 days.</summary>
     public const long DurationSecondsMax = 30L * 24 * 3600;
 
+    /// <summary>The numbers of all workers of a job then still fit 64 bits.</summary>
+    public const long FirstRunMax = 1_000_000_000_000;
+
+    /// <summary>The whole, as shares are sent.</summary>
+    public const int MillionthsMax = 1_000_000;
+
     /// <summary><see cref="DurationSecondsMax"/> as it is sent.</summary>
     public const long NanosecondsMax = DurationSecondsMax * 1_000_000_000;
 

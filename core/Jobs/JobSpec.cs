@@ -42,6 +42,10 @@ public sealed record JobSpec(
     /// <summary>How long a datacenter goes on with the job while no gate answers it; null for no
     /// limit.</summary>
     public Duration? StopWithoutGate { get; init; }
+
+    /// <summary>Which share of a workflow's load may be missing, in millionths; null for the
+    /// default.</summary>
+    public int? MaxMissingLoad { get; init; }
 }
 
 /// <summary>A file that comes with a job.</summary>

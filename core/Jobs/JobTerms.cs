@@ -29,6 +29,11 @@ public sealed partial record JobTerms(
     [Field(7, Max = JobLimits.NanosecondsMax)]
     public Duration? StopWithoutGate { get; init; }
 
+    /// <summary>Which share of a workflow's load may be missing, in millionths. Null if an older release
+    /// stored the job, or ran in the cluster then: its conclusion does not depend on its load.</summary>
+    [Field(8, Max = JobLimits.MillionthsMax)]
+    public int? MaxMissingLoad { get; init; }
+
     public static JobTerms Of(JobSpec spec, RetryBudgetConfig retries, BestEffortConfig bestEffort)
     {
         var (total, each) = retries.EffectiveOf(spec.RetryBudget, spec.RetryBudgetPerWorkflow);

@@ -71,8 +71,8 @@ public sealed record WorkflowSpec(
     /// <summary>Whether a retry goes on where the last attempt stopped. Commands and tools cannot.</summary>
     public bool Resumes => Kind == WorkflowKind.Http && !RestartsOnRetry;
 
-    /// <summary>How many numbers of runs its earlier attempts have used or skipped. Only its worker gets
-    /// this (<c>SharedValues</c>).</summary>
+    /// <summary>How many numbers of runs each worker leaves out, so that it sends other values than an
+    /// earlier job. For a retry, the manager adds those of the earlier attempts.</summary>
     public long FirstRun { get; init; }
 
     /// <summary>Whether it sends values that follow from the number of a run and must never repeat.</summary>

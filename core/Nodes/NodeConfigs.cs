@@ -94,6 +94,7 @@ public sealed record GateConfig(
     public JobTerms TermsOf(JobSpec spec) => JobTerms.Of(spec, RetryBudget, BestEffort) with
     {
         MaxWait = spec.MaxWait ?? Capacity.JobMaxWait,
+        MaxMissingLoad = spec.MaxMissingLoad ?? JobDefaults.MaxMissingLoadMillionths,
         StopWithoutGate = spec.StopWithoutGate > Capacity.JobStopWithoutGate
             ? Capacity.JobStopWithoutGate
             : spec.StopWithoutGate ?? Capacity.JobStopWithoutGate,

@@ -24,6 +24,10 @@ internal sealed partial class PeerReleases
     // The one that knows setups, secrets, iterations, queries, streams, proxies and phases.
     private const int Sessions = 5;
 
+    // The one that judges missing load, saves the numbers of running attempts, and knows firstRun
+    // and checks for null.
+    private const int WholeLoads = 6;
+
     private readonly SortedMap<NodeId, int> _minors = [];
 
     /// <summary>A node told its minor version.</summary>
@@ -40,7 +44,8 @@ internal sealed partial class PeerReleases
     /// <summary>Why the job has to wait for the end of the upgrade; null if it does not.</summary>
     public string? WhyWait(JobSpec spec)
     {
-        if (OlderThan(Sessions) is { } older && SessionSyntax.IsUsedBy(spec))
+        var needed = ValueSyntax.IsUsedBy(spec) ? WholeLoads : SessionSyntax.IsUsedBy(spec) ? Sessions : 0;
+        if (OlderThan(needed) is { } older)
             return $"{older} runs an older release, which does not know all fields of this job; "
                 + "upgrade it first";
         return OlderThan(WebSockets) is { } node && spec.Workflows.Any(workflow => workflow.UsesWebSockets)
@@ -55,15 +60,26 @@ internal sealed partial class PeerReleases
     /// counts as older, because its ledger would differ from ours.</summary>
     public bool KnowsHandovers(NodeId manager) => _minors.GetValueOrDefault(manager) >= Resuming;
 
+    /// <summary>Whether the manager can read an entry with the numbers of a running attempt. One that was not
+    /// heard yet counts as older, because such an entry would stop it for good.</summary>
+    public bool KnowsSavedNumbers(NodeId manager) => _minors.GetValueOrDefault(manager) >= WholeLoads;
+
+    /// <summary>The terms as all nodes apply them. An older gate would keep another conclusion for the job,
+    /// and an older manager does not tell which load is unknown.</summary>
+    public JobTerms ForAll(JobTerms terms) =>
+        OlderThan(WholeLoads) is null ? terms : terms with { MaxMissingLoad = null };
+
     /// <summary>Why a job has to wait because an older node would ignore one of its fields; null if it does
     /// not.</summary>
     /// <param name="stopWithoutGate">The limit that the gates set for all jobs.</param>
     public string? WhyIgnored(JobSpec spec, Duration? stopWithoutGate)
     {
-        var field = (spec.StopWithoutGate ?? stopWithoutGate) is not null ? "stopWithoutGate"
-            : spec.Workflows.Any(workflow => workflow.RestartsOnRetry) ? "onRetry"
-            : null;
-        return field is not null && OneThatRestarts is { } node
+        var (field, minor) = spec.MaxMissingLoad is not null ? ("maxMissingLoad", WholeLoads)
+            : spec.Workflows.Any(workflow => workflow.FirstRun > 0) ? ("firstRun", WholeLoads)
+            : (spec.StopWithoutGate ?? stopWithoutGate) is not null ? ("stopWithoutGate", Resuming)
+            : spec.Workflows.Any(workflow => workflow.RestartsOnRetry) ? ("onRetry", Resuming)
+            : (null, 0);
+        return field is not null && OlderThan(minor) is { } node
             ? $"{node} runs an older release, which does not know {field}; upgrade it first"
             : null;
     }

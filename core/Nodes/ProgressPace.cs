@@ -13,10 +13,15 @@ public static class ProgressPace
     private const long MillisecondsMax = 2000;
     private const int PartsWithAllLatenciesMax = 16;
     private const int WideLatencyStep = 8;
+    private const int ReportsForEachSaving = 60;
 
     /// <param name="parts">How many parts the receiver hears about.</param>
     public static Duration IntervalOf(int parts) =>
         Duration.FromMilliseconds(Math.Clamp(parts * PartMilliseconds, MillisecondsMin, MillisecondsMax));
+
+    /// <summary>How often a manager puts the numbers of a running attempt into its ledger. That bounds what
+    /// is lost if it crashes together with the worker.</summary>
+    public static Duration SavingIntervalOf(int parts) => IntervalOf(parts) * ReportsForEachSaving;
 
     /// <summary>The numbers as a report of progress has them. The latencies of a timeline are most of their
     /// size, so many parts report only some of them.</summary>

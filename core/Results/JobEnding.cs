@@ -19,6 +19,6 @@ public sealed partial record JobEnding(
             reader.Fail($"errors is {Errors}; at most the {Requests} requests are allowed");
         // A conclusion of a later release leaves the job in the list, without one.
         return Conclusion is JobConclusion.Passed or JobConclusion.Failed or JobConclusion.Cancelled
-            or JobConclusion.ThresholdCrossed ? this : null;
+            or JobConclusion.ThresholdCrossed or JobConclusion.Inconclusive ? this : null;
     }
 }

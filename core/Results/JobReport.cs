@@ -1,5 +1,3 @@
-using Hyperscale.Det.Jobs;
-
 namespace Hyperscale.Det.Results;
 
 /// <summary>The merged numbers of a job: final after its end, preliminary before.</summary>
@@ -37,13 +35,17 @@ public sealed record JobReport(
     public bool IsAborted { get; init; }
 
     /// <summary>How the job ended; null while it runs.</summary>
-    public JobConclusion? Conclusion => JobConclusions.Of(State, Thresholds, IsAborted);
+    public JobConclusion? Conclusion { get; init; }
+
+    /// <summary>The workflows of a completed job that lack some of their load, the worst first.</summary>
+    public IReadOnlyList<MissingLoad> Missing { get; init; } = [];
 
     public static JobReport Of(JobStatus status)
     {
         var spec = status.Spec;
         List<WorkflowRun> runs = [.. status.Slots.SelectMany(slot => RunsOf(status, slot))];
-        var thresholds = Judge(spec, status.State, runs);
+        var (thresholds, missing, conclusion) = JobJudgement.Of(
+            spec, status.State, runs, status.MaxMissingLoad, status.IsAborted, status.IsRestored);
         // The parts of a workflow follow its first one.
         List<(string Name, List<WorkflowRun> Runs)> workflows =
         [
@@ -70,25 +72,14 @@ public sealed record JobReport(
             Notes = ReportNotes.Of(status, runs, thresholds),
             Failures = WorkflowFailure.In(spec, runs),
             IsAborted = status.IsAborted,
+            Conclusion = conclusion,
+            Missing = missing,
         };
         report = report.With(new UnknownLoad(status, runs)) with
         {
             Notes = [.. report.Notes, .. UnknownLoad.NotesOn(status)],
         };
         return OnceReport.AddTo(report, status);
-    }
-
-    /// <summary>The verdicts on the job's thresholds. A completed job without one successful request fails an
-    /// extra one.</summary>
-    internal static List<ThresholdVerdict> Judge(JobSpec spec, JobState state, List<WorkflowRun> runs)
-    {
-        List<ThresholdVerdict> verdicts =
-            [.. spec.Thresholds.Select(threshold => ThresholdVerdict.Of(threshold, spec, runs))];
-        // Data format 1 does not say which latencies were timeouts, so all count as successes.
-        if (state == JobState.Completed && spec.Workflows.Any(workflow => workflow.MakesLoad)
-            && !runs.Any(run => run.Counts && (run.Stats.Succeeded.Count > 0 || run.Stats.Digest.Count > 0)))
-            verdicts.Add(ThresholdVerdict.NoSuccess);
-        return verdicts;
     }
 
     internal static IEnumerable<WorkflowRun> RunsOf(JobStatus status, SlotStatus slot)
@@ -98,7 +89,7 @@ public sealed record JobReport(
             return slot.Workflows.Select(progress => WorkflowRun.Of(
                 slot, workflows[progress.Workflow], progress, counts: !status.IsTerminal));
         return outcome.Workflows.Select(result =>
-            WorkflowRun.Of(slot.Datacenter, workflows[result.Workflow], result));
+            WorkflowRun.Of(slot.Datacenter, outcome.State, workflows[result.Workflow], result));
     }
 
     private JobReport With(UnknownLoad unknown) => !unknown.Exists ? this : this with

@@ -37,6 +37,9 @@ public sealed record JobStatus(
     /// <summary>Whether it is restored and sends no load until an operator agrees.</summary>
     public bool IsHeld { get; init; }
 
+    /// <inheritdoc cref="JobTerms.MaxMissingLoad"/>
+    public int? MaxMissingLoad { get; init; }
+
     /// <summary>Its <c>before</c> steps; null if it has none.</summary>
     public OnceStatus? Before { get; init; }
 

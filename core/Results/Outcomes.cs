@@ -62,6 +62,11 @@ public sealed partial record AttemptOutcome(
     [Field(10)]
     public bool IsHandedOver { get; init; }
 
+    /// <summary>For how long it may have made load that its numbers lack. The manager adds it; older ones do
+    /// not.</summary>
+    [Field(11, Max = JobLimits.NanosecondsMax, IsClipped = true)]
+    public Duration Unknown { get; init; }
+
     /// <summary>Whether this workflow may be tried again: after a failure or loss, and after a kill if the
     /// submission wants that. Not if a load tool has made its load, or if nobody knows which of its
     /// unique rows are left.</summary>
@@ -138,8 +143,16 @@ public sealed partial record EarlierAttempt(
     [Field(9)]
     public bool IsHandedOver { get; init; }
 
+    /// <inheritdoc cref="AttemptOutcome.Unknown"/>
+    [Field(10, Max = JobLimits.NanosecondsMax, IsClipped = true)]
+    public Duration Unknown { get; init; }
+
     /// <summary>Whether the next attempt went on where this one stopped.</summary>
     public bool IsResumed => Next?.Place is not null;
+
+    /// <summary>Whether it may have made load and left no numbers, so that the next attempt began where it
+    /// had begun.</summary>
+    public bool IsStartedAgain => Stats.Ran == Duration.Zero && Unknown > Duration.Zero;
 
     /// <summary>Limit for the earlier attempts of a workflow. After more handovers, the first entry stands
     /// for all attempts up to its number.</summary>
@@ -151,15 +164,18 @@ public sealed partial record EarlierAttempt(
 
     public static EarlierAttempt Of(int attempt, string worker, AttemptOutcome outcome)
     {
-        // In the reason, so that gates of older releases show it too.
-        var resumed = outcome.Next?.Place is { Nanoseconds: > 0 } place ? $"; resumed at {place}" : "";
-        var earlier = new EarlierAttempt(
-            attempt, worker, outcome.State, Clip(outcome.Reason + resumed), outcome.Stats)
+        var earlier = new EarlierAttempt(attempt, worker, outcome.State, outcome.Reason, outcome.Stats)
         {
             Kill = outcome.Kill,
             Next = outcome.Next,
             IsHandedOver = outcome.IsHandedOver,
+            Unknown = outcome.Unknown,
         };
+        // In the reason, so that gates of older releases show it too.
+        var next = outcome.Next?.Place is not { Nanoseconds: > 0 } place ? ""
+            : earlier.IsStartedAgain ? $"; started again at {place}"
+            : $"; resumed at {place}";
+        earlier = earlier with { Reason = Clip(outcome.Reason + next) };
         return earlier.Counts ? earlier : earlier with { Stats = outcome.Stats.WithoutDetails() };
     }
 
@@ -186,6 +202,7 @@ public sealed partial record EarlierAttempt(
             Kill = second.Kill ?? first.Kill,
             Next = second.Next is { } next ? next with { Skipped = skipped } : null,
             Gap = first.Gap + second.Gap,
+            Unknown = Duration.Shorter(first.Unknown + second.Unknown, new(JobLimits.NanosecondsMax)),
             IsHandedOver = first.IsHandedOver && second.IsHandedOver,
         };
         return [both, .. list.Skip(2), last];

@@ -49,6 +49,9 @@ internal static class ReportNotes
         notes.AddRange(thresholds.Where(IsWithoutConnection).Select(one =>
             $"threshold {one.Threshold.Described} measured nothing: no request of the load had this phase. "
             + "Connections made in a setup or a warm-up do not count"));
+        if (runs.Where(run => run.Counts).Sum(run => run.Stats.Traffic?.Resent ?? 0) is > 0 and var resent)
+            notes.Add($"{resent} of the requests were sent a second time, because the server had not taken "
+                + "them; each counts once");
         notes.AddRange(WithoutTraffic([.. runs.Where(run => run.Counts).Select(run => run.Stats)]));
         notes.AddRange(status.Spec.Workflows.Where(workflow => workflow.Part.Index == 0)
             .Where(workflow => workflow.Tool is not null)
@@ -62,7 +65,7 @@ internal static class ReportNotes
     private static IEnumerable<string> UsedUp(WorkflowRun run) =>
         from part in run.Parts
         from kind in part.Stats.ErrorKinds
-        where kind.Kind.StartsWith(DataSpec.NoRowLeftIn, StringComparison.Ordinal)
+        where kind.IsAboutRows
         select $"workflow '{run.Workflow}' ended early: it has used every row of "
             + kind.Kind[DataSpec.NoRowLeftIn.Length..];
 
@@ -81,9 +84,13 @@ internal static class ReportNotes
     private static IEnumerable<string> Retries(WorkflowRun run)
     {
         var repeated = EarlierAttempt.Repeated(run.Earlier);
-        if (run.Earlier.Any(earlier => earlier.IsResumed)) yield return Resumption(run);
+        var hasPlace = run.Earlier.Any(earlier => earlier.IsResumed);
+        if (hasPlace) yield return Resumption(run);
         if (repeated.Ran > Duration.Zero) yield return Repeat(run, repeated);
-        else if (!run.Earlier.Any(earlier => earlier.IsResumed)) yield return SilentRepeat(run);
+        else if (!hasPlace) yield return SilentRepeat(run);
+        if (run.Unknown > Duration.Zero)
+            yield return $"{Place(run)}: up to {Seconds(run.Unknown)} of load are unknown. The target may "
+                + "have got and failed requests that are missing in the result";
         if (run.Earlier.Sum(earlier => earlier.Next?.Skipped ?? 0) is > 0 and var skipped)
             yield return $"{Place(run)} skipped the counter values and unique rows of up to {skipped} runs, "
                 + "because a lost attempt may have used them";
@@ -95,11 +102,15 @@ internal static class ReportNotes
         var ends = run.Earlier.Select((earlier, i) =>
             (i == 0 && earlier.Attempt > 1 ? "Attempts 1 to" : "Attempt")
             + $" {earlier.Attempt} on {earlier.Worker}"
-            + (earlier.IsResumed ? $", gap of {Seconds(earlier.Gap)}" : "")
+            + (earlier.IsStartedAgain ? " left no numbers"
+                : earlier.IsResumed ? $", gap of {Seconds(earlier.Gap)}" : "")
             + $": {earlier.Reason}");
+        var how = run.Earlier.Any(earlier => earlier.IsStartedAgain)
+            || run.Earlier.All(earlier => earlier.Stats.Ran == Duration.Zero)
+            ? "started its load again"
+            : "went on where its load had stopped";
         var isWhole = run.Earlier.All(earlier => earlier.IsHandedOver && earlier.Stats.IsLast);
-        return $"{Place(run)} took {run.Attempts} attempts and went on where its load had stopped, "
-            + $"{Seconds(gaps)} later in all. "
+        return $"{Place(run)} took {run.Attempts} attempts and {how}, {Seconds(gaps)} later in all. "
             + (isWhole ? "" : "Requests after an attempt's last report may be missing. ")
             + string.Join(". ", ends);
     }

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Resources;
 
 namespace Hyperscale.Det.Results;
@@ -57,11 +58,28 @@ public sealed record WorkflowRun(
     /// <summary>The numbers of the earlier attempts whose load was made again.</summary>
     public RunStats Repeated => EarlierAttempt.Repeated(Earlier);
 
+    /// <summary>For how long its attempts may have made load that its numbers lack.</summary>
+    public Duration Unknown { get; private init; }
+
+    /// <summary>The first number of a run that its attempts have not used; null without steps.</summary>
+    public long? NextRun { get; private init; }
+
+    internal bool IsInCompletedSlot { get; private init; }
+
     /// <summary>Whether it was lost before its first report.</summary>
     internal bool IsUnheard => State == AttemptState.Lost && Stats is { Requests: 0, Ran.Nanoseconds: 0 };
 
     /// <summary>Its numbers by worker, one part for each attempt.</summary>
     internal IReadOnlyList<(string Worker, RunStats Stats)> Parts { get; private init; } = [];
+
+    /// <summary>What its dropped requests are a share of. A rate with steps drops whole runs, and so do the
+    /// tools that count runs.</summary>
+    internal long DueIn(JobSpec job)
+    {
+        var workflow = job.Workflows[Index];
+        var sent = (workflow.Tool is null ? null : Stats.Runs) ?? Stats.Requests;
+        return Math.Max(workflow.PlannedRuns ?? sent + Stats.Dropped, Stats.Dropped);
+    }
 
     internal static WorkflowRun Of(
         SlotStatus slot, WorkflowSpec workflow, WorkflowProgress progress, bool counts) => new(
@@ -78,7 +96,8 @@ public sealed record WorkflowRun(
             Parts = [(progress.Worker, progress.Stats)],
         };
 
-    internal static WorkflowRun Of(string datacenter, WorkflowSpec workflow, WorkflowResult result) => new(
+    internal static WorkflowRun Of(
+        string datacenter, SlotState slot, WorkflowSpec workflow, WorkflowResult result) => new(
         result.Workflow,
         workflow.Name,
         datacenter,
@@ -87,17 +106,23 @@ public sealed record WorkflowRun(
         result.Attempts,
         result.Stats,
         Counts: true)
-    {
-        Part = workflow.Part,
-        Kill = result.Outcome.Kill,
-        Earlier = result.Earlier,
-        Parts =
-        [
-            .. result.Earlier.Where(earlier => earlier.Counts)
-                .Select(earlier => (earlier.Worker, earlier.Stats)),
-            (result.Worker, result.Outcome.Stats),
-        ],
-    };
+        {
+            Part = workflow.Part,
+            Kill = result.Outcome.Kill,
+            Earlier = result.Earlier,
+            Unknown = result.Earlier.Aggregate(result.Outcome.Unknown, (sum, one) => sum + one.Unknown),
+            NextRun = workflow.Scenario is null
+                ? null
+                : workflow.FirstRun + (result.Earlier is [.., var last] ? last.Next?.FirstRun ?? 0 : 0)
+                    + result.Outcome.Stats.Runs,
+            IsInCompletedSlot = slot == SlotState.Completed,
+            Parts =
+            [
+                .. result.Earlier.Where(earlier => earlier.Counts)
+                    .Select(earlier => (earlier.Worker, earlier.Stats)),
+                (result.Worker, result.Outcome.Stats),
+            ],
+        };
 }
 
 /// <summary>How much of the planned work the numbers cover.</summary>
@@ -122,7 +147,7 @@ public sealed record ReportCoverage(
     /// <summary>Requests whose load was made again. The target got them beyond the planned ones.</summary>
     public long RepeatedRequests { get; init; }
 
-    /// <summary>Whether a part of the job may have sent requests and reported none.</summary>
+    /// <summary>Whether a part of the job may have sent requests that it never reported.</summary>
     public bool IsPartlyUnknown { get; init; }
 
     internal static ReportCoverage Of(JobStatus status, IReadOnlyList<WorkflowRun> runs)

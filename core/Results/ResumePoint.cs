@@ -33,7 +33,7 @@ public sealed partial record ResumePoint(
         ? workflow
         : WorkflowRest.Of(workflow, Place ?? Duration.Zero) with
         {
-            FirstRun = FirstRun,
+            FirstRun = Math.Min(workflow.FirstRun + FirstRun, JobLimits.CountMax),
             // Each part has every n-th iteration, and its worker runs only those.
             Iterations = workflow.Iterations is { } all
                 ? (long)Int128.Max(0, all - ((Int128)Done * workflow.Part.Count))

@@ -2,6 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Resources;
+using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Slo;
 using Hyperscale.Det.Wire;
 
@@ -28,8 +29,8 @@ public sealed partial record RunStats(
 {
     public static readonly RunStats None = new(0, 0, 0, 0, LatencyHistogram.Empty, []);
 
-    /// <summary>Latencies of answers with another status, and the waiting times of timeouts. Requests that
-    /// failed without an answer have no latency.</summary>
+    /// <summary>Latencies of answers with another status, and how long requests waited that timed out or
+    /// broke off. Requests that got no connection have no latency.</summary>
     [Field(9)]
     public LatencyHistogram Failed { get; init; } = LatencyHistogram.Empty;
 
@@ -70,7 +71,8 @@ public sealed partial record RunStats(
     [Field(18, CountMax = FailureSample.CountMax)]
     public IReadOnlyList<FailureSample> Failures { get; init; } = [];
 
-    /// <summary>How many numbers of runs it has used; null if it does not say. A sum has none.</summary>
+    /// <summary>How many numbers of runs it has used, or how many runs a load tool has made; null if it does
+    /// not say. A sum has none.</summary>
     [Field(19, Max = JobLimits.CountMax)]
     public long? Runs { get; init; }
 
@@ -85,6 +87,10 @@ public sealed partial record RunStats(
     /// <summary>The steps that are not load, by role.</summary>
     [Field(22, CountMax = ApartStats.CountMax)]
     public IReadOnlyList<ApartStats> Apart { get; init; } = [];
+
+    /// <summary>Null for load tools, and before data format 9.</summary>
+    [Field(23)]
+    public UnsentLoad? Unsent { get; init; }
 
     /// <summary>Latencies from data format 1; empty in newer data.</summary>
     [Field(7, Name = "latency")]
@@ -117,6 +123,7 @@ public sealed partial record RunStats(
             Ran = Ran,
             CpuMilliseconds = CpuMilliseconds,
             PeakMemoryBytes = PeakMemoryBytes,
+            Unsent = Unsent,
         };
 
     /// <summary>The same with wider latency buckets, and with no latencies in the timeline.</summary>
@@ -186,6 +193,7 @@ public sealed partial record RunStats(
         Failures = FailureSample.Merge(Failures, other.Failures),
         Traffic = TrafficStats.Merge(Traffic, other.Traffic),
         Apart = ApartStats.Merge(Apart, other.Apart),
+        Unsent = UnsentLoad.Merge(Unsent, other.Unsent),
     };
 
     // Beyond the limit, the first kinds by name stay and the rest is summed. So the result does not depend on
@@ -246,4 +254,8 @@ public sealed partial record RunStats(
 [Encoded]
 public sealed partial record ErrorCount(
     [Field(1, Max = JobLimits.NameLengthMax)] string Kind,
-    [Field(2, Min = 1, Max = JobLimits.CountMax)] long Count);
+    [Field(2, Min = 1, Max = JobLimits.CountMax)] long Count)
+{
+    /// <summary>Whether it says that a data file had no row left.</summary>
+    internal bool IsAboutRows => Kind.StartsWith(DataSpec.NoRowLeftIn, StringComparison.Ordinal);
+}

@@ -16,7 +16,7 @@ internal static class ThresholdScope
     public static ThresholdNumbers Sum(JobSpec spec, IReadOnlyList<WorkflowRun> runs) =>
         new(RunStats.Sum(runs.Select(run => run.Stats)))
         {
-            Due = runs.Sum(run => DueOf(spec.Workflows[run.Index], run.Stats)),
+            Due = runs.Sum(run => run.DueIn(spec)),
             RateMillionths = RateOf(spec, runs),
         };
 
@@ -38,10 +38,6 @@ internal static class ThresholdScope
             Checks = checks,
         };
     }
-
-    // With steps, a rate plans runs through them, so dropped ones are compared with the plan.
-    private static long DueOf(WorkflowSpec workflow, RunStats stats) =>
-        Math.Max(workflow.PlannedRuns ?? stats.Requests + stats.Dropped, stats.Dropped);
 
     // Datacenters make load at the same time. In each, workflows that depend on others come after them. There
     // is no load in their pauses.

@@ -11,7 +11,7 @@ namespace Hyperscale.Det.Results;
 /// from a load tool or an older release.</param>
 /// <param name="Connections">New ones.</param>
 /// <param name="Phases">Those that were measured, in their order.</param>
-/// <param name="Statuses">Of whole answers, in rising order.</param>
+/// <param name="Statuses">Of all answers whose head came, in rising order.</param>
 [Encoded]
 public sealed partial record TrafficStats(
     [Field(1, Max = JobLimits.CountMax)] long Requests,
@@ -24,6 +24,11 @@ public sealed partial record TrafficStats(
 
     /// <summary>The highest statuses beyond these are summed as <see cref="StatusCount.Other"/>.</summary>
     public const int StatusesMax = 32;
+
+    /// <summary>Requests that were sent a second time, because the server had not taken them. Each counts as
+    /// one request.</summary>
+    [Field(6, Max = JobLimits.CountMax)]
+    public long Resent { get; init; }
 
     /// <summary>Empty if it was not measured.</summary>
     public LatencyHistogram Of(Phase phase) =>
@@ -40,7 +45,10 @@ public sealed partial record TrafficStats(
                 .. PhaseNames.All.Select(phase => new PhaseStats(phase, a.Of(phase).Merge(b.Of(phase))))
                     .Where(one => one.Lengths.Count > 0),
             ],
-            StatusCount.Sum(a.Statuses.Concat(b.Statuses)));
+            StatusCount.Sum(a.Statuses.Concat(b.Statuses)))
+        {
+            Resent = a.Resent + b.Resent,
+        };
 
     internal TrafficStats Coarser(int times) =>
         this with { Phases = [.. Phases.Select(one => one with { Lengths = one.Lengths.Coarser(times) })] };

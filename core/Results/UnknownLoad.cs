@@ -1,6 +1,8 @@
+using Hyperscale.Det.Kernel;
+
 namespace Hyperscale.Det.Results;
 
-/// <summary>The parts of a job that may have sent load of which no number is known.</summary>
+/// <summary>The parts of a job that may have sent requests that they never reported.</summary>
 internal sealed class UnknownLoad
 {
     private readonly List<(string Workflow, string? Datacenter, string? Worker)> _parts = [];
@@ -15,8 +17,9 @@ internal sealed class UnknownLoad
                 _parts.Add((workflow.Name, slot.Datacenter, null));
         }
 
-        foreach (var run in runs.Where(run => run.IsUnheard && workflows[run.Index].MakesLoad))
-            _parts.Add((run.Workflow, run.Datacenter, run.Worker));
+        foreach (var run in runs.Where(run => workflows[run.Index].MakesLoad))
+            if (run.IsUnheard || run.Unknown > Duration.Zero)
+                _parts.Add((run.Workflow, run.Datacenter, run.Worker));
     }
 
     public bool Exists => _parts.Count > 0;

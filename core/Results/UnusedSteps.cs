@@ -1,5 +1,4 @@
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.Results;
 
@@ -14,21 +13,10 @@ internal static class UnusedSteps
     /// <param name="runs">All that count, of this workflow.</param>
     public static IEnumerable<string> NotesOn(WorkflowSpec workflow, IReadOnlyList<WorkflowRun> runs)
     {
-        if (workflow.Scenario is not { } scenario || runs.Any(run => run.State is null)) return [];
-        // A result that is too large loses its steps. Then nothing is known about them.
-        var inSteps = runs.SelectMany(run => run.Stats.Steps).Sum(step => step.Requests);
-        if (inSteps < runs.Sum(run => run.Stats.Requests)) return [];
-        var counted = runs.SelectMany(run => run.Stats.Steps)
-            .ToLookup(step => step.Name, StringComparer.Ordinal);
-        List<StepCount> steps =
-        [
-            .. scenario.Steps.Where(step => !step.IsSetup).Select(step => new StepCount(
-                step,
-                counted[step.Name].Sum(one => one.Requests),
-                counted[step.Name].Sum(one => one.Errors))),
-        ];
+        if (runs.Any(run => run.State is null) || StepCounts.Of(workflow, runs)?.All is not { } steps)
+            return [];
         return steps.Index()
-            .Where(step => step.Item.Requests == 0 && counted[step.Item.Spec.Name].Any())
+            .Where(step => step.Item.Requests == 0)
             .GroupBy(
                 step => Why(workflow, runs, steps, step.Index),
                 step => step.Item.Spec.Name, StringComparer.Ordinal)
@@ -40,7 +28,8 @@ internal static class UnusedSteps
     {
         var (before, step) = (steps[..index], steps[index].Spec);
         var afterWarmUp = workflow.WarmUp is null ? "" : " after the warm-up";
-        var isUnsent = runs.Any(run => run.Stats.Dropped > 0 || run.Stats.ErrorKinds.Any(IsRowMissing));
+        var isUnsent =
+            runs.Any(run => run.Stats.Dropped > 0 || run.Stats.ErrorKinds.Any(kind => kind.IsAboutRows));
         if (step is { Condition: not null, Branch: null } && !isUnsent
             && steps.Skip(index).Any(one => one.Requests > 0))
             return $"{afterWarmUp}, because its 'if' never held";
@@ -63,12 +52,7 @@ internal static class UnusedSteps
             : $"{afterWarmUp}. Possible causes: {string.Join("; ", causes)}";
     }
 
-    private static bool IsRowMissing(ErrorCount kind) =>
-        kind.Kind.StartsWith(DataSpec.NoRowLeftIn, StringComparison.Ordinal);
-
-    private static string Named(List<string> names) => (names.Count == 1 ? "step " : "steps ")
+    public static string Named(List<string> names) => (names.Count == 1 ? "step " : "steps ")
         + string.Join(", ", names.Take(NamedMax).Select(name => $"'{name}'"))
         + (names.Count > NamedMax ? $" and {names.Count - NamedMax} more" : "");
-
-    private sealed record StepCount(StepSpec Spec, long Requests, long Errors);
 }

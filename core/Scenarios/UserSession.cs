@@ -19,15 +19,19 @@ public sealed class UserSession(SetupAgain? again, long user)
     private static readonly Duration FirstPause = Duration.FromSeconds(1);
     private static readonly Duration PauseMax = Duration.FromSeconds(30);
 
-    private Instant _began;
     private bool _isValid;
-    private bool _wasValid;
 
     // Since the last setup.
     private long _runs;
 
     // Setups in a row that failed, or whose first run was refused.
     private int _strikes;
+
+    /// <summary>When its last setup began.</summary>
+    public Instant Began { get; private set; }
+
+    /// <summary>Whether a setup has ever succeeded.</summary>
+    public bool WasValid { get; private set; }
 
     /// <summary>The user sends nothing before.</summary>
     public Instant NotBefore { get; private set; }
@@ -36,14 +40,14 @@ public sealed class UserSession(SetupAgain? again, long user)
     public bool IsTroubled => _strikes > 0;
 
     /// <summary>A user that had a session once never gives up, because the target may recover.</summary>
-    public bool HasGivenUp => !_wasValid && _strikes >= TriesMax;
+    public bool HasGivenUp => !WasValid && _strikes >= TriesMax;
 
     /// <summary>At least one run follows each setup, however soon it expires.</summary>
-    public bool NeedsSetup(Instant now) => !_isValid || (_runs > 0 && now - _began >= again?.After);
+    public bool NeedsSetup(Instant now) => !_isValid || (_runs > 0 && now - Began >= again?.After);
 
-    public void OnSetupBegan(Instant now) => (_began, _isValid, _runs) = (now, false, 0);
+    public void OnSetupBegan(Instant now) => (Began, _isValid, _runs) = (now, false, 0);
 
-    public void OnSetupSucceeded() => (_isValid, _wasValid) = (true, true);
+    public void OnSetupSucceeded() => (_isValid, WasValid) = (true, true);
 
     public void OnSetupFailed(Instant now)
     {
@@ -56,7 +60,7 @@ public sealed class UserSession(SetupAgain? again, long user)
     {
         if (!_isValid || again?.Statuses.Contains(status) != true) return false;
         (_isValid, _strikes) = (false, _runs == 0 ? _strikes + 1 : 0);
-        NotBefore = _began + Pause();
+        NotBefore = Began + Pause();
         return true;
     }
 

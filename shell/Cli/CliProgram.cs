@@ -31,6 +31,7 @@ public static class CliProgram
         Exit codes:
           0 ok   1 internal error   2 wrong usage or invalid job   3 job failed   4 job cancelled
           5 no cluster reachable   6 the result crossed a threshold of the job
+          7 inconclusive: too much of the load was not sent or is unknown
 
         Environment variables:
           NO_COLOR         if set, there are no colors

@@ -63,13 +63,13 @@ internal sealed class FixedUser : LoadUser
 
     public override void OnFailed(string error, long now)
     {
-        _meter.Fail(0, error, now);
+        _meter.Break(0, error, Timing, now);
         EndUnanswered(error, now);
     }
 
     public override void OnTimedOut(long waited, long now)
     {
-        _meter.TimeOut(0, waited, now);
+        _meter.TimeOut(0, waited, Timing.BodyBytes, now);
         EndUnanswered(RequestErrors.TimedOut, now);
     }
 
@@ -77,7 +77,7 @@ internal sealed class FixedUser : LoadUser
 
     public override void OnStopped(bool wasSent)
     {
-        if (wasSent) _meter.Unanswered(0);
+        if (wasSent) _meter.Unanswered(0, Timing.BodyBytes);
         else _meter.Drop(1);
         Loop.Plan.Free(this);
     }

@@ -70,6 +70,10 @@ internal sealed class HttpLoad : IDisposable
     /// <summary>Null for a load of one request.</summary>
     private StepLoad? Steps { get; init; }
 
+    // Datacenters draw their users' rows in turn.
+    private long AccountsHere => new LoopShare(_order.Place.Datacenter, _order.Place.Datacenters)
+        .Of(Steps?.Accounts?.Count ?? 0);
+
     /// <param name="onEach">Makes it one run of one user, and gets each of its requests.</param>
     public static bool TryCreate(
         HttpOrder order,
@@ -93,6 +97,7 @@ internal sealed class HttpLoad : IDisposable
         var start = MonotonicClock.Nanoseconds;
         _recorder.Begin(start + _order.WarmUpNanoseconds);
         _ramp.Begin(start);
+        if (NoteOnAccounts() is { } note) _recorder[0].State(note);
         using var onStop = stopping.Register(() => Array.ForEach(_loops, loop => loop.Stop()));
         await Task.WhenAll(_loops.Select((loop, index) =>
             RunAsync(loop, PlanOf(loop, index, start), lease)));
@@ -191,6 +196,23 @@ internal sealed class HttpLoad : IDisposable
         var most = _order.MaxVus ?? RatePlan.UsersMax;
         return new RatePlan(
             loop, new ArrivalTimes(rate, start, _order.Curve), share,
-            (int)Math.Max(1, share.Of(most)), RequestErrors.AllBusy(most), end, _budget);
+            (int)Math.Max(1, share.Of(most)), RequestErrors.AllBusy(most), end, _budget)
+        {
+            Accounts = (int)share.Of(Math.Min(AccountsHere, _order.MaxVus ?? RatePlan.AccountsMax)),
+        };
+    }
+
+    private string? NoteOnAccounts()
+    {
+        if (_order.RateMillis is null || Steps is not { Program.SetupCount: > 0 }) return null;
+        var most = _order.MaxVus ?? RatePlan.AccountsMax;
+        if (Steps.Accounts is { } accounts)
+            return AccountsHere <= most
+                ? null
+                : $"only {most} accounts of {accounts.File} take turns in a datacenter; maxVus sets how many";
+        return Steps.HasOwnSetups
+            ? "only as many users log in as the rate needs at once; to have more accounts take turns, take "
+                + "them from a data file"
+            : null;
     }
 }

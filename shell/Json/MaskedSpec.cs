@@ -30,7 +30,7 @@ internal static class MaskedSpec
         or "failureSamples" or "bytes" or "kind" or "cores" or "workers" or "duration" or "timeout" or "vus"
         or "ramp" or "rate" or "stages" or "maxVus" or "warmUp" or "dependsOn" or "pause" or "budget"
         or "method" or "expect" or "redirects" or "version" or "tls" or "think" or "repeat" or "bodyFile"
-        or "script" or "results" or "stopWithoutGate" or "onRetry";
+        or "script" or "results" or "stopWithoutGate" or "onRetry" or "maxMissingLoad" or "firstRun";
 
     /// <summary>The URL without user, password and query.</summary>
     private static string WithoutSecrets(string url)

@@ -10,7 +10,7 @@ namespace Hyperscale.Det.Shell.Json;
 /// <param name="ErrorRate">Errors per request, 0 to 1, to six decimals.</param>
 /// <param name="Dropped">Arrivals of an open model that were never sent.</param>
 /// <param name="MinMs">This and the following are of all answers, whatever their status, and of the requests
-/// that timed out; null when there are none.</param>
+/// that timed out or broke off; null when there are none.</param>
 public sealed record NumbersJson(
     long Requests,
     long Errors,
@@ -65,6 +65,10 @@ public sealed record NumbersJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? BytesSent { get; init; }
 
+    /// <summary>Requests that were sent a second time, because the server had not taken them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Resent { get; init; }
+
     public static NumbersJson Of(ReportRow row) => Of(row.Stats) with { IsUnknown = row.IsUnknown };
 
     public static NumbersJson Of(RunStats stats)
@@ -95,6 +99,7 @@ public sealed record NumbersJson(
             Statuses = StatusCountJson.Of(stats.Traffic),
             Connections = stats.Traffic?.Connections,
             BytesSent = stats.Traffic?.BytesSent,
+            Resent = stats.Traffic?.Resent,
         };
     }
 }

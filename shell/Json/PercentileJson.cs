@@ -15,6 +15,11 @@ public sealed record PercentileJson(decimal Percent, decimal Ms)
             (int[])[7 * unit, 5 * unit, 3 * unit, 2 * unit, unit]),
     ];
 
+    /// <summary>The latencies at 0, 1, 2 and so on up to 100 percent; null without any.</summary>
+    public static IReadOnlyList<decimal>? EachOf(LatencyHistogram latency) => latency.Count == 0
+        ? null
+        : [.. Enumerable.Range(0, 101).Select(percent => LatencyJson.Ms(latency.Quantile(percent * 10_000)))];
+
     /// <summary>From 0 to 99.9999, as far as at least one request is left above; null without
     /// latencies.</summary>
     public static IReadOnlyList<PercentileJson>? Of(LatencyHistogram latency) => latency.Count == 0

@@ -39,6 +39,13 @@ public sealed record ReportJson(
     /// <summary>How the job is to be taken.</summary>
     public JobConclusion? Conclusion { get; init; }
 
+    /// <summary>The workflows that lack some of their load, the worst first; absent when none does.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<MissingLoadJson>? MissingLoad { get; init; }
+
+    /// <summary>Those that lack more than the job tolerates.</summary>
+    internal IEnumerable<MissingLoadJson> Untolerated => (MissingLoad ?? []).Where(one => !one.IsTolerated);
+
     /// <summary>What a reader has to know to read the numbers right, in sentences.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
@@ -69,6 +76,10 @@ public sealed record ReportJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<PercentileJson>? Percentiles { get; init; }
 
+    /// <inheritdoc cref="PercentileJson.EachOf"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<decimal>? Distribution { get; init; }
+
     /// <summary>What happened when, in the whole job; absent when it was not recorded.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TimelineJson? Timeline { get; init; }
@@ -91,12 +102,13 @@ public sealed record ReportJson(
         NumbersJson.Of(report.Totals),
         report.Thresholds.All(threshold => !threshold.IsCrossed),
         [.. report.Thresholds.Select(verdict => ThresholdOf(verdict, report))],
-        [.. report.Workflows.Select(WorkflowOf)],
-        [.. report.Datacenters.Select(DatacenterOf)],
+        [.. report.Workflows.Select(row => WorkflowOf(row, status, report))],
+        [.. report.Datacenters.Select(row => DatacenterOf(row, status))],
         [.. report.Workers.Select(row => new PartJson(row.Worker!, NumbersJson.Of(row)))])
     {
         Owner = status.Owner,
         Conclusion = report.Conclusion,
+        MissingLoad = report.Missing.Count == 0 ? null : [.. report.Missing.Select(MissingLoadJson.Of)],
         Cells =
         [
             .. report.Cells.Select(row =>
@@ -114,6 +126,7 @@ public sealed record ReportJson(
         Apart = ApartJson.In(report),
         Load = LoadJson.Of(status.Spec),
         Percentiles = PercentileJson.Of(report.Totals.Stats.Latency),
+        Distribution = status.IsTerminal ? PercentileJson.EachOf(report.Totals.Stats.Latency) : null,
         Timeline = TimelineJson.Of(report.Totals.Stats.Timeline),
     };
 
@@ -125,15 +138,37 @@ public sealed record ReportJson(
             : ThresholdJson.Of(verdict);
     }
 
-    private static PartJson WorkflowOf(ReportRow row) => new(row.Workflow!, NumbersJson.Of(row))
+    private static PartJson WorkflowOf(ReportRow row, JobStatus status, JobReport report)
     {
-        Steps = row.Stats.Steps.Count == 0 ? null : [.. row.Stats.Steps.Select(StepJson.Of)],
-        Checks = row.Stats.Checks.Count == 0 ? null : [.. row.Stats.Checks.Select(CheckJson.Of)],
-    };
+        var part = new PartJson(row.Workflow!, NumbersJson.Of(row))
+        {
+            Steps = row.Stats.Steps.Count == 0 ? null : [.. row.Stats.Steps.Select(StepJson.Of)],
+            Checks = row.Stats.Checks.Count == 0 ? null : [.. row.Stats.Checks.Select(CheckJson.Of)],
+        };
+        // Only comparisons and later jobs need the rest, and a running job is asked for often.
+        if (!status.IsTerminal) return part;
+        var runs = report.Runs.Where(run => run.Workflow == row.Workflow).ToList();
+        var workflow = status.Spec.Workflows.First(one => one.Name == row.Workflow);
+        List<StageJson> stages = runs.Exists(run => run.Attempts > 1)
+            ? []
+            : [.. StageStats.Of(workflow, row.Stats.Timeline).Select(StageJson.Of)];
+        return part with
+        {
+            Steps = part.Steps?.Zip(row.Stats.Steps, WithDistribution).ToList(),
+            Distribution = PercentileJson.EachOf(row.Stats.Latency),
+            Stages = stages.Count == 0 ? null : stages,
+            NextRun = status.MaxMissingLoad is null ? null : runs.Max(run => run.NextRun),
+        };
+    }
 
-    private static PartJson DatacenterOf(ReportRow row) => new(row.Datacenter!, NumbersJson.Of(row))
+    private static StepJson WithDistribution(StepJson json, StepStats step) =>
+        json with { Distribution = PercentileJson.EachOf(step.Latency) };
+
+    private static PartJson DatacenterOf(ReportRow row, JobStatus status) => new(
+        row.Datacenter!, NumbersJson.Of(row))
     {
         Percentiles = PercentileJson.Of(row.Stats.Latency),
+        Distribution = status.IsTerminal ? PercentileJson.EachOf(row.Stats.Latency) : null,
         Timeline = TimelineJson.Of(row.Stats.Timeline),
     };
 
@@ -144,6 +179,20 @@ public sealed record ReportJson(
             .ToList();
         return killed.Count == 0 ? null : killed;
     }
+}
+
+/// <inheritdoc cref="Results.MissingLoad"/>
+/// <param name="Share">From 0 to 1.</param>
+public sealed record MissingLoadJson(
+    string Workflow,
+    decimal Share,
+    [property: JsonConverter(typeof(LowerCamel<MissingCause>))] MissingCause Cause,
+    string Text,
+    bool IsTolerated)
+{
+    public static MissingLoadJson Of(MissingLoad missing) =>
+        new(missing.Workflow, missing.Millionths / 1_000_000m, missing.Cause, missing.Text,
+            missing.IsTolerated);
 }
 
 /// <summary>How much of what the job wanted the numbers cover.</summary>
@@ -167,7 +216,8 @@ public sealed record CoverageJson(
     /// well.</summary>
     public long RepeatedRequests { get; init; }
 
-    /// <summary>Whether a part of the job may have sent requests and reported none; absent if not.</summary>
+    /// <summary>Whether a part of the job may have sent requests that it never reported; absent if
+    /// not.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPartlyUnknown { get; init; }
 
@@ -228,6 +278,19 @@ public sealed record PartJson(string Name, NumbersJson Numbers)
     /// <summary>Of all answers and timeouts in a datacenter; absent elsewhere.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<PercentileJson>? Percentiles { get; init; }
+
+    /// <inheritdoc cref="PercentileJson.EachOf"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<decimal>? Distribution { get; init; }
+
+    /// <summary>The stages of a workflow; absent without any, and after a retry.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<StageJson>? Stages { get; init; }
+
+    /// <summary>The <c>firstRun</c> with which a later job sends fresh values; absent for a workflow without
+    /// steps or variables, and if a node of an older release would not know that field.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? NextRun { get; init; }
 
     /// <summary>What happened when in a datacenter; absent elsewhere, and when it was not recorded.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -24,6 +24,14 @@ public sealed record StepJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? BytesSent { get; init; }
 
+    /// <summary>Requests that were sent a second time, because the server had not taken them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Resent { get; init; }
+
+    /// <inheritdoc cref="PercentileJson.EachOf"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<decimal>? Distribution { get; init; }
+
     public static StepJson Of(StepStats step) =>
         new(step.Name, step.Requests, step.Errors, step.BytesReceived, LatencyJson.Of(step.Latency))
         {
@@ -31,7 +39,28 @@ public sealed record StepJson(
             Statuses = StatusCountJson.Of(step.Traffic),
             Connections = step.Traffic?.Connections,
             BytesSent = step.Traffic?.BytesSent,
+            Resent = step.Traffic?.Resent,
         };
+}
+
+/// <summary>The requests of a workflow that ended in one of its stages.</summary>
+/// <param name="Number">From 1, as in the job file.</param>
+/// <param name="Seconds">How much of the stage the numbers cover: its whole intervals of the
+/// timeline.</param>
+/// <param name="Latency">Within 6%; null without latencies.</param>
+public sealed record StageJson(
+    int Number, long Seconds, int Intervals, long Requests, long Errors, LatencyJson? Latency)
+{
+    /// <inheritdoc cref="PercentileJson.EachOf"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<decimal>? Distribution { get; init; }
+
+    public static StageJson Of(StageStats stage) => new(
+        stage.Number, stage.Seconds, stage.Intervals, stage.Sum.Requests, stage.Sum.Errors,
+        LatencyJson.Of(stage.Sum.Latency))
+    {
+        Distribution = PercentileJson.EachOf(stage.Sum.Latency),
+    };
 }
 
 /// <summary>Steps that are not load. They are in no other number of a result.</summary>

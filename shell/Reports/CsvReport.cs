@@ -17,6 +17,7 @@ internal static class CsvReport
         "p50_ms", "p95_ms", "p99_ms", "max_ms", "bytes_sent", "connections", "statuses",
         .. PhaseNames.All.Select(phase => JsonNamingPolicy.SnakeCaseLower.ConvertName(PhaseNames.Of(phase)))
             .SelectMany(phase => (string[])[$"{phase}_avg_ms", $"{phase}_p50_ms", $"{phase}_p95_ms"]),
+        "resent",
     ];
 
     public static string Write(StatusJson status)
@@ -67,14 +68,14 @@ internal static class CsvReport
     [
         numbers.Requests, numbers.Errors, numbers.Dropped, numbers.BytesReceived, numbers.P50Ms,
         numbers.P95Ms, numbers.P99Ms, numbers.MaxMs, numbers.BytesSent, numbers.Connections,
-        Statuses(numbers.Statuses), .. Phases(numbers.Phases),
+        Statuses(numbers.Statuses), .. Phases(numbers.Phases), numbers.Resent,
     ];
 
     private static object?[] Numbers(StepJson step) =>
     [
         step.Requests, step.Errors, null, step.BytesReceived, step.Latency?.P50Ms, step.Latency?.P95Ms,
         step.Latency?.P99Ms, step.Latency?.MaxMs, step.BytesSent, step.Connections, Statuses(step.Statuses),
-        .. Phases(step.Phases),
+        .. Phases(step.Phases), step.Resent,
     ];
 
     private static string Statuses(IReadOnlyList<StatusCountJson>? statuses) => string.Join(

@@ -21,12 +21,14 @@ internal static class JUnitReport
         using (var xml = XmlWriter.Create(text, settings))
         {
             var hasCompleted = report.State == JobState.Completed;
+            // It is a test only when it fails, so that the tests of other runs keep their names and number.
+            var lacks = report.Conclusion == JobConclusion.Inconclusive ? 1 : 0;
             var failures = report.Thresholds.Count(one => one is { Passed: false, IsUnknown: false })
-                + (hasCompleted ? 0 : 1);
+                + (hasCompleted ? 0 : 1) + lacks;
             xml.WriteStartElement("testsuites");
             xml.WriteStartElement("testsuite");
             xml.WriteAttributeString("name", Figures.Clean(report.Name));
-            xml.WriteAttributeString("tests", Number(report.Thresholds.Count + 1));
+            xml.WriteAttributeString("tests", Number(report.Thresholds.Count + 1 + lacks));
             xml.WriteAttributeString("failures", Number(failures));
             xml.WriteAttributeString("errors", "0");
             xml.WriteAttributeString("skipped", Number(report.Thresholds.Count(one => one.IsUnknown)));
@@ -36,6 +38,8 @@ internal static class JUnitReport
             Test(
                 xml, report, "the job completes", Seconds(report),
                 hasCompleted ? null : new Failure(Why(report), samples));
+            if (lacks > 0)
+                Test(xml, report, "the job makes its whole load", "0", new(Lacks(report), samples));
             foreach (var threshold in report.Thresholds)
             {
                 var name = Threshold.Describe(
@@ -79,6 +83,9 @@ internal static class JUnitReport
     private static bool IsAbout(ThresholdJson threshold, FailureJson sample) =>
         (threshold.Workflow ?? sample.Workflow) == sample.Workflow
         && (threshold.Step ?? sample.Step) == sample.Step;
+
+    private static string Lacks(ReportJson report) =>
+        $"inconclusive: {string.Join("; ", report.Untolerated.Select(missing => missing.Text))}";
 
     private static string Why(ReportJson report) =>
         Figures.WithReason(Figures.Word(report.State), report.Reason);

@@ -15,4 +15,7 @@ public enum ExitCode
     /// <summary>No gate answered, or none could say whether it accepted the request.</summary>
     Unreachable = 5,
     ThresholdCrossed = 6,
+
+    /// <summary>Too much of the job's load was not sent or is unknown.</summary>
+    Inconclusive = 7,
 }

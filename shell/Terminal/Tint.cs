@@ -12,7 +12,7 @@ internal static class Tint
         "passed" or "ok" or "held" or "recovered" or "not worse" => new Style(Color.Green),
         "worse" or "different: worse" or "not compared" or "not recovered" => new Style(Color.Red),
         "generators" => new Style(Color.Yellow),
-        "failed" or "crossed" or "threshold crossed" or "lost" => new Style(Color.Red),
+        "failed" or "crossed" or "threshold crossed" or "inconclusive" or "lost" => new Style(Color.Red),
         "cancelled" or "cancelling" => new Style(Color.Fuchsia),
         "gone" or "silent" or "no leader" or "no workers" or "no quorum" or "disk full" or "unhealthy" =>
             new Style(Color.Red),

@@ -31,6 +31,7 @@ public static class AllCheckers
         new BestEffort(),
         new ResultsConserved(),
         new TargetCounts(),
+        new TrueConclusion(),
         new CutOffLoad(),
         new LatenciesOnce(),
         new ProgressRises(),

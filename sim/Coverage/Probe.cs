@@ -92,6 +92,7 @@ public enum Probe : byte
     TargetGaveNoAnswer,
     TargetOverloaded,
     RequestsMissingFromResult,
+    MuchLoadUnknown,
 
     // Jobs.
     JobCompleted,

@@ -168,6 +168,7 @@ public sealed class ProcessTable(World world)
         if (!process.IsDone) exitCode = 143;
         else if (fate == WorkloadFate.Fails) exitCode = 3;
         var (stats, recent) = Measure(process);
+        if (process.Target is not null && fault is null) stats = stats with { IsLast = true };
         process.Target?.ChangeLoad(-process.Behaviour.RequestsPerSecond);
         process.Tree.Dispose();
         process.End(world.Now, exitCode, fault, stats);

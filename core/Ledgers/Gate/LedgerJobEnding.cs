@@ -18,13 +18,16 @@ internal static class LedgerJobEnding
                 foreach (var result in slot.Outcome?.Workflows ?? [])
                 {
                     if (result.Workflow >= spec.Workflows.Count) return null;
-                    runs.Add(WorkflowRun.Of(slot.Datacenter, spec.Workflows[result.Workflow], result));
+                    runs.Add(WorkflowRun.Of(
+                        slot.Datacenter, slot.Outcome!.State, spec.Workflows[result.Workflow], result));
                 }
             }
 
-            var verdicts = job.State == JobState.Completed ? JobReport.Judge(spec, job.State, runs) : [];
+            var judgement = JobJudgement.Of(
+                spec, job.State, job.State == JobState.Completed ? runs : [], job.Terms.MaxMissingLoad,
+                isAborted: job.Crossed is not null, job.IsRestored);
             return new JobEnding(
-                JobConclusions.Of(job.State, verdicts, isAborted: job.Crossed is not null)!.Value,
+                judgement.Conclusion!.Value,
                 runs.Sum(run => run.Stats.Requests),
                 runs.Sum(run => run.Stats.Errors))
             {

@@ -84,6 +84,15 @@ public abstract partial record DispatchCommand
         [Field(14, Presence.Optional, Max = RetryBudgetManager.BackoffNanosecondsMax)]
         Duration Backoff = default) : DispatchCommand;
 
+    /// <summary>Keeps the numbers of a running attempt, for a later primary that never hears its
+    /// worker.</summary>
+    /// <param name="Outcome">What the attempt comes to if it is lost now.</param>
+    /// <param name="Revision">Of the worker's report.</param>
+    public sealed record AttemptSaved(
+        [Field(7)] AttemptKey Attempt,
+        [Field(10, Codec = typeof(JobFields))] AttemptOutcome Outcome,
+        [Field(22)] long Revision) : DispatchCommand;
+
     /// <summary>Grants the attempt, which uses one retry.</summary>
     /// <param name="Cause">Why the last attempt failed.</param>
     /// <param name="IsCounted">Whether the gates counted the retry. If not, it comes from the slot's

@@ -19,7 +19,8 @@ public static class DispatchCommandCodec
     public static DispatchCommand? Decode(ReadOnlySpan<byte> bytes, out string fault)
     {
         var reader = new FieldReader(bytes);
-        var command = DispatchCommand.ReadFields(ref reader, reader.Kind(1, DispatchCommandKind.RetryDenied));
+        var kind = reader.Kind(1, DispatchCommandKind.AttemptSaved);
+        var command = DispatchCommand.ReadFields(ref reader, kind);
         fault = reader.Fault ?? "";
         return command;
     }
@@ -29,5 +30,5 @@ public static class DispatchCommandCodec
 internal enum DispatchCommandKind : byte
 {
     SlotReserved, SlotRefused, SlotStarted, SlotCancelled, ReservationExpired, SlotForgotten,
-    AttemptStarted, AttemptEnded, KeysExpired, BudgetShared, RetryGranted, RetryDenied,
+    AttemptStarted, AttemptEnded, KeysExpired, BudgetShared, RetryGranted, RetryDenied, AttemptSaved,
 }

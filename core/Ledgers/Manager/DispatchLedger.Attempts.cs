@@ -69,6 +69,17 @@ public sealed partial class DispatchLedger
         return Duration.Shorter(gap, new Duration(JobLimits.NanosecondsMax));
     }
 
+    private DispatchVerdict OnAttemptSaved(WallTime stamp, DispatchCommand.AttemptSaved saved)
+    {
+        if (Find(saved.Attempt) is not { } workflow) return DispatchVerdict.Unknown;
+        if (workflow.State != WorkflowState.Running) return DispatchVerdict.Overtaken;
+        if (saved.Revision <= workflow.Saved?.Revision) return DispatchVerdict.Duplicate;
+
+        workflow.Saved = new SavedNumbers(saved.Outcome, saved.Revision, stamp);
+        CountBytes(_slots[saved.Attempt.Slot]);
+        return DispatchVerdict.Accepted;
+    }
+
     private DispatchVerdict OnAttemptEnded(WallTime stamp, DispatchCommand.AttemptEnded ended)
     {
         var key = ended.Attempt;
@@ -78,6 +89,7 @@ public sealed partial class DispatchLedger
 
         var slot = _slots[key.Slot];
         Unload(slot, key, workflow);
+        workflow.Saved = null;
         var outcome = ended.Outcome.WithOutputWithin(SlotOutputBytesMax / slot.Workflows.Count);
         var spec = slot.Spec.Workflows[key.Workflow];
         if (outcome.MayBeRetried(spec) && slot.CancelReason is null)

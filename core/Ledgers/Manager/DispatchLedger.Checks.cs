@@ -21,6 +21,7 @@ public sealed partial class DispatchLedger
             {
                 var workflow = slot.Workflows[i];
                 CheckWorkflow(slot, i, workflow);
+                Invariant.Holds(workflow.Saved is null || workflow.State == WorkflowState.Running);
                 if (workflow.State == WorkflowState.Ready) ready++;
                 if (workflow.State != WorkflowState.Running) continue;
                 var (cores, attempts) = loads.GetValueOrDefault(workflow.Worker);

@@ -98,6 +98,7 @@ public sealed partial class DispatchLedger
         if (workflow.RetryAt != default) writer.Number(9, workflow.RetryAt.UnixMilliseconds);
         foreach (var earlier in workflow.Earlier) writer.Nested(10, earlier, EarlierAttempt.Write);
         if (workflow.Handovers > 0) writer.Number(12, workflow.Handovers);
+        if (workflow.Saved is { } saved) writer.Nested(13, saved, SavedNumbers.Write);
     }
 
     private void ReadJob(ref FieldReader reader)
@@ -239,6 +240,7 @@ public sealed partial class DispatchLedger
                     break;
                 case 11: workflow.WaitingSince = new WallTime(inner.Number("waitingSince")); break;
                 case 12: workflow.Handovers = inner.Integer("handovers", 1, JobLimits.AttemptMax); break;
+                case 13: workflow.Saved = inner.Nested("saved", SavedNumbers.Read); break;
                 default: break;
             }
         }

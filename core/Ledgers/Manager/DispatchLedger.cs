@@ -114,6 +114,7 @@ public sealed partial class DispatchLedger(int closedMax = DispatchLedger.Closed
         DispatchCommand.ReservationExpired expired => OnReservationExpired(stamp, expired),
         DispatchCommand.SlotForgotten forgotten => OnSlotForgotten(stamp, forgotten),
         DispatchCommand.AttemptStarted started => OnAttemptStarted(stamp, started),
+        DispatchCommand.AttemptSaved saved => OnAttemptSaved(stamp, saved),
         DispatchCommand.AttemptEnded ended => OnAttemptEnded(stamp, ended),
         DispatchCommand.BudgetShared shared => OnBudgetShared(shared),
         DispatchCommand.RetryGranted granted => OnRetryGranted(stamp, granted),

@@ -4,6 +4,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scheduling;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Ledgers.Manager;
 
@@ -36,6 +37,8 @@ public sealed partial class WorkflowRecord
     private long _outcomeBytes;
     [NotInFingerprint("follows from Failure")]
     private long _failureBytes;
+    [NotInFingerprint("follows from Saved")]
+    private long _savedBytes;
 
     internal WorkflowRecord() { }
 
@@ -77,8 +80,15 @@ public sealed partial class WorkflowRecord
         internal set => (field, _failureBytes) = (value, BytesOf(value));
     }
 
+    /// <summary>The last numbers of its running attempt that a primary has saved; else null.</summary>
+    public SavedNumbers? Saved
+    {
+        get;
+        internal set => (field, _savedBytes) = (value, BytesOf(value?.Outcome));
+    }
+
     /// <summary>Bytes of the newest attempt's outcome.</summary>
-    public long Bytes => _outcomeBytes + _failureBytes;
+    public long Bytes => _outcomeBytes + _failureBytes + _savedBytes;
 
     /// <summary>When the next attempt is due; only valid while
     /// <see cref="WorkflowState.Retrying"/>.</summary>
@@ -103,6 +113,13 @@ public sealed partial class WorkflowRecord
     private static long BytesOf(AttemptOutcome? outcome) =>
         outcome is null ? 0 : JobFields.Measure(outcome, JobFields.Write).Bytes;
 }
+
+/// <inheritdoc cref="DispatchCommand.AttemptSaved"/>
+[Encoded]
+public sealed partial record SavedNumbers(
+    [Field(1, Codec = typeof(JobFields))] AttemptOutcome Outcome,
+    [Field(2)] long Revision,
+    [Field(3, Min = long.MinValue)] WallTime At);
 
 /// <summary>A slot in this datacenter: reserved, running, or ended and not yet forgotten.</summary>
 [Fingerprinted]

@@ -67,7 +67,7 @@ public sealed partial class GateNode : IReplicaNode
         var statuses = new JobStatuses(Ledger, _replicas, works, deadlines, _board, _routing);
         _submissions = new GateSubmissions(
             id, topology, config, Ledger, _replicas, _load, _forwarding, _files.OfJobs,
-            new JobPlacement(config, _board, _routing), deadlines, statuses);
+            new JobPlacement(config, _releases, _board, _routing), deadlines, statuses);
         _ofJobs = new JobRequests(
             topology, config, Ledger, _replicas, _load, _forwarding, works, statuses,
             new JobExplanations(works, deadlines, statuses, _board, _routing), _archive);

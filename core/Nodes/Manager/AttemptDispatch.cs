@@ -40,7 +40,25 @@ internal sealed partial class AttemptDispatch(
     public void Start()
     {
         foreach (var attempt in context.Ledger.LoadedWorkers.SelectMany(context.Ledger.LiveOn))
-            _tracks.Add(attempt, new AttemptTrack { IsTouched = true });
+        {
+            var workflow = context.Ledger.Find(attempt)!;
+            var reportedAt = context.InstantOf(workflow.Saved?.At ?? workflow.StartedAt);
+            _tracks.Add(attempt, new AttemptTrack
+            {
+                IsTouched = true,
+                Stats = workflow.Saved?.Outcome.Stats ?? RunStats.None,
+                Revision = workflow.Saved?.Revision ?? long.MinValue,
+                StartedAt = context.InstantOf(workflow.StartedAt),
+                ReportedAt = reportedAt,
+                SavedAt = reportedAt,
+            });
+        }
+    }
+
+    /// <summary>Puts the newest numbers of all attempts into the ledger, before this manager goes.</summary>
+    public void SaveAll()
+    {
+        foreach (var (attempt, track) in _tracks) Save(attempt, track);
     }
 
     /// <summary>The newest numbers of a live attempt; none for others.</summary>
@@ -80,8 +98,11 @@ internal sealed partial class AttemptDispatch(
         latencies.Take(progressed.Attempt, progressed.Revision, progressed.Earlier);
         latencies.Take(progressed.Attempt, progressed.Revision, progressed.Bucket);
         if (progressed.Revision <= track.Revision) return NodeVerdict.Stale;
-        track.Revision = progressed.Revision;
-        track.Stats = progressed.Stats;
+        (track.Revision, track.Stats) = (progressed.Revision, progressed.Stats);
+        (track.ReportedAt, track.IsUnsaved) = (context.Now, true);
+        var parts = context.Ledger.SpecOf(progressed.Attempt).Part.Count;
+        if (context.Now - track.SavedAt >= ProgressPace.SavingIntervalOf(parts))
+            Save(progressed.Attempt, track);
         progress.Mark(progressed.Attempt.Slot);
         return NodeVerdict.Accepted;
     }
@@ -164,7 +185,8 @@ internal sealed partial class AttemptDispatch(
         if (verdict != DispatchVerdict.Accepted) return;
         foreach (var one in started.Split())
         {
-            _tracks.Add(one.Attempt, new AttemptTrack());
+            var now = context.Now;
+            _tracks.Add(one.Attempt, new AttemptTrack { StartedAt = now, ReportedAt = now, SavedAt = now });
             context.Tell(new TelemetryEvent.AttemptStarted(one.Attempt, one.Worker));
             Send(one.Attempt);
         }
@@ -292,10 +314,22 @@ internal sealed partial class AttemptDispatch(
         return ProposeEnd(attempt, outcome, isAwaited: false);
     }
 
+    private void Save(AttemptKey attempt, AttemptTrack track)
+    {
+        if (!track.IsUnsaved || _ending.ContainsKey(attempt) || !context.AllKnowSavedNumbers) return;
+        if (!context.Ledger.SpecOf(attempt).MakesLoad) return;
+        var outcome = new AttemptOutcome(AttemptState.Lost, "", null, track.Stats, default);
+        if (context.Propose(new DispatchCommand.AttemptSaved(attempt, outcome, track.Revision)))
+            (track.SavedAt, track.IsUnsaved) = (track.ReportedAt, false);
+    }
+
+    /// <param name="isAwaited">Whether the outcome is the worker's, which waits for an answer.</param>
     private bool ProposeEnd(AttemptKey attempt, AttemptOutcome outcome, bool isAwaited)
     {
         var worker = context.Ledger.Find(attempt)!.Worker;
-        outcome = WithNext(attempt, outcome);
+        var order = OrderOf(context.Ledger.Find(attempt.Slot)!, attempt.Workflow);
+        var unknown = _tracks[attempt].UnknownOf(order, outcome, isTold: isAwaited, context.Now);
+        outcome = WithNext(attempt, outcome with { Unknown = unknown });
         var backoff = retries.BackoffAfter(attempt, outcome);
         var command = new DispatchCommand.AttemptEnded(attempt, worker, outcome, backoff);
         if (!context.Propose(command)) return false;

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 
@@ -30,4 +31,40 @@ internal sealed partial class AttemptTrack
     public Duration? LoadMax { get; set; }
 
     public RunStats Stats { get; set; } = RunStats.None;
+
+    /// <summary>Its workload did not start before.</summary>
+    public required Instant StartedAt { get; init; }
+
+    /// <summary>When its numbers came; its start if none has.</summary>
+    public required Instant ReportedAt { get; set; }
+
+    /// <summary>When the report came whose numbers the ledger has; its start if it has none.</summary>
+    public required Instant SavedAt { get; set; }
+
+    /// <summary>Whether its newest numbers are only in this manager's memory.</summary>
+    public bool IsUnsaved { get; set; }
+
+    /// <summary>For how long the attempt, which ends now, may have made load that its outcome
+    /// lacks.</summary>
+    /// <remarks>A silent worker may be dead, or cut off and still sending. Nobody can tell, so all the time
+    /// since its last report counts.</remarks>
+    /// <param name="order">What its worker was to run.</param>
+    /// <param name="isTold">Whether its worker reported the outcome.</param>
+    public Duration UnknownOf(WorkflowSpec order, AttemptOutcome outcome, bool isTold, Instant now)
+    {
+        var stats = outcome.Stats;
+        if (!order.MakesLoad || outcome.IsUntouched || stats.IsLast) return Duration.Zero;
+        if (outcome.State == AttemptState.Completed) return Duration.Zero;
+        var isHttp = order.Kind == WorkflowKind.Http;
+        // Some tools tell their numbers only at their end, so one that is stopped takes them with it.
+        if (!isHttp && stats.Requests == 0)
+            return !isTold || outcome is { State: not AttemptState.Failed, ExitCode: not null }
+                ? Duration.Shorter(now - StartedAt, order.Duration)
+                : Duration.Zero;
+        if (isTold && (!isHttp || stats.Ran == Duration.Zero)) return Duration.Zero;
+        // Numbers are up to one interval old when they are sent.
+        var silence = ProgressPace.IntervalOf(order.Part.Count) + (isTold ? Duration.Zero : now - ReportedAt);
+        var left = order.Duration - (order.WarmUp ?? Duration.Zero) - stats.Ran;
+        return Duration.Longer(Duration.Shorter(silence, left), Duration.Zero);
+    }
 }

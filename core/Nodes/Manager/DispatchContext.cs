@@ -52,11 +52,18 @@ internal sealed partial class DispatchContext(NodeId self, NodeReplicas replicas
     public bool AllKnowHandovers => Topology.Datacenter(Datacenter)!.Managers
         .All(manager => manager == self || releases.KnowsHandovers(manager));
 
+    /// <summary>Whether every manager can read the saved numbers of a running attempt.</summary>
+    public bool AllKnowSavedNumbers => Topology.Datacenter(Datacenter)!.Managers
+        .All(manager => manager == self || releases.KnowsSavedNumbers(manager));
+
     /// <summary>Why the log takes no further slots; null if it does.</summary>
     public string? WhyLogIsFull => replicas.WhyFull(ManagerNode.DispatchGroup);
 
     /// <summary>The time on the clock of the ledger's entries.</summary>
     public WallTime Stamp() => replicas.Clock.At(Now);
+
+    /// <summary>When the stamp was made, on this manager's clock; not later than now.</summary>
+    public Instant InstantOf(WallTime stamp) => Now - Duration.Longer(Stamp() - stamp, Duration.Zero);
 
     /// <summary>When a term that began at the stamp is over: now, if it already is.</summary>
     public Instant EndOf(WallTime stamp, Duration term) => replicas.Clock.EndOf(stamp, term, Now);

@@ -125,6 +125,9 @@ internal sealed partial class DispatchPrimary
         _ => throw new UnreachableException($"unhandled {command}"),
     };
 
+    /// <inheritdoc cref="AttemptDispatch.SaveAll"/>
+    public void SaveNumbers() => _attempts.SaveAll();
+
     /// <inheritdoc cref="SlotCommands.Stop"/>
     public NodeVerdict Stop(SlotKey slot, string reason) => _slots.Stop(slot, reason);
 
@@ -160,7 +163,7 @@ internal sealed partial class DispatchPrimary
             case DispatchCommand.RetryGranted granted: _retries.OnRetryGranted(granted, verdict); break;
             case DispatchCommand.RetryDenied denied: _retries.OnRetryDenied(denied, verdict); break;
             case DispatchCommand.KeysExpired: _keys.OnKeysExpired(); break;
-            case DispatchCommand.BudgetShared: break;
+            case DispatchCommand.BudgetShared or DispatchCommand.AttemptSaved: break;
             default: throw new UnreachableException($"unhandled {command}");
         }
 

@@ -139,7 +139,8 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
                 OnLoadStop(asked.RequestId),
             NodeInput.ClientRequested requested => OnClientRequested(requested.RequestId),
             // Timers resend everything important.
-            NodeInput.PeerLost or NodeInput.SendFailed or NodeInput.Shutdown => NodeVerdict.Accepted,
+            NodeInput.PeerLost or NodeInput.SendFailed => NodeVerdict.Accepted,
+            NodeInput.Shutdown => OnShutdown(),
             NodeInput.StopAsked asked => Drained(_drain.AskToStop(now + asked.Within)),
             NodeInput.FileUsed used => _files.OnUsed(used, _turn),
             NodeInput.WorkloadReported or NodeInput.WorkloadExited => NodeVerdict.Misdirected,
@@ -257,7 +258,14 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
     private NodeVerdict Drained(bool isNews)
     {
         if (!isNews) return NodeVerdict.Duplicate;
+        if (_drain.IsDraining) _primary?.SaveNumbers();
         _replicas.Drain(_drain.IsDraining, _turn);
+        return NodeVerdict.Accepted;
+    }
+
+    private NodeVerdict OnShutdown()
+    {
+        _primary?.SaveNumbers();
         return NodeVerdict.Accepted;
     }
 

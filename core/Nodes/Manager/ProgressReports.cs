@@ -111,8 +111,10 @@ internal sealed class ProgressReports(
                 $"attempt {workflow.Attempts} on {workflow.Worker} {WithoutContact}",
             WaitReason.Contact => WithoutContact,
             _ when workflow is { State: WorkflowState.Running, Attempts: > 1 } =>
-                workflow.StartOf(spec).Place is { } place
-                    ? $"attempt {workflow.Attempts} resumed the load at {place} of {spec.Duration}"
+                workflow.StartOf(spec).Place is { Nanoseconds: > 0 } place
+                    ? $"attempt {workflow.Attempts} "
+                        + (workflow.Earlier[^1].IsStartedAgain ? "started again" : "resumed the load")
+                        + $" at {place} of {spec.Duration}"
                     : $"attempt {workflow.Attempts} started again from the beginning",
             _ => EndOf(workflow),
         };

@@ -26,7 +26,7 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
     /// releases.</summary>
     public bool AvoidsOlder(SlotRecord slot, int index) => _older.Count > 0
         && slot.Spec.Workflows[index] is { HasUniqueValues: true } spec
-        && slot.Workflows[index].StartOf(spec).FirstRun > 0;
+        && slot.Workflows[index].StartOf(spec).FirstRun + spec.FirstRun > 0;
 
     /// <summary>Cores of the attempts that one boot of a worker has or is about to get.</summary>
     public int CoresGiven(NodeId worker, BootId boot) =>

@@ -8,12 +8,15 @@ namespace Hyperscale.Det.Shell.Cli.Views;
 /// <summary>How an ended job went, in words.</summary>
 internal static class ConclusionText
 {
+    private const decimal ShareWorthWords = 0.01m;
+
     /// <summary>Without a threshold on errors, a job passes even if most requests fail. So the words say if
     /// there were errors.</summary>
     public static string Words(JobConclusion conclusion, long errors) => conclusion switch
     {
         JobConclusion.Passed => errors == 0 ? "passed" : "passed with errors",
         JobConclusion.ThresholdCrossed => "threshold crossed",
+        JobConclusion.Inconclusive => "inconclusive",
         JobConclusion.Failed => "failed",
         JobConclusion.Cancelled => "cancelled",
     };
@@ -29,17 +32,33 @@ internal static class ConclusionText
         if (report.Conclusion is not { } conclusion) return;
         var (errors, requests) = (report.Totals.Errors, report.Totals.Requests);
         var words = Words(conclusion, errors);
-        var crossed = conclusion == JobConclusion.ThresholdCrossed ? Crossed(report) : "";
+        var isInconclusive = conclusion == JobConclusion.Inconclusive;
+        var why = conclusion == JobConclusion.ThresholdCrossed ? Crossed(report)
+            : isInconclusive ? $" ({Missing(report)})"
+            : "";
         var share = requests == 0 ? ""
             : errors == 0 ? $"; no errors in {Figures.Count(requests)} requests"
             : $"; {Figures.Count(errors)} of {Figures.Count(requests)} requests failed "
                 + $"({ErrorShare(errors, requests)})";
         var dropped = report.Totals.Dropped;
         var unsent = dropped == 0 ? "" : $"; {Figures.Count(dropped)} more were due and not sent";
+        var missing = !isInconclusive && Missing(report) is { } text ? $"; {text}" : "";
         // Load that was not sent is no error of the target, but the result is not clean either.
-        var tint = Words(conclusion, errors + dropped);
-        Screen.Line(Figures.Clean($"conclusion: {words}{crossed}{share}{unsent}"), tint, context);
+        var tint = Words(conclusion, errors + dropped + missing.Length);
+        Screen.Line(Figures.Clean($"conclusion: {words}{why}{share}{unsent}{missing}"), tint, context);
     }
+
+    /// <summary>The worst lack of load; null if there is none to speak of.</summary>
+    public static string? Missing(ReportJson report)
+    {
+        List<MissingLoadJson> all = [.. (report.MissingLoad ?? []).Where(one => IsNews(one, report))];
+        if (all is not [var first, ..]) return null;
+        return all.Count == 1 ? first.Text : $"{first.Text}, and {Figures.Count(all.Count - 1)} more";
+    }
+
+    // The line has the numbers of errors and drops already. Those that the job tolerates need no more words.
+    private static bool IsNews(MissingLoadJson missing, ReportJson report) => !missing.IsTolerated
+        || (missing.Share >= ShareWorthWords && report.Totals is { Errors: 0, Dropped: 0 });
 
     private static string Crossed(ReportJson report)
     {

@@ -12,8 +12,11 @@ internal abstract class LoadUser(LoadLoop loop, int number)
     /// <summary>Whether it can begin without a new connection.</summary>
     public abstract bool IsOpen { get; }
 
-    /// <summary>When its run began, if its plan wants to know how long it takes; else 0.</summary>
-    public long Began { get; set; }
+    /// <summary>Whether its last run had no step to send.</summary>
+    public virtual bool WasRunEmpty => false;
+
+    /// <summary>Whether its request under way, or the last one, belongs to its setup.</summary>
+    public virtual bool IsInSetup => false;
 
     /// <summary>Of the request under way, or the last one.</summary>
     public RequestTiming Timing { get; } = new();

@@ -9,9 +9,10 @@ using Hyperscale.Det.Slo;
 namespace Hyperscale.Det.Shell.Generator.Meters;
 
 /// <summary>Counts what the requests of one loop came to.</summary>
-/// <remarks>Each request is told exactly once. Every answer has a latency, whatever its status, and a timeout
-/// has what was waited. A request that failed without an answer, or was cut off, has none. The loop writes,
-/// and the thread that reports reads. Steps that are not load count only for themselves.</remarks>
+/// <remarks>Each request is told exactly once. Every answer has a latency, whatever its status, and a request
+/// that timed out or broke off has what was waited. One that was refused a connection, or cut off, has none.
+/// The loop writes, and the thread that reports reads. Steps that are not load count only for
+/// themselves.</remarks>
 /// <param name="steps">The steps that requests belong to; none for a load of one request.</param>
 /// <param name="watch">Null if nobody looks at single requests.</param>
 internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? watch = null)
@@ -32,6 +33,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
     private readonly TrafficMeter _traffic = new();
     private readonly Dictionary<string, long> _notes = [];
     private TimelineRecorder? _timeline;
+    private UserTimes _users = new(Instant.Never);
     private long _began;
 
     // For the health of the datacenter (AD-42): of successes and timeouts, as other errors can be fast.
@@ -40,6 +42,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
     private long _errors;
     private long _dropped;
     private long _bytes;
+    private long _runsLeft;
 
     /// <summary>Null if nobody looks at single requests.</summary>
     public RequestWatch? Watch => watch;
@@ -48,7 +51,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
     /// <param name="now">By <see cref="MonotonicClock"/>.</param>
     public void Begin(WallTime wall, long now)
     {
-        lock (_lock) (_timeline, _began) = (new TimelineRecorder(wall), now);
+        lock (_lock) (_timeline, _users, _began) = (new TimelineRecorder(wall), new(new Instant(now)), now);
     }
 
     /// <summary>A request that was answered in full, as expected.</summary>
@@ -69,52 +72,46 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
     /// <summary>A request that was answered in full, but not as expected.</summary>
     public void Fail(int step, string error, long nanoseconds, long bytes, long now)
     {
-        lock (_lock)
-        {
-            StepOf(step)?.Fail(nanoseconds, bytes);
-            if (CountError(step, error) is not { } kind) return;
-            _bytes += bytes;
-            _failed.Record(nanoseconds);
-            _timeline?.Fail(now - _began, kind, nanoseconds);
-        }
+        lock (_lock) CountFailure(step, error, nanoseconds, bytes, now);
     }
 
-    /// <summary>A request that got no answer in time.</summary>
+    /// <summary>A request that got no whole answer in time.</summary>
     /// <param name="nanoseconds">That were waited.</param>
-    public void TimeOut(int step, long nanoseconds, long now, string error = RequestErrors.TimedOut)
+    public void TimeOut(
+        int step, long nanoseconds, long bytes, long now, string error = RequestErrors.TimedOut)
     {
         lock (_lock)
         {
-            StepOf(step)?.Fail(nanoseconds, 0);
-            if (CountError(step, error) is not { } kind) return;
-            _failed.Record(nanoseconds);
-            TakeRecent(nanoseconds);
-            _timeline?.Fail(now - _began, kind, nanoseconds);
+            CountFailure(step, error, nanoseconds, bytes, now);
+            if (!IsApart(step)) TakeRecent(nanoseconds);
         }
     }
 
-    /// <summary>A request that got no answer.</summary>
-    public void Fail(int step, string error, long now)
+    /// <summary>A request that failed without a whole answer.</summary>
+    /// <remarks>Without a connection it has no latency: a target that is down must not look fast.</remarks>
+    public void Break(int step, string error, RequestTiming timing, long now)
     {
-        lock (_lock)
-        {
-            StepOf(step)?.Fail();
-            if (CountError(step, error) is not { } kind) return;
-            _timeline?.Fail(now - _began, kind, latency: null);
-        }
+        var latency = timing.HadConnection ? timing.Elapsed : (long?)null;
+        lock (_lock) CountFailure(step, error, latency, timing.BodyBytes, now);
     }
 
-    /// <summary>A request that left and has no answer, which is no error of the target: this process cut it
-    /// off, or wanted none.</summary>
-    public void Unanswered(int step)
+    /// <summary>A request that left and has no whole answer, which is no error of the target: this process
+    /// cut it off, or wanted none.</summary>
+    public void Unanswered(int step, long bytes)
     {
         lock (_lock)
         {
-            StepOf(step)?.Unanswered();
+            StepOf(step)?.Unanswered(bytes);
             if (IsApart(step)) return;
-            _requests++;
+            (_requests, _bytes) = (_requests + 1, _bytes + bytes);
             _timeline?.Request(MonotonicClock.Nanoseconds - _began, isError: false, latency: null);
         }
+    }
+
+    /// <summary>Runs of a rate that never begin, because the load ends before they are due.</summary>
+    public void Leave(long runs)
+    {
+        lock (_lock) _runsLeft += runs;
     }
 
     /// <summary>Requests that were due and never sent.</summary>
@@ -173,6 +170,12 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
         lock (_lock) _notes[note] = _notes.GetValueOrDefault(note) + 1;
     }
 
+    /// <summary>Adds a note that has no count.</summary>
+    public void State(string note)
+    {
+        lock (_lock) _notes.TryAdd(note, 0);
+    }
+
     /// <summary>Null unless such a request is to be shown.</summary>
     /// <param name="error">Null for a request that succeeded.</param>
     public RequestWatch? WatchFor(int step, string? error) =>
@@ -189,9 +192,19 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
     }
 
     /// <summary>From now on there are so many users.</summary>
-    public void Users(long count, long now)
+    public void Users(int count, long now)
     {
-        lock (_lock) _timeline?.Users(now - _began, count);
+        lock (_lock)
+        {
+            _timeline?.Users(now - _began, count);
+            _users.Want(count, new Instant(now));
+        }
+    }
+
+    /// <summary>Tells which of these users make no load.</summary>
+    public void Users(Action<UserTimes> tell)
+    {
+        lock (_lock) tell(_users);
     }
 
     /// <summary>By how much this process was late in something that only depended on itself.</summary>
@@ -224,6 +237,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
             counts = new RunStats(_requests, _errors, _dropped, _bytes, LatencyHistogram.Empty, kinds)
             {
                 Timeline = _timeline?.ToTimeline(MonotonicClock.Nanoseconds - _began) ?? Timeline.Empty,
+                Unsent = _users.At(new Instant(MonotonicClock.Nanoseconds)) with { Runs = _runsLeft },
                 Notes = [.. _notes.Select(note => new NoteCount(note.Key, note.Value))],
             };
         }
@@ -266,14 +280,14 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
         return _apartKinds[steps[step].Role] = new SortedDictionary<string, long>(StringComparer.Ordinal);
     }
 
-    // Returns the kind that it counts as; null if the step is not load.
-    private string? CountError(int step, string error)
+    private void CountFailure(int step, string error, long? nanoseconds, long bytes, long now)
     {
+        StepOf(step)?.Fail(nanoseconds, bytes);
         var kind = CountKind(KindsOf(step), error, 1);
-        if (IsApart(step)) return null;
-        _requests++;
-        _errors++;
-        return kind;
+        if (IsApart(step)) return;
+        (_requests, _errors, _bytes) = (_requests + 1, _errors + 1, _bytes + bytes);
+        if (nanoseconds is { } latency) _failed.Record(latency);
+        _timeline?.Fail(now - _began, kind, nanoseconds);
     }
 
     // Names of the user's can be in the kinds, so there can be many and long ones.

@@ -63,6 +63,15 @@ internal sealed class RequestTiming
     // The time at other connections was no look-up.
     private long Resolved => _hasMoved && _link.Resolved != 0 ? _from : _link.Resolved;
 
+    /// <summary>Whether it got as far as a connection to the target.</summary>
+    public bool HadConnection => _end != 0 && (!_isLinked || _link.Connected != 0);
+
+    /// <summary>When it was answered or failed.</summary>
+    public long End => _end;
+
+    /// <summary>Whether an event of a streamed answer has come.</summary>
+    public bool HasEvents => _lastEvent != 0;
+
     /// <param name="from">The instant that its latency counts from.</param>
     public void Begin(long from)
     {

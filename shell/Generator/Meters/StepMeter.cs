@@ -26,20 +26,15 @@ internal sealed class StepMeter(StepSpec step, StepRole role = StepRole.Load)
         _succeeded.Record(nanoseconds);
     }
 
-    public void Fail(long nanoseconds, long bytes)
+    /// <param name="nanoseconds">Null if it has no latency.</param>
+    public void Fail(long? nanoseconds, long bytes)
     {
-        Fail();
-        _bytes += bytes;
-        _failed.Record(nanoseconds);
-    }
-
-    public void Fail()
-    {
-        _requests++;
+        Unanswered(bytes);
         _errors++;
+        if (nanoseconds is { } latency) _failed.Record(latency);
     }
 
-    public void Unanswered() => _requests++;
+    public void Unanswered(long bytes) => (_requests, _bytes) = (_requests + 1, _bytes + bytes);
 
     public void Check(ulong failed)
     {

@@ -14,12 +14,14 @@ internal sealed class TrafficMeter
     private Dictionary<int, long> _statuses = [];
     private long _connections;
     private long _bytes;
+    private long _resent;
 
     public void Take(RequestTiming timing)
     {
         for (var phase = Phase.Lookup; phase <= Phase.Receiving; phase++)
             if (timing.LengthOf(phase) is not RequestTiming.None and var length) Record(phase, length);
         _connections += timing.NewConnections;
+        if (timing.IsResent) _resent++;
         _bytes += timing.BytesSent;
         if (timing.Status != 0) CollectionsMarshal.GetValueRefOrAddDefault(_statuses, timing.Status, out _)++;
     }
@@ -47,5 +49,8 @@ internal sealed class TrafficMeter
             .. PhaseNames.All.Where(phase => _phases[(int)phase] is not null)
                 .Select(phase => new PhaseStats(phase, _phases[(int)phase]!.ToHistogram())),
         ],
-        StatusCount.Sum(_statuses.Select(status => new StatusCount(status.Key, status.Value))));
+        StatusCount.Sum(_statuses.Select(status => new StatusCount(status.Key, status.Value))))
+    {
+        Resent = _resent,
+    };
 }

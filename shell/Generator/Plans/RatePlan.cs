@@ -1,7 +1,6 @@
 using Hyperscale.Det.Shell.Generator.Loop;
 using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
-using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Generator.Plans;
@@ -20,6 +19,10 @@ internal sealed class RatePlan(
     /// <summary>Users at once in all loops, unless the job says otherwise.</summary>
     public const int UsersMax = 4096;
 
+    /// <summary>Most accounts that take turns, unless the job says otherwise. Each keeps its
+    /// connections.</summary>
+    public const int AccountsMax = 1000;
+
     // Before more are sent, the answers that came meanwhile are read.
     private const int SendsPerTurnMax = 32;
     private const long RefusedPauseNanoseconds = 100_000_000;
@@ -35,12 +38,7 @@ internal sealed class RatePlan(
 
     private const string TooLate = $"{RequestErrors.NotSent}the load generator could not keep the rate";
 
-    // What was due just before the end leaves after it, as every late one does.
-    private static readonly long GraceNanoseconds = 10_000_000 + Os.Sockets.TimerSlack;
-
-    // Those that need no new connection, and those that do.
-    private readonly Stack<LoadUser> _open = new();
-    private readonly Stack<LoadUser> _closed = new();
+    private readonly FreeUsers _free = new();
 
     // Those in their setup, each with a run that is due, and those that wait to try it again.
     private readonly HashSet<LoadUser> _owing = [];
@@ -58,34 +56,32 @@ internal sealed class RatePlan(
 
     public bool IsOver { get; private set; }
 
+    /// <summary>So many users log in, also if fewer could keep the rate; 0 without accounts.</summary>
+    public int Accounts { get; init; }
+
     public long Start(long now)
     {
         if (IsOver) return long.MaxValue;
-        if (now >= end && (_next >= _total || now >= end + GraceNanoseconds))
-        {
-            if (_next < _total && budget?.IsUsedUp != true) loop.Meter.Refuse(TooLate, _total - _next);
-            _next = _total;
-            Close();
-            return long.MaxValue;
-        }
-
-        if (EndsNow()) return long.MaxValue;
-        while (_held.TryPeek(out _, out var until) && until <= now) _closed.Push(_held.Dequeue());
+        // What was due just before the end leaves after it, as every late one does.
+        if (now >= end && _next >= _total) Close();
+        if (IsOver || EndsNow()) return long.MaxValue;
+        while (_held.TryPeek(out _, out var until) && until <= now) _free.Add(_held.Dequeue(), now);
         if (now >= _refusedUntil) _limit = null;
         var due = share.Of(times.CountAt(Math.Min(now, end - 1)));
         DropLate(now);
-        var isNew = false;
+        var (isNew, first) = (false, _next);
         for (var sends = 0; _next < due && sends < SendsPerTurnMax; sends++)
         {
             // One new connection a turn: after a delay of our own, answers that free others are there
             // already, and a target that gets hundreds of connections at once refuses some for seconds.
-            if (_open.Count == 0 && isNew) break;
-            isNew |= _open.Count == 0;
+            if (!_free.IsNextOpen && isNew) break;
+            isNew |= !_free.IsNextOpen;
             if (!TryBegin(due, now)) _next = due;
             now = MonotonicClock.Nanoseconds;
         }
 
         if (_next >= _total) return end;
+        if (_next > first) LogInAnother(now);
         var next = times.DueAt(share.NumberOf(_next));
         if (next <= now) return now;
         // To wake up for each costs more than to send it, so those that are due within this time leave
@@ -100,15 +96,16 @@ internal sealed class RatePlan(
         DropOwed(user);
         if (user.IsTroubled()) _troubled.Add(user);
         else _troubled.Remove(user);
-        if (user.NotBefore() is > 0 and var until && until > MonotonicClock.Nanoseconds)
-            _held.Enqueue(user, until);
-        else (user.IsOpen ? _open : _closed).Push(user);
+        // The clock is read only for users with a setup.
+        var now = user.SetupBegan() > 0 ? MonotonicClock.Nanoseconds : 0;
+        if (user.NotBefore() > now) _held.Enqueue(user, user.NotBefore());
+        else _free.Add(user, now);
     }
 
     public void OnSetUp(LoadUser user, long now)
     {
-        _owing.Remove(user);
-        user.Begin(now, loop.MeterAt(now));
+        if (_owing.Remove(user)) Run(user, now, loop.MeterAt(now));
+        else _free.Add(user, now);
     }
 
     public void Retire(LoadUser user)
@@ -124,17 +121,20 @@ internal sealed class RatePlan(
 
     public void Refuse(LoadUser user, string limit)
     {
-        loop.MeterAt(MonotonicClock.Nanoseconds).Refuse(limit, 1);
-        if (_owing.Remove(user)) budget?.GiveBack();
-        _limit = limit;
-        _refusedUntil = MonotonicClock.Nanoseconds + RefusedPauseNanoseconds;
-        _closed.Push(user);
+        var (now, isOwing) = (MonotonicClock.Nanoseconds, _owing.Remove(user));
+        // A user that only logs in has no run to drop.
+        if (isOwing || !user.IsInSetup) loop.MeterAt(now).Refuse(limit, 1);
+        if (isOwing) budget?.GiveBack();
+        (_limit, _refusedUntil) = (limit, now + RefusedPauseNanoseconds);
+        _free.Add(user, now);
     }
 
     // Nobody else has anything left either, so what would be due later is not dropped.
     public void Dismiss(LoadUser user, string reason)
     {
-        (_isUsedUp, _next) = (true, _total);
+        budget?.GiveBack();
+        LeaveFrom(_next - 1);
+        _isUsedUp = true;
         loop.Meter.Note(reason);
         Free(user);
     }
@@ -152,9 +152,22 @@ internal sealed class RatePlan(
     private bool IsSetupFailing => 2 * _troubled.Count >= _users + TroubledUsersFree;
 
     // Those who are still on their way go on to their end.
-    private bool EndsNow() => IsOver = _isUsedUp || budget?.IsUsedUp == true
-        ? _open.Count + _closed.Count + _held.Count + _retired == _users
-        : _retired > 0 && _retired == _users && (_users == usersMax || IsSetupFailing);
+    private bool EndsNow()
+    {
+        IsOver = _isUsedUp || budget?.IsUsedUp == true
+            ? _free.Count + _held.Count + _retired == _users
+            : _retired > 0 && _retired == _users && (_users == usersMax || IsSetupFailing);
+        if (IsOver) LeaveFrom(_next);
+        return IsOver;
+    }
+
+    // These runs never begin. With iterations, the budget knows how many are missing.
+    private void LeaveFrom(long run)
+    {
+        var ofWarmUp = share.Of(times.CountAt(loop.CountsFrom - 1));
+        if (budget is null) loop.Meter.Leave(Math.Max(0, _total - Math.Max(run, ofWarmUp)));
+        _next = _total;
+    }
 
     private void DropLate(long now)
     {
@@ -168,7 +181,7 @@ internal sealed class RatePlan(
     private bool TryBegin(long due, long now)
     {
         if (budget?.TryTake() == false) return false;
-        if (Find() is { } user)
+        if ((_free.TakeWithSession(now) ?? FindOther(usersMax)) is { } user)
         {
             Begin(user, now);
             return true;
@@ -187,12 +200,17 @@ internal sealed class RatePlan(
         loop.MeterAt(MonotonicClock.Nanoseconds).Refuse(NoSession, 1);
     }
 
-    private LoadUser? Find()
+    // A user for each run that began, until all accounts have a session. No run waits for these setups.
+    private void LogInAnother(long now)
     {
-        if (_open.TryPop(out var user)) return user;
-        if (_limit is not null) return null;
-        if (_closed.TryPop(out user)) return user;
-        if (_users == usersMax || IsSetupFailing) return null;
+        if (Accounts == 0 || _owing.Count > 0 || budget?.IsUsedUp == true) return;
+        FindOther(Math.Min(Accounts, usersMax))?.IfNeedsSetup(now)!.SetUp(now);
+    }
+
+    private LoadUser? FindOther(int most)
+    {
+        if (_free.TakeOther(mayConnect: _limit is null) is { } user) return user;
+        if (_limit is not null || _users >= most || IsSetupFailing) return null;
         _users++;
         return loop.AddUser();
     }
@@ -205,12 +223,18 @@ internal sealed class RatePlan(
         meter.Lag(now - due);
         if (user.IfNeedsSetup(now) is not { } session)
         {
-            user.Begin(now, meter);
+            Run(user, now, meter);
             return;
         }
 
         _owing.Add(user);
         session.SetUp(now);
+    }
+
+    private void Run(LoadUser user, long now, LoadMeter meter)
+    {
+        _free.OnRun(user);
+        user.Begin(now, meter);
     }
 
     private void Close()

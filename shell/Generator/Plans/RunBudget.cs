@@ -31,6 +31,7 @@ internal sealed class RunBudget(long count)
     public RunStats AddTo(RunStats stats) => stats with
     {
         Runs = stats.Runs ?? Taken,
+        Unsent = UnsentLoad.Merge(stats.Unsent, _shortfall is null ? null : new(Runs: count - Taken)),
         Notes = _shortfall is { } why ? NoteCount.Merge(stats.Notes, [new(why, count - Taken)]) : stats.Notes,
     };
 }

@@ -12,6 +12,14 @@ internal static class Sessions
 
     public static bool IsTroubled(this LoadUser user) => user is ISessionUser { Session.IsTroubled: true };
 
+    /// <summary>When the user's last setup began.</summary>
+    public static long SetupBegan(this LoadUser user) =>
+        (user as ISessionUser)?.Session?.Began.Nanoseconds ?? 0;
+
+    /// <summary>Whether the user has gone through a setup that still holds.</summary>
+    public static bool HasSession(this LoadUser user, long now) =>
+        user is ISessionUser { Session: { } session } && !session.NeedsSetup(new Instant(now));
+
     /// <summary>Null if the user can begin a run at once.</summary>
     public static ISessionUser? IfNeedsSetup(this LoadUser user, long now) =>
         user is ISessionUser one && one.Session?.NeedsSetup(new Instant(now)) == true ? one : null;

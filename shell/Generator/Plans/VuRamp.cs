@@ -14,12 +14,17 @@ internal sealed class VuRamp(long nanoseconds, int users, LoadCurve? curve = nul
     private readonly Lock _lock = new();
     private long? _heldSince;
     private long _start;
+    private long _plannedStart;
+    private volatile bool _wasHeld;
+
+    /// <summary>Whether it can be behind its plan.</summary>
+    public bool WasHeld => _wasHeld;
 
     public void Begin(long now)
     {
         lock (_lock)
         {
-            _start = now;
+            (_start, _plannedStart) = (now, now);
             if (_heldSince is not null) _heldSince = now;
         }
     }
@@ -27,7 +32,7 @@ internal sealed class VuRamp(long nanoseconds, int users, LoadCurve? curve = nul
     /// <summary>No further user starts from now on.</summary>
     public void Hold(long now)
     {
-        lock (_lock) _heldSince ??= now;
+        lock (_lock) (_heldSince, _wasHeld) = (_heldSince ?? now, true);
     }
 
     public void Resume(long now)
@@ -41,16 +46,23 @@ internal sealed class VuRamp(long nanoseconds, int users, LoadCurve? curve = nul
     }
 
     /// <summary>Users that there are to be now.</summary>
-    public int StartedAt(long now)
+    public int StartedAt(long now) => UsersAfter(PassedAt(now));
+
+    /// <summary>Users that there would be if it had never been held.</summary>
+    public int PlannedAt(long now)
     {
-        var passed = PassedAt(now);
-        if (curve is not null) return curve.UsersAt(new Duration(Math.Max(0, passed)));
-        if (passed >= nanoseconds) return users;
-        return passed < 0 ? 0 : (int)((Int128)passed * users / nanoseconds) + 1;
+        lock (_lock) return UsersAfter(now - _plannedStart);
     }
 
     /// <summary>Whether their number changes no more.</summary>
     public bool IsSteadyAt(long now) => curve is null && PassedAt(now) >= nanoseconds;
+
+    private int UsersAfter(long passed)
+    {
+        if (curve is not null) return curve.UsersAt(new Duration(Math.Max(0, passed)));
+        if (passed >= nanoseconds) return users;
+        return passed < 0 ? 0 : (int)((Int128)passed * users / nanoseconds) + 1;
+    }
 
     private long PassedAt(long now)
     {

@@ -17,6 +17,11 @@ internal sealed class DataRows
 
     public bool IsPerUser => _table.IsPerUser;
 
+    /// <summary>How many rows the workflow has.</summary>
+    public long Count => _table is { Data.Pick: RowPick.Unique, Lane: { } lane }
+        ? Enumerable.Range(0, _rows.Length).TakeWhile(run => lane.NumberOf(run) < _rows.Length).Count()
+        : _rows.Length;
+
     /// <exception cref="InvalidDataException">The file has no such column, or no rows.</exception>
     public static DataRows Of(ProgramTable table, ulong seed, DataTable file)
     {

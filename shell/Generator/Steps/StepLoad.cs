@@ -41,6 +41,15 @@ internal sealed class StepLoad
         ? "no user of this worker got through its setup; 'hyperscale try' shows each step"
         : null;
 
+    /// <summary>The data file of the setup that has the fewest rows; null if the setup names none.</summary>
+    public DataRows? Accounts => _tables.Where(table => table.IsPerUser).MinBy(table => table.Count);
+
+    /// <summary>Whether the setups of users differ by their number or by a variable.</summary>
+    public bool HasOwnSetups => Program.Scenario.IsPerUser("vu") || Program.Scenario.Variables.Any(variable =>
+        variable.Source is VariableSource.Counter or VariableSource.Uuid or VariableSource.Random
+            or VariableSource.OneOf
+        && Program.Scenario.IsPerUser(variable.Name));
+
     public void OnSetupFailed() => _hasSetupFailed = true;
 
     /// <summary>The number in its part of the next run of any loop.</summary>

@@ -65,7 +65,7 @@ internal sealed partial class StepUser : IMessageUser
         }
 
         var error = _webSocket.IsWebSocket ? RequestErrors.Invalid : RequestErrors.WebSocketRefused(status);
-        _meter.Fail(_run.Index, error, latency, bytes, now);
+        Tell(new StepVerdict(error, FailedChecks: ulong.MaxValue), latency, bytes, now);
         ShowAnswer(error, status, bytes, latency, now, []);
         _exchange.Capture.Clear();
         _run.Fail();
@@ -76,8 +76,15 @@ internal sealed partial class StepUser : IMessageUser
     {
         if (_webSocket?.Ended is not null) Timing.FailedToWait(now, now);
         if (_webSocket is { IsWebSocket: true }) Exchange(null, now);
-        else if (_webSocket?.Ended is { } reason) OnFailed(reason, now);
+        else if (_webSocket?.Ended is { } reason) FailAtOnce(reason, now);
         else Give("no WebSocket is open", now);
+    }
+
+    // Nothing is sent, so nothing takes time.
+    private void FailAtOnce(string reason, long now)
+    {
+        Timing.Begin(now);
+        OnFailed(reason, now);
     }
 
     // Sends the messages of the step, and waits for the one that it wants.
@@ -129,7 +136,7 @@ internal sealed partial class StepUser : IMessageUser
     {
         var verdict = Judge(AnswerView.OfMessage(default, new Duration(_handshake ?? 0)), now);
         if (_handshake is { } latency) Tell(verdict, latency, 0, now);
-        else _meter.Unanswered(_run.Index);
+        else _meter.Unanswered(_run.Index, bytes: 0);
         Think(now);
     }
 

@@ -38,6 +38,10 @@ internal sealed partial class StepUser : LoadUser
 
     public override bool IsOpen => _connections.Exists(connection => connection.IsOpen);
 
+    public override bool WasRunEmpty => _emptyRuns > 0;
+
+    public override bool IsInSetup => _run.IsInSetup;
+
     protected override (LoadMeter Meter, int Step) Counted => (_meter, _run.Index);
 
     public override void Begin(long now, LoadMeter meter)
@@ -83,6 +87,8 @@ internal sealed partial class StepUser : LoadUser
             return;
         }
 
+        // It has waited this long for its first event, and none came.
+        if (_run.Current.Step.Stream is not null && !Timing.HasEvents) RecordEvent(Timing.From + latency);
         var verdict = Judge(status, bytes, latency, now);
         // While the user thinks, others need the memory.
         _exchange.Capture.Clear();
@@ -92,21 +98,15 @@ internal sealed partial class StepUser : LoadUser
 
     public override void OnFailed(string error, long now)
     {
-        _isListening = false;
-        _meter.Fail(_run.Index, error, now);
-        ShowUnanswered(error, now);
-        _run.Fail();
-        Think(now);
+        _meter.Break(_run.Index, error, Timing, now);
+        EndUnanswered(error, now);
     }
 
     public override void OnTimedOut(long waited, long now)
     {
         var error = _isListening ? RequestErrors.NoMessage : RequestErrors.TimedOut;
-        _meter.TimeOut(_run.Index, waited, now, error);
-        ShowUnanswered(error, now);
-        _isListening = false;
-        _run.Fail();
-        Think(now);
+        _meter.TimeOut(_run.Index, waited, Timing.BodyBytes, now, error);
+        EndUnanswered(error, now);
     }
 
     public override void OnRefused(string limit) => Loop.Plan.Refuse(this, limit);
@@ -114,10 +114,21 @@ internal sealed partial class StepUser : LoadUser
     public override void OnStopped(bool wasSent)
     {
         _isListening = false;
-        if (wasSent) _meter.Unanswered(_run.Index);
+        if (wasSent) _meter.Unanswered(_run.Index, Timing.BodyBytes);
         else if (!_run.IsInSetup) _meter.Drop(1);
         Abandon();
         Loop.Plan.Free(this);
+    }
+
+    private void EndUnanswered(string error, long now)
+    {
+        // No check holds without an answer.
+        _meter.Check(_run.Index, ulong.MaxValue);
+        if (_run.Current.Step.Stream is not null && Timing.HadConnection) RecordEvent(Timing.End);
+        ShowUnanswered(error, now);
+        _isListening = false;
+        _run.Fail();
+        Think(now);
     }
 
     private void TellTime()
@@ -160,8 +171,6 @@ internal sealed partial class StepUser : LoadUser
         }
 
         Session?.OnRunEnded();
-        // An empty run says nothing about how long the target takes.
-        if (_emptyRuns > 0) Began = 0;
         if ((_run.MissedThinking ?? RunPace.AfterEmptyRuns(_emptyRuns)) is { } pause)
             Loop.Plan.Delay(this, pause.Nanoseconds, _run.HasMissedSteps);
         else Loop.Plan.Free(this);

@@ -15,6 +15,9 @@ internal sealed class ScriptErrors
     /// until the end of the load do not count.</summary>
     public string? ErrorOfEveryRun => _broken >= _runs && _broken > _unfinished ? _first : null;
 
+    /// <summary>How many runs of the script have ended; null if the tool does not say.</summary>
+    public long? Runs => _runs;
+
     /// <summary>Runs that have ended, with or without an error.</summary>
     public void AddRuns(long count) => _runs = ToolResults.Sum(_runs ?? 0, count);
 

@@ -169,6 +169,7 @@ internal sealed class ToolResults
         {
             Failed = LatencyShare.Split(_failed.ToHistogram().Merge(others), errors).Part,
             Ran = ran,
+            Runs = Script.Runs,
             Checks =
                 [.. _checks.Select(one => new CheckCount("", one.Key, one.Value.Passed, one.Value.Failed))],
             Notes = _notes.All,

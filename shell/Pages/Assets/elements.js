@@ -66,6 +66,7 @@ function table(caption, columns, rows) {
 // Only a job that passed without errors is green: a job also completes if all its requests fail.
 function badge(state, errors = 0) {
   if (state === 'passed' && errors > 0) return el('span', { class: 'badge warn' }, 'passed with errors');
-  const kind = { passed: 'good', completed: 'faint', running: 'busy', failed: 'bad', thresholdCrossed: 'bad' };
+  const kind = { passed: 'good', completed: 'faint', running: 'busy', failed: 'bad', thresholdCrossed: 'bad',
+    inconclusive: 'bad' };
   return el('span', { class: `badge ${kind[state] ?? 'warn'}` }, wordText(state));
 }

@@ -137,6 +137,8 @@ function reportHead(status) {
     el('h1', {}, status.name),
     el('p', { class: 'bar' }, badge(report?.conclusion ?? status.state, report?.totals.errors),
       status.reason && status.reason !== status.state ? el('span', {}, status.reason) : null),
+    (report?.missingLoad ?? []).filter(missing => !missing.isTolerated).map(missing =>
+      el('p', { class: 'warn', role: 'alert' }, `Load is missing: ${missing.text}.`)),
     status.slots.filter(slot => slot.loadUntil).map(slot => el('p', { class: 'warn', role: 'alert' },
       `Load may still run in ${slot.datacenter} until ${timeText(slot.loadUntil)}.`
       + (slot.silentSeconds ? ` It has been silent for ${spanText(slot.silentSeconds)}.` : ''))),

@@ -59,7 +59,7 @@ class RunsView {
     const word = run.conclusion ?? run.state, { className, textContent } = badge(word, run.errors);
     const text = `${timeText(run.submitted)}: ${textContent}`;
     return el('a', { href: `#/jobs/${run.id}`, class: className, title: text, 'aria-label': text },
-      { passed: '✓', failed: '✗', thresholdCrossed: '✗' }[word] ?? '–');
+      { passed: '✓', failed: '✗', thresholdCrossed: '✗', inconclusive: '?' }[word] ?? '–');
   }
 
   static #rows(runs) {

@@ -175,17 +175,17 @@ public sealed class JobSpecFaultTests
     [InlineData("$.nmae", "1", "$.nmae",
         "is an unknown field; use one of name, datacenters, retryBudget, "
         + "retryBudgetPerWorkflow, bestEffort, maxWait, slo, thresholds, workflows, files, failureSamples, "
-        + "stopWithoutGate, before, after, variables, data and seed; did you mean name?")]
+        + "stopWithoutGate, before, after, maxMissingLoad, variables, data and seed; did you mean name?")]
     [InlineData("$.workflows[1].dependson", "[]", "$.workflows[1].dependson",
         "is an unknown field; use one of name, kind, cores, workers, duration, timeout, vus, ramp, rate, "
         + "stages, maxVus, warmUp, dependsOn, pause, http, steps, exec, tool, budget, onRetry, iterations, "
-        + "setup and setupAgain; did you mean dependsOn?")]
+        + "firstRun, setup and setupAgain; did you mean dependsOn?")]
     [InlineData("$.workflows[2].exec.a b", "1", "$.workflows[2].exec['a b']",
         "is an unknown field; use one of command and results")]
     [InlineData("$.workflows[1]", "3", "$.workflows[1]",
         "is 3; use an object with name, kind, cores, workers, duration, timeout, vus, ramp, rate, stages, "
-        + "maxVus, warmUp, dependsOn, pause, http, steps, exec, tool, budget, onRetry, iterations, setup "
-        + "and setupAgain")]
+        + "maxVus, warmUp, dependsOn, pause, http, steps, exec, tool, budget, onRetry, iterations, "
+        + "firstRun, setup and setupAgain")]
     [InlineData("$.workflows[0].rate", "5", "$.workflows[0]",
         "has both vus and rate; use one of them: vus for users who wait for each answer, rate for "
         + "requests per second")]
@@ -214,7 +214,7 @@ public sealed class JobSpecFaultTests
     [Theory]
     [InlineData("[]", "is a list; use an object with name, datacenters, retryBudget, retryBudgetPerWorkflow, "
         + "bestEffort, maxWait, slo, thresholds, workflows, files, failureSamples, stopWithoutGate, "
-        + "before, after, variables, data and seed")]
+        + "before, after, maxMissingLoad, variables, data and seed")]
     public void What_is_no_job_file_at_all_is_told(string json, string message) =>
         AssertFault(json, "$", message);
 

@@ -24,7 +24,7 @@ public sealed class ScenarioRulesTests
     [InlineData(""" "steps": [{ "url": "http://h/", "if": "${vu}+1 == 2" }] """, "takes \"${vu}+1\" as")]
     [InlineData(""" "steps": [{ "url": "http://h/", "if": "${run} < 2" }] """, "first run only")]
     [InlineData(""" "steps": [{ "url": "http://h/", "if": "${vu}.length != 0" }] """, "as one text")]
-    [InlineData(""" "steps": [{ "url": "http://h/", "body": "{{token}}" }] """, "keeps {{token}}")]
+    [InlineData(""" "steps": [{ "url": "http://h/", "body": "a {{token}}" }] """, "keeps {{token}}")]
     [InlineData(""" "http": { "url": "http://h/", "headers": { "Content-Type": "a/b" }, "form": {} } """,
         "sends a form with the Content-Type \"a/b\"")]
     public void What_is_accepted_and_may_not_work_as_meant_gets_a_note(string requests, string note)

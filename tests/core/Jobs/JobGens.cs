@@ -127,13 +127,15 @@ internal static partial class JobGens
             Timeline = timeline,
             Notes = notes,
             Failures = failures,
+            Unsent = cpu is { } time ? new UnsentLoad(
+                time, time / 2, time / 3, time / 5, time / 7, dropped) : null,
         };
 
     private static readonly Gen<EarlierAttempt> Earlier = Gen.Select(
         Gen.Int[1, JobLimits.AttemptMax], Text, Gen.Enum<AttemptState>(), Text, RunStats,
         ResourceGens.Kill.Null(),
         (attempt, worker, state, reason, stats, kill) =>
-            new EarlierAttempt(attempt, worker, state, reason, stats) { Kill = kill });
+            new EarlierAttempt(attempt, worker, state, reason, stats) { Kill = kill, Unknown = stats.Ran });
 
     public static readonly Gen<AttemptOutcome> AttemptOutcome = Gen.Select(
         Gen.Enum<AttemptState>(),
@@ -148,6 +150,7 @@ internal static partial class JobGens
                 Kill = kill,
                 IsUntouched = output.Length % 2 == 1,
                 IsJudged = output.Length % 3 == 1,
+                Unknown = stats.Ran,
             });
 
     public static readonly Gen<SlotOutcome> SlotOutcome = SlotOutcomeOf(JobLimits.WorkflowsMax);
@@ -216,7 +219,12 @@ internal static partial class JobGens
         from late in Gen.Enum<LateResultPolicy>()
         from wait in Duration.Nullable()
         from silence in Duration.Nullable()
-        select new JobTerms(total, each, min, deadline, late) { MaxWait = wait, StopWithoutGate = silence };
+        select new JobTerms(total, each, min, deadline, late)
+        {
+            MaxWait = wait,
+            StopWithoutGate = silence,
+            MaxMissingLoad = total % 2 == 0 ? null : total,
+        };
 
     public static readonly Gen<RetryShare> RetryShare =
         from total in Gen.Int[0, JobLimits.RetryBudgetMax]
@@ -246,6 +254,7 @@ internal static partial class JobGens
         {
             MaxWait = wait,
             StopWithoutGate = silence,
+            MaxMissingLoad = budget,
         };
 
     public static readonly Gen<Wait> Wait = Gen.Select(
@@ -275,6 +284,7 @@ internal static partial class JobGens
             Owner = owner,
             IsRestored = isRestored,
             IsHeld = isHeld,
+            MaxMissingLoad = spec.MaxMissingLoad,
         };
 
     public static readonly Gen<JobExplanation> JobExplanation =

@@ -226,8 +226,8 @@ public sealed class ThresholdTests
     {
         var verdict = Judge("requests < 1", RunStats.None) with { IsCrossed = isCrossed };
 
-        Assert.Equal(exitCode, (int?)JobConclusions.Of(state, [verdict]));
-        if (!isCrossed) Assert.Equal(exitCode, (int?)JobConclusions.Of(state, []));
+        Assert.Equal(exitCode, (int?)ConclusionOf(state, [verdict]));
+        if (!isCrossed) Assert.Equal(exitCode, (int?)ConclusionOf(state, []));
     }
 
     [Fact]
@@ -237,8 +237,12 @@ public sealed class ThresholdTests
         var crossed = Judge("requests > 1", RunStats.None);
 
         Assert.Equal(
-            JobConclusion.ThresholdCrossed, JobConclusions.Of(JobState.Completed, [holds, crossed, holds]));
+            JobConclusion.ThresholdCrossed, ConclusionOf(JobState.Completed, [holds, crossed, holds]));
     }
+
+    private static JobConclusion? ConclusionOf(JobState state, IReadOnlyList<ThresholdVerdict> verdicts) =>
+        new JobFindings(state, IsAborted: false, IsJudged: true, verdicts.Any(one => one.IsCrossed), false)
+            .Conclusion;
 
     private static RunStats Answered(LatencyHistogram latency) =>
         RunStats.None with { Requests = latency.Count, Succeeded = latency };

@@ -107,7 +107,8 @@ public sealed class TargetLimitTests
         var numbers = new ThresholdNumbers(
             new RunStats(requests, errors, 0, 0, LatencyHistogram.From(answers.Succeeded), []));
         List<ThresholdVerdict> verdicts = [.. Thresholds.Select(one => ThresholdVerdict.Of(one, numbers))];
-        var conclusion = JobConclusions.Of(JobState.Completed, verdicts)!.Value;
+        var conclusion =
+            verdicts.Exists(one => one.IsCrossed) ? JobConclusion.ThresholdCrossed : JobConclusion.Passed;
         return new StepResult(conclusion, requests, 0, [.. verdicts.Where(one => one.IsCrossed)]).Verdict;
     }
 }

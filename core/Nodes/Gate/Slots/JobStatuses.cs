@@ -29,6 +29,7 @@ internal sealed class JobStatuses(
             Owner = job.Owner,
             IsRestored = job.IsRestored,
             IsHeld = job.IsHeld,
+            MaxMissingLoad = job.Terms.MaxMissingLoad,
             IsAborted = job.Crossed is not null,
             Before = StatusOf(job, job.Once?.Before, now),
             After = StatusOf(job, job.Once?.After, now),

@@ -17,7 +17,8 @@ internal sealed record PlacedJob(
 
 /// <summary>Chooses datacenters for new jobs. The gate that accepts a job does this once. If a datacenter
 /// refuses a slot, the slot goes to the next one in the ranking of that time.</summary>
-internal sealed class JobPlacement(GateConfig config, DatacenterBoard board, DatacenterRouting routing)
+internal sealed class JobPlacement(
+    GateConfig config, PeerReleases releases, DatacenterBoard board, DatacenterRouting routing)
 {
     /// <summary>Routes a new job and makes the entry that creates it. Null if the caller got an answer
     /// already, because no datacenter can take the job.</summary>
@@ -27,7 +28,7 @@ internal sealed class JobPlacement(GateConfig config, DatacenterBoard board, Dat
         out NodeVerdict refusal)
     {
         var spec = submit.Spec;
-        var terms = config.TermsOf(spec);
+        var terms = releases.ForAll(config.TermsOf(spec));
         var views = board.Views(turn.Now);
         refusal = NodeVerdict.Accepted;
         if (SlotPlacement.TooLarge(spec, terms.MinDcs, views) is { } fault)

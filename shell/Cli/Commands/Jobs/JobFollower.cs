@@ -69,6 +69,7 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
         JobConclusion.Failed => ExitCode.JobFailed,
         JobConclusion.Cancelled => ExitCode.JobCancelled,
         JobConclusion.ThresholdCrossed => ExitCode.ThresholdCrossed,
+        JobConclusion.Inconclusive => ExitCode.Inconclusive,
         null => throw new CliException(ExitCode.InternalError, $"job {status.Id} has not ended"),
     };
 

@@ -49,6 +49,10 @@ public sealed class DispatchCommandCodecTests
                 Others = [.. Enumerable.Repeat(new BoundWorker(worker, new BootId(boot)), others)],
             }),
         Gen.Select(
+            JobGens.AttemptKey, JobGens.AttemptOutcome, Gen.Long[0, long.MaxValue],
+            (attempt, outcome, revision) =>
+                (DispatchCommand)new DispatchCommand.AttemptSaved(attempt, outcome, revision)),
+        Gen.Select(
             JobGens.AttemptKey, Node, JobGens.AttemptOutcome, Gen.Long[0, 60_000_000_000],
             (attempt, worker, outcome, backoff) => (DispatchCommand)new DispatchCommand.AttemptEnded(
                 attempt, worker, outcome, new Duration(backoff))));

@@ -66,6 +66,7 @@ internal static class DispatchGens
         (1, Gen.Select(Slot, Fence, Forgotten)),
         (1, Gen.Const(Expired)),
         (20, Gen.Select(Attempt, Worker, AttemptStarted)),
+        (6, Gen.Select(Attempt, Outcome, Gen.Long[1, 2], AttemptSaved)),
         (20, Gen.Select(Attempt, Worker, Outcome, AttemptEnded)));
 
     public static readonly Gen<List<DispatchCommand>> History = Command.List[1, 100];
@@ -94,6 +95,7 @@ internal static class DispatchGens
             _ => command,
         })),
         (12, Gen.Select(Next, Worker, AttemptStarted)),
+        (6, Gen.Select(Next, Outcome, Gen.Long[1, 2], AttemptSaved)),
         (12, Gen.Select(Next, Worker, Outcome, AttemptEnded)),
         (12, Gen.Select(Next, Gen.Bool, (next, isCounted) =>
             (DispatchCommand)new DispatchCommand.RetryGranted(next, "it failed", isCounted))),
@@ -133,6 +135,9 @@ internal static class DispatchGens
 
     private static DispatchCommand AttemptStarted(AttemptKey attempt, NodeId worker) =>
         new DispatchCommand.AttemptStarted(attempt, worker, new BootId(7));
+
+    private static DispatchCommand AttemptSaved(AttemptKey attempt, AttemptOutcome outcome, long revision) =>
+        new DispatchCommand.AttemptSaved(attempt, outcome, revision);
 
     private static DispatchCommand AttemptEnded(AttemptKey attempt, NodeId worker, AttemptOutcome outcome) =>
         new DispatchCommand.AttemptEnded(attempt, worker, outcome);

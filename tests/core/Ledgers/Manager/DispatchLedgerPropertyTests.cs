@@ -133,6 +133,8 @@ public sealed class DispatchLedgerPropertyTests
             [
                 "AttemptEnded Accepted", "AttemptEnded Duplicate", "AttemptEnded Foreign",
                 "AttemptEnded Unknown",
+                "AttemptSaved Accepted", "AttemptSaved Duplicate", "AttemptSaved Overtaken",
+                "AttemptSaved Unknown",
                 "AttemptStarted Accepted", "AttemptStarted Duplicate", "AttemptStarted NotReady",
                 "AttemptStarted Overtaken", "AttemptStarted Unknown",
                 "BudgetShared Accepted", "BudgetShared Duplicate", "BudgetShared StaleFence",

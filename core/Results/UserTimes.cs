@@ -1,0 +1,90 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Results;
+
+/// <summary>Why a virtual user makes no load.</summary>
+public enum IdleCause : byte { NoSession, NoRow, NoConnection, HeldBack }
+
+/// <summary>Adds up for how long a load wanted its users, and for how long they made none.</summary>
+/// <remarks>Users have numbers from 0, and a load that wants n of them wants the first n. Only the time in
+/// which a user is wanted counts.</remarks>
+/// <param name="countsFrom">The end of the warm-up.</param>
+public sealed class UserTimes(Instant countsFrom)
+{
+    private const long NanosecondsOfMillisecond = 1_000_000;
+
+    // By user. Its time before Since is counted.
+    private readonly List<(IdleCause? Cause, Instant Since)> _users = [];
+    private readonly Int128[] _idle = new Int128[(int)IdleCause.HeldBack + 1];
+    private Int128 _all;
+    private int _wanted;
+    private Instant _wantedSince;
+    private Instant _end = Instant.Never;
+
+    /// <summary>From now on the load wants so many users.</summary>
+    public void Want(int users, Instant now)
+    {
+        _all += Between(_wantedSince, now) * _wanted;
+        for (var user = users; user < _wanted; user++) Settle(user, now);
+        while (_users.Count < users) _users.Add((null, now));
+        for (var user = _wanted; user < users; user++) _users[user] = (_users[user].Cause, now);
+        (_wanted, _wantedSince) = (users, now);
+    }
+
+    /// <summary>The user makes no load until <see cref="Resume"/>.</summary>
+    /// <param name="since">Can be in the past, such as the start of a setup that has failed.</param>
+    public void Idle(int user, IdleCause cause, Instant since)
+    {
+        if (_users[user].Cause == cause) return;
+        Settle(user, since);
+        _users[user] = (cause, _users[user].Since);
+    }
+
+    /// <summary>The user begins a run.</summary>
+    public void Resume(int user, Instant now)
+    {
+        Settle(user, now);
+        Excuse(user);
+    }
+
+    /// <summary>The user was not idle after all: its time belongs to the load.</summary>
+    public void Excuse(int user) => _users[user] = (null, _users[user].Since);
+
+    /// <summary>The job asks for so many further users in this time, which were never started.</summary>
+    public void Lack(IdleCause cause, long users, Instant from, Instant to)
+    {
+        var time = Length(from, to) * users;
+        _all += time;
+        _idle[(int)cause] += time;
+    }
+
+    /// <summary>The load wants no users after this.</summary>
+    public void End(Instant at) => _end = Instant.Sooner(_end, at);
+
+    public UnsentLoad At(Instant now)
+    {
+        Int128[] idle = [.. _idle];
+        foreach (var (cause, since) in _users.Take(_wanted))
+            if (cause is { } known) idle[(int)known] += Between(since, now);
+        return new UnsentLoad(
+            Milliseconds(_all + (Between(_wantedSince, now) * _wanted)),
+            Milliseconds(idle[(int)IdleCause.NoSession]),
+            Milliseconds(idle[(int)IdleCause.NoRow]),
+            Milliseconds(idle[(int)IdleCause.NoConnection]),
+            Milliseconds(idle[(int)IdleCause.HeldBack]));
+    }
+
+    private void Settle(int user, Instant until)
+    {
+        var (cause, since) = _users[user];
+        if (cause is { } known && user < _wanted) _idle[(int)known] += Between(since, until);
+        _users[user] = (cause, Instant.Later(since, until));
+    }
+
+    private Int128 Between(Instant from, Instant to) => Length(from, Instant.Sooner(to, _end));
+
+    private Int128 Length(Instant from, Instant to) =>
+        Math.Max(0, (to - Instant.Later(from, countsFrom)).Nanoseconds);
+
+    private static long Milliseconds(Int128 nanoseconds) => (long)(nanoseconds / NanosecondsOfMillisecond);
+}

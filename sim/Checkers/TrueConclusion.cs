@@ -1,0 +1,77 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Coverage;
+using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Processes;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>A result tells the load that it lacks as unknown, and does not pass if that is more than a
+/// twentieth. A load that left no numbers is not said to have gone on. A job that lost nothing
+/// passes.</summary>
+public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.None)
+{
+    // Holds for every result. A job without a threshold is never inconclusive.
+    private static readonly Threshold Any =
+        new(ThresholdMetric.Requests, ThresholdOperator.AtLeast, 0, "requests >= 0");
+
+    private readonly SortedKeys<JobId> _judged = [];
+
+    // A manager takes the age of an attempt that it inherits from the wall clock.
+    private bool HasWallJumps => World.Plan.Faults.Any(fault => fault is PlannedFault.WallJump);
+
+    public override void OnAnswer(
+        SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
+    {
+        if (response is not ClientResponse.Status { Job: { State: JobState.Completed } job }) return;
+        if (World.Plan.Build is not null || HasWallJumps || !_judged.Add(job.Id)) return;
+        var report = JobReport.Of(job with { Spec = job.Spec with { Thresholds = [Any] } });
+        var completed = job.Slots.Where(slot => slot.Outcome?.State == SlotState.Completed)
+            .Select(slot => slot.Datacenter).ToList();
+        var runs = report.Runs.Where(run => completed.Contains(run.Datacenter))
+            .Where(run => job.Spec.Workflows[run.Index].MakesLoad).ToList();
+        foreach (var workflow in runs.GroupBy(run => run.Workflow))
+        {
+            var lost = workflow.Sum(run => Judge(job, run, report).Milliseconds);
+            var known = workflow.Sum(run => run.Stats.Ran.Milliseconds);
+            if (lost * 20 <= known + lost) continue;
+            World.Coverage.Sometimes(Probe.MuchLoadUnknown);
+            Require(report.Conclusion != JobConclusion.Passed,
+                $"{job.Id} passes with {known} ms of workflow '{workflow.Key}'; {lost} ms more were lost");
+        }
+
+        var isWhole = !job.IsRestored && runs.TrueForAll(run => run is { Attempts: 1, Stats.Requests: > 0 });
+        Require(!isWhole || report.Conclusion != JobConclusion.Inconclusive,
+            $"{job.Id} lost no attempt, and is inconclusive: {string.Join("; ", report.Missing)}");
+    }
+
+    /// <summary>Returns for how long the target surely got load that the result lacks.</summary>
+    private Duration Judge(JobStatus job, WorkflowRun run, JobReport report)
+    {
+        var what = $"w{run.Index} of {job.Id} in {run.Datacenter}";
+        List<SimProcess> processes =
+        [
+            .. World.Processes.Of(job.Id, run.Datacenter)
+                .Where(process => process.Attempt.Workflow == run.Index && process.Load.Requests > 0),
+        ];
+        var made = processes.Aggregate(Duration.Zero, (sum, process) => sum + LoadTimeOf(process));
+        // Clocks differ in speed, and a simulated workload reports less often than a real one.
+        var slack = (made / 10) + (World.Plan.Options.Workload.ReportInterval * run.Earlier.Count);
+        var lost = Duration.Longer(made - run.Stats.Ran - slack, Duration.Zero);
+        Require(run.Unknown >= lost,
+            $"{what} has {run.Stats.Ran} of the {made} of its load, and tells only {run.Unknown} as unknown");
+        var isStartedAgain = run.Earlier.Count == run.Attempts - 1 && run.Earlier.Any(earlier =>
+            earlier.Stats.Ran == Duration.Zero && processes.Exists(process =>
+                process.Attempt.Attempt == earlier.Attempt && process.Told is null));
+        if (isStartedAgain && report.Runs.Count(other => other.Attempts > 1) == 1)
+            Require(!report.Notes.Any(note => note.Contains("went on where", StringComparison.Ordinal)),
+                $"{what} started again, and its notes say that it went on");
+        return lost;
+    }
+
+    private Duration LoadTimeOf(SimProcess process) => Duration.Shorter(
+        Instant.Sooner(process.EndedAt, World.Now) - process.StartedAt, process.Workflow.Duration);
+}

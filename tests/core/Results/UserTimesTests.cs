@@ -1,0 +1,56 @@
+using CsCheck;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Tests.Core.Results;
+
+public sealed class UserTimesTests
+{
+    private const int Users = 4;
+
+    [Fact]
+    public void A_failed_setup_counts_from_its_start_until_the_user_makes_a_run()
+    {
+        var times = new UserTimes(At(0));
+        times.Want(2, At(0));
+        times.Idle(1, IdleCause.NoSession, since: At(100));
+        times.Resume(1, At(400));
+        times.End(At(1000));
+
+        Assert.Equal(new UnsentLoad(UserTime: 2000, WithoutSession: 300), times.At(At(5000)));
+    }
+
+    [Fact]
+    public void An_excused_user_and_the_warm_up_do_not_count()
+    {
+        var times = new UserTimes(At(500));
+        times.Want(2, At(0));
+        times.Idle(0, IdleCause.NoSession, At(0));
+        times.Idle(1, IdleCause.NoRow, At(0));
+        times.Excuse(0);
+
+        Assert.Equal(new UnsentLoad(UserTime: 1000, WithoutRows: 500), times.At(At(1000)));
+    }
+
+    [Fact]
+    public void The_sums_are_those_of_a_count_in_every_millisecond() =>
+        Gen.Select(Gen.Int[0, 2], Gen.Int[0, Users], Gen.Int[0, 5]).List[0, 40].Sample(moves =>
+        {
+            var (times, idle) = (new UserTimes(At(10)), new bool[Users]);
+            times.Want(Users, At(0));
+            var (now, wanted, all, lost) = (0, Users, 0L, 0L);
+            foreach (var (move, number, pause) in moves)
+            {
+                if (move == 0) times.Want(wanted = number, At(now));
+                else if (idle[number % Users] = move == 1)
+                    times.Idle(number % Users, IdleCause.NoRow, At(now));
+                else times.Resume(number % Users, At(now));
+                for (var end = now + pause; now < end; now++)
+                    if (now >= 10) (all, lost) = (all + wanted, lost + idle.Take(wanted).Count(one => one));
+            }
+
+            Assert.Equal(new UnsentLoad(all, WithoutRows: lost), times.At(At(now)));
+        });
+
+    private static Instant At(int milliseconds) => Instant.Zero + Duration.FromMilliseconds(milliseconds);
+}

@@ -1,0 +1,91 @@
+using System.Text.Json;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Tests.Shell.Targets;
+
+namespace Hyperscale.Det.Tests.Shell.Generator.Steps;
+
+/// <summary>What the generator tells of the load that it did not make, and who makes it.</summary>
+public sealed class UnsentLoadTests
+{
+    private const string LogsIn = """
+        'setup': [{ 'url': '${TARGET}/login/${row.id}' }],
+        'steps': [{ 'url': '${TARGET}/work/${row.id}', 'think': '10ms' }]
+        """;
+
+    private const string UsesRows = "'steps': [{ 'url': '${TARGET}/work/${row.id}' }]";
+
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(3, 75)]
+    public async Task Users_whose_setup_fails_are_missing_for_all_their_time(int refused, int percent)
+    {
+        using var target = new ScriptedTarget(request =>
+            Path(request) is ["login", var id] && id[0] - '0' < refused
+                ? ScriptedAnswer.Status(401)
+                : ScriptedAnswer.Ok);
+
+        var unsent = (await RunAsync($"'vus': 4, 'duration': 2, {LogsIn}", target, rows: 4)).Unsent!;
+
+        Assert.Equal(percent, Math.Round(100.0 * unsent.WithoutSession / unsent.UserTime));
+    }
+
+    [Fact]
+    public async Task Users_without_rows_are_missing_until_the_planned_end()
+    {
+        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+
+        var unsent = (await RunAsync($"'vus': 2, 'duration': '1h', {UsesRows}", target, rows: 5)).Unsent!;
+
+        Assert.InRange(unsent.UserTime, 7_100_000, 7_200_000);
+        Assert.InRange(unsent.WithoutRows, 7_100_000, unsent.UserTime);
+    }
+
+    [Theory]
+    [InlineData("'vus': 10, 'iterations': 20", 15)]
+    [InlineData("'rate': 100, 'iterations': 20", 15)]
+    [InlineData("'rate': 100, 'duration': 20", 1995)]
+    public async Task Runs_without_rows_are_left(string load, int left)
+    {
+        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+
+        var stats = await RunAsync($"{load}, {UsesRows}", target, rows: 5);
+
+        // On a busy machine a rate drops runs. Only iterations make them again.
+        var dropped = load.Contains("iterations", StringComparison.Ordinal) ? 0 : stats.Dropped;
+        Assert.Equal((5, left), (target.Requests.Count, stats.Unsent!.Runs + dropped));
+    }
+
+    [Fact]
+    public async Task With_a_rate_all_accounts_take_turns_and_none_is_missed()
+    {
+        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+
+        var stats = await RunAsync($"'rate': 50, 'iterations': 100, {LogsIn}", target, rows: 10);
+
+        var work = target.Requests.Select(Path).Where(path => path[0] == "work").CountBy(path => path[1]);
+        Assert.Equal((10, 110), (work.Count(), target.Requests.Count));
+        Assert.All(work, account => Assert.InRange(account.Value, 3, 30));
+        Assert.Equal(0, stats.Unsent!.Runs);
+    }
+
+    [Fact]
+    public async Task A_later_first_run_goes_on_with_the_next_rows()
+    {
+        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+
+        await RunAsync($"'vus': 1, 'iterations': 2, 'firstRun': 3, {UsesRows}", target, rows: 9);
+
+        Assert.Equal(["3", "4"], target.Requests.Select(request => Path(request)[1]));
+    }
+
+    private static string[] Path(ScriptedRequest request) => request.Line.Split(' ')[1].Split('/')[1..];
+
+    private static Task<RunStats> RunAsync(string fields, ScriptedTarget target, int rows) =>
+        WholeJobs.RunAsync(
+            JsonSerializer.Deserialize<JsonElement>($$"""
+                { 'name': 'job', 'data': { 'row': { 'file': 'rows.jsonl', 'pick': 'unique' } },
+                  'workflows': [{ 'name': 'main', 'kind': 'http', {{fields}} }] }
+                """.Replace('\'', '"')),
+            target.Url,
+            Enumerable.Range(0, rows).Select(id => new { id }));
+}
