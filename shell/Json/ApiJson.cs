@@ -57,7 +57,7 @@ public sealed partial class ApiJson : JsonSerializerContext
             new LowerCamel<Results.WorkflowPhase>(),
             new LowerCamel<Results.AttemptState>(),
             new LowerCamel<Capacity.DatacenterHealth>(),
-            new LowerCamel<Measurement.SeriesVerdict>(),
+            new LowerCamel<DifferenceVerdict>(),
             new LowerCamel<Routing.RoutingOutcome>(),
         },
     };

@@ -13,7 +13,7 @@ internal static class ComparisonView
         foreach (var (name, run) in new[] { ("A", comparison.A), ("B", comparison.B) })
             context.Out.WriteLine(Figures.Clean(
                 $"{name}: {run.Name}, job {run.Id}, {Figures.Time(run.Submitted)}"));
-        Screen.Draw(SheetOf("A", "B", comparison.Differences), context);
+        Draw("A", "B", comparison.Differences, comparison.Parts, context);
         foreach (var note in comparison.Notes) context.Out.WriteLine(Figures.Clean($"note: {note}"));
     }
 
@@ -21,7 +21,7 @@ internal static class ComparisonView
     public static void DrawBaseline(ReportJson report, CliContext context)
     {
         if (report.Baseline is not { } baseline) return;
-        Screen.Draw(SheetOf("baseline", "this run", baseline.Differences), context);
+        Draw("baseline", "this run", baseline.Differences, baseline.Parts ?? [], context);
         var share = Share(baseline.Tolerance);
         var (word, more) = baseline.Verdict switch
         {
@@ -37,15 +37,27 @@ internal static class ComparisonView
     public static string Number(decimal? value) =>
         value?.ToString("0.####", CultureInfo.InvariantCulture) ?? Figures.None;
 
-    private static Sheet SheetOf(string a, string b, IEnumerable<DifferenceJson> differences) => new(
+    // A job can have hundreds of parts, so only those that differ get a row.
+    private static void Draw(
+        string a, string b, IReadOnlyList<DifferenceJson> whole, IReadOnlyList<DifferenceJson> parts,
+        CliContext context)
+    {
+        Screen.Draw(SheetOf("datacenter", a, b, whole), context);
+        List<DifferenceJson> different = [.. parts.Where(one => one.Verdict == DifferenceVerdict.Different)];
+        if (different.Count > 0) Screen.Draw(SheetOf("part", a, b, different), context);
+        else if (parts.Any(one => one.Verdict == DifferenceVerdict.Alike))
+            context.Out.WriteLine("no workflow, step or stage differs by more than noise");
+    }
+
+    private static Sheet SheetOf(string place, string a, string b, IEnumerable<DifferenceJson> rows) => new(
         [
-            new("datacenter"), new("metric"), new(a, IsNumber: true), new(b, IsNumber: true),
+            new(place), new("metric"), new(a, IsNumber: true), new(b, IsNumber: true),
             new("change", IsNumber: true), new("verdict"),
         ],
-        differences.Select(difference => (IReadOnlyList<string>)
+        rows.Select(difference => (IReadOnlyList<string>)
         [
-            difference.Datacenter ?? "all", difference.Metric, Number(difference.A), Number(difference.B),
-            Change(difference), Word(difference.Change),
+            difference.Place == "" ? "all" : difference.Place, difference.Metric, Number(difference.A),
+            Number(difference.B), Change(difference), Word(difference.Change),
         ]));
 
     private static string Change(DifferenceJson difference) => difference is { A: { } a and not 0, B: { } b }

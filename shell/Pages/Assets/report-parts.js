@@ -15,13 +15,19 @@ const severalDatacenters = report => report.datacenters.length > 1 ? report.data
 function baselineSection({ baseline }) {
   if (!baseline) return [];
   const kinds = { worse: 'bad', tolerated: 'warn', better: 'good' };
-  const rows = baseline.differences.filter(each => each.datacenter === null).map(({ metric, a, b, change }) => {
+  const placeOf = ({ datacenter, workflow, step, stage }) => datacenter
+    ?? [workflow ?? 'all', step, stage && `stage ${stage}`].filter(Boolean).join(' · ');
+  // A job can have hundreds of parts, so only those that differ get a row.
+  const shown = [...baseline.differences, ...baseline.parts ?? []]
+    .filter(each => !(each.datacenter ?? each.workflow) || each.change in kinds);
+  const rows = shown.map(each => {
+    const { metric, a, b, change } = each;
     const text = value => metric === 'error rate' && value !== null ? `${figureText(100 * value)}%` : figureText(value);
-    return [el('span', { class: kinds[change] ?? 'faint' }, wordText(change)), metric, text(a), text(b)];
+    return [el('span', { class: kinds[change] ?? 'faint' }, wordText(change)), placeOf(each), metric, text(a), text(b)];
   });
   return [el('h2', {}, 'Baseline'),
     table(`Compared with job ${baseline.id}; up to ${+(100 * baseline.tolerance).toFixed(2)}% worse is tolerated`,
-      ['verdict', 'metric', '#baseline', '#this run'], rows)];
+      ['verdict', 'part', 'metric', '#baseline', '#this run'], rows)];
 }
 
 // A request that uses an open connection spends no time on connecting, and counts with 0.

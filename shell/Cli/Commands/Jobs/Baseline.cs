@@ -77,17 +77,27 @@ internal sealed class Baseline(ReportJson before, decimal tolerance)
         var shortest = $"runs need at least {ComparisonJson.SecondsMin} s of load to show their noise";
         if (before.State != JobState.Completed) return "its job did not complete; use a run that did";
         if (before.Totals.Requests == before.Totals.Errors) return "it has no successful request";
+        if (before.Untolerated.FirstOrDefault() is { } missing)
+            return $"{missing.Text}; use a run with its whole load";
         if (!ComparisonJson.IsLongEnough(before)) return $"it is too short, or has no timeline; {shortest}";
         if (job is null) return null;
         if (!job.Workflows.Any(workflow => workflow.MakesLoad)) return "this job makes no requests";
         var measured = JobPlan.Of(job).LongestChain(MeasuredTime);
         if (measured < Duration.FromSeconds(ComparisonJson.SecondsMin))
             return $"this job measures for only {measured}; {shortest}";
-        return (before.Load, LoadJson.Of(job)) is ({ } was, { } now)
-            && (was.Rate, was.Vus) != (now.Rate, now.Vus)
-                ? $"it had {was.Text}, and this job has {now.Text}; use a run with the same load"
-                : null;
+        return before.Load?.DifferenceTo(LoadJson.Of(job)) is var (was, now)
+            ? $"it had {was}, and this job has {now}; use a run with the same load"
+            : null;
     }
+
+    /// <summary>The conclusion of a completed run that is compared with another one.</summary>
+    public static JobConclusion ConclusionOf(ReportJson run, ChangeVerdict change, bool isCrossed) =>
+        new JobFindings(
+            JobState.Completed, IsAborted: false, IsJudged: true,
+            // A run without numbers fails, unless its missing load is the reason.
+            IsCrossed: isCrossed || change == ChangeVerdict.Worse
+                || (RunChange.Fails(change) && !run.Untolerated.Any()),
+            LacksLoad: run.Untolerated.Any()).Conclusion!.Value;
 
     /// <summary>The ended job with the comparison in its report.</summary>
     public StatusJson Judge(StatusJson ended)
@@ -105,10 +115,13 @@ internal sealed class Baseline(ReportJson before, decimal tolerance)
         {
             Report = report with
             {
-                Baseline = new BaselineJson(before.Id, tolerance, comparison.Verdict, comparison.Differences),
+                Baseline = new BaselineJson(before.Id, tolerance, comparison.Verdict, comparison.Differences)
+                {
+                    Parts = comparison.Parts,
+                },
                 Thresholds = [.. report.Thresholds, .. ThresholdsOf(comparison)],
                 ThresholdsPassed = report.ThresholdsPassed && !hasFailed,
-                Conclusion = hasFailed ? JobConclusion.ThresholdCrossed : report.Conclusion,
+                Conclusion = ConclusionOf(report, comparison.Verdict, isCrossed: !report.ThresholdsPassed),
                 Notes = [.. report.Notes, .. NotesOf(comparison).Select(note => $"baseline: {note}")],
             },
         };
@@ -135,9 +148,8 @@ internal sealed class Baseline(ReportJson before, decimal tolerance)
     private IEnumerable<ThresholdJson> ThresholdsOf(ComparisonJson comparison) =>
         comparison.Verdict == ChangeVerdict.Unknown
             ? [new ThresholdJson(NotCompared, null, Passed: false)]
-            : from one in comparison.Differences
-              where one.Change == ChangeVerdict.Worse
-                  || one is { Datacenter: null, Change: not ChangeVerdict.Unknown }
+            : from one in comparison.Differences.Concat(comparison.Parts)
+              where one is { Change: ChangeVerdict.Worse } or { Place: "", Change: not ChangeVerdict.Unknown }
               select new ThresholdJson(
                   $"{NameOf(one)} at most {ComparisonView.Share(tolerance)} worse than the baseline, or "
                   + "within noise",
@@ -148,11 +160,17 @@ internal sealed class Baseline(ReportJson before, decimal tolerance)
         if (comparison.A.Name != comparison.B.Name) yield return $"its job was named '{comparison.A.Name}'";
         foreach (var note in comparison.Notes) yield return note;
         List<string> unknown =
-            [.. comparison.Differences.Where(one => one.Change == ChangeVerdict.Unknown).Select(NameOf)];
+        [
+            .. comparison.Differences.Where(one => one.Change == ChangeVerdict.Unknown).Select(NameOf),
+            .. comparison.Parts.Where(one => one.B is not null && one.Metric != "error rate")
+                .GroupBy(one => one.Place)
+                .Where(part => part.All(one => one.Change == ChangeVerdict.Unknown))
+                .Select(part => $"the latency in {part.Key}"),
+        ];
         if (unknown.Count > 0)
-            yield return $"too few intervals have numbers to compare {string.Join(", ", unknown)}";
+            yield return $"there are too few numbers to compare {string.Join(", ", unknown)}";
     }
 
     private static string NameOf(DifferenceJson difference) =>
-        difference.Datacenter is { } datacenter ? $"{difference.Metric} in {datacenter}" : difference.Metric;
+        difference.Place == "" ? difference.Metric : $"{difference.Metric} in {difference.Place}";
 }

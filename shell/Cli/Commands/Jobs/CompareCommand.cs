@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.Json;
-using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Json;
@@ -20,8 +19,9 @@ internal static class CompareCommand
         var json = SharedOptions.Json("Print the comparison as JSON");
         const string summary = "Show how two runs differ, and if that is more than noise";
         var command = new DescribedCommand("compare", summary, """
-            Compares requests a second, errors and latencies. A difference counts if it is more than 1% and
-            more than chance makes of the ups and downs within each run. Runs need about 10 seconds for that.
+            Compares requests a second, errors and latencies: of the whole job, and of each datacenter,
+            workflow, step and stage. A difference counts if it is more than chance and the ups and downs of
+            A explain. Runs need about 10 seconds for that.
 
             Two runs at different times can differ because other programs used the machines or the network.
             Repeat both to be sure.
@@ -36,16 +36,17 @@ internal static class CompareCommand
         command.SetAction(async (parsed, cancellation) =>
         {
             using var client = parsed.Client(gates, context);
-            var comparison = ComparisonJson.Of(
-                await Baseline.ReadAsync(parsed.GetRequiredValue(first), client, cancellation),
-                await Baseline.ReadAsync(parsed.GetRequiredValue(second), client, cancellation),
-                parsed.GetValue(tolerance) ?? 0);
+            var a = await Baseline.ReadAsync(parsed.GetRequiredValue(first), client, cancellation);
+            var b = await Baseline.ReadAsync(parsed.GetRequiredValue(second), client, cancellation);
+            var comparison = ComparisonJson.Of(a, b, parsed.GetValue(tolerance) ?? 0);
             if (parsed.GetValue(json))
                 context.Out.WriteLine(
                     JsonSerializer.Serialize(comparison, ApiJson.Indented.ComparisonJson));
             else ComparisonView.Draw(comparison, context);
-            var hasFailed = parsed.GetValue(tolerance) is not null && RunChange.Fails(comparison.Verdict);
-            return (int)(hasFailed ? ExitCode.ThresholdCrossed : ExitCode.Ok);
+            // The values of conclusions are exit codes.
+            return parsed.GetValue(tolerance) is null
+                ? (int)ExitCode.Ok
+                : (int)Baseline.ConclusionOf(b, comparison.Verdict, isCrossed: false);
         });
         return command;
     }
