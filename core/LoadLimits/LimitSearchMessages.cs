@@ -56,7 +56,8 @@ public enum LoadVerdict : byte
     Failed,
     Cancelled,
 
-    /// <summary>A threshold measured nothing, and the target crossed no other.</summary>
+    /// <summary>A threshold measured nothing, or the scenario did not run at this load. The target crossed
+    /// no threshold.</summary>
     Undecided,
 }
 
@@ -74,6 +75,6 @@ public enum LimitOutcome : byte
     Failed,
     Cancelled,
 
-    /// <summary>A threshold measured nothing, so no load can be judged.</summary>
+    /// <summary>A step proved nothing, and the next one would not either.</summary>
     Undecided,
 }

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.LoadLimits;
 
@@ -62,14 +63,20 @@ public sealed class StepJobs
     {
         foreach (var threshold in _spec.Thresholds.Where(threshold => !IsKept(threshold)))
             yield return $"steps leave out the threshold {threshold.Described}, because they set the load";
+        if (_spec.MaxMissingLoad is not null)
+            yield return "steps leave out maxMissingLoad, because a load holds only if it was made";
         foreach (var workflow in _workflows.Where(IsScaled))
         {
             var name = $"workflow '{workflow.Name}'";
             if (workflow.Stages.Count > 0)
                 yield return $"{name} runs without its stages; their highest load sets its share";
             if (workflow.Iterations is not null) yield return $"{name} runs without its iterations";
-            if (workflow.HasUniqueValues)
-                yield return $"{name} starts its counters and unique rows again in each step";
+            if (ThinkingOf(workflow) > _length)
+                yield return $"{name} warms up for {WarmUpOf(workflow)} in each step, because one run takes "
+                    + "that long";
+            if (workflow.Scenario is { } scenario
+                && scenario.UniqueValues.Any(one => scenario.IsPerUser(one.Name)))
+                yield return $"{name} has the same users in each step, with the same values in their setup";
             if (IsRate && workflow.Vus is not null)
                 yield return $"{name} has vus; they change in proportion to the rate of the other workflows";
         }
@@ -102,9 +109,30 @@ public sealed class StepJobs
         return low;
     }
 
+    /// <summary>Why the later steps of a workflow got too little of a step's load; null if they did
+    /// not.</summary>
+    /// <param name="latencyOf">The usual latency by workflow and step, as the step has measured it.</param>
+    public string? WhyCutShort(Func<string, string, Duration> latencyOf)
+    {
+        foreach (var workflow in _workflows.Where(one => IsScaled(one) && one.Scenario?.Steps.Count > 1))
+        {
+            var run = RunLength.Of(workflow, step => latencyOf(workflow.Name, step.Name));
+            var late = run - WarmUpOf(workflow)!.Value;
+            var share = (Int128)late.Nanoseconds * JobLimits.MillionthsMax / LengthOf(workflow).Nanoseconds;
+            if (share <= JobDefaults.MaxMissingLoadMillionths) continue;
+            var needed = Duration.FromSeconds((run.Milliseconds + 999) / 1000);
+            return $"a run of workflow '{workflow.Name}' took longer than its warm-up of "
+                + $"{WarmUpOf(workflow)}, so its later steps got less load. Give it a warmUp of {needed}";
+        }
+
+        return null;
+    }
+
     /// <summary>The job file of a step.</summary>
     /// <param name="file">The user's job file in strict JSON.</param>
-    public byte[] Write(ReadOnlyMemory<byte> file, long level)
+    /// <param name="nextRunOf">By workflow: the first run whose values no earlier step has sent; null if
+    /// none has said so.</param>
+    public byte[] Write(ReadOnlyMemory<byte> file, long level, Func<string, long?>? nextRunOf = null)
     {
         using var document = JsonDocument.Parse(file);
         var buffer = new ArrayBufferWriter<byte>();
@@ -116,7 +144,8 @@ public sealed class StepJobs
         var name = _spec.Name + suffix;
         writer.WriteString("name", name.Length <= JobLimits.NameLengthMax ? name : _spec.Name);
         foreach (var field in job.EnumerateObject())
-            if (field.Name is not ("name" or "thresholds" or "workflows")) field.WriteTo(writer);
+            if (field.Name is not ("name" or "thresholds" or "workflows" or "maxMissingLoad"))
+                field.WriteTo(writer);
         writer.WriteStartArray("thresholds");
         for (var i = 0; i < _spec.Thresholds.Count; i++)
             if (IsKept(_spec.Thresholds[i])) job.GetProperty("thresholds")[i].WriteTo(writer);
@@ -125,7 +154,8 @@ public sealed class StepJobs
         for (var i = 0; i < _workflows.Count; i++)
         {
             var written = job.GetProperty("workflows")[i];
-            if (IsScaled(_workflows[i])) Write(writer, written, _workflows[i], level);
+            var workflow = _workflows[i];
+            if (IsScaled(workflow)) Write(writer, written, workflow, level, nextRunOf?.Invoke(workflow.Name));
             else written.WriteTo(writer);
         }
 
@@ -146,16 +176,18 @@ public sealed class StepJobs
             && workflow.PlannedRequests is null) ? "runs/s"
         : "requests/s";
 
-    private void Write(Utf8JsonWriter writer, JsonElement written, WorkflowSpec workflow, long level)
+    private void Write(
+        Utf8JsonWriter writer, JsonElement written, WorkflowSpec workflow, long level, long? nextRun)
     {
         writer.WriteStartObject();
         foreach (var field in written.EnumerateObject())
         {
             if (field.Name is not ("duration" or "vus" or "rate" or "stages" or "ramp" or "warmUp"
-                or "iterations"))
+                or "iterations" or "firstRun"))
                 field.WriteTo(writer);
         }
 
+        if ((nextRun ?? workflow.FirstRun) is > 0 and var firstRun) writer.WriteNumber("firstRun", firstRun);
         writer.WriteString("duration", DurationOf(workflow).ToString());
         if (workflow.Rate is { } rate)
             writer.WriteNumber("rate", new RequestRate(Scaled(rate.Thousandths, level)).Number);
@@ -169,11 +201,26 @@ public sealed class StepJobs
         writer.WriteEndObject();
     }
 
-    private Duration DurationOf(WorkflowSpec workflow) => _length + (WarmUpOf(workflow) ?? Duration.Zero);
+    private Duration DurationOf(WorkflowSpec workflow) =>
+        LengthOf(workflow) + (WarmUpOf(workflow) ?? Duration.Zero);
 
-    // New connections and empty queues say nothing about a steady load. Load tools have no warm-up.
-    private Duration? WarmUpOf(WorkflowSpec workflow) =>
-        workflow.Kind == WorkflowKind.Http ? workflow.WarmUp ?? _length / WarmUpsInStep : null;
+    // Few users reach all their steps only if each makes a whole run.
+    private Duration LengthOf(WorkflowSpec workflow) =>
+        workflow.Vus is null ? _length : Duration.Longer(_length, ThinkingOf(workflow));
+
+    // New connections and empty queues say nothing about a steady load, and neither do the first steps of a
+    // scenario. Load tools have no warm-up.
+    private Duration? WarmUpOf(WorkflowSpec workflow)
+    {
+        if (workflow.Kind != WorkflowKind.Http) return null;
+        var (usual, thinking) = (_length / WarmUpsInStep, ThinkingOf(workflow));
+        return thinking == Duration.Zero
+            ? workflow.WarmUp ?? usual
+            : Duration.Longer(workflow.WarmUp ?? Duration.Zero, thinking + usual);
+    }
+
+    private static Duration ThinkingOf(WorkflowSpec workflow) =>
+        RunLength.Of(workflow, step => step.Stream?.Duration ?? Duration.Zero);
 
     // Each worker of a workflow needs a user.
     private long VusOf(WorkflowSpec workflow, long level) =>

@@ -40,22 +40,30 @@ public sealed record StepResult(
     /// <summary>Whether a datacenter did not complete, so that the target got less than the load.</summary>
     public bool IsPartial { get; init; }
 
+    /// <summary>Whether runs took so long that the later steps got less than the load.</summary>
+    public bool IsCutShort { get; init; }
+
+    /// <summary>Whether runs ended at failed steps so often that the later steps got less than the
+    /// load.</summary>
+    public bool HasFailedRuns { get; init; }
+
     public Duration LatencyP50 { get; init; }
 
     public GeneratorLag Lag { get; init; }
 
     public LoadVerdict Verdict => Conclusion == JobConclusion.Cancelled ? LoadVerdict.Cancelled
         : Trouble is not null ? LoadVerdict.GeneratorLimit
-        : HasFailedSetups || Measured.Any() ? LoadVerdict.Crossed
+        : HasFailedSetups || HasFailedRuns || Measured.Any() ? LoadVerdict.Crossed
         : Conclusion == JobConclusion.ThresholdCrossed ? LoadVerdict.Undecided
         : Conclusion == JobConclusion.Failed || IsPartial ? LoadVerdict.Failed
+        : Conclusion == JobConclusion.Inconclusive || IsCutShort ? LoadVerdict.Undecided
         : LoadVerdict.Held;
 
     /// <summary>Null if the generators did their part.</summary>
     public GeneratorTrouble? Trouble => IsKilled ? GeneratorTrouble.Killed
         : Conclusion is JobConclusion.Failed or JobConclusion.Cancelled ? null
         : IsSwamped ? GeneratorTrouble.Late
-        : HasFailedSetups ? null
+        : HasFailedSetups || HasFailedRuns ? null
         // A slow target also causes drops, because it keeps all connections busy.
         : Requests > 0 && Measured.Any(verdict => !IsAboutDrops(verdict) && !IsDueToLag(verdict)) ? null
         : IsOutOfRows ? GeneratorTrouble.OutOfRows

@@ -55,7 +55,7 @@ internal sealed class LimitView(StepJobs jobs, CliContext context)
             LimitOutcome.Failed => $"unknown; job {result.Jobs[^1].Id} failed, and 'hyperscale explain' says "
                 + $"why. Before that, {soFar}",
             LimitOutcome.Cancelled => $"unknown; the search was cancelled. Before that, {soFar}",
-            LimitOutcome.Undecided => $"undecided; at {Load(result.Jobs[^1].Load)} the threshold "
+            LimitOutcome.Undecided => $"undecided; at {Load(result.Jobs[^1].Load)} "
                 + $"{result.Jobs[^1].Reason}. Before that, {soFar}",
         };
     }

@@ -14,7 +14,7 @@ internal static class StepReports
 {
     private const string SetupsFailed = "failed the setup of users";
 
-    public static StepResult Read(ReportJson report, JobSpec job)
+    public static StepResult Read(ReportJson report, JobSpec job, StepJobs? steps = null)
     {
         var totals = report.Totals;
         List<ThresholdVerdict> crossed =
@@ -31,6 +31,8 @@ internal static class StepReports
             IsOutOfRows = totals.ErrorKinds.Any(IsOutOfRows),
             SetupErrors = SetupsOf(report).SelectMany(setup => setup.Steps).Sum(step => step.Errors),
             IsPartial = report.Coverage.Completed < report.Coverage.Slots,
+            IsCutShort = WhyCutShort(report, steps) is not null,
+            HasFailedRuns = FailedRuns(report) is not null,
             LatencyP50 = Time(totals.P50Ms ?? 0),
             Lag = totals.Lag is { } lag
                 ? new GeneratorLag(Time(lag.P50Ms), Time(lag.P95Ms), Time(lag.P99Ms), Time(lag.MaxMs))
@@ -38,31 +40,58 @@ internal static class StepReports
         };
     }
 
+    /// <summary>Notes on workflows whose next step cannot go on with fresh values.</summary>
+    public static IEnumerable<string> RepeatedValues(ReportJson report, JobSpec job) =>
+        from part in report.Workflows
+        where part is { NextRun: null, Numbers.Requests: > 0 } && job.Workflows.Any(workflow =>
+            workflow.Name == part.Name && workflow.Scenario is { } scenario
+            && (scenario.Data.Count > 0 || scenario.Variables.Any(one => one.Source.Fixed is null)))
+        select $"workflow '{part.Name}' sends the same values in each step, because a node runs an older "
+            + "release; a cache of the target can make the limit too high";
+
     /// <summary>Successful requests a second.</summary>
     public static decimal Throughput(ReportJson report, JobSpec job) => decimal.Round(
         (decimal)ResultSheet.RateOf(report, JobPlan.Of(job)) * (1 - report.Totals.ErrorRate), 1);
 
     /// <summary>Why the load did not hold; empty if it did.</summary>
-    public static string Reason(StepResult result, ReportJson report) => result.Verdict switch
-    {
-        LoadVerdict.Held => "",
-        LoadVerdict.Crossed => Crossed(result, report),
-        LoadVerdict.Undecided => string.Join("; ", result.Crossed.Select(one => Unmeasured(one.Threshold))),
-        LoadVerdict.GeneratorLimit => Reason(result.Trouble!.Value, report),
-        LoadVerdict.Failed when report.State == JobState.Completed =>
-            $"only {report.Coverage.Completed} of {report.Coverage.Slots} datacenters completed",
-        LoadVerdict.Failed or LoadVerdict.Cancelled => report.Reason,
-    };
+    public static string Reason(StepResult result, ReportJson report, StepJobs? steps = null) =>
+        result.Verdict switch
+        {
+            LoadVerdict.Held => "",
+            LoadVerdict.Crossed => Crossed(result, report),
+            LoadVerdict.Undecided when result.Crossed.Count > 0 =>
+                string.Join("; ", result.Crossed.Select(one => Unmeasured(one.Threshold))),
+            LoadVerdict.Undecided => WhyCutShort(report, steps) ?? ConclusionText.Missing(report)!,
+            LoadVerdict.GeneratorLimit => Reason(result.Trouble!.Value, report),
+            LoadVerdict.Failed when report.State == JobState.Completed =>
+                $"only {report.Coverage.Completed} of {report.Coverage.Slots} datacenters completed",
+            LoadVerdict.Failed or LoadVerdict.Cancelled => report.Reason,
+        };
 
     /// <summary>The reason of a crossed step, as what the target did.</summary>
     public static string Deed(string reason) =>
-        reason.StartsWith(SetupsFailed, StringComparison.Ordinal) ? reason : $"crossed {reason}";
+        reason.StartsWith("failed ", StringComparison.Ordinal) ? reason : $"crossed {reason}";
 
     /// <summary>Whether the reason is a fault of the job, which more generators would not mend.</summary>
     public static bool IsAboutRows(string reason) =>
         reason.StartsWith(DataSpec.NoRowLeftIn, StringComparison.Ordinal);
 
-    private static string Unmeasured(Threshold threshold) => $"{threshold.Described} measured nothing"
+    private static string? WhyCutShort(ReportJson report, StepJobs? steps) =>
+        steps?.WhyCutShort((workflow, step) => Time(
+            (from part in report.Workflows
+             where part.Name == workflow
+             from one in (part.Steps ?? []).Concat(SetupStepsOf(report, workflow))
+             where one.Name == step
+             select one.Latency?.P50Ms).FirstOrDefault() ?? 0));
+
+    private static IEnumerable<StepJson> SetupStepsOf(ReportJson report, string workflow) =>
+        SetupsOf(report).Where(setup => setup.Workflow == workflow).SelectMany(setup => setup.Steps);
+
+    private static MissingLoadJson? FailedRuns(ReportJson report) =>
+        report.Untolerated.FirstOrDefault(missing => missing.Cause == MissingCause.FailedRuns);
+
+    private static string Unmeasured(Threshold threshold) =>
+        $"the threshold {threshold.Described} measured nothing"
         + (threshold.Phase is null
             ? ". Check with 'hyperscale try' that the job gets there, raise --step, or remove the threshold"
             : ", because no request after the warm-up had this phase: users keep their connections. Remove "
@@ -101,7 +130,8 @@ internal static class StepReports
             ", ",
             report.Thresholds.Where(one => one is { Passed: false, Value: not null })
                 .Select(one => $"{Described(one)} (measured {Figures.Exact(Short(one.Value))})"));
-        if (result.SetupErrors == 0) return crossed;
+        if (result.SetupErrors == 0)
+            return crossed == "" ? $"failed too many runs: {FailedRuns(report)!.Text}" : crossed;
         var kinds = SetupsOf(report).SelectMany(setup => setup.ErrorKinds).Select(error => error.Kind);
         return $"{SetupsFailed} ({Figures.Counted(result.SetupErrors, "error")}: "
             + $"{string.Join(", ", kinds.Distinct())}), so not all of them made load"

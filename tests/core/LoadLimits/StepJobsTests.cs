@@ -37,6 +37,40 @@ public sealed class StepJobsTests
             (users.Vus, users.Ramp, users.Duration));
     }
 
+    [Theory]
+    [InlineData("'rate': 5", 32, 42)]
+    [InlineData("'vus': 5", 37, 72)]
+    public void A_step_begins_to_measure_when_runs_have_reached_the_end_of_the_scenario(
+        string load, int warmUp, int duration)
+    {
+        var workflow = StepOf(Scenario(load, "'think': 15, 'repeat': 2", "'think': 5"), 100).Workflows[0];
+
+        Assert.Equal(
+            (Duration.FromSeconds(warmUp), Duration.FromSeconds(duration)), (workflow.WarmUp,
+                workflow.Duration));
+    }
+
+    [Theory]
+    [InlineData(2400, false)]
+    [InlineData(2600, true)]
+    public void Answers_that_take_longer_than_the_warm_up_keep_the_load_from_later_steps(int ms, bool isCut)
+    {
+        var jobs = new StepJobs(Read(Scenario("'rate': 5", "'think': 1", "'think': 1")), Length);
+
+        Assert.Equal(isCut, jobs.WhyCutShort((_, _) => Duration.FromMilliseconds(ms)) is not null);
+    }
+
+    [Fact]
+    public void A_step_goes_on_with_the_values_after_those_of_the_last_one()
+    {
+        var file = Job("'duration': 9, 'rate': 5, 'firstRun': 7", "'duration': 9, 'rate': 5, 'firstRun': 7");
+        var jobs = new StepJobs(Read(file), Length);
+
+        var step = Read(jobs.Write(file, 20_000, name => name == "w0" ? 500 : null));
+
+        Assert.Equal([500, 7], step.Workflows.Select(workflow => workflow.FirstRun));
+    }
+
     [Fact]
     public void Steps_leave_out_thresholds_on_the_amount_of_load_and_say_so()
     {
@@ -92,10 +126,15 @@ public sealed class StepJobsTests
         return spec!;
     }
 
+    private static byte[] Scenario(string load, params string[] steps) => Job(
+        $"'duration': '1h', {load}, 'steps': [{string.Join(", ", steps.Select(
+            (step, i) => $"{{ 'url': 'http://shop.test/{i}', {step} }}"))}]");
+
     private static byte[] Job(params string[] loads)
     {
         var workflows = loads.Select((load, i) =>
-            $"{{ 'name': 'w{i}', 'kind': 'http', 'http': {{ 'url': 'http://shop.test/' }}, {load} }}");
+            $"{{ 'name': 'w{i}', 'kind': 'http', {load}"
+            + (load.Contains("'steps'") ? " }" : ", 'http': { 'url': 'http://shop.test/' } }"));
         return Encoding.UTF8.GetBytes($$"""
             { 'name': 'shop', 'datacenters': { 'count': 2 }, 'thresholds': ['requests > 400', 'p95Ms < 200'],
               'workflows': [{{string.Join(", ", workflows)}}] }

@@ -38,7 +38,9 @@ internal sealed record LimitPlan(
             $"{option} is too low; this job needs at least {jobs.Described(jobs.LoadOf(jobs.LevelMin))}");
     }
 
-    public byte[] FileAt(long level) => Jobs.Write(File.Bytes, level);
+    /// <inheritdoc cref="StepJobs.Write(ReadOnlyMemory{byte}, long, Func{string, long?}?)"/>
+    public byte[] FileAt(long level, Func<string, long?>? nextRunOf = null) =>
+        Jobs.Write(File.Bytes, level, nextRunOf);
 
     private JobSpec Check(long level)
     {

@@ -26,6 +26,9 @@ internal sealed partial class LimitRun(
     private readonly List<LimitJobJson> _jobs = [];
     private readonly LimitNotes _notes = new();
 
+    // By workflow. Each step goes on with the values after those of the last one, or a cache would help it.
+    private readonly Dictionary<string, long?> _nextRuns = [];
+
     private Instant Now => new(context.Time.GetElapsedTime(_began).Ticks * TimeSpan.NanosecondsPerTick);
 
     /// <exception cref="CliException">A gate refused a step, or no gate answered.</exception>
@@ -107,11 +110,13 @@ internal sealed partial class LimitRun(
             ? first
             : await _follower.FollowAsync(first.Id, new SilentProgress(context));
         var report = EndedReport.Of(ended);
-        var result = StepReports.Read(report, plan.Spec);
+        var result = StepReports.Read(report, plan.Spec, plan.Jobs);
+        foreach (var workflow in report.Workflows.Where(workflow => workflow.NextRun is not null))
+            _nextRuns[workflow.Name] = workflow.NextRun;
         _jobs.Add(new LimitJobJson(
-            step, ended.Id, job.Purpose, load, result.Verdict, StepReports.Reason(result, report),
+            step, ended.Id, job.Purpose, load, result.Verdict, StepReports.Reason(result, report, plan.Jobs),
             StepReports.Throughput(report, plan.Spec), report.Totals));
-        _notes.Add(step, report.Notes);
+        _notes.Add(step, [.. report.Notes, .. StepReports.RepeatedValues(report, plan.Spec)]);
         view.JobEnded(_jobs[^1]);
         var now = new WallTime(context.Time.GetUtcNow().ToUnixTimeMilliseconds());
         return new LimitInput.JobEnded(job.Number, result.Verdict, isKnown ? now - first.Ended : null);
@@ -139,7 +144,8 @@ internal sealed partial class LimitRun(
         bool isKnown;
         try
         {
-            var accepted = await _follower.SubmitAsync(plan.File, plan.Target, key, plan.FileAt(level));
+            var file = plan.FileAt(level, _nextRuns.GetValueOrDefault);
+            var accepted = await _follower.SubmitAsync(plan.File, plan.Target, key, file);
             (id, isKnown) = (accepted.Id, accepted.WasDuplicate);
         }
         catch (CliException e) when (JobOfExpiredKey(e.Message) is { } known)
