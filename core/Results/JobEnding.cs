@@ -9,7 +9,7 @@ public sealed partial record JobEnding(
     [Field(2)] long Requests,
     [Field(3)] long Errors)
 {
-    /// <inheritdoc cref="ReportRow.IsUnknown"/>
+    /// <summary>Whether it has no requests only because none were reported.</summary>
     [Field(4)]
     public bool IsUnknown { get; init; }
 

@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
 

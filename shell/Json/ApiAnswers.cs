@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Shell.Json;

@@ -6,6 +6,7 @@ using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Shell.Json;

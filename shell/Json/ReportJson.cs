@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Shell.Json;
@@ -181,7 +182,7 @@ public sealed record ReportJson(
     }
 }
 
-/// <inheritdoc cref="Results.MissingLoad"/>
+/// <inheritdoc cref="Det.Reports.MissingLoad"/>
 /// <param name="Share">From 0 to 1.</param>
 public sealed record MissingLoadJson(
     string Workflow,

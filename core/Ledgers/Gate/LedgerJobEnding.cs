@@ -1,3 +1,4 @@
+using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Ledgers.Gate;

@@ -4,8 +4,10 @@ using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Tests.Core.Jobs;
+using Hyperscale.Det.Tests.Core.Reports;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Tests.Core.Results;

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Plans;

@@ -2,6 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.LoadLimits;
 using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Targets;

@@ -6,6 +6,7 @@ using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.Codec;
+using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Slo;
 using Hyperscale.Det.Tests.Core.Nodes.Managers;

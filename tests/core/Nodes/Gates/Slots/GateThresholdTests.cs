@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates.Slots;

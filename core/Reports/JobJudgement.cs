@@ -1,0 +1,37 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Reports;
+
+/// <summary>Judges the numbers of a job, for its report and for lists of jobs alike.</summary>
+/// <param name="Thresholds">In the job's order, then <see cref="ThresholdVerdict.NoSuccess"/> if the job
+/// completed and no request succeeded.</param>
+/// <param name="Missing">Empty unless the job completed.</param>
+internal sealed record JobJudgement(
+    IReadOnlyList<ThresholdVerdict> Thresholds, IReadOnlyList<MissingLoad> Missing, JobConclusion? Conclusion)
+{
+    /// <param name="maxMissingLoad">Null for a job that was stored before its load counted. It keeps the
+    /// conclusion that it had.</param>
+    public static JobJudgement Of(
+        JobSpec spec, JobState state, List<WorkflowRun> runs, int? maxMissingLoad, bool isAborted,
+        bool isRestored)
+    {
+        List<ThresholdVerdict> verdicts =
+            [.. spec.Thresholds.Select(threshold => ThresholdVerdict.Of(threshold, spec, runs))];
+        var isCompleted = state == JobState.Completed;
+        // Data format 1 does not say which latencies were timeouts, so all count as successes.
+        if (isCompleted && spec.Workflows.Any(workflow => workflow.MakesLoad)
+            && !runs.Any(run => run.Counts && (run.Stats.Succeeded.Count > 0 || run.Stats.Digest.Count > 0)))
+            verdicts.Add(ThresholdVerdict.NoSuccess);
+        var missing = isCompleted
+            ? MissingLoad.In(spec, runs.Where(run => run.IsInCompletedSlot), maxMissingLoad, isRestored)
+            : [];
+        var findings = new JobFindings(
+            state,
+            isAborted,
+            IsJudged: spec.Thresholds.Count > 0 && maxMissingLoad is not null,
+            IsCrossed: verdicts.Exists(verdict => verdict.IsCrossed),
+            LacksLoad: missing.Exists(one => !one.IsTolerated));
+        return new JobJudgement(verdicts, missing, findings.Conclusion);
+    }
+}

@@ -1,0 +1,182 @@
+using System.Globalization;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Scenarios;
+
+namespace Hyperscale.Det.Reports;
+
+/// <summary>Why load is missing.</summary>
+public enum MissingCause : byte
+{
+    Dropped,
+    NoSession,
+    NoRows,
+    NoConnection,
+    HeldBack,
+    Unfinished,
+    FailedRuns,
+    Unknown,
+    NeverRan,
+}
+
+/// <summary>How much of a workflow's load was not sent or is unknown.</summary>
+/// <remarks>Each workflow is judged by itself, because users and rates have no common unit, and a large
+/// workflow must not hide that a small one never ran.</remarks>
+/// <param name="Millionths">Its share of the load that the job describes.</param>
+/// <param name="Cause">Of most of it.</param>
+/// <param name="Text">The same in words.</param>
+/// <param name="IsTolerated">Whether the job's thresholds still prove something.</param>
+public sealed record MissingLoad(
+    string Workflow, int Millionths, MissingCause Cause, string Text, bool IsTolerated)
+{
+    private const int Whole = JobLimits.MillionthsMax;
+
+    /// <summary>One entry for each workflow of a completed job that lacks load, the worst first.</summary>
+    /// <param name="runs">Only those of datacenters that completed. The others are for <c>bestEffort</c> to
+    /// allow.</param>
+    /// <param name="tolerance">In millionths; null for a job that was stored without one.</param>
+    internal static List<MissingLoad> In(
+        JobSpec job, IEnumerable<WorkflowRun> runs, int? tolerance, bool isRestored) =>
+    [
+        .. runs.Where(run => job.Workflows[run.Index].MakesLoad)
+            .GroupBy(run => run.Index - run.Part.Index)
+            .Select(same => Of(
+                job.Workflows[same.Key].Name, [.. GapsOf(job, same.Key, [.. same], isRestored)],
+                tolerance ?? JobDefaults.MaxMissingLoadMillionths))
+            .OfType<MissingLoad>()
+            .OrderBy(missing => missing.IsTolerated ? 1 : 0).ThenByDescending(missing => missing.Millionths),
+    ];
+
+    private static MissingLoad? Of(string workflow, List<Gap> gaps, int tolerance)
+    {
+        var share = Math.Min(Whole, gaps.Sum(gap => gap.Millionths));
+        if (share == 0) return null;
+        var isTolerated = Math.Min(Whole, gaps.Where(gap => !gap.IsJudged).Sum(gap => gap.Millionths))
+            <= tolerance;
+        // A cause that hardly matters would only hide the others. So would one that the job accepts.
+        gaps.RemoveAll(gap => gap.IsJudged && !isTolerated);
+        var least = gaps.Max(gap => gap.Millionths) / 10;
+        List<Gap> main =
+            [.. gaps.Where(gap => gap.Millionths > least).OrderByDescending(one => one.Millionths)];
+        if (main.Find(gap => gap.Cause == MissingCause.NeverRan) is { } never)
+        {
+            var cause = main.Find(gap => gap.Cause == MissingCause.FailedRuns) ?? never;
+            var why = cause == never ? "" : $": {cause.Text}";
+            return new MissingLoad(workflow, share, cause.Cause, never.Text + why, isTolerated);
+        }
+
+        var unknown = main.Count(gap => gap.Cause == MissingCause.Unknown);
+        var (upTo, what) = unknown == 0 ? ("", "was not sent")
+            : ("up to ", unknown == main.Count ? "is unknown" : "was not sent or is unknown");
+        var text = $"{upTo}{Percent(share)} of the load of workflow '{workflow}' {what}: "
+            + string.Join(", and ", main.Select(gap => gap.Text));
+        return new MissingLoad(workflow, share, main[0].Cause, text, isTolerated);
+    }
+
+    private static IEnumerable<Gap> GapsOf(JobSpec job, int index, List<WorkflowRun> runs, bool isRestored)
+    {
+        var workflow = job.Workflows[index];
+        List<Threshold> limits =
+            [.. job.Thresholds.Where(one => (one.Workflow ?? workflow.Name) == workflow.Name)];
+        var steps = StepCounts.Of(workflow, runs);
+        var (dropped, due) = (runs.Sum(run => run.Stats.Dropped), runs.Sum(run => run.DueIn(job)));
+        return
+        [
+            new(Share(dropped, due), MissingCause.Dropped, "requests were due and dropped")
+            {
+                IsJudged = limits.Exists(IsOnDrops),
+            },
+            .. OfUsers(runs.Select(run => run.Stats.Unsent).Aggregate(UnsentLoad.Merge)),
+            OfRunsLeft(job, runs),
+            .. steps is null ? [] : OfFailedRuns(steps, limits),
+            OfUnknown(runs, isRestored),
+            .. NeverRan(workflow, runs, steps).Select(text => new Gap(Whole, MissingCause.NeverRan, text)),
+        ];
+    }
+
+    private static IEnumerable<Gap> OfUsers(UnsentLoad? unsent) => unsent is not { UserTime: var all } ? [] :
+    [
+        new(Share(unsent.WithoutSession, all), MissingCause.NoSession, "users did not finish their setup"),
+        new(Share(unsent.WithoutRows, all), MissingCause.NoRows, "a data file had no rows left for users"),
+        new(Share(unsent.WithoutConnection, all), MissingCause.NoConnection, "users got no connection"),
+        new(Share(unsent.HeldBack, all), MissingCause.HeldBack, "the workflow's budget held its ramp"),
+    ];
+
+    private static Gap OfRunsLeft(JobSpec job, List<WorkflowRun> runs)
+    {
+        var (left, planned) = (0L, 0L);
+        foreach (var run in runs)
+        {
+            var workflow = job.Workflows[run.Index];
+            var iterations = workflow.Iterations is { } all ? workflow.Part.Of(all) : (long?)null;
+            var own = workflow.PlannedRuns ?? iterations ?? 0;
+            // A rate may have no time for all its iterations. Then the job does not describe the others.
+            left += Math.Max(0, (run.Stats.Unsent?.Runs ?? 0) - ((iterations ?? own) - own));
+            planned += own;
+        }
+
+        var (cause, text) = runs.Exists(run => run.Stats.ErrorKinds.Any(kind => kind.IsAboutRows))
+            ? (MissingCause.NoRows, "a data file had no rows left for runs")
+            : job.Workflows[runs[0].Index].Iterations is null
+                ? (MissingCause.NoSession, "no user had a session for the last runs")
+                : (MissingCause.Unfinished, "it ended before all its iterations were done");
+        return new Gap(Share(left, planned), cause, text);
+    }
+
+    // A step that fails ends its run. A threshold on such failures says how many the job accepts.
+    private static IEnumerable<Gap> OfFailedRuns(StepCounts steps, List<Threshold> limits)
+    {
+        var skipped = steps.SkippedAfterErrors().ToList();
+        var all = steps.Requests + skipped.Aggregate(Int128.Zero, (sum, one) => sum + one.Requests);
+        foreach (var same in skipped.GroupBy(one => limits.Exists(limit => IsOnFailures(limit, one.Step))))
+        {
+            var most = same.MaxBy(one => one.Requests).Step.Name;
+            var requests = same.Aggregate(Int128.Zero, (sum, one) => sum + one.Requests);
+            var text = $"runs ended early when step '{most}' failed";
+            yield return new Gap(Share(requests, all), MissingCause.FailedRuns, text) { IsJudged = same.Key };
+        }
+    }
+
+    private static Gap OfUnknown(List<WorkflowRun> runs, bool isRestored)
+    {
+        var known = runs.Sum(run => run.Stats.Ran.Milliseconds);
+        var unknown = runs.Sum(run => run.Unknown.Milliseconds);
+        // The earlier cluster may have made the whole load.
+        var (share, text) = isRestored
+            ? (Whole / 2, "it may have run before the cluster was restored")
+            : (Share(unknown, known + unknown), "an attempt was lost with requests that it had not reported");
+        return new Gap(share, MissingCause.Unknown, text);
+    }
+
+    private static IEnumerable<string> NeverRan(
+        WorkflowSpec workflow, List<WorkflowRun> runs, StepCounts? steps)
+    {
+        if (workflow.Scenario is null && runs.TrueForAll(run => run.Stats.Requests == 0))
+            yield return $"workflow '{workflow.Name}' made no request";
+        if (steps?.NeverRan() is [_, ..] names)
+            yield return $"{UnusedSteps.Named(names)} of workflow '{workflow.Name}' never ran";
+    }
+
+    private static bool IsOnDrops(Threshold limit) =>
+        limit is { Metric: ThresholdMetric.Dropped or ThresholdMetric.DropRate, WantsLess: true };
+
+    private static bool IsOnFailures(Threshold limit, StepSpec step) =>
+        (limit.Step ?? step.Name) == step.Name
+        && (limit is { Metric: ThresholdMetric.ErrorRate, WantsLess: true }
+            || (limit is { Metric: ThresholdMetric.CheckRate, WantsLess: false, Check: null }
+                && step.Checks.Count > 0));
+
+    // Rounded up, so that a tolerance of 0% tolerates nothing.
+    private static int Share(Int128 part, Int128 all) =>
+        part <= 0 || all <= 0 ? 0 : (int)Int128.Min(Whole, ((part * Whole) + all - 1) / all);
+
+    private static string Percent(int millionths) => millionths < 1000
+        ? "less than 0.1%"
+        : string.Create(CultureInfo.InvariantCulture, $"{millionths / 10_000m:0.#}%");
+
+    private sealed record Gap(int Millionths, MissingCause Cause, string Text)
+    {
+        /// <summary>Whether a threshold says how much of it the job accepts.</summary>
+        public bool IsJudged { get; init; }
+    }
+}

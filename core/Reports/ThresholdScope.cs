@@ -1,0 +1,74 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Reports;
+
+/// <summary>Finds the numbers that a threshold is about.</summary>
+internal static class ThresholdScope
+{
+    /// <summary>The runs of its workflow, each only with the numbers of its step and check.</summary>
+    public static IEnumerable<WorkflowRun> Of(Threshold threshold, IEnumerable<WorkflowRun> runs) => runs
+        .Where(run => run.Counts && (threshold.Workflow is null || run.Workflow == threshold.Workflow))
+        .Select(run => run with { Stats = StatsOf(threshold, run.Stats) });
+
+    /// <summary>The numbers of some runs together.</summary>
+    public static ThresholdNumbers Sum(JobSpec spec, IReadOnlyList<WorkflowRun> runs) =>
+        new(RunStats.Sum(runs.Select(run => run.Stats)))
+        {
+            Due = runs.Sum(run => run.DueIn(spec)),
+            RateMillionths = RateOf(spec, runs),
+        };
+
+    private static RunStats StatsOf(Threshold threshold, RunStats stats)
+    {
+        List<CheckCount> checks =
+        [
+            .. stats.Checks.Where(check => threshold.Step is null || check.Step == threshold.Step)
+                .Where(check => threshold.Check is null || check.Name == threshold.Check),
+        ];
+        if (threshold.Step is null) return stats.WithoutParts() with { Checks = checks };
+        var step = stats.Steps.FirstOrDefault(step => step.Name == threshold.Step)
+            ?? new StepStats("", 0, 0, 0, LatencyHistogram.Empty, LatencyHistogram.Empty);
+        return new RunStats(step.Requests, step.Errors, 0, step.BytesReceived, step.Succeeded, [])
+        {
+            Failed = step.Failed,
+            Traffic = step.Traffic,
+            Ran = stats.Ran,
+            Checks = checks,
+        };
+    }
+
+    // Datacenters make load at the same time. In each, workflows that depend on others come after them. There
+    // is no load in their pauses.
+    private static Int128? RateOf(JobSpec spec, IReadOnlyList<WorkflowRun> runs)
+    {
+        Int128? sum = null;
+        foreach (var datacenter in runs.GroupBy(run => run.Datacenter, StringComparer.Ordinal))
+        {
+            var lengths = datacenter.ToLookup(run => run.Index, run => run.Stats.Ran);
+            var loaded = spec.Workflows.Select((workflow, i) => workflow with
+            {
+                Duration = lengths[i].Aggregate(Duration.Zero, Duration.Longer),
+                Pause = null,
+            });
+            var length = JobShape.EndsOf([.. loaded], workflow => workflow.Duration).Max();
+            if (length <= Duration.Zero) continue;
+            var requests = (Int128)datacenter.Sum(run => run.Stats.Requests);
+            sum = (sum ?? 0) + (requests * 1_000_000 * 1_000_000_000 / length.Nanoseconds);
+        }
+
+        return sum;
+    }
+}
+
+/// <summary>What a threshold compares.</summary>
+public sealed record ThresholdNumbers(RunStats Stats)
+{
+    /// <summary>Requests that were due, sent or not.</summary>
+    public long Due { get; init; } = Stats.Requests + Stats.Dropped;
+
+    /// <summary>Millionths of a request a second; null without load.</summary>
+    public Int128? RateMillionths { get; init; }
+}
