@@ -8,6 +8,9 @@ namespace Hyperscale.Det.Tests.Shell.Json;
 
 public sealed class ReportJsonTests
 {
+    private static readonly string Distribution =
+        $"\"distribution\":[{string.Join(',', Enumerable.Repeat("2.5", 101))}]";
+
     [Fact]
     public void Every_number_stands_where_it_belongs()
     {
@@ -97,12 +100,13 @@ public sealed class ReportJsonTests
             "coverage":{"slots":1,"completed":1,"failed":0,"cancelled":0,"missing":[],
             "plannedRequests":null,"doneRequests":null,"repeatedRequests":0},"totals":{{numbers}},
             "thresholdsPassed":true,"thresholds":[],
-            "workflows":[{"name":"browse","numbers":{{numbers}}}],
-            "datacenters":[{"name":"dc-a","numbers":{{numbers}},"percentiles":[{"percent":0,"ms":2.5}]}],
+            "workflows":[{"name":"browse","numbers":{{numbers}},{{Distribution}}}],
+            "datacenters":[{"name":"dc-a","numbers":{{numbers}},"percentiles":[{"percent":0,"ms":2.5}],
+            {{Distribution}}}],
             "workers":[{"name":"w","numbers":{{numbers}}}],
             "conclusion":"passed","notes":[],"repeats":[],
             "cells":[{"workflow":"browse","datacenter":"dc-a","numbers":{{numbers}}}],
-            "percentiles":[{"percent":0,"ms":2.5}]}
+            "percentiles":[{"percent":0,"ms":2.5}],{{Distribution}}}
             """.ReplaceLineEndings(""),
             JsonSerializer.Serialize(ReportJson.Of(status), ApiJson.Compact.ReportJson));
     }
@@ -130,9 +134,9 @@ public sealed class ReportJsonTests
         var json = JsonSerializer.SerializeToElement(ReportJson.Of(status), ApiJson.Compact.ReportJson);
         var workflow = json.GetProperty("workflows")[0];
         Assert.Equal(
-            """
+            $$"""
             [{"name":"login","requests":2,"errors":1,"bytesReceived":70,
-            "latency":{"count":1,"minMs":2.5,"p50Ms":2.5,"p95Ms":2.5,"p99Ms":2.5,"maxMs":2.5}}]
+            "latency":{"count":1,"minMs":2.5,"p50Ms":2.5,"p95Ms":2.5,"p99Ms":2.5,"maxMs":2.5},{{Distribution}}}]
             """.ReplaceLineEndings(""),
             workflow.GetProperty("steps").GetRawText());
         Assert.Equal(
