@@ -228,6 +228,7 @@ public sealed record Profile(
             Smoke with { Build = "dda7331e" },
             Smoke with { Build = "91e26500" },
             Smoke with { Build = "7240ac4" },
+            Smoke with { Build = "04a4f079" },
         ],
         HasArchive = true,
     };
@@ -236,7 +237,7 @@ public sealed record Profile(
     {
         Name = "rollback",
         About = "upgrades from a release with the same data format; some nodes go back to it",
-        Build = "5d3ba19d",
+        Build = "e30f08be",
         HasArchive = true,
     };
 

@@ -151,6 +151,23 @@ public sealed class ReleasedDataTests : IDisposable
             job.Spec.Workflows[0].Scenario!.Variables);
     }
 
+    [Fact]
+    public async Task Data_of_format_9_opens_with_an_inconclusive_job_and_the_numbers_that_a_stop_has_saved()
+    {
+        await using var cluster = await OpenAsync(
+            "data-format-9.tgz", TestCluster.Small with { Gates = 1, Datacenters = 1 });
+
+        var jobs = Assert.IsType<ClientResponse.Jobs>(
+            await cluster.AskAsync(new ClientRequest.ListJobs(10, false))).List;
+        var rows = jobs.Single(job => job.Name == "fixture-rows");
+        var saved = await cluster.EndOf(jobs.Single(job => job.Name == "fixture-saved").Id);
+
+        Assert.Equal(new JobEnding(JobConclusion.Inconclusive, 4, 0), rows.Ending);
+        var status = await cluster.EndOf(rows.Id);
+        Assert.Equal((200_000, 2), (status.MaxMissingLoad, status.Spec.Workflows[0].FirstRun));
+        Assert.Equal(61, JobReport.Of(saved).Totals.Requests);
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private async Task<TestCluster> OpenAsync(string archive, EmbeddedClusterOptions? options = null)
