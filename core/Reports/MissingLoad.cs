@@ -100,6 +100,7 @@ public sealed record MissingLoad(
         new(Share(unsent.WithoutRows, all), MissingCause.NoRows, "a data file had no rows left for users"),
         new(Share(unsent.WithoutConnection, all), MissingCause.NoConnection, "users got no connection"),
         new(Share(unsent.HeldBack, all), MissingCause.HeldBack, "the workflow's budget held its ramp"),
+        new(Share(unsent.AfterEnd, all), MissingCause.Unfinished, "its tool ended before the duration"),
     ];
 
     private static Gap OfRunsLeft(JobSpec job, List<WorkflowRun> runs)

@@ -88,7 +88,7 @@ public sealed partial record RunStats(
     [Field(22, CountMax = ApartStats.CountMax)]
     public IReadOnlyList<ApartStats> Apart { get; init; } = [];
 
-    /// <summary>Null for load tools, and before data format 9.</summary>
+    /// <summary>Null if a script decides the load, and before data format 9.</summary>
     [Field(23)]
     public UnsentLoad? Unsent { get; init; }
 

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.LoadTools.Counts;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
@@ -62,6 +63,15 @@ internal sealed class ToolReview(ToolRun run, ToolResults results, Duration elap
         if (isWhole && IsTooShort && !results.IsEmpty)
             results.Note($"{run.Name} ended the load before the duration of {Planned} was over");
         if (isWhole && _tool.SkipsLateRequests && !Overrides.Any()) DropShortfall();
+        if (isWhole && run.HasLoad && !Overrides.Any()) CountEarlyEnd();
+    }
+
+    // Each worker has the same share of the users, so its time can stand for theirs.
+    private void CountEarlyEnd()
+    {
+        var isDropped = _tool.SkipsLateRequests && run.Rate is not null;
+        var left = IsTooShort && !isDropped ? Math.Max(0, (Planned - elapsed).Milliseconds) : 0;
+        results.Unsent = new UnsentLoad(UserTime: Planned.Milliseconds, AfterEnd: left);
     }
 
     private void DropShortfall()

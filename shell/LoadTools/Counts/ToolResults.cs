@@ -152,6 +152,9 @@ internal sealed class ToolResults
         }
     }
 
+    /// <summary>Null unless the job file says how much load the tool is to make.</summary>
+    public UnsentLoad? Unsent { get; set; }
+
     /// <summary>Only the first fault is kept.</summary>
     public void Refuse(string fault) => Fault ??= fault;
 
@@ -170,6 +173,7 @@ internal sealed class ToolResults
             Failed = LatencyShare.Split(_failed.ToHistogram().Merge(others), errors).Part,
             Ran = ran,
             Runs = Script.Runs,
+            Unsent = Unsent,
             Checks =
                 [.. _checks.Select(one => new CheckCount("", one.Key, one.Value.Passed, one.Value.Failed))],
             Notes = _notes.All,

@@ -109,6 +109,19 @@ public sealed class ToolNoteTests
         Assert.Contains("for each worker", Assert.Single(shared.Notes).Text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(10, 50_000)]
+    [InlineData(59, 0)]
+    public void The_rest_of_the_duration_is_missing_if_a_tool_ends_early(int seconds, long left)
+    {
+        var run = ToolRuns.Of(LoadTool.Locust) with { Vus = 2, Seconds = 60 };
+        var results = new ToolResults();
+
+        new ToolReview(run, results, Duration.FromSeconds(seconds)).AddNotes(isWhole: true);
+
+        Assert.Equal(new UnsentLoad(UserTime: 60_000, AfterEnd: left), Stats(results).Unsent);
+    }
+
     private static ToolResults Read(ToolRun run, string messages, string rows = "")
     {
         var (results, reader) = (new ToolResults(), ToolAdapter.Of(run.Spec.Tool).NewReader(run));
