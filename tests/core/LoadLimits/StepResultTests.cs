@@ -17,6 +17,16 @@ public sealed class StepResultTests
         Assert.Equal(verdict, (Passed with { Dropped = dropped }).Verdict);
 
     [Fact]
+    public void A_load_holds_only_if_the_whole_scenario_ran_with_it()
+    {
+        var inconclusive = Passed with { Conclusion = JobConclusion.Inconclusive };
+
+        Assert.Equal(LoadVerdict.Undecided, inconclusive.Verdict);
+        Assert.Equal(LoadVerdict.Undecided, (Passed with { IsCutShort = true }).Verdict);
+        Assert.Equal(LoadVerdict.Crossed, (inconclusive with { HasFailedRuns = true }).Verdict);
+    }
+
+    [Fact]
     public void Drops_beside_slow_answers_are_a_limit_of_the_target() => Assert.Equal(
         LoadVerdict.Crossed, (Crossed(ThresholdMetric.P95Ms, 900) with { Dropped = 500 }).Verdict);
 

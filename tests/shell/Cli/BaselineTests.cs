@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli;
 using Hyperscale.Det.Shell.Cli.Commands.Jobs;
@@ -42,6 +43,26 @@ public sealed class BaselineTests : IDisposable
         Assert.Equal(ChangeVerdict.Tolerated, judged.Report!.Baseline!.Verdict);
     }
 
+    [Theory]
+    [InlineData(20, ExitCode.Inconclusive)]
+    [InlineData(30, ExitCode.ThresholdCrossed)]
+    public void A_run_that_lacks_load_is_inconclusive_unless_it_is_worse(int milliseconds, ExitCode code)
+    {
+        var judged = new Baseline(Run(20).Report!, 0.1m).Judge(Lacking(Run(milliseconds)));
+
+        Assert.Equal(code, JobFollower.CodeOf(judged));
+        Assert.Equal(
+            code == ExitCode.Inconclusive,
+            JUnitReport.Write(judged).Contains("inconclusive: half is missing", StringComparison.Ordinal));
+        using var text = new StringWriter();
+        JobFollower.ShowResult(judged, new JobPlan([]), isJson: false, Context(text));
+        Assert.Matches(@"conclusion: .*half is missing[^\n]*\s*$", text.ToString());
+    }
+
+    [Fact]
+    public void A_run_that_lacks_load_is_no_baseline() =>
+        Assert.StartsWith("half is missing", Baseline.FaultOf(Lacking(Run(20)).Report!, job: null));
+
     [Fact]
     public void A_run_that_cannot_be_compared_fails_and_says_what_is_missing()
     {
@@ -51,7 +72,7 @@ public sealed class BaselineTests : IDisposable
         Assert.StartsWith("not compared", judged.Report!.Thresholds[^1].Text, StringComparison.Ordinal);
         var notes = string.Join('\n', judged.Report!.Notes);
         Assert.Contains("ran in dc-b, so this datacenter is not compared", notes, StringComparison.Ordinal);
-        Assert.Contains("too few intervals have numbers to compare", notes, StringComparison.Ordinal);
+        Assert.Contains("there are too few numbers to compare", notes, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -110,6 +131,15 @@ public sealed class BaselineTests : IDisposable
         await using var text = new StringWriter();
         return (await CliProgram.RunAsync(arguments, Context(text)), text.ToString());
     }
+
+    private static StatusJson Lacking(StatusJson run) => run with
+    {
+        Report = run.Report! with
+        {
+            MissingLoad =
+                [new("browse", 0.5m, MissingCause.NoSession, "half is missing", IsTolerated: false)],
+        },
+    };
 
     private static StatusJson Run(int milliseconds, int seconds = 10, string datacenter = "dc-a")
     {

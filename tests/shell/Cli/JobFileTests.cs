@@ -45,8 +45,10 @@ public sealed class JobFileTests : IDisposable
         var load = JsonSerializer.Deserialize(result.Out, ApiJson.Compact.ValidationJson)!.Load;
 
         Assert.Equal(
-            new LoadJson(
-                1.5m, 0, "1.5 requests/s on the target in all (0.5 in each of 3 datacenters)"),
+            new LoadJson(1.5m, 0, "1.5 requests/s on the target in all (0.5 in each of 3 datacenters)")
+            {
+                Shape = "steady",
+            },
             load);
     }
 

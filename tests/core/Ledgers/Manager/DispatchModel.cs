@@ -49,6 +49,7 @@ internal sealed class DispatchModel
         DispatchCommand.SlotForgotten c when c.Fence < FenceOf(c.Slot.Job) => DispatchVerdict.StaleFence,
         DispatchCommand.SlotForgotten c => Forget(c.Slot),
         DispatchCommand.AttemptStarted c => StartAttempt(c),
+        DispatchCommand.AttemptSaved c => SaveAttempt(c),
         DispatchCommand.AttemptEnded c => EndAttempt(c),
         DispatchCommand.KeysExpired => ForgetEnded(),
         _ => throw new UnreachableException($"unhandled {command}"),
@@ -146,6 +147,17 @@ internal sealed class DispatchModel
         return DispatchVerdict.Accepted;
     }
 
+    private DispatchVerdict SaveAttempt(DispatchCommand.AttemptSaved c)
+    {
+        var key = c.Attempt;
+        if (!Slots.TryGetValue(key.Slot, out var slot) || key.Attempt != 1) return DispatchVerdict.Unknown;
+        if (!slot.Given.ContainsKey(key.Workflow)) return DispatchVerdict.Unknown;
+        if (slot.Outcomes.ContainsKey(key.Workflow)) return DispatchVerdict.Overtaken;
+        if (c.Revision <= slot.Saved.GetValueOrDefault(key.Workflow)) return DispatchVerdict.Duplicate;
+        slot.Saved[key.Workflow] = c.Revision;
+        return DispatchVerdict.Accepted;
+    }
+
     private DispatchVerdict EndAttempt(DispatchCommand.AttemptEnded c)
     {
         var key = c.Attempt;
@@ -189,6 +201,9 @@ internal sealed class DispatchModel
 
     internal sealed class Slot(JobSpec spec)
     {
+        /// <summary>The newest saved report of each workflow.</summary>
+        public Dictionary<int, long> Saved { get; } = [];
+
         public JobSpec Spec { get; } = spec;
 
         public bool IsStarted { get; set; }

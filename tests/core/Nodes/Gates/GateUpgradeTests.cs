@@ -60,6 +60,35 @@ public sealed class GateUpgradeTests
         Assert.IsType<ClientResponse.Accepted>(Submit(job));
     }
 
+    [Theory]
+    [InlineData(""" "maxMissingLoad": "9%", """, "", "")]
+    [InlineData("", """ "firstRun": 9, """, "")]
+    [InlineData("", "", """, "check": { "a": { "json": "$.a", "is": null } } """)]
+    public void A_job_with_a_field_of_whole_loads_waits_until_every_manager_knows_it(
+        string ofJob, string ofWorkflow, string ofStep)
+    {
+        var job = Read($$"""
+            { "name": "a", {{ofJob}} "workflows": [ { "name": "b", "kind": "http", "vus": 1, "duration": "1s",
+              {{ofWorkflow}} "steps": [ { "url": "http://h/" {{ofStep}} } ] } ] }
+            """);
+
+        Hear(minor: 5, version: 1);
+        Assert.IsType<ClientResponse.Unavailable>(Submit(job));
+
+        Hear(minor: 6, version: 2);
+        Assert.IsType<ClientResponse.Accepted>(Submit(job));
+    }
+
+    [Theory]
+    [InlineData(5, null)]
+    [InlineData(6, 50_000)]
+    public void A_job_can_be_inconclusive_only_if_every_node_agrees_on_that(int minor, int? tolerance)
+    {
+        Hear(minor, version: 1);
+
+        Assert.Equal(tolerance, _bench.Status(_bench.Submit(Specs.Job())).MaxMissingLoad);
+    }
+
     [Fact]
     public void A_group_gets_its_archive_only_when_all_its_gates_can_read_it()
     {

@@ -36,6 +36,26 @@ public sealed class ManagerResumeTests
     }
 
     [Fact]
+    public void A_retry_goes_on_after_the_first_run_of_its_job()
+    {
+        Run($"{Rate}, \"firstRun\": 1000", Counter);
+
+        Assert.Equal(1310, Assert.Single(Lose()).FirstRun);
+    }
+
+    [Fact]
+    public void A_manager_that_shuts_down_keeps_the_numbers_of_running_attempts()
+    {
+        Run(Rate, Counter);
+
+        _bench.When(new NodeInput.Shutdown());
+        _bench.Persist();
+        _bench.Restart();
+
+        Assert.Equal(Seconds(80), Assert.Single(Lose()).Duration);
+    }
+
+    [Fact]
     public void A_load_that_starts_again_repeats_no_value_either()
     {
         Run($"{Rate}, \"onRetry\": \"restart\"", Counter);
