@@ -253,8 +253,10 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         var type = request.Headers.FirstOrDefault(header => IsSame(header.Name, "Content-Type"))?.Value;
         var text = request.Body is RequestBody.Text body ? body.Value : null;
         var needsType = text is not null
-            ? texts.Sample(text, "1") is var sample && BodyType.Of(sample) is null
-                && Regex.IsMatch(sample, @"^(\s*\{|[^\s=]+=\S*$)", RegexOptions.NonBacktracking)
+            ? (string[])[text.Fill(_ => "1"), texts.Sample(text, "1")] is var samples
+                && samples.All(sample => BodyType.Of(sample) is null)
+                && samples.Any(sample =>
+                    Regex.IsMatch(sample, @"^(\s*\{|[^\s=]+=\S*$)", RegexOptions.NonBacktracking))
             : request.Body is RequestBody.File file && file.Name.Split('.')[^1] is "json" or "xml";
         if (type is null && needsType) fields.Note("sends its body without a Content-Type; add that header");
         if (type is null || text is null || (!text.HasNames && Ascii.IsValid(text.Written))) return;

@@ -15,11 +15,14 @@ internal sealed class PreparedValueCheck(AnswerTest.Value test, ScenarioProgram 
 
     private bool Compares => test.IsNull || _is is not null || _contains is not null || _bounds is not null;
 
+    // Elsewhere a null is no match. Here that would let it pass for one that fits.
+    private bool SeesNulls => test.IsNull || test.Match == MatchChoice.All;
+
     /// <summary>Whether its condition holds, also if the check is negated.</summary>
     public bool Holds(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values)
     {
         var choice = ChoiceFor(answer);
-        if (_count is null && !test.IsNull && (choice == MatchChoice.First || !Compares))
+        if (_count is null && !SeesNulls && (choice == MatchChoice.First || !Compares))
             return _source.First(answer, parts, values) is { } first && Fits(first, values);
         var found = Judged(choice, answer, parts, values);
         // What is missing is neither null nor "not null".
@@ -60,7 +63,7 @@ internal sealed class PreparedValueCheck(AnswerTest.Value test, ScenarioProgram 
     private List<FoundValue> Judged(
         MatchChoice choice, in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values)
     {
-        var found = _source.All(answer, parts, values, keepsNulls: test.IsNull);
+        var found = _source.All(answer, parts, values, keepsNulls: SeesNulls);
         // A simple path has one match, so who counts a list means its elements.
         if (_count is not null && test.Source is AnswerSource.Json && answer.Events is null
             && found is [var only]) return JsonSearch.ElementsOf(only) ?? found;
@@ -79,7 +82,7 @@ internal sealed class PreparedValueCheck(AnswerTest.Value test, ScenarioProgram 
     }
 
     private bool Fits(FoundValue found, IReadOnlyList<string> values) =>
-        (!Compares || found.IsNull == test.IsNull)
+        ((!Compares && !SeesNulls) || found.IsNull == test.IsNull)
         && (_is is null || Is(found, _is.Value.Fill(values)))
         && (_contains is null || found.Text.Contains(_contains.Value.Fill(values), StringComparison.Ordinal))
         && (_bounds is null

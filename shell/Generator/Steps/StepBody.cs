@@ -18,7 +18,10 @@ internal sealed class StepBody
         {
             case RequestBody.Text text:
                 var sample = string.Concat(texts.Body!.Value.Parts.Select(part => part.Text ?? "1"));
-                ContentType = text.IsObject ? BodyType.Json : BodyType.Of(sample);
+                // The sample has the values of constants, but not their quotes.
+                ContentType = text.IsObject
+                    ? BodyType.Json
+                    : BodyType.Of(text.Value.Fill(_ => "1")) ?? BodyType.Of(sample);
                 _pieces.Add(new PlacedText(texts.Body.Value, PlaceOf(text, texts)));
                 break;
             case RequestBody.File file:

@@ -107,6 +107,20 @@ public sealed class ValueJudgeTests
         Assert.Equal((type, sent), (request.Header("Content-Type"), BodyOf(request)));
     }
 
+    [Fact]
+    public async Task A_constant_that_needs_quotes_does_not_hide_that_a_text_is_json()
+    {
+        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        object[] steps = [Untyped("""{"a": ${v}}""")];
+        var workflows = new[] { new { name = "main", kind = "http", vus = 1, iterations = 1, steps } };
+
+        await WholeJobs.RunAsync(new { name = "job", variables = new { v = "a b" }, workflows }, target.Url);
+
+        var request = Assert.Single(target.Requests);
+        Assert.Equal(
+            ("application/json", """{"a": "a b"}"""), (request.Header("Content-Type"), BodyOf(request)));
+    }
+
     [Theory]
     [InlineData("Cookie", "a=@; b=1", "a=\"<%3B; b=1")]
     [InlineData("Cookie", "@", "\"<;")]
