@@ -62,8 +62,11 @@ internal sealed class StepLoad
         return _shares[^1];
     }
 
-    public IReadOnlyList<StepRequest> PrepareRequests() =>
-        [.. Program.Steps.Select(step => new StepRequest(step, _files.Read))];
+    public IReadOnlyList<StepRequest> PrepareRequests()
+    {
+        var hasPauses = Program.Scenario.Steps.Any(step => step.IsSetup || step.Think is not null);
+        return [.. Program.Steps.Select(step => new StepRequest(step, _files.Read, hasPauses))];
+    }
 
     /// <summary>The row that a run draws; null if the file has none left.</summary>
     public IReadOnlyList<string>? RowOf(int table, RunNumber run) => _tables[table].RowOf(run);

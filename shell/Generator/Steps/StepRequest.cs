@@ -21,7 +21,8 @@ internal sealed class StepRequest
     private readonly RequestBuffer _content = new();
 
     /// <param name="fileOf">The bytes of a file that came with the job.</param>
-    public StepRequest(ProgramStep step, Func<string, byte[]> fileOf)
+    /// <param name="hasPauses">Whether its users leave their connections idle.</param>
+    public StepRequest(ProgramStep step, Func<string, byte[]> fileOf, bool hasPauses = false)
     {
         var texts = step.Request;
         (Step, Spec) = (step.Step, step.Step.Request);
@@ -37,6 +38,9 @@ internal sealed class StepRequest
         if (typed < 0 && body?.ContentType is { } type) headers.Add(("Content-Type", SlotText.Of(type)));
         else if (Spec.Body is RequestBody.Multipart && headers[typed].Value.Fixed is { } own)
             headers[typed] = (headers[typed].Name, SlotText.Of(StepBody.WithBoundary(own)));
+        // Apache tells when it closes an idle connection only if it is asked, as browsers ask.
+        if (hasPauses && Step.WebSocket is null && !headers.Exists(header => Is(header.Name, "Connection")))
+            headers.Add(("Connection", SlotText.Of("keep-alive")));
         // A request has one line of cookies, so the visitor's follow the step's own.
         if (headers.Find(header => Is(header.Name, "Cookie")) is { Name: not null } cookie)
         {
