@@ -10,6 +10,7 @@ public enum MissingCause : byte
 {
     Dropped,
     NoSession,
+    SlowSetup,
     NoRows,
     NoConnection,
     HeldBack,
@@ -30,6 +31,9 @@ public sealed record MissingLoad(
     string Workflow, int Millionths, MissingCause Cause, string Text, bool IsTolerated)
 {
     private const int Whole = JobLimits.MillionthsMax;
+
+    // The share of their time that users may spend in setups that succeed.
+    private const int SetupsMax = Whole / 4;
 
     /// <summary>One entry for each workflow of a completed job that lacks load, the worst first.</summary>
     /// <param name="runs">Only those of datacenters that completed. The others are for <c>bestEffort</c> to
@@ -76,9 +80,16 @@ public sealed record MissingLoad(
     private static IEnumerable<Gap> GapsOf(JobSpec job, int index, List<WorkflowRun> runs, bool isRestored)
     {
         var workflow = job.Workflows[index];
+        // A threshold of the whole job can hold only because other workflows dilute this one.
         List<Threshold> limits =
-            [.. job.Thresholds.Where(one => (one.Workflow ?? workflow.Name) == workflow.Name)];
+        [
+            .. job.Thresholds.Where(one => (one.Workflow ?? workflow.Name) == workflow.Name)
+                .Where(one => one.Metric is ThresholdMetric.Dropped or ThresholdMetric.DropRate
+                    or ThresholdMetric.ErrorRate or ThresholdMetric.CheckRate)
+                .Where(one => !ThresholdVerdict.Of(one, job, runs).IsCrossed),
+        ];
         var steps = StepCounts.Of(workflow, runs);
+        var unsent = runs.Select(run => run.Stats.Unsent).Aggregate(UnsentLoad.Merge);
         var (dropped, due) = (runs.Sum(run => run.Stats.Dropped), runs.Sum(run => run.DueIn(job)));
         return
         [
@@ -86,7 +97,8 @@ public sealed record MissingLoad(
             {
                 IsJudged = limits.Exists(IsOnDrops),
             },
-            .. OfUsers(runs.Select(run => run.Stats.Unsent).Aggregate(UnsentLoad.Merge)),
+            .. OfUsers(unsent),
+            OfSlowSetups(workflow, unsent),
             OfRunsLeft(job, runs),
             .. steps is null ? [] : OfFailedRuns(steps, limits),
             OfUnknown(runs, isRestored),
@@ -96,12 +108,21 @@ public sealed record MissingLoad(
 
     private static IEnumerable<Gap> OfUsers(UnsentLoad? unsent) => unsent is not { UserTime: var all } ? [] :
     [
-        new(Share(unsent.WithoutSession, all), MissingCause.NoSession, "users did not finish their setup"),
+        new(Share(unsent.WithoutSession, all), MissingCause.NoSession, "the setup of users failed"),
         new(Share(unsent.WithoutRows, all), MissingCause.NoRows, "a data file had no rows left for users"),
         new(Share(unsent.WithoutConnection, all), MissingCause.NoConnection, "users got no connection"),
         new(Share(unsent.HeldBack, all), MissingCause.HeldBack, "the workflow's budget held its ramp"),
         new(Share(unsent.AfterEnd, all), MissingCause.Unfinished, "its tool ended before the duration"),
     ];
+
+    // Setups are part of the duration, but no threshold sees them. With iterations they cost no runs.
+    private static Gap OfSlowSetups(WorkflowSpec workflow, UnsentLoad? unsent)
+    {
+        var share = workflow.Iterations is null ? Share(unsent?.InSetup ?? 0, unsent?.UserTime ?? 0) : 0;
+        return new Gap(
+            Math.Max(0, share - SetupsMax), MissingCause.SlowSetup,
+            $"users spent {Percent(share)} of their time in their setup");
+    }
 
     private static Gap OfRunsLeft(JobSpec job, List<WorkflowRun> runs)
     {

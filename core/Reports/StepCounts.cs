@@ -30,12 +30,12 @@ internal sealed class StepCounts
         return isWhole ? steps : null;
     }
 
-    /// <summary>The names of the steps that had to run and have no request. Of a <c>choose</c>, one list has
-    /// to run, unless a list can be without a request.</summary>
+    /// <summary>The names of the steps that had to run and have no request. Of a <c>choose</c>, a list that
+    /// was begun has to run, and so has one list at least, unless a list can be without a request.</summary>
     public List<string> NeverRan() =>
     [
         .. All.Where(step => step is { Requests: 0, Spec.Condition: null }
-                && (step.Spec.Branch is not { } branch || WasNeverReached(branch)))
+                && (step.Spec.Branch is not { } branch || WasChosen(branch) || WasNeverReached(branch)))
             .Select(step => step.Spec.Name),
     ];
 
@@ -48,9 +48,15 @@ internal sealed class StepCounts
         where step.Item.Errors > 0 && later > 0
         select (step.Item.Spec, (Int128)step.Item.Errors * later);
 
-    private static bool Follows(StepSpec later, StepSpec step) => later.Condition is null
-        && (later.Branch is not { } branch
-            || (branch.Choice, branch.List) == (step.Branch?.Choice, step.Branch?.List));
+    /// <summary>Whether a step of the same list has a request.</summary>
+    public bool WasChosen(StepBranch branch) =>
+        All.Exists(step => step.Requests > 0 && IsSame(branch, step.Spec.Branch));
+
+    private static bool IsSame(StepBranch list, StepBranch? other) =>
+        (list.Choice, list.List) == (other?.Choice, other?.List);
+
+    private static bool Follows(StepSpec later, StepSpec step) =>
+        later.Condition is null && (later.Branch is not { } branch || IsSame(branch, step.Branch));
 
     private bool WasNeverReached(StepBranch branch)
     {

@@ -14,9 +14,9 @@ internal static class UnusedSteps
     /// <param name="runs">All that count, of this workflow.</param>
     public static IEnumerable<string> NotesOn(WorkflowSpec workflow, IReadOnlyList<WorkflowRun> runs)
     {
-        if (runs.Any(run => run.State is null) || StepCounts.Of(workflow, runs)?.All is not { } steps)
+        if (runs.Any(run => run.State is null) || StepCounts.Of(workflow, runs) is not { } steps)
             return [];
-        return steps.Index()
+        return steps.All.Index()
             .Where(step => step.Item.Requests == 0)
             .GroupBy(
                 step => Why(workflow, runs, steps, step.Index),
@@ -25,8 +25,9 @@ internal static class UnusedSteps
     }
 
     private static string Why(
-        WorkflowSpec workflow, IReadOnlyList<WorkflowRun> runs, List<StepCount> steps, int index)
+        WorkflowSpec workflow, IReadOnlyList<WorkflowRun> runs, StepCounts counts, int index)
     {
+        var steps = counts.All;
         var (before, step) = (steps[..index], steps[index].Spec);
         var afterWarmUp = workflow.WarmUp is null ? "" : " after the warm-up";
         var isUnsent =
@@ -40,7 +41,7 @@ internal static class UnusedSteps
 
         var causes = new List<string>();
         if (step.Condition is not null) causes.Add("its 'if' never held");
-        if (step.Branch is not null) causes.Add("its list was never chosen");
+        if (step.Branch is { } list && !counts.WasChosen(list)) causes.Add("its list was never chosen");
         if (workflow.Scenario!.Steps[0].IsSetup && steps.TrueForAll(one => one.Requests == 0))
             causes.Add("no user got through its setup");
         if (before.Exists(one => one.Errors > 0)) causes.Add("an earlier step failed");

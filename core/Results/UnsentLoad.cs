@@ -7,12 +7,13 @@ namespace Hyperscale.Det.Results;
 /// <remarks>A workflow with <c>vus</c> plans no number of requests, so its load is counted as the time of its
 /// users, in milliseconds: 10 users in a second are 10000.</remarks>
 /// <param name="UserTime">What the job asks for. All but <paramref name="Runs"/> are parts of it.</param>
-/// <param name="WithoutSession">Users whose setup had failed, or never ended.</param>
+/// <param name="WithoutSession">Users whose setup had failed.</param>
 /// <param name="WithoutRows">Users for whom a data file had no row left.</param>
 /// <param name="WithoutConnection">Users that a limit of the worker kept from connecting.</param>
 /// <param name="HeldBack">Users that did not start, because the guard held the ramp.</param>
 /// <param name="Runs">Runs of a <c>rate</c> or of <c>iterations</c> that were left when it ended.</param>
 /// <param name="AfterEnd">The time that was left when a load tool ended by itself.</param>
+/// <param name="InSetup">Users in a setup that has not failed.</param>
 [Encoded]
 public sealed partial record UnsentLoad(
     [Field(1, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long UserTime = 0,
@@ -21,7 +22,8 @@ public sealed partial record UnsentLoad(
     [Field(4, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long WithoutConnection = 0,
     [Field(5, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long HeldBack = 0,
     [Field(6, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long Runs = 0,
-    [Field(7, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long AfterEnd = 0)
+    [Field(7, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long AfterEnd = 0,
+    [Field(8, Presence.Optional, Max = JobLimits.CountMax, IsClipped = true)] long InSetup = 0)
 {
     /// <summary>Exact, in any order; null if both are.</summary>
     public static UnsentLoad? Merge(UnsentLoad? a, UnsentLoad? b) => a is null || b is null
@@ -33,5 +35,6 @@ public sealed partial record UnsentLoad(
             a.WithoutConnection + b.WithoutConnection,
             a.HeldBack + b.HeldBack,
             a.Runs + b.Runs,
-            a.AfterEnd + b.AfterEnd);
+            a.AfterEnd + b.AfterEnd,
+            a.InSetup + b.InSetup);
 }

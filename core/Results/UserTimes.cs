@@ -3,7 +3,7 @@ using Hyperscale.Det.Kernel;
 namespace Hyperscale.Det.Results;
 
 /// <summary>Why a virtual user makes no load.</summary>
-public enum IdleCause : byte { NoSession, NoRow, NoConnection, HeldBack }
+public enum IdleCause : byte { InSetup, NoSession, NoRow, NoConnection, HeldBack }
 
 /// <summary>Adds up for how long a load wanted its users, and for how long they made none.</summary>
 /// <remarks>Users have numbers from 0, and a load that wants n of them wants the first n. Only the time in
@@ -44,11 +44,8 @@ public sealed class UserTimes(Instant countsFrom)
     public void Resume(int user, Instant now)
     {
         Settle(user, now);
-        Excuse(user);
+        _users[user] = (null, _users[user].Since);
     }
-
-    /// <summary>The user was not idle after all: its time belongs to the load.</summary>
-    public void Excuse(int user) => _users[user] = (null, _users[user].Since);
 
     /// <summary>The job asks for so many further users in this time, which were never started.</summary>
     public void Lack(IdleCause cause, long users, Instant from, Instant to)
@@ -71,7 +68,8 @@ public sealed class UserTimes(Instant countsFrom)
             Milliseconds(idle[(int)IdleCause.NoSession]),
             Milliseconds(idle[(int)IdleCause.NoRow]),
             Milliseconds(idle[(int)IdleCause.NoConnection]),
-            Milliseconds(idle[(int)IdleCause.HeldBack]));
+            Milliseconds(idle[(int)IdleCause.HeldBack]),
+            InSetup: Milliseconds(idle[(int)IdleCause.InSetup]));
     }
 
     private void Settle(int user, Instant until)

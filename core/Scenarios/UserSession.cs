@@ -20,6 +20,7 @@ public sealed class UserSession(SetupAgain? again, long user)
     private static readonly Duration PauseMax = Duration.FromSeconds(30);
 
     private bool _isValid;
+    private bool _wasValid;
 
     // Since the last setup.
     private long _runs;
@@ -30,9 +31,6 @@ public sealed class UserSession(SetupAgain? again, long user)
     /// <summary>When its last setup began.</summary>
     public Instant Began { get; private set; }
 
-    /// <summary>Whether a setup has ever succeeded.</summary>
-    public bool WasValid { get; private set; }
-
     /// <summary>The user sends nothing before.</summary>
     public Instant NotBefore { get; private set; }
 
@@ -40,14 +38,14 @@ public sealed class UserSession(SetupAgain? again, long user)
     public bool IsTroubled => _strikes > 0;
 
     /// <summary>A user that had a session once never gives up, because the target may recover.</summary>
-    public bool HasGivenUp => !WasValid && _strikes >= TriesMax;
+    public bool HasGivenUp => !_wasValid && _strikes >= TriesMax;
 
     /// <summary>At least one run follows each setup, however soon it expires.</summary>
     public bool NeedsSetup(Instant now) => !_isValid || (_runs > 0 && now - Began >= again?.After);
 
     public void OnSetupBegan(Instant now) => (Began, _isValid, _runs) = (now, false, 0);
 
-    public void OnSetupSucceeded() => (_isValid, WasValid) = (true, true);
+    public void OnSetupSucceeded() => (_isValid, _wasValid) = (true, true);
 
     public void OnSetupFailed(Instant now)
     {

@@ -9,6 +9,7 @@ namespace Hyperscale.Det.Shell.Cli.Views;
 internal static class ConclusionText
 {
     private const decimal ShareWorthWords = 0.01m;
+    private const decimal ShareOfMany = 0.05m;
 
     /// <summary>Without a threshold on errors, a job passes even if most requests fail. So the words say if
     /// there were errors.</summary>
@@ -56,9 +57,9 @@ internal static class ConclusionText
         return all.Count == 1 ? first.Text : $"{first.Text}, and {Figures.Count(all.Count - 1)} more";
     }
 
-    // The line has the numbers of errors and drops already. Those that the job tolerates need no more words.
+    // The line has the numbers of errors and drops already. A few of them need no more words.
     private static bool IsNews(MissingLoadJson missing, ReportJson report) => !missing.IsTolerated
-        || (missing.Share >= ShareWorthWords && report.Totals is { Errors: 0, Dropped: 0 });
+        || missing.Share > (report.Totals is { Errors: 0, Dropped: 0 } ? ShareWorthWords : ShareOfMany);
 
     private static string Crossed(ReportJson report)
     {

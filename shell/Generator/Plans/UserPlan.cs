@@ -76,12 +76,7 @@ internal sealed class UserPlan(
         _ready.Enqueue(user);
     }
 
-    public void OnSetUp(LoadUser user, long now)
-    {
-        // A setup that succeeds at the first try is part of the load that the job describes.
-        if (!user.IsTroubled() && _idle.Remove(user)) loop.Meter.Users(times => times.Excuse(user.Number));
-        _ready.Enqueue(user);
-    }
+    public void OnSetUp(LoadUser user, long now) => _ready.Enqueue(user);
 
     public void Retire(LoadUser user)
     {
@@ -140,8 +135,7 @@ internal sealed class UserPlan(
         else if (user.NotBefore() > now) _delayed.Enqueue(user, user.NotBefore());
         else if (user.IfNeedsSetup(now) is { } session && budget?.IsUsedUp != true)
         {
-            // Until its first setup has succeeded, the user may never make load.
-            if (!session.Session!.WasValid) Idle(user, IdleCause.NoSession, now);
+            Idle(user, user.IsTroubled() ? IdleCause.NoSession : IdleCause.InSetup, now);
             session.SetUp(now);
         }
         else if (budget?.TryTake() == false) _dismissed++;

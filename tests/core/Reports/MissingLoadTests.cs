@@ -96,6 +96,29 @@ public sealed class MissingLoadTests
     }
 
     [Fact]
+    public void The_rest_of_a_list_that_was_begun_had_to_run()
+    {
+        const string load = """
+            'vus': 1, 'steps': [{ 'choose': [{ 'weight': 9, 'steps': [] }, { 'weight': 1, 'steps': [
+              { 'name': 'a', 'url': 'http://h/' }, { 'name': 'b', 'url': 'http://h/' }] }] }]
+            """;
+
+        var report = Report(Latency, load, Steps(("a", 9, 0), ("b", 0, 0)));
+
+        Assert.Equal("step 'b' of workflow 'w' never ran", Assert.Single(report.Missing).Text);
+    }
+
+    [Theory]
+    [InlineData(Users, 25, 0)]
+    [InlineData(Users, 90, 650_000)]
+    [InlineData($"{Users}, 'iterations': 10", 90, 0)]
+    public void Setups_may_take_a_quarter_of_the_time_of_users(string load, int percent, int millionths) =>
+        Assert.Equal(
+            millionths,
+            Report(Latency, load, Sent(10) with { Unsent = new(UserTime: 100, InSetup: percent) })
+                .Missing.Sum(one => one.Millionths));
+
+    [Fact]
     public void A_load_that_lost_its_numbers_is_unknown_and_not_said_to_have_gone_on()
     {
         var lost = new AttemptOutcome(AttemptState.Lost, "worker restarted", null, RunStats.None, default)
@@ -125,8 +148,10 @@ public sealed class MissingLoadTests
                 .Conclusion);
     }
 
-    [Fact]
-    public void A_large_workflow_does_not_hide_a_small_one()
+    [Theory]
+    [InlineData(Latency)]
+    [InlineData("'thresholds': ['dropRate < 0.01']")]
+    public void A_large_workflow_does_not_hide_a_small_one(string job)
     {
         var load = $"'rate': 1000, 'http': {{ 'url': 'http://h/' }} }}, "
             + $"{{ 'name': 'small', 'kind': 'http', 'duration': '10s', {Rate}";
@@ -134,7 +159,10 @@ public sealed class MissingLoadTests
         var small = Result(Sent(50) with { Dropped = 50 }) with { Workflow = 1 };
         slot = slot with { Outcome = slot.Outcome! with { Workflows = [.. slot.Outcome.Workflows, small] } };
 
-        Assert.Equal("small", Assert.Single(JobReport.Of(Status(Latency, load, slot)).Missing).Workflow);
+        var report = JobReport.Of(Status(job, load, slot));
+
+        Assert.Equal(JobConclusion.Inconclusive, report.Conclusion);
+        Assert.Equal("small", Assert.Single(report.Missing).Workflow);
     }
 
     [Fact]

@@ -21,15 +21,16 @@ public sealed class UserTimesTests
     }
 
     [Fact]
-    public void An_excused_user_and_the_warm_up_do_not_count()
+    public void A_setup_that_fails_counts_as_failed_from_its_start_and_the_warm_up_does_not_count()
     {
         var times = new UserTimes(At(500));
         times.Want(2, At(0));
-        times.Idle(0, IdleCause.NoSession, At(0));
-        times.Idle(1, IdleCause.NoRow, At(0));
-        times.Excuse(0);
+        times.Idle(0, IdleCause.InSetup, At(0));
+        times.Idle(1, IdleCause.InSetup, At(0));
+        times.Resume(0, At(600));
+        times.Idle(1, IdleCause.NoSession, since: At(0));
 
-        Assert.Equal(new UnsentLoad(UserTime: 1000, WithoutRows: 500), times.At(At(1000)));
+        Assert.Equal(new UnsentLoad(UserTime: 1000, WithoutSession: 500, InSetup: 100), times.At(At(1000)));
     }
 
     [Fact]

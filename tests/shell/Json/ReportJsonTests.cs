@@ -136,7 +136,8 @@ public sealed class ReportJsonTests
         Assert.Equal(
             $$"""
             [{"name":"login","requests":2,"errors":1,"bytesReceived":70,
-            "latency":{"count":1,"minMs":2.5,"p50Ms":2.5,"p95Ms":2.5,"p99Ms":2.5,"maxMs":2.5},{{Distribution}}}]
+            "latency":{"count":1,"minMs":2.5,"p50Ms":2.5,"p95Ms":2.5,"p99Ms":2.5,"maxMs":2.5},
+            {{Distribution}}}]
             """.ReplaceLineEndings(""),
             workflow.GetProperty("steps").GetRawText());
         Assert.Equal(

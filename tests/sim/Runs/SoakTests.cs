@@ -26,7 +26,9 @@ public sealed class SoakTests
         var report = JobReport.Of(job);
         IsBetween(report.Totals.Stats.Ran, Seconds(100), Seconds(101));
         IsBetween(Assert.Single(report.Runs[0].Earlier).Gap, Seconds(11), Seconds(15));
-        Assert.Contains("went on where its load had stopped", Assert.Single(report.Notes));
+        Assert.Contains("went on where its load had stopped", report.Notes[0]);
+        Assert.Contains("of load are unknown", report.Notes[1]);
+        IsBetween(report.Runs[0].Unknown, Seconds(11), Seconds(14));
     }
 
     [Fact]
