@@ -43,9 +43,8 @@ public static class JobSpecWriter
         writer.WriteEndArray();
         var scenarios = spec.AllWorkflows.Select(w => w.Scenario).OfType<ScenarioSpec>().ToList();
         ScenarioWriter.WriteValues(writer, [.. scenarios.Select(WithoutGiven)]);
-        // With the default seed written out, the job would repeat its random values.
-        if (scenarios.Count > 0 && scenarios.All(scenario =>
-                scenario.RepeatsValues || !scenario.IsRandom || scenario.Seed != JobDefaults.Seed))
+        // With the default seed written out, the job would repeat its UUIDs.
+        if (scenarios.Count > 0 && scenarios.All(scenario => scenario.RepeatsUuids == scenario.HasUuids))
             writer.WriteNumber("seed", scenarios[0].Seed);
         if (spec.Workflows.Any(w => !w.KeepsFailures)) writer.WriteBoolean("failureSamples", false);
         if (spec.Files.Count > 0) WriteFiles(writer, spec.Files);
