@@ -13,21 +13,9 @@ namespace Hyperscale.Det.Tests.Shell.JobFiles.Import;
 
 /// <summary>Converts a text, runs the job once through the load generator, and says what a target
 /// got.</summary>
-internal sealed partial class Replays : IDisposable
+internal sealed partial class Replays(Func<ScriptedRequest, ScriptedAnswer> script) : IDisposable
 {
-    private const string LastPath = "/end-of-the-run";
-
-    private CancellationTokenSource? _run;
-
-    public Replays(Func<ScriptedRequest, ScriptedAnswer> script) =>
-        Target = new ScriptedTarget(request =>
-        {
-            if (!IsLast(request)) return script(request);
-            _run?.Cancel();
-            return ScriptedAnswer.Ok;
-        });
-
-    public ScriptedTarget Target { get; }
+    public ScriptedTarget Target { get; } = new(script);
 
     /// <summary>Where the job and its files are.</summary>
     public string Folder { get; } = Directory.CreateTempSubdirectory("convert-").FullName;
@@ -43,7 +31,7 @@ internal sealed partial class Replays : IDisposable
     {
         var before = Target.Requests.Count;
         await run();
-        return [.. Target.Requests.Skip(before).TakeWhile(request => !IsLast(request)).Select(Compared)];
+        return [.. Target.Requests.Skip(before).Select(Compared)];
     }
 
     public async Task<(List<string> Requests, IReadOnlyList<string> Notes)> ReplayAsync(string text)
@@ -63,22 +51,17 @@ internal sealed partial class Replays : IDisposable
         var json = JsonNode.Parse(text.Json.Span)!;
         var steps = json["workflows"]![0]!["steps"]!.AsArray();
         foreach (var step in steps) step!.AsObject().Remove("think");
-        // The last step tells that the run is over, and its pause keeps a second one from starting.
-        steps.Add(new JsonObject { ["url"] = Target.Url + LastPath, ["think"] = "1h" });
         var faults = new List<JobFault>();
         var spec =
             JobSpecReader.Read(Encoding.UTF8.GetBytes(json.ToJsonString()), Target.Url, faults, [], []);
         Assert.True(spec is not null, $"{string.Join('\n', faults)}\n{yaml}");
-        var order = Loads.Order(Target.Url, 20_000, vus: 1) with
+        var order = Loads.Counted(Target.Url, runs: 1, vus: 1) with
         {
             Scenario = Encoding.UTF8.GetString(ScenarioText.Of(spec.Workflows[0].Scenario!)),
             FilesDirectory = Folder,
         };
-        using var run = _run = new CancellationTokenSource();
-        Assert.Equal("", Loads.Errors(await Loads.RunAsync(order, run.Token)));
+        Assert.Equal("", Loads.Errors(await Loads.RunAsync(order)));
     }
-
-    private static bool IsLast(ScriptedRequest request) => request.Line.Contains(LastPath);
 
     // Without what means the same to every server: the order of different headers and of cookies, the case
     // of names and of percent escapes, the boundary, and how the body's length is announced.
