@@ -1,0 +1,29 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Sim.Load.Log;
+
+/// <summary>One line of a target's log: a request that a server has taken, and what became of it.</summary>
+/// <param name="Generator">Which of the world's generators has sent it.</param>
+/// <param name="Sent">When that generator gave the first byte to its socket.</param>
+internal sealed record LoggedRequest(int Generator, Instant Sent, SiteRequest Request)
+{
+    /// <summary>Null if the server never began one. A broken server answers in place of its site.</summary>
+    public SiteAnswer? Answer { get; set; }
+
+    /// <summary>When the head, and then each whole piece, reached the generator's open socket.</summary>
+    public List<Instant> Arrivals { get; } = [];
+
+    /// <summary>When the end of the answer reached the generator's open socket; null if it never did.
+    /// </summary>
+    public Instant? Answered { get; set; }
+
+    /// <summary>What went over the WebSocket that it has opened, in the server's order.</summary>
+    public List<LoggedMessage> Messages { get; } = [];
+}
+
+internal sealed record LoggedMessage(bool IsFromServer, byte[] Bytes)
+{
+    /// <summary>When the generator sent it, or when it reached the generator's open socket; null if it never
+    /// did.</summary>
+    public Instant? AtGenerator { get; set; }
+}
