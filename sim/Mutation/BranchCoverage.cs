@@ -3,19 +3,19 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Hyperscale.Det.Sim.Mutation;
 
-/// <summary>One way out of an <c>if</c> or a <c>switch</c> of core.</summary>
+/// <summary>One way out of an <c>if</c> or a <c>switch</c>.</summary>
 internal sealed record Branch(string File, int Line, string Way, bool IsTaken = false);
 
-/// <summary>Finds the branches of core that seeds take.</summary>
+/// <summary>Finds the branches of core and the load generator that seeds take.</summary>
 internal static class BranchCoverage
 {
     public static IReadOnlyList<Branch> Of(IEnumerable<Trial> trials, int jobs)
     {
         var branches = new List<Branch>();
-        var core =
+        var images =
             MutantCompiler.Rewritten(file => Counted(file, branches), () => branches.Count, out var fault)
-            ?? throw new InvalidDataException($"core does not compile with counters: {fault}");
-        var simulators = Enumerable.Range(0, jobs).Select(_ => new MutatedSimulator(core)).ToList();
+            ?? throw new InvalidDataException($"the sources do not compile with counters: {fault}");
+        var simulators = Enumerable.Range(0, jobs).Select(_ => new MutatedSimulator(images)).ToList();
         MutatedSimulator.Share(simulators, trials, (simulator, trial) => simulator.Run(trial));
         var hits = simulators.ConvertAll(simulator => simulator.TakeHits());
         return [.. branches.Select(

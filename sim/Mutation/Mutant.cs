@@ -3,7 +3,8 @@ using System.Globalization;
 
 namespace Hyperscale.Det.Sim.Mutation;
 
-/// <summary>A small, deliberate bug in core that a checker or test must detect.</summary>
+/// <summary>A small, deliberate bug in core or the load generator. A checker or test must detect
+/// it.</summary>
 /// <param name="File">Path in the source tree, for example <c>core/Nodes/GateNode.cs</c>.</param>
 /// <param name="Find">Text that occurs exactly once in the file.</param>
 /// <param name="Checkers">Checkers that may detect it first. Empty if only a test of core can, because runs
@@ -18,9 +19,9 @@ public sealed record Mutant(
     private const string Expected =
         "'about:', 'file:' and 'checker:', or 'test:' in its place, are expected before '--- find'";
 
-    /// <summary>The folder of core that it changes, for example <c>Nodes/Gate</c>. The mutant is in the
-    /// folder of the same name in <c>sim/mutants</c>.</summary>
-    public string Folder => File["core/".Length..File.LastIndexOf('/')];
+    /// <summary>The folder that it changes, for example <c>Nodes/Gate</c> or <c>Generator/Loop</c>. The
+    /// mutant is in the folder of the same name in <c>sim/mutants</c>.</summary>
+    public string Folder => File[(File.IndexOf('/') + 1)..File.LastIndexOf('/')];
 
     /// <summary>The test of core that fails with it, as type and method; null if a checker detects
     /// it.</summary>

@@ -23,13 +23,13 @@ public sealed record MutantHunt(string Profile, ulong From, long Seeds, string? 
         IReadOnlyList<Mutant> mutants, int jobs, Action<MutantVerdict> onDone)
     {
         var switched = new List<string>();
-        var core = MutantCompiler.Compile(mutants, switched, out _);
+        var images = MutantCompiler.Compile(mutants, switched, out _);
         // The longest hunts come first, so that the threads end together.
         var left = new ConcurrentQueue<Mutant>(mutants.OrderByDescending(mutant => mutant.Seeds));
         var verdicts = new ConcurrentDictionary<Mutant, MutantVerdict>();
         Parallel.For(0, Math.Min(jobs, mutants.Count), _ =>
         {
-            var shared = new MutatedSimulator(core, Tests);
+            var shared = new MutatedSimulator(images, Tests);
             while (left.TryDequeue(out var mutant))
                 onDone(verdicts[mutant] = Run(mutant, shared, switched.IndexOf(mutant.Name) + 1));
         });
@@ -54,7 +54,7 @@ public sealed record MutantHunt(string Profile, ulong From, long Seeds, string? 
         {
             if (MutantCompiler.Compile(mutant, out var fault) is not { } own)
                 return verdict with { Fault = fault };
-            mutated = new MutatedSimulator(own, Tests);
+            mutated = new MutatedSimulator([own], Tests);
         }
 
         if (test is not null)

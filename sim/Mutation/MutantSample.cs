@@ -13,11 +13,11 @@ internal static class MutantSample
         "Scheduling",
     ];
 
-    /// <summary>The folders of core.</summary>
+    /// <summary>The folders of core, and <c>Generator</c>.</summary>
     public static IReadOnlyList<string> Folders =>
         [.. MutantShelf.Sources.Keys.Select(FolderOf).Distinct().Order(StringComparer.Ordinal)];
 
-    /// <summary>The folder of core that has the file, at any depth.</summary>
+    /// <summary>The folder of core or shell that has the file, at any depth.</summary>
     public static string FolderOf(string file) => file.Split('/')[1];
 
     /// <summary>Null if no generated mutant has the name.</summary>

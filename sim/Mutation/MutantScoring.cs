@@ -22,10 +22,10 @@ internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan bud
     public IReadOnlyList<MutantScore> Run(IReadOnlyList<Mutant> mutants, Action<MutantScore> onDone)
     {
         var switched = new List<string>();
-        var core = MutantCompiler.Compile(mutants, switched, out var fault);
+        var images = MutantCompiler.Compile(mutants, switched, out var fault);
         if (mutants.FirstOrDefault(mutant => !switched.Contains(mutant.Name)) is { } left)
             throw new InvalidDataException($"mutant {left.Name} cannot have a switch. {fault}");
-        var simulators = Enumerable.Range(0, jobs).Select(_ => new MutatedSimulator(core, tests)).ToList();
+        var simulators = Enumerable.Range(0, jobs).Select(_ => new MutatedSimulator(images, tests)).ToList();
         MutatedSimulator.Share(simulators, kinds.SelectMany(kind => TrialsOf(kind, simulators[0])), Measure);
         var scores = new ConcurrentDictionary<Mutant, MutantScore>();
         MutatedSimulator.Share(simulators, mutants, (simulator, mutant) =>

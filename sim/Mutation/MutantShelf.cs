@@ -2,11 +2,10 @@ using System.Reflection;
 
 namespace Hyperscale.Det.Sim.Mutation;
 
-/// <summary>The mutants and core's source files, embedded in this assembly.</summary>
+/// <summary>The mutants and the source files that they change, embedded in this assembly.</summary>
 public static class MutantShelf
 {
     private const string MutantPrefix = "mutants/";
-    private const string SourcePrefix = "core/";
 
     private static readonly Assembly Own = typeof(MutantShelf).Assembly;
 
@@ -32,10 +31,10 @@ public static class MutantShelf
     internal static IEnumerable<string> Harmless => Text("harmless").Split('\n')
         .Where(line => line.Length > 0 && line[0] is not ('#' or ' ')).Select(line => line.Split(':')[0]);
 
-    /// <summary>Core's source files by path.</summary>
+    /// <summary>The source files of core and the load generator, by path.</summary>
     public static IReadOnlyDictionary<string, string> Sources =>
         new SortedDictionary<string, string>(
-            Names(SourcePrefix).ToDictionary(name => name, Text), StringComparer.Ordinal);
+            Names("core/").Concat(Names("shell/")).ToDictionary(name => name, Text), StringComparer.Ordinal);
 
     internal static IEnumerable<string> Names(string prefix) => ResourcesByPath.Keys
         .Where(name => name.StartsWith(prefix, StringComparison.Ordinal))

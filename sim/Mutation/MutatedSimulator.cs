@@ -8,25 +8,26 @@ using Hyperscale.Det.Sim.Plans;
 
 namespace Hyperscale.Det.Sim.Mutation;
 
-/// <summary>A second copy of the simulator with a mutated core. It does not affect the first one.</summary>
+/// <summary>A second copy of the simulator with a mutated core or load generator. It does not affect the
+/// first one.</summary>
 public sealed class MutatedSimulator
 {
     private readonly MutatedContext _context;
     private readonly Assembly _simulator;
     private readonly Type? _switches;
 
+    /// <param name="images">The assemblies that differ from the built ones.</param>
     /// <param name="tests">Path of core's test assembly; null if no test is to run.</param>
-    internal MutatedSimulator(byte[] core, string? tests = null)
+    internal MutatedSimulator(byte[][] images, string? tests = null)
     {
         _context = new MutatedContext(tests);
-        using var image = new MemoryStream(core);
-        var loaded = _context.LoadFromStream(image);
+        var loaded = Array.ConvertAll(images, image => _context.LoadFromStream(new MemoryStream(image)));
         _simulator = _context.LoadFromAssemblyPath(typeof(MutatedSimulator).Assembly.Location);
-        _switches = loaded.GetType(MutantSwitches.Type);
+        _switches = loaded[0].GetType(MutantSwitches.Type);
         if (_switches is null) return;
         // A mutant that computed a static value would leave it to all later ones.
-        foreach (var type in loaded.GetTypes().Where(type => !type.ContainsGenericParameters))
-            RuntimeHelpers.RunClassConstructor(type.TypeHandle);
+        foreach (var type in loaded.SelectMany(assembly => assembly.GetTypes()))
+            if (!type.ContainsGenericParameters) RuntimeHelpers.RunClassConstructor(type.TypeHandle);
     }
 
     /// <summary>The tests of core that run in every test run.</summary>
@@ -34,7 +35,7 @@ public sealed class MutatedSimulator
 
     /// <summary>Null, with a fault, if the change cannot be made or does not compile.</summary>
     public static MutatedSimulator? Load(Mutant mutant, out string fault) =>
-        MutantCompiler.Compile(mutant, out fault) is { } core ? new MutatedSimulator(core) : null;
+        MutantCompiler.Compile(mutant, out fault) is { } image ? new MutatedSimulator([image]) : null;
 
     /// <summary>Runs a command line with the mutated core.</summary>
     public int Invoke(string[] args, string mutant) =>
@@ -130,8 +131,13 @@ public sealed class MutatedSimulator
 
         protected override Assembly? Load(AssemblyName assemblyName) =>
             Assemblies.FirstOrDefault(loaded => loaded.GetName().Name == assemblyName.Name)
-            ?? (_resolver?.ResolveAssemblyToPath(assemblyName) is { } path
-                ? LoadFromAssemblyPath(path)
-                : null);
+            ?? (PathOf(assemblyName) is { } path ? LoadFromAssemblyPath(path) : null);
+
+        // Each library of the product is loaded again, so that it calls the mutated ones.
+        private string? PathOf(AssemblyName name) =>
+            name.Name!.StartsWith("Hyperscale.Det.", StringComparison.Ordinal)
+            && Path.Combine(AppContext.BaseDirectory, $"{name.Name}.dll") is var own && File.Exists(own)
+                ? own
+                : _resolver?.ResolveAssemblyToPath(name);
     }
 }

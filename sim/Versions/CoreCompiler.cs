@@ -51,7 +51,13 @@ internal static class CoreCompiler
     {
         var compilation = WithGenerated(sources, out var refused);
         fault = string.Join('\n', refused);
-        if (!refused.IsEmpty) return null;
+        return refused.IsEmpty ? ImageOf(compilation, out fault) : null;
+    }
+
+    /// <summary>The assembly of sources that need no generator; null, with the errors, if there is
+    /// none.</summary>
+    public static byte[]? ImageOf(Compilation compilation, out string fault)
+    {
         using var image = new MemoryStream();
         var result = compilation.Emit(image);
         fault = string.Join('\n', result.Diagnostics.Where(one => one.Severity == DiagnosticSeverity.Error));
