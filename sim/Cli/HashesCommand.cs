@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.CommandLine;
-using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Profiles;
 using Hyperscale.Det.Sim.Runs;
 using Hyperscale.Det.Sim.Versions;
 
@@ -20,7 +20,7 @@ internal static class HashesCommand
             Description = "Leaves these profiles out.",
             AllowMultipleArgumentsPerToken = true,
         };
-        without.AcceptOnlyFromAmong([.. Profile.All.Select(profile => profile.Name)]);
+        without.AcceptOnlyFromAmong([.. AllProfiles.List.Select(profile => profile.Name)]);
         var jobs = SimCommands.JobsOption();
         RunCommand.AtLeast(jobs, 1);
         var command = new Command("hashes", "Lists the hashes of seeds, to compare two computers.")
@@ -30,7 +30,7 @@ internal static class HashesCommand
         command.SetAction(parsed =>
         {
             var leftOut = parsed.GetValue(without) ?? [];
-            var profiles = Profile.All.Where(profile => !leftOut.Contains(profile.Name)).ToList();
+            var profiles = AllProfiles.List.Where(profile => !leftOut.Contains(profile.Name)).ToList();
             return profiles.Count == 0
                 ? RunCommand.Refuse("--without names every profile; keep at least one")
                 : Print(Spread(profiles, parsed.GetValue(seeds)), parsed.GetValue(jobs));
@@ -39,20 +39,19 @@ internal static class HashesCommand
     }
 
     /// <summary>Seed 1 of each profile, then seed 2 of each, and so on.</summary>
-    private static List<(Profile Profile, ulong Seed)> Spread(List<Profile> profiles, int count) =>
+    private static List<(IProfile Profile, ulong Seed)> Spread(List<IProfile> profiles, int count) =>
     [
         .. Enumerable.Range(0, count)
             .Select(index => (profiles[index % profiles.Count], (ulong)(index / profiles.Count) + 1)),
     ];
 
-    private static int Print(List<(Profile Profile, ulong Seed)> seeds, int jobs)
+    private static int Print(List<(IProfile Profile, ulong Seed)> seeds, int jobs)
     {
         foreach (var commit in seeds.SelectMany(one => one.Profile.Builds)) CoreBuild.Named(commit);
         var results = Partitioner.Create(seeds, EnumerablePartitionerOptions.NoBuffering)
             .AsParallel().AsOrdered().WithDegreeOfParallelism(Math.Min(jobs, JobsMax))
             .WithMergeOptions(ParallelMergeOptions.NotBuffered)
-            .Select(one => (one.Profile.Name, one.Seed,
-                Run: PlanRunner.Run(PlanGenerator.Generate(one.Seed, one.Profile))));
+            .Select(one => (one.Profile.Name, one.Seed, Run: one.Profile.Draw(one.Seed).Run()));
         var code = SimCommands.Ok;
         foreach (var (profile, seed, run) in results)
         {

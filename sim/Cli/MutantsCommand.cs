@@ -17,17 +17,8 @@ internal sealed class MutantsCommand
         AllowMultipleArgumentsPerToken = true,
     };
 
-    private readonly Option<long> _seeds = new("--seeds")
-    {
-        Description = "Most seeds for each.",
-        DefaultValueFactory = _ => 500,
-    };
-
-    private readonly Option<ulong> _from = new("--from")
-    {
-        Description = "The first seed.",
-        DefaultValueFactory = _ => 1,
-    };
+    private readonly Option<long> _seeds = SimCommands.Option("--seeds", 500L, "Most seeds for each.");
+    private readonly Option<ulong> _from = SimCommands.Option("--from", 1UL, "The first seed.");
 
     private readonly Option<FileInfo?> _tests = new("--tests")
     {
@@ -49,7 +40,7 @@ internal sealed class MutantsCommand
         var options = new MutantsCommand();
         options._profile.DefaultValueFactory = _ => Profile.Swarm.Name;
         RunCommand.AtLeast(options._jobs, 1);
-        var command = new Command("mutants", "Runs known-bad versions of core: each has to be noticed.")
+        var command = new Command("mutants", "Runs known-bad versions of the code: each has to be noticed.")
         {
             options._list, options._names, options._tests, options._jobs, options._score.Count,
         };

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Profiles;
 using Hyperscale.Det.Sim.Results;
 using Hyperscale.Det.Sim.Runs;
 using Hyperscale.Det.Sim.Versions;
@@ -12,7 +13,8 @@ internal static class NightlyCommand
     private const int SeedsMax = 100_000_000;
     private const int TwiceEvery = 10;
 
-    private static IEnumerable<Profile> Profiles => Profile.All.Except([Profile.Performance, Profile.Large]);
+    private static IEnumerable<IProfile> Profiles =>
+        AllProfiles.List.ExceptBy([Profile.Performance.Name, Profile.Large.Name], profile => profile.Name);
 
     public static Command Create()
     {
@@ -44,7 +46,7 @@ internal static class NightlyCommand
     }
 
     // Other builds need the history of git, which a fleet may not have.
-    private static bool CanRun(Profile profile)
+    private static bool CanRun(IProfile profile)
     {
         try
         {
@@ -67,7 +69,7 @@ internal static class NightlyCommand
             Console.WriteLine($"running seeds {seeds} of profile {profile.Name}");
             var runs = new SeedRuns(profile, jobs, TwiceEvery)
             {
-                OnDone = result => ReportText.PrintFailure(result, mutant: null),
+                OnDone = new FailureReport(mutant: null).Print,
             };
             var report = runs.Run(seeds.First, (long)seeds.Size());
             batches.Add(BatchResult.Of(report, seeds, planned, mutant: null));

@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Profiles;
+using Hyperscale.Det.Sim.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
 
@@ -32,8 +33,7 @@ internal sealed class PlanChoice(string aboutSeed, string aboutPlan)
         parsed.GetValue(_plan)?.ToString() ?? $"{parsed.GetValue(_profile)} seed {parsed.GetValue(_seed)}";
 
     /// <summary>Null, with a message for the user, if the plan is invalid.</summary>
-    public Plan? Read(ParseResult parsed) => parsed.GetValue(_plan) is { } file
+    public IWorldPlan? Read(ParseResult parsed) => parsed.GetValue(_plan) is { } file
         ? PlanCommand.Read(file)
-        : PlanGenerator.Generate(
-            parsed.GetValue(_seed)!.Value, Profile.Named(parsed.GetRequiredValue(_profile))!);
+        : AllProfiles.Named(parsed.GetRequiredValue(_profile))!.Draw(parsed.GetValue(_seed)!.Value);
 }

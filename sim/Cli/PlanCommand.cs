@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Profiles;
+using Hyperscale.Det.Sim.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
 
@@ -16,9 +17,8 @@ internal static class PlanCommand
         var command = new Command("plan", "Writes the plan that a seed makes.") { seed, profile, output };
         command.SetAction(parsed =>
         {
-            var plan = PlanGenerator.Generate(
-                parsed.GetValue(seed), Profile.Named(parsed.GetRequiredValue(profile))!);
-            var text = PlanFile.Write(plan);
+            var worlds = AllProfiles.Named(parsed.GetRequiredValue(profile))!;
+            var text = worlds.Draw(parsed.GetValue(seed)).Write();
             if (parsed.GetValue(output) is { } file) File.WriteAllText(file.FullName, text);
             else Console.Write(text);
             return SimCommands.Ok;
@@ -27,11 +27,12 @@ internal static class PlanCommand
     }
 
     /// <summary>Reads a plan; null, with a message for the user, if it is invalid.</summary>
-    internal static Plan? Read(FileInfo file)
+    internal static IWorldPlan? Read(FileInfo file)
     {
         try
         {
-            if (PlanFile.Read(File.ReadAllText(file.FullName), out var fault) is { } plan) return plan;
+            var text = File.ReadAllText(file.FullName);
+            if (AllProfiles.ReadPlan(text, out var fault) is { } plan) return plan;
             Console.Error.WriteLine($"{file}: {fault}");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

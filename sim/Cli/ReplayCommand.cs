@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Pages;
 using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Profiles;
 using Hyperscale.Det.Sim.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
@@ -40,10 +41,10 @@ internal sealed class ReplayCommand(string? active)
             + $"use --html-from 0 to {(end - Instant.Zero).Milliseconds / 1000}");
     }
 
-    private static int Replay(Plan plan, FileInfo? trace)
+    private static int Replay(IWorldPlan plan, FileInfo? trace)
     {
         using var writer = trace?.CreateText();
-        return Report(PlanRunner.Run(plan, writer is null ? null : new TraceFile(writer)));
+        return Report(plan, plan.Run(writer));
     }
 
     private Command Build()
@@ -81,19 +82,28 @@ internal sealed class ReplayCommand(string? active)
         var from = Instant.Zero + Duration.FromSeconds(parsed.GetValue(_from));
         if (parsed.GetValue(_journal) is { } journal) return RunJournal(parsed, journal, from);
         if (_choice.Read(parsed) is not { } plan) return SimCommands.Usage;
+        Option[] watching = [_html, _againstPlan, _againstReal];
+        if (Array.Find(watching, one => parsed.GetResult(one) is { Implicit: false }) is not { } option)
+            return Replay(plan, parsed.GetValue(_trace));
         var otherFile = parsed.GetValue(_againstPlan);
-        if ((otherFile is null ? plan : PlanCommand.Read(otherFile)) is not { } otherPlan)
+        if ((otherFile is null ? plan : PlanCommand.Read(otherFile)) is not { } other)
             return SimCommands.Usage;
+        return (plan, other) is (ClusterPlan cluster, ClusterPlan otherCluster)
+            ? Watch(parsed, cluster, otherCluster.Plan, from)
+            : RunCommand.RefuseWithoutCluster(option);
+    }
+
+    private int Watch(ParseResult parsed, ClusterPlan cluster, Plan otherPlan, Instant from)
+    {
+        var otherFile = parsed.GetValue(_againstPlan);
         var isCompared = otherFile is not null || parsed.GetValue(_againstReal);
         using var page = parsed.GetValue(_html)?.CreateText();
-        if (page is null && !isCompared) return Replay(plan, parsed.GetValue(_trace));
-
         using var trace = parsed.GetValue(_trace)?.CreateText();
         var watched = new WatchedRun(from, page is null ? 0 : parsed.GetValue(_steps), isCompared);
         var (title, core) = (_choice.NameOf(parsed), active is null ? "" : $", mutant {active}");
         var run = watched.Run(
-            plan, title + core, trace is null ? null : new TraceFile(trace), out var result);
-        var code = Report(result);
+            cluster.Plan, title + core, trace is null ? null : new TraceFile(trace), out var result);
+        var code = Report(cluster, result);
         WarnOfEmptyPage(from, Instant.Zero + result.Simulated);
         if (!isCompared)
         {
@@ -130,9 +140,9 @@ internal sealed class ReplayCommand(string? active)
         return new StreamWriter(file.FullName, options);
     }
 
-    private static int Report(RunResult result)
+    private static int Report(IWorldPlan plan, WorldResult result)
     {
-        ReportText.Print(result);
+        ReportText.Print(plan, result);
         return result.Failure is null ? SimCommands.Ok : SimCommands.Failed;
     }
 

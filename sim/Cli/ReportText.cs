@@ -1,5 +1,4 @@
 using System.Globalization;
-using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Runs;
 using Spectre.Console;
 
@@ -10,13 +9,11 @@ internal static class ReportText
 {
     public static void Print(SeedReport report, int twice)
     {
-        PrintFaults(report.Coverage);
-        PrintVerdicts(report.Coverage);
-        var never = report.Coverage.NeverMet.ToList();
+        foreach (var rows in report.Tally.Tables) PrintTable([.. rows]);
+        var never = report.Tally.NeverMet.ToList();
         if (never.Count > 0) Say($"never met: {string.Join(", ", never)}");
         Say($"{report.Seeds} seeds of profile {report.Profile}, {Times(twice)}: {report.Events} events, "
-            + $"{report.Figures.Messages} messages, {report.Figures.Jobs} jobs, "
-            + $"{report.Figures.Attempts} attempts");
+            + report.Tally.Totals);
         Say($"{report.Took.TotalSeconds:F1} s on {report.Jobs} threads: {report.EventsPerSecond:F0} events/s "
             + $"and {report.SpeedOfTime:F0} simulated seconds a second, each on one thread");
         Say(Verdict([.. report.Failures.Select(one => one.Failure.Checker)]));
@@ -28,25 +25,10 @@ internal static class ReportText
         : $"{checkers.Count} seeds failed: "
             + string.Join(", ", checkers.CountBy(name => name).Select(rule => $"{rule.Key} {rule.Value}"));
 
-    public static void PrintFailure(RunResult result, string? mutant)
+    public static void Print(IWorldPlan plan, WorldResult result)
     {
-        if (result.Failure is null) return;
-        Say(result.Failure.Message);
-        Say(FailureLine.Of(result.Plan.Seed, result.Plan.Profile, mutant));
-    }
-
-    public static void Print(RunResult result)
-    {
-        var options = result.Plan.Options;
-        Say($"seed {result.Plan.Seed}, profile {result.Plan.Profile}");
-        Say($"  {string.Join(", ", options.Families)}");
-        Say($"  {options.Network}");
-        Say($"  {options.Disk}");
-        Say($"  {options.Host}");
-        Say($"  {options.Workload}");
-        Say($"  {options.Gate}");
-        Say($"  {options.Manager}");
-        Say($"  {options.Worker}");
+        Say($"seed {plan.Seed}, profile {plan.Profile}");
+        foreach (var line in plan.Lines()) Say(line);
         Say($"{result.Events} events in {result.Simulated} of virtual time, hash {result.Hash:x16}");
         if (result.Failure is null)
         {
@@ -57,29 +39,10 @@ internal static class ReportText
         Say(result.Failure.Detail);
     }
 
-    private static void PrintFaults(CoverageBoard coverage)
+    private static void PrintTable(List<object[]> rows)
     {
-        var table = new Table().Border(TableBorder.Simple).AddColumns("fault", "fired");
-        foreach (var family in Enum.GetValues<FaultFamily>())
-            table.AddRow($"{family}", Number(coverage.Count(family)));
-        AnsiConsole.Write(table);
-        var probes = new Table().Border(TableBorder.Simple).AddColumns("situation", "met");
-        foreach (var probe in Enum.GetValues<Probe>())
-            if (coverage.Count(probe) > 0) probes.AddRow($"{probe}", Number(coverage.Count(probe)));
-        AnsiConsole.Write(probes);
-    }
-
-    private static void PrintVerdicts(CoverageBoard coverage)
-    {
-        var table = new Table().Border(TableBorder.Simple).AddColumns("role", "input", "verdicts");
-        foreach (var group in coverage.Verdicts.GroupBy(entry => (entry.Key.Role, entry.Key.Input)))
-        {
-            table.AddRow(
-                $"{group.Key.Role}",
-                group.Key.Input,
-                string.Join(", ", group.Select(entry => $"{entry.Key.Verdict} {Number(entry.Value)}")));
-        }
-
+        var table = new Table().Border(TableBorder.Simple).AddColumns([.. rows[0].Select(Cell)]);
+        foreach (var row in rows.Skip(1)) table.AddRow([.. row.Select(Cell)]);
         AnsiConsole.Write(table);
     }
 
@@ -90,7 +53,8 @@ internal static class ReportText
         _ => $"one in {twice} run twice with equal outcome",
     };
 
-    private static string Number(long value) => value.ToString("N0", CultureInfo.InvariantCulture);
+    private static string Cell(object value) =>
+        value is long count ? count.ToString("N0", CultureInfo.InvariantCulture) : $"{value}";
 
     private static void Say(string line) => Console.WriteLine(line);
 }

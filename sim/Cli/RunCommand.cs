@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
-using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Profiles;
 using Hyperscale.Det.Sim.Results;
 using Hyperscale.Det.Sim.Runs;
 
@@ -10,16 +10,8 @@ internal static class RunCommand
 {
     public static Command Create(string? active)
     {
-        var seeds = new Option<long>("--seeds")
-        {
-            Description = "How many seeds.",
-            DefaultValueFactory = _ => 100,
-        };
-        var from = new Option<ulong>("--from")
-        {
-            Description = "The first seed.",
-            DefaultValueFactory = _ => 1,
-        };
+        var seeds = SimCommands.Option("--seeds", 100L, "How many seeds.");
+        var from = SimCommands.Option("--from", 1UL, "The first seed.");
         var profile = SimCommands.ProfileOption();
         var jobs = SimCommands.JobsOption();
         var mutant = SimCommands.MutantOption();
@@ -44,11 +36,17 @@ internal static class RunCommand
         {
             if (active is null && parsed.GetValue(mutant) is { } name)
                 return SimCommands.OnMutant(parsed, name);
-            var (worlds, every) = (Profile.Named(parsed.GetRequiredValue(profile))!, parsed.GetValue(twice));
+            var worlds = AllProfiles.Named(parsed.GetRequiredValue(profile))!;
+            if (parsed.GetValue(traces) is { } folder)
+            {
+                if (worlds is not ClusterProfile clusters) return RefuseWithoutCluster(traces);
+                worlds = clusters with { TlaTraces = folder };
+            }
+
+            var every = parsed.GetValue(twice);
             var runs = new SeedRuns(worlds, parsed.GetValue(jobs), every)
             {
-                OnDone = result => ReportText.PrintFailure(result, active),
-                TlaTraces = parsed.GetValue(traces),
+                OnDone = new FailureReport(active).Print,
             };
             var file = parsed.GetValue(results);
             return Run(runs, parsed.GetValue(from), parsed.GetValue(seeds), every, file, active);
@@ -83,6 +81,9 @@ internal static class RunCommand
 
     internal static int RefuseSeeds() =>
         Refuse($"--seeds is at least 1, and the last seed is at most {ulong.MaxValue}");
+
+    internal static int RefuseWithoutCluster(Option option) => Refuse(
+        $"{option.Name} is about the nodes of a cluster, and the profile load has none; leave it out");
 
     internal static int Refuse(string message)
     {

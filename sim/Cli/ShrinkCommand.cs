@@ -1,6 +1,5 @@
 using System.CommandLine;
-using Hyperscale.Det.Sim.Plans;
-using Hyperscale.Det.Sim.Shrinking;
+using Hyperscale.Det.Sim.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
 
@@ -36,30 +35,25 @@ internal static class ShrinkCommand
         return command;
     }
 
-    private static int Shrink(Plan plan, TimeSpan within, FileInfo output, FileInfo? test, string? mutant)
+    private static int Shrink(
+        IWorldPlan plan, TimeSpan within, FileInfo output, FileInfo? test, string? mutant)
     {
-        var shrinker = new PlanShrinker(within);
-        if (shrinker.Shrink(plan) is not { } shrunk)
+        if (plan.Shrink(within) is not { } shrunk)
         {
             Console.WriteLine("every rule held, so there is nothing to shrink");
             return SimCommands.Ok;
         }
 
-        File.WriteAllText(output.FullName, PlanFile.Write(shrunk.Plan));
+        File.WriteAllText(output.FullName, shrunk.Plan.Write());
         Console.WriteLine(shrunk.Failure.Message);
-        Console.WriteLine(
-            $"{PlanParts.CountOf(plan)} faults and operations became {shrunk.Items}, and "
-            + $"{WorldNames.Of(plan.Topology).Count()} nodes became "
-            + $"{WorldNames.Of(shrunk.Plan.Topology).Count()}, in {shrinker.Runs} runs:");
-        foreach (var fault in shrunk.Plan.Faults) Console.WriteLine($"  {PlanFile.Line(fault)}");
-        foreach (var operation in shrunk.Plan.Operations) Console.WriteLine($"  {PlanFile.Line(operation)}");
+        foreach (var line in shrunk.Lines) Console.WriteLine(line);
         Console.WriteLine(
             $"hyperscale-sim replay --plan {PathArgument.Of(output.ToString())}"
             + (mutant is null ? "" : $" --mutant {mutant}"));
         if (test is not null)
         {
             var name = Path.GetFileNameWithoutExtension(test.Name);
-            File.WriteAllText(test.FullName, RegressionTest.Write(name, shrunk));
+            File.WriteAllText(test.FullName, shrunk.TestNamed(name));
         }
 
         return SimCommands.Failed;

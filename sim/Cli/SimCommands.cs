@@ -4,6 +4,7 @@ using System.CommandLine.Parsing;
 using System.Globalization;
 using Hyperscale.Det.Sim.Mutation;
 using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Profiles;
 using Hyperscale.Det.Sim.Versions;
 
 namespace Hyperscale.Det.Sim.Cli;
@@ -19,7 +20,7 @@ public static class SimCommands
     /// <param name="active">The mutant that is active in core; null for the real core.</param>
     public static int Invoke(string[] args, string? active)
     {
-        var root = new RootCommand("Runs whole clusters in a simulated world, from seeds.")
+        var root = new RootCommand("Runs whole clusters and loads in a simulated world, from seeds.")
         {
             RunCommand.Create(active),
             NightlyCommand.Create(),
@@ -81,7 +82,7 @@ public static class SimCommands
 
     internal static Option<string?> MutantOption() => new("--mutant")
     {
-        Description = "Runs on a known-bad version of core; see the command mutants.",
+        Description = "Runs on a known-bad version of the code; see the command mutants.",
     };
 
     internal static Option<int> JobsOption() => new("--jobs")
@@ -89,6 +90,9 @@ public static class SimCommands
         Description = "Threads, each with a world of its own.",
         DefaultValueFactory = _ => Environment.ProcessorCount,
     };
+
+    internal static Option<T> Option<T>(string name, T value, string description) =>
+        new(name) { Description = description, DefaultValueFactory = _ => value };
 
     /// <summary>An integer option with limits.</summary>
     internal static Option<int> NumberOption(
@@ -110,17 +114,17 @@ public static class SimCommands
         var option = new Option<string>("--profile")
         {
             Description = "Kind of worlds: " + string.Join(
-                "; ", Profile.All.Select(profile => $"{profile.Name} ({profile.About})")),
+                "; ", AllProfiles.List.Select(profile => $"{profile.Name} ({profile.About})")),
             DefaultValueFactory = _ => Profile.Smoke.Name,
         };
         option.Validators.Add(result =>
         {
             var name = result.GetValueOrDefault<string>();
-            if (Profile.Named(name) is null)
+            if (AllProfiles.Named(name) is null)
             {
                 result.AddError(
                     $"there is no profile '{name}'; "
-                    + $"there are {string.Join(", ", Profile.All.Select(profile => profile.Name))}");
+                    + $"there are {string.Join(", ", AllProfiles.List.Select(profile => profile.Name))}");
             }
         });
         return option;

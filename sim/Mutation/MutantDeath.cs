@@ -1,7 +1,5 @@
 using System.Globalization;
-using Hyperscale.Det.Sim.Plans;
-using Hyperscale.Det.Sim.Runs;
-using Hyperscale.Det.Sim.Shrinking;
+using Hyperscale.Det.Sim.Profiles;
 
 namespace Hyperscale.Det.Sim.Mutation;
 
@@ -16,7 +14,7 @@ public sealed record MutantDeath(ulong Seed, long Seeds, string Checker, string 
         for (var i = 0L; i < count; i++)
         {
             var seed = unchecked(from + (ulong)i);
-            var result = PlanRunner.Run(PlanGenerator.Generate(seed, Profile.Named(profile)!));
+            var result = AllProfiles.Named(profile)!.Draw(seed).Run();
             if (result.Failure is not { } failure) continue;
             return [Text(seed), Text((ulong)i + 1), failure.Checker, failure.Message, Text(result.Hash)];
         }
@@ -24,9 +22,12 @@ public sealed record MutantDeath(ulong Seed, long Seeds, string Checker, string 
         return null;
     }
 
-    /// <summary>The small plan of a failing seed, as text.</summary>
-    public static string Shrink(string profile, ulong seed, TimeSpan within) => PlanFile.Write(
-        new PlanShrinker(within).Shrink(PlanGenerator.Generate(seed, Profile.Named(profile)!))!.Plan);
+    /// <summary>The small plan of a failing seed as text, and the number of its items.</summary>
+    public static (string Plan, int Items) Shrink(string profile, ulong seed, TimeSpan within)
+    {
+        var shrunk = AllProfiles.Named(profile)!.Draw(seed).Shrink(within)!;
+        return (shrunk.Plan.Write(), shrunk.Items);
+    }
 
     internal static MutantDeath Of(string[] texts) => new(
         ulong.Parse(texts[0], CultureInfo.InvariantCulture),

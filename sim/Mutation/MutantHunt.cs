@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using Hyperscale.Det.Sim.Runs;
-using Hyperscale.Det.Sim.Shrinking;
 
 namespace Hyperscale.Det.Sim.Mutation;
 
@@ -61,16 +59,17 @@ public sealed record MutantHunt(string Profile, ulong From, long Seeds, string? 
             return verdict with { TestFailure = mutated.Run(test, usual!.RoundsMax).Broken };
         var profile = ProfileOf(mutant);
         if (mutated.FirstFailure(profile, From, Seeds) is not { } death) return verdict;
-        var shrunk = ShrinkWithin > TimeSpan.Zero ? mutated.Shrink(profile, death.Seed, ShrinkWithin) : null;
+        var (shrunk, items) =
+            ShrinkWithin > TimeSpan.Zero ? mutated.Shrink(profile, death.Seed, ShrinkWithin) : default;
         var unmutated = _unmutated.GetOrAdd(
             (profile, death.Seed), _ => shared.SwitchTo(0).FirstFailure(profile, death.Seed, 1));
         if (unmutated is not null)
             return verdict with { Fault = $"seed {death.Seed} of {profile} fails without a mutant, too" };
         verdict = verdict with { Death = death };
         if (shrunk is null) return verdict;
-        return PlanRunner.Run(shrunk).Failure is { } real
+        return shrunk.Run().Failure is { } real
             ? verdict with { Fault = $"the small plan of {mutant.Name} fails without it: {real.Message}" }
-            : verdict with { ShrunkTo = PlanParts.CountOf(shrunk) };
+            : verdict with { ShrunkTo = items };
     }
 }
 

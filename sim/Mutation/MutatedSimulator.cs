@@ -4,7 +4,8 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
 using Hyperscale.Det.Sim.Cli;
-using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Profiles;
+using Hyperscale.Det.Sim.Runs;
 
 namespace Hyperscale.Det.Sim.Mutation;
 
@@ -84,10 +85,11 @@ public sealed class MutatedSimulator
     }
 
     /// <summary>The small plan of a failing seed.</summary>
-    internal Plan Shrink(string profile, ulong seed, TimeSpan within)
+    internal (IWorldPlan Plan, int Items) Shrink(string profile, ulong seed, TimeSpan within)
     {
-        var text = (string)Call(typeof(MutantDeath), nameof(MutantDeath.Shrink), profile, seed, within)!;
-        return PlanFile.Read(text, out var fault) ?? throw new InvalidDataException(fault);
+        var (text, items) =
+            ((string, int))Call(typeof(MutantDeath), nameof(MutantDeath.Shrink), profile, seed, within)!;
+        return (AllProfiles.ReadPlan(text, out var fault) ?? throw new InvalidDataException(fault), items);
     }
 
     /// <summary>Turns one mutant of a core with switches on, and the others off; 0 for none.</summary>

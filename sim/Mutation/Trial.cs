@@ -1,7 +1,6 @@
 using System.Globalization;
 using Hyperscale.Det.Sim.Coyote;
-using Hyperscale.Det.Sim.Plans;
-using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Profiles;
 
 namespace Hyperscale.Det.Sim.Mutation;
 
@@ -15,8 +14,8 @@ internal sealed record Trial(TrialKind Kind, string Name, int Seed = 0)
     private const int SchedulesAtOnce = 12;
 
     /// <summary>The seeds that CI runs.</summary>
-    public static IEnumerable<Trial> OfCi => Profile.InCi.SelectMany(set =>
-        Enumerable.Range(1, set.Seeds).Select(seed => new Trial(TrialKind.Seeds, set.Profile.Name, seed)));
+    public static IEnumerable<Trial> OfCi => AllProfiles.InCi.SelectMany(set =>
+        Enumerable.Range(1, set.Seeds).Select(seed => new Trial(TrialKind.Seeds, set.Profile, seed)));
 
     /// <summary>The schedules of a round of Coyote's suites.</summary>
     public static IEnumerable<Trial> OfCoyote(int round) =>
@@ -26,7 +25,7 @@ internal sealed record Trial(TrialKind Kind, string Name, int Seed = 0)
     /// copy of the simulator.</summary>
     public static (string? Broken, ulong Hash) RunSeed(string profile, int seed)
     {
-        var result = PlanRunner.Run(PlanGenerator.Generate((ulong)seed, Profile.Named(profile)!));
+        var result = AllProfiles.Named(profile)!.Draw((ulong)seed).Run();
         return (result.Failure?.Checker, result.Hash);
     }
 

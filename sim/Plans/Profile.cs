@@ -375,13 +375,6 @@ public sealed record Profile(
         Large, Archive, Ledgers, OneFault, Guards, Once,
     ];
 
-    /// <summary>The seeds that CI runs, each from 1.</summary>
-    public static IReadOnlyList<(Profile Profile, int Seeds)> InCi =>
-    [
-        (Smoke, 100), (Swarm, 30), (Users, 40), (Harsh, 40), (Archive, 10), (Ledgers, 80), (OneFault, 60),
-        (Guards, 60), (Once, 20),
-    ];
-
     /// <summary>The variant of a seed, with this profile's name and families.</summary>
     internal Profile VariantOf(ulong seed) => Variants.Count == 0
         ? this

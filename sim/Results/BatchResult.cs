@@ -1,4 +1,3 @@
-using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Runs;
 
 namespace Hyperscale.Det.Sim.Results;
@@ -21,9 +20,8 @@ public sealed record BatchResult(
             one.Seed, one.Failure.Checker, one.Failure.Message,
             FailureLine.Of(one.Seed, report.Profile, mutant)));
         return new BatchResult(
-            report.Profile, seeds, planned, report.Events, [.. failures],
-            Enum.GetValues<FaultFamily>().ToDictionary(family => $"{family}", report.Coverage.Count),
-            Enum.GetValues<Probe>().ToDictionary(probe => $"{probe}", report.Coverage.Count));
+            report.Profile, seeds, planned, report.Events, [.. failures], report.Tally.Faults,
+            report.Tally.Situations);
     }
 }
 

@@ -40,16 +40,7 @@ public static class PlanRunner
 
     /// <summary>Runs a plan twice. It is a failure if the two runs differ.</summary>
     public static RunResult RunTwice(Plan plan, Func<NodePlace, INode>? createNode = null) =>
-        RunAgain(Run(plan, createNode: createNode), createNode);
-
-    internal static RunResult RunAgain(RunResult first, Func<NodePlace, INode>? createNode = null)
-    {
-        var second = Run(first.Plan, createNode: createNode);
-        if (first.Hash == second.Hash && first.Events == second.Events) return first;
-        var message = $"determinism: two runs of one plan differ: {first.Events} events, {first.Hash:x16}; "
-            + $"{second.Events} events, {second.Hash:x16}";
-        return first with { Failure = new RunFailure("determinism", message, message) };
-    }
+        (RunResult)Run(plan, createNode: createNode).ComparedWith(Run(plan, createNode: createNode));
 
     private static RunFigures FiguresOf(World world) => new(
         world.Network.MessagesSent,

@@ -4,9 +4,7 @@ using Hyperscale.Det.Sim.Plans;
 
 namespace Hyperscale.Det.Sim.Runs;
 
-/// <summary>The result of a run.</summary>
-/// <param name="Failure">Null if every rule held.</param>
-/// <param name="Simulated">Simulated time.</param>
+/// <summary>The result of a cluster's run.</summary>
 public sealed record RunResult(
     Plan Plan,
     RunFailure? Failure,
@@ -14,7 +12,7 @@ public sealed record RunResult(
     long Events,
     Duration Simulated,
     CoverageBoard Coverage,
-    RunFigures Figures);
+    RunFigures Figures) : WorldResult(Failure, Hash, Events, Simulated);
 
 /// <summary>The broken rule, and how it was broken.</summary>
 /// <param name="Detail">The stack trace.</param>

@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Sim.Coverage;
-using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Versions;
 
 namespace Hyperscale.Det.Sim.Runs;
@@ -9,12 +7,11 @@ namespace Hyperscale.Det.Sim.Runs;
 /// <summary>Runs many seeds, one world per thread.</summary>
 /// <param name="jobs">Number of threads.</param>
 /// <param name="twiceEvery">One seed in this many runs twice; 1 for all.</param>
-public sealed class SeedRuns(Profile profile, int jobs, int twiceEvery)
+public sealed class SeedRuns(IProfile profile, int jobs, int twiceEvery)
 {
     private readonly Lock _lock = new();
-    private readonly CoverageBoard _coverage = new();
+    private readonly ITally _tally = profile.NewTally();
     private readonly List<(ulong Seed, RunFailure Failure)> _failures = [];
-    private RunFigures _figures = RunFigures.None;
     private Duration _simulated = Duration.Zero;
     private long _events;
     private long _done;
@@ -22,13 +19,10 @@ public sealed class SeedRuns(Profile profile, int jobs, int twiceEvery)
     private Exception? _writeError;
 
     /// <summary>Called for each finished seed, from any thread, but only once at a time.</summary>
-    public Action<RunResult>? OnDone { get; init; }
+    public Action<IWorldPlan, WorldResult>? OnDone { get; init; }
 
     /// <summary>Whether to stop at the first failure.</summary>
     public bool StopsAtFailure { get; init; }
-
-    /// <summary>The folder for each seed's <see cref="TlaTraceFile"/>; null for none.</summary>
-    public DirectoryInfo? TlaTraces { get; init; }
 
     public SeedReport Run(ulong from, long count)
     {
@@ -40,8 +34,8 @@ public sealed class SeedRuns(Profile profile, int jobs, int twiceEvery)
         if (_writeError is not null) throw new IOException(_writeError.Message, _writeError);
         var failures = _failures.OrderBy(failure => failure.Seed).ToList();
         return new SeedReport(
-            profile.Name, _done, _events, _simulated, Stopwatch.GetElapsedTime(started), jobs, _coverage,
-            _figures, failures);
+            profile.Name, _done, _events, _simulated, Stopwatch.GetElapsedTime(started), jobs, _tally,
+            failures);
     }
 
     private void TryWork(ulong from, long count)
@@ -63,24 +57,23 @@ public sealed class SeedRuns(Profile profile, int jobs, int twiceEvery)
             var index = Interlocked.Increment(ref _next) - 1;
             if (index >= count || (StopsAtFailure && _failures.Count > 0)) return;
             var seed = unchecked(from + (ulong)index);
-            var plan = PlanGenerator.Generate(seed, profile);
+            var plan = profile.Draw(seed);
             var isTwice = twiceEvery > 0 && seed % (ulong)twiceEvery == 0;
-            var result = TlaTraces is null ? PlanRunner.Run(plan) : TlaTraceFile.Run(plan, TlaTraces);
-            Take(seed, isTwice ? PlanRunner.RunAgain(result) : result, isTwice ? 2 : 1);
+            var result = plan.Run();
+            Take(plan, isTwice ? result.ComparedWith(plan.Run()) : result, isTwice ? 2 : 1);
         }
     }
 
-    private void Take(ulong seed, RunResult result, int runs)
+    private void Take(IWorldPlan plan, WorldResult result, int runs)
     {
         lock (_lock)
         {
             _done++;
             _events += result.Events * runs;
             _simulated += result.Simulated * runs;
-            _coverage.Add(result.Coverage);
-            _figures = _figures.With(result.Figures);
-            if (result.Failure is { } failure) _failures.Add((seed, failure));
-            OnDone?.Invoke(result);
+            _tally.Add(result);
+            if (result.Failure is { } failure) _failures.Add((plan.Seed, failure));
+            OnDone?.Invoke(plan, result);
         }
     }
 }
@@ -95,8 +88,7 @@ public sealed record SeedReport(
     Duration Simulated,
     TimeSpan Took,
     int Jobs,
-    CoverageBoard Coverage,
-    RunFigures Figures,
+    ITally Tally,
     IReadOnlyList<(ulong Seed, RunFailure Failure)> Failures)
 {
     /// <summary>Events per second in one thread.</summary>

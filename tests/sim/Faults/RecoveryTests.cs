@@ -1,6 +1,7 @@
 using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Profiles;
 using Hyperscale.Det.Sim.Runs;
 using static Hyperscale.Det.Tests.Sim.Faults.FaultWorld;
 
@@ -64,6 +65,6 @@ public sealed class RecoveryTests
     [InlineData("beyond", 20)]
     [InlineData("metastable", 4)]
     public void The_profile_breaks_no_rule(string profile, int seeds) => Assert.Empty(
-        new SeedRuns(Profile.Named(profile)!, Environment.ProcessorCount, twiceEvery: 10)
+        new SeedRuns(AllProfiles.Named(profile)!, Environment.ProcessorCount, twiceEvery: 10)
             .Run(1, seeds).Failures);
 }

@@ -1,5 +1,5 @@
 using Hyperscale.Det.Sim.Mutation;
-using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Profiles;
 using Microsoft.CodeAnalysis.CSharp;
 
 namespace Hyperscale.Det.Tests.Sim.Mutation;
@@ -51,7 +51,7 @@ public sealed class GeneratedMutantTests
             .Select(line => line.Trim().Split(' ')).Where(words => words[1] == "run");
 
         Assert.Equal(
-            Profile.InCi.Select(set => $"{set.Profile.Name} {set.Seeds}"),
+            AllProfiles.InCi.Select(set => $"{set.Profile} {set.Seeds}"),
             commands.Select(words => $"{words[3]} {words[5]}"));
     }
 

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Profiles;
 using Hyperscale.Det.Sim.Runs;
 
 namespace Hyperscale.Det.Tests.Sim.Runs;
@@ -23,7 +24,7 @@ public sealed class SameHashTests
     [Fact]
     public async Task Hashes_are_listed_in_one_order_with_the_same_line_ends_on_every_system()
     {
-        var others = Profile.All.Except([Profile.Smoke, Profile.Ledgers]).Select(profile => profile.Name);
+        var others = AllProfiles.List.Select(profile => profile.Name).Except(["smoke", "ledgers"]);
         var listed = SimProcess.Run(["hashes", "--seeds", "3", "--jobs", "3", "--without", .. others]);
 
         var expected = Line(Profile.Smoke, 1) + Line(Profile.Ledgers, 1) + Line(Profile.Smoke, 2);

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Profiles;
 using Hyperscale.Det.Sim.Runs;
 
 namespace Hyperscale.Det.Tests.Sim.Runs;
@@ -9,7 +10,7 @@ public sealed class SmokeTests
 
     // Every test that looks at these seeds runs them once.
     private static readonly Lazy<SeedReport> Smoke = new(() =>
-        new SeedRuns(Profile.Smoke, Environment.ProcessorCount, twiceEvery: 1).Run(1, Seeds));
+        new SeedRuns(AllProfiles.Named("smoke")!, Environment.ProcessorCount, twiceEvery: 1).Run(1, Seeds));
 
     [Fact]
     public void Seeds_break_no_rule_and_every_run_comes_out_the_same_twice()
@@ -32,14 +33,14 @@ public sealed class SmokeTests
 
     private static void Run(string profile, int first, int seeds)
     {
-        var runs = new SeedRuns(Profile.Named(profile)!, Environment.ProcessorCount, twiceEvery: 0);
+        var runs = new SeedRuns(AllProfiles.Named(profile)!, Environment.ProcessorCount, twiceEvery: 0);
 
         Assert.Empty(runs.Run((ulong)first, seeds).Failures);
     }
 
     [Fact]
     public void Every_fault_family_fires_in_a_handful_of_seeds() => Assert.All(
-        Profile.Smoke.Families, family => Assert.True(Smoke.Value.Coverage.Count(family) > 0));
+        Profile.Smoke.Families, family => Assert.True(Smoke.Value.Tally.Faults[$"{family}"] > 0));
 
     [Fact]
     public void A_saved_plan_runs_as_its_seed_does()
