@@ -27,17 +27,19 @@ internal sealed class HttpLoad : IDisposable
     private const int UsersOfOneLoop = 16;
 
     private readonly HttpOrder _order;
+    private readonly ILoadHost _host;
     private readonly VuRamp _ramp;
     private readonly bool _isOnce;
     private readonly Origins _origins;
     private readonly LoadRecorder _recorder;
     private readonly LoadLoop[] _loops;
     private readonly RunBudget? _budget;
+    private long _end;
 
     /// <param name="makeUsers">Says how loop i of n makes its users.</param>
     private HttpLoad(
         HttpOrder order,
-        VuRamp ramp,
+        ILoadHost host,
         Action<SeenRequest>? onEach,
         TlsSettings tls,
         HttpProxy? proxy,
@@ -46,18 +48,19 @@ internal sealed class HttpLoad : IDisposable
         StandIn? standIn,
         SecretMask? secrets = null)
     {
-        (_order, _ramp, _isOnce) = (order, ramp, onEach is not null);
+        (_order, _host, _isOnce) = (order, host, onEach is not null);
+        _ramp = new VuRamp(order.RampNanoseconds ?? 0, order.Vus ?? 0, order.Curve);
         _budget = order.Iterations is { } iterations && !_isOnce ? new RunBudget(iterations) : null;
         _origins = new Origins(
-            tls, () => Array.ForEach(_loops ?? [], loop => loop.Queue.Wake()), standIn?.LookUp,
+            host, tls, () => Array.ForEach(_loops ?? [], loop => loop.Queue.Wake()), standIn?.LookUp,
             AllowedFor(order), proxy, firstTurn: order.Place.NumberOf(order.Place.Part));
         var wanted = (order.RateMillis is { } rate
             ? rate / RateMillisOfOneLoop
             : order.Vus!.Value / UsersOfOneLoop) / order.Place.Parts;
-        _loops = new LoadLoop[Math.Clamp(wanted, 1, Environment.ProcessorCount)];
+        _loops = new LoadLoop[Math.Clamp(wanted, 1, host.Processors)];
         var isWatched = order.KeepsFailures || _isOnce;
         _recorder = new LoadRecorder(
-            _loops.Length, steps, isWatched ? () => new RequestWatch(steps, onEach, secrets) : null,
+            host, _loops.Length, steps, isWatched ? () => new RequestWatch(steps, onEach, secrets) : null,
             step => steps[step].IsSetup ? StepRole.Setup : StepRole.Load);
         for (var i = 0; i < _loops.Length; i++)
             _loops[i] = new LoadLoop(
@@ -66,6 +69,8 @@ internal sealed class HttpLoad : IDisposable
 
     /// <summary>Why a load that has ended is a failure; null if it is none.</summary>
     public string? Fault => Steps?.Fault;
+
+    public IReadOnlyList<LoadLoop> Loops => _loops;
 
     /// <summary>Null for a load of one request.</summary>
     private StepLoad? Steps { get; init; }
@@ -77,7 +82,7 @@ internal sealed class HttpLoad : IDisposable
     /// <param name="onEach">Makes it one run of one user, and gets each of its requests.</param>
     public static bool TryCreate(
         HttpOrder order,
-        VuRamp ramp,
+        ILoadHost host,
         [NotNullWhen(true)] out HttpLoad? load,
         [NotNullWhen(false)] out string? fault,
         Action<SeenRequest>? onEach = null,
@@ -85,29 +90,45 @@ internal sealed class HttpLoad : IDisposable
     {
         (load, fault) = (null, null);
         if (order.Vus is null == order.RateMillis is null) fault = "exactly one of vus and rate must be set";
-        else if (order.Scenario is not null) load = OfSteps(order, ramp, onEach, standIn, out fault);
+        else if (order.Scenario is not null) load = OfSteps(order, host, onEach, standIn, out fault);
         else if (HttpTarget.TryCreate(order, out var target, out fault))
-            load = new HttpLoad(order, ramp, onEach, standIn?.Tls ?? TlsSettings.Default, null, [], (_, _) =>
+            load = new HttpLoad(order, host, onEach, standIn?.Tls ?? TlsSettings.Default, null, [], (_, _) =>
                 (loop, number) => new FixedUser(loop, number, target), standIn);
         return load is not null;
     }
 
-    public async Task RunAsync(CancellationToken stopping, WorkloadLease? lease = null)
+    /// <summary>Starts the clock. From now on each of the <see cref="Loops"/> needs its turns.</summary>
+    public void Begin(WorkloadLease? lease = null, RampHold? hold = null)
     {
-        var start = MonotonicClock.Nanoseconds;
+        var start = _host.Nanoseconds;
+        _end = start + _order.DurationNanoseconds;
         _recorder.Begin(start + _order.WarmUpNanoseconds);
         _ramp.Begin(start);
         if (NoteOnAccounts() is { } note) _recorder[0].State(note);
-        using var onStop = stopping.Register(() => Array.ForEach(_loops, loop => loop.Stop()));
-        await Task.WhenAll(_loops.Select((loop, index) =>
-            RunAsync(loop, PlanOf(loop, index, start), lease)));
-        if (!stopping.IsCancellationRequested && lease?.WasOver != true)
-            _budget?.OnEnded(isTimeUp: MonotonicClock.Nanoseconds >= start + _order.DurationNanoseconds);
+        for (var i = 0; i < _loops.Length; i++)
+            _loops[i].Begin(PlanOf(_loops[i], i, start), lease, now =>
+            {
+                if (hold?.IsOn == true) _ramp.Hold(now);
+                else _ramp.Resume(now);
+            });
+    }
+
+    /// <summary>Cuts off what is under way and ends the load; from any thread.</summary>
+    public void Stop() => Array.ForEach(_loops, loop => loop.Stop());
+
+    /// <summary>Runs the whole load, with a thread for each loop.</summary>
+    public async Task RunAsync(CancellationToken stopping, WorkloadLease? lease = null, RampHold? hold = null)
+    {
+        Begin(lease, hold);
+        using var onStop = stopping.Register(Stop);
+        await Task.WhenAll(_loops.Select(RunAsync));
     }
 
     /// <param name="isLast">Whether the load has ended.</param>
     public MeasuredLoad Snapshot(bool isLast = false)
     {
+        if (Array.TrueForAll(_loops, loop => loop is { EndedAt: not null, WasCutOff: false }))
+            _budget?.OnEnded(isTimeUp: _loops.Max(loop => loop.EndedAt) >= _end);
         var load = _recorder.Snapshot();
         // The runs are counted after the time, so none that began before it is missing.
         var stats = load.Stats with { Runs = Steps?.Runs, IsLast = isLast };
@@ -121,14 +142,14 @@ internal sealed class HttpLoad : IDisposable
     }
 
     // On a thread of its own: what waits for the processor there would delay answers.
-    private static Task RunAsync(LoadLoop loop, ILoadPlan plan, WorkloadLease? lease)
+    private static Task RunAsync(LoadLoop loop)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var thread = new Thread(() =>
         {
             try
             {
-                loop.Run(plan, lease);
+                while (loop.Prepare() is { } until) loop.Wait(until);
                 done.SetResult();
             }
             // A request that fails is counted; anything else is a fault of ours, and ends the run.
@@ -148,7 +169,7 @@ internal sealed class HttpLoad : IDisposable
         : null;
 
     private static HttpLoad? OfSteps(
-        HttpOrder order, VuRamp ramp, Action<SeenRequest>? onEach, StandIn? standIn, out string? fault)
+        HttpOrder order, ILoadHost host, Action<SeenRequest>? onEach, StandIn? standIn, out string? fault)
     {
         fault = null;
         var scenario = standIn?.Scenario
@@ -159,7 +180,7 @@ internal sealed class HttpLoad : IDisposable
         scenario = GivenValue.Fill(scenario, order.Given);
         try
         {
-            var files = new WorkloadFiles(order.FilesDirectory);
+            var files = new WorkloadFiles(host, order.FilesDirectory);
             var program = new ScenarioProgram(scenario, order.Lanes, order.Salt);
             var load = new StepLoad(program, order.Place, files, order.FirstRun)
             {
@@ -169,7 +190,7 @@ internal sealed class HttpLoad : IDisposable
                 ? TlsSettings.Default
                 : new TlsSettings(scenario.Tls, files.PathOf).Load());
             fault = null;
-            return new HttpLoad(order, ramp, onEach, tls, proxy, scenario.Steps, (index, loops) =>
+            return new HttpLoad(order, host, onEach, tls, proxy, scenario.Steps, (index, loops) =>
             {
                 var share = load.ShareOf(index, loops);
                 return (loop, number) => new StepUser(loop, number, share);

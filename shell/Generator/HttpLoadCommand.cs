@@ -1,6 +1,7 @@
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Shell.Generator.Meters;
-using Hyperscale.Det.Shell.Generator.Plans;
+using Hyperscale.Det.Shell.Generator.Loop;
+using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
@@ -18,10 +19,11 @@ internal static class HttpLoadCommand
         using var control = new WorkloadControl();
         var order = control.ReadOrder(WorkloadJson.Default.HttpOrder);
         using var stopping = new CancellationTokenSource();
-        var ramp = new VuRamp(order.RampNanoseconds ?? 0, order.Vus ?? 0, order.Curve);
-        control.Listen(command => Obey(command, stopping, ramp));
+        var hold = new RampHold();
+        control.Listen(command => Obey(command, stopping, hold));
         var once = OnceRun.Of(order);
-        if (!HttpLoad.TryCreate(order, ramp, out var load, out var fault, once is null ? null : once.Take))
+        Action<SeenRequest>? onEach = once is null ? null : once.Take;
+        if (!HttpLoad.TryCreate(order, new SystemHost(), out var load, out var fault, onEach))
         {
             control.Report(new WorkloadReport(null, null, fault));
             return 1;
@@ -31,7 +33,7 @@ internal static class HttpLoadCommand
         using (load)
         {
             var reports = new LoadReports(load, once, control.Report);
-            await reports.RunAsync(control.Lease, stopping.Token);
+            await reports.RunAsync(control.Lease, hold, stopping.Token);
             var isOutOfLease = control.Lease.WasOver;
             var isCutOff = isOutOfLease || stopping.IsCancellationRequested;
             fault = isCutOff ? null : load.Fault;
@@ -47,18 +49,15 @@ internal static class HttpLoadCommand
         return 0;
     }
 
-    private static void Obey(byte command, CancellationTokenSource stopping, VuRamp ramp)
+    private static void Obey(byte command, CancellationTokenSource stopping, RampHold hold)
     {
         switch (command)
         {
             case WorkloadControl.Terminate:
                 stopping.Cancel();
                 break;
-            case WorkloadControl.HoldRamp:
-                ramp.Hold(MonotonicClock.Nanoseconds);
-                break;
-            case WorkloadControl.ResumeRamp:
-                ramp.Resume(MonotonicClock.Nanoseconds);
+            case WorkloadControl.HoldRamp or WorkloadControl.ResumeRamp:
+                hold.IsOn = command == WorkloadControl.HoldRamp;
                 break;
             // The kernel's end is the only one that no busy thread pool can delay.
             default:

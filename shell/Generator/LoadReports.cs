@@ -1,3 +1,4 @@
+using Hyperscale.Det.Shell.Generator.Loop;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
@@ -9,9 +10,9 @@ internal sealed class LoadReports(HttpLoad load, OnceRun? once, Action<WorkloadR
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>No report follows its end, so the caller can send the last one.</summary>
-    public async Task RunAsync(WorkloadLease lease, CancellationToken stopping)
+    public async Task RunAsync(WorkloadLease lease, RampHold hold, CancellationToken stopping)
     {
-        var run = load.RunAsync(stopping, lease);
+        var run = load.RunAsync(stopping, lease, hold);
         var reports = new Thread(() => Follow(run)) { Name = "reports" };
         reports.Start();
         await run;

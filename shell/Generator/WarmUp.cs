@@ -4,7 +4,6 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Shell.Generator.Plans;
 using Hyperscale.Det.Shell.Generator.Rehearsals;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.WorkloadPipe;
@@ -33,14 +32,13 @@ internal static class WarmUp
         foreach (var (order, standIn) in passes)
         {
             var once = order.IsOnce && standIn.Scenario is { } steps ? new OnceRun(steps) : null;
-            var ramp = new VuRamp(job.RampNanoseconds > 0 ? 1 : 0, order.Vus ?? 0, order.Curve);
             Action<SeenRequest>? onEach = order.IsOnce ? seen => once?.Take(seen) : null;
-            if (!HttpLoad.TryCreate(order, ramp, out var load, out var fault, onEach, standIn))
+            if (!HttpLoad.TryCreate(order, listener.Host, out var load, out var fault, onEach, standIn))
                 throw new InvalidOperationException(fault);
             using (load)
             {
                 var reports = new LoadReports(load, once, onReport ?? (report => report.ToLine()));
-                await reports.RunAsync(new WorkloadLease(WorkloadLease.Endless), CancellationToken.None);
+                await reports.RunAsync(new WorkloadLease(WorkloadLease.Endless), new(), CancellationToken.None);
                 reports.Report();
             }
         }
@@ -98,6 +96,7 @@ internal static class WarmUp
         DurationNanoseconds = LimitNanoseconds,
         Vus = order.Vus is null ? null : 1,
         RateMillis = order.RateMillis is null ? null : RateMillis,
+        RampNanoseconds = order.RampNanoseconds > 0 ? 1 : null,
         MaxVus = 1,
         Stages = [],
         WarmUpNanoseconds = 0,

@@ -1,4 +1,7 @@
+using System.Text;
 using System.Text.Json.Serialization;
+using Hyperscale.Det.JobCodec;
+using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
@@ -68,4 +71,37 @@ internal sealed record HttpOrder(
         ? null
         : new LoadCurve(
             [.. Stages.Chunk(2).Select(stage => new LoadStage(new Duration(stage[0]), stage[1]))]);
+
+    /// <param name="index">Of the workflow in its job.</param>
+    /// <param name="datacenter">Which of the job's datacenters this is.</param>
+    /// <param name="entropy">Makes the random values of a job without a seed.</param>
+    public static HttpOrder Of(
+        WorkflowSpec workflow, int index, int datacenter, int epoch, int attempt, ulong entropy) => new(
+            workflow.Http!.Method,
+            workflow.Http.Url,
+            [.. workflow.Http.Headers.SelectMany(h => new[] { h.Name, h.Value })],
+            workflow.Http.Body,
+            workflow.Http.Expect,
+            workflow.Http.Timeout.Nanoseconds,
+            workflow.Duration.Nanoseconds,
+            workflow.Vus,
+            workflow.Ramp?.Nanoseconds,
+            workflow.Rate?.Thousandths)
+        {
+            Scenario = workflow.Scenario is { } scenario
+                ? Encoding.UTF8.GetString(ScenarioText.Of(scenario))
+                : null,
+            Stages =
+                [.. workflow.Stages.SelectMany(stage => new[] { stage.Duration.Nanoseconds, stage.Level })],
+            MaxVus = workflow.MaxVus,
+            Iterations = workflow.Iterations is { } runs ? workflow.Part.Of(runs) : null,
+            WarmUpNanoseconds = workflow.WarmUp?.Nanoseconds ?? 0,
+            Place = new(datacenter, workflow.Datacenters, workflow.Part.Index, workflow.Part.Count),
+            Lanes = workflow.Lanes,
+            FirstRun = workflow.FirstRun,
+            IsOnce = workflow.IsOnce,
+            Given = workflow.Given,
+            Salt = SharedValues.Salt(workflow, index, epoch, attempt, entropy),
+            KeepsFailures = workflow.KeepsFailures,
+        };
 }

@@ -1,9 +1,6 @@
 using System.Collections;
 using System.Globalization;
 using System.Security.Cryptography;
-using System.Text;
-using Hyperscale.Det.JobCodec;
-using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.LoadTools;
@@ -86,39 +83,11 @@ internal static class WorkloadOrders
     public static IReadOnlyList<string> OwnEnvironment() =>
         [.. Inherited().Where(variable => !IsRuntimeSetting(variable)), .. RuntimeSettings];
 
-    /// <param name="index">Of the workflow in its job.</param>
-    /// <param name="datacenter">Which of the job's datacenters this is.</param>
+    /// <inheritdoc cref="HttpOrder.Of"/>
     public static HttpOrder HttpOrderOf(
-        WorkflowSpec workflow, int index, int datacenter, int epoch = 1, int attempt = 1) => new(
-            workflow.Http!.Method,
-            workflow.Http.Url,
-            [.. workflow.Http.Headers.SelectMany(h => new[] { h.Name, h.Value })],
-            workflow.Http.Body,
-            workflow.Http.Expect,
-            workflow.Http.Timeout.Nanoseconds,
-            workflow.Duration.Nanoseconds,
-            workflow.Vus,
-            workflow.Ramp?.Nanoseconds,
-            workflow.Rate?.Thousandths)
-        {
-            Scenario = workflow.Scenario is { } scenario
-                ? Encoding.UTF8.GetString(ScenarioText.Of(scenario))
-                : null,
-            Stages =
-                [.. workflow.Stages.SelectMany(stage => new[] { stage.Duration.Nanoseconds, stage.Level })],
-            MaxVus = workflow.MaxVus,
-            Iterations = workflow.Iterations is { } runs ? workflow.Part.Of(runs) : null,
-            WarmUpNanoseconds = workflow.WarmUp?.Nanoseconds ?? 0,
-            Place = new(datacenter, workflow.Datacenters, workflow.Part.Index, workflow.Part.Count),
-            Lanes = workflow.Lanes,
-            FirstRun = workflow.FirstRun,
-            IsOnce = workflow.IsOnce,
-            Given = workflow.Given,
-            Salt = SharedValues.Salt(
-                workflow, index, epoch, attempt,
-                BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))),
-            KeepsFailures = workflow.KeepsFailures,
-        };
+        WorkflowSpec workflow, int index, int datacenter, int epoch = 1, int attempt = 1) => HttpOrder.Of(
+            workflow, index, datacenter, epoch, attempt,
+            BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
 
     /// <summary>What a command has of the worker's environment if its operator limits commands.</summary>
     private static IEnumerable<string> Kept(ProcessUser? user, string directory)

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Shell.Generator.Http2;
-using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform.Ports;
 
@@ -125,7 +124,7 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
     {
         NoteLink();
         Shut();
-        var now = MonotonicClock.Nanoseconds;
+        var now = loop.Now;
         foreach (var request in TakeQueue()) request.Fail(error, now);
     }
 
@@ -247,7 +246,7 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
         {
             if (!request.IsBatched) continue;
             request.IsBatched = false;
-            request.CountFrom(now == 0 ? now = MonotonicClock.Nanoseconds : now);
+            request.CountFrom(now == 0 ? now = loop.Now : now);
         }
 
         while (_queue.Count > 0 && session is { CanOpen: true, IsPinging: false } && !_link!.HasUnsent)

@@ -1,6 +1,5 @@
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Http2;
-using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
 
 namespace Hyperscale.Det.Shell.Generator.Loop;
@@ -42,13 +41,13 @@ internal sealed class Http2Pool(LoadLoop loop)
 
     /// <summary>Calls <see cref="Http2Channel.ResetLeft"/> when its left streams are overdue.</summary>
     public void Remind(Http2Channel channel) =>
-        _reminded.Enqueue((channel, MonotonicClock.Nanoseconds + Http2Session.LeftNanosecondsMax));
+        _reminded.Enqueue((channel, loop.Now + Http2Session.LeftNanosecondsMax));
 
     /// <summary>Writes what this turn of the loop has queued, with one write for each channel.</summary>
     public void Flush()
     {
         // The lag probe brings the loop here every 10 ms.
-        while (_reminded.TryPeek(out var next) && next.At <= MonotonicClock.Nanoseconds)
+        while (_reminded.TryPeek(out var next) && next.At <= loop.Now)
             _reminded.Dequeue().Channel.ResetLeft(next.At);
         while (_due.TryDequeue(out var channel)) channel.Flush();
     }

@@ -1,6 +1,4 @@
-using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
-using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Loop;
@@ -31,33 +29,33 @@ internal sealed partial class Link
         GoOn();
         // A part of the server's handshake needs no reply. The link would have waited for the rest anyway.
         if (Written != written) LeaveOutDelay();
-        (_delay, _idleSince) = (0, MonotonicClock.Nanoseconds);
+        (_delay, _idleSince) = (0, _loop.Now);
     }
 
     /// <summary>When the bytes that it has just received could first be read.</summary>
     /// <param name="from">Bytes from before this instant cannot be an answer, so their time is wrong.</param>
-    public long ArrivedAt(long from) => _arrived > from ? _arrived : MonotonicClock.Nanoseconds;
+    public long ArrivedAt(long from) => _arrived > from ? _arrived : _loop.Now;
 
     // Follows each call that may read the socket. TLS can keep such bytes for later calls.
     private void NoteArrival()
     {
-        if (Os.Sockets.TakeArrival() is > 0 and var stamp) _arrived = Math.Max(_arrived, ReadableAt(stamp));
+        if (_loop.Sockets.TakeArrival() is > 0 and var stamp) _arrived = Math.Max(_arrived, ReadableAt(stamp));
     }
 
-    private long ReadableAt(long stamp) => stamp == 0 || _arrivals.Skips(MonotonicClock.Nanoseconds - stamp)
+    private long ReadableAt(long stamp) => stamp == 0 || _arrivals.Skips(_loop.Now - stamp)
         ? stamp
-        : _arrivals.ReadableAt(stamp, Os.Sockets.OrderOf(_socket), MonotonicClock.Nanoseconds);
+        : _arrivals.ReadableAt(stamp, _loop.Sockets.OrderOf(_socket), _loop.Now);
 
     private void LeaveOutDelay() => (Times, _delay) = (Times.Without(_delay), 0);
 
     private long LoopDelay()
     {
         var connectedAt = ConnectDeadline - _connectNanoseconds;
-        var since = _stage != Stage.Connecting ? ReadableAt(Os.Sockets.PeekArrival(_socket, _loop.Buffer))
-            : Os.Sockets.ConnectTimeOf(_socket) is { } roundTrip ? connectedAt + roundTrip
+        var since = _stage != Stage.Connecting ? ReadableAt(_loop.Sockets.PeekArrival(_socket, _loop.Buffer))
+            : _loop.Sockets.ConnectTimeOf(_socket) is { } roundTrip ? connectedAt + roundTrip
             : 0;
         // Bytes that came while it worked on earlier ones have not delayed anything.
-        var waited = since == 0 ? 0 : MonotonicClock.Nanoseconds - Math.Max(since, _idleSince);
+        var waited = since == 0 ? 0 : _loop.Now - Math.Max(since, _idleSince);
         return Math.Max(0, waited);
     }
 }

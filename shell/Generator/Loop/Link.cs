@@ -1,7 +1,6 @@
 using System.Net;
 using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
-using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Loop;
@@ -113,7 +112,7 @@ internal sealed partial class Link : IDisposable
             return;
         }
 
-        Times = Times with { Resolved = MonotonicClock.Nanoseconds };
+        Times = Times with { Resolved = _loop.Now };
         _tried.Clear();
         (_error, _errorWeight) = (0, 0);
         Connect();
@@ -147,7 +146,7 @@ internal sealed partial class Link : IDisposable
         _wire?.Dispose();
         (Tls, _wire, _arrivals, _arrived) = (null, null, default, 0);
         Deadlines.Remove(Connecting);
-        if (_socket >= 0) Os.Sockets.Close(_socket);
+        if (_socket >= 0) _loop.Sockets.Close(_socket);
         if (_endpoint is not null) _known.Shares.Leave(_endpoint);
         (_socket, _key, _endpoint, _stage) = (-1, -1, null, Stage.Closed);
     }
@@ -179,16 +178,16 @@ internal sealed partial class Link : IDisposable
         while (true)
         {
             Close();
-            _endpoint = _known.Shares.Take(_addresses!, _tried, _isBrief, MonotonicClock.Nanoseconds);
+            _endpoint = _known.Shares.Take(_addresses!, _tried, _isBrief, _loop.Now);
             if (_endpoint is null) break;
             _tried.Add(_endpoint);
             _stage = Stage.Connecting;
-            _socket = Os.Sockets.Open(_endpoint.AddressFamily);
-            var error = _socket < 0 ? _socket : Os.Sockets.Connect(_socket, _endpoint.Serialize());
+            _socket = _loop.Sockets.Open(_endpoint.AddressFamily);
+            var error = _socket < 0 ? _socket : _loop.Sockets.Connect(_socket, _endpoint.Serialize());
             if (error is 0 or SocketResults.InProgress)
             {
                 _key = _loop.Watch(this, _socket, _watched = DescriptorEvents.Writable);
-                ConnectDeadline = MonotonicClock.Nanoseconds + _connectNanoseconds;
+                ConnectDeadline = _loop.Now + _connectNanoseconds;
                 _loop.AwaitConnect(this, _connectNanoseconds);
                 return;
             }
@@ -196,7 +195,7 @@ internal sealed partial class Link : IDisposable
             Note(error);
         }
 
-        if (RequestErrors.OwnLimit(_error) is { } limit) Refuse(limit);
+        if (RequestErrors.OwnLimit(_error, _loop.Host.OpenFilesMax) is { } limit) Refuse(limit);
         else FailToReach(RequestErrors.Of(_error));
     }
 
@@ -210,7 +209,7 @@ internal sealed partial class Link : IDisposable
     private void OnConnected()
     {
         LeaveOutDelay();
-        var error = Os.Sockets.ErrorOf(_socket);
+        var error = _loop.Sockets.ErrorOf(_socket);
         if (error != 0)
         {
             Note(error);
@@ -220,7 +219,7 @@ internal sealed partial class Link : IDisposable
 
         Deadlines.Remove(Connecting);
         _known.Shares.Tell(_endpoint!, isConnected: true);
-        _wire = new SocketStream(_socket);
+        _wire = new SocketStream(_loop.Sockets, _socket);
         Watch(wantsToWrite: false);
         if (_needsTunnel) AskForTunnel();
         else OnReached();
@@ -229,7 +228,7 @@ internal sealed partial class Link : IDisposable
     private void OnReached()
     {
         LeaveOutDelay();
-        Times = Times with { Connected = MonotonicClock.Nanoseconds };
+        Times = Times with { Connected = _loop.Now };
         if (!_origin.IsTls)
         {
             BeReady(Times.Connected);
@@ -246,7 +245,7 @@ internal sealed partial class Link : IDisposable
 
     private void Secure()
     {
-        if (Tls!.IsSecured == true) BeReady(MonotonicClock.Nanoseconds);
+        if (Tls!.IsSecured == true) BeReady(_loop.Now);
         else if (Tls.IsSecured is null) WatchUnsent();
         else if (!TryOtherName(Tls.Failure)) Fail(Tls.Failure);
     }

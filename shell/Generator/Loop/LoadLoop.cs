@@ -1,6 +1,5 @@
 using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
-using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
@@ -30,18 +29,36 @@ internal sealed class LoadLoop(
 
     private readonly PriorityQueue<LoadUser, long> _thinking = new();
 
-    private readonly LagProbe _probe = new();
+    private readonly LagProbe _probe = new(origins.Host);
     private Http2Pool? _http2;
     private ILoadPlan? _plan;
+    private WorkloadLease? _lease;
+    private Action<long>? _onTurn;
+
+    // When the last wait ended.
+    private long _woke;
     private int _users;
     private int _addresses;
     private int _sockets;
     private volatile bool _isStopping;
 
-    public IEventQueue Queue { get; } = Os.Sockets.NewQueue();
+    public IEventQueue Queue { get; } = origins.Host.Sockets.NewQueue();
 
     /// <summary>What was received last, whoever received it.</summary>
     public byte[] Buffer { get; } = GC.AllocateUninitializedArray<byte>(BufferBytes, pinned: true);
+
+    public ILoadHost Host { get; } = origins.Host;
+
+    public ISockets Sockets { get; } = origins.Host.Sockets;
+
+    /// <summary>Reads the monotonic clock.</summary>
+    public long Now => Host.Nanoseconds;
+
+    /// <summary>Null while it runs.</summary>
+    public long? EndedAt { get; private set; }
+
+    /// <summary>Whether a stop or the end of the lease has ended it.</summary>
+    public bool WasCutOff { get; private set; }
 
     public Origins Origins => origins;
 
@@ -57,38 +74,46 @@ internal sealed class LoadLoop(
 
     public ILoadPlan Plan => _plan!;
 
-    /// <summary>Runs until the plan is over and every request has ended, or the lease is over.</summary>
-    public void Run(ILoadPlan plan, WorkloadLease? lease = null)
+    public void Begin(ILoadPlan plan, WorkloadLease? lease, Action<long> onTurn)
     {
-        _plan = plan;
-        lease ??= new WorkloadLease(WorkloadLease.Endless);
+        (_plan, _lease, _onTurn) = (plan, lease, onTurn);
         Queue.Watch(_probe.Descriptor, DescriptorEvents.Readable, ProbeKey);
         _probe.Begin();
-        var now = MonotonicClock.Nanoseconds;
-        while (true)
-        {
-            if (_isStopping || lease.IsOver) StopAll();
-            if (origins.Version != _addresses) OnAddresses();
-            while (_waiting.First is { } oldest && oldest.Deadline <= now) oldest.TimeOut(now);
-            while (_connecting.First is { } slow && slow.ConnectDeadline <= now) slow.MoveOn(now);
-            // To handle the events took time, which is no latency of what is sent next.
-            WakeThinking();
-            // The plan comes after the users who woke, as it begins their next runs.
-            var next = plan.Start(MonotonicClock.Nanoseconds);
-            _http2?.Flush();
-            if (_thinking.TryPeek(out _, out var awake)) next = Math.Min(next, awake);
-            var waiting = _waiting.First;
-            if (plan.IsOver && waiting is null) break;
-            var until = Math.Min(next, waiting?.Deadline ?? long.MaxValue);
-            var count = Queue.Wait(until, MonotonicClock.Nanoseconds);
-            // Whatever the events tell of had happened by now, however long it takes to read it all.
-            now = MonotonicClock.Nanoseconds;
-            // Nothing goes on that slept past its lease; the probe ends each wait soon enough to see it end.
-            if (lease.IsOver) continue;
-            for (var i = 0; i < count; i++) Handle(Queue[i], now);
-        }
+        _woke = Now;
+    }
+
+    /// <summary>Does what is due. Returns until when it wants to <see cref="Wait"/>; null once the plan is
+    /// over and every request has ended.</summary>
+    public long? Prepare()
+    {
+        if (_isStopping || _lease?.IsOver == true) StopAll();
+        _onTurn!(_woke);
+        if (origins.Version != _addresses) OnAddresses();
+        while (_waiting.First is { } oldest && oldest.Deadline <= _woke) oldest.TimeOut(_woke);
+        while (_connecting.First is { } slow && slow.ConnectDeadline <= _woke) slow.MoveOn(_woke);
+        // To handle the events took time, which is no latency of what is sent next.
+        WakeThinking();
+        // The plan comes after the users who woke, as it begins their next runs.
+        var next = Plan.Start(Now);
+        _http2?.Flush();
+        if (_thinking.TryPeek(out _, out var awake)) next = Math.Min(next, awake);
+        if (_waiting.First is { } waiting) return Math.Min(next, waiting.Deadline);
+        if (!Plan.IsOver) return next;
 
         while (_thinking.TryDequeue(out var user, out _)) user.Abandon();
+        EndedAt = Now;
+        return null;
+    }
+
+    /// <summary>Waits for events, at most until an instant, and handles them.</summary>
+    public void Wait(long until)
+    {
+        var count = Queue.Wait(until, Now);
+        // Whatever the events tell of had happened by now, however long it takes to read it all.
+        _woke = Now;
+        // Nothing goes on that slept past its lease; the probe ends each wait soon enough to see it end.
+        if (_lease?.IsOver == true) return;
+        for (var i = 0; i < count; i++) Handle(Queue[i], _woke);
     }
 
     /// <summary>Cuts off what is under way and ends the run; from any thread.</summary>
@@ -185,6 +210,7 @@ internal sealed class LoadLoop(
 
     private void StopAll()
     {
+        WasCutOff = true;
         _plan!.Stop();
         while (_waiting.First is { } first) first.Stop();
     }
@@ -194,7 +220,7 @@ internal sealed class LoadLoop(
     {
         for (var wakes = 0; wakes < WakesPerTurnMax && _thinking.TryPeek(out _, out var until); wakes++)
         {
-            var now = MonotonicClock.Nanoseconds;
+            var now = Now;
             if (until > now) return;
             _thinking.Dequeue().Wake(now);
         }

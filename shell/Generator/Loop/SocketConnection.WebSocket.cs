@@ -1,5 +1,4 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Generator.WebSockets;
 using Hyperscale.Det.Shell.Platform.Ports;
@@ -37,7 +36,7 @@ internal sealed partial class SocketConnection
 
     /// <summary>Waits until the socket has taken all messages.</summary>
     /// <param name="timeout">In nanoseconds.</param>
-    public void AwaitSent(long timeout) => Wait(Stage.Flushing, MonotonicClock.Nanoseconds, timeout);
+    public void AwaitSent(long timeout) => Wait(Stage.Flushing, _loop.Now, timeout);
 
     /// <summary>Waits until the user has the message that it wants.</summary>
     /// <param name="from">The instant that its latency counts from.</param>
@@ -55,7 +54,7 @@ internal sealed partial class SocketConnection
         if (_channel is null) return false;
         _channel.End();
         WatchUnsent();
-        Wait(Stage.Closing, MonotonicClock.Nanoseconds, ClosingNanosecondsMax);
+        Wait(Stage.Closing, _loop.Now, ClosingNanosecondsMax);
         return true;
     }
 
@@ -66,7 +65,7 @@ internal sealed partial class SocketConnection
     {
         Invariant.Holds(_stage == Stage.Free && IsWebSocket);
         (_stage, _from, _timeout) = (stage, from, timeout);
-        Deadline = MonotonicClock.Nanoseconds + timeout;
+        Deadline = _loop.Now + timeout;
         _loop.Await(this, timeout);
     }
 
@@ -114,7 +113,7 @@ internal sealed partial class SocketConnection
 
             if (received <= 0 && TryEndClosing()) return;
             if (received > 0) TakeMessages(_loop.Buffer.AsMemory(0, received), _link.ArrivedAt(_from));
-            else EndMessages(_link.NameOfEnd(received), MonotonicClock.Nanoseconds);
+            else EndMessages(_link.NameOfEnd(received), _loop.Now);
         }
 
         if (_channel is not null) WatchUnsent();

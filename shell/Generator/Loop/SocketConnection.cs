@@ -2,7 +2,6 @@ using System.Text;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios.Http;
 using Hyperscale.Det.Shell.Generator.Http;
-using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform.Ports;
 
@@ -96,7 +95,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     void ILinkOwner.OnLinked() => Ask();
 
-    void ILinkOwner.OnLinkFailed(string error) => Fail(error, MonotonicClock.Nanoseconds);
+    void ILinkOwner.OnLinkFailed(string error) => Fail(error, _loop.Now);
 
     void ILinkOwner.OnLinkRefused(string limit)
     {
@@ -241,7 +240,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
             var received = _link.Receive();
             if (received == SocketResults.WouldWait) return;
             if (received > 0) Take(received, _link.ArrivedAt(_from));
-            else OnClosed(received, MonotonicClock.Nanoseconds);
+            else OnClosed(received, _loop.Now);
         }
 
         // Others have their turn. A socket that can be written to brings this one back at once.

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Meters;
@@ -6,14 +6,14 @@ namespace Hyperscale.Det.Shell.Generator.Meters;
 /// <summary>Measures how long an answer that is already there waits to be read.</summary>
 /// <remarks>The kernel makes this timer readable every 10 ms, also while the processors are busy, and it
 /// queues behind the answers that came before. What it waits for is what they wait for.</remarks>
-internal sealed class LagProbe : IDisposable
+internal sealed class LagProbe(ILoadHost host) : IDisposable
 {
     private const long IntervalNanoseconds = 10_000_000;
 
     // Of a stop longer than this, the rest tells nothing new.
     private const long SamplesMax = 10_000;
 
-    private readonly IEventTimer _timer = Os.Sockets.NewTimer();
+    private readonly IEventTimer _timer = host.Sockets.NewTimer();
     private long _due;
 
     public int Descriptor => _timer.Descriptor;
@@ -21,7 +21,7 @@ internal sealed class LagProbe : IDisposable
     /// <summary>Rings from now on, as there is somebody to hear it.</summary>
     public void Begin()
     {
-        _due = MonotonicClock.Nanoseconds + IntervalNanoseconds;
+        _due = host.Nanoseconds + IntervalNanoseconds;
         _timer.Set(_due, IntervalNanoseconds);
     }
 

@@ -3,7 +3,6 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Generator.Sockets;
-using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Shell.Generator.Meters;
@@ -15,7 +14,7 @@ namespace Hyperscale.Det.Shell.Generator.Meters;
 /// themselves.</remarks>
 /// <param name="steps">The steps that requests belong to; none for a load of one request.</param>
 /// <param name="watch">Null if nobody looks at single requests.</param>
-internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? watch = null)
+internal sealed class LoadMeter(ILoadHost host, IReadOnlyList<StepMeter> steps, RequestWatch? watch = null)
 {
     // Finer than this, nobody asks how late the generator was: it keeps results small.
     private const int LagBits = 3;
@@ -48,7 +47,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
     public RequestWatch? Watch => watch;
 
     /// <summary>The load begins now.</summary>
-    /// <param name="now">By <see cref="MonotonicClock"/>.</param>
+    /// <param name="now">By the monotonic clock.</param>
     public void Begin(WallTime wall, long now)
     {
         lock (_lock) (_timeline, _users, _began) = (new TimelineRecorder(wall), new(new Instant(now)), now);
@@ -104,7 +103,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
             StepOf(step)?.Unanswered(bytes);
             if (IsApart(step)) return;
             (_requests, _bytes) = (_requests + 1, _bytes + bytes);
-            _timeline?.Request(MonotonicClock.Nanoseconds - _began, isError: false, latency: null);
+            _timeline?.Request(host.Nanoseconds - _began, isError: false, latency: null);
         }
     }
 
@@ -121,7 +120,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
         lock (_lock)
         {
             _dropped += arrivals;
-            _timeline?.Drop(MonotonicClock.Nanoseconds - _began, arrivals);
+            _timeline?.Drop(host.Nanoseconds - _began, arrivals);
         }
     }
 
@@ -211,7 +210,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
     public void Lag(long nanoseconds)
     {
         // Timers are this late on an idle machine too, and more CPU would not help.
-        nanoseconds = Math.Max(0, nanoseconds - Os.Sockets.TimerSlack);
+        nanoseconds = Math.Max(0, nanoseconds - host.Sockets.TimerSlack);
         var dropped = Math.Max(0, long.Log2(Math.Max(1, nanoseconds)) - LagBits);
         lock (_lock) _lag.Record(nanoseconds >> (int)dropped << (int)dropped);
     }
@@ -236,8 +235,8 @@ internal sealed class LoadMeter(IReadOnlyList<StepMeter> steps, RequestWatch? wa
             var kinds = Listed(_errorKinds);
             counts = new RunStats(_requests, _errors, _dropped, _bytes, LatencyHistogram.Empty, kinds)
             {
-                Timeline = _timeline?.ToTimeline(MonotonicClock.Nanoseconds - _began) ?? Timeline.Empty,
-                Unsent = _users.At(new Instant(MonotonicClock.Nanoseconds)) with { Runs = _runsLeft },
+                Timeline = _timeline?.ToTimeline(host.Nanoseconds - _began) ?? Timeline.Empty,
+                Unsent = _users.At(new Instant(host.Nanoseconds)) with { Runs = _runsLeft },
                 Notes = [.. _notes.Select(note => new NoteCount(note.Key, note.Value))],
             };
         }

@@ -3,7 +3,7 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Shell.Generator.Meters;
 
-/// <summary>When a new connection passed each stage, by <see cref="MonotonicClock"/>; 0 for a stage that it
+/// <summary>When a new connection passed each stage, by the monotonic clock; 0 for a stage that it
 /// has not passed.</summary>
 /// <param name="Delay">How long it has waited for the loop. The stages before a wait are moved by it.</param>
 internal readonly record struct LinkTimes(

@@ -77,7 +77,7 @@ internal sealed class RatePlan(
             if (!_free.IsNextOpen && isNew) break;
             isNew |= !_free.IsNextOpen;
             if (!TryBegin(due, now)) _next = due;
-            now = MonotonicClock.Nanoseconds;
+            now = loop.Now;
         }
 
         if (_next >= _total) return end;
@@ -97,7 +97,7 @@ internal sealed class RatePlan(
         if (user.IsTroubled()) _troubled.Add(user);
         else _troubled.Remove(user);
         // The clock is read only for users with a setup.
-        var now = user.SetupBegan() > 0 ? MonotonicClock.Nanoseconds : 0;
+        var now = user.SetupBegan() > 0 ? loop.Now : 0;
         if (user.NotBefore() > now) _held.Enqueue(user, user.NotBefore());
         else _free.Add(user, now);
     }
@@ -121,7 +121,7 @@ internal sealed class RatePlan(
 
     public void Refuse(LoadUser user, string limit)
     {
-        var (now, isOwing) = (MonotonicClock.Nanoseconds, _owing.Remove(user));
+        var (now, isOwing) = (loop.Now, _owing.Remove(user));
         // A user that only logs in has no run to drop.
         if (isOwing || !user.IsInSetup) loop.MeterAt(now).Refuse(limit, 1);
         if (isOwing) budget?.GiveBack();
@@ -143,7 +143,7 @@ internal sealed class RatePlan(
     public void Stop()
     {
         if (IsOver) return;
-        var due = share.Of(times.CountAt(Math.Min(MonotonicClock.Nanoseconds, end - 1)));
+        var due = share.Of(times.CountAt(Math.Min(loop.Now, end - 1)));
         if (budget?.IsUsedUp != true) loop.Meter.Drop(Math.Max(0, due - _next));
         Close();
     }
@@ -197,7 +197,7 @@ internal sealed class RatePlan(
     {
         if (!_owing.Remove(user)) return;
         budget?.GiveBack();
-        loop.MeterAt(MonotonicClock.Nanoseconds).Refuse(NoSession, 1);
+        loop.MeterAt(loop.Now).Refuse(NoSession, 1);
     }
 
     // A user for each run that began, until all accounts have a session. No run waits for these setups.

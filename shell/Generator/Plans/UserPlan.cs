@@ -2,7 +2,6 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Loop;
-using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Generator.Plans;
@@ -60,7 +59,7 @@ internal sealed class UserPlan(
             var user = _ready.Dequeue();
             if (BeganOf(user) is > 0 and var began) _pace.Succeeded(new Duration(now - began));
             Begin(user, now);
-            now = MonotonicClock.Nanoseconds;
+            now = loop.Now;
         }
 
         if (_ready.Count > 0 || IsDone(now)) return now;
@@ -89,7 +88,7 @@ internal sealed class UserPlan(
     {
         NoteTrouble(user);
         var least = _pace.LeastOfFailed(hasMissedSteps);
-        var until = Math.Max(MonotonicClock.Nanoseconds + pause, BeganOf(user) + least.Nanoseconds);
+        var until = Math.Max(loop.Now + pause, BeganOf(user) + least.Nanoseconds);
         _began[user.Number] = 0;
         _delayed.Enqueue(user, until);
     }
@@ -98,7 +97,7 @@ internal sealed class UserPlan(
     {
         if (_everRefused.Add(user)) loop.Meter.Refuse(limit, 1);
         Delay(user, RefusedPauseNanoseconds);
-        Idle(user, IdleCause.NoConnection, MonotonicClock.Nanoseconds);
+        Idle(user, IdleCause.NoConnection, loop.Now);
     }
 
     public void Dismiss(LoadUser user, string reason)
@@ -107,12 +106,12 @@ internal sealed class UserPlan(
         loop.Meter.Note(reason);
         // With iterations, the runs that are left say what is missing.
         if (budget is not null) budget.GiveBack();
-        else Idle(user, IdleCause.NoRow, MonotonicClock.Nanoseconds);
+        else Idle(user, IdleCause.NoRow, loop.Now);
     }
 
     public void Stop()
     {
-        if (!IsOver) Close(MonotonicClock.Nanoseconds, isCutOff: true);
+        if (!IsOver) Close(loop.Now, isCutOff: true);
     }
 
     // An empty run says nothing about how long the target takes.

@@ -1,12 +1,11 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Generator.Meters;
 
 namespace Hyperscale.Det.Shell.Generator.Plans;
 
 /// <summary>How many virtual users of a closed model there are to be: they start evenly over the ramp, user i
 /// at i / users of it, or follow a curve; later by as long as the ramp was held meanwhile.</summary>
-/// <remarks>Times are of <see cref="MonotonicClock"/>. It can be held before it begins, and from any
+/// <remarks>Times are of the monotonic clock. It can be held before it begins, and from any
 /// thread.</remarks>
 /// <param name="nanoseconds">0 starts all users at once.</param>
 internal sealed class VuRamp(long nanoseconds, int users, LoadCurve? curve = null)

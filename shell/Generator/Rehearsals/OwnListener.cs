@@ -39,10 +39,13 @@ internal sealed class OwnListener : IDisposable
         _accepting.Start();
     }
 
+    /// <summary>Finds this listener under its <see cref="Name"/>.</summary>
+    public ILoadHost Host { get; } = new SystemHost(LookUpAsync);
+
     /// <summary>The address of this listener, whatever the origin says.</summary>
     public TargetAddresses LookUp(Origin origin) => IPAddress.TryParse(origin.Host, out _)
         ? new TargetAddresses(Address, _port, allowed: _allowed)
-        : new TargetAddresses(Name, _port, LookUpAsync, allowed: _allowed);
+        : new TargetAddresses(Name, _port, allowed: _allowed);
 
     public void Dispose()
     {

@@ -11,6 +11,7 @@ namespace Hyperscale.Det.Shell.Generator.Sockets;
 /// <param name="proxy">All connections go to it; null for none.</param>
 /// <param name="firstTurn">Says which address of a name gets the first connection.</param>
 internal sealed class Origins(
+    ILoadHost host,
     TlsSettings tls,
     Action onChange,
     Func<Origin, TargetAddresses>? lookUp = null,
@@ -23,6 +24,8 @@ internal sealed class Origins(
 
     private readonly ConcurrentDictionary<(string Host, int Port), TargetAddresses> _addresses = new();
     private int _version;
+
+    public ILoadHost Host => host;
 
     public TlsSettings Tls => tls;
 
@@ -58,7 +61,7 @@ internal sealed class Origins(
         var added = lookUp?.Invoke(origin)
             ?? new TargetAddresses(origin.Host, origin.Port, allowed: allowed) { Shares = new(firstTurn) };
         if (!_addresses.TryAdd(key, added)) return _addresses[key];
-        added.Start(() =>
+        added.Start(host, () =>
         {
             Interlocked.Increment(ref _version);
             onChange();

@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Sockets;
@@ -53,10 +52,10 @@ internal static class RequestErrors
 
     /// <summary>The limit of this process or machine that an error tells of; null for errors of the target
     /// and the network.</summary>
-    public static string? OwnLimit(int error) => error switch
+    public static string? OwnLimit(int error, long? openFilesMax = null) => error switch
     {
         SocketResults.TooManyFiles => $"{NotSent}too many open files"
-            + (Os.Process.OpenFilesMax is { } limit ? $" (limit {limit})" : ""),
+            + (openFilesMax is { } limit ? $" (limit {limit})" : ""),
         SocketResults.TooManyFilesInSystem => $"{NotSent}too many open files on this machine",
         SocketResults.NoPortFree => $"{NotSent}no local port free",
         _ => null,

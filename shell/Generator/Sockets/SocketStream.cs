@@ -1,5 +1,4 @@
 using System.Buffers;
-using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Generator.Sockets;
@@ -7,7 +6,7 @@ namespace Hyperscale.Det.Shell.Generator.Sockets;
 /// <summary>A socket of an event loop as a stream. It is its owner's to close.</summary>
 /// <remarks>The loop's thread does everything: a read that has to wait goes on within <see cref="Continue"/>.
 /// What the socket does not take at once is kept and sent later.</remarks>
-internal sealed class SocketStream(int socket) : LoopStream
+internal sealed class SocketStream(ISockets sockets, int socket) : LoopStream
 {
     // The bytes from _start to _end wait for the socket.
     private byte[] _unsent = [];
@@ -64,7 +63,7 @@ internal sealed class SocketStream(int socket) : LoopStream
     /// </summary>
     public int Receive(Span<byte> buffer)
     {
-        var received = Os.Sockets.Receive(socket, buffer);
+        var received = sockets.Receive(socket, buffer);
         _isDrained = received > 0 && received < buffer.Length;
         if (received > 0) FirstByte ??= buffer[0];
         if (received is > 0 or SocketResults.WouldWait) return received;
@@ -87,7 +86,7 @@ internal sealed class SocketStream(int socket) : LoopStream
     /// <summary>Sends what the socket takes; returns how many bytes need not be offered again.</summary>
     public int SendSome(ReadOnlySpan<byte> bytes)
     {
-        var sent = Os.Sockets.Send(socket, bytes);
+        var sent = sockets.Send(socket, bytes);
         if (sent == SocketResults.WouldWait) return 0;
         if (sent >= 0) Written += sent;
         else if (_sendError == 0) _sendError = sent;
@@ -101,7 +100,7 @@ internal sealed class SocketStream(int socket) : LoopStream
     /// come from a server that has read everything.</remarks>
     public bool HadNothingFrom(long position) =>
         Written == position
-        || (Error == 0 && Os.Sockets.UnacknowledgedOf(socket) >= Written - position);
+        || (Error == 0 && sockets.UnacknowledgedOf(socket) >= Written - position);
 
     protected override void Dispose(bool disposing)
     {

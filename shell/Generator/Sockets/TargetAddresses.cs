@@ -1,5 +1,5 @@
 using System.Net;
-using System.Net.Sockets;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Targets;
 
 namespace Hyperscale.Det.Shell.Generator.Sockets;
@@ -13,32 +13,22 @@ internal sealed class TargetAddresses : IDisposable
 {
     private const int MissesMax = 5;
 
-    private static readonly TimeSpan IntervalAfterFailure = TimeSpan.FromMilliseconds(200);
+    private static readonly Duration Interval = Duration.FromSeconds(1);
+    private static readonly Duration IntervalAfterFailure = Duration.FromMilliseconds(200);
 
-    private readonly TimeSpan _interval;
-    private readonly Func<string, CancellationToken, Task<IPAddress[]>> _lookUp;
     private readonly string _host;
     private readonly int _port;
     private readonly AllowedTargets? _allowed;
-    private readonly CancellationTokenSource _end = new();
 
     // How many look-ups in a row did not have an address.
     private readonly Dictionary<IPAddress, int> _misses = [];
     private volatile AddressList? _current;
+    private IDisposable? _following;
 
-    /// <param name="lookUp">Null asks the system.</param>
-    /// <param name="interval">Between two look-ups; null is a second.</param>
     /// <param name="allowed">Where load may go; null for everywhere.</param>
-    public TargetAddresses(
-        string host,
-        int port,
-        Func<string, CancellationToken, Task<IPAddress[]>>? lookUp = null,
-        TimeSpan? interval = null,
-        AllowedTargets? allowed = null)
+    public TargetAddresses(string host, int port, AllowedTargets? allowed = null)
     {
-        _allowed = allowed;
-        _interval = interval ?? TimeSpan.FromSeconds(1);
-        (_host, _port, _lookUp) = (host, port, lookUp ?? Dns.GetHostAddressesAsync);
+        (_host, _port, _allowed) = (host, port, allowed);
         if (IPAddress.TryParse(host, out var address)) _current = ListOf([address]);
         else if (allowed?.HasHost(host, port) == false) _current = Forbidden();
     }
@@ -55,50 +45,23 @@ internal sealed class TargetAddresses : IDisposable
 
     /// <summary>Begins to look up, unless the host is an address.</summary>
     /// <param name="onChange">Is called after each look-up that found something else, or failed.</param>
-    public void Start(Action onChange)
+    public void Start(ILoadHost host, Action onChange)
     {
-        if (_current is null) _ = Task.Run(() => FollowAsync(onChange, _end.Token));
+        if (_current is null) _following = host.Follow(_host, found => Take(found, onChange));
     }
 
-    public void Dispose()
-    {
-        _end.Cancel();
-        _end.Dispose();
-    }
+    public void Dispose() => _following?.Dispose();
 
-    private async Task FollowAsync(Action onChange, CancellationToken end)
+    private Duration Take(IPAddress[] addresses, Action onChange)
     {
-        while (!end.IsCancellationRequested)
+        var found = addresses.Length == 0 ? new AddressList([], [], _port) : ListOf(addresses);
+        if (found.IsEmpty || !found.IsSameAs(_current))
         {
-            var found = await LookUpAsync(end);
-            if (end.IsCancellationRequested) return;
-            if (found.IsEmpty || !found.IsSameAs(_current))
-            {
-                _current = found;
-                onChange();
-            }
+            _current = found;
+            onChange();
+        }
 
-            await Task.Delay(found.IsEmpty ? IntervalAfterFailure : _interval, end)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
-
-    private async Task<AddressList> LookUpAsync(CancellationToken end)
-    {
-        try
-        {
-            var found = await _lookUp(_host, end);
-            // Both loopback addresses are called so, whatever the hosts file says (RFC 6761, 6.3).
-            if (_host == "localhost") found = [.. found.Union([IPAddress.IPv6Loopback, IPAddress.Loopback])];
-            return ListOf(found);
-        }
-        catch (Exception e) when (e is SocketException or OperationCanceledException or ArgumentException)
-        {
-            // Not every system knows that these names are loopback too.
-            return $".{_host.TrimEnd('.')}".EndsWith(".localhost", StringComparison.Ordinal)
-                ? ListOf([IPAddress.Loopback, IPAddress.IPv6Loopback])
-                : new AddressList([], [], _port);
-        }
+        return found.IsEmpty ? IntervalAfterFailure : Interval;
     }
 
     private AddressList ListOf(IPAddress[] found)

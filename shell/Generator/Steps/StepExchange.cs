@@ -16,6 +16,7 @@ internal sealed class StepExchange
     // A sample of a failure looks at no more of a body.
     private const int SampledBytesMax = 16 * 1024;
 
+    private readonly ILoadHost _host;
     private readonly RequestBuffer _buffer = new();
     private readonly CookieJar _cookies = new();
     private readonly ByteBuffer _target = new();
@@ -35,7 +36,8 @@ internal sealed class StepExchange
     private string? _bodyFault;
     private string? _hint;
 
-    public StepExchange() => Request = new OutgoingRequest { Capture = Capture };
+    public StepExchange(ILoadHost host) =>
+        (_host, Request) = (host, new OutgoingRequest { Capture = Capture });
 
     /// <summary>The bytes of the request under way, without the parts that all users share.</summary>
     public ByteBuffer Bytes => _buffer.Own;
@@ -47,7 +49,7 @@ internal sealed class StepExchange
     /// <summary>Where the request under way goes.</summary>
     public Destination To => _hop.To;
 
-    private static WallTime Now => new(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+    private WallTime Now => _host.Wall;
 
     private string Target => Encoding.ASCII.GetString(_target.Written.Span);
 

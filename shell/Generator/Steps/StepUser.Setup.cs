@@ -44,7 +44,7 @@ internal sealed partial class StepUser : ISessionUser
 
     private void EndSetup()
     {
-        var now = MonotonicClock.Nanoseconds;
+        var now = Loop.Now;
         if (_run.MissedThinking is not null)
         {
             Session!.OnSetupFailed(new Instant(now));

@@ -2,7 +2,6 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Http;
 using Hyperscale.Det.Shell.Generator.Loop;
-using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Generator.WebSockets;
 
@@ -93,7 +92,7 @@ internal sealed partial class StepUser : IMessageUser
         (_handshake, _hasExchanged) = (handshake, true);
         var step = _share.Requests[_run.Index];
         var isSending = step.Messages.Length > 0;
-        _listensFrom = isSending || handshake is null ? MonotonicClock.Nanoseconds : now - handshake.Value;
+        _listensFrom = isSending || handshake is null ? Loop.Now : now - handshake.Value;
         // What came before is no answer to what is sent now.
         if (isSending) _earlier.Clear();
         foreach (var message in step.Messages) _webSocket!.SendText(BytesOf(message));
@@ -108,7 +107,7 @@ internal sealed partial class StepUser : IMessageUser
         while (_earlier.TryTake(out var message))
         {
             if (!_run.IsAwaited(AnswerView.OfMessage(message, default))) continue;
-            Take(message, MonotonicClock.Nanoseconds);
+            Take(message, Loop.Now);
             return;
         }
 

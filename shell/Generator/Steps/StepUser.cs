@@ -19,7 +19,7 @@ internal sealed partial class StepUser : LoadUser
 
     private readonly StepShare _share;
     private readonly ScenarioRun _run;
-    private readonly StepExchange _exchange = new();
+    private readonly StepExchange _exchange;
     private readonly List<LoadConnection> _connections = [];
     private LoadMeter _meter;
     private long _runs;
@@ -30,7 +30,7 @@ internal sealed partial class StepUser : LoadUser
     public StepUser(LoadLoop loop, int number, StepShare share)
         : base(loop, number)
     {
-        (_share, _meter) = (share, loop.Meter);
+        (_share, _meter, _exchange) = (share, loop.Meter, new StepExchange(loop.Host));
         _run = new ScenarioRun(share.Load.Program, share.Parts, note => _meter.Tell(note));
         if (share.Load.Program is { SetupCount: > 0, Scenario: var scenario })
             Session = new UserSession(scenario.SetupAgain, share.UserOf(number));
@@ -133,7 +133,7 @@ internal sealed partial class StepUser : LoadUser
 
     private void TellTime()
     {
-        if (_share.Load.Program.NeedsTime) _run.Now = new(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        if (_share.Load.Program.NeedsTime) _run.Now = Loop.Host.Wall;
     }
 
     private void GoOn(long now)
@@ -158,7 +158,7 @@ internal sealed partial class StepUser : LoadUser
             return;
         }
 
-        if (step.WebSocket is not null) _key.AddTo(_exchange.Bytes);
+        if (step.WebSocket is not null) _key.AddTo(_exchange.Bytes, Loop.Host);
         Send(step, now);
     }
 
@@ -195,7 +195,7 @@ internal sealed partial class StepUser : LoadUser
         }
 
         // To write the request took time, which is no latency.
-        now = MonotonicClock.Nanoseconds;
+        now = Loop.Now;
         connection.Send(request, now, now);
     }
 

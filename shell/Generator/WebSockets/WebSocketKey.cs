@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Http;
+using Hyperscale.Det.Shell.Generator.Sockets;
 
 namespace Hyperscale.Det.Shell.Generator.WebSockets;
 
@@ -13,9 +14,11 @@ internal sealed class WebSocketKey
     private string _key = "";
 
     /// <summary>Makes a handshake of a request without a body.</summary>
-    public void AddTo(ByteBuffer request)
+    public void AddTo(ByteBuffer request, ILoadHost host)
     {
-        _key = Convert.ToBase64String(RandomNumberGenerator.GetBytes(16));
+        Span<byte> random = stackalloc byte[16];
+        host.FillRandom(random);
+        _key = Convert.ToBase64String(random);
         // Its head ends with an empty line.
         request.CutTo(request.Length - 2);
         request.Add("Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"u8);

@@ -5,7 +5,7 @@ internal interface IEventTimer : IDisposable
 {
     int Descriptor { get; }
 
-    /// <summary>Rings at an instant of the <c>MonotonicClock</c>, then at every interval.</summary>
+    /// <summary>Rings at an instant of the monotonic clock, then at every interval.</summary>
     /// <param name="interval">Less than a second; 0 rings once.</param>
     void Set(long at, long interval = 0);
 

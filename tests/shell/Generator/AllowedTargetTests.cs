@@ -98,11 +98,10 @@ public sealed class AllowedTargetTests
     {
         var found = new TaskCompletionSource();
         var allowed = AllowedTargets.TryParse(["shop.example", "10.0.0.0/8"], out _);
-        using var addresses = new TargetAddresses(
-            "shop.example", 80,
-            (_, _) => Task.FromResult<IPAddress[]>([IPAddress.Loopback, IPAddress.Parse("10.0.0.1")]),
-            allowed: allowed);
-        addresses.Start(() => found.TrySetResult());
+        using var addresses = new TargetAddresses("shop.example", 80, allowed);
+        var host = new SystemHost(
+            (_, _) => Task.FromResult<IPAddress[]>([IPAddress.Loopback, IPAddress.Parse("10.0.0.1")]));
+        addresses.Start(host, () => found.TrySetResult());
         await found.Task.WaitAsync(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken);
 
         Assert.Equal(

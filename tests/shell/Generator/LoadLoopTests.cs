@@ -9,8 +9,8 @@ public sealed class LoadLoopTests
     [Fact]
     public void A_connection_that_replaces_another_one_takes_its_place()
     {
-        using var origins = new Origins(TlsSettings.Default, () => { });
-        var recorder = new LoadRecorder(1, []);
+        using var origins = new Origins(new SystemHost(), TlsSettings.Default, () => { });
+        var recorder = new LoadRecorder(origins.Host, 1, []);
         using var loop = new LoadLoop(origins, recorder[0], recorder.Ignored, (_, _) => null!);
         var origin = Origin.Of(new Uri("http://127.0.0.1/"));
 

@@ -1,9 +1,5 @@
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Generator;
-using Hyperscale.Det.Shell.Generator.Http;
-using Hyperscale.Det.Shell.Generator.Loop;
-using Hyperscale.Det.Shell.Generator.Meters;
-using Hyperscale.Det.Shell.Generator.Plans;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
@@ -38,8 +34,7 @@ internal static class Loads
     public static async Task<RunStats> RunAsync(HttpOrder order, CancellationToken stopping = default)
     {
         await WarmUpAsync();
-        var ramp = new VuRamp(order.RampNanoseconds ?? 0, order.Vus ?? 0);
-        Assert.True(HttpLoad.TryCreate(order, ramp, out var load, out var fault), fault);
+        Assert.True(HttpLoad.TryCreate(order, new SystemHost(), out var load, out var fault), fault);
         using (load)
         {
             await load.RunAsync(stopping).WaitAsync(TimeSpan.FromSeconds(30), CancellationToken.None);
@@ -47,26 +42,35 @@ internal static class Loads
         }
     }
 
-    /// <summary>Runs a plan on a single loop of fixed requests.</summary>
+    /// <summary>Runs a load of one loop turn by turn.</summary>
+    /// <param name="onTurn">Is called on the loop's thread before each wait.</param>
     public static async Task<RunStats> RunAsync(
-        HttpOrder order, Func<LoadLoop, ILoadPlan> planOf, Func<Origin, TargetAddresses>? lookUp = null,
-        TlsSettings? tls = null)
+        HttpOrder order, Action<HttpLoad> onTurn, ILoadHost? host = null, TlsSettings? tls = null)
     {
         await WarmUpAsync();
-        Assert.True(HttpTarget.TryCreate(order, out var target, out var fault), fault);
-        LoadLoop? loop = null;
-        using var origins = new Origins(tls ?? TlsSettings.Default, () => loop?.Queue.Wake(), lookUp);
-        var recorder = new LoadRecorder(1, []);
-        recorder.Begin(MonotonicClock.Nanoseconds);
-        using (loop = new LoadLoop(
-            origins, recorder[0], recorder.Ignored, (l, number) => new FixedUser(l, number, target)))
+        var standIn = tls is null ? null : new StandIn(null, tls, at => new(at.Host, at.Port));
+        Assert.True(
+            HttpLoad.TryCreate(order, host ?? new SystemHost(), out var load, out var fault, null, standIn),
+            fault);
+        using (load)
         {
-            var plan = planOf(loop);
-            await Task.Run(() => loop.Run(plan));
+            var loop = Assert.Single(load.Loops);
+            await Task.Run(() =>
+            {
+                load.Begin();
+                while (loop.Prepare() is { } until)
+                {
+                    onTurn(load);
+                    loop.Wait(until);
+                }
+            });
+            return load.Snapshot().Stats;
         }
-
-        return recorder.Snapshot().Stats;
     }
+
+    /// <summary>Keeps a loop from going on until something has happened.</summary>
+    public static void HoldUntil(Func<bool> condition) =>
+        Assert.True(SpinWait.SpinUntil(condition, TimeSpan.FromSeconds(20)));
 
     /// <summary>Each kind of error with its count.</summary>
     public static string Errors(RunStats stats) =>

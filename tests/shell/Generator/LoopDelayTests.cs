@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Hyperscale.Det.Shell.Generator.Plans;
 using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Generator;
@@ -14,10 +13,10 @@ public sealed class LoopDelayTests
         using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
         var (all, turns) = (new Stopwatch(), 0);
 
-        var stats = await Loads.RunAsync(Loads.Order(target.Url, 1, vus: 1), loop =>
+        var stats = await Loads.RunAsync(Loads.Counted(target.Url, 1, vus: 1), _ =>
         {
             all.Start();
-            return new WatchedPlan(new OncePlan(loop)) { OnTurn = _ => StandStill(turns++, target) };
+            StandStill(turns++, target);
         });
 
         Assert.Equal((1, 0), (stats.Requests, stats.Errors));
@@ -31,7 +30,7 @@ public sealed class LoopDelayTests
     private static void StandStill(int turn, ScriptedTarget target)
     {
         if (turn > 1) return;
-        WatchedPlan.HoldUntil(() => (turn == 0 ? target.Connections : target.Answers) > 0);
+        Loads.HoldUntil(() => (turn == 0 ? target.Connections : target.Answers) > 0);
         Thread.Sleep(Stall);
     }
 }

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Generator;
-using Hyperscale.Det.Shell.Generator.Plans;
+using Hyperscale.Det.Shell.Generator.Sockets;
 
 namespace Hyperscale.Det.Tests.Shell.Generator;
 
@@ -14,7 +14,7 @@ internal static class OneRun
             Scenario = scenario,
             AllowedTargets = allowed,
         };
-        Assert.True(HttpLoad.TryCreate(order, new VuRamp(0, 1), out var load, out var why, _ => { }), why);
+        Assert.True(HttpLoad.TryCreate(order, new SystemHost(), out var load, out var why, _ => { }), why);
         using (load)
         {
             await load.RunAsync(CancellationToken.None).WaitAsync(TimeSpan.FromSeconds(30));

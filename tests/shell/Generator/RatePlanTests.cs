@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Plans;
-using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Tests.Shell.Targets;
 
@@ -83,12 +81,11 @@ public sealed class RatePlanTests
 
     private static Task<RunStats> RunAsync(
         string url, int rate, int connections, int lateMilliseconds, int length, int? runs = null) =>
-        Loads.RunAsync(Loads.Order(url, length, rate: rate), loop =>
-        {
-            var start = MonotonicClock.Nanoseconds - (lateMilliseconds * Millisecond);
-            return new RatePlan(
-                loop, new ArrivalTimes(rate * 1000, start), new LoopShare(0, 1), connections,
-                RequestErrors.AllBusy(connections), start + (length * Millisecond),
-                runs is { } count ? new RunBudget(count) : null);
-        });
+        Loads.RunAsync(
+            Loads.Order(url, length, rate: rate) with { MaxVus = connections, Iterations = runs },
+            _ =>
+            {
+                Thread.Sleep(lateMilliseconds);
+                lateMilliseconds = 0;
+            });
 }

@@ -1,10 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Shell.Generator.Meters;
-using Hyperscale.Det.Shell.Generator.Plans;
 using Hyperscale.Det.Shell.Generator.Sockets;
-using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Tests.Shell.Targets;
 using Hyperscale.Det.Tests.Shell.Workloads;
 
@@ -36,17 +33,15 @@ public sealed class SentOnceTests
         using var target = new ScriptedTarget(
             _ => ScriptedAnswer.Ok with { ClosesAfter = TimeSpan.FromMilliseconds(20) },
             certificate: certificate);
-        var stats = await Loads.RunAsync(Loads.Order(target.Url, 1, vus: 1), loop =>
+        var order = Loads.Counted(target.Url, 5, vus: 1) with
         {
-            var plan = new UserPlan(
-                loop, new VuRamp(0, 1), new LoopShare(0, 1), MonotonicClock.Nanoseconds + 20_000_000_000,
-                new RunBudget(5));
-            // A request that meets the close on its way would be an error.
-            return new WatchedPlan(plan)
-            {
-                OnFree = () => WatchedPlan.HoldUntil(() => target.Closed == target.Connections),
-            };
-        }, tls: new TlsSettings(new TlsSpec(null, null, null, IsUnchecked: true), name => name));
+            Scenario = $$"""{ "steps": [{ "url": "{{target.Url}}", "think": "100ms" }] }""",
+        };
+        // A request that meets the close on its way would be an error.
+        var stats = await Loads.RunAsync(
+            order, _ => Loads.HoldUntil(() => target.Closed >= target.Answers),
+            tls: new TlsSettings(new TlsSpec(null, null, null, IsUnchecked: true), name => name));
+
         Assert.Equal("", Loads.Errors(stats));
         Assert.Equal(5, stats.Requests);
         Assert.Equal(stats.Requests, target.Requests.Count);

@@ -2,11 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Generator.Meters;
-using Hyperscale.Det.Shell.Generator.Plans;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform.Ports;
-using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Generator;
@@ -38,7 +35,8 @@ public sealed class TargetAddressTests
         Assert.Equal("", Loads.Errors(stats));
         Assert.Equal(1, old.Connections);
         Assert.Equal(1, next.Connections);
-        Assert.Equal(stats.Requests, old.Requests.Count + next.Requests.Count);
+        // The stop has cut off a request, which the target may still be reading.
+        Loads.HoldUntil(() => stats.Requests == old.Requests.Count + next.Requests.Count);
     }
 
     [Fact]
@@ -119,17 +117,19 @@ public sealed class TargetAddressTests
         };
         return Loads.RunAsync(
             order,
-            loop => new WatchedPlan(new UserPlan(
-                loop, new VuRamp(0, users), new LoopShare(0, 1),
-                MonotonicClock.Nanoseconds + order.DurationNanoseconds))
+            load =>
             {
-                OnTurn = plan =>
-                {
-                    if (isEnough()) plan.Stop();
-                },
+                if (isEnough()) load.Stop();
             },
-            origin => new TargetAddresses(
-                origin.Host, port, (_, _) => Task.FromResult(lookUp()), TimeSpan.FromMilliseconds(100)));
+            new HurriedHost(lookUp));
+    }
+
+    /// <summary>Looks names up every 100 ms.</summary>
+    private sealed class HurriedHost(Func<IPAddress[]> lookUp)
+        : SystemHost((_, _) => Task.FromResult(lookUp()))
+    {
+        public override IDisposable Follow(string name, Func<IPAddress[], Duration> take) =>
+            base.Follow(name, found => Duration.Shorter(take(found), Duration.FromMilliseconds(100)));
     }
 
     /// <summary>Takes no further connection and does not refuse one either, as a network that drops packets.

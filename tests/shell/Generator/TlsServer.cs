@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Hyperscale.Det.Shell.Generator.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
@@ -78,7 +77,7 @@ internal sealed class TlsServer : IDisposable
         // The test's synchronization context would take SslStream's work away from this thread.
         var context = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
-        using var wire = new SocketStream(socket);
+        using var wire = new SocketStream(Os.Sockets, socket);
         using (var session = settings.Begin(wire, ServerNames.Of(name, name), offer, ticket ?? own))
         {
             while (session.IsSecured is null) Await(session);
@@ -119,9 +118,9 @@ internal sealed class TlsServer : IDisposable
 
     private static void Wait(IEventQueue queue)
     {
-        var until = MonotonicClock.Nanoseconds + 30_000_000_000;
-        while (queue.Wait(until, MonotonicClock.Nanoseconds) == 0)
-            Assert.True(MonotonicClock.Nanoseconds < until);
+        var until = new SystemHost().Nanoseconds + 30_000_000_000;
+        while (queue.Wait(until, new SystemHost().Nanoseconds) == 0)
+            Assert.True(new SystemHost().Nanoseconds < until);
     }
 
     private async Task ServeAsync(Socket socket)

@@ -2,6 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Generator.Meters;
+using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Generator;
@@ -67,7 +68,7 @@ public sealed class TrafficTests
     [Fact]
     public void Timing_a_request_allocates_nothing()
     {
-        var (meter, timing) = (new LoadMeter([]), new RequestTiming());
+        var (meter, timing) = (new LoadMeter(new SystemHost(), []), new RequestTiming());
         var before = 0L;
         for (var i = 1; i <= 100; i++)
         {

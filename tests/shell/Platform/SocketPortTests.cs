@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
-using Hyperscale.Det.Shell.Generator.Meters;
+using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform.Portable;
 using Hyperscale.Det.Shell.Platform.Ports;
 
@@ -16,7 +16,7 @@ public sealed class SocketPortTests
 
     public static TheoryData<string> Names => Platforms.Names;
 
-    private static long Now => MonotonicClock.Nanoseconds;
+    private static long Now => new SystemHost().Nanoseconds;
 
     [Theory]
     [MemberData(nameof(Names))]

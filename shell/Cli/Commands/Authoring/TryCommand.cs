@@ -6,7 +6,7 @@ using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Generator;
-using Hyperscale.Det.Shell.Generator.Plans;
+using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.JobFiles;
 using Hyperscale.Det.Shell.Target;
 using Hyperscale.Det.Shell.Terminal;
@@ -135,7 +135,7 @@ internal static class TryCommand
         };
         var view = new TryView(workflow, folder, order.IsVerbose, context);
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
-        if (!HttpLoad.TryCreate(once, new VuRamp(0, 1), out var load, out var fault, Show))
+        if (!HttpLoad.TryCreate(once, new SystemHost(), out var load, out var fault, Show))
             throw new CliException(ExitCode.Usage, $"workflow '{workflow.Name}': {fault}");
         using (load)
         {

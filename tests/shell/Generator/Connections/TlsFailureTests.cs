@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator;
-using Hyperscale.Det.Shell.Generator.Plans;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Generator.WebSockets;
 using Hyperscale.Det.Tests.Shell.Targets;
@@ -24,8 +23,8 @@ public sealed class TlsFailureTests
         var end = TestContext.Current.CancellationToken;
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        var order = Loads.Order($"https://{listener.LocalEndpoint}/", 1, vus: 1);
-        var run = Loads.RunAsync(order, loop => new OncePlan(loop), tls: Unchecked(isDirect));
+        var order = Loads.Counted($"https://{listener.LocalEndpoint}/", 1, vus: 1);
+        var run = Loads.RunAsync(order, _ => { }, tls: Unchecked(isDirect));
         using var socket = await listener.AcceptSocketAsync(end);
         await socket.ReceiveAsync(new byte[16 * 1024], end);
         await socket.SendAsync(Convert.FromHexString(hex), end);
@@ -51,7 +50,7 @@ public sealed class TlsFailureTests
                 """,
         };
         var standIn = new StandIn(null, Unchecked(isDirect: false), at => new(at.Host, at.Port));
-        Assert.True(HttpLoad.TryCreate(order, new VuRamp(0, 1), out var load, out _, null, standIn));
+        Assert.True(HttpLoad.TryCreate(order, new SystemHost(), out var load, out _, null, standIn));
 
         using (load) await load.RunAsync(TestContext.Current.CancellationToken);
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Hyperscale.Det.Shell.Generator.Http;
+using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Generator.Steps;
 using Hyperscale.Det.Tests.Shell.Targets;
 
@@ -15,7 +16,8 @@ public sealed class UploadTests : IDisposable
     [Fact]
     public void A_request_refers_to_a_file_that_is_read_once()
     {
-        var (files, body, request) = (new WorkloadFiles(_files), new RequestBuffer(), new RequestBuffer());
+        var files = new WorkloadFiles(new SystemHost(), _files);
+        var (body, request) = (new RequestBuffer(), new RequestBuffer());
         body.Share(files.Read("a.bin"));
         body.Own.Add("|");
         body.Share(files.Read("a.bin"));

@@ -23,14 +23,18 @@ internal sealed class Repeater(LoadLoop loop, HttpTarget target, int streams, Li
         var order = Loads.Order(url, 1, vus: 1) with { TimeoutNanoseconds = 20_000_000_000 };
         Assert.True(HttpTarget.TryCreate(order, out var target, out _));
         var tls = new TlsSettings(new TlsSpec(null, null, null, IsUnchecked: true), name => name);
-        using var origins = new Origins(tls, () => { });
-        var recorder = new LoadRecorder(1, []);
-        recorder.Begin(MonotonicClock.Nanoseconds);
+        using var origins = new Origins(new SystemHost(), tls, () => { });
+        var recorder = new LoadRecorder(origins.Host, 1, []);
+        recorder.Begin(origins.Host.Nanoseconds);
         var allocated = new List<long>(Requests);
         using var loop = new LoadLoop(
             origins, recorder[0], recorder.Ignored,
             (own, _) => new Repeater(own, target, streams, allocated));
-        await Task.Run(() => loop.Run(new OncePlan(loop)));
+        await Task.Run(() =>
+        {
+            loop.Begin(new OncePlan(loop), null, _ => { });
+            while (loop.Prepare() is { } until) loop.Wait(until);
+        });
         Assert.Equal(Requests, allocated.Count);
         return allocated.Zip(allocated.Skip(1)).Count(pair => pair.First != pair.Second);
     }
