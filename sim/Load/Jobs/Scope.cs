@@ -1,0 +1,47 @@
+namespace Hyperscale.Det.Sim.Load.Jobs;
+
+/// <summary>The values that a step can name.</summary>
+internal sealed class Scope(Dice dice, IEnumerable<NamedValue> values)
+{
+    public List<NamedValue> Values { get; } = [.. values];
+
+    public Scope Copy() => new(dice, Values);
+
+    public string Any() => Pick(_ => true, "text");
+
+    /// <summary>A value that a header can carry.</summary>
+    public string OneLine() => Pick(value => value.Shape is not (ValueShape.Text or ValueShape.Json), "line");
+
+    public string Number() => Pick(value => value.Shape == ValueShape.Number, "2");
+
+    public string? Find(ValueShape shape) => Values.FindLast(value => value.Shape == shape)?.Placeholder;
+
+    // The newest value is preferred, so that most extracts are seen again in a request.
+    private string Pick(Predicate<NamedValue> fits, string otherwise) => Values.FindAll(fits) switch
+    {
+        [] => otherwise,
+        var found => (dice.OneIn(3) ? found[^1] : dice.Pick(found)).Placeholder,
+    };
+}
+
+/// <param name="Name">As it stands in a placeholder.</param>
+internal sealed record NamedValue(string Name, ValueShape Shape)
+{
+    public string Placeholder => $"${{{Name}}}";
+
+    /// <summary>Whether it is a counter or a unique row, which <c>before</c> and <c>after</c> cannot use.
+    /// </summary>
+    public bool IsUnique { get; init; }
+}
+
+internal enum ValueShape : byte
+{
+    Text,
+    OneLine,
+    Number,
+    Json,
+    Token,
+
+    /// <summary>A path with a query.</summary>
+    Link,
+}
