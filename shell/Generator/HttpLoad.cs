@@ -57,7 +57,7 @@ internal sealed class HttpLoad : IDisposable
         var wanted = (order.RateMillis is { } rate
             ? rate / RateMillisOfOneLoop
             : order.Vus!.Value / UsersOfOneLoop) / order.Place.Parts;
-        _loops = new LoadLoop[Math.Clamp(wanted, 1, host.Processors)];
+        _loops = new LoadLoop[host.LoopsFor(wanted)];
         var isWatched = order.KeepsFailures || _isOnce;
         _recorder = new LoadRecorder(
             host, _loops.Length, steps, isWatched ? () => new RequestWatch(steps, onEach, secrets) : null,

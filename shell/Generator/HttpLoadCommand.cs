@@ -1,5 +1,4 @@
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Loop;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform;
@@ -10,9 +9,6 @@ namespace Hyperscale.Det.Shell.Generator;
 /// <summary>The hidden command that is an http workload's process.</summary>
 internal static class HttpLoadCommand
 {
-    // What a shell reports of a process that SIGTERM ended.
-    private const int Terminated = 143;
-
     public static async Task<int> RunAsync()
     {
         Os.Process.DieWithParent();
@@ -34,16 +30,7 @@ internal static class HttpLoadCommand
         {
             var reports = new LoadReports(load, once, control.Report);
             await reports.RunAsync(control.Lease, hold, stopping.Token);
-            var isOutOfLease = control.Lease.WasOver;
-            var isCutOff = isOutOfLease || stopping.IsCancellationRequested;
-            fault = isCutOff ? null : load.Fault;
-            var exitCode = isCutOff ? Terminated : fault is null ? 0 : UserSession.NoSessionExitCode;
-            var last = load.Snapshot(isLast: true);
-            var report = new WorkloadReport(reports.NumbersOf(last), exitCode, fault)
-            {
-                IsOutOfLease = isOutOfLease,
-            };
-            control.Report(once?.Conclude(report, last.Stats) ?? report);
+            control.Report(reports.Last(stopping.IsCancellationRequested, control.Lease.WasOver));
         }
 
         return 0;

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Loop;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.WorkloadPipe;
@@ -7,6 +8,9 @@ namespace Hyperscale.Det.Shell.Generator;
 /// <summary>Runs a load, and reports its numbers while it runs.</summary>
 internal sealed class LoadReports(HttpLoad load, OnceRun? once, Action<WorkloadReport> report)
 {
+    // What a shell reports of a process that SIGTERM ended.
+    private const int Terminated = 143;
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>No report follows its end, so the caller can send the last one.</summary>
@@ -19,11 +23,22 @@ internal sealed class LoadReports(HttpLoad load, OnceRun? once, Action<WorkloadR
         reports.Join();
     }
 
-    public WorkloadNumbers NumbersOf(MeasuredLoad measured) =>
-        WorkloadNumbers.Of(once?.Masked(measured) ?? measured);
-
     /// <summary>Reports the numbers so far.</summary>
     public void Report() => report(new WorkloadReport(NumbersOf(load.Snapshot()), null, null));
+
+    /// <summary>The report of a load that has ended.</summary>
+    public WorkloadReport Last(bool isStopped, bool isOutOfLease)
+    {
+        var last = load.Snapshot(isLast: true);
+        var isCutOff = isStopped || isOutOfLease;
+        var fault = isCutOff ? null : load.Fault;
+        var exitCode = isCutOff ? Terminated : fault is null ? 0 : UserSession.NoSessionExitCode;
+        var ending = new WorkloadReport(NumbersOf(last), exitCode, fault) { IsOutOfLease = isOutOfLease };
+        return once?.Conclude(ending, last.Stats) ?? ending;
+    }
+
+    private WorkloadNumbers NumbersOf(MeasuredLoad measured) =>
+        WorkloadNumbers.Of(once?.Masked(measured) ?? measured);
 
     // To add up all numbers takes some milliseconds, in which requests must leave on time.
     private void Follow(Task run)

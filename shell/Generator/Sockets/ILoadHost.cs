@@ -15,11 +15,12 @@ internal interface ILoadHost
 
     WallTime Wall { get; }
 
-    /// <summary>A load has at most so many loops.</summary>
-    int Processors { get; }
-
     /// <summary>How many sockets the process may have open; null if that is not known.</summary>
     long? OpenFilesMax { get; }
+
+    /// <summary>How many loops a load gets, at least one.</summary>
+    /// <param name="wanted">So many would have enough to do.</param>
+    int LoopsFor(long wanted);
 
     /// <summary>Looks a name up again and again, until the result is disposed.</summary>
     /// <param name="take">Gets the addresses of each look-up, or none if it failed, from any thread. It

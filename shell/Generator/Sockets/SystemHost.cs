@@ -19,9 +19,9 @@ internal class SystemHost(Func<string, CancellationToken, Task<IPAddress[]>>? lo
 
     public WallTime Wall => new(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
 
-    public int Processors => Environment.ProcessorCount;
-
     public long? OpenFilesMax => Os.Process.OpenFilesMax;
+
+    public int LoopsFor(long wanted) => (int)Math.Clamp(wanted, 1, Environment.ProcessorCount);
 
     public virtual IDisposable Follow(string name, Func<IPAddress[], Duration> take)
     {
