@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Reports;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Shell.Json;

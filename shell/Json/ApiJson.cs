@@ -1,6 +1,8 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Hyperscale.Det.Baselines;
+using Hyperscale.Det.Reports.Json;
 
 namespace Hyperscale.Det.Shell.Json;
 
@@ -58,6 +60,8 @@ public sealed partial class ApiJson : JsonSerializerContext
             new LowerCamel<Results.AttemptState>(),
             new LowerCamel<Capacity.DatacenterHealth>(),
             new LowerCamel<DifferenceVerdict>(),
+            new LowerCamel<Measurement.ChangeVerdict>(),
+            new LowerCamel<Det.Reports.MissingCause>(),
             new LowerCamel<Routing.RoutingOutcome>(),
         },
     };

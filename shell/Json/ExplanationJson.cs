@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Reliability;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Shell.Json;

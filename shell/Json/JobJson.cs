@@ -7,6 +7,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Reports;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Shell.Json;

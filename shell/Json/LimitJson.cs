@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.LoadLimits;
+using Hyperscale.Det.Reports.Json;
 
 namespace Hyperscale.Det.Shell.Json;
 

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Reports;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Shell.Json;
@@ -81,6 +83,9 @@ public sealed record SlotJson(
     /// stopped.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public WallTime? LoadUntil { get; init; }
+
+    /// <inheritdoc cref="SilenceText"/>
+    internal string? Silence(JobState job) => SilenceText.Of(Datacenter, SilentSeconds, LoadUntil, job);
 }
 
 /// <summary>One workflow in one slot: live numbers while it runs, then the final ones.</summary>

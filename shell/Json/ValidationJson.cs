@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Hyperscale.Det.Reports.Json;
 
 namespace Hyperscale.Det.Shell.Json;
 

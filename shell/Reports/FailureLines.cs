@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Reports;

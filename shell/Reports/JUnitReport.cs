@@ -3,6 +3,7 @@ using System.Text;
 using System.Xml;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;
@@ -85,7 +86,7 @@ internal static class JUnitReport
         && (threshold.Step ?? sample.Step) == sample.Step;
 
     private static string Lacks(ReportJson report) =>
-        $"inconclusive: {string.Join("; ", report.Untolerated.Select(missing => missing.Text))}";
+        $"inconclusive: {string.Join("; ", report.Untolerated().Select(missing => missing.Text))}";
 
     private static string Why(ReportJson report) =>
         Figures.WithReason(Figures.Word(report.State), report.Reason);

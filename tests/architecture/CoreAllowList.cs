@@ -55,7 +55,8 @@ internal static class CoreAllowList
         "System.Runtime.InteropServices.UnmanagedType", "System.Runtime.Intrinsics.X86.Sse42",
         "System.Runtime.Intrinsics.X86.Sse42+X64", "System.Runtime.Intrinsics.Arm.Crc32",
         "System.Runtime.Intrinsics.Arm.Crc32+Arm64",
-        "System.Text.Unicode.Utf8",
+        "System.Text.Unicode.Utf8", "System.Text.Json.Serialization.JsonIgnoreAttribute",
+        "System.Text.Json.Serialization.JsonIgnoreCondition",
         // Every delegate type declares a way to run it elsewhere, which no runtime has any more.
         "System.AsyncCallback", "System.IAsyncResult",
     ];

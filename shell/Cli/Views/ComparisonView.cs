@@ -1,6 +1,7 @@
 using System.Globalization;
+using Hyperscale.Det.Baselines;
 using Hyperscale.Det.Measurement;
-using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
@@ -22,7 +23,7 @@ internal static class ComparisonView
     {
         if (report.Baseline is not { } baseline) return;
         Draw("baseline", "this run", baseline.Differences, baseline.Parts ?? [], context);
-        var share = Share(baseline.Tolerance);
+        var share = Baseline.Share(baseline.Tolerance);
         var (word, more) = baseline.Verdict switch
         {
             ChangeVerdict.Worse => ("worse", $"than job {baseline.Id} by more than {share} and noise"),
@@ -31,8 +32,6 @@ internal static class ComparisonView
         };
         Screen.Line($"baseline: {word} {more}", word, context);
     }
-
-    public static string Share(decimal share) => share.ToString("0.##%", CultureInfo.InvariantCulture);
 
     public static string Number(decimal? value) =>
         value?.ToString("0.####", CultureInfo.InvariantCulture) ?? Figures.None;
@@ -56,7 +55,7 @@ internal static class ComparisonView
         ],
         rows.Select(difference => (IReadOnlyList<string>)
         [
-            difference.Place == "" ? "all" : difference.Place, difference.Metric, Number(difference.A),
+            difference.Place() == "" ? "all" : difference.Place(), difference.Metric, Number(difference.A),
             Number(difference.B), Change(difference), Word(difference.Change),
         ]));
 

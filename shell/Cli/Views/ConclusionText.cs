@@ -1,6 +1,6 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;

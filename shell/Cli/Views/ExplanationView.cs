@@ -1,5 +1,6 @@
 using System.Globalization;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;

@@ -39,7 +39,7 @@ internal static class ProgressSheet
 
     /// <summary>A line for each datacenter that is silent, or has not confirmed its stop.</summary>
     public static IEnumerable<string> Silences(StatusJson status) =>
-        status.Slots.Select(slot => SilenceText.Of(slot, status.State)).OfType<string>();
+        status.Slots.Select(slot => slot.Silence(status.State)).OfType<string>();
 
     /// <summary>A slot's datacenter, or the slot's number as long as it has none.</summary>
     public static string Place(SlotJson slot) =>

@@ -2,10 +2,10 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.LoadLimits;
 using Hyperscale.Det.Reports;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Sockets;
-using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
@@ -89,7 +89,7 @@ internal static class StepReports
         SetupsOf(report).Where(setup => setup.Workflow == workflow).SelectMany(setup => setup.Steps);
 
     private static MissingLoadJson? FailedRuns(ReportJson report) =>
-        report.Untolerated.FirstOrDefault(missing => missing.Cause == MissingCause.FailedRuns);
+        report.Untolerated().FirstOrDefault(missing => missing.Cause == MissingCause.FailedRuns);
 
     private static string Unmeasured(Threshold threshold) =>
         $"the threshold {threshold.Described} measured nothing"

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Shell.Reports;
 using Hyperscale.Det.Shell.Terminal;
 

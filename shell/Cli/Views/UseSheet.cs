@@ -1,5 +1,5 @@
 using System.Globalization;
-using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;

@@ -1,7 +1,9 @@
 using System.Text.Json;
+using Hyperscale.Det.Baselines;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Reports;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli;
 using Hyperscale.Det.Shell.Cli.Commands.Jobs;
@@ -22,7 +24,7 @@ public sealed class BaselineTests : IDisposable
     [Fact]
     public void A_slower_run_fails_in_every_kind_of_report()
     {
-        var judged = new Baseline(Run(20).Report!, 0.1m).Judge(Run(30));
+        var judged = Judged(Run(30));
 
         Assert.Equal(ExitCode.ThresholdCrossed, JobFollower.CodeOf(judged));
         Assert.Contains("failures=\"3\"", JUnitReport.Write(judged), StringComparison.Ordinal);
@@ -34,21 +36,12 @@ public sealed class BaselineTests : IDisposable
         Assert.Matches("baseline: worse than job .* by more than 10% and noise", text.ToString());
     }
 
-    [Fact]
-    public void A_run_within_the_tolerance_passes()
-    {
-        var judged = new Baseline(Run(20).Report!, 0.6m).Judge(Run(30));
-
-        Assert.Equal(ExitCode.Ok, JobFollower.CodeOf(judged));
-        Assert.Equal(ChangeVerdict.Tolerated, judged.Report!.Baseline!.Verdict);
-    }
-
     [Theory]
     [InlineData(20, ExitCode.Inconclusive)]
     [InlineData(30, ExitCode.ThresholdCrossed)]
     public void A_run_that_lacks_load_is_inconclusive_unless_it_is_worse(int milliseconds, ExitCode code)
     {
-        var judged = new Baseline(Run(20).Report!, 0.1m).Judge(Lacking(Run(milliseconds)));
+        var judged = Judged(Lacking(Run(milliseconds)));
 
         Assert.Equal(code, JobFollower.CodeOf(judged));
         Assert.Equal(
@@ -59,44 +52,21 @@ public sealed class BaselineTests : IDisposable
         Assert.Matches(@"conclusion: .*half is missing[^\n]*\s*$", text.ToString());
     }
 
-    [Fact]
-    public void A_run_that_lacks_load_is_no_baseline() =>
-        Assert.StartsWith("half is missing", Baseline.FaultOf(Lacking(Run(20)).Report!, job: null));
-
-    [Fact]
-    public void A_run_that_cannot_be_compared_fails_and_says_what_is_missing()
-    {
-        var judged = new Baseline(Run(20).Report!, 0.1m).Judge(Run(20, seconds: 3, "dc-b"));
-
-        Assert.Equal(ExitCode.ThresholdCrossed, JobFollower.CodeOf(judged));
-        Assert.StartsWith("not compared", judged.Report!.Thresholds[^1].Text, StringComparison.Ordinal);
-        var notes = string.Join('\n', judged.Report!.Notes);
-        Assert.Contains("ran in dc-b, so this datacenter is not compared", notes, StringComparison.Ordinal);
-        Assert.Contains("there are too few numbers to compare", notes, StringComparison.Ordinal);
-    }
-
     [Theory]
-    [InlineData("missing.json", "10s", 20, "cannot read")]
-    [InlineData("job.yaml", "10s", 20, "is not a report.json")]
-    [InlineData(".", "10s", 20, "is a folder")]
-    [InlineData("short.json", "10s", 20, "it is too short")]
-    [InlineData("failed.json", "10s", 20, "its job did not complete")]
-    [InlineData("good.json", "3s", 20, "this job measures for only 3s")]
-    [InlineData("good.json", "1m, iterations: 20", 20, "this job measures for only 1s")]
-    [InlineData("good.json", "1m, iterations: 280", 40, "it had 20 requests/s")]
-    [InlineData("good.json", "10s", 40, "it had 20 requests/s, and this job has 40 requests/s")]
-    [InlineData("new.json", "10s", 20, "this run would write its result over it")]
+    [InlineData("missing.json", 20, "cannot read")]
+    [InlineData("job.yaml", 20, "is not a report.json")]
+    [InlineData(".", 20, "is a folder")]
+    [InlineData("good.json", 40, "it had 20 requests/s, and this job has 40 requests/s")]
+    [InlineData("new.json", 20, "this run would write its result over it")]
     public async Task An_unfit_baseline_is_refused_before_a_gate_is_asked(
-        string name, string duration, int rate, string expected)
+        string name, int rate, string expected)
     {
         var good = Run(20).Report! with { Load = new LoadJson(20, 0, "20 requests/s") };
         Save("good.json", good);
         Save("new.json", good);
-        Save("short.json", Run(20, seconds: 3).Report!);
-        Save("failed.json", good with { State = JobState.Failed });
         await File.WriteAllTextAsync(
             At("job.yaml"),
-            $"name: a\nworkflows: [{{ name: a, kind: http, duration: {duration}, rate: {rate}, "
+            $"name: a\nworkflows: [{{ name: a, kind: http, duration: 10s, rate: {rate}, "
             + "http: { url: 'http://127.0.0.1:1/' } }]",
             TestContext.Current.CancellationToken);
 
@@ -123,6 +93,9 @@ public sealed class BaselineTests : IDisposable
         Assert.Equal(expected, code);
     }
 
+    private static StatusJson Judged(StatusJson run) =>
+        EarlierRun.Judge(new Baseline(Run(20).Report!, 0.1m), run);
+
     private static CliContext Context(TextWriter text) =>
         new(text, text, false, false, 120, TimeProvider.System);
 
@@ -141,8 +114,9 @@ public sealed class BaselineTests : IDisposable
         },
     };
 
-    private static StatusJson Run(int milliseconds, int seconds = 10, string datacenter = "dc-a")
+    private static StatusJson Run(int milliseconds)
     {
+        const int seconds = 10;
         var stats = RunStats.None with
         {
             Requests = 20 * seconds,
@@ -157,7 +131,7 @@ public sealed class BaselineTests : IDisposable
         return JobJson.Full(JobSamples.Status(JobState.Completed, 9) with
         {
             Ended = new WallTime(1_700_000_010_000),
-            Slots = [new SlotStatus(0, datacenter, SlotPhase.Reported, "", slot, [])],
+            Slots = [new SlotStatus(0, "dc-a", SlotPhase.Reported, "", slot, [])],
         });
     }
 

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Shell.Cli;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;

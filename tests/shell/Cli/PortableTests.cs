@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Shell.JobFiles;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.LoadTools;

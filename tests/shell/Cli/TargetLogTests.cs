@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Linux;

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using CsCheck;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
 

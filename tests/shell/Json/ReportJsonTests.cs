@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
 

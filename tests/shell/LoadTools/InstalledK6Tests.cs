@@ -2,6 +2,7 @@ using System.Text.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.LoadTools;
 using Hyperscale.Det.Shell.Target;

@@ -1,5 +1,5 @@
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.LoadTools;

@@ -5,6 +5,7 @@ using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Client;
 using Hyperscale.Det.Shell.JobFiles;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Client;

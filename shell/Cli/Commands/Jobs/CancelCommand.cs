@@ -38,7 +38,7 @@ internal static class CancelCommand
                 context.Out.WriteLine($"job {status.Id} had already ended: {Figures.Word(status.State)}");
             status = await AwaitStopAsync(client, status, context, cancellation);
             foreach (var slot in status.Slots.Where(slot => slot.LoadUntil is not null))
-                context.Error.WriteLine(Figures.Clean($"warning: {SilenceText.Of(slot, status.State)}"));
+                context.Error.WriteLine(Figures.Clean($"warning: {slot.Silence(status.State)}"));
         }, context));
         return command;
     }

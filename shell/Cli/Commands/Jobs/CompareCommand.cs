@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Hyperscale.Det.Baselines;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Json;
@@ -36,8 +37,8 @@ internal static class CompareCommand
         command.SetAction(async (parsed, cancellation) =>
         {
             using var client = parsed.Client(gates, context);
-            var a = await Baseline.ReadAsync(parsed.GetRequiredValue(first), client, cancellation);
-            var b = await Baseline.ReadAsync(parsed.GetRequiredValue(second), client, cancellation);
+            var a = await EarlierRun.ReadAsync(parsed.GetRequiredValue(first), client, cancellation);
+            var b = await EarlierRun.ReadAsync(parsed.GetRequiredValue(second), client, cancellation);
             var comparison = ComparisonJson.Of(a, b, parsed.GetValue(tolerance) ?? 0);
             if (parsed.GetValue(json))
                 context.Out.WriteLine(

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Hyperscale.Det.Baselines;
 using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.Options;
@@ -77,7 +78,7 @@ internal static class RunCommand
         var use = new JobCluster.Use(spec, order.Target, order.IsJson, interrupts, context);
         return await cluster.UseAsync(parsed, use, async client =>
         {
-            var baseline = await Baseline.OpenAsync(order.Baseline, spec, files, client);
+            var baseline = await EarlierRun.OpenBaselineAsync(order.Baseline, spec, files, client);
             var follower = new JobFollower(client, interrupts, context);
             return await FollowAsync(order, JobPlan.Of(spec), files, baseline, follower, context);
         });
@@ -92,7 +93,7 @@ internal static class RunCommand
             ? new PlainProgress(plan, context)
             : ProgressViews.For(plan, order.IsJson, context);
         var ended = await follower.FollowAsync(accepted.Id, view);
-        ended = baseline?.Judge(ended) ?? ended;
+        ended = EarlierRun.Judge(baseline, ended);
         var report = EndedReport.Of(ended);
         if (order.IsJson) JobFollower.ShowResult(ended, plan, isJson: true, context);
         else ResultView.DrawDetails(ended, report, plan, context);

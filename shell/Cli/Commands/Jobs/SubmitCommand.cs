@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
+using Hyperscale.Det.Baselines;
 using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Client;
@@ -55,7 +57,7 @@ internal static class SubmitCommand
                 return await Interrupts.RunChangeAsync(
                     cancellation => SubmitAsync(order, spec, client, context, cancellation), context);
             List<ReportFile> files = [.. (parsed.GetValue(reports) ?? []).Select(ReportFile.At)];
-            var before = await Baseline.OpenAsync(baseline.Read(parsed), spec, files, client);
+            var before = await EarlierRun.OpenBaselineAsync(baseline.Read(parsed), spec, files, client);
             var shown = context with { IsVerbose = parsed.GetValue(verbose) };
             return await WaitAsync(order, JobPlan.Of(spec), files, before, client, shown);
         });
@@ -93,7 +95,7 @@ internal static class SubmitCommand
         var accepted = await follower.SubmitAsync(order.Job, order.Target, order.Key);
         var ended = await follower.FollowAsync(
             accepted.Id, ProgressViews.For(plan, order.IsJson, context));
-        ended = baseline?.Judge(ended) ?? ended;
+        ended = EarlierRun.Judge(baseline, ended);
         JobFollower.ShowResult(ended, plan, order.IsJson, context);
         ReportFile.WriteAll(files, ended);
         return (int)JobFollower.CodeOf(ended);

@@ -46,13 +46,13 @@ internal static class WatchCommand
         try
         {
             var plan = JobPlan.Of(await client.GetAsync(id, interrupts.Asked));
-            var baseline = await Baseline.OpenAsync(order, null, [], client);
+            var baseline = await EarlierRun.OpenBaselineAsync(order, null, [], client);
             var view = isJson ? new JsonProgress(context) : ProgressViews.For(plan, false, context);
             client.OnWait = view.Note;
             await view.FollowAsync(client.FollowAsync(id, interrupts.Asked));
             client.OnWait = context.WriteError;
             var ended = await client.GetAsync(id, interrupts.Asked, isPatient: true);
-            ended = baseline?.Judge(ended) ?? ended;
+            ended = EarlierRun.Judge(baseline, ended);
             if (!isJson) JobFollower.ShowResult(ended, plan, false, context);
             else if (baseline is not null)
                 context.Out.WriteLine(JsonSerializer.Serialize(ended, ApiJson.Compact.StatusJson));

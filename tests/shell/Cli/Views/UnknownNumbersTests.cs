@@ -1,3 +1,4 @@
+using Hyperscale.Det.Baselines;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;

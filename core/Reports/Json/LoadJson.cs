@@ -1,7 +1,7 @@
 using System.Globalization;
 using Hyperscale.Det.Jobs;
 
-namespace Hyperscale.Det.Shell.Json;
+namespace Hyperscale.Det.Reports.Json;
 
 /// <summary>The most that a job puts on its target at one time, from all its datacenters together.</summary>
 /// <param name="Rate">Requests, or runs through the steps, a second; 0 when no workflow has a rate.</param>

@@ -3,10 +3,10 @@ using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Json;
 
-namespace Hyperscale.Det.Tests.Shell.Json;
+namespace Hyperscale.Det.Tests.Core.Baselines;
 
 /// <summary>What is wrong with a target in one run.</summary>
 public enum Damage { None, Slower, SlowOutage, ErrorOutage, SteadyErrors, SlowStep, SlowTail, SlowStage }

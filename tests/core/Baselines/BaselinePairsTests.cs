@@ -1,7 +1,7 @@
+using Hyperscale.Det.Baselines;
 using Hyperscale.Det.Measurement;
-using Hyperscale.Det.Shell.Json;
 
-namespace Hyperscale.Det.Tests.Shell.Json;
+namespace Hyperscale.Det.Tests.Core.Baselines;
 
 /// <summary>How often the comparison with a baseline is wrong, over generated pairs of runs.</summary>
 public sealed class BaselinePairsTests(ITestOutputHelper output)

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Measurement;
 
-namespace Hyperscale.Det.Shell.Json;
+namespace Hyperscale.Det.Reports.Json;
 
 /// <summary>When the errors of one kind happened.</summary>
 /// <param name="Counts">One for each interval of the timeline.</param>

@@ -1,7 +1,7 @@
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
 
-namespace Hyperscale.Det.Shell.Json;
+namespace Hyperscale.Det.Reports.Json;
 
 /// <summary>Why a guard killed a workload, with what it went by: CPU in percent of a core, memory in bytes.
 /// </summary>
@@ -25,7 +25,7 @@ public sealed record KillJson(
     IReadOnlyList<KillSampleJson> Samples,
     IReadOnlyList<KillLevelJson> Levels)
 {
-    internal static KillJson? Of(ResourceKill? kill) => kill is null ? null : new KillJson(
+    public static KillJson? Of(ResourceKill? kill) => kill is null ? null : new KillJson(
         ResourceKill.NameOf(kill.Violation),
         kill.Message,
         kill.Limit,
@@ -50,7 +50,7 @@ public sealed record KillLevelJson(string Level, long AgeMs);
 public sealed record EarlierKillJson(int Attempt, string Worker, KillJson Kill)
 {
     /// <summary>Null where no guard killed any.</summary>
-    internal static IReadOnlyList<EarlierKillJson>? Of(IReadOnlyList<EarlierAttempt> earlier)
+    public static IReadOnlyList<EarlierKillJson>? Of(IReadOnlyList<EarlierAttempt> earlier)
     {
         var killed = earlier.Where(one => one.Kill is not null)
             .Select(one => new EarlierKillJson(one.Attempt, one.Worker, KillJson.Of(one.Kill)!))

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Reports.Json;
 
-namespace Hyperscale.Det.Shell.Json;
+namespace Hyperscale.Det.Baselines;
 
 /// <summary>A part of a report that is compared with the same part of another one.</summary>
 /// <param name="Timeline">Its own, or the whole job's.</param>

@@ -1,8 +1,8 @@
-using System.Text.Json.Serialization;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Reports.Json;
 
-namespace Hyperscale.Det.Shell.Json;
+namespace Hyperscale.Det.Baselines;
 
 /// <summary>Two results side by side.</summary>
 /// <param name="Differences">Of the whole job, and of its datacenters.</param>
@@ -15,7 +15,6 @@ public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<Differen
     public IReadOnlyList<DifferenceJson> Parts { get; init; } = [];
 
     /// <summary>Of the metric that did worst.</summary>
-    [JsonConverter(typeof(LowerCamel<ChangeVerdict>))]
     public ChangeVerdict Verdict => RunChange.Worst(Differences.Concat(Parts).Select(one => one.Change));
 
     /// <summary>What could not be compared, in sentences.</summary>
@@ -45,7 +44,7 @@ public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<Differen
             : [];
 
     private static IEnumerable<string> Lacks(ReportJson run) =>
-        run.Untolerated.Select(missing => $"in job {run.Id}, {missing.Text}");
+        run.Untolerated().Select(missing => $"in job {run.Id}, {missing.Text}");
 
     private static IEnumerable<string> OnlyIn(ReportJson run, ReportJson other) =>
     [
@@ -69,55 +68,4 @@ public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<Differen
 public sealed record RunJson(JobId Id, string Name, WallTime Submitted)
 {
     internal static RunJson Of(ReportJson report) => new(report.Id, report.Name, report.Submitted);
-}
-
-/// <summary>Whether a metric differs between two runs, for better or worse.</summary>
-public enum DifferenceVerdict : byte { TooShort, Alike, Different }
-
-/// <param name="Datacenter">Null for the whole job.</param>
-/// <param name="Change">Whether B is better or worse than A.</param>
-public sealed record DifferenceJson(
-    string? Datacenter,
-    string Metric,
-    decimal? A,
-    decimal? B,
-    [property: JsonConverter(typeof(LowerCamel<ChangeVerdict>))] ChangeVerdict Change)
-{
-    /// <summary>The workflow that it is about; absent for all. The same goes for step and stage.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Workflow { get; init; }
-
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Step { get; init; }
-
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public int? Stage { get; init; }
-
-    /// <summary>Whether the runs differ by more than noise.</summary>
-    public DifferenceVerdict Verdict => Change switch
-    {
-        ChangeVerdict.Unknown => DifferenceVerdict.TooShort,
-        ChangeVerdict.WithinNoise => DifferenceVerdict.Alike,
-        ChangeVerdict.Better or ChangeVerdict.Tolerated or ChangeVerdict.Worse => DifferenceVerdict.Different,
-    };
-
-    /// <summary>What it is about, in words; empty for the whole job.</summary>
-    internal string Place => Datacenter
-        ?? (Workflow is null ? ""
-            : (Step is not null ? $"step '{Step}' of " : Stage is not null ? $"stage {Stage} of " : "")
-                + $"workflow '{Workflow}'");
-}
-
-/// <summary>How a run compares with its baseline. The command line adds it; gates never send it.</summary>
-/// <param name="Id">The baseline's job.</param>
-/// <param name="Tolerance">A share of the baseline's values: 0.1 is 10%.</param>
-/// <param name="Verdict">Of the metric that did worst.</param>
-public sealed record BaselineJson(
-    JobId Id,
-    decimal Tolerance,
-    [property: JsonConverter(typeof(LowerCamel<ChangeVerdict>))] ChangeVerdict Verdict,
-    IReadOnlyList<DifferenceJson> Differences)
-{
-    /// <summary>Of workflows, their steps and their stages; absent in reports of older releases.</summary>
-    public IReadOnlyList<DifferenceJson>? Parts { get; init; }
 }

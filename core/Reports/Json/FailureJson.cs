@@ -1,7 +1,6 @@
-using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
 
-namespace Hyperscale.Det.Shell.Json;
+namespace Hyperscale.Det.Reports.Json;
 
 /// <summary>One failed request as it was on the wire. All its texts can come from the target.</summary>
 /// <param name="Step">Null for a workflow without steps.</param>

@@ -1,9 +1,8 @@
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
 
-namespace Hyperscale.Det.Shell.Json;
+namespace Hyperscale.Det.Reports.Json;
 
 /// <summary>The merged result of an ended job: <c>report.json</c>.</summary>
 /// <remarks>Every count is the exact sum of its parts: workflows, datacenters, cells and workers each add up
@@ -45,7 +44,7 @@ public sealed record ReportJson(
     public IReadOnlyList<MissingLoadJson>? MissingLoad { get; init; }
 
     /// <summary>Those that lack more than the job tolerates.</summary>
-    internal IEnumerable<MissingLoadJson> Untolerated => (MissingLoad ?? []).Where(one => !one.IsTolerated);
+    public IEnumerable<MissingLoadJson> Untolerated() => (MissingLoad ?? []).Where(one => !one.IsTolerated);
 
     /// <summary>What a reader has to know to read the numbers right, in sentences.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
@@ -185,11 +184,7 @@ public sealed record ReportJson(
 /// <inheritdoc cref="Det.Reports.MissingLoad"/>
 /// <param name="Share">From 0 to 1.</param>
 public sealed record MissingLoadJson(
-    string Workflow,
-    decimal Share,
-    [property: JsonConverter(typeof(LowerCamel<MissingCause>))] MissingCause Cause,
-    string Text,
-    bool IsTolerated)
+    string Workflow, decimal Share, MissingCause Cause, string Text, bool IsTolerated)
 {
     public static MissingLoadJson Of(MissingLoad missing) =>
         new(missing.Workflow, missing.Millionths / 1_000_000m, missing.Cause, missing.Text,

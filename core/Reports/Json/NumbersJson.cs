@@ -1,10 +1,9 @@
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
-using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
 
-namespace Hyperscale.Det.Shell.Json;
+namespace Hyperscale.Det.Reports.Json;
 
 /// <summary>What was counted and measured.</summary>
 /// <param name="Requests">Requests that ended, errors included.</param>

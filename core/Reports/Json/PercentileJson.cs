@@ -1,6 +1,6 @@
 using Hyperscale.Det.Measurement;
 
-namespace Hyperscale.Det.Shell.Json;
+namespace Hyperscale.Det.Reports.Json;
 
 /// <summary>The latency that so many percent of the requests did not exceed.</summary>
 public sealed record PercentileJson(decimal Percent, decimal Ms)

@@ -1,10 +1,9 @@
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
-using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
 
-namespace Hyperscale.Det.Shell.Json;
+namespace Hyperscale.Det.Reports.Json;
 
 /// <summary>The merged numbers of one step of a workflow.</summary>
 /// <param name="Latency">Of all answers and timeouts; null when there are none.</param>

@@ -3,7 +3,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Results;
 
-namespace Hyperscale.Det.Shell.Json;
+namespace Hyperscale.Det.Reports.Json;
 
 /// <summary>Where the time of requests went. A phase that no request had is absent.</summary>
 public sealed record PhasesJson
