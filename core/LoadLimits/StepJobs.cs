@@ -58,6 +58,9 @@ public sealed class StepJobs
         return faults;
     }
 
+    /// <summary>Where a search up to this level begins if the user does not say.</summary>
+    public long UsualLevelMin(long max) => Math.Max(LevelMin, LimitConfig.UsualLevelMin(max));
+
     /// <summary>What the steps do differently from the job, besides load and duration.</summary>
     public IEnumerable<string> Notes()
     {

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using System.Xml;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
@@ -43,8 +42,7 @@ internal static class JUnitReport
                 Test(xml, report, "the job makes its whole load", "0", new(Lacks(report), samples));
             foreach (var threshold in report.Thresholds)
             {
-                var name = Threshold.Describe(
-                    threshold.Text, threshold.Workflow, threshold.Step, threshold.Check);
+                var name = threshold.Described();
                 var failure = new Failure(
                     $"measured {Figures.Exact(threshold.Value)}",
                     samples.Where(sample => IsAbout(threshold, sample)));

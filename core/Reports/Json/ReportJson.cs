@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 
@@ -258,6 +259,9 @@ public sealed record ThresholdJson(string Text, decimal? Value, bool Passed)
         Step = verdict.Threshold.Step,
         Check = verdict.Threshold.Check,
     };
+
+    /// <inheritdoc cref="Threshold.Described"/>
+    public string Described() => Threshold.Describe(Text, Workflow, Step, Check);
 }
 
 /// <summary>The merged numbers of one workflow, datacenter or worker.</summary>

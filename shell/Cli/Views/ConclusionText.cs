@@ -1,4 +1,3 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Terminal;
@@ -66,6 +65,6 @@ internal static class ConclusionText
         List<ThresholdJson> crossed = [.. report.Thresholds.Where(threshold => !threshold.Passed)];
         if (crossed is not [var first, ..]) return "";
         var more = crossed.Count > 1 ? $", and {Figures.Count(crossed.Count - 1)} more" : "";
-        return $" ({Threshold.Describe(first.Text, first.Workflow, first.Step, first.Check)}{more})";
+        return $" ({first.Described()}{more})";
     }
 }

@@ -1,4 +1,3 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Generator.Sockets;
@@ -81,8 +80,7 @@ internal static class ResultView
     {
         var verdict = threshold.IsUnknown ? NumbersText.Unknown : threshold.Passed ? "ok" : "crossed";
         var measured = Figures.Exact(threshold.Value);
-        var what = Threshold.Describe(
-            threshold.Text, threshold.Workflow, threshold.Step, threshold.Check);
+        var what = threshold.Described();
         Screen.Line(Figures.Clean($"threshold {verdict}: {what} (measured {measured})"), verdict, context);
     }
 

@@ -24,9 +24,7 @@ internal sealed record LimitPlan(
         if (order.Min > order.Max) throw new CliException(ExitCode.Usage, "--min is above --max; lower it");
         var jobs = new StepJobs(spec, order.Step);
         var max = LevelOf("--max", order.Max);
-        var min = order.Min is { } load
-            ? LevelOf("--min", load)
-            : Math.Max(jobs.LevelMin, LimitConfig.UsualLevelMin(max));
+        var min = order.Min is { } load ? LevelOf("--min", load) : jobs.UsualLevelMin(max);
         var config = new LimitConfig(min, max, order.Pause);
         var plan = new LimitPlan(spec.Name, file, target, jobs, config, order.Step);
         foreach (var note in jobs.Notes()) context.WriteError(note);

@@ -25,9 +25,7 @@ internal sealed partial class LimitRun(
     private readonly long _began = context.Time.GetTimestamp();
     private readonly List<LimitJobJson> _jobs = [];
     private readonly LimitNotes _notes = new();
-
-    // By workflow. Each step goes on with the values after those of the last one, or a cache would help it.
-    private readonly Dictionary<string, long?> _nextRuns = [];
+    private readonly NextRuns _nextRuns = new();
 
     private Instant Now => new(context.Time.GetElapsedTime(_began).Ticks * TimeSpan.NanosecondsPerTick);
 
@@ -110,13 +108,12 @@ internal sealed partial class LimitRun(
             ? first
             : await _follower.FollowAsync(first.Id, new SilentProgress(context));
         var report = EndedReport.Of(ended);
-        var result = StepReports.Read(report, plan.Spec, plan.Jobs);
-        foreach (var workflow in report.Workflows.Where(workflow => workflow.NextRun is not null))
-            _nextRuns[workflow.Name] = workflow.NextRun;
+        var result = StepReport.Read(report, plan.Spec, plan.Jobs);
+        _nextRuns.Add(report);
         _jobs.Add(new LimitJobJson(
-            step, ended.Id, job.Purpose, load, result.Verdict, StepReports.Reason(result, report, plan.Jobs),
-            StepReports.Throughput(report, plan.Spec), report.Totals));
-        _notes.Add(step, [.. report.Notes, .. StepReports.RepeatedValues(report, plan.Spec)]);
+            step, ended.Id, job.Purpose, load, result.Verdict, StepTexts.Reason(result, report, plan.Jobs),
+            StepTexts.Throughput(report, plan.Spec), report.Totals));
+        _notes.Add(step, [.. report.Notes, .. NextRuns.RepeatedValues(report, plan.Spec)]);
         view.JobEnded(_jobs[^1]);
         var now = new WallTime(context.Time.GetUtcNow().ToUnixTimeMilliseconds());
         return new LimitInput.JobEnded(job.Number, result.Verdict, isKnown ? now - first.Ended : null);
@@ -144,7 +141,7 @@ internal sealed partial class LimitRun(
         bool isKnown;
         try
         {
-            var file = plan.FileAt(level, _nextRuns.GetValueOrDefault);
+            var file = plan.FileAt(level, _nextRuns.Of);
             var accepted = await _follower.SubmitAsync(plan.File, plan.Target, key, file);
             (id, isKnown) = (accepted.Id, accepted.WasDuplicate);
         }
