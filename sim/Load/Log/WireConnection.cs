@@ -42,6 +42,21 @@ internal sealed class WireConnection(int number, int generator, string host, str
     /// <summary>Whether that was a reset.</summary>
     public bool IsReset { get; set; }
 
+    /// <summary>Whether the server has ended it without regard for what was under way.</summary>
+    public bool IsBroken { get; set; }
+
+    /// <summary>Whether the server has said 408 before it closed it for being idle.</summary>
+    public bool Says408 { get; set; }
+
+    /// <summary>The first settings of a server of HTTP/2.</summary>
+    public Delivery? Greeting { get; set; }
+
+    /// <summary>Whether the generator has sent a ping of HTTP/2.</summary>
+    public bool HasPing { get; set; }
+
+    /// <summary>How many streams the server has last allowed; null for HTTP/1.1.</summary>
+    public int? StreamsMax { get; set; }
+
     /// <summary>Whether the server has said that it takes no further request on it.</summary>
     public bool IsRetired { get; set; }
 

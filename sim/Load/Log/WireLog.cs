@@ -39,7 +39,7 @@ internal sealed class Turn(Instant began)
 internal sealed record Moment(Instant At, Turn Turn);
 
 /// <summary>A time in which a loop did not run although it had work.</summary>
-internal sealed record Stall(int Generator, Instant From, Instant To);
+internal sealed record Stall(Instant From, Instant To);
 
 /// <param name="Addresses">None if it failed.</param>
 internal sealed record NameLookUp(

@@ -27,6 +27,9 @@ internal sealed class WireRequest(WireConnection connection, int stream, Moment 
 
     public Moment Sent => sent;
 
+    /// <inheritdoc cref="LoggedRequest.Began"/>
+    public Instant Earliest { get; set; }
+
     /// <summary>Its <see cref="LoadJob.StepHeader"/>.</summary>
     public string Step { get; init; } = "";
 
@@ -66,6 +69,9 @@ internal sealed class WireRequest(WireConnection connection, int stream, Moment 
     /// <summary>Whether only the end of the connection ends the answer.</summary>
     public bool IsUntilClose { get; set; }
 
+    /// <summary>The server's reset of its stream, in place of a whole answer.</summary>
+    public Delivery? Refusal { get; set; }
+
     /// <summary>When the generator reset its stream.</summary>
     public Moment? Reset { get; set; }
 
@@ -77,6 +83,16 @@ internal sealed class WireRequest(WireConnection connection, int stream, Moment 
 
     /// <summary>When the generator gave up its stream or its connection.</summary>
     public Moment? Left => Reset ?? connection.Closed;
+
+    /// <summary>Whether its connection was made for it.</summary>
+    public bool IsFirst => connection.Requests[0] == this;
+
+    /// <summary>Whether it has met the orderly end of its connection, so that the generator can be certain
+    /// that the server has not taken it.</summary>
+    public bool IsTurnedAway => Fate == Fate.Untaken && !connection.IsBroken && !connection.IsReset
+        && (stream == 0
+            ? !IsFirst && connection.EndedByServer is not null
+            : Refusal is not null || connection.IsRetired);
 
     public override string ToString() =>
         $"'{Step}' on {connection}{(stream == 0 ? "" : $", stream {stream}")} at {sent.At}";

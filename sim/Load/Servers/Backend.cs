@@ -1,0 +1,113 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Load.Log;
+using Hyperscale.Det.Sim.Load.Network;
+
+namespace Hyperscale.Det.Sim.Load.Servers;
+
+/// <summary>Writes one answer in the words of its protocol.</summary>
+internal interface IAnswerWriter
+{
+    /// <summary>False once the connection or the stream has ended.</summary>
+    bool IsOpen { get; }
+
+    /// <param name="length">Of the body; null for a stream.</param>
+    void Head(SiteAnswer answer, int? length, bool hasBody);
+
+    void Piece(byte[] bytes, bool isLast);
+
+    /// <summary>Ends a stream.</summary>
+    void End();
+
+    /// <summary>Gives the answer up.</summary>
+    void Break();
+}
+
+/// <summary>What all servers have behind their protocols: the site, its capacity and the log. It decides what
+/// a request gets, and when.</summary>
+internal sealed class Backend(Internet internet, ServerPlan plan, ISite site, Rng rng)
+{
+    // A server that sheds load lets no request wait longer.
+    private static readonly Duration QueueMax = Duration.FromMilliseconds(50);
+
+    private Instant _freeAt;
+
+    public ServerPlan Plan => plan;
+
+    public ISite Site => site;
+
+    public Rng Rng => rng;
+
+    public Agenda Agenda => internet.Agenda;
+
+    public Faults Faults => internet.Faults;
+
+    /// <summary>Whether it has answered in place of its site, or not at all.</summary>
+    public bool HasFailed { get; private set; }
+
+    public bool DrawRarity() => rng.Chance(plan.RaritiesPerMille, 1000);
+
+    /// <summary>A generator has broken the protocol.</summary>
+    public void Complain(TcpSocket socket, string fault)
+    {
+        socket.Traced?.Tell($"the generator {fault}");
+        internet.Log.Violations.Add($"on {socket.Wire}, the generator {fault}");
+    }
+
+    /// <summary>Answers a request whose body is too long, before it has that body.</summary>
+    public void TakeEarly(TcpSocket socket, WireRequest wire, SiteRequest request, IAnswerWriter writer)
+    {
+        Log(socket, wire, request);
+        wire.Logged!.IsAnsweredEarly = true;
+        new Answering(this, socket, wire, Own(413), writer).Begin();
+    }
+
+    public void Take(TcpSocket socket, WireRequest wire, SiteRequest request, IAnswerWriter writer)
+    {
+        Log(socket, wire, request);
+        if (Faults.Has(LoadFaultKind.Hang, socket.Address))
+        {
+            HasFailed = true;
+            return;
+        }
+
+        var trouble = plan.Steps.FirstOrDefault(one => one.Step == wire.Step);
+        var start = Admit();
+        var answer = start is null || Faults.Has(LoadFaultKind.Outage, socket.Address) ? Own(503)
+            : rng.Chance(trouble?.ErrorsPerMille ?? 0, 1000) ? Own(500)
+            : site.Answer(request, Agenda.Now);
+        var due = (start ?? Agenda.Now) + DrawLatency() + (trouble?.Extra ?? Duration.Zero);
+        if (Faults.Find(LoadFaultKind.Freeze, socket.Address) is { } freeze)
+            due = Instant.Later(due, freeze.Until);
+        var breaks = Faults.Has(LoadFaultKind.Break, socket.Address) && rng.Chance(1, 2);
+        new Answering(this, socket, wire, answer, writer)
+        {
+            BreaksBefore = breaks ? (int)rng.Between(-1, answer.Pieces.Count - 1) : null,
+        }.BeginAt(due);
+    }
+
+    public Duration DrawLatency() => plan.Latency + rng.Between(Duration.Zero, plan.Spread);
+
+    private static void Log(TcpSocket socket, WireRequest wire, SiteRequest request)
+    {
+        socket.Traced?.Tell($"the server takes {request.Method} {request.Host}{request.Target}");
+        wire.Fate = Fate.Taken;
+        wire.Logged = new LoggedRequest(wire.Connection.Generator, wire.Sent.At, request);
+    }
+
+    // When the work on a request begins; null if it is shed.
+    private Instant? Admit()
+    {
+        if (plan.Capacity is not { } capacity) return Agenda.Now;
+        var start = Instant.Later(_freeAt, Agenda.Now);
+        if (plan.ShedsLoad && start - Agenda.Now > QueueMax) return null;
+        _freeAt = start + (Duration.FromSeconds(1) / capacity);
+        return start;
+    }
+
+    private SiteAnswer Own(int status)
+    {
+        HasFailed = true;
+        return new SiteAnswer(
+            status, [("Content-Type", "text/plain")], [new SitePiece(Duration.Zero, [.. "not now"u8])]);
+    }
+}

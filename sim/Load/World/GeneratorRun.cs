@@ -1,0 +1,128 @@
+using System.Text.Json;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Generator;
+using Hyperscale.Det.Shell.Generator.Loop;
+using Hyperscale.Det.Shell.WorkloadPipe;
+using Hyperscale.Det.Sim.Load.Log;
+using Hyperscale.Det.Sim.Load.Network;
+
+namespace Hyperscale.Det.Sim.Load.World;
+
+/// <summary>One load process, as its worker sees it: an order goes in, and reports come out. Both pass
+/// through the codec of the pipe.</summary>
+/// <param name="workflow">As its worker gets it.</param>
+/// <param name="index">Of the workflow in its job.</param>
+internal sealed class GeneratorRun(LoadWorld world, WorkflowSpec workflow, int index, int datacenter)
+{
+    // A load that only its iterations end has a duration of days.
+    private static readonly Duration DurationMax = Duration.FromSeconds(300);
+
+    private readonly Agenda _agenda = world.Internet.Agenda;
+    private readonly VirtualHost _host = new(world.Plan, world.Internet, world.Processor)
+    {
+        IsOnce = workflow.IsOnce,
+    };
+
+    private readonly RampHold _hold = new();
+    private HttpLoad? _load;
+    private LoadReports? _reports;
+    private Instant _began;
+    private bool _isStopped;
+    private bool _wasHeld;
+
+    public WorkflowSpec Workflow => workflow;
+
+    /// <summary>Null while it runs.</summary>
+    public AttemptOutcome? Outcome { get; private set; }
+
+    /// <summary>Null while it runs.</summary>
+    public GeneratorLife? Life { get; private set; }
+
+    public void Begin(Action onEnded)
+    {
+        _began = _agenda.Now;
+        _agenda.Traced?.Tell($"generator {_host.Generator} begins '{workflow.Name}' in datacenter {datacenter}");
+        var entropy = Rng.Draw(world.Plan.Seed, "entropy", n: (ulong)_host.Generator);
+        var json = WorkloadJson.Default.HttpOrder;
+        var order = JsonSerializer.Deserialize(
+            JsonSerializer.SerializeToUtf8Bytes(HttpOrder.Of(workflow, index, datacenter, 1, 1, entropy), json),
+            json)!;
+        var once = OnceRun.Of(order);
+        if (!HttpLoad.TryCreate(order, _host, out _load, out var fault, once is null ? null : once.Take))
+            throw new InvalidDataException($"the generator refuses workflow '{workflow.Name}': {fault}");
+        _reports = new LoadReports(_load, once, report =>
+            world.Progress.Add(new LoadProgress(_host.Generator, _agenda.Now, Piped(report).Stats)));
+        _load.Begin(lease: null, _hold);
+        var running = _load.Loops.Count;
+        foreach (var loop in _load.Loops)
+        {
+            world.Threads.Start(loop, _host.Generator, () =>
+            {
+                if (--running > 0) return;
+                End();
+                onEnded();
+            });
+        }
+
+        Watch(Rng.Stream(world.Plan.Seed, "reports", n: (ulong)_host.Generator));
+    }
+
+    public void Stop()
+    {
+        if (Outcome is not null) return;
+        _agenda.Traced?.Tell($"generator {_host.Generator} is stopped");
+        _isStopped = true;
+        _load!.Stop();
+    }
+
+    public void Hold(bool isOn)
+    {
+        if (Outcome is null) (_hold.IsOn, _wasHeld) = (isOn, _wasHeld || isOn);
+    }
+
+    private static (WorkloadReport Report, RunStats Stats) Piped(WorkloadReport report) =>
+        WorkloadReport.TryParse(report.ToLine(), out var read, out var load, out var error)
+            ? (read, load!.Stats)
+            : throw new InvalidDataException($"the worker cannot read a report: {error}");
+
+    // A report takes longer than a hundred requests do, so there are fewer than in the product.
+    private void Watch(Rng rng)
+    {
+        var duration = Duration.Shorter(workflow.Duration, DurationMax);
+        var span = workflow.Iterations is null ? duration : Duration.FromSeconds(1);
+        for (var left = rng.Below(3); left > 0; left--)
+        {
+            world.Threads.At(_began + rng.Between(Duration.Zero, span), () =>
+            {
+                if (Outcome is null) _reports!.Report();
+            });
+        }
+
+        // Then its worker would take it for hung.
+        world.Threads.At(_began + duration + workflow.Timeout, () =>
+        {
+            if (Outcome is null) throw new EndlessLoadException($"workflow '{workflow.Name}' does not end");
+        });
+    }
+
+    private void End()
+    {
+        var (report, stats) = Piped(_reports!.Last(_isStopped, isOutOfLease: false));
+        _agenda.Traced?.Tell($"generator {_host.Generator} ends: {stats.Requests} requests, {stats.Errors} "
+            + $"errors, {stats.Dropped} dropped; {string.Join(", ", stats.ErrorKinds.Select(Text))}");
+        var (state, reason) = _isStopped ? (AttemptState.Cancelled, "cancelled")
+            : report.Fault is { } fault ? (AttemptState.Failed, fault)
+            : (AttemptState.Completed, "exit code 0");
+        Outcome = new AttemptOutcome(state, reason, report.ExitCode, stats, report.Values);
+        Life = new GeneratorLife(workflow.Name, datacenter, workflow.Part.Index, _began, _agenda.Now, _isStopped)
+        {
+            WasHeld = _wasHeld,
+            Loops = _load!.Loops.Count,
+        };
+        _load.Dispose();
+
+        static string Text(ErrorCount error) => $"{error.Count} '{error.Kind}'";
+    }
+}

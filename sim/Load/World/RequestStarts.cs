@@ -1,0 +1,67 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Load.Log;
+
+namespace Hyperscale.Det.Sim.Load.World;
+
+/// <summary>Finds the earliest instant at which each request can have begun.</summary>
+/// <remarks>Most begin in the turn that sends them or opens their connection. The others have waited where the
+/// network cannot see them, so they began after the last moment at which nothing kept a request waiting.
+/// </remarks>
+internal static class RequestStarts
+{
+    // The turns of other loops can lie between a reason and what follows from it.
+    private static readonly Duration Gap = Duration.FromMilliseconds(5);
+
+    public static void Find(WireLog wire, IReadOnlyList<GeneratorLife> lives)
+    {
+        foreach (var requests in wire.Requests.GroupBy(request => request.Connection.Generator))
+        {
+            var waits = Joined(WaitsOf(wire, requests.Key));
+            foreach (var request in requests)
+            {
+                var turn = request.IsFirst ? request.Connection.Began.Turn : request.Sent.Turn;
+                var earliest = turn.Began;
+                if (turn.ResumesRequests && (request.IsFirst || request.Stream != 0)
+                    && waits.FindLastIndex(wait => wait.From <= turn.Began) is >= 0 and var last
+                    && turn.Began <= waits[last].To + Gap)
+                    earliest = waits[last].From;
+                request.Earliest = Instant.Later(earliest, lives[requests.Key].Began);
+            }
+        }
+    }
+
+    private static IEnumerable<(Instant From, Instant To)> WaitsOf(WireLog wire, int generator)
+    {
+        foreach (var stall in wire.Stalls) yield return (stall.From - Gap, stall.To);
+        foreach (var name in wire.LookUps.Where(one => one.Generator == generator).GroupBy(one => one.Name))
+        {
+            yield return (name.First().Asked - Gap, name.First().Answered);
+            foreach (var (failed, next) in name.Zip(name.Skip(1)))
+                if (failed.Addresses.Count == 0) yield return (failed.Answered - Gap, next.Answered);
+        }
+
+        foreach (var connection in wire.Connections.Where(one => one.Generator == generator))
+        {
+            var ready = connection.Requests is not [var first, ..] ? null
+                : first.Stream == 0 ? first.Sent
+                : connection.WasFull || connection.HasPing ? null
+                : connection.Greeting?.Read;
+            yield return (connection.Began.Turn.Began, (ready ?? connection.Closed)?.At ?? Instant.Never);
+            foreach (var request in connection.Requests.Where(one => one.Fate is Fate.Untaken or Fate.Refused))
+                yield return (request.Sent.Turn.Began, (request.Refusal?.Read ?? request.Left)?.At ?? Instant.Never);
+        }
+    }
+
+    private static List<(Instant From, Instant To)> Joined(IEnumerable<(Instant From, Instant To)> waits)
+    {
+        var joined = new List<(Instant From, Instant To)>();
+        foreach (var wait in waits.OrderBy(one => one.From))
+        {
+            if (joined.Count > 0 && wait.From <= joined[^1].To + Gap)
+                joined[^1] = (joined[^1].From, Instant.Later(joined[^1].To, wait.To));
+            else joined.Add(wait);
+        }
+
+        return joined;
+    }
+}
