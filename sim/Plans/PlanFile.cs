@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Sim.Plans;
 /// <summary>Reads and writes plans as JSON, with durations and enums as text.</summary>
 public static class PlanFile
 {
-    private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
+    internal static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
     {
         WriteIndented = true,
         NewLine = "\n",

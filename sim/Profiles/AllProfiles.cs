@@ -1,3 +1,4 @@
+using Hyperscale.Det.Sim.Load.Runs;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Runs;
 
@@ -7,7 +8,7 @@ namespace Hyperscale.Det.Sim.Profiles;
 public static class AllProfiles
 {
     public static IReadOnlyList<IProfile> List { get; } =
-        [.. Profile.All.Select(profile => new ClusterProfile(profile))];
+        [.. Profile.All.Select(profile => new ClusterProfile(profile)), new LoadProfile()];
 
     /// <summary>The seeds that CI runs, each from 1.</summary>
     public static IReadOnlyList<(string Profile, int Seeds)> InCi =>
@@ -20,6 +21,10 @@ public static class AllProfiles
     public static IProfile? Named(string name) => List.FirstOrDefault(profile => profile.Name == name);
 
     /// <summary>Reads the plan of any profile; null, with a fault, if it is invalid.</summary>
-    public static IWorldPlan? ReadPlan(string text, out string fault) =>
-        PlanFile.Read(text, out fault) is { } plan ? new ClusterPlan(plan) : null;
+    public static IWorldPlan? ReadPlan(string text, out string fault)
+    {
+        if (LoadPlanFile.IsOne(text))
+            return LoadPlanFile.Read(text, out fault) is { } load ? new LoadCasePlan(load) : null;
+        return PlanFile.Read(text, out fault) is { } plan ? new ClusterPlan(plan) : null;
+    }
 }

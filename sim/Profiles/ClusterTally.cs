@@ -19,12 +19,13 @@ internal sealed class ClusterTally : ITally
 
     public IEnumerable<IEnumerable<object[]>> Tables =>
     [
-        [["fault", "fired"], .. Faults.Select(RowOf)],
-        [["situation", "met"], .. Situations.Where(one => one.Value > 0).Select(RowOf)],
+        [["fault", "fired"], .. Faults.Select(ITally.RowOf)],
+        [["situation", "met"], .. Situations.Where(one => one.Value > 0).Select(ITally.RowOf)],
         [["role", "input", "verdicts"], .. VerdictRows],
     ];
 
-    public string Totals => $"{_figures.Messages} messages, {_figures.Jobs} jobs, {_figures.Attempts} attempts";
+    public string Totals =>
+        $"{_figures.Messages} messages, {_figures.Jobs} jobs, {_figures.Attempts} attempts";
 
     private IEnumerable<object[]> VerdictRows => _coverage.Verdicts.GroupBy(
         entry => (entry.Key.Role, entry.Key.Input),
@@ -37,6 +38,4 @@ internal sealed class ClusterTally : ITally
         _coverage.Add(run.Coverage);
         _figures = _figures.With(run.Figures);
     }
-
-    private static object[] RowOf(KeyValuePair<string, long> count) => [count.Key, count.Value];
 }

@@ -57,6 +57,8 @@ public interface ITally
     /// <summary>The amount of work, such as <c>12 jobs, 15 attempts</c>.</summary>
     string Totals { get; }
 
+    static object[] RowOf(KeyValuePair<string, long> count) => [count.Key, count.Value];
+
     void Add(WorldResult result);
 }
 
@@ -76,7 +78,7 @@ public record WorldResult(RunFailure? Failure, ulong Hash, long Events, Duration
 }
 
 /// <summary>A small plan and the rule that it breaks.</summary>
-/// <param name="Items">How many faults and operations are left.</param>
+/// <param name="Items">How many faults and operations are left; for a load, troubles and requests.</param>
 /// <param name="Lines">What is left, for a person.</param>
 /// <param name="TestNamed">The source of a test class with this name, which runs the plan.</param>
 public sealed record ShrunkWorld(

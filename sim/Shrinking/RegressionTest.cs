@@ -1,4 +1,5 @@
 using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Runs;
 
 namespace Hyperscale.Det.Sim.Shrinking;
 
@@ -43,6 +44,50 @@ internal static class RegressionTest
         }
 
         """";
+
+    /// <summary>The same for a load. Its rule must still find something to judge.</summary>
+    public static string OfLoad(string name, IWorldPlan plan, RunFailure failure)
+    {
+        var count = failure.Checker is "invariants" or "no-exception"
+            ? "run.Events"
+            : $"run.Judged[\"{failure.Checker}\"]";
+        return $$""""
+            using Hyperscale.Det.Sim.Load.Runs;
+            using Hyperscale.Det.Sim.Profiles;
+
+            namespace Hyperscale.Det.Tests.Sim.Runs;
+
+            public sealed class {{Identifier(name)}}
+            {
+                // Seed {{plan.Seed}} of profile {{plan.Profile}}, made smaller.
+                private const string World = """
+            {{string.Join('\n', Packed(plan.Write().TrimEnd()).Split('\n').Select(Continued))}}
+                    """;
+
+                [Fact]
+                public void The_rule_{{Identifier(failure.Checker)}}_holds()
+                {
+                    var text = World.ReplaceLineEndings("\n").Replace("\\\n", "", StringComparison.Ordinal);
+                    var plan = AllProfiles.ReadPlan(text, out var fault);
+                    Assert.Equal("", fault);
+
+                    var run = (LoadResult)plan!.Run();
+
+                    Assert.Null(run.Failure?.Message);
+                    Assert.NotEqual(0, {{count}});
+                }
+            }
+
+            """";
+    }
+
+    /// <summary>Breaks a long text of JSON, with a backslash at the end of each line.</summary>
+    private static string Continued(string line)
+    {
+        if (line.Length <= LineMax) return line;
+        var cut = LineMax - (char.IsLowSurrogate(line[LineMax - 1]) ? 2 : 1);
+        return $"{line[..cut]}\\\n{Continued(new string(' ', 8) + line[cut..])}";
+    }
 
     private static string Identifier(string text) =>
         string.Concat(text.Select(c => char.IsAsciiLetterOrDigit(c) ? c : '_'));

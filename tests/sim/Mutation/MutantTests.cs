@@ -1,4 +1,5 @@
 using Hyperscale.Det.Sim.Checkers;
+using Hyperscale.Det.Sim.Load.Runs;
 using Hyperscale.Det.Sim.Mutation;
 using Hyperscale.Det.Sim.Runs;
 using Microsoft.CodeAnalysis;
@@ -12,7 +13,7 @@ public sealed class MutantTests
         Path.Combine(AppContext.BaseDirectory, "Hyperscale.Det.Tests.Core.dll");
 
     [Fact]
-    public void Every_mutant_changes_core_in_exactly_one_place_and_stays_readable() =>
+    public void Every_mutant_changes_its_file_in_exactly_one_place_and_stays_readable() =>
         Assert.All(MutantShelf.All, mutant =>
         {
             Assert.True(MutantShelf.Sources.TryGetValue(mutant.File, out var source), mutant.File);
@@ -35,7 +36,8 @@ public sealed class MutantTests
     [Fact]
     public void Every_mutant_names_checkers_that_exist()
     {
-        var names = AllCheckers.Create().Select(checker => checker.Name).Append("no-exception").ToList();
+        var names = AllCheckers.Create().Select(checker => checker.Name).Concat(LoadCheckers.Names)
+            .Append("no-exception").ToList();
 
         Assert.All(
             MutantShelf.All,

@@ -1,0 +1,36 @@
+using System.Text.Json.Serialization;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Load.Log;
+
+namespace Hyperscale.Det.Sim.Load.Runs;
+
+/// <summary>What a seed tries: one run of any job, or some runs whose verdicts must agree.</summary>
+[JsonPolymorphic(TypeDiscriminatorPropertyName = "kind")]
+[JsonDerivedType(typeof(SingleRun), "run")]
+[JsonDerivedType(typeof(WorseTarget), "worseTarget")]
+[JsonDerivedType(typeof(LimitTrial), "limit")]
+[JsonDerivedType(typeof(BaselineTrial), "baseline")]
+internal interface ILoadCase
+{
+    ulong Seed { get; }
+
+    LoadJob Job { get; }
+
+    // Any 40 seeds in a row have each kind.
+    static ILoadCase Draw(ulong seed) => (seed % 40) switch
+    {
+        3 or 13 or 23 or 33 => WorseTarget.Draw(seed, Rng.Stream(seed, "trial")),
+        6 => LimitTrial.Draw(seed, Rng.Stream(seed, "trial")),
+        9 => BaselineTrial.Draw(seed, Rng.Stream(seed, "trial")),
+        _ => SingleRun.Draw(seed),
+    };
+
+    /// <summary>What the job meets, for a person.</summary>
+    IEnumerable<string> Troubles();
+
+    /// <exception cref="Sim.Checkers.CheckFailedException">A rule is broken.</exception>
+    void Run(LoadRunner runner);
+
+    /// <summary>Cases that differ from it by one simplification, the largest first.</summary>
+    IEnumerable<ILoadCase> Smaller() => [];
+}

@@ -1,0 +1,77 @@
+using System.Diagnostics;
+using System.Text;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.LoadLimits;
+using Hyperscale.Det.Reports.Json;
+using Hyperscale.Det.Sim.Load.Log;
+using Hyperscale.Det.Sim.Load.Verdicts;
+using Hyperscale.Det.Sim.Load.World;
+
+namespace Hyperscale.Det.Sim.Load.Runs;
+
+/// <summary>The search of <c>hyperscale limit</c> finds a known capacity, and each step sends fresh
+/// values.</summary>
+/// <param name="Capacity">Runs a second.</param>
+internal sealed record LimitTrial(ulong Seed, LoadJob Job, int Capacity, bool ShedsLoad) : ILoadCase
+{
+    // Two equal random values among some thousands are rare, but they occur.
+    private const int ChanceHitsMax = 1;
+
+    private static readonly Duration StepLength = Duration.FromSeconds(2);
+
+    // The target's queue takes the excess of a short step: 100 ms of it, or as much as p95Ms < 250 allows.
+    private decimal HeldMax => Capacity * (ShedsLoad ? 1.08m : 1.13m);
+
+    // Datacenters send at the same instants, and the search ends within 5%.
+    private decimal HeldMin => Capacity * 0.9m;
+
+    public static LimitTrial Draw(ulong seed, Rng rng) =>
+        new(seed, TrialJobs.ForLimit(rng), (int)rng.Between(30, 45), rng.Chance(1, 2));
+
+    public IEnumerable<string> Troubles() =>
+        [$"limit: the target makes {Capacity} items a second, and {(ShedsLoad ? "sheds" : "queues")} more"];
+
+    public void Run(LoadRunner runner)
+    {
+        var jobs = new StepJobs(JobRun.Read(Job), StepLength);
+        var finish = Search(runner, jobs, jobs.LevelOf(Capacity * 3)!.Value);
+        var held = finish.Held is { } level ? jobs.LoadOf(level) : 0;
+        runner.Demand(
+            LoadCheckers.Judgements,
+            finish.Outcome == LimitOutcome.TargetLimit && held >= HeldMin && held <= HeldMax,
+            $"limit ends with {finish.Outcome} at {jobs.Described(held)}; the capacity is {Capacity}");
+    }
+
+    private LimitEffect.Finish Search(LoadRunner runner, StepJobs jobs, long levelMax)
+    {
+        var (nextRuns, cache, outbox) = (new NextRuns(), new HashSet<string>(), new Outbox<LimitEffect>());
+        var config = new LimitConfig(jobs.UsualLevelMin(levelMax), levelMax, Pause: Duration.Zero);
+        var (now, search) = (Instant.Zero, new LimitSearch(config, Instant.Zero));
+        for (LimitInput input = new LimitInput.Tick(); ; outbox.Clear())
+        {
+            search.Step(input, now, outbox);
+            search.CheckInvariants();
+            if (outbox.Effects is [LimitEffect.Finish finish]) return finish;
+            (input, now) = outbox.Effects switch
+            {
+                [LimitEffect.RunJob job] => (RunStep(job), now),
+                [] => (new LimitInput.Tick(), search.NextDeadline),
+                _ => throw new UnreachableException($"unhandled {outbox[0]}"),
+            };
+        }
+
+        LimitInput RunStep(LimitEffect.RunJob job)
+        {
+            var file = jobs.Write(Encoding.UTF8.GetBytes(Job.Text), job.Level, nextRuns.Of);
+            var site = new LimitedSite(Capacity, ShedsLoad, cache);
+            var seed = Rng.Draw(Seed, "step", n: (ulong)job.Number);
+            var outcome = runner.Run(seed, Job with { Text = Encoding.UTF8.GetString(file) }, site);
+            runner.Demand(
+                LoadCheckers.Judgements, site.Hits <= ChanceHitsMax,
+                $"job {job.Number} of limit asks for {site.Hits} items that the target has in its cache");
+            var report = ReportJson.Of(outcome.Status);
+            nextRuns.Add(report);
+            return new LimitInput.JobEnded(job.Number, StepReport.Read(report, outcome.Spec, jobs).Verdict);
+        }
+    }
+}

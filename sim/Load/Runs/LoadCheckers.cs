@@ -1,0 +1,21 @@
+using Hyperscale.Det.Sim.Load.Checkers;
+using Hyperscale.Det.Sim.Load.Log;
+
+namespace Hyperscale.Det.Sim.Load.Runs;
+
+/// <summary>The rules about loads.</summary>
+internal static class LoadCheckers
+{
+    /// <summary>The rule about verdicts that rest on several runs: <c>limit</c> and <c>--baseline</c>.
+    /// </summary>
+    public const string Judgements = "judgements";
+
+    public static IEnumerable<string> Names => Create().Select(checker => checker.Name).Append(Judgements);
+
+    /// <summary>Those that judge one run. A wrong request explains wrong counts, so causes come first.
+    /// </summary>
+    public static IReadOnlyList<ILoadChecker> Create() =>
+    [
+        new Conclusion(),
+    ];
+}

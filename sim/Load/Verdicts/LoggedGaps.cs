@@ -1,0 +1,110 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Sim.Load.Jobs;
+
+namespace Hyperscale.Det.Sim.Load.Verdicts;
+
+/// <summary>Finds the load of a workflow that its job describes and that a whole log lacks.</summary>
+internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
+{
+    // Of their time, users may spend this much in setups.
+    private const decimal SetupShare = 0.25m;
+
+    private readonly WorkflowSpec _spec = workflow.Spec;
+
+    private int Generators => job.Datacenters.Count * _spec.Part.Count;
+
+    private IEnumerable<Threshold> Thresholds =>
+        job.Thresholds.Where(threshold => (threshold.Workflow ?? _spec.Name) == _spec.Name);
+
+    /// <summary>Each share is the least that is missing, without what a threshold accepts.</summary>
+    public IEnumerable<(decimal Share, string Cause)> All() =>
+        [.. StepsThatNeverRan(), .. RunsThatNeverBegan(), .. UsersWithoutSession(), .. StepsAfterFailures()];
+
+    private static bool IsSameList(StepSpec one, StepSpec other) =>
+        (one.Branch?.Choice, one.Branch?.List) == (other.Branch?.Choice, other.Branch?.List);
+
+    private static bool HasLine(StepSpec step) => step is { Condition: null, WebSocket: null };
+
+    private IEnumerable<(decimal, string)> StepsThatNeverRan()
+    {
+        var counted = workflow.Load.Where(line => line.At >= (_spec.WarmUp ?? Duration.Zero));
+        List<StepSpec> ran = [.. counted.Select(line => line.Step).OfType<StepSpec>().Distinct()];
+        // The log cannot tell whether a list was begun in the warm-up.
+        bool IsBegun(StepSpec step) => _spec.WarmUp is null && ran.Exists(other => IsSameList(step, other));
+        return workflow.Steps.Where(step => HasLine(step) && (step.Branch is null || IsBegun(step)))
+            .Select(step => (ran.Contains(step) ? 0m : 1m, $"step '{step.Name}' never ran"));
+    }
+
+    private IEnumerable<(decimal, string)> RunsThatNeverBegan()
+    {
+        // Otherwise a run can be without a line.
+        if (workflow.Steps is [var first, ..] && (!HasLine(first) || first.Branch is not null)) yield break;
+        var planned = Math.Min(_spec.Iterations ?? decimal.MaxValue, DueRuns() ?? decimal.MaxValue);
+        if (planned is decimal.MaxValue or 0) yield break;
+        planned *= job.Datacenters.Count;
+        var begun = workflow.Load.Where(line => line.At >= (_spec.WarmUp ?? Duration.Zero))
+            .Select((line, index) => (line.User, line.Line.Request.Header(JobHeaders.Run) ?? $"{index}"))
+            .Distinct().Count();
+        // Each generator rounds its share. With a rate, a run may still wait for its setup at the end.
+        var share = ((planned - begun - Generators) / planned) - DropsAccepted(planned)
+            - (_spec.Rate is not null && workflow.Setups.Count > 0 ? SetupShare : 0);
+        yield return (share, $"{begun} of {planned:0.#} runs began");
+    }
+
+    /// <summary>In one datacenter, after the warm-up; null without a rate.</summary>
+    private decimal? DueRuns()
+    {
+        if (_spec.Rate is not { } rate) return null;
+        var stages = _spec.Stages.Count > 0
+            ? _spec.Stages
+            : [new(Duration.Zero, rate.Thousandths), new(_spec.Duration, rate.Thousandths)];
+        var (runs, level, warmUp) = (0m, 0m, (decimal)(_spec.WarmUp?.Nanoseconds ?? 0));
+        foreach (var stage in stages)
+        {
+            var (length, skipped) = (stage.Duration.Nanoseconds, Math.Min(warmUp, stage.Duration.Nanoseconds));
+            var from = length == 0 ? level : level + ((stage.Level - level) * skipped / length);
+            runs += (from + stage.Level) / 2 * (length - skipped) / 1e12m;
+            (level, warmUp) = (stage.Level, warmUp - skipped);
+        }
+
+        return runs;
+    }
+
+    // Of several such thresholds, all hold.
+    private decimal DropsAccepted(decimal planned) => Thresholds
+        .Where(threshold => threshold.Metric is ThresholdMetric.Dropped or ThresholdMetric.DropRate)
+        .Select(one => one.LimitMillionths / 1e6m / (one.Metric == ThresholdMetric.Dropped ? planned : 1))
+        .DefaultIfEmpty().Min();
+
+    private IEnumerable<(decimal, string)> UsersWithoutSession()
+    {
+        if (_spec is not { Vus: { } users, Iterations: null, Stages.Count: 0, WarmUp: null }) yield break;
+        var loaded = workflow.Load.Select(line => line.User).ToHashSet();
+        List<Duration> failedAt =
+        [
+            .. workflow.Setups.GroupBy(line => line.User)
+                .Where(user => !loaded.Contains(user.Key) && user.Last().HasFailed)
+                .Select(user => user.First(line => line.HasFailed).At),
+        ];
+        var lost = failedAt.Sum(at => Math.Max(0m, (_spec.Duration - at).Nanoseconds));
+        yield return (
+            lost / _spec.Duration.Nanoseconds / users / job.Datacenters.Count,
+            $"{failedAt.Count} users never got through their setup");
+    }
+
+    private IEnumerable<(decimal, string)> StepsAfterFailures()
+    {
+        if (!workflow.IsLineByLine || workflow.Load.Count == 0) yield break;
+        if (Thresholds.Any(one => one.Metric is ThresholdMetric.ErrorRate or ThresholdMetric.CheckRate))
+            yield break;
+        var skipped = workflow.Load.Where(line => line.HasFailed).Sum(line => workflow.Steps
+            .SkipWhile(step => !ReferenceEquals(step, line.Step)).Skip(1)
+            .Where(step => HasLine(step) && (step.Branch is null || IsSameList(step, line.Step!)))
+            .Sum(step => step.Repeat));
+        yield return (
+            (decimal)skipped / (skipped + workflow.Load.Count),
+            $"failed runs skipped {skipped} requests, and {workflow.Load.Count} were sent");
+    }
+}

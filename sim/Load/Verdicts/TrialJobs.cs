@@ -1,0 +1,91 @@
+using System.Text.Json.Nodes;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Load.Jobs;
+using Hyperscale.Det.Sim.Load.Log;
+
+namespace Hyperscale.Det.Sim.Load.Verdicts;
+
+/// <summary>Writes the jobs whose verdicts are compared. They visit the pages of <see cref="TrialSite"/> in
+/// one order, so the right verdict is known.</summary>
+internal static class TrialJobs
+{
+    public const string Workflow = "shop";
+
+    /// <summary>Its thresholds hold against a healthy target. Each damage leaves them far from their limits,
+    /// so chance decides no conclusion.</summary>
+    public static LoadJob ForWorseTarget(Rng rng)
+    {
+        var workflow = NewWorkflow(rng, hasSetup: rng.Chance(1, 2), thinkMs: 50, TrialSite.Pages);
+        workflow["duration"] = "3s";
+        workflow["http"]!["timeout"] = "600ms";
+        workflow[rng.Pick(["vus", "rate"])] = rng.Between(8, 12);
+        if (workflow["rate"] is not null && rng.Chance(1, 2)) workflow["maxVus"] = 6;
+        string[] thresholds = ["p95Ms < 250", "errorRate < 0.05", "checkRate > 0.95"];
+        var chosen = thresholds.Where(_ => rng.Chance(1, 3)).DefaultIfEmpty(rng.Pick(thresholds));
+        return Write(NewJob(rng, workflow, [.. chosen]));
+    }
+
+    /// <summary>Only its last step costs the target anything, and only for an item that is new.</summary>
+    public static LoadJob ForLimit(Rng rng)
+    {
+        string[] pages = rng.Chance(1, 2) ? [TrialSite.Pages[0], TrialSite.Item] : [TrialSite.Item];
+        var workflow = NewWorkflow(rng, hasSetup: false, thinkMs: rng.Pick([0, 1500]), pages);
+        (workflow["duration"], workflow["rate"]) = ("1m", 10);
+        if (rng.Chance(1, 3)) workflow["workers"] = 2;
+        var job = NewJob(rng, workflow, ["p95Ms < 250", "errorRate < 0.01"]);
+        if (rng.Chance(1, 2)) job["seed"] = rng.Between(0, 9);
+        return Write(job);
+    }
+
+    public static LoadJob ForBaseline(Rng rng)
+    {
+        var workflow = NewWorkflow(rng, hasSetup: false, thinkMs: 20, TrialSite.Pages);
+        workflow["duration"] = $"{rng.Between(9, 12)}s";
+        if (rng.Chance(1, 2)) workflow["rate"] = rng.Between(10, 15);
+        else workflow["vus"] = rng.Between(3, 4);
+        return Write(NewJob(rng, workflow, []));
+    }
+
+    private static LoadJob Write(JsonObject job) => new(JobWriter.Text(job), new Dictionary<string, string>());
+
+    private static JsonObject NewJob(Rng rng, JsonObject workflow, string[] thresholds) => new()
+    {
+        ["name"] = "trial",
+        ["datacenters"] = new JsonObject { ["count"] = rng.Pick([1, 1, 2]) },
+        ["variables"] = new JsonObject
+        {
+            ["item"] = JsonNode.Parse(rng.Pick(
+                ["""{ "counter": 1 }""", """{ "uuid": true }""", """{ "random": [1, 2000000000] }"""])),
+        },
+        ["thresholds"] = new JsonArray([.. thresholds.Select(text => JsonValue.Create(text))]),
+        ["workflows"] = new JsonArray(workflow),
+    };
+
+    private static JsonObject NewWorkflow(Rng rng, bool hasSetup, int thinkMs, IReadOnlyList<string> pages)
+    {
+        var headers = new JsonObject { [JobHeaders.User] = "${vu}", [JobHeaders.Run] = "${run}" };
+        var workflow = new JsonObject
+        {
+            ["name"] = Workflow,
+            ["kind"] = "http",
+            ["http"] = new JsonObject { ["version"] = rng.Pick(["1.1", "2"]), ["headers"] = headers },
+        };
+        if (hasSetup) workflow["setup"] = new JsonArray(NewStep(TrialSite.Login, thinkMs: 0));
+        workflow["steps"] =
+            new JsonArray([.. pages.Select(page => NewStep(page, page == pages[^1] ? 0 : thinkMs))]);
+        return workflow;
+    }
+
+    private static JsonObject NewStep(string page, int thinkMs)
+    {
+        var step = new JsonObject
+        {
+            ["name"] = page,
+            ["url"] = "${TARGET}/" + page + (page == TrialSite.Item ? "/${item}" : ""),
+            ["headers"] = new JsonObject { [LoadJob.StepHeader] = $"{Workflow}/{page}" },
+            ["check"] = new JsonObject { ["is ok"] = new JsonObject { ["status"] = 200 } },
+        };
+        if (thinkMs > 0) step["think"] = $"{thinkMs}ms";
+        return step;
+    }
+}
