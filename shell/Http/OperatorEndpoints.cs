@@ -1,4 +1,5 @@
 using System.Globalization;
+using Hyperscale.Det.ClusterReports;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;

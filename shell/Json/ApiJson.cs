@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Baselines;
+using Hyperscale.Det.ClusterReports;
 using Hyperscale.Det.Reports.Json;
 
 namespace Hyperscale.Det.Shell.Json;

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Capacity;
+using Hyperscale.Det.ClusterReports;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;

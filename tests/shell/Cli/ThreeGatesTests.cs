@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
 using System.Text.Json;
+using Hyperscale.Det.ClusterReports;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Json;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Hyperscale.Det.Capacity;
+using Hyperscale.Det.ClusterReports;
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;

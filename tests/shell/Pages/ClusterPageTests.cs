@@ -1,9 +1,9 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Routing;
+using Hyperscale.Det.Tests.Core.ClusterReports;
 using Hyperscale.Det.Tests.Shell.Access;
 using Hyperscale.Det.Tests.Shell.Http;
-using Hyperscale.Det.Tests.Shell.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Pages;
 

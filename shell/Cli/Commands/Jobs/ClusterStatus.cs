@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Hyperscale.Det.ClusterReports;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;

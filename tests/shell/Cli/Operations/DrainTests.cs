@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using Hyperscale.Det.ClusterReports;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.Cli.Commands.Operations;
 using Hyperscale.Det.Shell.Json;

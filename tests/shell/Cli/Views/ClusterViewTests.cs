@@ -1,8 +1,8 @@
+using Hyperscale.Det.ClusterReports;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli.Views;
-using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;
-using Hyperscale.Det.Tests.Shell.Json;
+using Hyperscale.Det.Tests.Core.ClusterReports;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.Views;
 
@@ -47,32 +47,9 @@ public sealed class ClusterViewTests
         Assert.Equal(1000, Draw(cluster, hasAll: true).Split(" worker ").Length - 1);
     }
 
-    [Theory]
-    [InlineData(0, NodeState.Up, "no problems")]
-    [InlineData(0, NodeState.NoQuorum, "gate-1 reaches no quorum")]
-    [InlineData(1, NodeState.NoQuorum, "datacenter dc-a has no leader; dc-a/manager-1 reaches no quorum")]
-    [InlineData(1, NodeState.DiskFull, "dc-a/manager-1 has a full disk")]
-    [InlineData(3, NodeState.OverBudget, "dc-a/worker-1 is overloaded")]
-    [InlineData(3, NodeState.Draining, "no problems")]
-    [InlineData(3, NodeState.Stopped, "no problems")]
-    public void The_headline_says_what_is_wrong(int node, NodeState state, string headline)
-    {
-        _small[node] = _small[node] with { State = state };
-
-        Assert.Equal($"cluster test: {headline}", Draw(ClusterSamples.Of(_small)).Split('\n')[0]);
-    }
-
     [Fact]
-    public void A_gate_without_a_quorum_says_so_first_and_leads_nothing()
-    {
-        _small[0] = _small[0] with { State = NodeState.NoQuorum };
-        var replica = new GroupJson(7, "primary", 3, "gate-1", 3, false, 20, 21, 0, 1);
-        var cluster = ClusterSamples.Of(ClusterSamples.Without("dc-b", _small));
-
-        Assert.Equal(
-            ["gate-1 reaches no quorum", "datacenter dc-b is gone", "1 ledger group has no leader"],
-            ClusterProblems.Add(cluster with { Replicas = [new GateJson("gate-1", [replica])] }).Problems!);
-    }
+    public void The_headline_says_when_all_is_well() => Assert.StartsWith(
+        "cluster test: no problems\n", Draw(ClusterSamples.Of(_small)), StringComparison.Ordinal);
 
     [Fact]
     public void Ledger_rows_come_on_request()

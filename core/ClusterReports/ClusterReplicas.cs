@@ -1,7 +1,7 @@
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Replication;
 
-namespace Hyperscale.Det.Shell.Json;
+namespace Hyperscale.Det.ClusterReports;
 
 /// <summary>The ledger groups that one gate keeps, as it sees them.</summary>
 public sealed record GateJson(string Gate, IReadOnlyList<GroupJson> Groups);

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 
-namespace Hyperscale.Det.Shell.Json;
+namespace Hyperscale.Det.ClusterReports;
 
 /// <summary>A gate, manager or worker, as the answering gate knows it.</summary>
 /// <param name="State">A text, so that older commands can show the states of newer gates.</param>

@@ -1,9 +1,9 @@
+using Hyperscale.Det.ClusterReports;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Replication;
-using Hyperscale.Det.Shell.Json;
 
-namespace Hyperscale.Det.Tests.Shell.Json;
+namespace Hyperscale.Det.Tests.Core.ClusterReports;
 
 public sealed class ClusterReplicasTests
 {

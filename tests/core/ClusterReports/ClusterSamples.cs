@@ -1,8 +1,8 @@
+using Hyperscale.Det.ClusterReports;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Shell.Json;
 
-namespace Hyperscale.Det.Tests.Shell.Json;
+namespace Hyperscale.Det.Tests.Core.ClusterReports;
 
 internal static class ClusterSamples
 {

@@ -1,7 +1,7 @@
 using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Routing;
 
-namespace Hyperscale.Det.Shell.Json;
+namespace Hyperscale.Det.ClusterReports;
 
 /// <summary>The health of a datacenter, as a gate routes by it.</summary>
 /// <param name="State">The worst of the signals.</param>
@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Shell.Json;
 public sealed record HealthJson(
     DatacenterHealth State, IReadOnlyList<SignalJson> Signals, PredictionJson? Prediction)
 {
-    internal static HealthJson Of(HealthSignals signals) => new(
+    public static HealthJson Of(HealthSignals signals) => new(
         signals.Health,
         [.. signals.All.Select(signal => new SignalJson(signal.Name, signal.Health, signal.Reason))],
         signals.Prediction is { } predicted ? new PredictionJson(predicted.Score, predicted.Reason) : null);

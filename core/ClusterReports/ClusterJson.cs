@@ -3,7 +3,7 @@ using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Slo;
 
-namespace Hyperscale.Det.Shell.Json;
+namespace Hyperscale.Det.ClusterReports;
 
 /// <summary>What one gate knows of its cluster, and what the others say of themselves.</summary>
 /// <param name="Gate">The gate that answered.</param>
@@ -86,7 +86,7 @@ public sealed record LatenciesJson(
     double AgeSeconds,
     IReadOnlyList<string> SlowTargets)
 {
-    internal static LatenciesJson Of(SloView slo) => new(
+    public static LatenciesJson Of(SloView slo) => new(
         (slo.SlowTargets.Count > 0 ? DatacenterHealth.Degraded : DatacenterHealth.Healthy).ToString(),
         slo.SlowTargets.Count > 0 ? "slower_than_others" : "none",
         slo.Summary.P50Ms,

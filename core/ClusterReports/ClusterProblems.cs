@@ -1,10 +1,10 @@
 using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Shell.Json;
+namespace Hyperscale.Det.ClusterReports;
 
 /// <summary>Sums a cluster up for operators: the state of each datacenter, and what is wrong.</summary>
-internal static class ClusterProblems
+public static class ClusterProblems
 {
     public const string Gone = "gone";
     public const string NoLeader = "noLeader";
