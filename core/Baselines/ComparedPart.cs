@@ -8,11 +8,8 @@ namespace Hyperscale.Det.Baselines;
 internal sealed record ComparedPart(
     (string? Datacenter, string? Workflow, string? Step, int? Stage) Place,
     RunSample Sample,
-    TimelineJson? Timeline)
+    ComparedTimeline Timeline)
 {
-    /// <summary>The first and the last interval are mostly cut off.</summary>
-    public const int CutOff = 1;
-
     public const int MetricsMax = 5;
 
     // The latencies of a timeline are within 6%.
@@ -24,27 +21,20 @@ internal sealed record ComparedPart(
     private static readonly (string Name, double Rank)[] Percentiles =
         [("p50 ms", 0.5), ("p95 ms", 0.95), ("p99 ms", 0.99)];
 
-    private List<RunInterval> Intervals =>
-    [
-        .. (Timeline?.Intervals ?? []).Skip(CutOff).SkipLast(CutOff)
-            .Select(one => new RunInterval(one.Requests, one.Errors, (double?)one.P50Ms, (double?)one.P95Ms)),
-    ];
-
     private decimal? ErrorRate =>
         Sample.Requests == 0 ? null : decimal.Round((decimal)Sample.Errors / Sample.Requests, 6);
 
-    private decimal? Throughput => Sample.Requests > 0 && Intervals is [_, ..] all
-        ? decimal.Round(all.Average(one => (decimal)one.Requests) / Timeline!.Seconds, 1)
-        : null;
+    private decimal? Throughput => Sample.Requests > 0 ? Timeline.Throughput : null;
 
     /// <summary>The whole job first. A part that is the same as the one around it is left out.</summary>
     public static IEnumerable<ComparedPart> In(ReportJson run)
     {
-        yield return new(default, SampleOf(run.Totals, run.Distribution, run.Percentiles), run.Timeline);
+        var timeline = new ComparedTimeline(run.Timeline);
+        yield return new(default, SampleOf(run.Totals, run.Distribution, run.Percentiles), timeline);
         foreach (var part in run.Datacenters.Where(_ => run.Datacenters.Count > 1))
             yield return new(
                 (part.Name, null, null, null), SampleOf(part.Numbers, part.Distribution, part.Percentiles),
-                part.Timeline);
+                new ComparedTimeline(part.Timeline));
         foreach (var part in run.Workflows)
         {
             if (run.Workflows.Count > 1 && part.Numbers.Requests > 0)
@@ -58,18 +48,15 @@ internal sealed record ComparedPart(
         }
 
         ComparedPart Of(PartJson workflow, string? step, int? stage, RunSample sample) =>
-            new((null, workflow.Name, step, stage), sample, run.Timeline);
+            new((null, workflow.Name, step, stage), sample, timeline);
     }
 
     /// <param name="comparisons">How many metrics are compared in the whole run.</param>
     public IEnumerable<DifferenceJson> Against(ComparedPart before, decimal tolerance, int comparisons)
     {
-        var (earlier, own) = (before.Intervals, Intervals);
-        var change = Math.Min(earlier.Count, own.Count) < BaselineNoise.IntervalsMin
-            ? null
-            : new RunChange(
-                BaselineNoise.Of(earlier, before.Timeline!.Seconds), (double)tolerance,
-                Timeline!.Intervals.Count * (double)Timeline.Seconds, comparisons);
+        var change = before.Timeline.Noise is { } noise && Timeline.IsLongEnough
+            ? new RunChange(noise, (double)tolerance, Timeline.Seconds, comparisons)
+            : null;
         if (Place.Workflow is null)
             yield return Row(
                 "requests/s", before.Throughput, Throughput,

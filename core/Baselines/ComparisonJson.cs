@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Baselines;
 public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<DifferenceJson> Differences)
 {
     /// <summary>A shorter run has too few intervals to show its noise.</summary>
-    public const int SecondsMin = BaselineNoise.IntervalsMin + (2 * ComparedPart.CutOff);
+    public const int SecondsMin = BaselineNoise.IntervalsMin + (2 * ComparedTimeline.CutOff);
 
     /// <summary>Of workflows, their steps and their stages.</summary>
     public IReadOnlyList<DifferenceJson> Parts { get; init; } = [];
