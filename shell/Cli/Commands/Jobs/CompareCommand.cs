@@ -44,10 +44,9 @@ internal static class CompareCommand
                 context.Out.WriteLine(
                     JsonSerializer.Serialize(comparison, ApiJson.Indented.ComparisonJson));
             else ComparisonView.Draw(comparison, context);
-            // The values of conclusions are exit codes.
             return parsed.GetValue(tolerance) is null
                 ? (int)ExitCode.Ok
-                : (int)Baseline.ConclusionOf(b, comparison.Verdict, isCrossed: false);
+                : (int)JobFollower.CodeOf(Baseline.ConclusionOf(b, comparison.Verdict, isCrossed: false));
         });
         return command;
     }

@@ -63,14 +63,16 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
     }
 
     /// <summary>The exit code for this job's end.</summary>
-    public static ExitCode CodeOf(StatusJson status) => EndedReport.Of(status).Conclusion switch
+    public static ExitCode CodeOf(StatusJson status) => CodeOf(EndedReport.Of(status).Conclusion
+        ?? throw new CliException(ExitCode.InternalError, $"job {status.Id} has not ended"));
+
+    public static ExitCode CodeOf(JobConclusion conclusion) => conclusion switch
     {
         JobConclusion.Passed => ExitCode.Ok,
         JobConclusion.Failed => ExitCode.JobFailed,
         JobConclusion.Cancelled => ExitCode.JobCancelled,
         JobConclusion.ThresholdCrossed => ExitCode.ThresholdCrossed,
         JobConclusion.Inconclusive => ExitCode.Inconclusive,
-        null => throw new CliException(ExitCode.InternalError, $"job {status.Id} has not ended"),
     };
 
     /// <summary>Draws an ended job's result, or writes it as JSON.</summary>
