@@ -3,7 +3,6 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Reports;
 using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.LoadLimits;
 
@@ -24,7 +23,7 @@ public static class StepReport
         return new StepResult(conclusion, totals.Requests, totals.Dropped, crossed)
         {
             IsKilled = report.Killed is not null,
-            IsOutOfRows = totals.ErrorKinds.Any(IsOutOfRows),
+            IsOutOfRows = RowsError(report) is not null,
             SetupErrors = SetupsOf(report).SelectMany(setup => setup.Steps).Sum(step => step.Errors),
             IsPartial = report.Coverage.Completed < report.Coverage.Slots,
             IsCutShort = WhyCutShort(report, steps) is not null,
@@ -47,14 +46,15 @@ public static class StepReport
     private static IEnumerable<StepJson> SetupStepsOf(ReportJson report, string workflow) =>
         SetupsOf(report).Where(setup => setup.Workflow == workflow).SelectMany(setup => setup.Steps);
 
+    /// <summary>The error that names a data file without rows left; null if there is none.</summary>
+    public static string? RowsError(ReportJson report) =>
+        report.Totals.ErrorKinds.Select(error => error.Kind).FirstOrDefault(ErrorCount.SaysNoRowLeft);
+
     public static MissingLoadJson? FailedRuns(ReportJson report) =>
         report.Untolerated().FirstOrDefault(missing => missing.Cause == MissingCause.FailedRuns);
 
     public static IEnumerable<ApartJson> SetupsOf(ReportJson report) =>
         (report.Apart ?? []).Where(part => part.Role == "setup");
-
-    private static bool IsOutOfRows(ErrorKindJson error) =>
-        error.Kind.StartsWith(DataSpec.NoRowLeftIn, StringComparison.Ordinal);
 
     private static Duration Time(decimal milliseconds) => new((long)(milliseconds * 1_000_000));
 }

@@ -256,6 +256,9 @@ public sealed partial record ErrorCount(
     [Field(1, Max = JobLimits.NameLengthMax)] string Kind,
     [Field(2, Min = 1, Max = JobLimits.CountMax)] long Count)
 {
-    /// <summary>Whether it says that a data file had no row left.</summary>
-    internal bool IsAboutRows => Kind.StartsWith(DataSpec.NoRowLeftIn, StringComparison.Ordinal);
+    internal bool IsAboutRows => SaysNoRowLeft(Kind);
+
+    /// <summary>Whether a kind of error says that a data file had no row left.</summary>
+    internal static bool SaysNoRowLeft(string kind) =>
+        kind.StartsWith(DataSpec.NoRowLeftIn, StringComparison.Ordinal);
 }

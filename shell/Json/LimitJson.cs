@@ -39,4 +39,8 @@ public sealed record LimitJobJson(
     [property: JsonConverter(typeof(LowerCamel<LoadVerdict>))] LoadVerdict Verdict,
     string Reason,
     decimal Throughput,
-    NumbersJson Numbers);
+    NumbersJson Numbers)
+{
+    /// <summary>What the verdict rests on. It is not in the JSON.</summary>
+    internal StepResult? Result { get; init; }
+}

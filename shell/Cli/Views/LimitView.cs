@@ -60,13 +60,13 @@ internal sealed class LimitView(StepJobs jobs, CliContext context)
         };
     }
 
-    private static string Deed(LimitJobJson job) => StepTexts.Deed(job.Reason);
+    private static string Deed(LimitJobJson job) => StepTexts.Deed(job);
 
     private string OfGenerators(LimitJson result, LimitJobJson missed)
     {
         var crossed = result.Jobs.Where(job => job is { Step: not null, Verdict: LoadVerdict.Crossed })
             .Where(job => job.Load >= missed.Load).MinBy(job => job.Load);
-        var cause = StepTexts.IsAboutRows(missed.Reason)
+        var cause = StepTexts.IsAboutRows(missed)
             ? "the job had too few rows to test the target"
             : "the load generators reached their own limit";
         return (result.Held is { } held ? $"at least {Load(held)}" : "unknown")
@@ -97,7 +97,7 @@ internal sealed class LimitView(StepJobs jobs, CliContext context)
     {
         (null, LoadVerdict.Held) => "recovered",
         (null, LoadVerdict.Crossed) => "not recovered",
-        (_, LoadVerdict.GeneratorLimit) when StepTexts.IsAboutRows(job.Reason) => "too few rows",
+        (_, LoadVerdict.GeneratorLimit) when StepTexts.IsAboutRows(job) => "too few rows",
         (_, LoadVerdict.GeneratorLimit) => "generators",
         _ => Figures.Word(job.Verdict),
     };

@@ -2,8 +2,8 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.LoadLimits;
 using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Sockets;
+using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
@@ -11,8 +11,6 @@ namespace Hyperscale.Det.Shell.Cli.Views;
 /// <summary>Says in words how one job of a search for a limit went.</summary>
 internal static class StepTexts
 {
-    private const string SetupsFailed = "failed the setup of users";
-
     /// <summary>Successful requests a second.</summary>
     public static decimal Throughput(ReportJson report, JobSpec job) => decimal.Round(
         (decimal)ResultSheet.RateOf(report, JobPlan.Of(job)) * (1 - report.Totals.ErrorRate), 1);
@@ -33,13 +31,17 @@ internal static class StepTexts
             LoadVerdict.Failed or LoadVerdict.Cancelled => report.Reason,
         };
 
-    /// <summary>The reason of a crossed step, as what the target did.</summary>
-    public static string Deed(string reason) =>
-        reason.StartsWith("failed ", StringComparison.Ordinal) ? reason : $"crossed {reason}";
+    /// <summary>The reason of a step that did not hold, as what the target did.</summary>
+    public static string Deed(LimitJobJson job) =>
+        job.Result is { Verdict: LoadVerdict.Crossed } result && !IsOnlyThresholds(result)
+            ? job.Reason
+            : $"crossed {job.Reason}";
 
-    /// <summary>Whether the reason is a fault of the job, which more generators would not mend.</summary>
-    public static bool IsAboutRows(string reason) =>
-        reason.StartsWith(DataSpec.NoRowLeftIn, StringComparison.Ordinal);
+    /// <summary>Whether the fault is in the job, so that more generators would not mend it.</summary>
+    public static bool IsAboutRows(LimitJobJson job) => job.Result?.Trouble == GeneratorTrouble.OutOfRows;
+
+    private static bool IsOnlyThresholds(StepResult result) =>
+        result.SetupErrors == 0 && result.Crossed.Any(one => one.MeasuredMillionths is not null);
 
     private static string Unmeasured(Threshold threshold) =>
         $"the threshold {threshold.Described} measured nothing"
@@ -58,8 +60,7 @@ internal static class StepTexts
             GeneratorTrouble.Killed =>
                 $"a guard killed workflow '{report.Killed![0].Workflow}': {report.Killed[0].Kill.Message}; "
                 + "raise its budget",
-            GeneratorTrouble.OutOfRows =>
-                totals.ErrorKinds.First(one => IsAboutRows(one.Kind)).Kind + "; add rows",
+            GeneratorTrouble.OutOfRows => $"{StepReport.RowsError(report)}; add rows",
             GeneratorTrouble.Dropped => $"{Figures.Count(totals.Dropped)} requests were due and "
                 + (limit is null ? "not sent in time; add workers" : $"{limit}; {AdviceOn(limit)}"),
             GeneratorTrouble.Late => "they were short of CPU, and late by "
@@ -79,11 +80,11 @@ internal static class StepTexts
             ", ",
             report.Thresholds.Where(one => one is { Passed: false, Value: not null })
                 .Select(one => $"{one.Described()} (measured {Figures.Exact(Short(one.Value))})"));
-        if (result.SetupErrors == 0)
-            return crossed == "" ? $"failed too many runs: {StepReport.FailedRuns(report)!.Text}" : crossed;
+        if (IsOnlyThresholds(result)) return crossed;
+        if (result.SetupErrors == 0) return $"failed too many runs: {StepReport.FailedRuns(report)!.Text}";
         var kinds = StepReport.SetupsOf(report).SelectMany(setup => setup.ErrorKinds)
             .Select(error => error.Kind);
-        return $"{SetupsFailed} ({Figures.Counted(result.SetupErrors, "error")}: "
+        return $"failed the setup of users ({Figures.Counted(result.SetupErrors, "error")}: "
             + $"{string.Join(", ", kinds.Distinct())}), so not all of them made load"
             + (crossed == "" ? "" : $", and crossed {crossed}");
     }

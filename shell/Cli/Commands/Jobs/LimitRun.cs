@@ -112,7 +112,8 @@ internal sealed partial class LimitRun(
         _nextRuns.Add(report);
         _jobs.Add(new LimitJobJson(
             step, ended.Id, job.Purpose, load, result.Verdict, StepTexts.Reason(result, report, plan.Jobs),
-            StepTexts.Throughput(report, plan.Spec), report.Totals));
+            StepTexts.Throughput(report, plan.Spec), report.Totals)
+        { Result = result });
         _notes.Add(step, [.. report.Notes, .. NextRuns.RepeatedValues(report, plan.Spec)]);
         view.JobEnded(_jobs[^1]);
         var now = new WallTime(context.Time.GetUtcNow().ToUnixTimeMilliseconds());
