@@ -9,7 +9,7 @@ using Hyperscale.Det.Scenarios.Http;
 
 namespace Hyperscale.Det.JobFile;
 
-/// <summary>Reads a request of a scenario: a step, or what all steps share.</summary>
+/// <summary>Reads a request: a plain one, a step, or what all steps share.</summary>
 internal sealed class RequestReader(TemplateReader texts, Duration timeout)
 {
     public const string ForNull = "to send a null of JSON, write \"null\" in quotes";
@@ -31,26 +31,49 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
     private static readonly ImmutableArray<string> StandIns = ["x", "1", "/x"];
     private static readonly ImmutableArray<string> Bodies = ["body", "bodyFile", "form", "multipart"];
 
-    /// <param name="shared">What the request has unless it says otherwise; null without it.</param>
-    public RequestSpec Read(JsonFields fields, RequestSpec? shared)
+    private static readonly ImmutableArray<string> WellKnownMethods =
+        ["GET", "POST", "PUT", "DELETE", "HEAD", "OPTIONS", "PATCH", "TRACE", "QUERY"];
+
+    // The client sets these from the body.
+    private static readonly ImmutableArray<string> ClientsHeaders = ["Content-Length", "Transfer-Encoding"];
+
+    /// <summary>A URL in which only the target is filled in.</summary>
+    public static string PlainUrl(JsonValue at, TargetPlaceholder target)
     {
-        var body = Body(fields);
-        var headers = fields.Find("headers") is { } own ? Headers(own) : [];
-        var request = new RequestSpec(
-            fields.Find("method") is { } method
-                ? HttpSpecReader.Method(method)
-                : body is null ? JobDefaults.Method : "POST",
-            fields.Require("url", "an http or https URL") is { } url ? Url(url) : TextTemplate.Literal(""),
-            Typed(Merged(shared, headers, fields), headers, body, fields),
-            body,
-            fields.Find("expect") is { } expect ? HttpSpecReader.Statuses(expect) : shared?.Expect ?? [],
-            Timeout(fields) ?? shared?.Timeout ?? timeout)
+        var texts = new TemplateReader(new JobValues([], [], null), target, isTemplated: false);
+        return Plain(new RequestReader(texts, Duration.Zero).Url(at));
+    }
+
+    public static List<int> Statuses(JsonValue list)
+    {
+        var statuses = new List<int>();
+        foreach (var item in list.Items("statuses from 100 to 599", 0, JobLimits.ExpectMax))
         {
-            Auth = Auth(fields, headers, shared),
-            Redirects = Redirects(fields) ?? shared?.Redirects ?? 0,
-        };
-        NoteType(request, fields);
-        return request;
+            if (item.Integer(100, 599) is not { } status) continue;
+            if (statuses.Contains(status)) item.Fault($"repeats {status}; list each status once");
+            statuses.Add(status);
+        }
+
+        return statuses;
+    }
+
+    /// <param name="shared">What the request has unless it says otherwise; null without it.</param>
+    public RequestSpec Read(JsonFields fields, RequestSpec? shared) => Read(fields, shared, "POST");
+
+    /// <summary>Reads a request that needs nothing of a scenario, and returns it as it is stored.</summary>
+    /// <remarks>Its body does not change its method, because existing job files rely on that.</remarks>
+    public HttpSpec ReadPlain(JsonFields fields)
+    {
+        if (fields.Find("method") is null)
+            fields.Find("body")?.Note("is sent with GET; add method: POST, or method: GET if you mean that");
+        var request = Read(fields, null, JobDefaults.Method);
+        return new HttpSpec(
+            request.Method,
+            Plain(request.Url),
+            [.. request.Headers.Select(header => new HttpHeader(header.Name, Plain(header.Value)))],
+            request.Body is RequestBody.Text body ? Plain(body.Value) : null,
+            request.Expect,
+            request.Timeout);
     }
 
     /// <summary>Reads the handshake of a WebSocket; its URL is empty if the WebSocket is open.</summary>
@@ -80,12 +103,55 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
             TextTemplate.Literal(""),
             fields.Find("headers") is { } headers ? Headers(headers) : [],
             null,
-            fields.Find("expect") is { } expect ? HttpSpecReader.Statuses(expect) : [],
+            fields.Find("expect") is { } expect ? Statuses(expect) : [],
             Timeout(fields) ?? timeout)
         {
             Auth = fields.Find("auth") is { } auth ? Auth(auth) : null,
             Redirects = Redirects(fields) ?? 0,
         };
+    }
+
+    private RequestSpec Read(JsonFields fields, RequestSpec? shared, string methodOfBody)
+    {
+        var method = fields.Find("method") is { } named ? Method(named) : null;
+        var url = fields.Require("url", "an http or https URL") is { } at ? Url(at) : null;
+        var headers = fields.Find("headers") is { } own ? Headers(own) : [];
+        var body = Body(fields);
+        var request = new RequestSpec(
+            method ?? (body is null ? JobDefaults.Method : methodOfBody),
+            url ?? TextTemplate.Literal(""),
+            Typed(Merged(shared, headers, fields), headers, body, fields),
+            body,
+            fields.Find("expect") is { } expect ? Statuses(expect) : shared?.Expect ?? [],
+            Timeout(fields) ?? shared?.Timeout ?? timeout)
+        {
+            Auth = Auth(fields, headers, shared),
+            Redirects = Redirects(fields) ?? shared?.Redirects ?? 0,
+        };
+        NoteType(request, fields);
+        return request;
+    }
+
+    private static string Plain(TextTemplate text) => text.Fill(name => name);
+
+    private static string Method(JsonValue at)
+    {
+        if (at.Trimmed(JobLimits.MethodLengthMax) is not { } method) return "";
+        var upper = method.ToUpperInvariant();
+        if (!HttpToken.Is(method))
+            at.Refuse($"a method such as {FoundText.Listed(WellKnownMethods)}");
+        else if (upper == "CONNECT")
+            at.Refuse("another method; a load test cannot open tunnels");
+        // The case of any other method is its own (RFC 9110, 9.1).
+        return WellKnownMethods.Contains(upper) ? upper : method;
+    }
+
+    /// <summary>With other methods, people write null for no body.</summary>
+    private static void NoteNullBody(JsonFields fields)
+    {
+        if (fields.Find("method") is { } at && at.IsText(out var method)
+            && method.Trim().ToUpperInvariant() is "POST" or "PUT" or "PATCH")
+            fields.NoteNull("body", ForNull);
     }
 
     private static Duration? Timeout(JsonFields fields) =>
@@ -140,7 +206,10 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         if (!isOpen && !faults.Contains(null) && faults[0] is { } fault)
         {
             var hint = isWebSocket && UrlSyntax.AsHttp(text) != text ? "" : UrlSyntax.HintFor(text);
-            at.Fault($"{fault}: {FoundText.Quoted(url.Written)}{hint}");
+            var shown = texts.IsTemplated ? url.Written : Plain(url);
+            if (!texts.IsTemplated && shown.Contains("${", StringComparison.Ordinal))
+                hint = $"; the only placeholder is {TargetPlaceholder.Written}";
+            at.Fault($"{fault}: {FoundText.Quoted(shown)}{hint}");
         }
         else if (KnownStart(url) is { } start && faultOf(start) is null)
         {
@@ -177,18 +246,37 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         return sample;
     }
 
-    private List<TemplateField> Headers(JsonValue block) =>
-    [
-        .. HttpSpecReader.Headers(block, at =>
+    private List<TemplateField> Headers(JsonValue block)
+    {
+        if (block.AnyFields("an object of header names and their texts") is not { } fields) return [];
+        if (fields.InOrder.Count > JobLimits.HeadersMax)
+            block.Fault($"has {fields.InOrder.Count} headers; at most {JobLimits.HeadersMax} are allowed");
+        var headers = new List<TemplateField>();
+        var names = new SortedSet<string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var (name, value) in fields.InOrder.Take(JobLimits.HeadersMax))
         {
-            if (texts.Text(at, JobLimits.HeaderLengthMax) is not { } text) return null;
-            if (text.Names.FirstOrDefault(texts.HasLineBreak) is { } name)
-                at.FaultUnlessStored($"uses ${{{name}}}, which has a line break; remove it from the value");
-            if (text.Parts.All(part => part.IsName || HttpSpecReader.IsInHeader(part.Text))) return text;
-            at.Refuse(HttpSpecReader.HeaderText);
-            return null;
-        }).Select(header => new TemplateField(header.Name, header.Value)),
-    ];
+            if (name.Length > JobLimits.HeaderLengthMax || !HttpToken.Is(name))
+                value.Fault($"is not a header name; use letters, digits and {HttpToken.Marks}");
+            else if (!names.Add(name))
+                value.Fault("appears more than once (letter case does not count); keep one");
+            else if (ClientsHeaders.Contains(name, StringComparer.OrdinalIgnoreCase))
+                value.Fault("is set from the body; remove it");
+            if (HeaderValue(value) is { } text) headers.Add(new TemplateField(name, text));
+        }
+
+        return headers;
+    }
+
+    private TextTemplate? HeaderValue(JsonValue at)
+    {
+        if (texts.Text(at, JobLimits.HeaderLengthMax) is not { } text) return null;
+        if (text.Names.FirstOrDefault(texts.HasLineBreak) is { } name)
+            at.FaultUnlessStored($"uses ${{{name}}}, which has a line break; remove it from the value");
+        if (text.Parts.All(part => part.IsName || part.Text.All(c => c is (>= ' ' and <= '~') or '\t')))
+            return text;
+        at.Refuse("a text of printable ASCII characters, blanks and tabs, without line breaks");
+        return null;
+    }
 
     private AuthSpec? Auth(JsonFields fields, IReadOnlyList<TemplateField> headers, RequestSpec? shared)
     {
@@ -218,7 +306,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
     private RequestBody? Body(JsonFields fields)
     {
         var found = Bodies.Where(name => fields.Find(name) is not null).ToList();
-        if (found.Count == 0) HttpSpecReader.NoteNullBody(fields);
+        if (found.Count == 0) NoteNullBody(fields);
         if (found.Count == 0) return null;
         if (found.Count > 1) fields.Fault($"has {FoundText.Listed(found)}; use one of them");
         var at = fields.Find(found[0])!.Value;

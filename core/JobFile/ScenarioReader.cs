@@ -27,6 +27,11 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
             || (field.Name == "body" && (field.Value.IsObject || field.Value.IsList)));
     }
 
+    /// <summary>Reads an <c>http</c> block for which no scenario is needed.</summary>
+    public HttpSpec? ReadPlain(JsonValue http, Duration timeout) => http.Fields(Http) is { } block
+        ? new RequestReader(new TemplateReader(values, target, isTemplated: false), timeout).ReadPlain(block)
+        : null;
+
     /// <param name="timeout">Of a request that has none.</param>
     /// <param name="workflow">Has the fields <see cref="OfSetup"/>; null where there can be no setup.</param>
     public ScenarioSpec? Read(
@@ -112,7 +117,7 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
             at.Fault("never repeats the setup; add after or status");
         return new SetupAgain(
             fields.Find("after")?.Duration(Duration.FromSeconds(JobLimits.DurationSecondsMax)),
-            fields.Find("status") is { } status ? HttpSpecReader.Statuses(status) : []);
+            fields.Find("status") is { } status ? RequestReader.Statuses(status) : []);
     }
 
     private static TlsSpec? Tls(JsonValue at)

@@ -133,7 +133,7 @@ internal sealed partial class StepReader
         {
             case "status" when at.IsList:
                 if (at.IsEmptyList) at.Fault("is empty, so no answer has it; list at least one status");
-                return new AnswerTest.Status(HttpSpecReader.Statuses(at));
+                return new AnswerTest.Status(RequestReader.Statuses(at));
             case "status":
                 return at.Integer(100, 599) is { } status ? new AnswerTest.Status([status]) : null;
             case "text":

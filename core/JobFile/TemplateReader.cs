@@ -17,6 +17,8 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
 
     private readonly SortedKeys<string> _used = [];
 
+    public bool IsTemplated => isTemplated;
+
     /// <summary>The variables that any text used, and all secrets: the target can repeat what another
     /// workflow has sent, and a load masks only what it knows.</summary>
     public IReadOnlyList<VariableSpec> UsedVariables =>

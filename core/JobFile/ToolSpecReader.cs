@@ -25,7 +25,7 @@ internal sealed class ToolSpecReader(LoadTool tool, TargetPlaceholder target)
         return new ToolSpec(
             tool,
             Script(fields),
-            url is { } at ? HttpSpecReader.Url(at, target) : null,
+            url is { } at ? RequestReader.PlainUrl(at, target) : null,
             fields.Find("arguments") is { } list ? Arguments(list) : []);
     }
 

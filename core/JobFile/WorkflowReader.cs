@@ -96,7 +96,7 @@ internal sealed class WorkflowReader(
             load.Vus,
             load.Rate,
             fields.Find("dependsOn") is { } names ? DependsOn(names, index) : [],
-            http is { } read ? read.Spec with { Timeout = request } : null,
+            http,
             exec,
             fields.Find("budget") is { } budget ? Budget(budget) : null)
         {
@@ -116,7 +116,7 @@ internal sealed class WorkflowReader(
     }
 
     // A fixed request, or a scenario with its first request and its longest timeout.
-    private (ScenarioSpec? Scenario, (HttpSpec Spec, Duration? Timeout)? Http) Requests(
+    private (ScenarioSpec? Scenario, HttpSpec? Http) Requests(
         JsonFields fields, WorkflowKind? kind, Duration? timeout)
     {
         var steps = fields.Find("steps");
@@ -133,13 +133,12 @@ internal sealed class WorkflowReader(
             : fields.Find("http");
         if (http is null && steps is null) return default;
         var scenarios = new ScenarioReader(values, target);
+        var ofRequest = JobDefaults.Timeouts(timeout, null).Request;
         if (steps is null && !scenarios.IsNeededFor(http!.Value))
-            return (null, HttpSpecReader.Read(http.Value, target));
-        var scenario = scenarios.Read(
-            http, steps, JobDefaults.Timeouts(timeout, null).Request, steps is null ? null : fields);
+            return (null, scenarios.ReadPlain(http.Value, ofRequest));
+        var scenario = scenarios.Read(http, steps, ofRequest, steps is null ? null : fields);
         if (scenario is null || scenario.Steps.All(step => step.IsSetup)) return default;
-        var first = scenarios.FirstRequest(scenario);
-        return (scenario, (first, first.Timeout));
+        return (scenario, scenarios.FirstRequest(scenario));
     }
 
     private static long FirstRun(JsonValue at, WorkflowKind? kind)
