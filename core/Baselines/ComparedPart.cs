@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Reports.Json;
 
@@ -18,7 +19,7 @@ internal sealed record ComparedPart(
     // Two runs begin at different places in an interval, and the edge of a ramp can have most requests.
     private const double BlurredIntervals = 1.5;
 
-    private static readonly (string Name, double Rank)[] Percentiles =
+    private static readonly ImmutableArray<(string Name, double Rank)> Percentiles =
         [("p50 ms", 0.5), ("p95 ms", 0.95), ("p99 ms", 0.99)];
 
     private decimal? ErrorRate =>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Kernel;
 
@@ -11,7 +12,8 @@ public static class ClusterProblems
     private const string NoWorkers = "noWorkers";
     private const int NamedMax = 3;
 
-    private static readonly string[] WorstFirst = [Gone, NoLeader, NoWorkers, "unhealthy", "degraded"];
+    private static readonly ImmutableArray<string> WorstFirst =
+        [Gone, NoLeader, NoWorkers, "unhealthy", "degraded"];
 
     /// <summary>Also completes the answer of an older gate, as far as it can.</summary>
     public static ClusterJson Add(ClusterJson cluster)
@@ -28,7 +30,7 @@ public static class ClusterProblems
 
     /// <summary>The datacenters, problems first. The JSON keeps the order of the topology.</summary>
     public static IEnumerable<DatacenterJson> InOrder(ClusterJson cluster) => cluster.Datacenters
-        .OrderBy(one => one.IsProblem ? Array.IndexOf(WorstFirst, one.State) : int.MaxValue);
+        .OrderBy(one => one.IsProblem ? WorstFirst.IndexOf(one.State!) : int.MaxValue);
 
     /// <summary>How many ledger groups there are, and how many have a leader. A gate without a quorum only
     /// believes that it leads.</summary>

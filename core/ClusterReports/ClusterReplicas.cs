@@ -32,13 +32,12 @@ public static class ClusterReplicas
 {
     public static IReadOnlyList<GateJson> Of(IReadOnlyList<GateReplicas> gates)
     {
-        var furthest = gates.SelectMany(gate => gate.Groups).GroupBy(replica => replica.Group)
-            .ToDictionary(group => group.Key, group => group.Max(replica => replica.Commit));
+        var furthest = gates.SelectMany(gate => gate.Groups).ToLookup(one => one.Group, one => one.Commit);
         return
         [
             .. gates.Select(gate => new GateJson(
                 gate.Gate.Name,
-                [.. gate.Groups.Select(replica => Of(gate, replica, furthest[replica.Group]))])),
+                [.. gate.Groups.Select(replica => Of(gate, replica, furthest[replica.Group].Max()))])),
         ];
     }
 

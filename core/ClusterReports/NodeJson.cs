@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
@@ -16,10 +17,10 @@ public sealed record NodeJson(string Id, string Role, string State)
     public const string NoQuorum = "noQuorum";
 
     // The states in the order in which nodes are listed.
-    private static readonly NodeState[] Problems =
+    private static readonly ImmutableArray<NodeState> Problems =
         [NodeState.Silent, NodeState.NoQuorum, NodeState.DiskFull, NodeState.OverBudget, NodeState.Pressed];
 
-    private static readonly NodeState[] Order =
+    private static readonly ImmutableArray<NodeState> Order =
         [.. Problems, NodeState.Draining, NodeState.Up, NodeState.Unknown, NodeState.Stopped];
 
     /// <summary>Null for gates.</summary>
@@ -53,7 +54,7 @@ public sealed record NodeJson(string Id, string Role, string State)
     /// <summary>Problems come first, and within a state gates, then managers, then workers.</summary>
     public static IReadOnlyList<NodeJson> ListOf(IEnumerable<NodeReport> reports) =>
     [
-        .. reports.OrderBy(report => Array.IndexOf(Order, report.State)).ThenBy(report => report.Role)
+        .. reports.OrderBy(report => Order.IndexOf(report.State)).ThenBy(report => report.Role)
             .ThenBy(report => report.Datacenter, StringComparer.Ordinal)
             // So that worker-2 comes before worker-10.
             .ThenBy(report => report.Node.Name.Length).ThenBy(report => report.Node).Select(Of),

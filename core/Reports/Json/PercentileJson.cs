@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Hyperscale.Det.Measurement;
 
 namespace Hyperscale.Det.Reports.Json;
@@ -8,7 +9,7 @@ public sealed record PercentileJson(decimal Percent, decimal Ms)
     private const int Million = 1_000_000;
 
     // How many of a million requests are slower. The steps get finer towards the slowest ones.
-    private static readonly int[] Tails =
+    private static readonly ImmutableArray<int> Tails =
     [
         Million, 900_000, 750_000, 500_000, 400_000, 300_000, 250_000, 200_000, 150_000, 100_000,
         .. ((int[])[10_000, 1_000, 100, 10, 1]).SelectMany(unit =>
