@@ -4,10 +4,11 @@ using Hyperscale.Det.Sim.Load.Log;
 
 namespace Hyperscale.Det.Sim.Load.Runs;
 
-/// <summary>What a seed tries: one run of any job, or some runs whose verdicts must agree.</summary>
+/// <summary>What a seed tries: one run of any job, or a trial of verdicts against a known target.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "kind")]
 [JsonDerivedType(typeof(SingleRun), "run")]
 [JsonDerivedType(typeof(WorseTarget), "worseTarget")]
+[JsonDerivedType(typeof(GapTrial), "gap")]
 [JsonDerivedType(typeof(LimitTrial), "limit")]
 [JsonDerivedType(typeof(BaselineTrial), "baseline")]
 internal interface ILoadCase
@@ -19,9 +20,10 @@ internal interface ILoadCase
     // Any 40 seeds in a row have each kind.
     static ILoadCase Draw(ulong seed) => (seed % 40) switch
     {
-        3 or 13 or 23 or 33 => WorseTarget.Draw(seed, Rng.Stream(seed, "trial")),
+        3 or 13 => WorseTarget.Draw(seed, Rng.Stream(seed, "trial")),
+        23 or 33 => GapTrial.Draw(seed, Rng.Stream(seed, "trial")),
         6 => LimitTrial.Draw(seed, Rng.Stream(seed, "trial")),
-        9 => BaselineTrial.Draw(seed, Rng.Stream(seed, "trial")),
+        9 or 29 => BaselineTrial.Draw(seed, Rng.Stream(seed, "trial")),
         _ => SingleRun.Draw(seed),
     };
 

@@ -14,7 +14,8 @@ internal sealed record WorseTarget(ulong Seed, LoadJob Job, Damage Bad, Damage W
         var job = TrialJobs.ForWorseTarget(rng);
         var hasLogin = job.Text.Contains(TrialSite.Login, StringComparison.Ordinal);
         var page = hasLogin && rng.Chance(1, 2) ? TrialSite.Login : rng.Pick(TrialSite.Pages);
-        var bad = new Damage(page, 50, rng.Pick([Harm.Slow, Harm.SlowAndWrong]), Duration.FromMilliseconds(400));
+        var delay = Duration.FromMilliseconds(400);
+        var bad = new Damage(page, 50, rng.Pick([Harm.Slow, Harm.SlowAndWrong]), delay);
         var harm = rng.Pick([Harm.SlowAndWrong, Harm.Silent]);
         return new WorseTarget(
             seed, job, bad, bad with { Harm = harm, Percent = harm == bad.Harm ? 90 : rng.Pick([50, 90]) });

@@ -15,12 +15,18 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
 
     private int Generators => job.Datacenters.Count * _spec.Part.Count;
 
+    /// <summary>Those that can accept missing load. One that holds only thanks to other workflows
+    /// cannot.</summary>
     private IEnumerable<Threshold> Thresholds =>
-        job.Thresholds.Where(threshold => (threshold.Workflow ?? _spec.Name) == _spec.Name);
+        from threshold in job.Thresholds
+        where (threshold.Workflow ?? _spec.Name) == _spec.Name
+        let own = LoggedMetrics.BestOf(threshold, [workflow], isLossless: true)
+        where own is null || LoggedMetrics.Holds(threshold, own.Value)
+        select threshold;
 
     /// <summary>Each share is the least that is missing, without what a threshold accepts.</summary>
     public IEnumerable<(decimal Share, string Cause)> All() =>
-        [.. StepsThatNeverRan(), .. RunsThatNeverBegan(), .. UsersWithoutSession(), .. StepsAfterFailures()];
+        [.. StepsThatNeverRan(), .. RunsThatNeverBegan(), .. TimeWithoutSession(), .. StepsAfterFailures()];
 
     private static bool IsSameList(StepSpec one, StepSpec other) =>
         (one.Branch?.Choice, one.Branch?.List) == (other.Branch?.Choice, other.Branch?.List);
@@ -63,7 +69,8 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
         var (runs, level, warmUp) = (0m, 0m, (decimal)(_spec.WarmUp?.Nanoseconds ?? 0));
         foreach (var stage in stages)
         {
-            var (length, skipped) = (stage.Duration.Nanoseconds, Math.Min(warmUp, stage.Duration.Nanoseconds));
+            var length = stage.Duration.Nanoseconds;
+            var skipped = Math.Min(warmUp, length);
             var from = length == 0 ? level : level + ((stage.Level - level) * skipped / length);
             runs += (from + stage.Level) / 2 * (length - skipped) / 1e12m;
             (level, warmUp) = (stage.Level, warmUp - skipped);
@@ -78,7 +85,7 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
         .Select(one => one.LimitMillionths / 1e6m / (one.Metric == ThresholdMetric.Dropped ? planned : 1))
         .DefaultIfEmpty().Min();
 
-    private IEnumerable<(decimal, string)> UsersWithoutSession()
+    private IEnumerable<(decimal, string)> TimeWithoutSession()
     {
         if (_spec is not { Vus: { } users, Iterations: null, Stages.Count: 0, WarmUp: null }) yield break;
         var loaded = workflow.Load.Select(line => line.User).ToHashSet();
@@ -88,10 +95,16 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
                 .Where(user => !loaded.Contains(user.Key) && user.Last().HasFailed)
                 .Select(user => user.First(line => line.HasFailed).At),
         ];
-        var lost = failedAt.Sum(at => Math.Max(0m, (_spec.Duration - at).Nanoseconds));
         yield return (
-            lost / _spec.Duration.Nanoseconds / users / job.Datacenters.Count,
+            failedAt.Sum(at => ShareOf(at, _spec.Duration)),
             $"{failedAt.Count} users never got through their setup");
+        var inSetups = workflow.Setups.Sum(line => ShareOf(line.At, line.LatencyMin));
+        yield return (inSetups - SetupShare, $"users spent {inSetups:0%} of their time in setups");
+
+        // Of the time of all users. What comes after the duration is no part of it.
+        decimal ShareOf(Duration from, Duration length) =>
+            Math.Max(0m, Duration.Shorter(length, _spec.Duration - from).Nanoseconds)
+            / _spec.Duration.Nanoseconds / users / job.Datacenters.Count;
     }
 
     private IEnumerable<(decimal, string)> StepsAfterFailures()

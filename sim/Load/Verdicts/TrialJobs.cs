@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Sim.Load.Verdicts;
 /// one order, so the right verdict is known.</summary>
 internal static class TrialJobs
 {
-    public const string Workflow = "shop";
+    private const string Workflow = "shop";
 
     /// <summary>Its thresholds hold against a healthy target. Each damage leaves them far from their limits,
     /// so chance decides no conclusion.</summary>
@@ -23,6 +23,38 @@ internal static class TrialJobs
         string[] thresholds = ["p95Ms < 250", "errorRate < 0.05", "checkRate > 0.95"];
         var chosen = thresholds.Where(_ => rng.Chance(1, 3)).DefaultIfEmpty(rng.Pick(thresholds));
         return Write(NewJob(rng, workflow, [.. chosen]));
+    }
+
+    public static LoadJob WithLogins(Rng rng)
+    {
+        var workflow = NewWorkflow(rng, hasSetup: true, thinkMs: 50, TrialSite.Pages);
+        (workflow["duration"], workflow["vus"]) = ("3s", rng.Between(2, 6));
+        return Write(NewJob(rng, workflow, ["errorRate < 0.05"]));
+    }
+
+    /// <summary>The large one has so many requests that the errors of the small one cross no threshold.
+    /// </summary>
+    public static LoadJob BesideLargeWorkflow(Rng rng)
+    {
+        var small = NewWorkflow(rng, hasSetup: false, thinkMs: 0, TrialSite.Pages);
+        var large = NewWorkflow(rng, hasSetup: false, thinkMs: 0, [TrialSite.Item], "large");
+        (small["duration"], small["rate"], large["duration"], large["rate"]) = ("2s", 8, "2s", 60);
+        var job = NewJob(rng, small, ["errorRate < 0.05"]);
+        job["workflows"]!.AsArray().Add(large);
+        return Write(job);
+    }
+
+    /// <summary>The first step of a chosen list thinks until the load is over.</summary>
+    public static LoadJob WithListThatNeverEnds(Rng rng)
+    {
+        var workflow = NewWorkflow(rng, hasSetup: false, thinkMs: 0, [TrialSite.Pages[0]]);
+        (workflow["duration"], workflow["rate"]) = ("2s", 10);
+        var list = new JsonArray(NewStep(TrialSite.Pages[1], thinkMs: 3000), NewStep(TrialSite.Item, 0));
+        var lists = new JsonArray(
+            new JsonObject { ["weight"] = 1, ["steps"] = list },
+            new JsonObject { ["weight"] = 1, ["steps"] = new JsonArray() });
+        workflow["steps"]!.AsArray().Add(new JsonObject { ["choose"] = lists });
+        return Write(NewJob(rng, workflow, ["p95Ms < 250"]));
     }
 
     /// <summary>Only its last step costs the target anything, and only for an item that is new.</summary>
@@ -46,7 +78,8 @@ internal static class TrialJobs
         return Write(NewJob(rng, workflow, []));
     }
 
-    private static LoadJob Write(JsonObject job) => new(JobWriter.Text(job), new Dictionary<string, string>());
+    private static LoadJob Write(JsonObject job) =>
+        new(JobWriter.Text(job), new Dictionary<string, string>());
 
     private static JsonObject NewJob(Rng rng, JsonObject workflow, string[] thresholds) => new()
     {
@@ -61,28 +94,29 @@ internal static class TrialJobs
         ["workflows"] = new JsonArray(workflow),
     };
 
-    private static JsonObject NewWorkflow(Rng rng, bool hasSetup, int thinkMs, IReadOnlyList<string> pages)
+    private static JsonObject NewWorkflow(
+        Rng rng, bool hasSetup, int thinkMs, IReadOnlyList<string> pages, string name = Workflow)
     {
         var headers = new JsonObject { [JobHeaders.User] = "${vu}", [JobHeaders.Run] = "${run}" };
         var workflow = new JsonObject
         {
-            ["name"] = Workflow,
+            ["name"] = name,
             ["kind"] = "http",
             ["http"] = new JsonObject { ["version"] = rng.Pick(["1.1", "2"]), ["headers"] = headers },
         };
         if (hasSetup) workflow["setup"] = new JsonArray(NewStep(TrialSite.Login, thinkMs: 0));
         workflow["steps"] =
-            new JsonArray([.. pages.Select(page => NewStep(page, page == pages[^1] ? 0 : thinkMs))]);
+            new JsonArray([.. pages.Select(page => NewStep(page, page == pages[^1] ? 0 : thinkMs, name))]);
         return workflow;
     }
 
-    private static JsonObject NewStep(string page, int thinkMs)
+    private static JsonObject NewStep(string page, int thinkMs, string workflow = Workflow)
     {
         var step = new JsonObject
         {
             ["name"] = page,
             ["url"] = "${TARGET}/" + page + (page == TrialSite.Item ? "/${item}" : ""),
-            ["headers"] = new JsonObject { [LoadJob.StepHeader] = $"{Workflow}/{page}" },
+            ["headers"] = new JsonObject { [LoadJob.StepHeader] = $"{workflow}/{page}" },
             ["check"] = new JsonObject { ["is ok"] = new JsonObject { ["status"] = 200 } },
         };
         if (thinkMs > 0) step["think"] = $"{thinkMs}ms";

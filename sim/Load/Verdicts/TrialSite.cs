@@ -32,7 +32,7 @@ internal sealed class TrialSite(ulong seed, Damage? damage) : ISite
     public const string Login = "login";
     public const string Item = "item";
 
-    /// <summary>The first is so quick that no percentile of the whole mix shows when it gets slower.</summary>
+    /// <summary>The first is so quick that no percentile of the mix shows when it gets slower.</summary>
     public static readonly IReadOnlyList<string> Pages = ["home", "search", Item];
 
     private readonly Rng _rng = Rng.Stream(seed, "latencies");
