@@ -16,6 +16,12 @@ internal sealed record BaselineTrial(ulong Seed, LoadJob Job, Damage Damage) : I
     public static BaselineTrial Draw(ulong seed, Rng rng)
     {
         var (page, from) = (rng.Pick(TrialSite.Pages), Duration.FromMilliseconds(rng.Between(4000, 6000)));
+        if (rng.Chance(1, 6))
+        {
+            var slow = new Damage(null, 100, Harm.Slow, Duration.FromMilliseconds(80)) { From = from };
+            return new BaselineTrial(seed, TrialJobs.WithQuietStage(rng, from), slow);
+        }
+
         Damage[] damages =
         [
             new(TrialSite.Pages[0], 100, Harm.Slow, Duration.FromMilliseconds(rng.Between(4, 12))),

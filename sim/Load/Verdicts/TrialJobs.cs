@@ -78,6 +78,20 @@ internal static class TrialJobs
         return Write(NewJob(rng, workflow, []));
     }
 
+    /// <summary>Its last stage has too few requests to show in the percentiles of the whole job.</summary>
+    public static LoadJob WithQuietStage(Rng rng, Duration from)
+    {
+        var workflow = NewWorkflow(rng, hasSetup: false, thinkMs: 0, [TrialSite.Item]);
+        workflow["rate"] = 150;
+        workflow["stages"] = new JsonArray(
+            new JsonObject { ["duration"] = $"{from}", ["rate"] = 150 },
+            new JsonObject { ["duration"] = 0, ["rate"] = 5 },
+            new JsonObject { ["duration"] = "8s", ["rate"] = 5 });
+        var job = NewJob(rng, workflow, []);
+        job.Remove("datacenters");
+        return Write(job);
+    }
+
     private static LoadJob Write(JsonObject job) =>
         new(JobWriter.Text(job), new Dictionary<string, string>());
 
