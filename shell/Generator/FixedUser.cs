@@ -1,10 +1,10 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Http;
 using Hyperscale.Det.Shell.Generator.Loop;
 using Hyperscale.Det.Shell.Generator.Meters;
-using Hyperscale.Det.Shell.Generator.Sockets;
 
 namespace Hyperscale.Det.Shell.Generator;
 

@@ -3,6 +3,8 @@ using System.Security.Cryptography;
 using System.Text;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Loads;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Http;

@@ -4,6 +4,7 @@ using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Loads;
 using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.Shell.WorkloadPipe;

@@ -2,9 +2,9 @@ using System.Text;
 using System.Text.Unicode;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Shell.Generator.Sockets;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
 

@@ -1,6 +1,6 @@
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Reports;
 using Hyperscale.Det.Shell.Terminal;

@@ -1,8 +1,8 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.LoadLimits;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;
 

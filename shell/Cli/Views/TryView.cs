@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Unicode;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Sockets;

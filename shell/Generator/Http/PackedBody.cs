@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.IO.Compression;
 using System.Text;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Scenarios.Http;
-using Hyperscale.Det.Shell.Generator.Sockets;
 
 namespace Hyperscale.Det.Shell.Generator.Http;
 

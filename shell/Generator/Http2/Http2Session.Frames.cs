@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Shell.Generator.Http;
 using Hyperscale.Det.Shell.Generator.Http2.Hpack;
-using Hyperscale.Det.Shell.Generator.Sockets;
 
 namespace Hyperscale.Det.Shell.Generator.Http2;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Shell.Generator.Http;
-using Hyperscale.Det.Shell.Generator.Sockets;
 
 namespace Hyperscale.Det.Shell.Generator.Http2;
 

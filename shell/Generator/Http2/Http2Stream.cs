@@ -1,9 +1,8 @@
 using System.Buffers;
 using System.Buffers.Text;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Shell.Generator.Http;
 using Hyperscale.Det.Shell.Generator.Http2.Hpack;
-using Hyperscale.Det.Shell.Generator.Meters;
-using Hyperscale.Det.Shell.Generator.Sockets;
 
 namespace Hyperscale.Det.Shell.Generator.Http2;
 

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Shell.Generator.Http2;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform.Ports;

@@ -1,7 +1,7 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Shell.Generator.Http;
 using Hyperscale.Det.Shell.Generator.Http2;
-using Hyperscale.Det.Shell.Generator.Meters;
 
 namespace Hyperscale.Det.Shell.Generator.Loop;
 

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform.Ports;
 
@@ -68,7 +69,7 @@ internal sealed partial class Link
 
     /// <param name="received">What <see cref="Receive"/> has returned in place of a count.</param>
     public string NameOfEnd(int received) =>
-        Tls?.Fault ?? (received == 0 ? RequestErrors.Closed : RequestErrors.Of(received));
+        Tls?.Fault ?? (received == 0 ? RequestErrors.Closed : SocketErrors.Of(received));
 
     /// <inheritdoc cref="SocketStream.HadNothingFrom"/>
     /// <param name="written">An earlier value of <see cref="Written"/>.</param>

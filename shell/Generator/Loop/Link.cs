@@ -1,5 +1,5 @@
 using System.Net;
-using Hyperscale.Det.Shell.Generator.Meters;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform.Ports;
 
@@ -195,14 +195,14 @@ internal sealed partial class Link : IDisposable
             Note(error);
         }
 
-        if (RequestErrors.OwnLimit(_error, _loop.Host.OpenFilesMax) is { } limit) Refuse(limit);
-        else FailToReach(RequestErrors.Of(_error));
+        if (SocketErrors.OwnLimit(_error, _loop.Host.OpenFilesMax) is { } limit) Refuse(limit);
+        else FailToReach(SocketErrors.Of(_error));
     }
 
     private void Note(int error)
     {
         _known.Shares.Tell(_endpoint!, isConnected: false);
-        var weight = RequestErrors.WeightOf(error, _endpoint!.AddressFamily);
+        var weight = SocketErrors.WeightOf(error, _endpoint!.AddressFamily);
         if (weight > _errorWeight) (_error, _errorWeight) = (error, weight);
     }
 

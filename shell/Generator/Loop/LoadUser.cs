@@ -1,3 +1,4 @@
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Shell.Generator.Meters;
 
 namespace Hyperscale.Det.Shell.Generator.Loop;

@@ -1,5 +1,5 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Generator.Sockets;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Shell.Generator.WebSockets;
 using Hyperscale.Det.Shell.Platform.Ports;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Scenarios.Http;
 using Hyperscale.Det.Shell.Generator.Http;
 using Hyperscale.Det.Shell.Generator.Sockets;
@@ -285,7 +286,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         if (error == 0 && _answer.IsCompleteAtClose()) Complete(now, false);
         // Whether such a connection is closed or reset depends on what its server had read by then.
         else if (!_answer.HasBegun) Fail(RequestErrors.NoAnswer, now);
-        else Fail(error == 0 ? RequestErrors.Closed : RequestErrors.Of(error), now);
+        else Fail(error == 0 ? RequestErrors.Closed : SocketErrors.Of(error), now);
     }
 
     private void Complete(long now, bool isKept)

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Generator.Sockets;

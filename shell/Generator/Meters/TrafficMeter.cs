@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Results;
 

@@ -1,7 +1,7 @@
+using Hyperscale.Det.Loads;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Shell.Generator.Loop;
 using Hyperscale.Det.Shell.Generator.Meters;
-using Hyperscale.Det.Shell.Generator.Sockets;
-using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Generator.Plans;
 

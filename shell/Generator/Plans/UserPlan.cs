@@ -1,8 +1,8 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Loads;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Loop;
-using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Generator.Plans;
 

@@ -1,3 +1,5 @@
+using Hyperscale.Det.Loads.Meters;
+
 namespace Hyperscale.Det.Shell.Generator.Sockets;
 
 /// <summary>TLS over a socket of an event loop. Nothing here waits: each call does what it can.</summary>
@@ -17,7 +19,7 @@ internal abstract class TlsSession(SocketStream wire, HttpOffer offer) : IDispos
     public string Failure =>
         wire.FirstByte is < FirstRecordType or > LastRecordType ? TlsErrors.NoTls
         : offer == HttpOffer.Http2 && Fault == TlsErrors.OfferRefused ? RequestErrors.NoHttp2
-        : Fault ?? (wire.Error != 0 ? RequestErrors.Of(wire.Error) : TlsErrors.Closed);
+        : Fault ?? (wire.Error != 0 ? SocketErrors.Of(wire.Error) : TlsErrors.Closed);
 
     /// <summary>Why TLS itself has ended the connection; else null. With TLS 1.3, a server refuses the
     /// client's certificate only after the handshake.</summary>

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using CsvHelper;
 using CsvHelper.Configuration;
+using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.Shell.Generator.Steps;
 
@@ -49,6 +50,14 @@ internal sealed class DataTable
             ? index
             : throw new InvalidDataException(
                 $"{_file} has no column '{column}'; its columns are {string.Join(", ", _columns)}");
+    }
+
+    /// <summary>Its rows with only the columns that a scenario uses.</summary>
+    /// <exception cref="InvalidDataException">There is no such column.</exception>
+    public string[][] RowsFor(ProgramTable table)
+    {
+        var columns = table.Columns.Select(column => IndexOf(column.Column)).ToList();
+        return [.. Rows.Select(row => columns.Select(i => row[i]).ToArray())];
     }
 
     // Spreadsheets on Windows save without a mark what is no UTF-8.

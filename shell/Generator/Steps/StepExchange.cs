@@ -1,5 +1,6 @@
 using System.Text;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Scenarios.Bodies;
 using Hyperscale.Det.Scenarios.Http;

@@ -1,7 +1,7 @@
+using Hyperscale.Det.Loads;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Loop;
 using Hyperscale.Det.Shell.Generator.Queries;
-using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Generator.Steps;
 
@@ -22,7 +22,7 @@ internal sealed class StepLoad
         (Program, _place, _files, _firstRun) = (program, place, files, firstRun);
         var seed = program.Seed;
         _tables = [.. Program.Tables.Select(table =>
-            DataRows.Of(table, seed, DataTable.Read(table.Data.File, files.Read(table.Data.File))))];
+            new DataRows(table, seed, DataTable.Read(table.Data.File, files.Read(table.Data.File)).RowsFor(table)))];
         // The warm-up reads no files, so the code that draws a row is compiled here.
         for (var i = 0; i < _tables.Length; i++) _ = RowOf(i, default);
     }

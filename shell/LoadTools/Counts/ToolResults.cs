@@ -1,8 +1,8 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Generator.Sockets;
 
 namespace Hyperscale.Det.Shell.LoadTools.Counts;
 

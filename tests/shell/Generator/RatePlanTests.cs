@@ -1,7 +1,6 @@
 using System.Diagnostics;
+using Hyperscale.Det.Loads;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Generator.Plans;
-using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Generator;

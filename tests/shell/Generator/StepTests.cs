@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Text;
+using Hyperscale.Det.Loads;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Generator;

@@ -77,7 +77,7 @@ public sealed class TargetAddressTests
             // A machine without IPv6 says this of each IPv6 address.
             (NoPort, v6), (Unreachable, v6), (NoPort, v4), (Refused, v4),
         ];
-        var weights = ranked.Select(one => RequestErrors.WeightOf(one.Error, one.Family)).ToList();
+        var weights = ranked.Select(one => SocketErrors.WeightOf(one.Error, one.Family)).ToList();
         Assert.Equal(weights.Distinct().Order(), weights);
     }
 

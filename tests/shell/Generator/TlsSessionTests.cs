@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using static Hyperscale.Det.Tests.Shell.Generator.TlsServer;

@@ -1,5 +1,6 @@
 using System.Text;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Generator.Steps;

@@ -1,11 +1,11 @@
 using System.Text;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Scenarios.Bodies;
 using Hyperscale.Det.Shell.Generator.Http;
 using Hyperscale.Det.Shell.Generator.Http2;
 using Hyperscale.Det.Shell.Generator.Http2.Hpack;
-using Hyperscale.Det.Shell.Generator.Meters;
 using static Hyperscale.Det.Tests.Shell.Generator.Http2.Frames;
 
 namespace Hyperscale.Det.Tests.Shell.Generator.Http2;

@@ -6,7 +6,6 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.Commands.Authoring;
 using Hyperscale.Det.Shell.JobFiles;
 using Hyperscale.Det.Shell.JobFiles.Import;
-using Hyperscale.Det.Tests.Shell.Generator;
 using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.JobFiles.Import;
@@ -55,12 +54,12 @@ internal sealed partial class Replays(Func<ScriptedRequest, ScriptedAnswer> scri
         var spec =
             JobSpecReader.Read(Encoding.UTF8.GetBytes(json.ToJsonString()), Target.Url, faults, [], []);
         Assert.True(spec is not null, $"{string.Join('\n', faults)}\n{yaml}");
-        var order = Loads.Counted(Target.Url, runs: 1, vus: 1) with
+        var order = Generator.Loads.Counted(Target.Url, runs: 1, vus: 1) with
         {
             Scenario = Encoding.UTF8.GetString(ScenarioText.Of(spec.Workflows[0].Scenario!)),
             FilesDirectory = Folder,
         };
-        Assert.Equal("", Loads.Errors(await Loads.RunAsync(order)));
+        Assert.Equal("", Generator.Loads.Errors(await Generator.Loads.RunAsync(order)));
     }
 
     // Without what means the same to every server: the order of different headers and of cookies, the case

@@ -1,8 +1,8 @@
-namespace Hyperscale.Det.Shell.WorkloadPipe;
+namespace Hyperscale.Det.Loads;
 
 /// <summary>Which of a job's datacenters, and which part of the workflow there, a load belongs to. So numbers
 /// are unique in the job.</summary>
-internal readonly record struct RunPlace(int Datacenter, int Datacenters, int Part, int Parts)
+public readonly record struct RunPlace(int Datacenter, int Datacenters, int Part, int Parts)
 {
     public static readonly RunPlace Only = new(0, 1, 0, 1);
 

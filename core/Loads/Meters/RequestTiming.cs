@@ -1,12 +1,12 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Shell.Generator.Meters;
+namespace Hyperscale.Det.Loads.Meters;
 
 /// <summary>When a new connection passed each stage, by the monotonic clock; 0 for a stage that it
 /// has not passed.</summary>
 /// <param name="Delay">How long it has waited for the loop. The stages before a wait are moved by it.</param>
-internal readonly record struct LinkTimes(
+public readonly record struct LinkTimes(
     bool IsTls, long Resolved = 0, long Connected = 0, long Ready = 0, long Delay = 0)
 {
     /// <summary>As if it had begun so much later.</summary>
@@ -21,7 +21,7 @@ internal readonly record struct LinkTimes(
 /// <summary>Where the time of one request went. A user has one, which its connection fills for each
 /// request.</summary>
 /// <remarks>Each phase begins where the one before ends, so they add up to the latency.</remarks>
-internal sealed class RequestTiming
+public sealed class RequestTiming
 {
     /// <summary>The length of a phase that the request did not have.</summary>
     public const long None = -1;

@@ -1,8 +1,8 @@
-namespace Hyperscale.Det.Shell.WorkloadPipe;
+namespace Hyperscale.Det.Loads;
 
 /// <summary>Which part of all users or arrivals a loop has: number <paramref name="Index"/>, and every
 /// <paramref name="Count"/>-th one after it.</summary>
-internal readonly record struct LoopShare(int Index, int Count)
+public readonly record struct LoopShare(int Index, int Count)
 {
     /// <summary>How many of the first <paramref name="all"/> it has.</summary>
     public long Of(long all) => all <= Index ? 0 : ((all - Index - 1) / Count) + 1;

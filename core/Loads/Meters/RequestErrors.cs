@@ -1,11 +1,8 @@
-using System.Net.Sockets;
-using Hyperscale.Det.Shell.Platform.Ports;
-
-namespace Hyperscale.Det.Shell.Generator.Sockets;
+namespace Hyperscale.Det.Loads.Meters;
 
 /// <summary>Names for what can go wrong with a request: few, and free of addresses and times, so that equal
 /// errors count together.</summary>
-internal static class RequestErrors
+public static class RequestErrors
 {
     /// <summary>The server closed the connection before the first byte of an answer.</summary>
     public const string NoAnswer = "no answer";
@@ -39,34 +36,12 @@ internal static class RequestErrors
 
     public const string ProxyNotAllowed = $"{NotSent}proxy not allowed";
 
-    /// <summary>The name of a system's error, which is negated.</summary>
-    public static string Of(int error) => error switch
-    {
-        SocketResults.Refused => "connection refused",
-        SocketResults.Reset or SocketResults.BrokenPipe => "connection reset",
-        SocketResults.Aborted => "connection aborted",
-        SocketResults.TimedOut => "connection timed out",
-        SocketResults.NetworkUnreachable or SocketResults.HostUnreachable => "host unreachable",
-        _ => "connection failed",
-    };
-
-    /// <summary>The limit of this process or machine that an error tells of; null for errors of the target
-    /// and the network.</summary>
-    public static string? OwnLimit(int error, long? openFilesMax = null) => error switch
-    {
-        SocketResults.TooManyFiles => $"{NotSent}too many open files"
-            + (openFilesMax is { } limit ? $" (limit {limit})" : ""),
-        SocketResults.TooManyFilesInSystem => $"{NotSent}too many open files on this machine",
-        SocketResults.NoPortFree => $"{NotSent}no local port free",
-        _ => null,
-    };
-
     /// <summary>An error on the way to the proxy, or of the proxy itself.</summary>
     public static string OfProxy(string error) => $"proxy: {error}";
 
     /// <summary>The proxy has answered in place of the target. Some say 401 for a wrong password.</summary>
     public static string ProxyRefused(int status) =>
-        OfProxy($"{(status is 401 or ProxyRoute.LoginStatus ? "login" : "tunnel")} refused ({status})");
+        OfProxy($"{(status is 401 or 407 ? "login" : "tunnel")} refused ({status})");
 
     /// <summary>The server answered a handshake with something else than a WebSocket.</summary>
     public static string WebSocketRefused(int status) => $"WebSocket refused: status {status}";
@@ -80,15 +55,4 @@ internal static class RequestErrors
 
     /// <summary>The name of the limit that <c>RatePlan</c> sets itself.</summary>
     public static string AllBusy(int connections) => $"{NotSent}all {connections} connections were busy";
-
-    /// <summary>How much an error of one address says about why none could be reached.</summary>
-    public static int WeightOf(int error, AddressFamily family) => error switch
-    {
-        0 => 0,
-        // Also what a machine without IPv6 says of any IPv6 address.
-        SocketResults.NoPortFree when family == AddressFamily.InterNetworkV6 => 1,
-        // The target answered.
-        SocketResults.Refused or SocketResults.Reset or SocketResults.Aborted => 4,
-        _ => OwnLimit(error) is null ? 2 : 3,
-    };
 }

@@ -1,15 +1,16 @@
 using Hyperscale.Det.Scenarios;
 
-namespace Hyperscale.Det.Shell.Generator.Steps;
+namespace Hyperscale.Det.Loads;
 
 /// <summary>The rows of a data file, with the columns that a scenario uses.</summary>
-internal sealed class DataRows
+public sealed class DataRows
 {
     private readonly ProgramTable _table;
     private readonly ulong _seed;
     private readonly string[][] _rows;
 
-    private DataRows(ProgramTable table, ulong seed, string[][] rows) =>
+    /// <param name="rows">Each has the columns of the table, in their order.</param>
+    public DataRows(ProgramTable table, ulong seed, string[][] rows) =>
         (_table, _seed, _rows) = (table, seed, rows);
 
     /// <summary>Where the workflow's rows are, for messages.</summary>
@@ -21,14 +22,6 @@ internal sealed class DataRows
     public long Count => _table is { Data.Pick: RowPick.Unique, Lane: { } lane }
         ? Enumerable.Range(0, _rows.Length).TakeWhile(run => lane.NumberOf(run) < _rows.Length).Count()
         : _rows.Length;
-
-    /// <exception cref="InvalidDataException">The file has no such column, or no rows.</exception>
-    public static DataRows Of(ProgramTable table, ulong seed, DataTable file)
-    {
-        var columns = table.Columns.Select(column => file.IndexOf(column.Column)).ToList();
-        return new DataRows(
-            table, seed, [.. file.Rows.Select(row => columns.Select(i => row[i]).ToArray())]);
-    }
 
     /// <summary>The row of a run; null if every row has been used.</summary>
     public IReadOnlyList<string>? RowOf(RunNumber run) =>

@@ -1,13 +1,13 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Shell.Generator.Plans;
+namespace Hyperscale.Det.Loads;
 
 /// <summary>When the requests of a rate are due: with a constant rate, number i at
 /// start + i / rate.</summary>
 /// <param name="RateMillis">Requests in 1000 seconds.</param>
 /// <param name="Curve">How the rate changes; null for a constant one.</param>
-internal readonly record struct ArrivalTimes(long RateMillis, long Start, LoadCurve? Curve = null)
+public readonly record struct ArrivalTimes(long RateMillis, long Start, LoadCurve? Curve = null)
 {
     private const long RateUnitNanoseconds = 1_000_000_000_000;
 
