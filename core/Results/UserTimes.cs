@@ -43,6 +43,7 @@ public sealed class UserTimes(Instant countsFrom)
     /// <summary>The user begins a run.</summary>
     public void Resume(int user, Instant now)
     {
+        if (_users[user].Cause is null) return;
         Settle(user, now);
         _users[user] = (null, _users[user].Since);
     }

@@ -21,12 +21,11 @@ public sealed class ScenarioProgram
         foreach (var variable in scenario.Variables)
             if (variable.Source.Fixed is { } value && !extracted.Contains(variable.Name))
                 _constants.Add(variable.Name, value);
-        NeedsTime = scenario.Variables.Any(variable => variable.Source is VariableSource.Time);
-        User = SlotOf("vu");
-        Run = SlotOf("run");
         Drawn = [.. scenario.Variables.Where(variable => !_constants.ContainsKey(variable.Name)).Select(
             one => (SlotOf(one.Name), one, LaneOf(one.Name), scenario.IsPerUser(one.Name)))];
         Steps = [.. scenario.Steps.Select(step => new ProgramStep(step, this))];
+        User = _slots.TryGetValue("vu", out var user) ? user : null;
+        Run = _slots.TryGetValue("run", out var run) ? run : null;
         Tables = [.. scenario.Data.Select(TableOf)];
         SetupCount = scenario.Steps.Count(step => step.IsSetup);
         OfRun = [.. _slots.Where(slot => !scenario.IsPerUser(slot.Key.Split('.')[0])).Select(s => s.Value)];
@@ -47,15 +46,14 @@ public sealed class ScenarioProgram
     /// <summary>The columns that texts use, of each data file.</summary>
     public ImmutableArray<ProgramTable> Tables { get; }
 
-    /// <summary>Whether a run must be told the time when it begins.</summary>
-    public bool NeedsTime { get; }
-
     /// <summary>How many values a run has.</summary>
     public int ValueCount => _slots.Count;
 
-    internal int User { get; }
+    /// <summary>The number of <c>${vu}</c>; null if no text names it.</summary>
+    internal int? User { get; }
 
-    internal int Run { get; }
+    /// <summary>The same for <c>${run}</c>.</summary>
+    internal int? Run { get; }
 
     /// <summary>The variables that each run draws, or each user.</summary>
     internal ImmutableArray<(int Slot, VariableSpec Variable, ValueLane? Lane, bool IsPerUser)> Drawn { get; }

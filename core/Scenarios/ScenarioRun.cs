@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using Hyperscale.Det.Kernel;
 
@@ -10,6 +11,10 @@ namespace Hyperscale.Det.Scenarios;
 public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Action<string>? note = null)
 {
     private static readonly Duration PauseMax = Duration.FromMinutes(30 * 24 * 60);
+
+    // By status, which has three digits. So a target that fails costs no memory either.
+    private static readonly ImmutableArray<string> StatusErrors =
+        [.. Enumerable.Range(0, 1000).Select(status => $"status {Text(status)}")];
 
     private readonly string[] _values = new string[program.ValueCount];
     private readonly bool[] _isExtracted = new bool[program.ValueCount];
@@ -43,6 +48,9 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
 
     /// <summary>Whether the steps are those of the user's setup.</summary>
     public bool IsInSetup { get; private set; }
+
+    /// <summary>Whether no step follows the current one, not even one that may be skipped.</summary>
+    public bool IsAtEnd => _left == 0 && _next >= StepsEnd;
 
     /// <summary>Begins a run. Rows of data files are drawn by <paramref name="rows"/>: table and run to the
     /// row's columns in the order of <see cref="ProgramTable.Columns"/>.</summary>
@@ -78,8 +86,8 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
         (_number, _rng, _next, _left) = (number, null, isSetup ? 0 : program.SetupCount, 0);
         (IsInSetup, MissedThinking, HasMissedSteps) = (isSetup, null, false);
         Forget();
-        _values[program.User] = Text(number.User + 1);
-        _values[program.Run] = Text(number.OfUser + 1);
+        if (program.User is { } user) _values[user] = Text(number.User + 1);
+        if (program.Run is { } run) _values[run] = Text(number.OfUser + 1);
         if (isSetup) _setups++;
         var ofUser = isSetup ? Rng.Stream(program.Seed, "setup", n: (ulong)number.OfAll) : null;
         // Shared headers need values in the setup too, and those last for the setup only.
@@ -177,8 +185,7 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
             error ??= $"check failed: {step.Checks[i].Name}";
         }
 
-        if (!IsExpected(step, answer.Status))
-            return End(new StepVerdict($"status {Text(answer.Status)}", failed));
+        error = ErrorOf(answer.Status) ?? error;
         if (error is not null) return End(new StepVerdict(error, failed));
         foreach (var extract in step.Extracts)
         {
@@ -190,11 +197,23 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
         return new StepVerdict(null, failed);
     }
 
+    /// <summary>The error of an answer to the current step with this status; null if it is expected.
+    /// </summary>
+    public string? ErrorOf(int status)
+    {
+        var expected = Current.Step.Request.Expect;
+        if (expected.Count > 0) return expected.Contains(status) ? null : StatusErrors[status];
+        if (status is >= 200 and < 400) return null;
+        foreach (var check in Current.Checks)
+            if (check.Wants(status)) return null;
+        return StatusErrors[status];
+    }
+
     /// <summary>What each rule of the current step made of the answer that it has just taken.</summary>
     public IReadOnlyList<RuleOutcome> Explain(in AnswerView answer, StepVerdict verdict)
     {
         var (step, rules) = (Current, new List<RuleOutcome>());
-        if (!IsExpected(step, answer.Status))
+        if (ErrorOf(answer.Status) is not null)
             rules.Add(RuleOutcome.OfWrongStatus(step.Step.Request.Expect, answer.Status));
         for (var i = 0; i < step.Checks.Length; i++)
         {
@@ -224,11 +243,6 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
         return think.From == think.To ? think.From : Random.Between(think.From, think.To);
     }
 
-    private static bool IsExpected(ProgramStep step, int status) =>
-        step.Step.Request.Expect is { Count: > 0 } expected
-        ? expected.Contains(status)
-        : status is >= 200 and < 400 || step.Checks.Any(check => check.Wants(status));
-
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 
     // A user that repeats its setup keeps its values, but chooses and thinks anew.
@@ -242,8 +256,9 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
     {
         var missed = Thinking(Current, _left);
         HasMissedSteps = _left > 0;
-        foreach (var step in program.Steps.Take(StepsEnd).Skip(_next).Where(IsChosen))
+        foreach (var step in program.Steps.AsSpan()[Math.Min(_next, StepsEnd)..StepsEnd])
         {
+            if (!IsChosen(step)) continue;
             missed = Duration.Shorter(missed + Thinking(step, step.Step.Repeat), PauseMax);
             HasMissedSteps = true;
         }

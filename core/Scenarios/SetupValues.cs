@@ -27,8 +27,7 @@ public static class SetupValues
         .Where(name => !scenario.IsPerUser(name) && (scenario with { SharedHeaders = [] }).IsPerUser(name));
 
     private static IEnumerable<string> DrawnIn(ScenarioSpec scenario) => scenario.Variables
-        .Where(variable => variable.Source
-            is VariableSource.Uuid or VariableSource.Counter or VariableSource.Random or VariableSource.OneOf)
+        .Where(variable => variable.Source.IsDrawn)
         .Select(variable => variable.Name).Concat(scenario.Data.Select(data => data.Name));
 
     private static IEnumerable<string> NamesIn(StepSpec step) => step.Texts.SelectMany(text => text.Names)

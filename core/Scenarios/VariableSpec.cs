@@ -10,6 +10,9 @@ public abstract record VariableSource
 {
     private VariableSource() { }
 
+    /// <summary>Whether chance or the number of a run decides its value.</summary>
+    public bool IsDrawn => this is Uuid or Counter or Random or OneOf;
+
     /// <summary>The value, if it is the same in every run.</summary>
     public string? Fixed => this switch
     {

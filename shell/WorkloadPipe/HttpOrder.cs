@@ -105,4 +105,22 @@ internal sealed record HttpOrder(
             Salt = SharedValues.Salt(workflow, index, epoch, attempt, entropy),
             KeepsFailures = workflow.KeepsFailures,
         };
+
+    /// <summary>What the load machine needs of it.</summary>
+    public LoadOrder ToLoad(ScenarioSpec scenario) =>
+        new(new ScenarioProgram(scenario, Lanes, Salt), new Duration(DurationNanoseconds))
+        {
+            IsPlain = Scenario is null,
+            Vus = Vus,
+            Ramp = new Duration(RampNanoseconds ?? 0),
+            RateMillis = RateMillis,
+            Curve = Curve,
+            MaxVus = MaxVus,
+            WarmUp = new Duration(WarmUpNanoseconds),
+            Iterations = Iterations,
+            Place = Place,
+            FirstRun = FirstRun,
+            IsOnce = IsOnce,
+            KeepsFailures = KeepsFailures,
+        };
 }

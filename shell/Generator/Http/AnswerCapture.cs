@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Loads;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Scenarios.Http;
 
@@ -15,7 +16,7 @@ internal sealed class AnswerCapture
     /// <summary>So much is kept of a body that may have to be shown.</summary>
     public const int StartBytesMax = 2 * 1024;
 
-    private byte[] _headers = new byte[512];
+    private byte[] _headers = [];
     private byte[] _body = [];
     private int _headerLength;
     private int _bodyLength;
@@ -26,9 +27,9 @@ internal sealed class AnswerCapture
     /// <summary>Whether the start of every body is kept. From status 300 on, it always is.</summary>
     public bool WantsStart { get; set; }
 
-    /// <summary>Tells by its status whether anything is kept of an answer of HTTP/1.1; null keeps each.
-    /// </summary>
-    public Func<int, bool>? IsWanted { get; init; }
+    /// <summary>If not null, an answer of HTTP/1.1 is kept only if it is a redirect or this user will show
+    /// it.</summary>
+    public LoadUser? OnlyFor { get; set; }
 
     /// <summary>Sees the answer while it comes; null unless the step reads a stream.</summary>
     public StreamReading? Stream { get; set; }
@@ -43,6 +44,8 @@ internal sealed class AnswerCapture
 
     /// <summary>Whether the body is longer than what is kept of it.</summary>
     public bool IsTooLong { get; private set; }
+
+    public bool IsWanted(int status) => OnlyFor?.WillShow(status) != false || Redirect.IsStatus(status);
 
     /// <summary>Forgets the answer; the memory of its body is free for others.</summary>
     public void Clear()
@@ -109,7 +112,7 @@ internal sealed class AnswerCapture
     private static void Append(ref byte[] buffer, ref int length, ReadOnlySpan<byte> bytes)
     {
         if (length + bytes.Length > buffer.Length)
-            Array.Resize(ref buffer, Math.Max(1024, 2 * (length + bytes.Length)));
+            Array.Resize(ref buffer, Math.Max(512, 2 * (length + bytes.Length)));
         bytes.CopyTo(buffer.AsSpan(length));
         length += bytes.Length;
     }

@@ -138,7 +138,7 @@ internal sealed class AnswerReader
             case Phase.Status:
                 _phase = Phase.Headers;
                 if (!_head.TryTakeStatus(line)) return false;
-                if (!IsInterim && _capture?.IsWanted?.Invoke(Status) == false) _capture = null;
+                if (!IsInterim && _capture?.IsWanted(Status) == false) _capture = null;
                 return true;
             case Phase.Headers:
                 if (!line.IsEmpty)

@@ -6,7 +6,9 @@ namespace Hyperscale.Det.Shell.Generator.Http;
 /// <summary>Bytes that grow, and are used again.</summary>
 internal sealed class ByteBuffer : IBufferWriter<byte>
 {
-    private byte[] _bytes = new byte[512];
+    private const int BytesMin = 256;
+
+    private byte[] _bytes = [];
 
     public int Length { get; private set; }
 
@@ -49,7 +51,7 @@ internal sealed class ByteBuffer : IBufferWriter<byte>
     private Span<byte> Room(int bytes)
     {
         if (_bytes.Length - Length < bytes)
-            Array.Resize(ref _bytes, Math.Max(2 * _bytes.Length, Length + bytes));
+            Array.Resize(ref _bytes, Math.Max(2 * _bytes.Length, Math.Max(BytesMin, Length + bytes)));
         return _bytes.AsSpan(Length);
     }
 }

@@ -12,13 +12,13 @@ internal sealed class Http2Connection : LoadConnection
 {
     private readonly LoadLoop _loop;
     private readonly Http2Group _group;
-    private readonly LoadUser _user;
+    private readonly UserAgent _user;
     private long _from;
 
     // Takes all requests once the server has chosen HTTP/1.1.
     private SocketConnection? _fallback;
 
-    public Http2Connection(LoadLoop loop, Http2Group group, int number, LoadUser user)
+    public Http2Connection(LoadLoop loop, Http2Group group, int number, UserAgent user)
         : base(group.Origin, number)
     {
         (_loop, _group, _user) = (loop, group, user);
@@ -41,19 +41,19 @@ internal sealed class Http2Connection : LoadConnection
 
     private RequestTiming Timing => _user.Timing;
 
-    public override void Send(OutgoingRequest request, long from, long now)
+    public override void Send(OutgoingRequest request, long now)
     {
         Invariant.Holds(Channel is null);
         if (_group.IsHttp1)
         {
-            Fallback(null).Send(request, from, now);
+            Fallback(null).Send(request, now);
             return;
         }
 
         Deadline = now + request.TimeoutNanoseconds;
         _loop.Await(this, request.TimeoutNanoseconds);
         Stream.Begin(request);
-        CountFrom(from);
+        CountFrom(now);
         _group.Place(this, isNew: true);
     }
 

@@ -24,7 +24,7 @@ internal sealed class Http2Pool(LoadLoop loop)
 
     /// <summary>Users with neighbouring numbers are a group.</summary>
     public Http2Connection Connect(
-        Origin origin, TargetAddresses addresses, Http2Options options, int number, LoadUser user)
+        Origin origin, TargetAddresses addresses, Http2Options options, int number, UserAgent user)
     {
         var key = (origin, user.Number / options.Streams);
         if (!_groups.TryGetValue(key, out var group))

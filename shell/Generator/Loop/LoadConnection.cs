@@ -28,8 +28,7 @@ internal abstract class LoadConnection : IDisposable
     public long Deadline { get; protected set; }
 
     /// <summary>Sends the next request.</summary>
-    /// <param name="from">The instant that its latency counts from.</param>
-    public abstract void Send(OutgoingRequest request, long from, long now);
+    public abstract void Send(OutgoingRequest request, long now);
 
     /// <summary>Ends a request that took too long.</summary>
     public abstract void TimeOut(long now);

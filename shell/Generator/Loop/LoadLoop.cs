@@ -1,22 +1,32 @@
-using Hyperscale.Det.Shell.Generator.Meters;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Loads;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Shell.Generator.Queries;
 using Hyperscale.Det.Shell.Generator.Sockets;
+using Hyperscale.Det.Shell.Generator.Steps;
 using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Generator.Loop;
 
-/// <summary>One thread that sends requests and reads answers over many connections, and never waits for one
-/// of them.</summary>
-/// <param name="makeUser">Makes user number n of the loop.</param>
-internal sealed class LoadLoop(
-    Origins origins, LoadMeter meter, LoadMeter ignored, Func<LoadLoop, int, LoadUser> makeUser)
-    : IDisposable
+/// <summary>Runs one <see cref="LoadMachine"/>: sends its requests and reads the answers over many
+/// connections, and never waits for one of them.</summary>
+internal sealed class LoadLoop : IDisposable
 {
     // One read takes an answer of 100 kB, also with TLS.
     private const int BufferBytes = 160 * 1024;
     private const long ProbeKey = 0;
-    private const int WakesPerTurnMax = 32;
 
+    // Before more are sent, the answers that came meanwhile are read.
+    private const int TicksPerTurnMax = 32;
+
+    private readonly LoadMachine _machine;
+    private readonly Outbox<LoadEffect> _effects = new();
+    private readonly ShownRequests _shown;
+
+    // By the numbers of their users.
+    private readonly List<UserAgent?> _agents = [];
     private readonly List<LoadConnection> _connections = [];
     private readonly DeadlineQueue<LoadConnection> _waiting = new(connection => connection.Deadline);
 
@@ -27,81 +37,83 @@ internal sealed class LoadLoop(
     private readonly List<Link?> _links = [];
     private readonly Stack<int> _freeLinks = new();
 
-    private readonly PriorityQueue<LoadUser, long> _thinking = new();
-
-    private readonly LagProbe _probe = new(origins.Host);
+    private readonly LagProbe _probe;
     private Http2Pool? _http2;
-    private ILoadPlan? _plan;
     private WorkloadLease? _lease;
-    private Action<long>? _onTurn;
+    private RampHold? _hold;
 
     // When the last wait ended.
     private long _woke;
-    private int _users;
     private int _addresses;
     private int _sockets;
+    private bool _isPerforming;
     private volatile bool _isStopping;
 
-    public IEventQueue Queue { get; } = origins.Host.Sockets.NewQueue();
+    /// <param name="index">Among the <paramref name="loops"/> of the load.</param>
+    /// <param name="requests">Of each step, only for this loop.</param>
+    public LoadLoop(
+        Origins origins, SharedLoad load, int index, int loops, StepRequest[] requests, ShownRequests shown)
+    {
+        (Origins, Requests, _shown) = (origins, requests, shown);
+        (Host, Sockets) = (origins.Host, origins.Host.Sockets);
+        var scenario = load.Program.Scenario;
+        var parts = new AnswerParts(AnswerQueries.ReadyFor(scenario.Steps)).ReadyFor(scenario.Steps);
+        _machine = new LoadMachine(load, index, loops, parts, _effects, new Duration(Sockets.TimerSlack));
+        (Http2Options, ShowsAll) = (Http2Options.Of(scenario), load.Order.IsOnce);
+        (_probe, Queue) = (new LagProbe(Host), Sockets.NewQueue());
+    }
+
+    public IEventQueue Queue { get; }
 
     /// <summary>What was received last, whoever received it.</summary>
     public byte[] Buffer { get; } = GC.AllocateUninitializedArray<byte>(BufferBytes, pinned: true);
 
-    public ILoadHost Host { get; } = origins.Host;
+    public ILoadHost Host { get; }
 
-    public ISockets Sockets { get; } = origins.Host.Sockets;
+    public ISockets Sockets { get; }
 
     /// <summary>Reads the monotonic clock.</summary>
     public long Now => Host.Nanoseconds;
 
-    /// <summary>Null while it runs.</summary>
-    public long? EndedAt { get; private set; }
+    public Origins Origins { get; }
 
-    /// <summary>Whether a stop or the end of the lease has ended it.</summary>
-    public bool WasCutOff { get; private set; }
+    public TlsSettings Tls => Origins.Tls;
 
-    public Origins Origins => origins;
+    /// <summary>By the index of a step.</summary>
+    public StepRequest[] Requests { get; }
 
-    public TlsSettings Tls => origins.Tls;
+    /// <summary>Null for HTTP/1.1.</summary>
+    public Http2Options? Http2Options { get; }
 
     public Http2Pool Http2 => _http2 ??= new Http2Pool(this);
 
-    /// <summary>Takes what this loop measures.</summary>
-    public LoadMeter Meter => meter;
+    /// <summary>Whether every request is shown, and all of it.</summary>
+    public bool ShowsAll { get; }
 
-    /// <summary>What begins before does not count.</summary>
-    public long CountsFrom { get; set; }
-
-    public ILoadPlan Plan => _plan!;
-
-    public void Begin(ILoadPlan plan, WorkloadLease? lease, Action<long> onTurn)
+    public void Begin(long now, WallTime wall, WorkloadLease? lease, RampHold? hold)
     {
-        (_plan, _lease, _onTurn) = (plan, lease, onTurn);
+        (_woke, _lease, _hold) = (now, lease, hold);
+        _machine.Begin(new Instant(now), wall);
         Queue.Watch(_probe.Descriptor, DescriptorEvents.Readable, ProbeKey);
         _probe.Begin();
-        _woke = Now;
     }
 
-    /// <summary>Does what is due. Returns until when it wants to <see cref="Wait"/>; null once the plan is
+    /// <summary>Does what is due. Returns until when it wants to <see cref="Wait"/>; null once the load is
     /// over and every request has ended.</summary>
     public long? Prepare()
     {
         if (_isStopping || _lease?.IsOver == true) StopAll();
-        _onTurn!(_woke);
-        if (origins.Version != _addresses) OnAddresses();
+        if (_hold is not null) _machine.Hold(_hold.IsOn, new Instant(_woke));
+        if (Origins.Version != _addresses) OnAddresses();
         while (_waiting.First is { } oldest && oldest.Deadline <= _woke) oldest.TimeOut(_woke);
         while (_connecting.First is { } slow && slow.ConnectDeadline <= _woke) slow.MoveOn(_woke);
-        // To handle the events took time, which is no latency of what is sent next.
-        WakeThinking();
-        // The plan comes after the users who woke, as it begins their next runs.
-        var next = Plan.Start(Now);
+        Tick();
         _http2?.Flush();
-        if (_thinking.TryPeek(out _, out var awake)) next = Math.Min(next, awake);
-        if (_waiting.First is { } waiting) return Math.Min(next, waiting.Deadline);
-        if (!Plan.IsOver) return next;
 
-        while (_thinking.TryDequeue(out var user, out _)) user.Abandon();
-        EndedAt = Now;
+        var next = _machine.NextDeadline.Nanoseconds;
+        if (_waiting.First is { } waiting) return Math.Min(next, waiting.Deadline);
+        if (!_machine.IsOver) return next;
+        _machine.End(new Instant(Now));
         return null;
     }
 
@@ -123,18 +135,30 @@ internal sealed class LoadLoop(
         Queue.Wake();
     }
 
-    /// <summary>Takes what begins at an instant.</summary>
-    public LoadMeter MeterAt(long instant) => instant >= CountsFrom ? meter : ignored;
+    /// <inheritdoc cref="LoadMachine.Numbers"/>
+    public LoadNumbers Numbers() => _machine.Numbers(new Instant(Now));
 
-    public LoadUser AddUser() => makeUser(this, _users++);
+    /// <summary>Does what the machine has asked for. What fails at once asks for more, which the outermost
+    /// call does.</summary>
+    public void Perform()
+    {
+        if (_effects.Count == 0 || _isPerforming) return;
+        _isPerforming = true;
+        for (var i = 0; i < _effects.Count; i++) AgentOf(_effects[i].User).Perform(_effects[i]);
+        _effects.Clear();
+        _isPerforming = false;
+    }
+
+    /// <inheritdoc cref="ShownRequests.Take"/>
+    public void Show(SeenRequest seen, Duration after) => _shown.Take(seen, after);
 
     /// <summary>Null if the load has connections to too many hosts.</summary>
     /// <param name="http2">Null for HTTP/1.1.</param>
     /// <param name="replaced">Is closed, and the new one gets its number.</param>
     public LoadConnection? AddConnection(
-        Origin origin, LoadUser user, Http2Options? http2 = null, LoadConnection? replaced = null)
+        Origin origin, UserAgent user, Http2Options? http2 = null, LoadConnection? replaced = null)
     {
-        if (origins.AddressesOf(origin) is not { } addresses) return null;
+        if (Origins.AddressesOf(origin) is not { } addresses) return null;
         var number = replaced?.Number ?? _connections.Count;
         // Only TLS lets a server choose.
         LoadConnection connection = http2 is null || (http2.MayFallBack && !origin.IsTls)
@@ -145,9 +169,6 @@ internal sealed class LoadLoop(
         else _connections[number] = connection;
         return connection;
     }
-
-    /// <summary>Wakes the user at an instant, unless the load is over by then.</summary>
-    public void Sleep(LoadUser user, long until) => _thinking.Enqueue(user, until);
 
     /// <summary>Returns the number of a new link.</summary>
     public int Add(Link link)
@@ -195,14 +216,14 @@ internal sealed class LoadLoop(
     private void Handle((long Key, DescriptorEvents Events) told, long now)
     {
         var (key, events) = told;
-        if (key == ProbeKey) _probe.Read(meter, now);
+        if (key == ProbeKey) _probe.Read(_machine, now);
         // The lower half is the link's number.
         else if (key > 0) _links[(int)(key & int.MaxValue)]?.Handle(key, events, now);
     }
 
     private void OnAddresses()
     {
-        _addresses = origins.Version;
+        _addresses = Origins.Version;
         // Its owner can add links when one fails.
         for (var i = 0; i < _links.Count; i++)
             if (_links[i] is { IsLookingUp: true } link) link.LookUp();
@@ -210,19 +231,25 @@ internal sealed class LoadLoop(
 
     private void StopAll()
     {
-        WasCutOff = true;
-        _plan!.Stop();
+        _machine.Stop(new Instant(Now));
         while (_waiting.First is { } first) first.Stop();
     }
 
-    // Before more are sent, the answers that came meanwhile are read.
-    private void WakeThinking()
+    private void Tick()
     {
-        for (var wakes = 0; wakes < WakesPerTurnMax && _thinking.TryPeek(out _, out var until); wakes++)
+        var wall = Host.Wall;
+        for (var ticks = 0; ticks < TicksPerTurnMax; ticks++)
         {
-            var now = Now;
-            if (until > now) return;
-            _thinking.Dequeue().Wake(now);
+            var now = new Instant(Now);
+            var verdict = _machine.Tick(now, wall);
+            Perform();
+            if (verdict == TickVerdict.ReadFirst || _machine.NextDeadline > now) return;
         }
+    }
+
+    private UserAgent AgentOf(LoadUser user)
+    {
+        while (_agents.Count <= user.Number) _agents.Add(null);
+        return _agents[user.Number] ??= new UserAgent(this, user);
     }
 }

@@ -18,21 +18,15 @@ internal sealed partial class SocketConnection
 
     public bool IsWebSocket => _channel is not null;
 
-    /// <summary>Why the WebSocket is not open any more; null if its user has closed it.</summary>
-    public string? Ended { get; private set; }
-
     /// <summary>Sends a message.</summary>
     public void SendText(ReadOnlyMemory<byte> text)
     {
         _channel!.Send(text);
-        _user.RecordMessage(text.Length);
         WatchUnsent();
     }
 
     /// <summary>Whether the socket could not take all messages yet.</summary>
     public bool HasUnsent => _link.HasUnsent;
-
-    private IMessageUser Listener => (IMessageUser)_user;
 
     /// <summary>Waits until the socket has taken all messages.</summary>
     /// <param name="timeout">In nanoseconds.</param>
@@ -74,7 +68,7 @@ internal sealed partial class SocketConnection
         if (_stage != Stage.Closing) return false;
         Close();
         End();
-        Listener.OnClosed();
+        _user.OnWebSocketClosed();
         return true;
     }
 
@@ -96,7 +90,7 @@ internal sealed partial class SocketConnection
         if (_stage == Stage.Flushing && !HasUnsent)
         {
             End();
-            Listener.OnSent(now);
+            _user.OnSent(now);
         }
 
         // The socket does not tell what TLS holds already, so that has to be read to its end.
@@ -129,7 +123,7 @@ internal sealed partial class SocketConnection
             switch (channel.Read())
             {
                 case MessageProgress.Whole:
-                    Listener.OnMessage(channel.Message, now);
+                    _user.OnMessage(channel.Message, now);
                     break;
                 case MessageProgress.Closed:
                     EndMessages(RequestErrors.ClosedByServer(channel.CloseStatus), now);
@@ -151,7 +145,7 @@ internal sealed partial class SocketConnection
     private void EndMessages(string reason, long now)
     {
         Close();
-        Ended = reason;
+        _user.OnWebSocketEnded(reason);
         if (_stage == Stage.Free) return;
         NoteFailure(now);
         End();

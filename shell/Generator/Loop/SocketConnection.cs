@@ -27,7 +27,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     private enum Stage : byte { Free, Linking, Asking, Flushing, Listening, Closing }
 
     private readonly LoadLoop _loop;
-    private readonly LoadUser _user;
+    private readonly UserAgent _user;
     private readonly Link _link;
     private readonly AnswerReader _answer = new();
 
@@ -59,13 +59,13 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     /// <param name="user">Is told how each request ends.</param>
     public SocketConnection(
-        LoadLoop loop, Origin origin, TargetAddresses addresses, int number, LoadUser user)
+        LoadLoop loop, Origin origin, TargetAddresses addresses, int number, UserAgent user)
         : base(origin, number) =>
         (_loop, _user, _link) = (loop, user, new Link(loop, origin, addresses, this));
 
     /// <param name="link">Becomes its own. If it is open, the first request counts as having waited for
     /// it.</param>
-    public SocketConnection(LoadLoop loop, Origin origin, Link link, int number, LoadUser user)
+    public SocketConnection(LoadLoop loop, Origin origin, Link link, int number, UserAgent user)
         : base(origin, number)
     {
         (_loop, _user, _link, _isLinkNew) = (loop, user, link, link.IsOpen);
@@ -74,10 +74,10 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     public override bool IsOpen => _link.IsOpen;
 
-    public override void Send(OutgoingRequest request, long from, long now)
+    public override void Send(OutgoingRequest request, long now)
     {
-        _user.Timing.Begin(from);
-        TakeOver(request, from, now);
+        _user.Timing.Begin(now);
+        TakeOver(request, now, now);
     }
 
     /// <summary>Like <see cref="Send"/>, for a request that its user is timing already.</summary>
@@ -149,7 +149,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     private void Close()
     {
         _channel?.Dispose();
-        (_channel, Ended, _mayHaveMessages) = (null, null, false);
+        (_channel, _mayHaveMessages) = (null, false);
         (_answers, _trustedUntil, _answeredAt) = (0, 0, 0);
         _link.Close();
     }
@@ -225,9 +225,9 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     private void Continue(DescriptorEvents events)
     {
         // The end of the connection can have come with the answer.
-        if (events.HasFlag(DescriptorEvents.Ended)) (_answers, _trustedUntil) = (0, 0);
+        if ((events & DescriptorEvents.Ended) != 0) (_answers, _trustedUntil) = (0, 0);
         _link.Continue();
-        if (events.HasFlag(DescriptorEvents.Writable)) SendRest();
+        if ((events & DescriptorEvents.Writable) != 0) SendRest();
         else WatchUnsent();
         if (_link.Tls is not null || (events & ~DescriptorEvents.Writable) != 0) ReadAnswer();
     }

@@ -1,28 +1,35 @@
 using System.Text;
-using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Loads;
 using Hyperscale.Det.Loads.Meters;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Scenarios.Bodies;
 using Hyperscale.Det.Scenarios.Http;
 using Hyperscale.Det.Shell.Generator.Http;
-using Hyperscale.Det.Shell.Generator.Loop;
 using Hyperscale.Det.Shell.Generator.Sockets;
+using Hyperscale.Det.Shell.Generator.WebSockets;
 
 namespace Hyperscale.Det.Shell.Generator.Steps;
 
 /// <summary>Does for one user what a browser does between a step and its last answer: it writes the requests,
 /// keeps cookies, follows redirects and makes the body readable.</summary>
-internal sealed class StepExchange
+internal sealed class StepExchange(ILoadHost host, LoadUser user)
 {
     // A sample of a failure looks at no more of a body.
     private const int SampledBytesMax = 16 * 1024;
 
-    private readonly ILoadHost _host;
-    private readonly RequestBuffer _buffer = new();
     private readonly CookieJar _cookies = new();
-    private readonly ByteBuffer _target = new();
+    private readonly OutgoingRequest _request = new() { Capture = new AnswerCapture() };
+
+    // A user of fixed requests needs neither.
+    private RequestBuffer? _buffer;
+    private ByteBuffer? _targetBuffer;
+
+    // Path and query of the request under way.
+    private ReadOnlyMemory<byte> _target;
     private StepRequest _step = null!;
     private StreamReading? _stream;
+    private WebSocketKey? _key;
 
     // Where the step's own request went, and where the one under way goes.
     private Destination _own;
@@ -32,65 +39,65 @@ internal sealed class StepExchange
     private int _redirects;
     private (Hop Hop, string Target) _next;
 
-    // What is wrong with the last answer: its redirect, its body, and what may explain another error.
+    // Why the last answer is a redirect that cannot be followed.
     private string? _redirectFault;
-    private string? _bodyFault;
-    private string? _hint;
 
-    public StepExchange(ILoadHost host) =>
-        (_host, Request) = (host, new OutgoingRequest { Capture = Capture });
-
-    /// <summary>The bytes of the request under way, without the parts that all users share.</summary>
-    public ByteBuffer Bytes => _buffer.Own;
-
-    public AnswerCapture Capture { get; } = new();
-
-    public OutgoingRequest Request { get; }
+    public AnswerCapture Capture => _request.Capture!;
 
     /// <summary>Where the request under way goes.</summary>
     public Destination To => _hop.To;
 
-    private WallTime Now => _host.Wall;
+    /// <summary>Whether the last answer is one to the request for a WebSocket.</summary>
+    public bool IsKeyAnswered => _key!.IsAnsweredBy(new AnswerView(101, Capture.Headers, default, default));
 
-    private string Target => Encoding.ASCII.GetString(_target.Written.Span);
+    private string Target => Encoding.ASCII.GetString(_target.Span);
 
-    private CookieSite Site => new(To.Origin.IsTls, To.Host, _target.Written.Span);
+    private CookieSite Site => new(To.Origin.IsTls, To.Host, _target.Span);
 
     public void BeginVisit() => _cookies.Clear();
 
     /// <summary>Writes the step's own request; false, with what is wrong, if a value makes it impossible.
     /// </summary>
-    public bool TryBegin(StepRequest step, IReadOnlyList<string> values, out string fault)
+    public bool TryBegin(StepRequest step, out string fault)
     {
-        (_step, _redirects) = (step, step.Spec.Redirects);
-        _target.Clear();
-        if (step.Url.WriteTo(_target, values, out fault) is not { } to) return false;
-        (_own, _hop) = (to, new Hop(to, IsOwnServer: true, KeepsMethod: true));
-        _cookies.BeginStep(Now);
-        return step.TryWrite(_buffer, to, _target.Written.Span, _cookies, values, out fault);
+        (_step, _redirects, fault) = (step, step.Spec.Redirects, "");
+        // Only cookies expire, so without any the clock is not read.
+        _cookies.BeginStep(_cookies.IsEmpty ? default : host.Wall);
+        if (step.Fixed is { } known && _cookies.IsEmpty)
+        {
+            Begin(known.To, known.Target);
+            Use(known.Bytes);
+            return true;
+        }
+
+        var (buffer, target) = EmptyBuffers();
+        if (step.Url.WriteTo(target, user.Values, out fault) is not { } to) return false;
+        Begin(to, target.Written);
+        if (!step.TryWrite(buffer, to, _target.Span, _cookies, user.Values, out fault)) return false;
+        if (step.WebSocket is not null) (_key ??= new WebSocketKey()).AddTo(buffer.Own, host);
+        Use(buffer.Written);
+        return true;
     }
 
-    /// <summary>A copy of the request under way, to be shown.</summary>
-    /// <param name="isWhole">False leaves out the end of a long body.</param>
-    public byte[] Shown(bool isWhole) =>
-        _buffer.Written.Start(isWhole ? long.MaxValue : Bytes.Length + SampledBytesMax);
-
-    /// <summary>Gets ready to send the request, and for its answer, which may be a stream.</summary>
-    public void Expect(LoadUser user, ScenarioRun run)
+    /// <summary>The request to send. It gets ready for the answer, which may be a stream.</summary>
+    public OutgoingRequest Expect(IStreamListener listener)
     {
-        (Request.Shared, Capture.Stream) = (_buffer.Written.Shared, null);
-        if (_step.Step.Stream is not { } stream) return;
-        Capture.Stream = _stream ??= new StreamReading(new StreamListener(user, run));
-        _stream.Expect(stream);
-        if (stream.Duration is { } duration) Request.TimeoutNanoseconds = duration.Nanoseconds;
+        _request.IsHead = _request.Bytes.Span.StartsWith("HEAD "u8);
+        _request.ClosesConnection = _step.ClosesConnection;
+        _request.IsHandshake = _step.WebSocket is not null;
+        _request.TimeoutNanoseconds = (_step.Step.Stream?.Duration ?? _step.Spec.Timeout).Nanoseconds;
+        (Capture.WantsBody, Capture.WantsStart) = (_step.NeedsBody, user.MayShowSuccess);
+        (Capture.OnlyFor, Capture.Stream) = (_step.NeedsOnlyStatus ? user : null, null);
+        if (_step.Step.Stream is { } stream) (Capture.Stream = _stream ??= new(listener)).Expect(stream);
+        return _request;
     }
 
     /// <summary>Takes the cookies of an answer. True if it is a redirect to <see cref="Follow"/>.</summary>
     public bool TakeAnswer(int status)
     {
         var headers = Capture.Headers;
-        _cookies.Take(headers, Site, Now);
-        (_redirectFault, _bodyFault, _hint) = (null, null, null);
+        if (!headers.IsEmpty) _cookies.Take(headers, Site, host.Wall);
+        _redirectFault = null;
         if (_step.Spec.Redirects == 0 || _step.WebSocket is not null || !Redirect.IsStatus(status))
             return false;
         // Without a Location, browsers show the answer itself.
@@ -101,24 +108,26 @@ internal sealed class StepExchange
     }
 
     /// <summary>Writes the request that the redirect asks for.</summary>
-    public void Follow(IReadOnlyList<string> values)
+    public void Follow()
     {
-        _redirects--;
-        _hop = _next.Hop;
-        _target.Clear();
-        _target.Add(_next.Target);
-        _step.WriteRedirect(_buffer, _hop, _target.Written.Span, _cookies, values);
+        var (buffer, target) = EmptyBuffers();
+        target.Add(_next.Target);
+        (_redirects, _hop, _target) = (_redirects - 1, _next.Hop, target.Written);
+        _step.WriteRedirect(buffer, _hop, _target.Span, _cookies, user.Values);
+        Use(buffer.Written);
     }
 
     /// <summary>The last answer as checks and extracts see it. It is valid until the capture is cleared.
     /// </summary>
-    public AnswerView View(int status, Duration latency)
+    public AnswerView View(Answer answer, out AnswerFaults faults)
     {
         Capture.Stream?.TakeEnd();
         var events = Capture.WantsBody ? Capture.Stream?.EventsIn(Capture.Body.Span) : null;
-        if (events is not null && Capture.IsTooLong) _bodyFault = RequestErrors.BodyTooLong;
-        var body = Capture.WantsBody && events is null ? ReadableBody() : default;
-        return new(status, Capture.Headers, body, latency)
+        string? fault = null, hint = null;
+        if (events is not null && Capture.IsTooLong) fault = RequestErrors.BodyTooLong;
+        var body = Capture.WantsBody && events is null ? ReadableBody(out fault, out hint) : default;
+        faults = new AnswerFaults(_redirectFault ?? Capture.Stream?.Fault, fault, hint);
+        return new(answer.Status, Capture.Headers, body, answer.Latency)
         {
             Cookies = _cookies,
             Site = Site,
@@ -126,32 +135,60 @@ internal sealed class StepExchange
         };
     }
 
-    /// <summary>The error of the step, after <see cref="View"/>; null for none.</summary>
-    /// <param name="ofRules">The error that its status, checks and extracts give.</param>
-    public string? ErrorOf(string? ofRules)
+    /// <summary>With the last request as it was sent, and with its answer if it has one.</summary>
+    /// <param name="isWhole">False leaves out the ends of long bodies.</param>
+    public SeenRequest WithBytes(SeenRequest seen, bool isWhole)
     {
-        if (_redirectFault is not null) return _redirectFault;
-        if (Capture.Stream?.Fault is { } fault) return fault;
-        if (ofRules is null) return _bodyFault;
-        return (_bodyFault ?? _hint) is { } reason ? $"{ofRules} ({reason})" : ofRules;
+        var headLength = _request.Bytes.Span.IndexOf("\r\n\r\n"u8);
+        var bytes = _request.Whole.Start(isWhole ? long.MaxValue : headLength + 4 + SampledBytesMax);
+        var lines = Encoding.UTF8.GetString(bytes, 0, headLength).Split("\r\n");
+        var (words, headers, origin) = (lines[0].Split(' '), lines[1..], To.Origin);
+        var server = origin.Host.Contains(':', StringComparison.Ordinal) ? $"[{origin.Host}]" : origin.Host;
+        var named = headers.First(line => line.StartsWith("Host:", StringComparison.OrdinalIgnoreCase));
+        seen = seen with
+        {
+            Method = words[0],
+            Url = $"{(origin.IsTls ? "https" : "http")}://{named[5..].Trim()}{words[1]}",
+            Server = $"{server}:{origin.Port}",
+            RequestHeaders = headers,
+            RequestBody = bytes.AsMemory(headLength + 4),
+        };
+        return seen.Status is null ? seen : seen with
+        {
+            Headers = Encoding.UTF8.GetString(Capture.Headers)
+                .Split('\n', StringSplitOptions.RemoveEmptyEntries),
+            Body = Capture.BodyText(RequestWatch.TextLengthMax(isWhole)),
+        };
     }
 
-    private ReadOnlySpan<byte> ReadableBody()
+    private void Begin(Destination to, ReadOnlyMemory<byte> target) =>
+        (_own, _hop, _target) = (to, new Hop(to, IsOwnServer: true, KeepsMethod: true), target);
+
+    private void Use(RequestBytes bytes) => (_request.Bytes, _request.Shared) = bytes;
+
+    private (RequestBuffer Request, ByteBuffer Target) EmptyBuffers()
     {
-        var plain = PackedBody.Unpack(
-            Capture.Body, Capture.Headers, AnswerCapture.BodyBytesMax, out _bodyFault);
-        if (_bodyFault is not null)
+        (_targetBuffer ??= new ByteBuffer()).Clear();
+        return (_buffer ??= new RequestBuffer(), _targetBuffer);
+    }
+
+    /// <param name="hint">May explain why a rule fails.</param>
+    private ReadOnlySpan<byte> ReadableBody(out string? fault, out string? hint)
+    {
+        hint = null;
+        var plain = PackedBody.Unpack(Capture.Body, Capture.Headers, AnswerCapture.BodyBytesMax, out fault);
+        if (fault is not null)
         {
-            if (Capture.IsTooLong) _bodyFault = RequestErrors.BodyTooLong;
+            if (Capture.IsTooLong) fault = RequestErrors.BodyTooLong;
             return default;
         }
 
         var body = BodyCharset.ToUtf8(plain.Span, Capture.Headers, out var unknown);
         // A rule that counts, negates or has a default would take a part of the body for all of it.
-        if (Capture.IsTooLong && AnswerSyntax.IsNew(_step.Step)) _bodyFault = RequestErrors.BodyTooLong;
-        else if (Capture.IsTooLong) _hint = RequestErrors.BodyTooLong;
-        else if (_step.ReadsJson && JsonSearch.IsCut(body)) _bodyFault = RequestErrors.JsonCut;
-        else if (unknown is not null) _hint = $"unknown charset: {RequestErrors.Shown(unknown)}";
+        if (Capture.IsTooLong && AnswerSyntax.IsNew(_step.Step)) fault = RequestErrors.BodyTooLong;
+        else if (Capture.IsTooLong) hint = RequestErrors.BodyTooLong;
+        else if (_step.ReadsJson && JsonSearch.IsCut(body)) fault = RequestErrors.JsonCut;
+        else if (unknown is not null) hint = $"unknown charset: {RequestErrors.Shown(unknown)}";
         return body;
     }
 

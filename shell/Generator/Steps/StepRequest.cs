@@ -8,6 +8,9 @@ namespace Hyperscale.Det.Shell.Generator.Steps;
 /// <summary>Writes the requests of a step. What is the same each time is made once.</summary>
 internal sealed class StepRequest
 {
+    // A fixed request up to this length leaves with one system call.
+    private const int JoinedBytesMax = 512 * 1024;
+
     private readonly byte[] _method;
     private readonly (string Name, PlacedText Value)[] _headers;
     private readonly byte[] _fixedHeaders;
@@ -22,27 +25,22 @@ internal sealed class StepRequest
 
     /// <param name="fileOf">The bytes of a file that came with the job.</param>
     /// <param name="hasPauses">Whether its users leave their connections idle.</param>
-    public StepRequest(ProgramStep step, Func<string, byte[]> fileOf, bool hasPauses = false)
+    /// <param name="isPlain">Whether its users never have cookies, so its own stay where they are.</param>
+    public StepRequest(ProgramStep step, Func<string, byte[]> fileOf, bool hasPauses, bool isPlain)
     {
         var texts = step.Request;
-        (Step, Spec) = (step.Step, step.Step.Request);
+        (Step, Spec, NeedsBody) = (step.Step, step.Step.Request, step.NeedsBody);
         ReadsJson = AnswerSyntax.SourcesOf(Step)
             .Any(one => one is AnswerSource.Json or AnswerSource.JsonQuery);
         _method = Encoding.ASCII.GetBytes($"{Spec.Method} ");
         _auth = Spec.Auth is { } auth ? (auth.IsBearer, texts.Auth!.Value) : null;
         var body = Spec.Body is null ? null : new StepBody(Spec.Body, texts, fileOf);
         _body = [.. body?.Pieces ?? []];
-        _hasLength = body is not null || HttpTarget.HasBody(Spec.Method);
-        var headers = texts.Headers.Select(header => (header.Name, Value: header.Value)).ToList();
-        var typed = headers.FindIndex(header => Is(header.Name, "Content-Type"));
-        if (typed < 0 && body?.ContentType is { } type) headers.Add(("Content-Type", SlotText.Of(type)));
-        else if (Spec.Body is RequestBody.Multipart && headers[typed].Value.Fixed is { } own)
-            headers[typed] = (headers[typed].Name, SlotText.Of(StepBody.WithBoundary(own)));
-        // Apache tells when it closes an idle connection only if it is asked, as browsers ask.
-        if (hasPauses && Step.WebSocket is null && !headers.Exists(header => Is(header.Name, "Connection")))
-            headers.Add(("Connection", SlotText.Of("keep-alive")));
+        // RFC 9110, 8.6: these say that they have no body.
+        _hasLength = body is not null || Spec.Method is "POST" or "PUT" or "PATCH" or "QUERY";
+        var headers = HeadersOf(texts, body, hasPauses);
         // A request has one line of cookies, so the visitor's follow the step's own.
-        if (headers.Find(header => Is(header.Name, "Cookie")) is { Name: not null } cookie)
+        if (!isPlain && headers.Find(header => Is(header.Name, "Cookie")) is { Name: not null } cookie)
         {
             _cookie = new PlacedText(cookie.Value, TextPlace.Cookie);
             headers.Remove(cookie);
@@ -57,8 +55,9 @@ internal sealed class StepRequest
         WebSocket = step.Step.WebSocket;
         Messages = [.. step.Messages.Select(message => new PlacedText(message, TextPlace.Untyped))];
         Url = new StepUrl(texts.Url, _hasHost ? host.Fixed : null, WebSocket is not null);
-        ClosesConnection = headers.Exists(header =>
-            Is(header.Name, "Connection") && header.Value.Fixed is { } option && Is(option.Trim(), "close"));
+        ClosesConnection = headers.Exists(header => Is(header.Name, "Connection")
+            && header.Value.Fixed?.Split(',').Any(option => Is(option.Trim(), "close")) == true);
+        Fixed = WriteFixed(texts);
     }
 
     public StepSpec Step { get; }
@@ -77,6 +76,15 @@ internal sealed class StepRequest
     public StepUrl Url { get; }
 
     public bool ClosesConnection { get; }
+
+    /// <inheritdoc cref="ProgramStep.NeedsBody"/>
+    public bool NeedsBody { get; }
+
+    /// <summary>Whether nothing reads the headers of its last answer, not even for cookies.</summary>
+    public bool NeedsOnlyStatus { get; init; }
+
+    /// <summary>The request of every user that has no cookies; null if it has values.</summary>
+    public FixedRequest? Fixed { get; }
 
     /// <summary>Writes the step's own request; false, with what is wrong, if a value makes it
     /// impossible.</summary>
@@ -116,6 +124,33 @@ internal sealed class StepRequest
         _ = TryAddCookies(buffer, hop.IsOwnServer ? _cookie : null, cookies, site, values, out _);
         if (hop.KeepsMethod) AddBody(request, values);
         else buffer.Add("\r\n"u8);
+    }
+
+    private List<(string Name, SlotText Value)> HeadersOf(
+        PreparedRequest texts, StepBody? body, bool hasPauses)
+    {
+        var headers = texts.Headers.Select(header => (header.Name, Value: header.Value)).ToList();
+        var typed = headers.FindIndex(header => Is(header.Name, "Content-Type"));
+        if (typed < 0 && body?.ContentType is { } type) headers.Add(("Content-Type", SlotText.Of(type)));
+        else if (Spec.Body is RequestBody.Multipart && headers[typed].Value.Fixed is { } own)
+            headers[typed] = (headers[typed].Name, SlotText.Of(StepBody.WithBoundary(own)));
+        // Apache tells when it closes an idle connection only if it is asked, as browsers ask.
+        if (hasPauses && Step.WebSocket is null && !headers.Exists(header => Is(header.Name, "Connection")))
+            headers.Add(("Connection", SlotText.Of("keep-alive")));
+        return headers;
+    }
+
+    private FixedRequest? WriteFixed(PreparedRequest texts)
+    {
+        var hasValues = texts.Url.Fixed is null || texts.Auth is { Fixed: null }
+            || texts.Headers.Any(header => header.Value.Fixed is null)
+            || _body.Any(piece => piece.Fixed is null);
+        var (target, request) = (new ByteBuffer(), new RequestBuffer());
+        if (hasValues || WebSocket is not null || Url.WriteTo(target, [], out _) is not { } to
+            || !TryWrite(request, to, target.Written.Span, new CookieJar(), [], out _)) return null;
+        var bytes = request.Written;
+        if (bytes.Length <= JoinedBytesMax) bytes = new RequestBytes(bytes.Start(bytes.Length), default);
+        return new FixedRequest(to, target.Written, bytes);
     }
 
     private static bool GoesAlong(string header, Hop hop)
@@ -204,3 +239,6 @@ internal sealed class StepRequest
         request.Add(_content.Written);
     }
 }
+
+/// <param name="Target">Path and query.</param>
+internal sealed record FixedRequest(Destination To, ReadOnlyMemory<byte> Target, RequestBytes Bytes);

@@ -1,5 +1,4 @@
-using Hyperscale.Det.Shell.Generator.Loop;
-using Hyperscale.Det.Shell.Generator.Meters;
+using Hyperscale.Det.Shell.Generator;
 using Hyperscale.Det.Shell.Generator.Sockets;
 
 namespace Hyperscale.Det.Tests.Shell.Generator;
@@ -9,9 +8,10 @@ public sealed class LoadLoopTests
     [Fact]
     public void A_connection_that_replaces_another_one_takes_its_place()
     {
-        using var origins = new Origins(new SystemHost(), TlsSettings.Default, () => { });
-        var recorder = new LoadRecorder(origins.Host, 1, []);
-        using var loop = new LoadLoop(origins, recorder[0], recorder.Ignored, (_, _) => null!);
+        var order = Loads.Order("http://127.0.0.1/", 1, vus: 1);
+        Assert.True(HttpLoad.TryCreate(order, new SystemHost(), out var load, out _));
+        using var disposed = load;
+        var loop = load.Loops[0];
         var origin = Origin.Of(new Uri("http://127.0.0.1/"));
 
         var first = loop.AddConnection(origin, null!);

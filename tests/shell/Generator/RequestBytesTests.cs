@@ -1,5 +1,5 @@
 using System.Text;
-using Hyperscale.Det.Shell.Generator.Http;
+using Hyperscale.Det.Shell.Generator.Steps;
 
 namespace Hyperscale.Det.Tests.Shell.Generator;
 
@@ -13,6 +13,8 @@ public sealed class RequestBytesTests
     [InlineData("http://h/a;b=(c)!*'~,[d]:@$+", "/a;b=(c)!*'~,[d]:@$+")]
     [InlineData("http://h/a#part", "/a")]
     [InlineData("http://h/ä b?c=<€>", "/%C3%A4%20b?c=%3C%E2%82%AC%3E")]
+    [InlineData("http://h#part", "/")]
+    [InlineData("http://h/${vu}", "/$%7Bvu%7D")]
     [InlineData("http://h/100%", "/100%")]
     public void Path_and_query_leave_as_they_were_written(string url, string target) =>
         Assert.Equal($"GET {target} HTTP/1.1\r\nHost: h\r\n\r\n", Request(url));
@@ -28,15 +30,16 @@ public sealed class RequestBytesTests
     {
         Assert.Equal($"GET / HTTP/1.1\r\nHost: {header}\r\n\r\n", Request(url));
         var target = Target(url, "GET", null);
-        Assert.Equal((host, port), (target.Origin.Host, target.Origin.Port));
+        Assert.Equal((host, port), (target.To.Origin.Host, target.To.Origin.Port));
     }
 
     [Fact]
     public void Headers_keep_their_order_and_letter_case()
     {
         Assert.Equal(
-            "GET / HTTP/1.1\r\nx-B: 1\r\nhOST: other:1\r\nX-a:  two \r\n\r\n",
-            Request("http://h/", "GET", null, "x-B", "1", "hOST", "other:1", "X-a", " two "));
+            "GET / HTTP/1.1\r\nx-B: 1\r\nCookie: a=b;c\r\nhOST: other:1\r\nX-a:  two \r\n\r\n",
+            Request(
+                "http://h/", "GET", null, "x-B", "1", "Cookie", "a=b;c", "hOST", "other:1", "X-a", " two "));
     }
 
     [Theory]
@@ -58,18 +61,17 @@ public sealed class RequestBytesTests
     public void Nothing_can_break_out_of_its_line(string method, string name, string value)
     {
         var order = Loads.Order("http://h/", 100, vus: 1) with { Method = method, Headers = [name, value] };
-        Assert.False(HttpTarget.TryCreate(order, out _, out var fault));
+        Assert.Null(PlainRequest.ScenarioOf(order, out var fault));
         Assert.StartsWith("not a valid request", fault);
     }
 
     private static string Request(
         string url, string method = "GET", string? body = null, params string[] headers) =>
-        Encoding.UTF8.GetString(Target(url, method, body, headers).Request.Bytes.Span);
+        Encoding.UTF8.GetString(Target(url, method, body, headers).Bytes.Own.Span);
 
-    private static HttpTarget Target(string url, string method, string? body, params string[] headers)
+    private static FixedRequest Target(string url, string method, string? body, params string[] headers)
     {
         var order = Loads.Order(url, 100, vus: 1) with { Method = method, Body = body, Headers = headers };
-        Assert.True(HttpTarget.TryCreate(order, out var target, out var fault), fault);
-        return target;
+        return StepRequests.Of(order.ToLoad(PlainRequest.ScenarioOf(order, out _)!), _ => [])[0].Fixed!;
     }
 }

@@ -64,7 +64,7 @@ public sealed class TargetAddressTests
         Assert.Equal("", Loads.Errors(stats));
         // Only the first connection of each user waits for half of the timeout.
         Assert.Equal(2, stats.Latency.CountAbove(Duration.FromMilliseconds(1400)));
-        Assert.InRange(stats.Requests, 10, target.Requests.Count);
+        Loads.HoldUntil(() => stats.Requests == target.Requests.Count);
     }
 
     [Fact]

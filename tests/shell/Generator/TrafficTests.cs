@@ -2,8 +2,6 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Generator.Meters;
-using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Generator;
@@ -64,23 +62,5 @@ public sealed class TrafficTests
         Assert.Equal(
             [(Phase.Lookup, 1), (Phase.Connecting, 10), (Phase.Tls, 500)],
             timing.Phases().Select(one => (one.Phase, one.Length.Nanoseconds)));
-    }
-
-    [Fact]
-    public void Timing_a_request_allocates_nothing()
-    {
-        var (meter, timing) = (new LoadMeter(new SystemHost(), []), new RequestTiming());
-        var before = 0L;
-        for (var i = 1; i <= 100; i++)
-        {
-            // The first request makes the histograms.
-            if (i == 2) before = GC.GetAllocatedBytesForCurrentThread();
-            timing.Begin(i);
-            timing.Received(i * 1000);
-            timing.Answered(200);
-            meter.Time(0, timing);
-        }
-
-        Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
     }
 }

@@ -14,9 +14,7 @@ internal static class Loss
     /// <summary>The socket of a load that runs in this process.</summary>
     public static Socket SocketAt(IPEndPoint local)
     {
-        var name = $"socket:[{LineOf(local)[9]}]";
-        var link = Directory.EnumerateFileSystemEntries("/proc/self/fd")
-            .First(path => new FileInfo(path).LinkTarget == name);
+        var link = LinkTo(LineOf(local))!;
         return new Socket(new SafeSocketHandle(nint.Parse(Path.GetFileName(link), null), ownsHandle: false));
     }
 
@@ -35,8 +33,12 @@ internal static class Loss
         GC.KeepAlive(pinned);
     }
 
-    // Of a connection that is established.
+    private static string? LinkTo(string[] line) => Directory.EnumerateFileSystemEntries("/proc/self/fd")
+        .FirstOrDefault(path => new FileInfo(path).LinkTarget == $"socket:[{line[9]}]");
+
+    // Of a connection that is established. One of another process can have the same local port.
     private static string[] LineOf(IPEndPoint local) => File.ReadLines("/proc/self/net/tcp")
         .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-        .First(words => words[1] == $"0100007F:{local.Port:X4}" && words[3] == "01");
+        .First(words => words[1] == $"0100007F:{local.Port:X4}" && words[3] == "01"
+            && LinkTo(words) is not null);
 }

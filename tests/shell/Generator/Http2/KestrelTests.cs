@@ -3,6 +3,8 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Tests.Shell.Transport;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections.Features;
@@ -143,18 +145,32 @@ public sealed class KestrelTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(1, false)]
-    [InlineData(1, true)]
-    [InlineData(2, true)]
+    [InlineData("1.1", 1, true)]
+    [InlineData("2", 1, false)]
+    [InlineData("2", 1, true)]
+    [InlineData("2", 2, true)]
     [NeedsNative]
-    public async Task A_request_on_an_open_connection_allocates_nothing(int streams, bool isTls)
+    public async Task A_request_on_an_open_connection_allocates_nothing(
+        string version, int streams, bool isTls)
     {
-        await StartAsync(context => context.Response.WriteAsync("ok"), isTls: isTls);
+        var protocols = version == "2" ? HttpProtocols.Http2 : HttpProtocols.Http1;
+        await StartAsync(context => context.Response.WriteAsync("ok"), protocols, isTls);
+        var (url, allocated) = (_server!.Urls.Single(), new List<long>(100_000));
+        var shared = streams > 1 ? $", \"streams\": {streams}" : "";
+        var order = Loads.Counted(url, 400, vus: 1) with
+        {
+            Scenario = $$"""
+                { "http": { "version": "{{version}}"{{shared}} }, "steps": [{ "url": "{{url}}" }] }
+                """,
+        };
 
-        var allocating = await Repeater.CountAllocatingAsync(_server!.Urls.Single(), streams);
+        var stats = await Loads.RunAsync(
+            order, _ => allocated.Add(GC.GetAllocatedBytesForCurrentThread()),
+            tls: new TlsSettings(new TlsSpec(null, null, null, IsUnchecked: true), name => name));
 
-        // The meter's histograms grow now and then.
-        Assert.InRange(allocating, 0, Repeater.Requests / 2);
+        Assert.Equal((400, ""), (stats.Requests, Loads.Errors(stats)));
+        // The connection is made, and the meter's digest and timeline grow now and then.
+        Assert.InRange(allocated.Zip(allocated.Skip(1)).Count(turn => turn.First != turn.Second), 0, 40);
     }
 
     public async ValueTask DisposeAsync()

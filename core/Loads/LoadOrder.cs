@@ -1,0 +1,54 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
+
+namespace Hyperscale.Det.Loads;
+
+/// <summary>The load that one worker makes for a workflow. It has either <see cref="Vus"/> or
+/// <see cref="RateMillis"/>.</summary>
+public sealed record LoadOrder(ScenarioProgram Program, Duration Duration)
+{
+    // What one loop sends without a queue of its own.
+    private const long RateMillisOfOneLoop = 20_000_000;
+    private const int UsersOfOneLoop = 16;
+
+    /// <summary>Whether the job has a request and no steps. Its scenario then has one step without a name,
+    /// and its result has no steps.</summary>
+    public bool IsPlain { get; init; }
+
+    /// <summary>Users in the datacenter.</summary>
+    public int? Vus { get; init; }
+
+    /// <summary>Over this time the users start.</summary>
+    public Duration Ramp { get; init; }
+
+    /// <summary>Runs that begin in the datacenter in 1000 seconds.</summary>
+    public long? RateMillis { get; init; }
+
+    /// <summary>How the users or the rate change; null for a steady load.</summary>
+    public LoadCurve? Curve { get; init; }
+
+    /// <summary>Most users at once with a rate.</summary>
+    public int? MaxVus { get; init; }
+
+    /// <summary>What begins so early does not count.</summary>
+    public Duration WarmUp { get; init; }
+
+    /// <summary>After how many runs this worker's load ends; null if only time ends it.</summary>
+    public long? Iterations { get; init; }
+
+    public RunPlace Place { get; init; } = RunPlace.Only;
+
+    /// <summary>How many numbers of runs earlier attempts have used or skipped.</summary>
+    public long FirstRun { get; init; }
+
+    /// <summary>Whether one user makes one run, and every request is shown.</summary>
+    public bool IsOnce { get; init; }
+
+    /// <summary>Whether the first failures of each step and kind are shown.</summary>
+    public bool KeepsFailures { get; init; }
+
+    /// <summary>So many loops would have enough to do.</summary>
+    public long LoopsWanted =>
+        (RateMillis is { } rate ? rate / RateMillisOfOneLoop : Vus!.Value / UsersOfOneLoop) / Place.Parts;
+}
