@@ -47,6 +47,7 @@ internal static class JobWriter
         if (dice.Has("thresholds", 2)) job["thresholds"] = ThresholdWriter.Write(dice, workflows);
         if (dice.Has("maxMissingLoad", 5)) job["maxMissingLoad"] = dice.Pick("0%", "20%", "50%", "100%");
         if (dice.Has("failureSamples", 10)) job["failureSamples"] = dice.OneIn(2);
+        Witnesses.Renew(job);
         return new LoadJob(Text(job), files);
     }
 
@@ -65,7 +66,6 @@ internal static class JobWriter
         own.Values.Add(new NamedValue("vu", ValueShape.Number));
         var steps = writer.List(own, dice.Between(0, 1), canChoose: false);
         steps.Add(name == "before" ? writer.Login(own) : writer.Visit("/logout"));
-        new Witnesses(job, writer.Drawn).AddTo(steps);
         job[name] = steps;
         scope.Values.AddRange([.. own.Values.Except(scope.Values).Where(value => value.Name != "vu")]);
     }

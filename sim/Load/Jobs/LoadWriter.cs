@@ -9,11 +9,12 @@ internal sealed class LoadWriter(Dice dice)
     public void AddTo(JsonObject workflow, int workflows, int datacenters)
     {
         var workers = datacenters < 3 && dice.Uses("workers") ? dice.Between(2, 4 / datacenters) : 1;
-        var scale = dice.Has("large", 40) ? 8 : 1;
+        var scale = dice.Has("large", 40) ? 5 : 1;
         var milliseconds = dice.Has("long", 10) ? 8000 : dice.Pick(600, 1000, 1500, 2000, 3000, 4500);
         var sharers = workflows * datacenters * (milliseconds == 8000 ? 3 : 1);
         var field = dice.OneIn(2) ? "vus" : "rate";
-        var peak = scale * Math.Max(workers, dice.Between(1, field == "vus" ? 8 : 40) / sharers);
+        var total = field == "vus" ? dice.Between(1, 20) : dice.Between(2, 90);
+        var peak = scale * Math.Max(workers, total / sharers);
         if (workers > 1) workflow["workers"] = workers;
         if (dice.Uses("cores", 5) && peak >= 2 * workers) workflow["cores"] = 2;
         if (dice.Uses("stages")) milliseconds = AddStages(workflow, field, peak);
@@ -29,7 +30,7 @@ internal sealed class LoadWriter(Dice dice)
     {
         workflow[field] = field == "rate" && dice.OneIn(4) ? peak + dice.Pick(0.5m, 0.125m) : peak;
         var isCounted = dice.Uses("iterations", 2);
-        if (isCounted) workflow["iterations"] = peak + dice.Between(0, 2 * peak);
+        if (isCounted) workflow["iterations"] = peak + dice.Between(0, 3 * peak);
         if (!isCounted || dice.OneIn(2)) workflow["duration"] = dice.Duration(milliseconds);
         if (field == "vus" && dice.Uses("ramp"))
             workflow["ramp"] = dice.Duration(milliseconds / dice.Between(1, 4));

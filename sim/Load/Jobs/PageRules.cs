@@ -18,14 +18,16 @@ internal sealed record PageRules(
     public static readonly PageRules Items = new(
         [
             "{'json':'$.error','is':null}", "{'json':'$.error','not':true}", "{'json':'$.next'}",
-            "{'json':'$.next','is':null,'not':true}", "{'json':'$.missing','is':null,'not':true}",
+            "{'json':'$.next','is':null,'not':true}", "{'json':'$.items[0].tag','is':null,'not':true}",
             "{'json':'$.items','count':{'atLeast':1}}", "{'json':'$.items','count':{'above':0,'below':3}}",
             "{'json':'$.items[*]','count':{'atMost':'#N'}}", "{'json':'$.items','count':3}",
             "{'json':'$.items'}", "{'json':'$.items','is':'[]','not':true}", "{'json':'$.more'}",
             "{'json':'$.more','is':false,'not':true}", "{'json':'$.total','is':10,'not':true}",
             "{'json':'$.total','atLeast':'#N'}", "{'json':'$.total','above':0,'atMost':42}",
-            "{'json':'$.items[*].price','below':100,'match':'all'}", "{'json':'$.items[*].tag','match':'all'}",
-            "{'json':'$.items[*].price','is':19.9,'match':'any'}", "{'json':'$..tag','is':'new','match':'last'}",
+            "{'json':'$.items[*].price','below':100,'match':'all'}",
+            "{'json':'$.items[*].tag','match':'all'}",
+            "{'json':'$.items[*].price','is':19.9,'match':'any'}",
+            "{'json':'$..tag','is':'new','match':'last'}",
             "{'json':'$.items[*].tag','is':'new','count':{'atLeast':1}}", "{'text':'Grüße'}",
             "{'json':'$.items[?@.price < 10].id','atLeast':1,'match':'first'}",
             "{'json':'$.greeting','contains':'üß'}", "{'header':'Vary','is':'Cookie'}",
@@ -82,7 +84,8 @@ internal sealed record PageRules(
 
     public static readonly PageRules Events = new(
         [
-            "{'event':'token','count':{'atLeast':2}}", "{'event':'done'}", "{'event':'*','count':{'below':6}}",
+            "{'event':'token','count':{'atLeast':2}}", "{'event':'done'}",
+            "{'event':'*','count':{'below':6}}",
             "{'event':'token','json':'$.n','atMost':3,'match':'all'}", "{'json':'$.text','is':null}",
             "{'text':'nearly'}",
         ],
@@ -107,7 +110,8 @@ internal sealed record PageRules(
     public static readonly IReadOnlyList<string> Untils =
     [
         "true", "'[DONE]'", "{'text':'nearly'}", "{'event':'done'}", "{'event':'token','json':'$.n','is':2}",
-        "{'json':'$.n','above':1,'below':9}", "{'json':'$.n','atLeast':3,'atMost':3}", "{'regex':'used.:[0-7]'}",
+        "{'json':'$.n','above':1,'below':9}", "{'json':'$.n','atLeast':3,'atMost':3}",
+        "{'regex':'used.:[0-7]'}",
         "{'css':'#done','attribute':'class','contains':'no'}", "{'json':'$.n','not':true}",
     ];
 

@@ -7,7 +7,9 @@ internal sealed class Scope(Dice dice, IEnumerable<NamedValue> values)
 
     public Scope Copy() => new(dice, Values);
 
-    public string Any() => Pick(_ => true, "text");
+    /// <summary>The manual leaves open how JSON is written, so only <see cref="Find"/> gives such a value.
+    /// </summary>
+    public string Any() => Pick(value => value.Shape != ValueShape.Json, "text");
 
     /// <summary>A value that a header can carry.</summary>
     public string OneLine() => Pick(value => value.Shape is not (ValueShape.Text or ValueShape.Json), "line");

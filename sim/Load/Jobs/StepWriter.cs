@@ -9,9 +9,6 @@ internal sealed class StepWriter(Dice dice, RequestWriter requests, string workf
     private int _steps;
     private int _rules;
 
-    /// <summary>The names that its steps extract by chance.</summary>
-    public List<string> Drawn { get; } = [];
-
     public JsonArray List(Scope scope, int count, bool canChoose)
     {
         var steps = new JsonArray();
@@ -30,7 +27,8 @@ internal sealed class StepWriter(Dice dice, RequestWriter requests, string workf
         var step = Visit("/login");
         var account = scope.Values.Find(value => value.Name == "accounts.note")?.Placeholder;
         step["form"] = new JsonObject { ["user"] = account ?? scope.Any(), ["password"] = scope.Any() };
-        if (dice.OneIn(3)) step["check"] = new JsonObject { ["logged in"] = dice.Json(PageRules.Login.Checks) };
+        if (dice.OneIn(3))
+            step["check"] = new JsonObject { ["logged in"] = dice.Json(PageRules.Login.Checks) };
         AddExtract(step, scope, PageRules.Login);
         return step;
     }
@@ -53,6 +51,14 @@ internal sealed class StepWriter(Dice dice, RequestWriter requests, string workf
         var step = Named();
         step["url"] = "${TARGET}" + path;
         return step;
+    }
+
+    /// <summary>A choice with even chances. A few draws show whether it is fair.</summary>
+    public JsonObject Doors()
+    {
+        var lists = Enumerable.Range(1, 6).Select(door =>
+            new JsonObject { ["weight"] = 1, ["steps"] = new JsonArray(Visit($"/cached/door{door}")) });
+        return new JsonObject { ["choose"] = new JsonArray([.. lists]) };
     }
 
     public void AddThink(JsonObject step)
@@ -93,7 +99,8 @@ internal sealed class StepWriter(Dice dice, RequestWriter requests, string workf
 
         if (canRedirect && dice.Uses("redirects")) return (Redirect(request, scope), PageRules.Any);
         if (dice.Uses("cookies")) return ("/cookies", PageRules.Cookies);
-        if (dice.Uses("html", 4)) return ("/page" + Coding("header", "inside", "none", "mark"), PageRules.Html);
+        if (dice.Uses("html", 4))
+            return ("/page" + Coding("header", "inside", "none", "mark"), PageRules.Html);
         if (dice.Uses("xml", 4)) return ("/feed" + Coding("header", "inside", "mark"), PageRules.Xml);
         if (dice.Uses("json", 2)) return ("/items" + Coding("wrong", "mark"), PageRules.Items);
         if (dice.Uses("odd pages", 5))
@@ -137,7 +144,8 @@ internal sealed class StepWriter(Dice dice, RequestWriter requests, string workf
         if (dice.OneIn(5)) stream["duration"] = dice.Duration(dice.Pick(60, 5000));
         step["url"] = "${TARGET}" + (format is null or "events" ? "/events" : "/lines");
         step["stream"] = stream.Count == 0 ? true : stream;
-        return format switch { "lines" => PageRules.Lines, "chunks" => PageRules.Chunks, _ => PageRules.Events };
+        if (format is null or "events") return PageRules.Events;
+        return format == "lines" ? PageRules.Lines : PageRules.Chunks;
     }
 
     private void AddRules(JsonObject step, Scope scope, PageRules rules)
@@ -152,19 +160,18 @@ internal sealed class StepWriter(Dice dice, RequestWriter requests, string workf
         if (checks.Count > 0) step["check"] = checks;
         // The rules of a step cannot name what the step itself extracts.
         var before = scope.Copy();
-        for (var count = rules == PageRules.Any ? dice.Between(-4, 1) : dice.Between(0, 2); count > 0; count--)
-            AddExtract(step, scope, rules, before);
+        var extracts = rules == PageRules.Any ? dice.Between(-4, 1) : dice.Between(0, 2);
+        for (; extracts > 0; extracts--) AddExtract(step, scope, rules, before);
     }
 
     private void AddExtract(JsonObject step, Scope scope, PageRules rules, Scope? known = null)
     {
         var (shape, rule) = dice.Pick(rules.Extracts);
-        var isDrawn = rule.Contains("random", StringComparison.Ordinal);
-        if (isDrawn && workflow == "before") return;
+        // No header of another workflow would show which match it was.
+        if (workflow == "before" && rule.Contains("random", StringComparison.Ordinal)) return;
         var name = $"{workflow}v{++_rules}";
         (step["extract"] ??= new JsonObject())[name] = Rule(rule, known ?? scope);
         scope.Values.Add(new NamedValue(name, shape));
-        if (isDrawn) Drawn.Add(name);
     }
 
     private JsonNode Rule(string rule, Scope scope) =>

@@ -17,7 +17,8 @@ internal sealed class ValueWriter(Dice dice, IDictionary<string, string> files)
         AddConstants();
         AddDrawn();
         if (dice.Has("rows")) AddData("rows", dice.Pick(null, "inOrder", "random"), dice.Between(1, 8));
-        if (dice.Has("accounts")) AddData("accounts", dice.Pick("unique", "unique", null), dice.Pick(6, 24, 300));
+        if (dice.Has("accounts"))
+            AddData("accounts", dice.Pick("unique", "unique", null), dice.Pick(6, 24, 300));
         if (_variables.Count > 0) job["variables"] = _variables;
         if (_data.Count > 0) job["data"] = _data;
         if (dice.Has("seed")) job["seed"] = dice.Between(0, 3);
@@ -76,7 +77,8 @@ internal sealed class ValueWriter(Dice dice, IDictionary<string, string> files)
     {
         var file = $"{name}.{dice.Pick("csv", "csv", "tsv", "jsonl")}";
         var rows = Enumerable.Range(1, count).Select(id => (Id: id, Note: dice.Pick(AwkwardTexts.All)));
-        var (comma, end) = (file.EndsWith("tsv", StringComparison.Ordinal) ? '\t' : ',', dice.Pick("\n", "\r\n"));
+        var (comma, end) =
+            (file.EndsWith("tsv", StringComparison.Ordinal) ? '\t' : ',', dice.Pick("\n", "\r\n"));
         files[file] = file.EndsWith("jsonl", StringComparison.Ordinal)
             ? string.Concat(rows.Select(row =>
                 Documents.Text(new JsonObject { ["id"] = row.Id, ["note"] = row.Note }) + end))

@@ -1,46 +1,59 @@
 using System.Text.Json.Nodes;
-using Hyperscale.Det.Sim.Load.Log;
 
 namespace Hyperscale.Det.Sim.Load.Jobs;
 
-/// <summary>Adds the headers that tell a target's log which values a request has drawn.</summary>
-internal sealed class Witnesses
+/// <summary>Gives each request the headers that tell a target's log which drawn values it uses.</summary>
+internal static class Witnesses
 {
-    private readonly List<(string Name, string Placeholder)> _drawn;
-
-    /// <param name="extracted">The names that steps extract by chance.</param>
-    public Witnesses(JsonObject job, IEnumerable<string> extracted)
+    /// <summary>Also takes away those for values that a request uses no more.</summary>
+    public static void Renew(JsonObject job)
     {
         var variables = (job["variables"]?.AsObject() ?? [])
             .Where(variable => variable.Value is JsonObject source && source["secret"] is null)
             .Select(variable => variable.Key);
-        _drawn =
+        var workflows = Objects(job["workflows"]).ToList();
+        var lists = workflows.SelectMany(workflow => new[] { workflow["setup"], workflow["steps"] })
+            .Concat([job["before"], job["after"]]);
+        List<(JsonObject Request, JsonObject User)> uses =
         [
-            .. variables.Concat(extracted).Select(name => (name, $"${{{name}}}")),
-            .. (job["data"]?.AsObject() ?? []).Select(file => (file.Key, $"${{{file.Key}.id}}")),
+            .. workflows.Select(workflow => workflow["http"]!.AsObject()).Select(http => (http, http)),
+            .. lists.SelectMany(Uses),
         ];
-    }
-
-    public void AddTo(JsonObject request) => Add(request, request);
-
-    public void AddTo(JsonArray steps)
-    {
-        JsonObject? opening = null;
-        foreach (var step in steps.Select(step => step!.AsObject()))
+        var extracts = uses.SelectMany(use => use.User["extract"]?.AsObject() ?? [])
+            .Where(extract => extract.Value is JsonObject rule && (string?)rule["match"] == "random")
+            .Select(extract => extract.Key);
+        List<(string Name, string Beginning, string Placeholder)> drawn =
+        [
+            .. variables.Concat(extracts).Select(name => (name, $"${{{name}}}", $"${{{name}}}")),
+            .. (job["data"]?.AsObject() ?? [])
+                .Select(file => (file.Key, $"${{{file.Key}.", $"${{{file.Key}.id}}")),
+        ];
+        foreach (var headers in uses.Select(use => use.Request["headers"]).OfType<JsonObject>())
+            foreach (var (name, _) in headers.ToList())
+                if (name.StartsWith(JobHeaders.Value, StringComparison.Ordinal)) headers.Remove(name);
+        foreach (var (request, user) in uses)
         {
-            // A message has no headers, so the handshake speaks for it.
-            if (step["webSocket"]?["url"] is not null) opening = step["webSocket"]!.AsObject();
-            if (step["choose"] is not JsonArray lists) Add(step["webSocket"] is null ? step : opening!, step);
-            else foreach (var list in lists) AddTo(list!["steps"]!.AsArray());
+            var text = user.ToJsonString();
+            foreach (var (name, beginning, placeholder) in drawn)
+                if (text.Contains(beginning, StringComparison.Ordinal))
+                    RequestWriter.HeadersOf(request)[JobHeaders.Value + name] = placeholder;
         }
     }
 
-    private void Add(JsonObject request, JsonObject user)
+    private static IEnumerable<JsonObject> Objects(JsonNode? list) =>
+        (list?.AsArray() ?? []).Cast<JsonObject>();
+
+    private static IEnumerable<(JsonObject Request, JsonObject User)> Uses(JsonNode? steps)
     {
-        var text = user.ToJsonString();
-        foreach (var (name, placeholder) in _drawn)
-            if (text.Contains($"${{{name}}}", StringComparison.Ordinal)
-                || text.Contains($"${{{name}.", StringComparison.Ordinal))
-                RequestWriter.HeadersOf(request)[JobHeaders.Value + name] = placeholder;
+        JsonObject? handshake = null;
+        foreach (var step in Objects(steps))
+        {
+            // A message has no headers, so the handshake speaks for it.
+            if (step["webSocket"]?["url"] is not null) handshake = step["webSocket"]!.AsObject();
+            if (step["choose"] is null)
+                yield return (step["webSocket"] is null ? step : handshake ?? [], step);
+            foreach (var use in Objects(step["choose"]).SelectMany(list => Uses(list["steps"])))
+                yield return use;
+        }
     }
 }

@@ -22,10 +22,6 @@ internal sealed class WorkflowWriter(Dice dice, RequestWriter requests, JsonObje
         if (dice.Uses("no steps", 2) && job["before"] is null) WriteRequest(hasValues ? scope : null);
         else WriteSteps(scope);
         workflow["http"] = _http;
-        var witnesses = new Witnesses(job, _steps.Drawn);
-        witnesses.AddTo(_http);
-        foreach (var steps in new[] { workflow["setup"], workflow["steps"] }.OfType<JsonArray>())
-            witnesses.AddTo(steps);
     }
 
     /// <param name="scope">Null in a job without placeholders.</param>
@@ -63,6 +59,7 @@ internal sealed class WorkflowWriter(Dice dice, RequestWriter requests, JsonObje
         AddConnections(scope);
         var steps = new JsonArray();
         if (dice.Uses("setup", 2)) AddSetup(scope, steps);
+        else if (dice.Uses("choose", 4)) steps.Add(_steps.Doors());
         else if (dice.Uses("login")) steps.Add(_steps.Login(scope));
         var more = _steps.List(scope, dice.Between(1, 4), canChoose: true);
         foreach (var step in more) steps.Add(step!.DeepClone());
@@ -76,10 +73,13 @@ internal sealed class WorkflowWriter(Dice dice, RequestWriter requests, JsonObje
     private void AddSetup(Scope scope, JsonArray steps)
     {
         var setup = _steps.List(scope, dice.Pick(0, 0, 1), canChoose: false);
+        var hasDoors = dice.Uses("choose", 4);
+        if (hasDoors) setup.Add(_steps.Doors());
         var login = _steps.Login(scope);
         setup.Add(login);
         workflow["setup"] = setup;
-        if (dice.OneIn(2))
+        if (hasDoors) workflow["setupAgain"] = dice.Json("{'after':'200ms'}");
+        else if (dice.OneIn(2))
             workflow["setupAgain"] = dice.Json(
                 "{'status':[401]}", "{'after':'700ms'}", "{'after':1.5,'status':[401,302,500]}");
         if (!dice.Uses("renew")) return;

@@ -16,6 +16,8 @@ internal static class LoadCheckers
     /// </summary>
     public static IReadOnlyList<ILoadChecker> Create() =>
     [
+        new RequestsChecker(),
+        new ValuesChecker(),
         new Conclusion(),
     ];
 }

@@ -66,7 +66,8 @@ internal sealed class Documents(Rng rng)
                 ? $"event: token\r\ndata: {{\"n\": {n},\r\ndata: \"text\": null}}\r\n\r\n"
                 : $"event: token\ndata: {Token(n)}\n\n";
         yield return "data: <p id=\"done\" class=\"note\">nearly</p>\n\n";
-        if (rng.Chance(7, 8)) yield return $"event: done\ndata: {{\"used\":{rng.Below(9)}}}\n\ndata: [DONE]\n\n";
+        if (rng.Chance(7, 8))
+            yield return $"event: done\ndata: {{\"used\":{rng.Below(9)}}}\n\ndata: [DONE]\n\n";
     }
 
     public IEnumerable<string> Lines() => Enumerable.Range(1, (int)rng.Between(2, 5))

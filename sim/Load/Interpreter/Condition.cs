@@ -1,0 +1,84 @@
+using System.Text.RegularExpressions;
+
+namespace Hyperscale.Det.Sim.Load.Interpreter;
+
+/// <summary>Decides the <c>if</c> of a step.</summary>
+internal sealed partial class Condition
+{
+    private readonly Queue<string> _words;
+    private readonly UserValues _values;
+    private int _comparisons;
+    private bool _lacksNumber;
+
+    private Condition(string text, UserValues values) =>
+        (_words, _values) = (new(Word().Matches(text).Select(word => word.Value)), values);
+
+    /// <summary>Null if the log does not tell.</summary>
+    public static bool? Holds(string? text, UserValues values)
+    {
+        if (text is null) return true;
+        if (!values.Knows(text)) return null;
+        var condition = new Condition(text, values);
+        var holds = condition.Either();
+        if (!condition._lacksNumber) return holds;
+        // The manual leaves open whether a comparison is made that cannot change the result.
+        return condition._comparisons > 1 && holds ? null : false;
+    }
+
+    private bool Either()
+    {
+        var holds = Both();
+        while (Take("or", "||") is not null) holds |= Both();
+        return holds;
+    }
+
+    private bool Both()
+    {
+        var holds = One();
+        while (Take("and", "&&") is not null) holds &= One();
+        return holds;
+    }
+
+    private bool One()
+    {
+        if (Take("not", "!") is not null) return !One();
+        if (Take("(") is null) return Comparison();
+        var holds = Either();
+        Take(")");
+        return holds;
+    }
+
+    private bool Comparison()
+    {
+        _comparisons++;
+        var left = _values.Fill(_words.Dequeue());
+        var number = Texts.Number(left);
+        if (Take("%") is not null) number %= Texts.Number(_words.Dequeue());
+        if (Take("==", "!=", "<", "<=", ">", ">=") is not { } sign)
+            return left is not ("" or "false" or "null" or "0" or "[]" or "{}");
+        var right = _words.Dequeue();
+        var other = Texts.Number(right);
+        var isEqual = right switch
+        {
+            "null" => left is "" or "null",
+            ['\'', .. var text, '\''] => left == text,
+            _ => number is not null && other is not null ? number == other : left == right,
+        };
+        _lacksNumber |= number is null && sign is not ("==" or "!=");
+        return sign switch
+        {
+            "==" => isEqual,
+            "!=" => !isEqual,
+            "<" => number < other,
+            "<=" => number <= other,
+            ">" => number > other,
+            _ => number >= other,
+        };
+    }
+
+    private string? Take(params string[] words) =>
+        _words.TryPeek(out var next) && words.Contains(next) ? _words.Dequeue() : null;
+
+    [GeneratedRegex(@"[()]|!(?!=)|[^\s()]+")]
+    private static partial Regex Word();
+}

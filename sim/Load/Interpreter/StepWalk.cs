@@ -1,0 +1,82 @@
+using System.Text.Json.Nodes;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Sim.Load.Interpreter;
+
+/// <summary>Follows one user through a list of steps: conditions, choices, repeats and think times.</summary>
+internal sealed class StepWalk(
+    UserLog user, UserValues values, RequestWalk requests, SocketWalk sockets, Interpretation found)
+{
+    /// <summary>The step that has ended the list early.</summary>
+    public string Stopper { get; private set; } = "";
+
+    /// <summary>When the last step was over, before its think time.</summary>
+    public Window Ended { get; private set; }
+
+    /// <summary>The least that the steps which a failure has skipped would have thought.</summary>
+    public Duration SkippedThink { get; set; }
+
+    public Flow Walk(List<JsonObject> steps)
+    {
+        foreach (var (index, step) in steps.Index())
+        {
+            var flow = step["choose"] is JsonArray lists ? Choose(lists) : Step(step);
+            if (flow == Flow.Passed) continue;
+            foreach (var later in steps.Skip(index + 1).Where(later => later["if"] is null))
+                SkippedThink += WorkflowScript.ThinkOf(later).Least;
+            return flow;
+        }
+
+        return Flow.Passed;
+    }
+
+    private Flow Step(JsonObject step)
+    {
+        var name = Stopper = WorkflowScript.NameOf(step);
+        var isNext = user.NextStep == name;
+        if (isNext) values.Settle(user.Next!.Request);
+        if (!(Condition.Holds((string?)step["if"], values) ?? isNext)) return Flow.Passed;
+        if (isNext && Pace.IsOver(user))
+            throw new DisagreementException($"step '{name}' was sent after the end of the duration");
+        for (var round = 0; round < ((int?)step["repeat"] ?? 1); round++)
+        {
+            if (round > 0 && user.NextStep == name && requests.MayBeNewSetup()) return Flow.Doubtful;
+            var flow = step["webSocket"] is null ? requests.Walk(step) : sockets.Walk(step);
+            Ended = user.Ready;
+            if (flow != Flow.Passed) return flow;
+            var (least, most) = WorkflowScript.ThinkOf(step);
+            user.Ready = new Window(user.Ready.From + least, user.Timing.Noticed(user.Ready.To + most));
+        }
+
+        return Flow.Passed;
+    }
+
+    private Flow Choose(JsonArray choice)
+    {
+        var lists = choice
+            .Select(list => (Weight: (int)list!["weight"]!, Steps: WorkflowScript.Listed(list["steps"])))
+            .Where(list => list.Weight > 0).ToList();
+        var next = user.NextStep;
+        var taken = lists.FindIndex(list => list.Steps.Exists(step => WorkflowScript.NameOf(step) == next));
+        var name = $"the choice with {lists.SelectMany(list => list.Steps).FirstOrDefault()?["name"]}";
+        if (taken < 0)
+        {
+            Stopper = name;
+            return lists.Exists(list => list.Steps.TrueForAll(step => MayBeLeftOut(step)))
+                ? Flow.Passed
+                : Flow.Missing;
+        }
+
+        // Only if every list shows in the log do the lists that are seen have their true shares.
+        if (lists.TrueForAll(list => list.Steps is [var first, ..] && first["if"] is null))
+        {
+            double total = lists.Sum(list => list.Weight);
+            found.Picks.Add(new Pick(
+                user, name, $"{taken}", lists[taken].Weight / total, lists.Max(list => list.Weight) / total));
+        }
+
+        return Walk(lists[taken].Steps);
+    }
+
+    private bool MayBeLeftOut(JsonObject step) => Condition.Holds((string?)step["if"], values) != true;
+}

@@ -1,0 +1,84 @@
+using System.Text.Json.Nodes;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Sim.Load.Interpreter;
+
+/// <summary>How a step or a list of steps has ended.</summary>
+internal enum Flow : byte
+{
+    Passed,
+    Failed,
+
+    /// <summary>The log lacks its request: it never reached a server, or the load had ended.</summary>
+    Missing,
+
+    /// <summary>The log does not tell.</summary>
+    Doubtful,
+}
+
+/// <summary>Decides whether a step has passed, and counts that.</summary>
+internal sealed class Verdicts(UserLog user, UserValues values, Interpretation found)
+{
+    private readonly Rules _rules = new(values);
+
+    /// <summary>The names that steps of a setup have extracted.</summary>
+    public HashSet<string> OfSession { get; } = [];
+
+    /// <summary>For a redirect that is followed.</summary>
+    public void CountHop(JsonObject step, Window begin, Window end)
+    {
+        TallyOf(step).Successes.Add(Counts(begin, end));
+        user.Ready = end with { To = user.Timing.Noticed(end.To) };
+    }
+
+    public Flow Doubt(JsonObject step)
+    {
+        TallyOf(step).Unjudged++;
+        return Flow.Doubtful;
+    }
+
+    /// <param name="received">Null if the step timed out or broke off.</param>
+    /// <param name="isExpected">Whether only its rules can fail it.</param>
+    public Flow Judge(JsonObject step, Received? received, bool isExpected, Window begin, Window end)
+    {
+        var checks = (step["check"]?.AsObject() ?? [])
+            .Select(check => (Name: check.Key, Passes: Passes(check.Value!.AsObject(), received, begin, end)))
+            .ToList();
+        if (checks.Exists(check => check.Passes is null)) return Doubt(step);
+        var extracts = (step["extract"]?.AsObject() ?? [])
+            .Select(one => (one.Key, Values: received is null ? [] : _rules.Extract(one.Value!, received)))
+            .ToList();
+        var passes = received is not null && isExpected && checks.TrueForAll(check => check.Passes == true)
+            && extracts.TrueForAll(extract => extract.Values.Count > 0);
+        var (tally, counts) = (TallyOf(step), Counts(begin, end));
+        (passes ? tally.Successes : tally.Errors).Add(counts);
+        foreach (var (name, hasPassed) in checks) tally.Of(name, hasPassed == true).Add(counts);
+        user.Ready = end with { To = user.Timing.Noticed(end.To) };
+        if (!passes) return Flow.Failed;
+        foreach (var (name, matches) in extracts) values.Extracted[name] = matches;
+        if (user.IsInSetup) OfSession.UnionWith(extracts.Select(extract => extract.Key));
+        return Flow.Passed;
+    }
+
+    private Tally TallyOf(JsonObject step) => found.TallyOf(user.Workflow, WorkflowScript.NameOf(step));
+
+    private bool? Passes(JsonObject check, Received? received, Window begin, Window end)
+    {
+        if (received is null) return false;
+        if (JobScript.DurationOf(check["latency"]) is not { } limit) return _rules.Passes(check, received);
+        var vague = Timing.Grain + user.Timing.Stalled(begin.From, end.To + Timing.Grain);
+        if (end.To - begin.From + vague < limit) return true;
+        return end.From - begin.To - vague > limit ? false : null;
+    }
+
+    /// <summary>Null if it may be of the warm-up, or may have been cut off.</summary>
+    private bool? Counts(Window begin, Window end)
+    {
+        var life = user.Timing.Life;
+        if (life.IsStopped && life.Ended <= user.Timing.Noticed(end.To)) return null;
+        if (user.IsInSetup || JobScript.DurationOf(user.Workflow.Json["warmUp"]) is not { } warmUp)
+            return true;
+        if (user.Timing.Noticed(life.Began + warmUp) < begin.From) return true;
+        return begin.To < life.Began + warmUp ? false : null;
+    }
+}

@@ -1,0 +1,90 @@
+using System.Text.Json.Nodes;
+using Hyperscale.Det.Sim.Load.Jobs;
+using Hyperscale.Det.Sim.Load.World;
+
+namespace Hyperscale.Det.Tests.Sim.Load.Jobs;
+
+public sealed class JobWriterTests
+{
+    private const int Seeds = 1500;
+
+    /// <summary>The fields that cannot act in the load's world, with all fields within them.</summary>
+    private static readonly (string Reason, string[] Fields)[] LeftOut =
+    [
+        ("it has no TLS", ["workflows.http.tls"]),
+        ("it runs no commands", ["workflows.exec", "workflows.tool", "files"]),
+        ("the command line reads the environment", ["variables.env", "variables.default"]),
+        ("it has no gates that place a job",
+            ["datacenters.preferred", "datacenters.only", "bestEffort", "maxWait", "slo", "stopWithoutGate"]),
+        ("it has no guards and no retries",
+            ["workflows.budget", "workflows.onRetry", "retryBudget", "retryBudgetPerWorkflow"]),
+    ];
+
+    private static readonly JsonNode Schema =
+        JsonNode.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "job-file.schema.json")))!;
+
+    private static readonly Lazy<Dictionary<string, int>> SeedsByField = new(() => Enumerable.Range(0, Seeds)
+        .SelectMany(seed => Used(JsonNode.Parse(JobWriter.Write((ulong)seed).Text), Schema, "").Distinct())
+        .CountBy(field => field).ToDictionary());
+
+    [Fact]
+    public void The_reader_accepts_every_job() => Assert.All(
+        Enumerable.Range(0, Seeds),
+        seed => Assert.NotEmpty(JobRun.Read(JobWriter.Write((ulong)seed)).Workflows));
+
+    [Fact]
+    public void Every_field_of_the_schema_is_written_or_has_a_reason() => Assert.Empty(
+        from field in AllFields().Except(SeedsByField.Value.Keys)
+        where !LeftOut.SelectMany(one => one.Fields)
+            .Any(outer => $"{field}.".StartsWith($"{outer}.", StringComparison.Ordinal))
+        select field);
+
+    [Fact]
+    public void Every_field_that_is_left_out_is_in_the_schema_and_in_no_job() => Assert.Empty(
+        LeftOut.SelectMany(one => one.Fields).Except(AllFields().Except(SeedsByField.Value.Keys)));
+
+    [Theory]
+    [InlineData("workflows.steps")]
+    [InlineData("workflows.setup")]
+    [InlineData("workflows.rate")]
+    [InlineData("variables")]
+    [InlineData("step.webSocket")]
+    [InlineData("step.check")]
+    public void A_feature_is_in_many_jobs_but_not_in_all(string field) =>
+        Assert.InRange(SeedsByField.Value[field], Seeds / 20, Seeds * 9 / 10);
+
+    [Fact]
+    public void A_job_shrinks_to_one_small_workflow()
+    {
+        var job = Enumerable.Range(0, 20).Select(seed => JobWriter.Write((ulong)seed))
+            .MaxBy(one => one.Text.Length)!;
+        var length = job.Text.Length;
+
+        while (JobShrinker.Smaller(job).FirstOrDefault() is { } smaller) job = smaller;
+
+        Assert.Single(JobRun.Read(job).Workflows);
+        Assert.InRange(job.Text.Length, 1, length / 10);
+    }
+
+    private static IEnumerable<string> AllFields() =>
+        Fields(Schema, "").Concat(Fields(Schema["definitions"]!["step"]!, "step."));
+
+    // Items of a list and values of a map have the path of that list or map.
+    private static IEnumerable<string> Fields(JsonNode schema, string path) =>
+        (schema["properties"]?.AsObject() ?? [])
+        .SelectMany(field => Fields(field.Value!, $"{path}{field.Key}.").Prepend(path + field.Key))
+        .Concat(Inner(schema) is { } inner ? Fields(inner, path) : []);
+
+    private static JsonObject? Inner(JsonNode schema) =>
+        (schema["items"] ?? schema["additionalProperties"]) as JsonObject;
+
+    private static IEnumerable<string> Used(JsonNode? value, JsonNode schema, string path) => value switch
+    {
+        _ when schema["$ref"] is not null => Used(value, Schema["definitions"]!["step"]!, "step."),
+        JsonObject fields when schema["properties"] is { } known => fields.SelectMany(field =>
+            Used(field.Value, known[field.Key]!, $"{path}{field.Key}.").Prepend(path + field.Key)),
+        JsonObject map when Inner(schema) is { } inner => map.SelectMany(one => Used(one.Value, inner, path)),
+        JsonArray list when Inner(schema) is { } inner => list.SelectMany(one => Used(one, inner, path)),
+        _ => [],
+    };
+}
