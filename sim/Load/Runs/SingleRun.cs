@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Hyperscale.Det.Sim.Load.Jobs;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.World;
 
@@ -33,5 +34,6 @@ internal sealed record SingleRun(LoadPlan World) : ILoadCase
 
     public IEnumerable<ILoadCase> Smaller() => World.Smaller()
         .Concat(World.Site.Smaller().Select(site => World with { Site = site }))
+        .Concat(JobShrinker.Smaller(Job).Select(job => World with { Job = job }))
         .Select(world => new SingleRun(world));
 }
