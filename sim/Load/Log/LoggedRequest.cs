@@ -7,8 +7,8 @@ namespace Hyperscale.Det.Sim.Load.Log;
 /// <param name="Sent">When that generator gave the first byte to its socket.</param>
 internal sealed record LoggedRequest(int Generator, Instant Sent, SiteRequest Request)
 {
-    /// <summary>The generator cannot have begun it before this. It may have waited for a name or a connection,
-    /// or have been turned away once.</summary>
+    /// <summary>The generator cannot have begun it before this. It may have waited for a name or a
+    /// connection, or have been turned away once.</summary>
     public Instant Began { get; set; }
 
     /// <summary>Whether the server has answered before it had the body. The request then has none.</summary>

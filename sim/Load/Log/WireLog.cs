@@ -53,6 +53,9 @@ internal sealed class KernelCounts
     /// <summary>Segments and acknowledgements that reached it.</summary>
     public long Segments { get; set; }
 
+    /// <summary>What sockets have taken straight from the memory that a file was read into.</summary>
+    public long BytesFromFiles { get; set; }
+
     public int OpenSockets { get; set; }
 
     public int OpenSocketsMax { get; set; }

@@ -91,8 +91,17 @@ internal sealed class WireRequest(WireConnection connection, int stream, Moment 
     /// that the server has not taken it.</summary>
     public bool IsTurnedAway => Fate == Fate.Untaken && !connection.IsBroken && !connection.IsReset
         && (stream == 0
-            ? !IsFirst && connection.EndedByServer is not null
+            ? !IsFirst && (connection.EndedByServer is not null || connection.Says408)
             : Refusal is not null || connection.IsRetired);
+
+    /// <summary>Whether the generator has read the end of the answer while it still wanted it.</summary>
+    public bool IsComplete => WasRead(End);
+
+    /// <summary>When the generator was done with it, at the latest.</summary>
+    public Moment Done => (IsComplete ? End!.Read : WasRead(Refusal) ? Refusal!.Read : Left)!;
+
+    /// <summary>Whether the generator has read these bytes before it gave the request up.</summary>
+    public bool WasRead(Delivery? delivery) => delivery?.Read is { } read && !(read.At > Reset?.At);
 
     public override string ToString() =>
         $"'{Step}' on {connection}{(stream == 0 ? "" : $", stream {stream}")} at {sent.At}";

@@ -158,7 +158,8 @@ internal sealed class Downstream(Internet internet, TcpSocket socket)
 
     private void Admit(Segment segment, Instant now)
     {
-        socket.Traced?.Tell(segment.Bytes.IsEmpty ? "the close arrives" : $"{segment.Bytes.Length} bytes arrive");
+        socket.Traced?.Tell(
+            segment.Bytes.IsEmpty ? "the close arrives" : $"{segment.Bytes.Length} bytes arrive");
         (_arrived, _lastReadable) = (_arrived + Math.Max(1, segment.Bytes.Length), now);
         if (segment.Bytes.IsEmpty) (HasEnded, socket.Wire.EndedByServer) = (true, now);
         else _readable.Enqueue(segment);

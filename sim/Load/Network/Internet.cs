@@ -36,7 +36,8 @@ internal sealed class Internet(Agenda agenda, NetworkPlan plan, Faults faults, R
     public Names Names { get; } = new(plan, faults, agenda);
 
     /// <summary>Makes the server's end of a new connection.</summary>
-    public Func<TcpSocket, IPeer> Accept { get; set; } = _ => throw new InvalidOperationException("no server");
+    public Func<TcpSocket, IPeer> Accept { get; set; } =
+        _ => throw new InvalidOperationException("no server");
 
     /// <summary>In whole microseconds, as the kernel measures round trips.</summary>
     public Duration DrawWay() => Duration.FromMicroseconds(

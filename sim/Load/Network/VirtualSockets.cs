@@ -32,6 +32,9 @@ internal sealed class VirtualSockets : ISockets
 
     public int Generator => _generator;
 
+    /// <summary>The memory that the generator has read files into.</summary>
+    public List<byte[]> ReadFiles { get; } = [];
+
     public long TimerSlack => 0;
 
     /// <summary>Throws for a descriptor that is not open.</summary>
@@ -57,7 +60,13 @@ internal sealed class VirtualSockets : ISockets
 
     public int ErrorOf(int socket) => Use(socket).TakeError();
 
-    public int Send(int socket, ReadOnlySpan<byte> bytes) => Use(socket).Send(bytes, _processor.Moment());
+    public int Send(int socket, ReadOnlySpan<byte> bytes)
+    {
+        var sent = Use(socket).Send(bytes, _processor.Moment());
+        foreach (var file in ReadFiles)
+            if (sent > 0 && bytes.Overlaps(file)) _counts.BytesFromFiles += sent;
+        return sent;
+    }
 
     public int Receive(int socket, Span<byte> buffer)
     {

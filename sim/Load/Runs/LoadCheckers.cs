@@ -18,6 +18,11 @@ internal static class LoadCheckers
     [
         new RequestsChecker(),
         new ValuesChecker(),
+        new Counts(),
+        new Times(),
+        new Innocence(),
+        new Shape(),
+        new Bounds(),
         new Conclusion(),
     ];
 }

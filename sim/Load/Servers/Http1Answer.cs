@@ -35,7 +35,8 @@ internal sealed class Http1Answer(ServerConnection connection, Http1Server serve
 
         wire.IsUntilClose = hasBody && _backend.Rng.Chance(_backend.Plan.UntilClosePerMille, 1000);
         _isChunked = hasBody && !wire.IsUntilClose && (length is null || _backend.DrawRarity());
-        List<(string, string)> headers = [.. answer.Headers, .. server.HeadersOf(wire, Closes || wire.IsUntilClose)];
+        List<(string, string)> headers =
+            [.. answer.Headers, .. server.HeadersOf(wire, Closes || wire.IsUntilClose)];
         if (_isChunked) headers.Add(("Transfer-Encoding", "chunked"));
         else if (!wire.IsUntilClose && length is { } bytes && answer.Status is not (204 or 304))
             headers.Add(("Content-Length", bytes.ToString(CultureInfo.InvariantCulture)));
@@ -47,7 +48,7 @@ internal sealed class Http1Answer(ServerConnection connection, Http1Server serve
     public void Piece(byte[] bytes, bool isLast)
     {
         if (_isChunked && bytes.Length > 0)
-            Write(bytes.Length.ToString("x", CultureInfo.InvariantCulture) + (_backend.DrawRarity() ? ";a=b\r\n" : "\r\n"));
+            Write($"{bytes.Length:x}{(_backend.DrawRarity() ? ";a=b" : "")}\r\n");
         _down.Write(bytes);
         wire.Body.Add(_down.Mark(bytes.Length));
         wire.Pieces.Add(wire.Body[^1]);
@@ -79,7 +80,9 @@ internal sealed class Http1Answer(ServerConnection connection, Http1Server serve
     {
         Write("H");
         wire.First ??= _down.Mark();
-        Write($"TTP/1.1 {status}\r\n{string.Concat(headers.Select(one => $"{one.Name}: {one.Value}\r\n"))}\r\n");
+        Write($"TTP/1.1 {status}\r\n");
+        foreach (var (name, value) in headers) Write($"{name}: {value}\r\n");
+        Write("\r\n");
     }
 
     private void Write(string text) => _down.Write(Encoding.Latin1.GetBytes(text));

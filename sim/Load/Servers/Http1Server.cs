@@ -67,7 +67,7 @@ internal sealed class Http1Server(ServerConnection connection, bool isProxy) : I
         else if (_plan is { AnnouncesClose: true, IdleTimeout: { } timeout } && (isAsked || !_plan.IsTerse))
         {
             _socket.Wire.KeepAlive = Duration.FromSeconds(timeout.Milliseconds / 1000);
-            yield return ("Keep-Alive", FormattableString.Invariant($"timeout={timeout.Milliseconds / 1000}"));
+            yield return ("Keep-Alive", $"timeout={timeout.Milliseconds / 1000}");
         }
     }
 
@@ -96,7 +96,7 @@ internal sealed class Http1Server(ServerConnection connection, bool isProxy) : I
     private void CloseIdle()
     {
         if (_plan.Says408)
-            _socket.Down.Write("HTTP/1.1 408 Request Timeout\r\nConnection: close\r\nContent-Length: 0\r\n\r\n"u8);
+            _socket.Down.Write("HTTP/1.1 408 Request Timeout\r\nConnection: close\r\n\r\n"u8);
         _socket.Wire.Says408 = _plan.Says408;
         connection.Close(lingers: false);
     }
@@ -118,8 +118,8 @@ internal sealed class Http1Server(ServerConnection connection, bool isProxy) : I
         var writer = new Http1Answer(connection, this, wire) { Closes = isEarly };
         if (isEarly)
         {
-            connection.OnArrival(
-                headEnd, () => connection.Backend.TakeEarly(_socket, wire, request with { Body = [] }, writer));
+            var head = request with { Body = [] };
+            connection.OnArrival(headEnd, () => connection.Backend.TakeEarly(_socket, wire, head, writer));
             return;
         }
 
@@ -145,7 +145,8 @@ internal sealed class Http1Server(ServerConnection connection, bool isProxy) : I
     private void AwaitTunnel(long headEnd, Moment sent)
     {
         _socket.Wire.Tunnel = new WireTunnel(sent, null);
-        connection.OnArrival(headEnd, () => connection.After(connection.Backend.DrawLatency() / 4, OpenTunnel));
+        connection.OnArrival(
+            headEnd, () => connection.After(connection.Backend.DrawLatency() / 4, OpenTunnel));
     }
 
     private void OpenTunnel()

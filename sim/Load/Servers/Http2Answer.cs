@@ -31,7 +31,8 @@ internal sealed class Http2Answer(
 
     public void Head(SiteAnswer answer, int? length, bool hasBody)
     {
-        if (_backend.DrawRarity()) WriteHeaders([(":status", "103"), ("link", "</style.css>")], isLast: false);
+        if (_backend.DrawRarity())
+            WriteHeaders([(":status", "103"), ("link", "</style.css>")], isLast: false);
         List<(string, string)> headers =
             [(":status", answer.Status.ToString(CultureInfo.InvariantCulture)), .. answer.Headers];
         if (length is { } bytes && answer.Status is not (204 or 304) && !_backend.DrawRarity())

@@ -41,7 +41,9 @@ internal sealed class Http2Frames(Downstream down) : IHeaderSink
     public const int Padded = 0x08;
 
     private static readonly string[] OfConnection =
-        ["connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade", "proxy-authorization"];
+    [
+        "connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade", "proxy-authorization",
+    ];
 
     private readonly HpackEncoder _encoder = new();
     private readonly HpackDecoder _decoder = new();

@@ -95,6 +95,8 @@ internal sealed partial class Http2Server
         var stream = new Http2Answer(connection, this, wire, request);
         _streams.Add(stream);
         _socket.Up.Begin(wire);
+        // Others may have waited for the connection, which can be retired with this request.
+        sent.Turn.ResumesRequests |= wire.IsFirst;
         if (isLast) _socket.Up.End(wire, frame.End);
         connection.OnArrival(frame.End, () => OnHeaders(stream, isLast));
         return true;

@@ -149,7 +149,7 @@ internal sealed partial class Http2Server(ServerConnection connection) : IProtoc
         if (length > 0 && !isLast && IsOpen(stream))
             Frames.WriteNumbers(FrameKind.WindowUpdate, stream.Wire.Stream, length);
         _socket.Down.Flush();
-        if (isLast && IsOpen(stream)) OnRequest(stream);
+        if (isLast && IsOpen(stream) && stream.Wire.Logged is null) OnRequest(stream);
     }
 
     private void OnRequest(Http2Answer stream)
@@ -179,6 +179,7 @@ internal sealed partial class Http2Server(ServerConnection connection) : IProtoc
         _socket.Down.Flush();
     }
 
-    private static int? LengthOf(SiteRequest request) =>
-        request.Header("content-length") is { } length ? int.Parse(length, CultureInfo.InvariantCulture) : null;
+    private static int? LengthOf(SiteRequest request) => request.Header("content-length") is { } length
+        ? int.Parse(length, CultureInfo.InvariantCulture)
+        : null;
 }

@@ -38,8 +38,8 @@ internal sealed record ServerPlan
     /// <summary>Whether answers of HTTP/1.1 tell of these two limits before the close.</summary>
     public bool AnnouncesClose { get; init; } = true;
 
-    /// <summary>Whether it tells its timeout only to requests that ask to keep the connection, as Apache does.
-    /// </summary>
+    /// <summary>Whether it tells its timeout only to requests that ask to keep the connection, as Apache
+    /// does.</summary>
     public bool IsTerse { get; init; }
 
     /// <summary>Whether it says 408 when it closes an idle connection of HTTP/1.1.</summary>

@@ -94,9 +94,13 @@ internal sealed class WebSocketServer(ServerConnection connection, WireRequest w
         connection.Socket.Traced?.Tell($"the server takes a message of {message.Bytes.Length} bytes");
         wire.Logged!.Messages.Add(message);
         if (_backend.Faults.Has(LoadFaultKind.Break, connection.Socket.Address))
+        {
             connection.Break(resets: _backend.Rng.Chance(1, 2));
-        else
-            Send(_backend.Site.Reply(wire.Logged.Request, message.Bytes, _backend.Agenda.Now), _backend.DrawLatency());
+            return;
+        }
+
+        var replies = _backend.Site.Reply(wire.Logged.Request, message.Bytes, _backend.Agenda.Now);
+        Send(replies, _backend.DrawLatency());
     }
 
     private void OnClose(byte[] payload)

@@ -43,11 +43,13 @@ internal sealed class GeneratorRun(LoadWorld world, WorkflowSpec workflow, int i
     public void Begin(Action onEnded)
     {
         _began = _agenda.Now;
-        _agenda.Traced?.Tell($"generator {_host.Generator} begins '{workflow.Name}' in datacenter {datacenter}");
+        _agenda.Traced?.Tell(
+            $"generator {_host.Generator} begins '{workflow.Name}' in datacenter {datacenter}");
         var entropy = Rng.Draw(world.Plan.Seed, "entropy", n: (ulong)_host.Generator);
         var json = WorkloadJson.Default.HttpOrder;
         var order = JsonSerializer.Deserialize(
-            JsonSerializer.SerializeToUtf8Bytes(HttpOrder.Of(workflow, index, datacenter, 1, 1, entropy), json),
+            JsonSerializer.SerializeToUtf8Bytes(
+                HttpOrder.Of(workflow, index, datacenter, 1, 1, entropy), json),
             json)!;
         var once = OnceRun.Of(order);
         if (!HttpLoad.TryCreate(order, _host, out _load, out var fault, once is null ? null : once.Take))
@@ -116,7 +118,8 @@ internal sealed class GeneratorRun(LoadWorld world, WorkflowSpec workflow, int i
             : report.Fault is { } fault ? (AttemptState.Failed, fault)
             : (AttemptState.Completed, "exit code 0");
         Outcome = new AttemptOutcome(state, reason, report.ExitCode, stats, report.Values);
-        Life = new GeneratorLife(workflow.Name, datacenter, workflow.Part.Index, _began, _agenda.Now, _isStopped)
+        Life = new GeneratorLife(
+            workflow.Name, datacenter, workflow.Part.Index, _began, _agenda.Now, _isStopped)
         {
             WasHeld = _wasHeld,
             Loops = _load!.Loops.Count,

@@ -23,7 +23,8 @@ internal sealed class JobRun(LoadWorld world, JobSpec submitted)
 
     // By datacenter and workflow; null until it begins.
     private readonly GeneratorRun?[][] _slots =
-        [.. Enumerable.Range(0, submitted.Datacenters.Count).Select(_ => new GeneratorRun?[submitted.Workflows.Count])];
+        [.. Enumerable.Range(0, submitted.Datacenters.Count)
+            .Select(_ => new GeneratorRun?[submitted.Workflows.Count])];
 
     private IReadOnlyList<GivenValue> _given = [];
     private GeneratorRun? _before;
@@ -90,7 +91,8 @@ internal sealed class JobRun(LoadWorld world, JobSpec submitted)
         if (steps?.Outcome is not { } outcome)
             return new OnceStatus(OnceState.Skipped, "the before steps did not succeed");
         var isCompleted = outcome.State == AttemptState.Completed;
-        return new OnceStatus(isCompleted ? OnceState.Completed : OnceState.Failed, isCompleted ? "" : outcome.Reason)
+        return new OnceStatus(
+            isCompleted ? OnceState.Completed : OnceState.Failed, isCompleted ? "" : outcome.Reason)
         {
             Datacenter = NameOf(0),
             Worker = $"{NameOf(0)}-0",
@@ -112,9 +114,11 @@ internal sealed class JobRun(LoadWorld world, JobSpec submitted)
             : new(SlotState.Completed, "every workflow completed", results);
     }
 
-    private GeneratorRun Start(IReadOnlyList<WorkflowSpec> workflows, int index, int datacenter, Action onEnded)
+    private GeneratorRun Start(
+        IReadOnlyList<WorkflowSpec> workflows, int index, int datacenter, Action onEnded)
     {
-        var workflow = SharedValues.WorkflowOf(submitted with { Workflows = workflows, Given = _given }, index);
+        var workflow =
+            SharedValues.WorkflowOf(submitted with { Workflows = workflows, Given = _given }, index);
         var generator = new GeneratorRun(world, workflow, index, datacenter);
         _generators.Add(generator);
         generator.Begin(onEnded);
@@ -140,12 +144,15 @@ internal sealed class JobRun(LoadWorld world, JobSpec submitted)
     private void Dispatch(int datacenter, int index)
     {
         _open++;
-        var pause = (submitted.Workflows[index].Pause ?? Duration.Zero) + _rng.Between(Duration.Zero, StartDelayMax);
+        var pause =
+            (submitted.Workflows[index].Pause ?? Duration.Zero) + _rng.Between(Duration.Zero, StartDelayMax);
         world.Threads.At(_agenda.Now + pause, () =>
         {
-            if (_isCancelled) OnEnded(datacenter, index);
-            else _slots[datacenter][index] = Start(submitted.Workflows, index, datacenter, () => OnEnded(datacenter, index));
+            if (_isCancelled) End();
+            else _slots[datacenter][index] = Start(submitted.Workflows, index, datacenter, End);
         });
+
+        void End() => OnEnded(datacenter, index);
     }
 
     private void OnEnded(int datacenter, int ended)

@@ -8,8 +8,8 @@ using Hyperscale.Det.Sim.Load.Sites;
 namespace Hyperscale.Det.Sim.Load.World;
 
 /// <summary>All that decides a run. With its defaults, the world is healthy.</summary>
-/// <param name="Seed">Draws what the plan leaves open, such as which segment is lost, and the random values of
-/// a job without a seed.</param>
+/// <param name="Seed">Draws what the plan leaves open, such as which segment is lost, and the random values
+/// of a job without a seed.</param>
 /// <param name="Job">Also says how many datacenters and workers there are.</param>
 internal sealed record LoadPlan(ulong Seed, LoadJob Job, SitePlan Site)
 {
@@ -22,7 +22,8 @@ internal sealed record LoadPlan(ulong Seed, LoadJob Job, SitePlan Site)
     public IReadOnlyList<LoadFault> Faults { get; init; } = [];
 
     public static LoadPlan Draw(ulong seed) =>
-        new WorldDraw(Rng.Stream(seed, "world"), new(seed, JobWriter.Write(seed), SitePlan.Draw(seed))).Draw();
+        new WorldDraw(Rng.Stream(seed, "world"), new(seed, JobWriter.Write(seed), SitePlan.Draw(seed)))
+            .Draw();
 
     /// <summary>A job in a world without any trouble.</summary>
     public static LoadPlan Calm(ulong seed, LoadJob job) => new(seed, job, new SitePlan(seed));
@@ -46,8 +47,10 @@ internal sealed record LoadPlan(ulong Seed, LoadJob Job, SitePlan Site)
         foreach (var reset in settings)
         {
             var (simpler, value) = (new T(), reset.GetValue(part));
-            if (Equals(value, reset.GetValue(simpler)) || value is IReadOnlyList<object> { Count: 0 }) continue;
-            foreach (var kept in settings.Where(one => one != reset)) kept.SetValue(simpler, kept.GetValue(part));
+            if (Equals(value, reset.GetValue(simpler)) || value is IReadOnlyList<object> { Count: 0 })
+                continue;
+            foreach (var kept in settings.Where(one => one != reset))
+                kept.SetValue(simpler, kept.GetValue(part));
             yield return simpler;
         }
     }

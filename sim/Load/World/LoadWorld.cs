@@ -58,7 +58,8 @@ internal sealed class LoadWorld
     /// <param name="trace">Is told what happens, line by line.</param>
     /// <param name="around">Wraps or replaces the plan's site.</param>
     /// <exception cref="EndlessLoadException">A generator spins, or does not end.</exception>
-    /// <exception cref="InvalidDataException">The product refuses the job, or a report of its own.</exception>
+    /// <exception cref="InvalidDataException">The product refuses the job, or a report of its
+    /// own.</exception>
     public static LoadOutcome Run(LoadPlan plan, TextWriter? trace = null, Func<ISite, ISite>? around = null)
     {
         ISite site = new Site(plan.Site);

@@ -4,8 +4,8 @@ using Hyperscale.Det.Sim.Load.Log;
 namespace Hyperscale.Det.Sim.Load.World;
 
 /// <summary>Finds the earliest instant at which each request can have begun.</summary>
-/// <remarks>Most begin in the turn that sends them or opens their connection. The others have waited where the
-/// network cannot see them, so they began after the last moment at which nothing kept a request waiting.
+/// <remarks>Most begin in the turn that sends them or opens their connection. The others have waited where
+/// the network cannot see them, so they began after the last moment at which nothing kept a request waiting.
 /// </remarks>
 internal static class RequestStarts
 {
@@ -46,9 +46,12 @@ internal static class RequestStarts
                 : first.Stream == 0 ? first.Sent
                 : connection.WasFull || connection.HasPing ? null
                 : connection.Greeting?.Read;
-            yield return (connection.Began.Turn.Began, (ready ?? connection.Closed)?.At ?? Instant.Never);
-            foreach (var request in connection.Requests.Where(one => one.Fate is Fate.Untaken or Fate.Refused))
-                yield return (request.Sent.Turn.Began, (request.Refusal?.Read ?? request.Left)?.At ?? Instant.Never);
+            yield return (connection.Began.Turn.Began, (ready ?? connection.Closed)!.At);
+            foreach (var request in connection.Requests)
+            {
+                if (request.Fate is Fate.Untaken or Fate.Refused)
+                    yield return (request.Sent.Turn.Began, request.Done.At);
+            }
         }
     }
 

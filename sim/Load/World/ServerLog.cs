@@ -17,7 +17,8 @@ internal static class ServerLog
             if (request.Logged is not { } logged) continue;
             logged.Began = request.Earliest;
             logged.Answered = ArrivalOf(request.End);
-            logged.Arrivals.AddRange(request.Pieces.Prepend(request.Head).Select(ArrivalOf).OfType<Instant>());
+            logged.Arrivals.AddRange(
+                request.Pieces.Prepend(request.Head).Select(ArrivalOf).OfType<Instant>());
             foreach (var (message, delivery) in request.Replies) message.AtGenerator = delivery.Arrived;
             log.Add(logged);
 
@@ -36,5 +37,6 @@ internal static class ServerLog
         && wire.Stalls.TrueForAll(stall => stall.To - stall.From <= HarmlessStallMax)
         && wire.Connections.TrueForAll(one => one is { Requests.Count: > 0, IsBroken: false, IsReset: false }
             && (one.Greeting is null || one is { HasLoss: false, WasFull: false, Greeting.Read: not null }))
-        && wire.Requests.TrueForAll(one => one.Fate == Fate.Taken || one is { IsTurnedAway: true, Stream: 0 });
+        && wire.Requests.TrueForAll(
+            one => one.Fate == Fate.Taken || one is { IsTurnedAway: true, Stream: 0 });
 }

@@ -43,15 +43,20 @@ internal sealed class VirtualHost(LoadPlan plan, Internet internet, Processor pr
                 if (following.IsOver) return;
                 var found = internet.Names.LookUp(name);
                 List<string> texts = [.. found.Select(address => address.ToString())];
-                internet.Agenda.Traced?.Tell($"generator {Generator} finds {name}: {string.Join(' ', texts)}");
+                internet.Agenda.Traced?.Tell(
+                    $"generator {Generator} finds {name}: {string.Join(' ', texts)}");
                 internet.Log.LookUps.Add(new NameLookUp(Generator, name, asked, internet.Agenda.Now, texts));
                 internet.Agenda.After(take(found), Ask);
             });
         }
     }
 
-    public byte[]? ReadFile(string? directory, string name) =>
-        plan.Job.Files.TryGetValue(name, out var text) ? Encoding.UTF8.GetBytes(text) : null;
+    public byte[]? ReadFile(string? directory, string name)
+    {
+        if (!plan.Job.Files.TryGetValue(name, out var text)) return null;
+        _sockets.ReadFiles.Add(Encoding.UTF8.GetBytes(text));
+        return _sockets.ReadFiles[^1];
+    }
 
     public void FillRandom(Span<byte> bytes)
     {

@@ -66,7 +66,8 @@ internal sealed class WorldDraw(Rng rng, LoadPlan calm)
     {
         List<Duration> pauses =
         [
-            .. _job.Workflows.SelectMany(one => one.Scenario?.Steps ?? []).Where(step => step.Think is not null)
+            .. _job.Workflows.SelectMany(one => one.Scenario?.Steps ?? [])
+                .Where(step => step.Think is not null)
                 .Select(step => rng.Between(step.Think!.From, step.Think.To)),
             .. _job.Workflows.Where(one => one.Rate is not null)
                 .Select(one => Duration.FromSeconds(1000) / Math.Max(1, one.Rate!.Value.Thousandths)),
@@ -87,7 +88,8 @@ internal sealed class WorldDraw(Rng rng, LoadPlan calm)
         {
             Capacity = Sometimes(6) ? rng.Pick([5, 20, 60]) : null,
             ShedsLoad = Sometimes(2),
-            Steps = Sometimes(5) ? [new StepTrouble(step, Milliseconds(0, 100, 800), rng.Pick([0, 300]))] : [],
+            Steps =
+                Sometimes(5) ? [new StepTrouble(step, Milliseconds(0, 100, 800), rng.Pick([0, 300]))] : [],
             BodyBytesMax = Sometimes(8) ? rng.Pick([20, 1000]) : null,
         };
     }
@@ -104,7 +106,8 @@ internal sealed class WorldDraw(Rng rng, LoadPlan calm)
 
     private IEnumerable<LoadFaultKind> DrawKinds()
     {
-        LoadFaultKind[] harmless = [LoadFaultKind.Reload, LoadFaultKind.FewerStreams, LoadFaultKind.NamesMove];
+        LoadFaultKind[] harmless =
+            [LoadFaultKind.Reload, LoadFaultKind.FewerStreams, LoadFaultKind.NamesMove];
         if (Sometimes(3)) yield return rng.Pick(harmless);
         for (var left = _isRough ? rng.Between(1, 3) : 0; left > 0; left--) yield return rng.Pick(Kinds);
     }
