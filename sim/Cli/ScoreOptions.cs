@@ -18,7 +18,7 @@ internal sealed class ScoreOptions
 
     private readonly Option<string[]> _folders = new Option<string[]>("--in")
     {
-        Description = "Generated: the folders of core to draw from.",
+        Description = "Generated: the folders of core, or Generator, to draw from.",
         HelpName = "folder",
         AllowMultipleArgumentsPerToken = true,
         DefaultValueFactory = _ => MutantSample.Usual,

@@ -14,7 +14,7 @@ public static class AllProfiles
     public static IReadOnlyList<(string Profile, int Seeds)> InCi =>
     [
         ("smoke", 100), ("swarm", 30), ("users", 40), ("harsh", 40), ("archive", 10), ("ledgers", 80),
-        ("one-fault", 60), ("guards", 60), ("once", 20),
+        ("one-fault", 60), ("guards", 60), ("once", 20), ("load", 400),
     ];
 
     /// <summary>Null if there is no such profile.</summary>

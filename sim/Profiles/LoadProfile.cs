@@ -25,6 +25,8 @@ internal sealed record LoadCasePlan(ILoadCase Case) : IWorldPlan
     // The plan has the whole file.
     private const int ShownLengthMax = 300;
 
+    private const int ShortLengthMax = 90;
+
     public ulong Seed => Case.Seed;
 
     public string Profile => LoadPlanFile.ProfileName;
@@ -38,7 +40,8 @@ internal sealed record LoadCasePlan(ILoadCase Case) : IWorldPlan
     {
         var files = Case.Job.Files.Select(
             file => $"file {file.Key}: {LoadPlanFile.Line(ClippedText.Of(file.Value, ShownLengthMax))}");
-        return Case.Job.Text.Split('\n').Concat(files).Concat(Case.Troubles()).Select(line => $"  {line}");
+        return LinesOf("", JsonNode.Parse(Case.Job.Text), "").Concat(files).Concat(Case.Troubles())
+            .Select(line => $"  {line}");
     }
 
     public string Write() => LoadPlanFile.Write(Case);
@@ -54,6 +57,19 @@ internal sealed record LoadCasePlan(ILoadCase Case) : IWorldPlan
         return new ShrunkWorld(
             small, failure, small.Items, [change, .. small.Lines()],
             name => RegressionTest.OfLoad(name, small, failure));
+    }
+
+    /// <summary>JSON in few lines: a short object or list takes one.</summary>
+    private static IEnumerable<string> LinesOf(string name, JsonNode? node, string end)
+    {
+        var line = name + LoadPlanFile.Line(node);
+        if (node is null or JsonValue || line.Length <= ShortLengthMax) return [line + end];
+        List<(string Name, JsonNode? Value)> parts = node is JsonObject fields
+            ? [.. fields.Select(field => ($"{LoadPlanFile.Line(field.Key)}: ", field.Value))]
+            : [.. node.AsArray().Select(item => ("", item))];
+        var inner = parts.SelectMany(
+            (part, i) => LinesOf(part.Name, part.Value, i + 1 < parts.Count ? "," : ""));
+        return [name + line[name.Length], .. inner.Select(one => $"  {one}"), line[^1] + end];
     }
 
     private static int RequestsIn(JsonNode? node) => node switch

@@ -32,8 +32,10 @@ internal sealed record SingleRun(LoadPlan World) : ILoadCase
 
     public void Run(LoadRunner runner) => runner.Run(World, LoadCheckers.Create());
 
-    public IEnumerable<ILoadCase> Smaller() => World.Smaller()
+    // The job comes first, because a smaller one makes all later runs faster.
+    public IEnumerable<ILoadCase> Smaller() => JobShrinker.Smaller(Job)
+        .Select(job => World with { Job = job })
+        .Concat(World.Smaller())
         .Concat(World.Site.Smaller().Select(site => World with { Site = site }))
-        .Concat(JobShrinker.Smaller(Job).Select(job => World with { Job = job }))
         .Select(world => new SingleRun(world));
 }

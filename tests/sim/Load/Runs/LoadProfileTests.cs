@@ -1,0 +1,110 @@
+using Hyperscale.Det.Sim.Load.Runs;
+using Hyperscale.Det.Sim.Profiles;
+using Hyperscale.Det.Sim.Runs;
+
+namespace Hyperscale.Det.Tests.Sim.Load.Runs;
+
+public sealed class LoadProfileTests
+{
+    private static readonly IProfile Profile = AllProfiles.Named("load")!;
+
+    // Every test that looks at these seeds runs them once.
+    private static readonly Lazy<SeedReport> First = new(() =>
+        new SeedRuns(Profile, Environment.ProcessorCount, twiceEvery: 3).Run(1, 40));
+
+    [Fact]
+    public void The_first_seeds_break_no_rule_and_come_out_the_same_twice() =>
+        Assert.Equal([], First.Value.Failures.Select(one => $"seed {one.Seed}: {one.Failure.Message}"));
+
+    [Theory]
+    [InlineData("counts")]
+    [InlineData("times")]
+    [InlineData("requests")]
+    [InlineData("shape")]
+    [InlineData("values")]
+    [InlineData("innocence")]
+    [InlineData("conclusion")]
+    [InlineData("judgements")]
+    [InlineData("bounds")]
+    public void Each_rule_judges_something_in_the_first_seeds(string rule) =>
+        Assert.NotEqual(0, First.Value.Tally.Situations.GetValueOrDefault($"judged by {rule}"));
+
+    [Theory]
+    [InlineData(1, "run")]
+    [InlineData(3, "worseTarget")]
+    [InlineData(23, "gap")]
+    [InlineData(6, "limit")]
+    [InlineData(9, "baseline")]
+    public void A_saved_plan_with_a_trace_runs_as_its_seed_does(ulong seed, string kind)
+    {
+        var plan = Profile.Draw(seed);
+        using var trace = new StringWriter();
+
+        var saved = AllProfiles.ReadPlan(plan.Write(), out var fault);
+
+        Assert.Equal("", fault);
+        Assert.Contains($"\"kind\": \"{kind}\"", plan.Write(), StringComparison.Ordinal);
+        Assert.Equal(plan.Run().Hash, saved!.Run(trace).Hash);
+        Assert.Contains("the server takes", trace.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("\"format\": 1", "\"format\": 2", "format is 2")]
+    [InlineData("\"kind\": \"limit\",", "", "needs its kind")]
+    [InlineData("\"capacity\"", "\"size\"", "size")]
+    public void A_wrong_plan_is_refused_with_a_reason(string right, string wrong, string reason)
+    {
+        var text = Profile.Draw(6).Write().Replace(right, wrong, StringComparison.Ordinal);
+
+        Assert.Null(AllProfiles.ReadPlan(text, out var fault));
+        Assert.Contains(reason, fault, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_exception_is_a_failure()
+    {
+        var text = Profile.Draw(3).Write().Replace("\"3s\"", "\"soon\"", StringComparison.Ordinal);
+
+        var failure = AllProfiles.ReadPlan(text, out _)!.Run().Failure;
+
+        Assert.Equal("no-exception", failure?.Checker);
+        Assert.Contains("duration", failure!.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Shrinking_keeps_only_what_the_failure_needs()
+    {
+        var large = Enumerable.Range(1, 100).Select(seed => SingleRun.Draw((ulong)seed))
+            .First(one => one.World.Faults.Count > 1 && one.Job.Text.Length > 2000);
+        var needed = large.World.Faults[1];
+        var shrinker = new LoadShrinker(TimeSpan.MaxValue, one => new RunFailure(
+            ((SingleRun)one).World.Faults.Contains(needed) ? "counts" : "times", "", ""));
+
+        var (small, failure) = shrinker.Shrink(large)!.Value;
+
+        Assert.Equal("counts", failure.Checker);
+        Assert.Equal($"fault: {LoadPlanFile.Line(needed)}", Assert.Single(small.Troubles()));
+        Assert.InRange(small.Job.Text.Length, 1, large.Job.Text.Length / 2);
+    }
+
+    [Fact]
+    public async Task A_seed_has_the_same_hash_in_another_process()
+    {
+        var other = SimProcess.Run("replay", "--seed", "1", "--profile", "load");
+
+        var own = Profile.Draw(1).Run();
+
+        Assert.Contains($"hash {own.Hash:x16}", (await other).Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("run --profile load --tla-traces traces", "--tla-traces")]
+    [InlineData("replay --profile load --seed 1 --html run.html", "--html")]
+    public async Task An_option_about_clusters_is_refused(string line, string option)
+    {
+        var (exitCode, output) = await SimProcess.Run(line.Split(' '));
+
+        Assert.Equal(2, exitCode);
+        Assert.Contains($"{option} is about the nodes of a cluster", output, StringComparison.Ordinal);
+    }
+}
