@@ -19,18 +19,9 @@ internal static class Contest
     {
         foreach (var action in actions) RunFor(action, WarmUp);
         var calls = actions.Select(CallsInTurn).ToArray();
-        var best = new Cost[actions.Length];
-        Array.Fill(best, new Cost(double.MaxValue, 0));
-        for (var round = 0; round < Rounds; round++)
-        {
-            for (var i = 0; i < actions.Length; i++)
-            {
-                var cost = Measure(actions[i], calls[i]);
-                if (cost.Nanoseconds < best[i].Nanoseconds) best[i] = cost;
-            }
-        }
-
-        return best;
+        var turns = Turns.Take(
+            Rounds, [.. actions.Select((action, i) => (Func<Cost>)(() => Measure(action, calls[i])))]);
+        return [.. turns.Select(costs => costs.MinBy(cost => cost.Nanoseconds))];
     }
 
     private static int CallsInTurn(Action action)

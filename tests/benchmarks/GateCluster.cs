@@ -20,6 +20,7 @@ internal sealed class GateCluster : IServers
     private const string ManagerName = "dc/manager-1";
     private static readonly TimeSpan ReadyWithin = TimeSpan.FromSeconds(60);
 
+    private readonly string _program;
     private readonly string _directory;
     private readonly int[] _peerPorts;
     private readonly int[] _httpPorts;
@@ -29,8 +30,9 @@ internal sealed class GateCluster : IServers
     private readonly RunningNode _manager;
     private readonly (string, string)[] _variables;
 
-    private GateCluster(string directory, (string, string)[] variables)
+    private GateCluster(string program, string directory, (string, string)[] variables)
     {
+        _program = program;
         _directory = directory;
         _variables = variables;
         var ports = FreePorts.Take((2 * Gates) + 1);
@@ -42,7 +44,7 @@ internal sealed class GateCluster : IServers
         Addresses = settings[0].Addresses;
         Services = new NodeServices(_metrics, TimeProvider.System, NullLogger.Instance);
         using var init = ChildProcess.Start(
-            Program, ["init", "--config", .. Enumerable.Range(0, Gates).Select(FileOf)],
+            program, ["init", "--config", .. Enumerable.Range(0, Gates).Select(FileOf)],
             awaited: null);
         init.AwaitEnd(ReadyWithin);
         var manager = NodeId.Of(ManagerName);
@@ -72,10 +74,14 @@ internal sealed class GateCluster : IServers
 
     /// <param name="directory">Is made; the caller removes it.</param>
     /// <param name="variables">Settings of the gates.</param>
-    public static GateCluster Start(string directory, params (string, string)[] variables)
+    public static GateCluster Start(string directory, params (string, string)[] variables) =>
+        StartOf(Program, directory, variables);
+
+    /// <summary>The same with another program.</summary>
+    public static GateCluster StartOf(string program, string directory, params (string, string)[] variables)
     {
         Directory.CreateDirectory(directory);
-        var cluster = new GateCluster(directory, variables);
+        var cluster = new GateCluster(program, directory, variables);
         try
         {
             for (var gate = 0; gate < Gates; gate++) cluster.Launch(gate);
@@ -110,7 +116,7 @@ internal sealed class GateCluster : IServers
     }
 
     private void Launch(int gate) => _gates[gate] = ChildProcess.Start(
-        Program, ["gate", "--config", FileOf(gate)], "ready", _variables);
+        _program, ["gate", "--config", FileOf(gate)], "ready", _variables);
 
     private string FileOf(int gate) => Path.Combine(_directory, $"gate-{gate + 1}.json");
 

@@ -1,45 +1,38 @@
 using System.Globalization;
-using Hyperscale.Det.Shell.Workloads;
 
 namespace Hyperscale.Det.Benchmarks;
 
 /// <summary>How fast and how exact a worker's load generator is, beside other generators.</summary>
 internal sealed class GeneratorBenchmark : IBenchmark
 {
-    private const int RoundsDefault = 3;
     private const int WrongUse = 2;
+
+    private static readonly string[] Names =
+        [.. GeneratorRace.Cases.Select(one => one.Name), GeneratorRace.Alone, GeneratorMemory.Case];
 
     public string Name => "generator";
 
     public string Summary =>
-        "the load generator beside wrk, h2load and k6; "
-        + "--exact, --portable, --program FILE, --case NAME, --seconds N, --rounds N, --strict";
+        "the load generator beside wrk, h2load and k6; --exact, --portable, --program FILE, --against FILE, "
+        + "--case NAME,..., --seconds N, --rounds N, --strict";
 
     public int Run(string[] options)
     {
-        var (name, goals) = (ValueOf(options, "--case"), new Goals(options));
-        var cases = GeneratorRace.Cases.Where(one => name is null || one.Name == name).ToList();
-        var program = ValueOf(options, "--program") is { } file
-            ? Path.Combine(Environment.CurrentDirectory, file)
-            : Environment.GetEnvironmentVariable("HYPERSCALE_PROGRAM") ?? WorkloadProgram.Own.Path;
-        var (seconds, rounds) = (NumberOf(options, "--seconds"), NumberOf(options, "--rounds"));
-        if (seconds < 1 || rounds < 1) return Refuse("--seconds and --rounds take a whole number above 0");
-        if (cases.Count == 0 && name != GeneratorRace.Alone)
-        {
-            var names = string.Join(", ", GeneratorRace.Cases.Select(one => one.Name));
-            return Refuse($"unknown case '{name}'; use one of {names}, {GeneratorRace.Alone}");
-        }
-
+        var chosen = ValueOf(options, "--case")?.Split(',');
         var (isExact, isPortable) = (options.Contains("--exact"), options.Contains("--portable"));
-        if (isExact && (name is not null || rounds is not null || isPortable))
-            return Refuse("--exact has no cases or rounds; remove --case, --rounds and --portable");
-        if (isPortable && cases.Count == 0) return Refuse($"--portable has no case '{name}'");
-        string[] needed =
-            isExact ? ["wrk", "k6"] : isPortable ? ["nginx"] : ["nginx", .. cases.Select(one => one.Peer)];
-        if (Launcher.FaultOf([program, .. needed]) is { } fault) return Refuse(fault);
+        var (seconds, rounds) = (NumberOf(options, "--seconds"), NumberOf(options, "--rounds"));
+        var program = FileOf(options, "--program") ?? GateCluster.Program;
+        var other = FileOf(options, "--against");
+        if (FaultOf(options, chosen, seconds, rounds) is { } wrong) return Refuse(wrong);
+        var cases = GeneratorRace.Cases.Where(one => chosen?.Contains(one.Name) != false).ToList();
+        var hasMemory = chosen?.Contains(GeneratorMemory.Case) == true;
+        string[] needed = isExact ? ["wrk", "k6"]
+            : isPortable ? ["nginx"]
+            : ["nginx", .. cases.Select(one => one.Peer), hasMemory ? "k6" : "nginx"];
+        if (Launcher.FaultOf([program, other ?? program, .. needed]) is { } fault) return Refuse(fault);
 
         using var owned = new OwnedDirectory(Directory.CreateTempSubdirectory("hyperscale-load-").FullName);
-        var own = new OwnGenerator(program);
+        var (own, goals) = (new OwnGenerator(program) { IsPortable = isPortable }, new Goals(options));
         if (isExact)
         {
             new GeneratorExactness(own, owned, goals, seconds).Run();
@@ -48,12 +41,34 @@ internal sealed class GeneratorBenchmark : IBenchmark
 
         using var nginx = owned.Own(new Nginx(owned.Next(0)));
         nginx.Value.AwaitReady();
-        var race = new GeneratorRace(own, nginx.Value, goals, seconds, rounds ?? RoundsDefault);
-        if (isPortable) race.RacePlatforms(cases, new OwnGenerator(program) { IsPortable = true });
-        else if (cases.Count > 0) race.Race(cases);
-        if (!isPortable && name is null or GeneratorRace.Alone) race.RunAlone();
+        var race = new GeneratorRace(own, nginx.Value, goals, seconds, rounds);
+        (string, OwnGenerator)? build = isPortable ? ("native", new OwnGenerator(program))
+            : other is null ? null
+            : ("other build", new OwnGenerator(other));
+        if (cases.Count > 0) race.Race(cases, build, hasTools: !isPortable);
+        if (!isPortable && chosen?.Contains(GeneratorRace.Alone) != false) race.RunAlone();
+        if (hasMemory) new GeneratorMemory(own, nginx.Value, owned.Next(0), goals).Run();
         return goals.ExitCode;
     }
+
+    private static string? FaultOf(string[] options, string[]? chosen, int? seconds, int? rounds)
+    {
+        if (seconds < 1) return "--seconds takes a whole number above 0";
+        if (rounds is < 1 or > Turns.RoundsMax) return $"--rounds takes 1 to {Turns.RoundsMax}";
+        if (chosen?.Except(Names).FirstOrDefault() is { } name)
+            return $"unknown case '{name}'; use one of {string.Join(", ", Names)}";
+        var ofRace = options.Intersect(["--case", "--rounds", "--portable", "--against"]);
+        if (options.Contains("--exact") && ofRace.FirstOrDefault() is { } one)
+            return $"--exact has no cases, rounds or other builds; remove {one}";
+        if (!options.Contains("--portable")) return null;
+        if (options.Contains("--against")) return "--portable runs against the native one; remove --against";
+        return chosen?.Except(GeneratorRace.Cases.Select(known => known.Name)).FirstOrDefault() is { } alone
+            ? $"--portable has no case '{alone}'"
+            : null;
+    }
+
+    private static string? FileOf(string[] options, string option) =>
+        ValueOf(options, option) is { } file ? Path.Combine(Environment.CurrentDirectory, file) : null;
 
     private static int Refuse(string fault)
     {

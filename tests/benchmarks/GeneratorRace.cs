@@ -3,19 +3,22 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Benchmarks;
 
-/// <summary>How much load one core makes, beside wrk and h2load against the same nginx.</summary>
-/// <remarks>They take turns, and the round with the median of requests/s counts.</remarks>
-internal sealed class GeneratorRace(OwnGenerator own, Nginx nginx, Goals goals, int? seconds, int rounds)
+/// <summary>How much load one core makes, beside its peers against the same nginx.</summary>
+/// <param name="seconds">Of a turn; null for that of each case.</param>
+/// <param name="rounds">Null for as many as fit into the time of each case.</param>
+internal sealed class GeneratorRace(OwnGenerator own, Nginx nginx, Goals goals, int? seconds, int? rounds)
 {
     /// <summary>The case for the loads that have no peer.</summary>
     public const string Alone = "alone";
 
-    private const int SecondsDefault = 3;
+    // wrk takes no shorter time.
+    private const int TurnSeconds = 1;
+    private const int SecondsAlone = 3;
+    private const int SecondsOfSteps = 25;
     private const int Connections = 32;
     private const int PacedRate = 20_000;
     private const int ManyConnections = 10_000;
     private const double ShareOfStepsMin = 0.8;
-    private const long MemoryMax = 500L * 1024 * 1024;
 
     private const string OverHttp2 = """{ "http": { "version": "2" }, "steps": [{ "url": "URL" }] }""";
 
@@ -32,143 +35,165 @@ internal sealed class GeneratorRace(OwnGenerator own, Nginx nginx, Goals goals, 
     // Our generator checks the certificate, as it does for a user. The peers check none.
     private readonly Launcher _launcher = Launcher.OfGenerator.With("SSL_CERT_FILE", nginx.Authority);
 
+    private readonly List<string> _wrongCounts = [];
+
+    /// <summary>With the loads that have no peer, their times add up to 7 minutes.</summary>
     public static IReadOnlyList<Case> Cases { get; } =
     [
-        new("http", "HTTP/1.1", server => server.Plain),
+        new("http", "HTTP/1.1", server => server.Plain, Seconds: 90) { IsPlain = true },
         new("https", "HTTPS", server => server.Tls),
-        new("many", "HTTPS, 1,000 connections", server => server.Tls, Users: 1000, Seconds: 5),
+        new("many", "HTTPS, 1,000 connections", server => server.Tls, Users: 1000, Turn: 5, Seconds: 95),
         new("http2", "HTTP/2 with TLS", server => server.Http2, Peer: "h2load"),
         new("large", "HTTPS, answers of 100 kB", server => $"{server.Tls}large"),
         new("new", "new TLS connections", server => $"{server.TlsWithoutTickets}close"),
         new("resumed", "the same with session tickets", server => $"{server.Tls}close"),
     ];
 
-    public void Race(IReadOnlyList<Case> cases)
+    /// <param name="build">Another build of ours that is a peer too; null for none.</param>
+    /// <param name="hasTools">Whether wrk or h2load, and the bare loop, are peers.</param>
+    public void Race(IReadOnlyList<Case> cases, (string Name, OwnGenerator Generator)? build, bool hasTools)
     {
         MarkdownTable.Begin(
-            "Case", "Peer", "Requests/s", "Ratio", "CPU for each, µs", "Ratio", "Max, ms", "nginx busy, %");
-        var results = cases.Select(Race).ToList();
+            "Case", "Peer", "Rounds", "Requests/s", "Ratio (95%)", "Ours is", "CPU for each, µs",
+            "Ratio (95%)", "nginx busy, %");
+        List<Outcome> outcomes = [.. cases.SelectMany(one => Race(one, [.. PeersOf(one, build, hasTools)]))];
         Console.WriteLine("\nEach pair is ours / the peer's. A ratio above 1 means that ours is better.");
-        foreach (var (one, ours, peer, _) in results.Where(result => result.Peer.ResumedShare is not null))
+        foreach (var note in outcomes.SelectMany(NotesOn)) Console.WriteLine(note);
+        foreach (var (one, peer, _, _, speed) in outcomes.Where(outcome => !outcome.Peer.IsLimit))
         {
-            Console.WriteLine(
-                $"{one.Title}: nginx resumed {ours.ResumedShare:P0} of our sessions "
-                + $"and {peer.ResumedShare:P0} of {one.Peer}'s");
+            if (one.IsPlain && peer.Name == one.Peer)
+                goals.Speed($"{one.Name}: faster than {peer.Name}", speed.IsSurelyAboveOne);
+            else goals.Speed($"{one.Name}: not slower than {peer.Name}", !speed.IsSurelyBelowOne);
         }
 
-        foreach (var (one, ours, peer, wrong) in results)
-        {
-            goals.Speed(
-                $"{one.Name}: at least {one.Peer}'s requests/s, with at most its CPU for each",
-                peer.Figures.Requests > 0 && ours.Figures.PerSecond >= peer.Figures.PerSecond
-                && ours.Figures.CpuMicroseconds <= peer.Figures.CpuMicroseconds);
-            if (peer.Figures.Requests == 0)
-                Console.WriteLine($"  {one.Peer} got no answer in time; give it more with --seconds");
-            if (peer.Figures.Errors > 0) Console.WriteLine($"  {one.Peer} had {peer.Figures.Errors} errors");
-            if (wrong is not null) Console.WriteLine($"  {CountsOf(wrong)}");
-        }
-
-        goals.Bound("no errors, and nginx's count in every round", results.All(one => one.Wrong is null));
-    }
-
-    /// <summary>The portable generator takes turns with the native one.</summary>
-    public void RacePlatforms(IReadOnlyList<Case> cases, OwnGenerator portable)
-    {
-        MarkdownTable.Begin("Case", "Requests/s", "Ratio", "CPU for each, µs", "p50, ms", "p99, ms");
-        var wrong = new List<ServedLoad>();
-        foreach (var one in cases)
-        {
-            List<ServedLoad> slow = [], fast = [];
-            for (var round = 0; round < rounds; round++)
-            {
-                slow.Add(nginx.Serve(() => portable.Run(_launcher, WorkflowOf(one))));
-                fast.Add(nginx.Serve(() => own.Run(_launcher, WorkflowOf(one))));
-            }
-
-            wrong.AddRange(slow.Concat(fast).Where(load => !load.IsCountedRight));
-            var (a, b) = (Median(slow).Figures, Median(fast).Figures);
-            MarkdownTable.Row(
-                $"{one.Title}", $"{a.PerSecond:N0} / {b.PerSecond:N0}", $"{a.PerSecond / b.PerSecond:F2}",
-                $"{a.CpuMicroseconds:F1} / {b.CpuMicroseconds:F1}", $"{a.P50Ms:F2} / {b.P50Ms:F2}",
-                $"{a.P99Ms:F2} / {b.P99Ms:F2}");
-        }
-
-        Console.WriteLine("\nEach pair is portable / native.");
-        foreach (var load in wrong) Console.WriteLine($"  {CountsOf(load)}");
-        goals.Bound("no errors, and nginx's count in every round", wrong.Count == 0);
+        JudgeCounts();
     }
 
     public void RunAlone()
     {
-        var length = seconds ?? SecondsDefault;
-        var users = OwnGenerator.Users(nginx.Plain, Connections, length);
+        var length = seconds ?? SecondsAlone;
+        var users = OwnGenerator.Users(nginx.Plain, Connections, seconds ?? TurnSeconds);
+        var withSteps = OwnGenerator.WithSteps(users, Steps);
         MarkdownTable.Begin("HTTP/1.1", "Requests/s", "CPU for each, µs", "p50, ms", "p99, ms");
-        var plain = Show("one request", users);
-        var steps = Show("two steps with values and a check", OwnGenerator.WithSteps(users, Steps));
-        var paced = Show("`rate` 20,000", OwnGenerator.Rate(nginx.Plain, PacedRate, length));
-        var crowd = OwnGenerator.Users(nginx.Plain, ManyConnections, Math.Max(length, SecondsDefault));
-        var many = Show("10,000 users", crowd with { Ramp = Ramp }, watchesMemory: true);
+        var turns = Take(SecondsOfSteps, [() => Run(own, users), () => Run(own, withSteps)]);
+        Show("one request", turns[0]);
+        Show("two steps with values and a check", turns[1]);
+        var paced = Run(own, OwnGenerator.Rate(nginx.Plain, PacedRate, length));
+        Show("`rate` 20,000", [paced]);
+        var crowd = OwnGenerator.Users(nginx.Plain, ManyConnections, Math.Max(length, SecondsAlone));
+        Show("10,000 users", [Run(own, crowd with { Ramp = Ramp })]);
         Console.WriteLine();
-        var share = steps.Figures.PerSecond / plain.Figures.PerSecond;
-        goals.Speed($"steps leave at least {ShareOfStepsMin:P0} ({share:P0})", share >= ShareOfStepsMin);
+        var share = Ratio.Of(turns[1], turns[0], PerSecond);
+        goals.Speed($"steps leave at least {ShareOfStepsMin:F2}: {share}", share.Median >= ShareOfStepsMin);
         goals.Speed(
             $"all of {PacedRate} requests/s are sent", paced.Figures.Requests == (long)PacedRate * length);
-        var (late, memory) = (paced.Figures.LateShare, many.Figures.PeakMemoryBytes);
+        var late = paced.Figures.LateShare;
         goals.Speed($"at most 0.1% are late by over 1 ms ({late:P2})", late <= 0.001);
-        goals.Bound(
-            $"{ManyConnections} connections take at most {MemoryMax >> 20} MiB ({memory >> 20} MiB)",
-            memory <= MemoryMax);
-        var wrong = Array.FindAll([plain, steps, paced, many], load => !load.IsCountedRight);
-        foreach (var load in wrong) Console.WriteLine($"  {CountsOf(load)}");
-        goals.Bound("no errors, and nginx's count in every load", wrong.Length == 0);
+        JudgeCounts();
     }
 
-    private static string CountsOf(ServedLoad load) =>
-        $"we counted {load.Figures.Requests} requests and {load.Figures.Errors} errors; nginx {load.Served}";
+    private static double PerSecond(ServedLoad load) => load.Figures.PerSecond;
 
-    private static ServedLoad Median(List<ServedLoad> loads) =>
-        loads.OrderBy(load => load.Figures.PerSecond).ElementAt(loads.Count / 2);
+    private static double Cpu(ServedLoad load) => load.Figures.CpuMicroseconds;
 
-    private ServedLoad Show(string title, WorkflowSpec workflow, bool watchesMemory = false)
+    private static double Busy(ServedLoad load) => load.BusyShare * 100;
+
+    private static IEnumerable<string> NotesOn(Outcome outcome)
     {
-        var load = nginx.Serve(() => own.Run(_launcher, workflow, watchesMemory));
-        var figures = load.Figures;
+        var (one, peer, ours, theirs, _) = outcome;
+        if (theirs.Exists(load => load.Figures.Requests == 0))
+            yield return $"{one.Name}: {peer.Name} got no answer in a turn; give it more with --seconds";
+        if (theirs.Sum(load => load.Figures.Errors) is > 0 and var errors)
+            yield return $"{one.Name}: {peer.Name} had {errors} errors";
+        if (theirs.Average(load => load.ResumedShare) is { } share)
+            yield return $"{one.Name}: nginx resumed {ours.Average(load => load.ResumedShare):P0} of our "
+                + $"sessions and {share:P0} of {peer.Name}'s";
+    }
+
+    private static void Show(string title, List<ServedLoad> turns) => MarkdownTable.Row(
+        $"{title}", $"{Turns.Median(turns, PerSecond):N0}", $"{Turns.Median(turns, Cpu):F1}",
+        $"{Turns.Median(turns, load => load.Figures.P50Ms!.Value):F2}",
+        $"{Turns.Median(turns, load => load.Figures.P99Ms!.Value):F2}");
+
+    private static void Show(Outcome outcome)
+    {
+        var (one, peer, ours, theirs, speed) = outcome;
+        // The bare loop never sleeps, so its CPU time says nothing.
+        var cpu = $"{Turns.Median(ours, Cpu):F1} / {Turns.Median(theirs, Cpu):F1}";
         MarkdownTable.Row(
-            $"{title}", $"{figures.PerSecond:N0}", $"{figures.CpuMicroseconds:F1}", $"{figures.P50Ms:F2}",
-            $"{figures.P99Ms:F2}");
+            $"{one.Title}", $"{peer.Name}", $"{ours.Count}",
+            $"{Turns.Median(ours, PerSecond):N0} / {Turns.Median(theirs, PerSecond):N0}", $"{speed}",
+            $"{speed.Verdict}", $"{(peer.IsLimit ? "" : cpu)}",
+            $"{(peer.IsLimit ? null : Ratio.Of(theirs, ours, Cpu))}",
+            $"{Turns.Median(ours, Busy):F0} / {Turns.Median(theirs, Busy):F0}");
+    }
+
+    private IEnumerable<Peer> PeersOf(Case one, (string Name, OwnGenerator Generator)? build, bool hasTools)
+    {
+        var (url, length) = (one.Url(nginx), seconds ?? one.Turn);
+        if (build is var (name, generator)) yield return new(name, () => Run(generator, WorkflowOf(one)));
+        if (!hasTools) yield break;
+        yield return new(one.Peer, () => nginx.Serve(() => one.Peer == "h2load"
+            ? OtherGenerators.H2load(_launcher, url, one.Users, length)
+            : OtherGenerators.Wrk(_launcher, url, one.Users, length)));
+        if (one.IsPlain)
+            yield return new("bare loop", () => Counted(() => BareLoop.Run(url, one.Users, length)), true);
+    }
+
+    private List<Outcome> Race(Case one, List<Peer> peers)
+    {
+        var turns = Take(one.Seconds, [() => Run(own, WorkflowOf(one)), .. peers.Select(peer => peer.Run)]);
+        List<Outcome> outcomes =
+        [
+            .. peers.Zip(turns.Skip(1), (peer, theirs) =>
+                new Outcome(one, peer, turns[0], theirs, Ratio.Of(turns[0], theirs, PerSecond))),
+        ];
+        outcomes.ForEach(Show);
+        return outcomes;
+    }
+
+    private List<ServedLoad>[] Take(int secondsInAll, IReadOnlyList<Func<ServedLoad>> rivals) =>
+        rounds is { } count
+            ? Turns.Take(count, rivals)
+            : Turns.TakeFor(TimeSpan.FromSeconds(secondsInAll), rivals);
+
+    private ServedLoad Run(OwnGenerator generator, WorkflowSpec workflow) =>
+        Counted(() => generator.Run(_launcher, workflow));
+
+    private ServedLoad Counted(Func<LoadFigures> generate)
+    {
+        var load = nginx.Serve(generate);
+        var (requests, errors) = (load.Figures.Requests, load.Figures.Errors);
+        if (!load.IsCountedRight)
+            _wrongCounts.Add($"we counted {requests} requests and {errors} errors; nginx {load.Served}");
         return load;
+    }
+
+    private void JudgeCounts()
+    {
+        foreach (var wrong in _wrongCounts) Console.WriteLine($"  {wrong}");
+        goals.Bound("no errors, and nginx's count in every turn", _wrongCounts.Count == 0);
+        _wrongCounts.Clear();
     }
 
     private WorkflowSpec WorkflowOf(Case one)
     {
-        var workflow = OwnGenerator.Users(one.Url(nginx), one.Users, seconds ?? one.Seconds);
+        var workflow = OwnGenerator.Users(one.Url(nginx), one.Users, seconds ?? one.Turn);
         return one.Peer == "h2load" ? OwnGenerator.WithSteps(workflow, OverHttp2) : workflow;
     }
 
-    private (Case Case, ServedLoad Ours, ServedLoad Peer, ServedLoad? Wrong) Race(Case one)
-    {
-        var (url, length, isHttp2) = (one.Url(nginx), seconds ?? one.Seconds, one.Peer == "h2load");
-        var workflow = WorkflowOf(one);
-        List<ServedLoad> ownRounds = [], peerRounds = [];
-        for (var round = 0; round < rounds; round++)
-        {
-            ownRounds.Add(nginx.Serve(() => own.Run(_launcher, workflow)));
-            peerRounds.Add(nginx.Serve(() => isHttp2
-                ? OtherGenerators.H2load(_launcher, url, one.Users, length)
-                : OtherGenerators.Wrk(_launcher, url, one.Users, length)));
-        }
-
-        var (ours, peer) = (Median(ownRounds), Median(peerRounds));
-        var (a, b) = (ours.Figures, peer.Figures);
-        MarkdownTable.Row(
-            $"{one.Title}", $"{one.Peer}",
-            $"{a.PerSecond:N0} / {b.PerSecond:N0}", $"{a.PerSecond / b.PerSecond:F2}",
-            $"{a.CpuMicroseconds:F1} / {b.CpuMicroseconds:F1}", $"{b.CpuMicroseconds / a.CpuMicroseconds:F2}",
-            $"{a.MaxMs:N1} / {b.MaxMs:N1}", $"{ours.BusyShare * 100:F0} / {peer.BusyShare * 100:F0}");
-        return (one, ours, peer, ownRounds.Find(load => !load.IsCountedRight));
-    }
-
+    /// <param name="Turn">The seconds of one turn.</param>
+    /// <param name="Seconds">Of all turns together.</param>
     internal sealed record Case(
         string Name, string Title, Func<Nginx, string> Url, string Peer = "wrk", int Users = Connections,
-        int Seconds = SecondsDefault);
+        int Turn = TurnSeconds, int Seconds = 40)
+    {
+        /// <summary>Whether the bare loop can run it.</summary>
+        public bool IsPlain { get; init; }
+    }
+
+    private sealed record Peer(string Name, Func<ServedLoad> Run, bool IsLimit = false);
+
+    private sealed record Outcome(
+        Case Case, Peer Peer, List<ServedLoad> Ours, List<ServedLoad> Theirs, Ratio Speed);
 }

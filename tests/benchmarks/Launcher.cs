@@ -24,6 +24,14 @@ internal sealed record Launcher(IReadOnlyList<string> Words)
             : $"{string.Join(", ", missing)}: not found; install what is missing, or add its folder to PATH";
     }
 
+    public static void PinThreadTo(int core)
+    {
+        var cores = new byte[(core / 64 + 1) * sizeof(long)];
+        cores[core / 8] = (byte)(1 << (core % 8));
+        if (CLibrary.SetAffinity(0, cores.Length, cores) != 0)
+            throw new InvalidOperationException("sched_setaffinity failed");
+    }
+
     public Launcher With(string variable, string value) => new([.. Words, "env", $"{variable}={value}"]);
 
     /// <summary>The process writes its id to a file first. A cgroup takes members that way.</summary>

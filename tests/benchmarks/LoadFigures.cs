@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Hyperscale.Det.Benchmarks;
 
 /// <summary>What a load generator reports of a few seconds.</summary>
-internal sealed record LoadFigures(long Requests, double PerSecond, double MaxMs)
+internal sealed record LoadFigures(long Requests, double PerSecond)
 {
     /// <summary>Null if the generator does not report it.</summary>
     public double? P50Ms { get; init; }
@@ -17,8 +17,6 @@ internal sealed record LoadFigures(long Requests, double PerSecond, double MaxMs
 
     /// <summary>The share of requests that left more than 1 ms late.</summary>
     public double LateShare { get; init; }
-
-    public long PeakMemoryBytes { get; init; }
 
     /// <summary>Of its process, including the start, for each request.</summary>
     public double CpuMicroseconds { get; private init; }

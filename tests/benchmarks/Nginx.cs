@@ -9,7 +9,11 @@ namespace Hyperscale.Det.Benchmarks;
 /// <summary>An nginx on loopback: one process on the target's core, with its own files.</summary>
 internal sealed class Nginx : IDisposable
 {
+    /// <summary>A client has only some 28,000 ports for each address of a server.</summary>
+    public const int Addresses = 8;
+
     private const int LargeBytes = 100_000;
+    private const int ConnectionsMax = 131_072;
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(20);
 
     private readonly string _directory;
@@ -39,6 +43,9 @@ internal sealed class Nginx : IDisposable
 
     /// <summary>Resumes no TLS session, whatever the client offers.</summary>
     public string TlsWithoutTickets => $"https://127.0.0.1:{_ports[3]}/";
+
+    /// <param name="address">Stands for a number from 1 to <see cref="Addresses"/>.</param>
+    public string PlainAt(string address) => $"http://127.0.0.{address}:{_ports[0]}/";
 
     private string Log => PathOf("resumed.log");
 
@@ -100,18 +107,21 @@ internal sealed class Nginx : IDisposable
         File.WriteAllText(PathOf("server.key"), key.ExportPkcs8PrivateKeyPem());
     }
 
+    private string PlainListener(int address) => $"listen 127.0.0.{address}:{_ports[0]} backlog=4096;";
+
     // Only requests for /close are logged, as a log costs time.
     private string Configuration() => $$"""
         daemon off; master_process off; pid nginx.pid; error_log stderr notice;
-        events { worker_connections 16384; }
+        events { worker_connections {{Math.Min(KernelAccount.OpenFilesMax, ConnectionsMax)}}; }
         http {
           client_body_temp_path temp; proxy_temp_path temp; fastcgi_temp_path temp;
           uwsgi_temp_path temp; scgi_temp_path temp;
           access_log off; log_format resumed $ssl_session_reused;
-          keepalive_requests 1000000000; open_file_cache max=8; output_buffers 1 128k; root .;
+          keepalive_requests 1000000000; keepalive_timeout 10m;
+          open_file_cache max=8; output_buffers 1 128k; root .;
           ssl_certificate server.pem; ssl_certificate_key server.key; ssl_protocols TLSv1.3;
           server {
-            listen 127.0.0.1:{{_ports[0]}} backlog=4096;
+            {{string.Concat(Enumerable.Range(1, Addresses).Select(PlainListener))}}
             listen 127.0.0.1:{{_ports[1]}} backlog=4096 ssl;
             listen 127.0.0.1:{{_ports[2]}} backlog=4096 ssl http2;
             location = / { return 200 ok; }

@@ -14,8 +14,7 @@ internal static class OtherGenerators
             "wrk", "-t1", $"-c{connections}", $"-d{seconds}", "--timeout", "10s", "--latency", url);
         var errors = Regex.Matches(text, @"(?:connect|read|write|timeout|responses:) (\d+)");
         return new LoadFigures(
-            (long)Number(text, @"(\d+) requests in"), Number(text, @"Requests/sec:\s+([\d.]+)"),
-            Ms(text, $@"Latency\s+\S+\s+\S+\s+{Time}"))
+            (long)Number(text, @"(\d+) requests in"), Number(text, @"Requests/sec:\s+([\d.]+)"))
         {
             P50Ms = Ms(text, $@" 50%\s+{Time}"),
             P99Ms = Ms(text, $@" 99%\s+{Time}"),
@@ -27,33 +26,37 @@ internal static class OtherGenerators
     {
         var text = launcher.Run("h2load", "-t1", "-m1", $"-c{connections}", $"-D{seconds}", url);
         _ = Find(text, "Application protocol: h2");
-        return new LoadFigures(
-            (long)Number(text, @"(\d+) done"), Number(text, @"([\d.]+) req/s"),
-            Ms(text, $@"time for request:\s+\S+\s+{Time}"))
+        return new LoadFigures((long)Number(text, @"(\d+) done"), Number(text, @"([\d.]+) req/s"))
         {
             Errors = (long)Number(text, @"(\d+) failed"),
         };
     }
 
     /// <param name="script">Where its script can be written.</param>
-    public static LoadFigures K6(Launcher launcher, string url, int users, int seconds, string script)
+    /// <param name="url">A template of JavaScript.</param>
+    /// <param name="think">Seconds that a user waits after each request. The end cuts them short.</param>
+    public static LoadFigures K6(
+        Launcher launcher, string url, int users, int seconds, string script, int think = 0)
     {
         File.WriteAllText(script, $$"""
             import http from 'k6/http';
+            import { sleep } from 'k6';
             export const options = {
-              discardResponseBodies: true, summaryTrendStats: ['med', 'p(99)', 'max'] };
-            export default function () { http.get('{{url}}'); }
+              scenarios: { load: { executor: 'constant-vus', vus: {{users}}, duration: '{{seconds}}s',
+                gracefulStop: '{{(think > 0 ? 0 : 30)}}s' } },
+              discardResponseBodies: true, summaryTrendStats: ['med', 'p(99)'] };
+            export default function () { http.get(`{{url}}`); if ({{think}}) sleep({{think}}); }
             export function handleSummary({ metrics: m }) {
               const t = m.http_req_duration.values;
               return { stdout: `requests ${m.http_reqs.values.count} failed ${m.http_req_failed.values.passes}
-                p50 ${t.med} p99 ${t['p(99)']} max ${t.max}` };
+                p50 ${t.med} p99 ${t['p(99)']}` };
             }
             """);
         var text = launcher.Run(
-            "k6", "run", "--quiet", "--no-usage-report", "--address=", $"--vus={users}",
-            $"--duration={seconds}s", script);
+            "k6", "run", "--quiet", "--no-usage-report", "--address=",
+            $"--log-output={(think > 0 ? "none" : "stderr")}", script);
         var requests = Number(text, @"requests (\d+)");
-        return new LoadFigures((long)requests, requests / seconds, Number(text, @"max ([\d.]+)"))
+        return new LoadFigures((long)requests, requests / seconds)
         {
             P50Ms = Number(text, @"p50 ([\d.]+)"),
             P99Ms = Number(text, @"p99 ([\d.]+)"),

@@ -31,8 +31,7 @@ internal sealed class OwnGenerator(string program)
         };
     }
 
-    /// <param name="watchesMemory">Samples the process, which takes time from the target's core.</param>
-    public LoadFigures Run(Launcher launcher, WorkflowSpec workflow, bool watchesMemory = false)
+    public LoadFigures Run(Launcher launcher, WorkflowSpec workflow)
     {
         var exited = new TaskCompletionSource<NodeInput.WorkloadExited>();
         // A portable process reports on its standard output, and this worker reads descriptor 3.
@@ -48,16 +47,10 @@ internal sealed class OwnGenerator(string program)
             new WorkloadProgram(command[0]) { Arguments = command[1..] },
             new ProcEnforcer());
         runner.Start(new AttemptKey(new SlotKey(new JobId(1, 1), 0, 1), 0, 1), workflow);
-        var memory = 0L;
-        while (!exited.Task.Wait(TimeSpan.FromMilliseconds(200)))
-        {
-            foreach (var reading in watchesMemory ? runner.Sample(() => new Instant(0)) : [])
-                memory = Math.Max(memory, reading.Reading.Processes.Sum(process => process.MemoryBytes));
-        }
-
+        exited.Task.Wait();
         runner.DisposeAsync().AsTask().Wait();
         if (exited.Task.Result.Fault is { } fault) throw new InvalidOperationException(fault);
-        return FiguresOf(exited.Task.Result.Stats, workflow.Duration) with { PeakMemoryBytes = memory };
+        return FiguresOf(exited.Task.Result.Stats, workflow.Duration);
     }
 
     private static LoadFigures FiguresOf(RunStats stats, Duration planned)
@@ -65,7 +58,7 @@ internal sealed class OwnGenerator(string program)
         if (stats.Errors > 0) Console.Error.WriteLine(string.Join('\n', stats.ErrorKinds));
         // The last answers come after the end. They count, so their time counts too.
         var seconds = Math.Max(stats.Ran.Nanoseconds, planned.Nanoseconds) / 1e9;
-        return new LoadFigures(stats.Requests, stats.Requests / seconds, Ms(stats, 1_000_000))
+        return new LoadFigures(stats.Requests, stats.Requests / seconds)
         {
             P50Ms = Ms(stats, 500_000),
             P99Ms = Ms(stats, 990_000),

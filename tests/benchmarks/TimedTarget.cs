@@ -86,11 +86,7 @@ internal sealed class TimedTarget : IDisposable
 
     private void Serve()
     {
-        var core = Launcher.Cores[^1];
-        var cores = new byte[(core / 64 + 1) * sizeof(long)];
-        cores[core / 8] = (byte)(1 << (core % 8));
-        if (CLibrary.SetAffinity(0, cores.Length, cores) != 0)
-            throw new InvalidOperationException("sched_setaffinity failed");
+        Launcher.PinThreadTo(Launcher.Cores[^1]);
         while (!_isEnding)
         {
             var count = _queue.Wait(0, 0);

@@ -70,31 +70,22 @@ internal sealed class WalBenchmark : IBenchmark
         }
     }
 
-    /// <summary>Batches a second of both, the median over all rounds; and the median of the ratios within a
-    /// round, which a disk or machine that slows down for a while does not move.</summary>
+    /// <summary>Prints the batches a second of both, and their ratio.</summary>
     private static void TakeTurns(
         int records, int bytes, Func<TimeSpan, double> store, Func<TimeSpan, double> bare)
     {
         store(Turn);
         bare(Turn);
-        var stores = new List<double>();
-        var bares = new List<double>();
-        for (var round = 0; round < Rounds; round++)
-        {
-            stores.Add(store(Turn));
-            bares.Add(bare(Turn));
-        }
-
-        var (ofStore, ofBare) = (Median(stores), Median(bares));
-        var ratio = Median([.. stores.Zip(bares, (ours, theirs) => ours / theirs)]);
+        var turns = Turns.Take(Rounds, () => store(Turn), () => bare(Turn));
+        var (ofStore, ofBare) = (Turns.Median(turns[0], rate => rate), Turns.Median(turns[1], rate => rate));
         Console.WriteLine(
             $"{records,9}{bytes,10}{ofStore,14:F0}{ofBare,14:F0}{ofStore * records,14:F0}"
-            + $"{ofBare * records,14:F0}{ratio,8:F2}");
+            + $"{ofBare * records,14:F0}  {Ratio.Of(turns[0], turns[1], rate => rate)}");
     }
 
     private static void Header() => Console.WriteLine(
         $"{"records",9}{"bytes",10}{"store batch/s",14}{"bare batch/s",14}{"store rec/s",14}{"bare rec/s",14}"
-        + $"{"ratio",8}");
+        + "  ratio (95%)");
 
     private static double Timed(TimeSpan time, Action batch)
     {
@@ -103,6 +94,4 @@ internal sealed class WalBenchmark : IBenchmark
         for (; Stopwatch.GetElapsedTime(start) < time; batches++) batch();
         return batches / Stopwatch.GetElapsedTime(start).TotalSeconds;
     }
-
-    private static double Median(List<double> values) => values.Order().ElementAt(values.Count / 2);
 }
