@@ -61,7 +61,7 @@ internal sealed class GeneratorMemory(OwnGenerator own, Nginx nginx, string dire
             """);
         var (load, peak) = Peak(place => own.Run(place, workflow with { Ramp = Duration.FromSeconds(ramp) }));
         _bounds.Add((
-            $"nginx got one request from each of our {users} users ({load.Served})",
+            $"nginx got one request for each of our users: {load.Served} of {users}",
             load.IsCountedRight && load.Served == users));
         return peak;
     }

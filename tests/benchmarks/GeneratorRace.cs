@@ -63,7 +63,8 @@ internal sealed class GeneratorRace(OwnGenerator own, Nginx nginx, Goals goals, 
         {
             if (one.IsPlain && peer.Name == one.Peer)
                 goals.Speed($"{one.Name}: faster than {peer.Name}", speed.IsSurelyAboveOne);
-            else goals.Speed($"{one.Name}: not slower than {peer.Name}", !speed.IsSurelyBelowOne);
+            else
+                goals.Speed($"{one.Name}: not shown to be slower than {peer.Name}", !speed.IsSurelyBelowOne);
         }
 
         JudgeCounts();
