@@ -104,7 +104,6 @@ internal sealed class Interpretation
     }
 }
 
-/// <param name="Ended">The earliest end of its last step.</param>
 /// <param name="Free">The latest time at which its user was free again.</param>
 /// <param name="FollowsRun">Whether the user's run before it is known, and no setup came between.</param>
-internal sealed record WalkedRun(UserLog User, Window Begin, Instant Ended, Instant Free, bool FollowsRun);
+internal sealed record WalkedRun(UserLog User, Window Begin, Instant Free, bool FollowsRun);

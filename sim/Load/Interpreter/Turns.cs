@@ -55,15 +55,16 @@ internal static class Turns
             var rows =
                 Math.Min(file.Rows.Count / generators, ((int?)workflow.Json["maxVus"] ?? 1000) / workers);
             var users = found.Draws.Count(draw => draw.User.Timing == runs.Key && draw.Source == file);
-            if (users < Math.Min(rows, runs.Count()) && workflow.ShowsEachRun)
+            // A user that would log in with the last run could take no run.
+            if (users < Math.Min(rows, runs.Count() - 1) && workflow.ShowsEachRun)
                 return $"the {runs.Count()} runs of '{workflow.Name}' used only {users} of {rows} accounts";
             var waits = runs.GroupBy(run => run.User).SelectMany(user => user.Zip(user.Skip(1)))
                 .Where(wait => wait.Second.FollowsRun).ToList();
             foreach (var (before, run) in waits)
-                if (waits.Exists(
-                    other => other.First.Free < before.Ended && run.Begin.To < other.Second.Begin.From))
-                    return $"the run of '{workflow.Name}' at {run.Begin.To} did not go to the user that had "
-                        + "waited longest";
+                if (waits.Exists(other => other.First.Begin.To < before.Begin.From
+                    && other.First.Free < run.Begin.From && run.Begin.To < other.Second.Begin.From))
+                    return $"the run of '{workflow.Name}' at {run.Begin.To} did not go to the free user "
+                        + "whose last run began first";
         }
 
         return null;

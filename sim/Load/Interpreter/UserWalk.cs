@@ -101,8 +101,7 @@ internal sealed class UserWalk
                 _ => $"step '{next}' was sent, although the run had no such step left",
             });
         if (flow == Flow.Missing) DemandCutOff();
-        _found.Runs.Add(new WalkedRun(
-            _user, begin, _steps.Ended.From, _user.Ready.To, FollowsRun: isNext && _hasRunInSession));
+        _found.Runs.Add(new WalkedRun(_user, begin, _user.Ready.To, FollowsRun: isNext && _hasRunInSession));
         // A rate does not wait for a user that thinks after its last step.
         if (_workflow.HasRate) _user.Ready = _steps.Ended;
         else if (flow == Flow.Failed) _user.Ready += _steps.SkippedThink;

@@ -37,10 +37,16 @@ internal static class JobShrinker
     private static string? Changed(JsonNode root, int index, Func<JsonNode, bool> change)
     {
         var copy = root.DeepClone();
-        if (!change(Parts(copy)[index])) return null;
+        if (!change(Parts(copy)[index]) || LacksPlaceholders(copy)) return null;
         Witnesses.Renew(copy.AsObject());
         return JobWriter.Text(copy);
     }
+
+    /// <summary>Without steps, variables and data, <c>${vu}</c> would be sent as a text.</summary>
+    private static bool LacksPlaceholders(JsonNode job) =>
+        job["variables"] is not JsonObject { Count: > 0 } && job["data"] is not JsonObject { Count: > 0 }
+        && (job["workflows"]?.AsArray() ?? []).Any(workflow =>
+            workflow!["steps"] is null && workflow["http"]!["headers"]![JobHeaders.User] is not null);
 
     /// <summary>Outer parts first. Rules, bodies and variables stay whole.</summary>
     private static List<JsonNode> Parts(JsonNode root)
@@ -49,7 +55,7 @@ internal static class JobShrinker
         for (var at = 0; at < parts.Count; at++)
         {
             var part = parts[at];
-            if (NameOf(part) is "body" or "await" or "until" or "think" or "expect"
+            if (NameOf(part) is "body" or "form" or "await" or "until" or "think" or "expect"
                 || NameOf(part.Parent) is "check" or "extract" or "variables" or "data" or "multipart"
                 || NameOf(part.Parent) == "send" || (NameOf(part) == "send" && part is JsonObject))
                 continue;
