@@ -18,6 +18,7 @@ internal sealed class RequestsChecker : ILoadChecker
         var found = Interpretation.Of(outcome);
         Judged += found.Judged;
         return found.Disagreements.Where(one => !one.IsAboutValue).Select(one => one.Text)
+            .Concat(Pace.Hurries(found))
             .Concat(found.Job.Workflows.Where(workflow => !found.Unjudged.Contains(workflow.Name))
                 .SelectMany(workflow => Miscounts(outcome, found, workflow)))
             .FirstOrDefault();

@@ -32,7 +32,7 @@ internal sealed class ValuesChecker : ILoadChecker
             ?? Repeated(found.Draws)
             ?? Independence.Broken(found.Draws, found.Picks)
             ?? Turns.Skipped(outcome, found)
-            ?? Turns.OfAccounts(outcome, found)
+            ?? Turns.OfAccounts(found)
             ?? Leak(outcome, found);
     }
 

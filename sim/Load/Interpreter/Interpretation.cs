@@ -57,10 +57,9 @@ internal sealed class Interpretation
     /// <summary>How many requests and messages were compared.</summary>
     public long Judged { get; set; }
 
-    public long FailedSetups { get; set; }
-
-    /// <summary>How often the interpreter has lost track of a user.</summary>
-    public long Doubts { get; private set; }
+    /// <summary>The generators in which a setup has failed, or the interpreter has lost track of a user.
+    /// </summary>
+    public HashSet<Timing> Unsteady { get; } = [];
 
     public static Interpretation Of(LoadOutcome outcome) => Known.GetValue(outcome, key => new(key));
 
@@ -70,9 +69,10 @@ internal sealed class Interpretation
         return _tallies[(workflow.Name, step)];
     }
 
-    public void Doubt(WorkflowScript workflow)
+    public void Doubt(UserLog user)
     {
-        Doubts++;
+        var workflow = user.Workflow;
+        Unsteady.Add(user.Timing);
         // Steps that only send messages have no line of their own in the log.
         foreach (var step in WorkflowScript.Flat([.. workflow.Setup, .. workflow.Steps]))
             if (step["webSocket"] is JsonObject socket && socket["url"] is null)
@@ -99,11 +99,8 @@ internal sealed class Interpretation
                     + disagreement.Message,
                 disagreement.IsAboutValue));
             Unjudged.Add(life.Workflow);
+            Unsteady.Add(user.Timing);
             return life.Workflow != "before";
         }
     }
 }
-
-/// <param name="Free">The latest time at which its user was free again.</param>
-/// <param name="FollowsRun">Whether the user's run before it is known, and no setup came between.</param>
-internal sealed record WalkedRun(UserLog User, Window Begin, Instant Free, bool FollowsRun);

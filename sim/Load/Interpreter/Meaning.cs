@@ -35,7 +35,7 @@ internal sealed partial class Meaning(UserValues values)
         {
             Json => Parsed(template) is { } wanted && Texts.Json(text) is { } got && IsSame(wanted, got),
             "application/x-ndjson" => Pairs(template.Split('\n'), text.Split('\n'), (a, b) => IsSame(a, b)),
-            "application/xml" or "text/xml" => Texts.Xml(text) is { } got
+            "application/xml" or "text/xml" or "text/html" => Texts.Xml(text) is { } got
                 && Outline(Texts.Xml(template)!, isTemplate: true) == Outline(got, isTemplate: false),
             Form => IsSameForm(Fields(template), text),
             "text/csv" => Pairs(Csv.Read(template, ','), Csv.Read(text, ','), (wanted, got) =>

@@ -15,6 +15,24 @@ internal static class Pace
             throw new DisagreementException($"it began {begin.From - user.Ready.To} after its wait was over");
     }
 
+    /// <summary>How users have hurried on after failed runs, so that a failing target got more load.
+    /// </summary>
+    public static IEnumerable<string> Hurries(Interpretation found)
+    {
+        foreach (var runs in found.Runs.GroupBy(run => run.User.Timing))
+        {
+            var (workflow, timing) = (runs.First().User.Workflow, runs.Key);
+            if (workflow.HasRate || !workflow.ShowsEachRun || found.Unsteady.Contains(timing)) continue;
+            var passed = runs.Where(run => run.Flow == Flow.Passed).ToList();
+            var firstSuccess = passed.Select(run => run.End.From).Append(Instant.Never).Min();
+            foreach (var (run, next) in WalkedRun.Successive(runs))
+                if (run.HasSkipped && timing.Noticed(run.End.To) < firstSuccess
+                    && next.Begin.To - run.Begin.From + Timing.Grain < Duration.FromSeconds(1))
+                    yield return $"workflow '{workflow.Name}': no run has succeeded, but the failed one at "
+                        + $"{run.Begin.To} took only {next.Begin.To - run.Begin.From}";
+        }
+    }
+
     /// <summary>Whether the load may have ended for the user before its next step.</summary>
     public static bool MayBeCutOff(UserLog user)
     {

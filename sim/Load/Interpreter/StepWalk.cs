@@ -16,6 +16,9 @@ internal sealed class StepWalk(
     /// <summary>The least that the steps which a failure has skipped would have thought.</summary>
     public Duration SkippedThink { get; set; }
 
+    /// <summary>Whether a failure has surely skipped a request.</summary>
+    public bool HasSkipped { get; private set; }
+
     public Flow Walk(List<JsonObject> steps)
     {
         foreach (var (index, step) in steps.Index())
@@ -23,7 +26,11 @@ internal sealed class StepWalk(
             var flow = step["choose"] is JsonArray lists ? Choose(lists) : Step(step);
             if (flow == Flow.Passed) continue;
             foreach (var later in steps.Skip(index + 1).Where(later => later["if"] is null))
+            {
                 SkippedThink += WorkflowScript.ThinkOf(later).Least;
+                HasSkipped |= later["choose"] is null;
+            }
+
             return flow;
         }
 
@@ -38,14 +45,20 @@ internal sealed class StepWalk(
         if (!(Condition.Holds((string?)step["if"], values) ?? isNext)) return Flow.Passed;
         if (isNext && Pace.IsOver(user))
             throw new DisagreementException($"step '{name}' was sent after the end of the duration");
-        for (var round = 0; round < ((int?)step["repeat"] ?? 1); round++)
+        var rounds = (int?)step["repeat"] ?? 1;
+        for (var round = 0; round < rounds; round++)
         {
             if (round > 0 && user.NextStep == name && requests.MayBeNewSetup()) return Flow.Doubtful;
             var flow = step["webSocket"] is null ? requests.Walk(step) : sockets.Walk(step);
             Ended = user.Ready;
-            if (flow != Flow.Passed) return flow;
+            if (flow is Flow.Missing or Flow.Doubtful) return flow;
             var (least, most) = WorkflowScript.ThinkOf(step);
-            user.Ready = new Window(user.Ready.From + least, user.Timing.Noticed(user.Ready.To + most));
+            // A setup that has failed waits by its own rule.
+            if (flow == Flow.Passed || !user.IsInSetup)
+                user.Ready = new Window(user.Ready.From + least, user.Timing.Noticed(user.Ready.To + most));
+            if (flow == Flow.Passed) continue;
+            HasSkipped = round + 1 < rounds;
+            return flow;
         }
 
         return Flow.Passed;

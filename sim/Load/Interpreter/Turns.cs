@@ -10,7 +10,7 @@ internal static class Turns
     /// </summary>
     public static string? Skipped(LoadOutcome outcome, Interpretation found)
     {
-        if (!outcome.IsLossless || found.Doubts > 0) return null;
+        if (!outcome.IsLossless || found.Unsteady.Count > 0) return null;
         var ofRuns = found.Draws.Where(draw => draw.Holder == Holder.Run);
         foreach (var draws in ofRuns.GroupBy(draw => draw.Source.Name))
         {
@@ -39,35 +39,47 @@ internal static class Turns
     }
 
     /// <summary>How a workflow with a rate has kept to some of its accounts; null if none has.</summary>
-    public static string? OfAccounts(LoadOutcome outcome, Interpretation found)
-    {
-        if (!outcome.IsLossless || found.Doubts + found.FailedSetups + found.Disagreements.Count > 0)
-            return null;
-        foreach (var runs in found.Runs.GroupBy(run => run.User.Timing))
-        {
-            var (workflow, life) = (runs.First().User.Workflow, runs.Key.Life);
-            var files =
-                workflow.Lasting.Select(name => found.Job.Sources[name]).Where(one => one.IsData).ToList();
-            if (!workflow.HasRate || life.Loops > 1 || files is not [var file] || !IsOwn(file, workflow))
-                continue;
-            var workers = (int?)workflow.Json["workers"] ?? 1;
-            var generators = workers * ((int?)found.Job.Json["datacenters"]?["count"] ?? 1);
-            var rows =
-                Math.Min(file.Rows.Count / generators, ((int?)workflow.Json["maxVus"] ?? 1000) / workers);
-            var users = found.Draws.Count(draw => draw.User.Timing == runs.Key && draw.Source == file);
-            // A user that would log in with the last run could take no run.
-            if (users < Math.Min(rows, runs.Count() - 1) && workflow.ShowsEachRun)
-                return $"the {runs.Count()} runs of '{workflow.Name}' used only {users} of {rows} accounts";
-            var waits = runs.GroupBy(run => run.User).SelectMany(user => user.Zip(user.Skip(1)))
-                .Where(wait => wait.Second.FollowsRun).ToList();
-            foreach (var (before, run) in waits)
-                if (waits.Exists(other => other.First.Begin.To < before.Begin.From
-                    && other.First.Free < run.Begin.From && run.Begin.To < other.Second.Begin.From))
-                    return $"the run of '{workflow.Name}' at {run.Begin.To} did not go to the free user "
-                        + "whose last run began first";
-        }
+    public static string? OfAccounts(Interpretation found) => (
+        from runs in found.Runs.GroupBy(run => run.User.Timing)
+        let workflow = runs.First().User.Workflow
+        let files = workflow.Lasting.Select(name => found.Job.Sources[name]).Where(one => one.IsData).ToList()
+        where found.IsLossless && !found.Unsteady.Contains(runs.Key)
+        where workflow.HasRate && runs.Key.Life.Loops == 1 && files.Count > 0
+        select Unfair([.. runs]) ?? TooFew([.. runs], files, found))
+            .FirstOrDefault(fault => fault is not null);
 
-        return null;
+    private static string? Unfair(List<WalkedRun> runs)
+    {
+        var waits = WalkedRun.Successive(runs).ToList();
+        // A run that waited for its user's setup has begun with that setup.
+        return waits
+            .Where(wait => waits.Exists(other =>
+                other.First.Begin.To < (wait.First.Setup ?? wait.First.Begin).From
+                && other.First.Free < wait.Second.Begin.From
+                && wait.Second.Begin.To < other.Second.Begin.From))
+            .Select(wait => $"the run of '{wait.Second.User.Workflow.Name}' at {wait.Second.Begin.To} did "
+                + "not go to the free user whose last run began first")
+            .FirstOrDefault();
+    }
+
+    private static string? TooFew(List<WalkedRun> runs, List<ValueSource> files, Interpretation found)
+    {
+        var (workflow, timing) = (runs[0].User.Workflow, runs[0].User.Timing);
+        if (!workflow.ShowsEachRun || files.Exists(file => file.Pick == "unique" && !IsOwn(file, workflow)))
+            return null;
+        var workers = (int?)workflow.Json["workers"] ?? 1;
+        var generators = workers * ((int?)found.Job.Json["datacenters"]?["count"] ?? 1);
+        var usersMax = ((int?)workflow.Json["maxVus"] ?? 1000) / workers;
+        var rows = Math.Min(files.Min(file => file.Rows.Count) / generators, usersMax);
+        var users =
+            found.Draws.Where(draw => draw.User.Timing == timing).DistinctBy(draw => draw.User).Count();
+        // No further user logs in while a run waits for its user's setup, nor with the last run.
+        var waiting = runs.FindAll(run => run.Begin.From <= run.Setup?.To);
+        var logins = runs.Count(run => !waiting.Exists(other =>
+            other.Setup!.Value.From <= run.Begin.To && run.Begin.From <= other.Begin.To));
+        return users < Math.Min(rows, logins - 1)
+            ? $"the {runs.Count} runs of '{workflow.Name}' used only {users} of {rows} accounts"
+            : null;
     }
 
     private static bool IsOwn(ValueSource source, WorkflowScript workflow) => workflow.Job.Workflows

@@ -18,6 +18,7 @@ internal sealed class UserWalk
 
     /// <summary>When the setup of its session began; null without a session.</summary>
     private Window? _session;
+    private Instant _setupOver;
     private bool _hadSession;
     private bool _hasRunInSession;
     private int _failedSetups;
@@ -74,10 +75,10 @@ internal sealed class UserWalk
         if (flow == Flow.Missing) DemandCutOff();
         if (ReferenceEquals(first, _user.Next) && flow != Flow.Doubtful)
             throw new DisagreementException($"a setup begins with step '{UserLog.StepOf(first)}'");
-        if (flow == Flow.Passed) (_session, _hadSession) = (began, true);
+        if (flow == Flow.Passed) (_session, _setupOver, _hadSession) = (began, _user.Ready.To, true);
         if (flow != Flow.Failed) return flow;
         WaitAfter(began);
-        _found.FailedSetups++;
+        _found.Unsteady.Add(_user.Timing);
         return flow;
     }
 
@@ -101,7 +102,13 @@ internal sealed class UserWalk
                 _ => $"step '{next}' was sent, although the run had no such step left",
             });
         if (flow == Flow.Missing) DemandCutOff();
-        _found.Runs.Add(new WalkedRun(_user, begin, _user.Ready.To, FollowsRun: isNext && _hasRunInSession));
+        _found.Runs.Add(new WalkedRun(_user, begin, flow, _steps.Ended, _user.Ready.To)
+        {
+            FollowsRun = isNext && _hasRunInSession,
+            HasSkipped = flow == Flow.Failed && _steps.HasSkipped,
+            Setup =
+                _session is { } session && !_hasRunInSession ? new Window(session.From, _setupOver) : null,
+        });
         // A rate does not wait for a user that thinks after its last step.
         if (_workflow.HasRate) _user.Ready = _steps.Ended;
         else if (flow == Flow.Failed) _user.Ready += _steps.SkippedThink;
@@ -152,7 +159,7 @@ internal sealed class UserWalk
     private void Skip()
     {
         _sockets.Forget();
-        _found.Doubt(_workflow);
+        _found.Doubt(_user);
         var wasSetup = _user.IsInSetup;
         while (_user.Next is { } next)
         {

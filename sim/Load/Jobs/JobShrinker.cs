@@ -12,7 +12,7 @@ internal static class JobShrinker
     /// that no seed writes.</summary>
     private static readonly HashSet<string> Needed =
     [
-        "name", "kind", "url", "http", "steps", "webSocket", "send", "await", "secret",
+        "name", "kind", "url", "http", "steps", "webSocket", "send", "await", "stream", "format", "secret",
         LoadJob.StepHeader, JobHeaders.User, JobHeaders.Run,
     ];
 

@@ -21,11 +21,11 @@ internal sealed class RequestWriter(Dice dice, IDictionary<string, string> files
     public void AddHeaders(JsonObject request, Scope scope)
     {
         if (!dice.Uses("headers", 2)) return;
-        var (name, value) = dice.Between(0, 7) switch
+        var (name, value) = dice.Between(0, 8) switch
         {
             0 => ("X-Note", $"say \"{scope.OneLine()}\""),
             1 => ("X-Filter", $"{{\"name\": \"{scope.OneLine()}\"}}"),
-            2 => ("Cookie", $"{dice.Pick("theme", "hop", "own")}={scope.OneLine()}; lang=en"),
+            2 or 6 => ("Cookie", $"{dice.Pick("theme", "hop", "own")}={scope.OneLine()}; lang=en"),
             3 => (dice.Pick("Accept", "accept"), dice.Pick("*/*", "text/event-stream, */*")),
             4 => ("User-Agent", "shopper/1.0"),
             5 when dice.Has("close") => ("Connection", "close"),
@@ -45,7 +45,7 @@ internal sealed class RequestWriter(Dice dice, IDictionary<string, string> files
 
     public void AddBody(JsonObject request, Scope scope)
     {
-        var kind = dice.Between(0, 8);
+        var kind = dice.Between(0, 10);
         if (kind == 0) request["body"] = Tree(scope);
         else if (kind == 1) request["form"] = Form(scope);
         else if (kind == 2) request["multipart"] = Parts(scope);
@@ -56,18 +56,19 @@ internal sealed class RequestWriter(Dice dice, IDictionary<string, string> files
 
     public void AddText(JsonObject request, Scope scope)
     {
-        var (type, text) = dice.Between(0, 9) switch
+        var (type, text) = dice.Between(0, 10) switch
         {
-            0 or 1 => ("application/json", JsonText(scope)),
+            0 or 1 or 8 => ("application/json", JsonText(scope)),
             2 => ("application/x-ndjson", $"{{\"a\": \"{scope.Any()}\"}}\n{{\"b\": {scope.Number()}}}\n"),
             3 or 4 => (dice.Pick("application/xml", "text/xml; charset=utf-8"), Xml(scope)),
             5 => ("application/x-www-form-urlencoded", $"a={scope.Any()}&k{scope.OneLine()}=b+c"),
             6 => ("text/csv", $"id,note,more\n1,{scope.Any()},\"x {scope.Any()}\"\n"),
             7 => ("application/graphql", GraphQl(scope)),
+            9 => ("text/html", $"<p title=\"{scope.Any()}\">{scope.Any()}</p>"),
             _ => ("text/plain", $"note: {scope.Any()} is \"{scope.Any()}\""),
         };
         request["body"] = text;
-        var tellsItself = text[0] is '{' or '<' || type == "text/plain";
+        var tellsItself = type == "text/plain" || (text[0] is '{' or '<' && type != "text/html");
         if (!tellsItself || dice.OneIn(2)) HeadersOf(request)["Content-Type"] = type;
     }
 

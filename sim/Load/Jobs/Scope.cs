@@ -18,12 +18,14 @@ internal sealed class Scope(Dice dice, IEnumerable<NamedValue> values)
 
     public string? Find(ValueShape shape) => Values.FindLast(value => value.Shape == shape)?.Placeholder;
 
-    // The newest value is preferred, so that most extracts are seen again in a request.
-    private string Pick(Predicate<NamedValue> fits, string otherwise) => Values.FindAll(fits) switch
+    // It prefers texts, which need escapes, and the newest value, so that extracts are seen again.
+    private string Pick(Predicate<NamedValue> fits, string otherwise)
     {
-        [] => otherwise,
-        var found => (dice.OneIn(3) ? found[^1] : dice.Pick(found)).Placeholder,
-    };
+        var found = Values.FindAll(fits);
+        var texts = found.FindAll(value => value.Shape is ValueShape.Text or ValueShape.OneLine);
+        if (texts.Count > 0 && dice.OneIn(2)) return dice.Pick(texts).Placeholder;
+        return found.Count == 0 ? otherwise : (dice.OneIn(3) ? found[^1] : dice.Pick(found)).Placeholder;
+    }
 }
 
 /// <param name="Name">As it stands in a placeholder.</param>

@@ -80,7 +80,7 @@ internal sealed class StepWriter(Dice dice, RequestWriter requests, string workf
         var step = Named();
         if (dice.Uses("if")) step["if"] = Condition(scope);
         var rules = dice.Uses("stream", 5) ? AddStream(step) : AddRequest(step, scope, canRedirect: true);
-        if (dice.Uses("repeat", 4)) step["repeat"] = dice.Between(2, 3);
+        if (dice.Uses("repeat")) step["repeat"] = dice.Between(2, 3);
         if (dice.Uses("think", 2)) AddThink(step);
         AddRules(step, scope, rules);
         // A link of a step that was left out would be empty.
@@ -151,7 +151,9 @@ internal sealed class StepWriter(Dice dice, RequestWriter requests, string workf
     private void AddRules(JsonObject step, Scope scope, PageRules rules)
     {
         var checks = new JsonObject();
-        for (var count = dice.Has("checks", 2) ? dice.Between(0, 2) : 0; count > 0; count--)
+        var most = rules == PageRules.Items && dice.Has("many checks", 2) ? 12
+            : dice.Has("checks", 2) ? 2 : 0;
+        for (var count = dice.Between(0, most); count > 0; count--)
         {
             var from = rules != PageRules.Message && dice.OneIn(4) ? PageRules.Any : rules;
             checks[$"c{++_rules}"] = Rule(dice.Pick(from.Checks), scope);

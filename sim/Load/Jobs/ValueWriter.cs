@@ -33,6 +33,7 @@ internal sealed class ValueWriter(Dice dice, IDictionary<string, string> files)
     {
         var texts = AwkwardTexts.All.Where(text => !text.Contains('$', StringComparison.Ordinal)).ToList();
         if (dice.Has("text", 2)) Add("text", ValueShape.Text, dice.Pick(texts));
+        if (dice.Has("line", 2)) Add("line", ValueShape.OneLine, dice.Pick(AwkwardTexts.OneLine));
         if (dice.Has("size")) Add("size", ValueShape.Number, dice.Between(0, 12));
         if (dice.Has("flag", 6)) Add("flag", ValueShape.OneLine, dice.OneIn(2));
         if (!dice.Has("secret")) return;

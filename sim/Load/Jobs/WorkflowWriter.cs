@@ -58,7 +58,8 @@ internal sealed class WorkflowWriter(Dice dice, RequestWriter requests, JsonObje
         AddShared(scope);
         AddConnections(scope);
         var steps = new JsonArray();
-        if (dice.Uses("setup", 2)) AddSetup(scope, steps);
+        if (dice.Uses("setup") || (job["data"]?["accounts"] is not null && !dice.OneIn(4)))
+            AddSetup(scope, steps);
         else if (dice.Uses("choose", 4)) steps.Add(_steps.Doors());
         else if (dice.Uses("login")) steps.Add(_steps.Login(scope));
         var more = _steps.List(scope, dice.Between(1, 4), canChoose: true);
