@@ -28,6 +28,7 @@ internal sealed class PreparedSource
         // A login that sets no cookie must fail its check, even if an earlier page has set one of that name.
         if (_source is AnswerSource.Cookie cookie)
             return FoundValue.Of(answer.Cookie(cookie.Name, isOfStep: _isOfCheck));
+        if (LacksEvents(answer)) return null;
         if (!_source.IsInBody || (_query is null && !answer.IsOfStream)) return parts.Find(_source, answer);
         // Only a JSON query can find nulls before its first value.
         var countMax = _source is AnswerSource.JsonQuery ? AnswerParts.MatchesMax : 1;
@@ -43,7 +44,7 @@ internal sealed class PreparedSource
             return [.. answer.Headers(header.Name).Select(value => new FoundValue(value))];
         if (_source is AnswerSource.Cookie)
             return First(answer, parts, values) is { } value ? [value] : [];
-        return Find(answer, parts, values, AnswerParts.MatchesMax, keepsNulls);
+        return LacksEvents(answer) ? [] : Find(answer, parts, values, AnswerParts.MatchesMax, keepsNulls);
     }
 
     /// <summary>What it looks for, in words for people.</summary>
@@ -66,6 +67,10 @@ internal sealed class PreparedSource
         answer.Events is { } events ? $"nothing found in {AnswerWords.Counted(events.Count, "event")}"
         : parts.Fault is { } fault ? $"nothing found: {fault}"
         : "nothing found";
+
+    // An error page in place of a stream has no events.
+    private bool LacksEvents(in AnswerView answer) =>
+        !answer.IsOfStream && (_source is AnswerSource.EventData || _source.Event is not null);
 
     private List<FoundValue> Find(
         in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values, int countMax, bool keepsNulls)
