@@ -19,6 +19,8 @@ internal sealed partial class UserAgent
 
     public void OnMessage(ReadOnlySpan<byte> message, long now)
     {
+        // It came with the handshake, before the step sent anything, so it is no answer to that.
+        if (now < _listensFrom && user.ListensFrom is null) return;
         if (!user.OnMessage(message, new Duration(Math.Max(0, now - _listensFrom)), new Instant(now))) return;
         _webSocket!.EndAwait();
         loop.Perform();
