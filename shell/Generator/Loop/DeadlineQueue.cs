@@ -37,6 +37,16 @@ internal sealed class DeadlineQueue<T>(Func<T, long> deadlineOf)
         list.AddLast(place);
         _lists.Add((length, list));
     }
+
+    /// <summary>Its deadline has become a little later.</summary>
+    public void Postpone(LinkedListNode<T> place)
+    {
+        var (list, before) = (place.List!, place);
+        while (before.Next is { } next && deadlineOf(next.Value) < deadlineOf(place.Value)) before = next;
+        if (before == place) return;
+        list.Remove(place);
+        list.AddAfter(before, place);
+    }
 }
 
 internal static class Deadlines

@@ -39,6 +39,8 @@ internal sealed class Http2Connection : LoadConnection
 
     public override bool IsOpen => _fallback?.IsOpen ?? _group.IsOpen;
 
+    protected override long FairDeadline => Timing.From + Stream.Request.TimeoutNanoseconds;
+
     private RequestTiming Timing => _user.Timing;
 
     public override void Send(OutgoingRequest request, long now)
@@ -94,7 +96,7 @@ internal sealed class Http2Connection : LoadConnection
 
         Timing.Failed(now);
         End();
-        _user.OnTimedOut(Math.Max(now - _from, Stream.Request.TimeoutNanoseconds), now);
+        _user.OnTimedOut(Math.Max(now - Timing.From, Stream.Request.TimeoutNanoseconds), now);
     }
 
     public override void Stop()

@@ -27,6 +27,17 @@ internal abstract class LoadConnection : IDisposable
     /// <summary>When the request under way has taken too long.</summary>
     public long Deadline { get; protected set; }
 
+    /// <summary>The deadline without the time that a new connection has waited for the loop.</summary>
+    protected abstract long FairDeadline { get; }
+
+    /// <summary>Moves the deadline by the loop's own delay; false if there was none.</summary>
+    public bool TryExtend()
+    {
+        var isShort = Deadline < FairDeadline;
+        if (isShort) Deadline = FairDeadline;
+        return isShort;
+    }
+
     /// <summary>Sends the next request.</summary>
     public abstract void Send(OutgoingRequest request, long now);
 

@@ -105,7 +105,12 @@ internal sealed class LoadLoop : IDisposable
         if (_isStopping || _lease?.IsOver == true) StopAll();
         if (_hold is not null) _machine.Hold(_hold.IsOn, new Instant(_woke));
         if (Origins.Version != _addresses) OnAddresses();
-        while (_waiting.First is { } oldest && oldest.Deadline <= _woke) oldest.TimeOut(_woke);
+        while (_waiting.First is { } oldest && oldest.Deadline <= _woke)
+        {
+            if (oldest.TryExtend()) _waiting.Postpone(oldest.Waiting);
+            else oldest.TimeOut(_woke);
+        }
+
         while (_connecting.First is { } slow && slow.ConnectDeadline <= _woke) slow.MoveOn(_woke);
         Tick();
         _http2?.Flush();

@@ -74,6 +74,10 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     public override bool IsOpen => _link.IsOpen;
 
+    protected override long FairDeadline => _from + LinkDelay + _timeout;
+
+    private long LinkDelay => _isLinkNew ? _link.Times.Delay : 0;
+
     public override void Send(OutgoingRequest request, long now)
     {
         _user.Timing.Begin(now);
@@ -123,10 +127,11 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
             return;
         }
 
+        var waited = Math.Max(now - _from - LinkDelay, _timeout);
         Close();
         NoteFailure(now);
         End();
-        _user.OnTimedOut(Math.Max(now - _from, _timeout), now);
+        _user.OnTimedOut(waited, now);
     }
 
     public override void Stop()
