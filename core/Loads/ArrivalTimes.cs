@@ -13,7 +13,9 @@ public readonly record struct ArrivalTimes(long RateMillis, Instant Start, LoadC
     public Instant DueAt(long arrival)
     {
         if (Curve is not null) return Curve.DueAt(arrival) is { } due ? Start + due : Instant.Never;
-        return Start + new Duration((long)((Int128)arrival * RateUnitNanoseconds / RateMillis));
+        // Rounded up, so that CountAt has it at that instant.
+        var scaled = ((Int128)arrival * RateUnitNanoseconds) + RateMillis - 1;
+        return Start + new Duration((long)(scaled / RateMillis));
     }
 
     /// <summary>How many are due at an instant or before it.</summary>
