@@ -42,8 +42,8 @@ internal sealed class LoadLoop : IDisposable
     private WorkloadLease? _lease;
     private RampHold? _hold;
 
-    // When the last wait ended.
-    private long _woke;
+    // When the last wait began. All that had come by then is read, so only earlier deadlines have passed.
+    private long _polled;
     private int _addresses;
     private int _sockets;
     private bool _isPerforming;
@@ -92,7 +92,7 @@ internal sealed class LoadLoop : IDisposable
 
     public void Begin(long now, WallTime wall, WorkloadLease? lease, RampHold? hold)
     {
-        (_woke, _lease, _hold) = (now, lease, hold);
+        (_polled, _lease, _hold) = (now, lease, hold);
         _machine.Begin(new Instant(now), wall);
         Queue.Watch(_probe.Descriptor, DescriptorEvents.Readable, ProbeKey);
         _probe.Begin();
@@ -103,15 +103,15 @@ internal sealed class LoadLoop : IDisposable
     public long? Prepare()
     {
         if (_isStopping || _lease?.IsOver == true) StopAll();
-        if (_hold is not null) _machine.Hold(_hold.IsOn, new Instant(_woke));
+        if (_hold is not null) _machine.Hold(_hold.IsOn, new Instant(_polled));
         if (Origins.Version != _addresses) OnAddresses();
-        while (_waiting.First is { } oldest && oldest.Deadline <= _woke)
+        while (_waiting.First is { } oldest && oldest.Deadline <= _polled)
         {
             if (oldest.TryExtend()) _waiting.Postpone(oldest.Waiting);
-            else oldest.TimeOut(_woke);
+            else oldest.TimeOut(_polled);
         }
 
-        while (_connecting.First is { } slow && slow.ConnectDeadline <= _woke) slow.MoveOn(_woke);
+        while (_connecting.First is { } slow && slow.ConnectDeadline <= _polled) slow.MoveOn(_polled);
         Tick();
         _http2?.Flush();
 
@@ -125,12 +125,13 @@ internal sealed class LoadLoop : IDisposable
     /// <summary>Waits for events, at most until an instant, and handles them.</summary>
     public void Wait(long until)
     {
-        var count = Queue.Wait(until, Now);
+        _polled = Now;
+        var count = Queue.Wait(until, _polled);
         // Whatever the events tell of had happened by now, however long it takes to read it all.
-        _woke = Now;
+        var now = Now;
         // Nothing goes on that slept past its lease; the probe ends each wait soon enough to see it end.
         if (_lease?.IsOver == true) return;
-        for (var i = 0; i < count; i++) Handle(Queue[i], _woke);
+        for (var i = 0; i < count; i++) Handle(Queue[i], now);
     }
 
     /// <summary>Cuts off what is under way and ends the run; from any thread.</summary>
