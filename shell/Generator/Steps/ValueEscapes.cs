@@ -42,8 +42,10 @@ internal static class ValueEscapes
     public static string InAttribute(string value) => InXmlText(value)
         .Replace("\n", "&#10;", StringComparison.Ordinal).Replace("\t", "&#9;", StringComparison.Ordinal);
 
-    public static string InCData(string value) =>
-        value.Replace("]]>", "]]]]><![CDATA[>", StringComparison.Ordinal);
+    // Parsers turn a return into a line feed here too, so it stands outside.
+    public static string InCData(string value) => value
+        .Replace("]]>", "]]]]><![CDATA[>", StringComparison.Ordinal)
+        .Replace("\r", "]]>&#13;<![CDATA[", StringComparison.Ordinal);
 
     public static string InGraphQlBlock(string value) =>
         value.Replace("\"\"\"", "\\\"\"\"", StringComparison.Ordinal);
