@@ -49,6 +49,9 @@ public sealed record WorkflowSpec(
     /// <see cref="Http"/> is the first step, by which latencies of datacenters are compared.</summary>
     public ScenarioSpec? Scenario { get; init; }
 
+    /// <summary>What the users of a workflow of kind http do.</summary>
+    public ScenarioSpec ToScenario() => Scenario ?? Http!.ToScenario();
+
     /// <summary>How many datacenters run it. So the numbers of users, and the rows that they draw, are unique
     /// in the job.</summary>
     public int Datacenters { get; init; } = 1;
@@ -148,7 +151,21 @@ public sealed partial record HttpSpec(
     [Field(3, CountMax = JobLimits.HeadersMax)] IReadOnlyList<HttpHeader> Headers,
     [Field(4, Max = JobLimits.BodyLengthMax)] string? Body,
     [Field(5, CountMax = JobLimits.ExpectMax, Max = JobLimits.StatusCodeMax)] IReadOnlyList<int> Expect,
-    [Field(6, Max = JobLimits.NanosecondsMax)] Duration Timeout);
+    [Field(6, Max = JobLimits.NanosecondsMax)] Duration Timeout)
+{
+    /// <summary>One step without a name, which follows no redirect.</summary>
+    public ScenarioSpec ToScenario()
+    {
+        var request = new RequestSpec(
+            Method,
+            TextTemplate.Literal(Url.Split('#')[0]),
+            [.. Headers.Select(header => new TemplateField(header.Name, TextTemplate.Literal(header.Value)))],
+            Body is null ? null : new RequestBody.Text(TextTemplate.Literal(Body), IsObject: false),
+            Expect,
+            Timeout);
+        return new ScenarioSpec([new StepSpec("", request)], [], [], Seed: 0);
+    }
+}
 
 [Encoded]
 public sealed partial record HttpHeader(

@@ -8,6 +8,9 @@ internal interface ILoadPlan
     /// <summary>Whether it sends nothing more.</summary>
     bool IsOver { get; }
 
+    /// <summary>How many users are in a run or a setup.</summary>
+    int BusyUsers { get; }
+
     /// <summary>Begins the next run if one is due, and says when it wants to be asked again.</summary>
     (Instant Next, TickVerdict Verdict) Start(Instant now);
 

@@ -62,6 +62,9 @@ public sealed class LoadMachine
     /// </summary>
     public bool IsOver => Plan.IsOver;
 
+    /// <inheritdoc cref="ILoadPlan.BusyUsers"/>
+    public int BusyUsers => Plan.BusyUsers;
+
     internal SharedLoad Load { get; }
 
     internal AnswerParts Parts { get; }
@@ -86,11 +89,12 @@ public sealed class LoadMachine
     internal bool HasSetupFailed { get; set; }
 
     /// <summary>The load begins. All machines of a load get the same instant.</summary>
-    public void Begin(Instant now, WallTime wall)
+    /// <param name="wall">Null records no timeline.</param>
+    public void Begin(Instant now, WallTime? wall)
     {
         var order = Load.Order;
         (Now, _planDeadline, CountsFrom, _end) = (now, now, now + order.WarmUp, now + order.Duration);
-        Meter.Begin(new WallTime(wall.UnixMilliseconds + order.WarmUp.Milliseconds), CountsFrom);
+        Meter.Begin(wall + order.WarmUp, CountsFrom);
         _ramp.Begin(now);
         _plan = order.IsOnce ? new OncePlan(this)
             : order.RateMillis is not { } rate ? new UserPlan(this, _ramp, _share, _end)

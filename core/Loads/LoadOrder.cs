@@ -51,4 +51,23 @@ public sealed record LoadOrder(ScenarioProgram Program, Duration Duration)
     /// <summary>So many loops would have enough to do.</summary>
     public long LoopsWanted =>
         (RateMillis is { } rate ? rate / RateMillisOfOneLoop : Vus!.Value / UsersOfOneLoop) / Place.Parts;
+
+    /// <summary>The share of a workflow at a place, which need not be the workflow's own part.</summary>
+    public static LoadOrder Of(WorkflowSpec workflow, ScenarioProgram program, RunPlace place) =>
+        new(program, workflow.Duration)
+        {
+            IsPlain = workflow.Scenario is null,
+            Vus = workflow.Vus,
+            Ramp = workflow.Ramp ?? Duration.Zero,
+            RateMillis = workflow.Rate?.Thousandths,
+            Curve = workflow.Stages.Count == 0 ? null : new LoadCurve(workflow.Stages),
+            MaxVus = workflow.MaxVus,
+            WarmUp = workflow.WarmUp ?? Duration.Zero,
+            Iterations =
+                workflow.Iterations is { } runs ? new LoopShare(place.Part, place.Parts).Of(runs) : null,
+            Place = place,
+            FirstRun = workflow.FirstRun,
+            IsOnce = workflow.IsOnce,
+            KeepsFailures = workflow.KeepsFailures,
+        };
 }

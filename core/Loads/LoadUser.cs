@@ -12,7 +12,7 @@ public sealed partial class LoadUser
     // A step that can never be sent must not keep a processor busy.
     private static readonly Duration UnsentPause = Duration.FromMilliseconds(100);
 
-    private const string CutNote = "the load ended in the middle of a run, whose later steps were not sent";
+    internal const string CutNote = "the load ended in the middle of a run, whose later steps were not sent";
 
     private readonly LoadMachine _load;
     private readonly long _numberInJob;
@@ -25,6 +25,9 @@ public sealed partial class LoadUser
     // Runs in a row that had no step to send, the current one included.
     private long _emptyRuns;
     private bool _isNewVisitor;
+
+    // Whether a request of the current run has ended.
+    private bool _hasSent;
 
     internal LoadUser(LoadMachine load, int number, long numberInJob)
     {
@@ -76,7 +79,7 @@ public sealed partial class LoadUser
         TellSession(answer.Status);
         _meter.Answer(Step, answer.Latency, answer.Bytes, answer.At);
         ShowAnswer(null, answer, []);
-        _meter = MeterAt(answer.At);
+        (_meter, _hasSent) = (MeterAt(answer.At), true);
         if (Plan.MaySend(answer.At))
         {
             Emit(LoadAction.Follow);
@@ -127,6 +130,13 @@ public sealed partial class LoadUser
     {
         _load.OnInput(now);
         IsOpen = false;
+        if (!IsInSetup)
+        {
+            // A run that has sent nothing is none of the iterations, and nothing else would tell of it.
+            if (_hasSent) Session?.OnRunEnded();
+            else _load.Load.Budget?.GiveBack();
+        }
+
         Plan.Refuse(this, limit);
     }
 
@@ -155,7 +165,7 @@ public sealed partial class LoadUser
     /// <param name="meter">Takes the first request of the run.</param>
     internal void Begin(LoadMeter meter)
     {
-        _meter = meter;
+        (_meter, _hasSent) = (meter, false);
         _isNewVisitor |= Session is null;
         var number = new RunNumber(_numberInJob, _runs++, _load.NextRun());
         _emptyRuns++;
@@ -168,7 +178,7 @@ public sealed partial class LoadUser
     /// <summary>The time that it wanted to wait is over.</summary>
     internal void Wake()
     {
-        _meter = MeterAt(_load.Now);
+        (_meter, _hasSent) = (MeterAt(_load.Now), true);
         if (!Plan.MaySend(_load.Now)) Abandon();
         GoOn();
     }

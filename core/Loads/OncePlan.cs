@@ -9,6 +9,8 @@ internal sealed class OncePlan(LoadMachine load) : ILoadPlan
 
     public bool IsOver { get; private set; }
 
+    public int BusyUsers => _hasBegun && !IsOver ? 1 : 0;
+
     public (Instant Next, TickVerdict Verdict) Start(Instant now)
     {
         if (!_hasBegun && !IsOver)

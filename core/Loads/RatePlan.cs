@@ -73,12 +73,14 @@ internal sealed class RatePlan : ILoadPlan
 
     public bool IsOver { get; private set; }
 
+    public int BusyUsers => _users - _free.Count - _held.Count - _retired;
+
     // New users would repeat a failing setup at the full rate, so there are none while most are in trouble.
     private bool IsSetupFailing => 2 * _troubled.Count >= _users + TroubledUsersFree;
 
     // Those who are still on their way go on to their end.
     private bool IsDone => _isUsedUp || _budget?.IsUsedUp == true
-        ? _free.Count + _held.Count + _retired == _users
+        ? BusyUsers == 0
         : _retired > 0 && _retired == _users && (_users == _usersMax || IsSetupFailing);
 
     public (Instant Next, TickVerdict Verdict) Start(Instant now)
@@ -136,7 +138,7 @@ internal sealed class RatePlan : ILoadPlan
         if (isOwing || !user.IsInSetup) Drop(limit, 1);
         if (isOwing) _budget?.GiveBack();
         (_limit, _refusedUntil) = (limit, _load.Now + RefusedPause);
-        _free.Add(user);
+        Free(user);
     }
 
     // Nobody else has anything left either, so what would be due later is not dropped.
@@ -187,14 +189,17 @@ internal sealed class RatePlan : ILoadPlan
         var isOpen = _free.IsNextOpen;
         if (_budget?.TryTake() != false)
         {
-            if ((_free.TakeWithSession() ?? FindOther(_usersMax)) is { } user)
+            // No run follows a setup after the end, so a late run begins none.
+            var isTooLate = now >= _end && _load.Load.Program.SetupCount > 0;
+            if ((_free.TakeWithSession() ?? (isTooLate ? null : FindOther(_usersMax))) is { } user)
             {
                 Begin(user, now);
                 return LogInAnother() || !isOpen ? TickVerdict.ReadFirst : TickVerdict.Done;
             }
 
             _budget?.GiveBack();
-            Drop(_limit ?? (_troubled.Count + _held.Count > 0 ? NoSession : _busy), DueAt(now) - _next);
+            var lacksSessions = isTooLate || _troubled.Count + _held.Count > 0;
+            Drop(_limit ?? (lacksSessions ? NoSession : _busy), DueAt(now) - _next);
         }
 
         MoveTo(DueAt(now));
@@ -211,7 +216,8 @@ internal sealed class RatePlan : ILoadPlan
     // A user for each run that began, until all accounts have a session. No run waits for these setups.
     private bool LogInAnother()
     {
-        if (_accounts == 0 || _owing.Count > 0 || _next >= _total || _budget?.IsUsedUp == true) return false;
+        if (_accounts == 0 || _owing.Count > 0) return false;
+        if (_next >= _total || _load.Now >= _end || _budget?.IsUsedUp == true) return false;
         var user = FindOther(Math.Min(_accounts, _usersMax));
         user?.SetUp();
         return user is not null;

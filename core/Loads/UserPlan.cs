@@ -12,8 +12,11 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
     // A load that ends early looks at so many places in the rest of its ramp or stages.
     private const int PlacesOfRest = 1000;
 
-    private static readonly Duration RampStep = Duration.FromMilliseconds(5);
     private static readonly Duration RefusedPause = Duration.FromSeconds(1);
+
+    // How often it looks whether a ramp wants other users. A long load need not look so often.
+    private readonly Duration _rampStep =
+        Duration.Longer(Duration.FromMilliseconds(5), load.Load.Order.Duration / 10_000);
 
     private readonly RunBudget? _budget = load.Load.Budget;
     private readonly Queue<LoadUser> _ready = new();
@@ -38,6 +41,8 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
 
     public bool IsOver { get; private set; }
 
+    public int BusyUsers => Started - _dismissed - _retired - _resting.Count - _ready.Count - _delayed.Count;
+
     private int Started => _began.Count;
 
     private UserTimes Times => load.Meter.UserTimes;
@@ -53,7 +58,7 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
         if (_ready.Count > 0 || IsDone(now)) return (now, TickVerdict.Done);
 
         var next = Instant.Sooner(new Instant(_delayed.KeyMin), end);
-        return (ramp.IsSteadyAt(now) ? next : Instant.Sooner(next, now + RampStep), TickVerdict.Done);
+        return (ramp.IsSteadyAt(now) ? next : Instant.Sooner(next, now + _rampStep), TickVerdict.Done);
     }
 
     public bool MaySend(Instant now) => !IsOver && now < end;
@@ -107,10 +112,9 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
 
     private bool IsDone(Instant now)
     {
-        var idle = _dismissed + _retired + _resting.Count;
-        if (_budget?.IsUsedUp == true) return idle + _ready.Count + _delayed.Count == Started;
+        if (_budget?.IsUsedUp == true) return BusyUsers == 0;
         // Those who rest would have nothing left to send either.
-        if (_dismissed > 0) return idle == Started;
+        if (_dismissed > 0) return _dismissed + _retired + _resting.Count == Started;
         return _retired > 0 && _retired == Started && ramp.IsSteadyAt(now)
             && share.Of(ramp.StartedAt(now)) == Started;
     }

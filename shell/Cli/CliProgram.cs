@@ -125,6 +125,7 @@ public static class CliProgram
             NewCommand.Create(context),
             ConvertCommand.Create(context),
             ValidateCommand.Create(context),
+            PreviewCommand.Create(context),
             TryCommand.Create(context, verbose),
             SchemaCommand.Create(context),
             DoctorCommand.Create(context),

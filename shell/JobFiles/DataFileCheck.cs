@@ -2,6 +2,7 @@ using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Previews;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Steps;
 using Hyperscale.Det.Shell.Terminal;
@@ -15,63 +16,55 @@ internal static class DataFileCheck
     // A file without line ends is one long list of columns.
     private const int MessageMax = 400;
 
+    // Every command that reads the job waits for this preview, so it is a rough one.
+    private const long TicksMax = 100_000;
+
     /// <param name="local">The files on this machine; others are not checked.</param>
     public static void Read(
         JobSpec spec, IReadOnlyList<LocalFile> local, List<JobFault> faults, List<JobNote> notes)
     {
         ReadBodies(spec, local, faults, notes);
-        var tables = new Dictionary<string, DataTable>();
+        var tables = new LocalTables(local);
         var whole = Enumerable.Range(0, spec.Workflows.Count).Where(i => spec.Workflows[i].Part.Index == 0)
             .Select(index => SharedValues.WorkflowOf(spec, index));
         foreach (var workflow in whole.Prepend(spec.Before).Append(spec.After).OfType<WorkflowSpec>())
         {
             if (workflow.Scenario is not { } scenario) continue;
-            foreach (var used in new ScenarioProgram(scenario, workflow.Lanes).Tables)
-            {
-                var file = local.FirstOrDefault(file => file.Description.Name == used.Data.File);
-                if (file is null) continue;
-                var path = $"$.data.{used.Data.Name}";
-                if (Fault(file, used, tables) is { } fault)
-                {
-                    Add(faults, new JobFault(path, fault));
-                    continue;
-                }
+            var used = new ScenarioProgram(scenario, workflow.Lanes).Tables;
+            var readable = used.Count(table => TryRead(table, tables, faults, notes));
+            if (readable < used.Length || used.All(table => table.Data.Pick != RowPick.Unique)) continue;
 
-                if (Shortage(workflow, used, tables[file.Path]) is { } few) Add(notes, new(path, few));
-                foreach (var gap in Gaps(used, tables[file.Path])) Add(notes, new(path, gap));
-            }
+            var setting = new PreviewSetting(PreviewSetting.UsualLatency, tables.RowsOf);
+            var preview = WorkflowPreview.Of(workflow, setting with { TicksMax = TicksMax });
+            foreach (var rows in preview.Rows.Where(one => one.Rows < one.Needed))
+                Add(notes, new JobNote(PathOf(rows.Data), Shortage(workflow, rows)));
         }
     }
 
-    private static string? Fault(LocalFile file, ProgramTable used, Dictionary<string, DataTable> tables)
+    private static string PathOf(DataSpec data) => $"$.data.{data.Name}";
+
+    private static bool TryRead(
+        ProgramTable used, LocalTables tables, List<JobFault> faults, List<JobNote> notes)
     {
         try
         {
-            if (!tables.TryGetValue(file.Path, out var table))
-                tables[file.Path] = table = DataTable.Read(used.Data.File, File.ReadAllBytes(file.Path));
-            foreach (var (column, _) in used.Columns) table.IndexOf(column);
-            return null;
+            if (tables.Find(used.Data.File) is not { } table) return false;
+            foreach (var gap in Gaps(used, table).ToList()) Add(notes, new(PathOf(used.Data), gap));
+            return true;
         }
         catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
         {
-            return $"cannot be used: {Figures.Clean(ClippedText.Of(e.Message, MessageMax))}";
+            var why = Figures.Clean(ClippedText.Of(e.Message, MessageMax));
+            Add(faults, new JobFault(PathOf(used.Data), $"cannot be used: {why}"));
+            return false;
         }
     }
 
-    private static string? Shortage(WorkflowSpec workflow, ProgramTable used, DataTable table)
-    {
-        var users = (long)(workflow.Vus ?? 0) * workflow.Datacenters;
-        var rows = (int)(used.Lane?.Of(table.Rows.Count) ?? table.Rows.Count);
-        var runs = used.IsPerUser ? null : workflow.Iterations * workflow.Datacenters;
-        if (used.Data.Pick == RowPick.Unique && rows < runs)
-            return $"has {Figures.Counted(rows, "row")} for {runs} iterations of workflow '{workflow.Name}'; "
-                + "the workflow ends when they are used up";
-        return used.Data.Pick == RowPick.Unique && rows < users
-            ? $"has {Figures.Counted(rows, "row")} for {users} users of workflow '{workflow.Name}'"
-                + (used.Lane is null ? "" : ", which shares the file with others")
-                + "; users without a row send nothing"
-            : null;
-    }
+    private static string Shortage(WorkflowSpec workflow, RowsNeeded rows) =>
+        $"has {Figures.Counted(rows.Rows, "row")}, and workflow '{workflow.Name}' needs about {rows.Needed}"
+        + (rows.IsShared ? " with the shares of others" : "")
+        + $" if answers take {PreviewSetting.UsualLatency}; without a row, nothing is sent. "
+        + "'hyperscale preview' shows more";
 
     // In JSON Lines, a value that is null or missing is empty too.
     private static IEnumerable<string> Gaps(ProgramTable used, DataTable table) =>

@@ -25,6 +25,7 @@ namespace Hyperscale.Det.Shell.Json;
 [JsonSerializable(typeof(RoutingJson))]
 [JsonSerializable(typeof(StatusJson))]
 [JsonSerializable(typeof(ValidationJson))]
+[JsonSerializable(typeof(PreviewJson))]
 [JsonSerializable(typeof(VersionJson))]
 public sealed partial class ApiJson : JsonSerializerContext
 {

@@ -39,8 +39,8 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     public Duration TimerSlack { get; init; }
 
     /// <summary>It counts from an instant on, which can be to come.</summary>
-    public void Begin(WallTime wall, Instant at) =>
-        (_timeline, UserTimes, _began) = (new TimelineRecorder(wall), new UserTimes(at), at);
+    public void Begin(WallTime? wall, Instant at) =>
+        (_timeline, UserTimes, _began) = (wall is { } known ? new(known) : null, new UserTimes(at), at);
 
     /// <summary>A request that was answered in full, as expected.</summary>
     public void Answer(int step, Duration latency, long bytes, Instant at)

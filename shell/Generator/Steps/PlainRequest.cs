@@ -1,4 +1,5 @@
 using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.WorkloadPipe;
@@ -8,8 +9,7 @@ namespace Hyperscale.Det.Shell.Generator.Steps;
 /// <summary>Makes a scenario of a workflow that repeats one request.</summary>
 internal static class PlainRequest
 {
-    /// <summary>Its step has no name, and follows no redirect. Null, with what is wrong, for a request that
-    /// no job file has.</summary>
+    /// <summary>Null, with what is wrong, for a request that no job file has.</summary>
     public static ScenarioSpec? ScenarioOf(HttpOrder order, out string? fault)
     {
         var headers = order.Headers.Chunk(2).ToList();
@@ -20,14 +20,9 @@ internal static class PlainRequest
             : null;
         if (fault is not null) return null;
 
-        var request = new RequestSpec(
-            order.Method,
-            TextTemplate.Literal(order.Url.Split('#')[0]),
-            [.. headers.Select(header => new TemplateField(header[0], TextTemplate.Literal(header[1])))],
-            order.Body is { } body ? new RequestBody.Text(TextTemplate.Literal(body), IsObject: false) : null,
-            order.Expect,
-            new Duration(order.TimeoutNanoseconds));
-        return new ScenarioSpec([new StepSpec("", request)], [], [], Seed: 0);
+        return new HttpSpec(
+            order.Method, order.Url, headers.ConvertAll(header => new HttpHeader(header[0], header[1])),
+            order.Body, order.Expect, new Duration(order.TimeoutNanoseconds)).ToScenario();
     }
 
     // A line break would end the header, and the rest would be sent as something else.

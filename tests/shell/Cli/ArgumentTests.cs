@@ -65,6 +65,7 @@ public sealed class ArgumentTests
     [InlineData("new")]
     [InlineData("convert")]
     [InlineData("validate")]
+    [InlineData("preview")]
     [InlineData("try")]
     [InlineData("schema")]
     [InlineData("completion")]

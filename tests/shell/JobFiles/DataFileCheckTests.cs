@@ -29,7 +29,8 @@ public sealed class DataFileCheckTests : IDisposable
         DataFileCheck.Read(spec, job.Files, faults, []);
 
         Assert.All(
-            ["1 row for 2 users", "no value for b", "no value for c", "${a} as plain text"],
+            ["1 row, and workflow 'a' needs about 40 ", "no value for b", "no value for c",
+                "${a} as plain text"],
             (string told) => Assert.Single(notes, note => note.Message.Contains(told)));
         Assert.StartsWith("sends body.txt, which cannot be read", Assert.Single(faults).Message);
     }

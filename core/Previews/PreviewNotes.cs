@@ -1,0 +1,61 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Loads;
+using Hyperscale.Det.Loads.Meters;
+using Hyperscale.Det.Reports;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Scenarios;
+
+namespace Hyperscale.Det.Previews;
+
+/// <summary>Says what a previewed workflow would not send, and what the preview cannot know.</summary>
+internal static class PreviewNotes
+{
+    public static IEnumerable<string> Of(PreviewRun run)
+    {
+        var (scenario, sum) = (run.Workflow.ToScenario(), RunStats.Sum(run.Stats));
+        if (!run.IsWhole)
+            yield return $"this is only the first {Duration.FromSeconds(run.Ran.Milliseconds / 1000)} of "
+                + $"{run.Workflow.Duration}, because each user sends too many requests for a preview";
+        if (run.Stride > 1)
+            yield return $"the numbers come from a sample of 1 in {Scaled(1)}; a rare step can be missing";
+
+        foreach (var kind in sum.ErrorKinds.Concat(sum.Apart.SelectMany(apart => apart.ErrorKinds)))
+            yield return kind.IsAboutRows ? kind.Kind
+                : kind.Kind == RequestErrors.AllBusy(run.Workflow.MaxVus ?? RatePlan.UsersMax)
+                    ? $"{Scaled(kind.Count)} runs are dropped, because no user is free; raise maxVus"
+                    : $"{Scaled(kind.Count)} times: {kind.Kind}";
+        foreach (var (text, count) in run.IsWhole ? sum.Notes : [])
+            yield return count == 0 ? text : $"{Scaled(count)} times: {text}";
+
+        foreach (var note in run.IsWhole ? NeverRun(run, AssumedAnswers.In(scenario).Steps) : [])
+            yield return note;
+        var assumed = scenario.Steps.Where(step => AssumedAnswers.DependsOnAnswers(scenario, step));
+        if (assumed.Select(step => step.Name).ToList() is [_, ..] names)
+            yield return $"the 'if' of {UnusedSteps.Named(names)} depends on the target; here it holds";
+
+        long Scaled(long count) => (long)Math.Round(count * run.Weight);
+    }
+
+    private static IEnumerable<string> NeverRun(PreviewRun run, IReadOnlyList<StepSpec> steps) =>
+        steps.Index().Where(step => run.Series.RequestsOf(step.Index) == 0)
+            .GroupBy(step => WhyNot(run, steps, step.Index), step => step.Item.Name, StringComparer.Ordinal)
+            .Select(same => $"{UnusedSteps.Named([.. same])} would never run, because {same.Key}");
+
+    private static string WhyNot(PreviewRun run, IReadOnlyList<StepSpec> steps, int index)
+    {
+        var wasReached = Enumerable.Range(index, steps.Count - index).Any(i => run.Series.RequestsOf(i) > 0)
+            || run.Stats.Any(HasWholeRun);
+        return steps[index] switch
+        {
+            { Condition: not null, Branch: null } when wasReached => "its 'if' never holds",
+            { Condition: not null } when wasReached => "its 'if' never holds or its list is never chosen",
+            { Branch: not null } when wasReached => "its list is never chosen",
+            _ when run.Stats.Any(stats => stats.ErrorKinds.Any(kind => kind.IsAboutRows)) =>
+                "the rows end before it",
+            _ => "the load ends before a user comes to it",
+        };
+    }
+
+    private static bool HasWholeRun(RunStats stats) =>
+        stats.Runs > stats.Notes.Where(note => note.Text == LoadUser.CutNote).Sum(note => note.Count);
+}

@@ -1,0 +1,117 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Loads;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Scenarios;
+
+namespace Hyperscale.Det.Previews;
+
+/// <summary>One run of a workflow in virtual time: on all its workers, or a sample of its load.</summary>
+/// <remarks>A sample is one of many equal parts, so it has the stages, rows and limits of the whole.
+/// </remarks>
+internal sealed class PreviewRun
+{
+    // With fewer users, a sample's ramp would have a few large steps.
+    private const int SampleUsersMin = 10;
+
+    private readonly List<(RunPlace Place, RunStats Stats)> _parts = [];
+    private int _usersMax;
+
+    private PreviewRun(WorkflowSpec workflow, int stride)
+    {
+        (Workflow, Stride) = (workflow, stride);
+        Series = new LoadSeries(workflow.ToScenario().Steps.Count, workflow.Duration);
+        var part = new WorkflowPart(stride / 2, stride);
+        Weight = stride == 1 ? 1
+            : workflow.Datacenters * (workflow.Vus is { } vus ? (double)vus / part.Of(vus) : stride);
+    }
+
+    public WorkflowSpec Workflow { get; }
+
+    /// <summary>It has every n-th user or run; 1 for all.</summary>
+    public int Stride { get; }
+
+    /// <summary>For how many each of its requests stands.</summary>
+    public double Weight { get; }
+
+    public LoadSeries Series { get; }
+
+    public Duration Ran { get; private set; }
+
+    /// <summary>False if the load is too long even for a sample, and was left after <see cref="Ran"/>.
+    /// </summary>
+    public bool IsWhole { get; private set; } = true;
+
+    public IEnumerable<RunStats> Stats => _parts.Select(part => part.Stats);
+
+    /// <summary>The most users at once, in all datacenters.</summary>
+    public long Users => Stride == 1 ? _usersMax
+        : (long)Math.Round(Weight * (Workflow.Vus is null ? Series.UsersMax : _usersMax));
+
+    /// <summary>How many numbers of runs lie up to the last one that it has used.</summary>
+    public long RunNumbers => _parts.Max(part => part.Stats.Runs is > 0 and var runs
+        ? part.Place.NumberOf(((Workflow.FirstRun + runs - 1) * part.Place.Parts) + part.Place.Part) + 1
+        : 0);
+
+    private long Ticks { get; set; }
+
+    /// <summary>Runs as much of the load as the ticks allow.</summary>
+    public static PreviewRun Of(WorkflowSpec workflow, PreviewSetting setting, long ticksMax)
+    {
+        var users = Math.Min(
+            workflow.Vus ?? workflow.MaxVus ?? RatePlan.UsersMax, workflow.Iterations ?? int.MaxValue);
+        var widest = PrimeUpTo((int)(users / SampleUsersMin));
+        var least = new PreviewRun(workflow, widest).Run(setting, ticksMax);
+        if (widest == 1 || !least.IsWhole) return least;
+
+        // Some ticks come from the time alone, so this errs towards a smaller sample.
+        var ofDatacenter = least.Ticks * widest;
+        var stride = ofDatacenter * workflow.Datacenters <= ticksMax
+            ? 1
+            : Math.Max(2, PrimeUpTo((int)Math.Min(widest, (ofDatacenter / ticksMax * 3 / 2) + 2)));
+        if (stride == widest) return least;
+        return new PreviewRun(workflow, stride).Run(setting, 2 * ticksMax) is { IsWhole: true } larger
+            ? larger
+            : least;
+    }
+
+    // A prime stride meets all rows of a pattern such as every other row.
+    private static int PrimeUpTo(int limit) => Enumerable.Range(2, Math.Max(0, limit - 1)).Reverse()
+        .FirstOrDefault(n => Enumerable.Range(2, (int)Math.Sqrt(n) - 1).All(d => n % d != 0), 1);
+
+    private List<RunPlace> Places()
+    {
+        var (datacenters, parts) = (Workflow.Datacenters, Workflow.Part.Count);
+        if (Stride > 1) return [new RunPlace(0, datacenters, Stride / 2, Stride)];
+        return
+        [
+            .. from datacenter in Enumerable.Range(0, datacenters)
+               from part in Enumerable.Range(0, parts)
+               select new RunPlace(datacenter, datacenters, part, parts),
+        ];
+    }
+
+    private PreviewRun Run(PreviewSetting setting, long ticksMax)
+    {
+        var program = new ScenarioProgram(AssumedAnswers.In(Workflow.ToScenario()), Workflow.Lanes);
+        var rows = program.Tables.Select(setting.RowsOf).ToList();
+        List<Duration> latencies =
+            [.. Workflow.ToScenario().Steps.Select(one => one.Stream?.Duration ?? setting.Latency)];
+        var places = Places();
+        foreach (var place in places)
+        {
+            var load = new SharedLoad(
+                LoadOrder.Of(Workflow, program, place), table => rows[program.Tables.IndexOf(table)]);
+            var host = new MadeUpHost(load, latencies);
+            var isWhole = host.TryRun(Series, ticksMax / places.Count);
+            // After the first part that was left, the sums lack its load.
+            Ran = !isWhole ? (IsWhole ? host.Ran : Duration.Shorter(Ran, host.Ran))
+                : IsWhole ? Duration.Longer(Ran, host.Ran)
+                : Ran;
+            (IsWhole, Ticks, _usersMax) = (IsWhole && isWhole, Ticks + host.Ticks, _usersMax + host.UsersMax);
+            _parts.Add((place, host.Stats()));
+        }
+
+        return this;
+    }
+}

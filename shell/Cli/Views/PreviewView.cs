@@ -1,0 +1,65 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Previews;
+using Hyperscale.Det.Shell.Terminal;
+
+namespace Hyperscale.Det.Shell.Cli.Views;
+
+/// <summary>Shows what a job would send: a table for each workflow, and what it needs.</summary>
+internal static class PreviewView
+{
+    public static void Show(JobSpec job, JobPreview preview, Duration latency, CliContext context)
+    {
+        var about = preview.Workflows.All(workflow => workflow.IsExact) ? ""
+            : preview.Workflows.All(workflow => workflow.IsWhole) ? "about "
+            : "more than ";
+        context.Out.WriteLine(Figures.Clean(
+            $"'{job.Name}' would send {about}{Figures.Counted(preview.Requests, "request")} in "
+            + $"{Rounded(preview.Length)}, if the target answers each one well after {latency}"));
+        foreach (var workflow in preview.Workflows) Show(workflow, context);
+        var programs = job.Workflows.Where(one => one is { Kind: not WorkflowKind.Http, Part.Index: 0 });
+        foreach (var name in programs.Select(one => Figures.Clean(one.Name)))
+            context.Out.WriteLine($"\nworkflow '{name}' is not previewed: it runs a program");
+    }
+
+    private static void Show(WorkflowPreview workflow, CliContext context)
+    {
+        var about = workflow.IsExact ? "" : "about ";
+        context.Out.WriteLine();
+        context.Out.WriteLine(Figures.Clean(
+            $"workflow '{workflow.Name}', from {Rounded(workflow.Start)} to "
+            + $"{Rounded(workflow.Start + workflow.Length)}; requests a second:"));
+        Screen.Draw(SheetOf(workflow), context);
+        context.Out.WriteLine($"needs {about}{Figures.Counted(workflow.Users, "user")} at once");
+        foreach (var (data, rows, needed, isShared) in workflow.Rows)
+            context.Out.WriteLine(Figures.Clean(
+                $"needs {about}{Figures.Counted(needed, "row")} in {data.File}"
+                + (isShared ? ", with the shares of other workflows" : "")
+                + $"; it has {(rows < needed ? "only " : "")}{rows}"));
+        foreach (var note in workflow.Notes) context.Out.WriteLine(Figures.Clean($"note: {note}"));
+    }
+
+    private static Sheet SheetOf(WorkflowPreview workflow)
+    {
+        var (intervals, rows) = (workflow.Intervals, new List<IReadOnlyList<string>>());
+        foreach (var (i, name) in workflow.Steps.Index().Where(step => step.Item != ""))
+            rows.Add(Row(name, workflow.RequestsOf(i), interval => interval.Requests[i]));
+        if (rows.Count != 1) rows.Add(Row("(all)", workflow.Requests, interval => interval.Requests.Sum()));
+        rows.Add(["(users)", "", .. intervals.Select(interval => Figures.Count(interval.Users))]);
+
+        var titles = intervals.Select(one => $"to {Rounded(workflow.Start + one.To)}").Prepend("requests");
+        return new Sheet([new("step"), .. titles.Select(one => new SheetColumn(one, IsNumber: true))], rows);
+
+        IReadOnlyList<string> Row(string name, long all, Func<PreviewInterval, long> requestsIn) =>
+            [name, Figures.Count(all),
+                .. intervals.Select(one => RateOf(requestsIn(one), one.To - one.From))];
+    }
+
+    private static string RateOf(long requests, Duration time) =>
+        Figures.Rate(requests * 1e9 / Math.Max(1, time.Nanoseconds));
+
+    // From 10 seconds on, the last answers' latency would only make it hard to read.
+    private static Duration Rounded(Duration time) => time.Milliseconds < 10_000
+        ? Duration.FromMilliseconds(time.Milliseconds)
+        : Duration.FromSeconds((time.Milliseconds + 500) / 1000);
+}
