@@ -39,7 +39,8 @@ internal static class WarmUp
             using (load)
             {
                 var reports = new LoadReports(load, once, onReport ?? (report => report.ToLine()));
-                await reports.RunAsync(new WorkloadLease(WorkloadLease.Endless), new(), CancellationToken.None);
+                await reports.RunAsync(
+                    new WorkloadLease(WorkloadLease.Endless), new(), CancellationToken.None);
                 reports.Report();
             }
         }

@@ -39,7 +39,8 @@ internal sealed partial class Link
     // Follows each call that may read the socket. TLS can keep such bytes for later calls.
     private void NoteArrival()
     {
-        if (_loop.Sockets.TakeArrival() is > 0 and var stamp) _arrived = Math.Max(_arrived, ReadableAt(stamp));
+        if (_loop.Sockets.TakeArrival() is > 0 and var stamp)
+            _arrived = Math.Max(_arrived, ReadableAt(stamp));
     }
 
     private long ReadableAt(long stamp) => stamp == 0 || _arrivals.Skips(_loop.Now - stamp)
