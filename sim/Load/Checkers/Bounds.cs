@@ -26,9 +26,10 @@ internal sealed class Bounds : ILoadChecker
     public long Judged { get; private set; }
 
     public string? Check(LoadOutcome outcome) => GeneratorTraffic.Of(outcome)
-        .SelectMany(generator => OfSockets(generator).Concat(OfWork(generator))).FirstOrDefault();
+        .SelectMany(generator => OfSockets(generator).Concat(OfWork(generator, outcome.Job)))
+        .FirstOrDefault();
 
-    private static IEnumerable<string> OfWork(GeneratorTraffic generator)
+    private static IEnumerable<string> OfWork(GeneratorTraffic generator, LoadJob job)
     {
         var (kernel, life) = (generator.Kernel, generator.Life);
         var tunnels = generator.IsHttp2 ? generator.Connections.Count(one => one.Tunnel is not null) : 0;
@@ -40,14 +41,25 @@ internal sealed class Bounds : ILoadChecker
             + (life.Loops * (20 + (CallsPerSecondMax * (life.Ended - life.Began).Milliseconds / 1000)));
         if (kernel.Calls > most)
             yield return $"{generator} made {kernel.Calls} system calls; {most} are enough";
-        // A request that is the same for all users is put together once, with a copy of its file.
-        var uploaded = generator.Steps.Where(step => step.Spec?.Request.Body is RequestBody.File)
-            .SelectMany(step => step.Requests).Where(request => request is { Stream: 0, IsWhole: true })
-            .Select(request => request.Logged?.Request)
-            .Where(read => read?.Header(JobHeaders.User) is not null)
-            .Select(read => read!.Body.LongLength).Where(bytes => bytes >= SharedBytesMin).Sum();
+        var uploaded = generator.Steps.Sum(step => Uploaded(step, job));
         if (kernel.BytesFromFiles < uploaded)
             yield return $"{generator} has copied {uploaded - kernel.BytesFromFiles} bytes of its files";
+    }
+
+    // A request that names no user is the same for all. It is put together once, with a copy of its file.
+    private static long Uploaded(StepTraffic step, LoadJob job)
+    {
+        IEnumerable<string?> files = step.Spec?.Request.Body switch
+        {
+            RequestBody.File file => [file.Name],
+            RequestBody.Multipart form => form.Parts.Select(part => part.File),
+            _ => [],
+        };
+        long bytes = files.OfType<string>().Select(name => job.Files[name].Length)
+            .Where(length => length >= SharedBytesMin).Sum();
+        return bytes
+            * step.Requests.Count(request => request is { Stream: 0, IsWhole: true, Logged: { } logged }
+            && logged.Request.Body.Length >= bytes && logged.Request.Header(JobHeaders.User) is not null);
     }
 
     // Null if the network cannot tell. With a rate, a user that thinks or has a session is not seen.

@@ -63,7 +63,8 @@ internal sealed class Counts : ILoadChecker
         var reported = step.Traffic.Statuses.ToDictionary(one => one.Status, one => one.Count);
         foreach (var status in step.Counted.Select(request => request.Status).Union(reported.Keys).Order())
         {
-            var ofClose = step.Counted.Count(one => one is { Fate: Fate.Untaken, Connection.Says408: true });
+            var ofClose = step.Counted.Count(
+                one => one is { Fate: Fate.Untaken, IsTurnedAway: false, Connection.Says408: true });
             yield return Within(
                 step, $"answers with status {status}", reported.GetValueOrDefault(status),
                 sure.Count(HasStatus),

@@ -10,6 +10,9 @@ internal sealed class Shape : ILoadChecker
 {
     private static readonly Duration SampleInterval = Duration.FromMilliseconds(50);
 
+    // A loop that is less behind still sends all that is due.
+    private static readonly Duration LatenessMax = Duration.FromSeconds(1);
+
     public string Name => "shape";
 
     public long Judged { get; private set; }
@@ -40,6 +43,18 @@ internal sealed class Shape : ILoadChecker
         }
     }
 
+    private static IEnumerable<string> OfDrops(GeneratorTraffic generator)
+    {
+        var dropped = generator.Stats.Dropped;
+        if (!generator.Life.IsStopped && dropped > generator.ErrorsOf("not sent: ").Sum(error => error.Count))
+            yield return $"{generator} has dropped {dropped} requests, and does not say why for all";
+        if (generator.ErrorsOf("not sent: the load generator could not") is [var late]
+            && generator.LongestStall < LatenessMax)
+            yield return $"{generator} has dropped {late.Count} runs as late, but was never {LatenessMax} behind";
+        if (generator.Workflow.MaxVus is null && generator.ErrorsOf("not sent: all ") is [var busy])
+            yield return $"{generator} has dropped {busy.Count} runs, although it may have more users";
+    }
+
     private static bool IsPreferred(string address) => !address.Contains(':', StringComparison.Ordinal);
 
     private IEnumerable<string> OfLoad(GeneratorTraffic generator)
@@ -50,6 +65,7 @@ internal sealed class Shape : ILoadChecker
         if (generator.Requests.Find(
             request => generator.Since(request.Earliest) > generator.Resumed(end)) is { } late)
             yield return $"{late} began after the end of its workflow";
+        foreach (var fault in OfDrops(generator)) yield return fault;
         if (generator.Opener is not { } opener) yield break;
         var runs = opener.Requests.FindAll(request => request.Fate != Fate.Untaken);
         // The errors and drops of a warm-up are in no report.

@@ -75,6 +75,7 @@ internal sealed class Times : ILoadChecker
         yield return InPhase(Phase.Connecting, one => one.Connecting);
         yield return InPhase(Phase.Waiting, one => one.Waiting);
         yield return InPhase(Phase.Receiving, one => one.Receiving);
+        if (step.IsStream) yield return InPhase(Phase.FirstEvent, one => one.FirstEvent);
 
         string? InPhase(Phase phase, Func<RequestTimes, TimeWindow?> windowOf) => Compare(
             step, $"the phase {phase}", step.Traffic.Of(phase),

@@ -90,9 +90,8 @@ internal sealed class WireRequest(WireConnection connection, int stream, Moment 
     /// <summary>Whether it has met the orderly end of its connection, so that the generator can be certain
     /// that the server has not taken it.</summary>
     public bool IsTurnedAway => Fate == Fate.Untaken && !connection.IsBroken && !connection.IsReset
-        && (stream == 0
-            ? !IsFirst && (connection.EndedByServer is not null || connection.Says408)
-            : Refusal is not null || connection.IsRetired);
+        && ((!IsFirst && (connection.EndedByServer is not null || connection.Says408))
+            || (stream > 0 && (Refusal is not null || connection.IsRetired)));
 
     /// <summary>Whether the generator has read the end of the answer while it still wanted it.</summary>
     public bool IsComplete => WasRead(End);

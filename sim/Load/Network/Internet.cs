@@ -18,7 +18,7 @@ internal interface IPeer
 }
 
 /// <summary>What all sockets of a world share: names, servers, and the way between them.</summary>
-internal sealed class Internet(Agenda agenda, NetworkPlan plan, Faults faults, Rng rng, WireLog log)
+internal sealed class Internet(Agenda agenda, NetworkPlan plan, FaultTimes faults, Rng rng, WireLog log)
 {
     private const int SegmentBytesMax = 64 * 1024;
 
@@ -29,7 +29,7 @@ internal sealed class Internet(Agenda agenda, NetworkPlan plan, Faults faults, R
 
     public NetworkPlan Plan => plan;
 
-    public Faults Faults => faults;
+    public FaultTimes Faults => faults;
 
     public WireLog Log => log;
 

@@ -78,7 +78,7 @@ internal sealed record LoadFault(LoadFaultKind Kind, Duration At, Duration Lengt
 }
 
 /// <summary>Tells which faults last at this moment.</summary>
-internal sealed class Faults(IReadOnlyList<LoadFault> all, Agenda agenda)
+internal sealed class FaultTimes(IReadOnlyList<LoadFault> all, Agenda agenda)
 {
     public IEnumerable<LoadFault> Of(LoadFaultKind kind) => all.Where(fault => fault.Kind == kind);
 

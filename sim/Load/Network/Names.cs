@@ -5,7 +5,7 @@ using Hyperscale.Det.Sim.Load.Log;
 namespace Hyperscale.Det.Sim.Load.Network;
 
 /// <summary>The name server. Its addresses are of the ranges for examples.</summary>
-internal sealed class Names(NetworkPlan plan, Faults faults, Agenda agenda)
+internal sealed class Names(NetworkPlan plan, FaultTimes faults, Agenda agenda)
 {
     public static readonly string ProxyHost = LoadJob.Proxy.Split(':')[0];
 

@@ -39,7 +39,7 @@ internal sealed class Backend(Internet internet, ServerPlan plan, ISite site, Rn
 
     public Agenda Agenda => internet.Agenda;
 
-    public Faults Faults => internet.Faults;
+    public FaultTimes Faults => internet.Faults;
 
     /// <summary>Whether it has answered in place of its site, or not at all.</summary>
     public bool HasFailed { get; private set; }

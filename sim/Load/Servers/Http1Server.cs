@@ -96,8 +96,12 @@ internal sealed class Http1Server(ServerConnection connection, bool isProxy) : I
     private void CloseIdle()
     {
         if (_plan.Says408)
-            _socket.Down.Write("HTTP/1.1 408 Request Timeout\r\nConnection: close\r\n\r\n"u8);
-        _socket.Wire.Says408 = _plan.Says408;
+        {
+            _socket.Wire.Says408 = true;
+            _socket.Down.Write("HTTP/1.1 408 Request Timeout\r\nConnection: close\r\n"u8);
+            _socket.Down.Write(connection.Backend.DrawRarity() ? "\r\n"u8 : "Content-Length: 0\r\n\r\n"u8);
+        }
+
         connection.Close(lingers: false);
     }
 

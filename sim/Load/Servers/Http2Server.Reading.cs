@@ -80,6 +80,8 @@ internal sealed partial class Http2Server
     private bool TryReadHeaders(Frame frame, ReadOnlySpan<byte> payload, Moment sent)
     {
         if (frame.Stream != (2 * _streams.Count) + 1) return false;
+        var start = frame.End - payload.Length - Http2Frames.HeadBytes;
+        connection.OnArrival(start + 1, connection.BeBusy);
         var (isLast, bytes, first) = _headers ?? ((frame.Flags & Http2Frames.EndsStream) != 0, 0, sent);
         _headers = (isLast, bytes += Http2Frames.HeadBytes + payload.Length, first);
         _block.AddRange(payload);

@@ -78,7 +78,8 @@ internal sealed partial class Http2Server(ServerConnection connection) : IProtoc
     {
         if (!_open.Remove(stream) || _open.Count > 0) return;
         if (_isLeaving) connection.Close(lingers: true);
-        else connection.BeIdle(() => Leave(Http2Code.NoError));
+        else if (_plan.AnnouncesClose) connection.BeIdle(() => Leave(Http2Code.NoError));
+        else connection.BeIdle(() => connection.Close(lingers: false));
     }
 
     private void Set(params ReadOnlySpan<(byte, int)> settings)

@@ -35,7 +35,8 @@ internal sealed record ServerPlan
     /// <summary>Of one connection; null for no limit.</summary>
     public int? RequestsMax { get; init; }
 
-    /// <summary>Whether answers of HTTP/1.1 tell of these two limits before the close.</summary>
+    /// <summary>Whether it tells of these two limits before the close. HTTP/2 always tells of the second.
+    /// </summary>
     public bool AnnouncesClose { get; init; } = true;
 
     /// <summary>Whether it tells its timeout only to requests that ask to keep the connection, as Apache

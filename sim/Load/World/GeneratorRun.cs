@@ -16,9 +16,6 @@ namespace Hyperscale.Det.Sim.Load.World;
 /// <param name="index">Of the workflow in its job.</param>
 internal sealed class GeneratorRun(LoadWorld world, WorkflowSpec workflow, int index, int datacenter)
 {
-    // A load that only its iterations end has a duration of days.
-    private static readonly Duration DurationMax = Duration.FromSeconds(300);
-
     private readonly Agenda _agenda = world.Internet.Agenda;
     private readonly VirtualHost _host = new(world.Plan, world.Internet, world.Processor)
     {
@@ -92,8 +89,7 @@ internal sealed class GeneratorRun(LoadWorld world, WorkflowSpec workflow, int i
     // A report takes longer than a hundred requests do, so there are fewer than in the product.
     private void Watch(Rng rng)
     {
-        var duration = Duration.Shorter(workflow.Duration, DurationMax);
-        var span = workflow.Iterations is null ? duration : Duration.FromSeconds(1);
+        var span = workflow.Iterations is null ? workflow.Duration : Duration.FromSeconds(1);
         for (var left = rng.Below(3); left > 0; left--)
         {
             world.Threads.At(_began + rng.Between(Duration.Zero, span), () =>
@@ -103,7 +99,7 @@ internal sealed class GeneratorRun(LoadWorld world, WorkflowSpec workflow, int i
         }
 
         // Then its worker would take it for hung.
-        world.Threads.At(_began + duration + workflow.Timeout, () =>
+        world.Threads.At(_began + workflow.Duration + workflow.Timeout, () =>
         {
             if (Outcome is null) throw new EndlessLoadException($"workflow '{workflow.Name}' does not end");
         });

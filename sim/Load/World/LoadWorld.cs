@@ -22,7 +22,7 @@ internal sealed class LoadWorld
     private LoadWorld(LoadPlan plan, TextWriter? trace, ISite site)
     {
         var (agenda, log) = (new Agenda(trace), new WireLog());
-        var faults = new Faults(plan.Faults, agenda);
+        var faults = new FaultTimes(plan.Faults, agenda);
         Plan = plan;
         Internet = new Internet(agenda, plan.Network, faults, Rng.Stream(plan.Seed, "network"), log);
         Processor = new Processor(agenda, plan.Machines, Rng.Stream(plan.Seed, "stalls"), log.Stalls);

@@ -10,7 +10,9 @@ internal sealed class LoopThreads(Internet internet, Processor processor)
 {
     // Users whose runs send nothing need some turns in a row, but never so many.
     private const int IdleTurnsMax = 2000;
-    private const int TurnsMax = 300_000;
+
+    // Eight loops that wait ten minutes for their iterations need a quarter of this.
+    private const int TurnsMax = 2_000_000;
 
     private readonly Agenda _agenda = internet.Agenda;
     private readonly List<LoopThread> _threads = [];

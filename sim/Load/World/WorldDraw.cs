@@ -21,7 +21,7 @@ internal sealed class WorldDraw(Rng rng, LoadPlan calm)
         return calm with
         {
             Network = network,
-            Servers = WithTrouble(DrawServers()),
+            Servers = WithTrouble(DrawServers(network)),
             Machines = DrawMachines(),
             Faults = [.. DrawKinds().Select(kind => DrawFault(kind, network)).OrderBy(fault => fault.At)],
         };
@@ -41,17 +41,17 @@ internal sealed class WorldDraw(Rng rng, LoadPlan calm)
         LookUp = Duration.FromMicroseconds(rng.Pick([50, 300, 300, 20_000])),
     };
 
-    private ServerPlan DrawServers() => new()
+    private ServerPlan DrawServers(NetworkPlan network) => new()
     {
         Latency = Milliseconds(2, 8, 20, 50),
         Spread = Milliseconds(0, 1, 10, 40),
         BodyDelay = Sometimes(4) ? Milliseconds(1, 30) : Duration.Zero,
         EndDelay = Milliseconds(0, 1, 20, 20, 400),
-        IdleTimeout = Sometimes(2) ? DrawIdleTimeout() : null,
+        IdleTimeout = Sometimes(2) ? DrawIdleTimeout(network) : null,
         RequestsMax = Sometimes(3) ? rng.Pick([1, 2, 3, 9, 10, 20]) : null,
         AnnouncesClose = Sometimes(2),
         IsTerse = Sometimes(2),
-        Says408 = Sometimes(3),
+        Says408 = Sometimes(2),
         RaritiesPerMille = Sometimes(2) ? rng.Pick([50, 400]) : 0,
         UntilClosePerMille = Sometimes(6) ? rng.Pick([100, 1000]) : 0,
         ProxyCloses = Sometimes(3),
@@ -61,8 +61,8 @@ internal sealed class WorldDraw(Rng rng, LoadPlan calm)
         ResetsMax = rng.Pick([150, 1000]),
     };
 
-    // A request meets the close on its way if its user has paused about as long as the server waits.
-    private Duration DrawIdleTimeout()
+    // A request meets the close on its way if the server waits a little longer than its user pauses.
+    private Duration DrawIdleTimeout(NetworkPlan network)
     {
         List<Duration> pauses =
         [
@@ -73,7 +73,7 @@ internal sealed class WorldDraw(Rng rng, LoadPlan calm)
                 .Select(one => Duration.FromSeconds(1000) / Math.Max(1, one.Rate!.Value.Thousandths)),
         ];
         return pauses.Count > 0 && !Sometimes(3)
-            ? Duration.Longer(rng.Pick(pauses), Duration.FromMilliseconds(5))
+            ? rng.Pick(pauses) + rng.Between(network.RoundTrip / 10, network.RoundTrip)
             : Milliseconds(10, 100, 1000);
     }
 

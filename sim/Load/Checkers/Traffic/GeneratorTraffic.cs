@@ -77,6 +77,10 @@ internal sealed class GeneratorTraffic
             : Streams * Connections.Count(one => one.Requests is [] or [{ Stream: 1 }]
                 && one.Greeting?.Read is null);
 
+    /// <summary>Stalls that follow each other closely are one.</summary>
+    public Duration LongestStall =>
+        _stalls.Select(stall => stall.To - stall.From).DefaultIfEmpty().Max() + Slack;
+
     // A request can time out in it while it waits for its name.
     private bool HasLongStall => Steps.Min(step => step.Timeout) is var timeout
         && LookUps.DistinctBy(one => one.Name)

@@ -13,10 +13,9 @@ internal sealed class RequestTimes(GeneratorTraffic generator, StepTraffic step,
 
     private readonly WireConnection _connection = request.Connection;
 
-    // The generator does not leave the loop's delay out of a timeout.
     public TimeWindow Latency => Window(
         Setup + FirstTry + (End.Least - request.Sent.At),
-        End.Most - request.Earliest - (HasFailed && step.IsOverdue(request) ? Duration.Zero : LoopDelay));
+        End.Most - request.Earliest - LoopDelay);
 
     /// <summary>Null if it cannot have waited for a connection.</summary>
     public TimeWindow? Connecting =>
@@ -43,6 +42,15 @@ internal sealed class RequestTimes(GeneratorTraffic generator, StepTraffic step,
         : request.Fate == Fate.Untaken && _connection.Says408
             ? Window(Duration.Zero, End.Most - request.Sent.At)
         : null;
+
+    /// <summary>A stream without an event counts with its latency. A redirect that is followed is no stream.
+    /// </summary>
+    public TimeWindow FirstEvent => Latency with
+    {
+        IsSure = Latency.IsSure && request.Status / 100 != 3,
+        // With HTTP/1.1, the generator does not leave the loop's delay out of this phase.
+        Most = Latency.Most + (request.Stream == 0 ? LoopDelay : Duration.Zero),
+    };
 
     private bool HasFirst => request.WasRead(request.First);
 
