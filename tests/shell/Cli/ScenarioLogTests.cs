@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Tests.Shell.Generator.Http;
 using Hyperscale.Det.Tests.Shell.Targets;
