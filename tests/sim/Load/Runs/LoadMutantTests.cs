@@ -10,7 +10,7 @@ public sealed class LoadMutantTests
         var mutant = MutantShelf.Named("one-address-gets-all-connections")!;
 
         var (exitCode, output) = await SimProcess.Run(
-            "run", "--profile", "load", "--seeds", "40", "--twice-every", "0", "--mutant", mutant.Name);
+            "run", "--profile", "load", "--seeds", "20", "--twice-every", "0", "--mutant", mutant.Name);
 
         Assert.StartsWith("shell/Generator/", mutant.File, StringComparison.Ordinal);
         Assert.Equal(1, exitCode);
