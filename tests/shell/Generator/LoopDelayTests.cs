@@ -1,36 +1,28 @@
-using System.Diagnostics;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Load.Network;
 using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Generator;
 
 public sealed class LoopDelayTests
 {
-    private static readonly TimeSpan Stall = TimeSpan.FromMilliseconds(300);
-
     [Fact]
-    public async Task What_a_connection_and_its_answer_wait_for_the_loop_is_no_latency()
+    public void What_a_connection_and_its_answer_wait_for_the_loop_is_lag_and_no_latency()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
-        var (all, turns) = (new Stopwatch(), 0);
+        // Once while the connection is made, and once while the answer is there.
+        var target = new VirtualTarget(
+            _ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromMilliseconds(10) },
+            Stall(at: 1, milliseconds: 300), Stall(at: 305, milliseconds: 300));
 
-        var stats = await Loads.RunAsync(Loads.Counted(target.Url, 1, vus: 1), _ =>
-        {
-            all.Start();
-            StandStill(turns++, target);
-        });
+        // The timeout is shorter than a stall.
+        var stats =
+            target.Run(Loads.Counted(target.Url, 1, vus: 1) with { TimeoutNanoseconds = 100_000_000 });
 
-        Assert.Equal((1, 0), (stats.Requests, stats.Errors));
-        // However slow the machine is, neither of the two stalls counts.
-        Assert.InRange(stats.Latency.Max.Milliseconds, 0, (all.Elapsed - (1.6 * Stall)).TotalMilliseconds);
-        // They count as lag, also where the usual delay of timers does not.
-        Assert.InRange(stats.Lag.Max.Milliseconds, 0.7 * Stall.TotalMilliseconds, 30_000);
+        Assert.Equal((1, 0, 14), (stats.Requests, stats.Errors, stats.Latency.Max.Milliseconds));
+        // A lag is rounded down by up to an eighth.
+        Assert.InRange(stats.Lag.Max.Milliseconds, 255, 300);
     }
 
-    // Once while the connection is made, and once while the answer is there.
-    private static void StandStill(int turn, ScriptedTarget target)
-    {
-        if (turn > 1) return;
-        Loads.HoldUntil(() => (turn == 0 ? target.Connections : target.Answers) > 0);
-        Thread.Sleep(Stall);
-    }
+    private static LoadFault Stall(int at, int milliseconds) =>
+        new(LoadFaultKind.Stall, Duration.FromMilliseconds(at), Duration.FromMilliseconds(milliseconds));
 }

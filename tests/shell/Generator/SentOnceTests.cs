@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Tests.Shell.Targets;
-using Hyperscale.Det.Tests.Shell.Workloads;
 
 namespace Hyperscale.Det.Tests.Shell.Generator;
 
@@ -12,12 +12,12 @@ public sealed class SentOnceTests
     [Theory]
     [InlineData(null, 100)]
     [InlineData(2, null)]
-    public async Task A_request_without_an_answer_is_an_error_and_never_sent_again(int? vus, int? rate)
+    public void A_request_without_an_answer_is_an_error_and_never_sent_again(int? vus, int? rate)
     {
-        using var target = new ScriptedTarget(
+        var target = new VirtualTarget(
             request => request.Number % 3 == 0 ? ScriptedAnswer.None : ScriptedAnswer.Ok);
         var order = Loads.Counted($"{target.Url}/pay", 12, vus, rate) with { Method = "POST" };
-        var stats = await Loads.RunAsync(order);
+        var stats = target.Run(order);
         Assert.Equal(12, stats.Requests);
         Assert.Equal(target.Requests.Count, stats.Requests);
         Assert.Equal($"no answer {stats.Requests / 3}", Loads.Errors(stats));
@@ -49,10 +49,10 @@ public sealed class SentOnceTests
     }
 
     [Fact]
-    public async Task A_user_keeps_its_connection()
+    public void A_user_keeps_its_connection()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
-        var stats = await Loads.RunAsync(Loads.Counted(target.Url, 100, vus: 3));
+        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
+        var stats = target.Run(Loads.Counted(target.Url, 100, vus: 3));
         Assert.Equal("", Loads.Errors(stats));
         Assert.Equal(target.Requests.Count, stats.Requests);
         Assert.Equal(3, target.Connections);
@@ -64,38 +64,36 @@ public sealed class SentOnceTests
     [InlineData("HTTP/1.1 200 OK\r\nContent-Length: 20\r\n\r\nok", "connection closed")]
     [InlineData("HTTP/1.1 200 O", "connection closed")]
     [InlineData("220 mail.example.org ESMTP\r\n", "invalid response")]
-    public async Task An_answer_counts_when_it_is_whole(string answer, string error)
+    public void An_answer_counts_when_it_is_whole(string answer, string error)
     {
-        using var target = new ScriptedTarget(
+        var target = new VirtualTarget(
             _ => new ScriptedAnswer(answer) { ClosesAfter = TimeSpan.Zero });
-        var stats = await Loads.RunAsync(Loads.Counted(target.Url, 6, rate: 20));
+        var stats = target.Run(Loads.Counted(target.Url, 6, rate: 20));
         Assert.Equal(6, stats.Requests);
         Assert.Equal(stats.Requests, target.Requests.Count);
         Assert.Equal(error == "" ? "" : $"{error} {stats.Requests}", Loads.Errors(stats));
     }
 
     [Fact]
-    public async Task Answers_in_pieces_count_the_bytes_of_their_bodies()
+    public void Answers_in_pieces_count_the_bytes_of_their_bodies()
     {
-        using var target = new ScriptedTarget(request => request.Number % 2 == 0
+        var target = new VirtualTarget(request => request.Number % 2 == 0
             ? ScriptedAnswer.Chunked("hello", new string('x', 100_000))
             : ScriptedAnswer.Status(200, new string('y', 5)).Split(7));
-        var stats = await Loads.RunAsync(Loads.Counted(target.Url, 5, vus: 1));
+        var stats = target.Run(Loads.Counted(target.Url, 5, vus: 1));
         Assert.Equal("", Loads.Errors(stats));
         Assert.Equal(5, stats.Requests);
         Assert.Equal((5 * stats.Requests) + (100_000 * (stats.Requests / 2)), stats.BytesReceived);
     }
 
     [Fact]
-    public async Task A_request_that_a_stop_cuts_off_is_a_request_and_no_error()
+    public void A_request_that_a_stop_cuts_off_is_a_request_and_no_error()
     {
-        using var target = new ScriptedTarget(
+        var target = new VirtualTarget(
             _ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromSeconds(60) });
-        using var stopping = new CancellationTokenSource();
-        var run = Loads.RunAsync(Loads.Order(target.Url, 60_000, vus: 3), stopping.Token);
-        await Attempts.UntilAsync(() => target.Requests.Count == 3, "three requests");
-        await stopping.CancelAsync();
-        var stats = await run;
+
+        var stats = target.Run([Loads.Order(target.Url, 60_000, vus: 3)], stop: Duration.FromSeconds(1));
+
         Assert.Equal((3, 0, ""), (stats.Requests, stats.Errors, Loads.Errors(stats)));
     }
 

@@ -2,25 +2,23 @@ using System.IO.Compression;
 using System.Text;
 using Hyperscale.Det.Loads;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.WorkloadPipe;
+using Hyperscale.Det.Tests.Shell.Generator.Http;
 using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Generator;
 
 /// <summary>Users that go through steps, against a target that writes down what it got.</summary>
-public sealed class StepTests : IDisposable
+public sealed class StepTests
 {
-    private readonly string _files = Directory.CreateTempSubdirectory("steps-").FullName;
-
-    public void Dispose() => Directory.Delete(_files, recursive: true);
-
     [Fact]
-    public async Task A_user_logs_in_and_pays_with_what_it_got()
+    public void A_user_logs_in_and_pays_with_what_it_got()
     {
-        using var target = new ScriptedTarget(request => request.Text.StartsWith("POST /login ")
+        var target = new VirtualTarget(request => request.Text.StartsWith("POST /login ")
             ? Answer("""{ "token": "t-1" }""", "Set-Cookie: sid=7; Path=/")
             : ScriptedAnswer.Ok);
 
-        var stats = await RunAsync(target.Url, """
+        var stats = Run(target, """
             { "variables": { "amount": 5 },
               "steps": [
                 { "url": "${TARGET}/login", "form": { "user": "a b&c" }, "extract": { "token": "$.token" } },
@@ -44,23 +42,21 @@ public sealed class StepTests : IDisposable
     }
 
     [Fact]
-    public async Task Each_row_is_used_once_over_all_workers_of_all_datacenters()
+    public void Each_row_is_used_once_over_all_workers_of_all_datacenters()
     {
-        await File.WriteAllTextAsync(
-            Path.Combine(_files, "accounts.csv"),
+        var target = new VirtualTarget(_ => ScriptedAnswer.Ok).With(
+            "accounts.csv",
             $"id;name\r\n{string.Concat(Enumerable.Range(0, 50).Select(i => $"{i};\"Ann {i}\"\r\n"))}");
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
         var places = from datacenter in Enumerable.Range(0, 2)
                      from part in Enumerable.Range(0, 2)
                      select new RunPlace(datacenter, 2, part, 2);
 
-        var all = await Task.WhenAll(places.Select(place => RunAsync(target.Url, """
+        var stats = target.Run(places.Select(place => Order(target, """
             { "data": { "accounts": { "file": "accounts.csv", "pick": "unique" } },
               "steps": [{ "url": "${TARGET}/${accounts.id}?name=${accounts.Name}" }] }
-            """, users: 4, runs: 1000, place)));
+            """, users: 4, runs: 1000) with { Place = place }));
 
-        Assert.Equal(50, all.Sum(stats => stats.Requests));
-        Assert.Equal(0, all.Sum(stats => stats.Errors + stats.Dropped));
+        Assert.Equal((50, 0, 0), (stats.Requests, stats.Errors, stats.Dropped));
         Assert.Equal(
             Enumerable.Range(0, 50).Select(i => $"GET /{i}?name=Ann%20{i} HTTP/1.1")
                 .Order(StringComparer.Ordinal),
@@ -68,11 +64,11 @@ public sealed class StepTests : IDisposable
     }
 
     [Fact]
-    public async Task A_failed_check_is_an_error_of_its_own_and_ends_the_run()
+    public void A_failed_check_is_an_error_of_its_own_and_ends_the_run()
     {
-        using var target = new ScriptedTarget(_ => Answer("""{ "state": "open" }"""));
+        var target = new VirtualTarget(_ => Answer("""{ "state": "open" }"""));
 
-        var stats = await RunAsync(target.Url, """
+        var stats = Run(target, """
             { "steps": [
                 { "url": "${TARGET}/a",
                   "check": { "paid": { "json": "$.state", "is": "paid" }, "fine": { "status": 200 } },
@@ -93,19 +89,19 @@ public sealed class StepTests : IDisposable
             stats.Checks);
         // No run has succeeded, so the first one takes a second.
         Assert.Equal(2, stats.Requests);
-        Assert.InRange(stats.Ran.Milliseconds, 1000, 20_000);
+        Assert.Equal(1012, stats.Ran.Milliseconds);
     }
 
     [Fact]
-    public async Task A_redirect_is_followed_as_browsers_do_and_every_request_counts()
+    public void A_redirect_is_followed_as_browsers_do_and_every_request_counts()
     {
-        using var target = new ScriptedTarget(request =>
+        var target = new VirtualTarget(request =>
             request.Line.StartsWith("POST /login", StringComparison.Ordinal)
                 ? new("HTTP/1.1 302 Found\r\nLocation: home?a=1\r\nSet-Cookie: s=1\r\n"
                     + "Content-Length: 0\r\n\r\n")
                 : Answer("Welcome"));
 
-        var stats = await RunAsync(target.Url, """
+        var stats = Run(target, """
             { "steps": [{ "method": "POST", "url": "${TARGET}/login", "body": "x", "redirects": 3,
                           "check": { "greets": { "text": "Welcome" } } }] }
             """);
@@ -117,16 +113,16 @@ public sealed class StepTests : IDisposable
     }
 
     [Fact]
-    public async Task A_redirect_that_dropped_the_body_does_not_bring_it_back()
+    public void A_redirect_that_dropped_the_body_does_not_bring_it_back()
     {
-        using var target = new ScriptedTarget(request => new(request.Line.Split(' ')[1] switch
+        var target = new VirtualTarget(request => new(request.Line.Split(' ')[1] switch
         {
             "/a" => "HTTP/1.1 303 See Other\r\nLocation: /b\r\nContent-Length: 0\r\n\r\n",
             "/b" => "HTTP/1.1 307 Temporary Redirect\r\nLocation: /c\r\nContent-Length: 0\r\n\r\n",
             _ => "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n",
         }));
 
-        await RunAsync(target.Url, """
+        Run(target, """
             { "steps": [{ "method": "PUT", "url": "${TARGET}/a", "body": "x", "redirects": 3 }] }
             """);
 
@@ -136,15 +132,15 @@ public sealed class StepTests : IDisposable
     }
 
     [Fact]
-    public async Task A_packed_body_is_looked_into()
+    public void A_packed_body_is_looked_into()
     {
         using var packed = new MemoryStream();
         using (var gzip = new GZipStream(packed, CompressionLevel.Fastest, leaveOpen: true))
             gzip.Write("""{ "id": 7 }"""u8);
         var body = Encoding.Latin1.GetString(packed.ToArray());
-        using var target = new ScriptedTarget(_ => Answer(body, "Content-Encoding: gzip"));
+        var target = new VirtualTarget(_ => Answer(body, "Content-Encoding: gzip"));
 
-        var stats = await RunAsync(target.Url, """
+        var stats = Run(target, """
             { "steps": [{ "url": "${TARGET}/", "headers": { "Accept-Encoding": "gzip" },
                           "extract": { "id": "$.id" } },
                         { "url": "${TARGET}/${id}", "if": "${id} == 7", "repeat": 2 }] }
@@ -156,11 +152,11 @@ public sealed class StepTests : IDisposable
     }
 
     [Fact]
-    public async Task A_value_that_would_break_a_header_is_not_sent()
+    public void A_value_that_would_break_a_header_is_not_sent()
     {
-        using var target = new ScriptedTarget(_ => Answer("a\r\nX: 1"));
+        var target = new VirtualTarget(_ => Answer("a\r\nX: 1"));
 
-        var stats = await RunAsync(target.Url, """
+        var stats = Run(target, """
             { "steps": [{ "name": "get", "url": "${TARGET}/", "extract": { "all": { "regex": "(?s).*" } },
                           "think": "10ms" },
                         { "name": "set", "url": "${TARGET}/x", "headers": { "A": "${all}" } }] }
@@ -171,15 +167,15 @@ public sealed class StepTests : IDisposable
         Assert.Equal($"not sent: set: a header has a line break {stats.Dropped}", Loads.Errors(stats));
         Assert.Equal(2, stats.Dropped);
         // The user does not try again at once.
-        Assert.InRange(stats.Ran.Milliseconds, 100, 20_000);
+        Assert.Equal(226, stats.Ran.Milliseconds);
     }
 
     [Fact]
-    public async Task Values_are_escaped_for_their_place_also_constant_ones()
+    public void Values_are_escaped_for_their_place_also_constant_ones()
     {
-        using var target = new ScriptedTarget(_ => Answer("""{ "say": "\"&\"", "item": { "id": 7 } }"""));
+        var target = new VirtualTarget(_ => Answer("""{ "say": "\"&\"", "item": { "id": 7 } }"""));
 
-        await RunAsync(target.Url, """
+        Run(target, """
             { "variables": { "q": "\"&\"" },
               "steps": [{ "url": "${TARGET}/${q}", "extract": { "say": "$.say", "item": "$.item" } },
                         { "url": "${TARGET}/x?a=${q}&b=${say}",
@@ -195,14 +191,13 @@ public sealed class StepTests : IDisposable
     [Theory]
     [InlineData("/items?page=2")]
     [InlineData("http://${HOST}/items?page=2")]
-    public async Task A_link_in_an_answer_can_be_followed(string link)
+    public void A_link_in_an_answer_can_be_followed(string link)
     {
-        ScriptedTarget? self = null;
-        using var target = self = new ScriptedTarget(_ => Answer(
-            $$"""{ "next": "{{link.Replace("${HOST}", $"127.0.0.1:{self!.Port}")}}" }"""));
+        var next = link.Replace("${HOST}", "shop.test", StringComparison.Ordinal);
+        var target = new VirtualTarget(_ => Answer($$"""{ "next": "{{next}}" }"""));
         var start = link.StartsWith('/') ? "${TARGET}" : "";
 
-        var stats = await RunAsync(target.Url, $$"""
+        var stats = Run(target, $$"""
             { "variables": { "base": "${TARGET}/app" },
               "steps": [{ "url": "${base}/a", "extract": { "next": "$.next" } },
                         { "url": "{{start}}${next}" }] }
@@ -215,44 +210,44 @@ public sealed class StepTests : IDisposable
     }
 
     [Fact]
-    public async Task Another_server_never_gets_what_identifies_the_user()
+    public void Another_server_never_gets_what_identifies_the_user()
     {
-        using var other = new ScriptedTarget(request =>
-            request.Line.StartsWith("GET /a", StringComparison.Ordinal)
-            ? new("HTTP/1.1 302 Found\r\nLocation: /b\r\nContent-Length: 0\r\n\r\n")
-            : ScriptedAnswer.Ok);
-        using var target = new ScriptedTarget(request => new(
-            $"HTTP/1.1 302 Found\r\nLocation: "
-            + (request.Line.StartsWith("GET /own", StringComparison.Ordinal) ? $"{other.Url}/a" : "/own")
-            + "\r\nContent-Length: 0\r\n\r\n"));
+        var target = new VirtualTarget(request => request.Line.Split(' ')[1] switch
+        {
+            "/" => Cases.Answer(302, ["Location: /own"]),
+            "/own" => Cases.Answer(302, [$"Location: {VirtualTarget.OtherUrl}/a"]),
+            "/a" => Cases.Answer(302, ["Location: /b"]),
+            _ => ScriptedAnswer.Ok,
+        });
 
-        await RunAsync(target.Url, """
+        Run(target, """
             { "steps": [{ "url": "${TARGET}/", "redirects": 5, "auth": { "basic": "a:b" },
-                          "headers": { "Cookie": "own=1", "Host": "shop.test" } }] }
+                          "headers": { "Cookie": "own=1", "Host": "www.shop.test" } }] }
             """);
 
         foreach (var text in target.Requests.Take(2).Select(request => request.Text))
         {
             Assert.Contains("Authorization: Basic YTpi\r\n", text, StringComparison.Ordinal);
             Assert.Contains("Cookie: own=1\r\n", text, StringComparison.Ordinal);
-            Assert.Contains("Host: shop.test\r\n", text, StringComparison.Ordinal);
+            Assert.Contains("Host: www.shop.test\r\n", text, StringComparison.Ordinal);
         }
 
-        Assert.Equal(["GET /a HTTP/1.1", "GET /b HTTP/1.1"], other.Requests.Take(2).Select(r => r.Line));
-        Assert.All(other.Requests, request =>
+        var other = target.Requests.Skip(2).Take(2).ToList();
+        Assert.Equal(["GET /a HTTP/1.1", "GET /b HTTP/1.1"], other.Select(request => request.Line));
+        Assert.All(other, request =>
         {
             Assert.DoesNotContain("Authorization", request.Text, StringComparison.Ordinal);
             Assert.DoesNotContain("Cookie", request.Text, StringComparison.Ordinal);
-            Assert.Contains($"Host: 127.0.0.1:{other.Port}\r\n", request.Text, StringComparison.Ordinal);
+            Assert.Contains("Host: other.test\r\n", request.Text, StringComparison.Ordinal);
         });
     }
 
     [Fact]
-    public async Task Cookies_are_one_line_with_the_bytes_that_the_server_set()
+    public void Cookies_are_one_line_with_the_bytes_that_the_server_set()
     {
-        using var target = new ScriptedTarget(_ => Answer("", "Set-Cookie: name=\u00C3\u00A9"));
+        var target = new VirtualTarget(_ => Answer("", "Set-Cookie: name=\u00C3\u00A9"));
 
-        await RunAsync(target.Url, """
+        Run(target, """
             { "steps": [{ "url": "${TARGET}/a/b" },
                         { "url": "${TARGET}/a/c", "headers": { "cookie": "own=1" } }] }
             """);
@@ -267,34 +262,32 @@ public sealed class StepTests : IDisposable
     [Theory]
     [InlineData(4, null)]
     [InlineData(null, 200)]
-    public async Task A_load_without_a_row_left_ends_at_once_and_says_why(int? users, int? rate)
+    public void A_load_without_a_row_left_ends_at_once_and_says_why(int? users, int? rate)
     {
-        await File.WriteAllTextAsync(Path.Combine(_files, "ids.csv"), "id\n1\n2\n3\n4\n5\n6\n");
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedAnswer.Ok).With("ids.csv", "id\n1\n2\n3\n4\n5\n6\n");
         var order = Loads.Order(target.Url, 25_000, users, rate) with
         {
             // Most users of the ramp would start later.
             RampNanoseconds = users is null ? null : 25_000_000_000,
-            FilesDirectory = _files,
             Scenario = """
                 { "data": { "ids": { "file": "ids.csv", "pick": "unique" } },
                   "steps": [{ "url": "${TARGET}/${ids.id}", "think": "50ms" }, { "url": "${TARGET}/end" }] }
                 """.Replace("${TARGET}", target.Url, StringComparison.Ordinal),
         };
 
-        var stats = await Loads.RunAsync(order);
+        var stats = target.Run(order);
 
-        Assert.InRange(stats.Ran.Milliseconds, 50, 15_000);
+        Assert.Equal(users is null ? 81 : 326, stats.Ran.Milliseconds);
         Assert.Equal((12, 12, 0, 0), (target.Requests.Count, stats.Requests, stats.Errors, stats.Dropped));
         Assert.Equal("not sent: no row left in ids.csv 1", Loads.Errors(stats));
     }
 
     [Fact]
-    public async Task A_body_that_cannot_be_unpacked_is_named()
+    public void A_body_that_cannot_be_unpacked_is_named()
     {
-        using var target = new ScriptedTarget(_ => Answer("x", "Content-Encoding: zstd"));
+        var target = new VirtualTarget(_ => Answer("x", "Content-Encoding: zstd"));
 
-        var stats = await RunAsync(target.Url, """
+        var stats = Run(target, """
             { "steps": [{ "url": "${TARGET}/", "extract": { "id": "$.id" }, "think": "20ms" }] }
             """);
 
@@ -305,12 +298,12 @@ public sealed class StepTests : IDisposable
     }
 
     [Fact]
-    public async Task A_run_that_begins_during_the_warm_up_counts_from_its_end_on()
+    public void A_run_that_begins_during_the_warm_up_counts_from_its_end_on()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
 
         // The first request leaves in the warm-up, and the second one after it.
-        var stats = await RunAsync(target.Url, """
+        var stats = Run(target, """
             { "steps": [{ "url": "${TARGET}/", "think": "1100ms" }, { "url": "${TARGET}/" }] }
             """, runs: 1, warmUp: 1000);
 
@@ -318,28 +311,26 @@ public sealed class StepTests : IDisposable
     }
 
     [Fact]
-    public async Task Workers_share_the_most_users_exactly()
+    public void Workers_share_the_most_users_exactly()
     {
-        using var target = new ScriptedTarget(
+        var target = new VirtualTarget(
             _ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromSeconds(2) });
         var order = Loads.Order(target.Url, 1000, rate: 100) with { MaxVus = 5 };
 
-        var all = await Task.WhenAll(Enumerable.Range(0, 3).Select(part =>
-            Loads.RunAsync(order with { Place = new RunPlace(0, 1, part, 3) })));
+        var stats = target.Run(
+            Enumerable.Range(0, 3).Select(part => order with { Place = new RunPlace(0, 1, part, 3) }));
 
-        Assert.Equal((5, 5, 95), (
-            target.Connections, all.Sum(stats => stats.Requests), all.Sum(stats => stats.Dropped)));
-        Assert.All(all, stats => Assert.Contains(
-            "not sent: all 5 connections were busy", Loads.Errors(stats), StringComparison.Ordinal));
+        Assert.Equal((5, 5, 95), (target.Connections, stats.Requests, stats.Dropped));
+        Assert.Equal("not sent: all 5 connections were busy 95", Loads.Errors(stats));
     }
 
     [Fact]
-    public async Task What_begins_during_the_warm_up_does_not_count()
+    public void What_begins_during_the_warm_up_does_not_count()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
         var order = Loads.Counted(target.Url, 60, rate: 100) with { WarmUpNanoseconds = 300_000_000 };
 
-        var stats = await Loads.RunAsync(order);
+        var stats = target.Run(order);
 
         Assert.Equal((30, 60), (stats.Requests, target.Requests.Count));
     }
@@ -348,19 +339,15 @@ public sealed class StepTests : IDisposable
         $"HTTP/1.1 200 OK\r\n{string.Concat(headers.Select(header => $"{header}\r\n"))}"
         + $"Content-Length: {body.Length}\r\n\r\n{body}");
 
-    private static string[] Lines(ScriptedTarget target, int request) =>
+    private static string[] Lines(VirtualTarget target, int request) =>
         target.Requests.ElementAt(request).Text.Split("\r\n");
 
-    private async Task<RunStats> RunAsync(
-        string url, string scenario, int users = 1, int runs = 2, RunPlace? place = null, int warmUp = 0)
-    {
-        var order = Loads.Counted(url, runs, vus: users) with
+    private static RunStats Run(VirtualTarget target, string scenario, int runs = 2, int warmUp = 0) =>
+        target.Run(Order(target, scenario, 1, runs) with { WarmUpNanoseconds = warmUp * 1_000_000L });
+
+    private static HttpOrder Order(VirtualTarget target, string scenario, int users, int runs) =>
+        Loads.Counted(target.Url, runs, vus: users) with
         {
-            Scenario = scenario.Replace("${TARGET}", url.TrimEnd('/'), StringComparison.Ordinal),
-            FilesDirectory = _files,
-            Place = place ?? RunPlace.Only,
-            WarmUpNanoseconds = warmUp * 1_000_000L,
+            Scenario = scenario.Replace("${TARGET}", target.Url, StringComparison.Ordinal),
         };
-        return await Loads.RunAsync(order);
-    }
 }

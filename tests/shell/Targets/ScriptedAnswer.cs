@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 
 namespace Hyperscale.Det.Tests.Shell.Targets;
@@ -9,6 +10,17 @@ namespace Hyperscale.Det.Tests.Shell.Targets;
 public sealed record ScriptedRequest(int Number, int Connection, string Text)
 {
     public string Line => Text[..Text.IndexOf('\r', StringComparison.Ordinal)];
+
+    public static bool IsWhole(string text)
+    {
+        var head = text.IndexOf("\r\n\r\n", StringComparison.Ordinal);
+        if (head < 0) return false;
+        const string Name = "\r\nContent-Length: ";
+        var at = text.IndexOf(Name, 0, head + 2, StringComparison.OrdinalIgnoreCase);
+        if (at < 0) return true;
+        var digits = text[(at + Name.Length)..text.IndexOf('\r', at + Name.Length)];
+        return text.Length >= head + 4 + int.Parse(digits, CultureInfo.InvariantCulture);
+    }
 }
 
 /// <summary>What a <see cref="ScriptedTarget"/> does with a request.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -142,21 +141,10 @@ public sealed class ScriptedTarget : IDisposable
             if (read == 0) return null;
             idle.CancelAfter(Timeout.InfiniteTimeSpan);
             text.Append(Encoding.Latin1.GetString(buffer, 0, read));
-            if (IsWhole(text.ToString())) return text.ToString();
+            if (ScriptedRequest.IsWhole(text.ToString())) return text.ToString();
         }
 
         return null;
-    }
-
-    private static bool IsWhole(string text)
-    {
-        var head = text.IndexOf("\r\n\r\n", StringComparison.Ordinal);
-        if (head < 0) return false;
-        const string Name = "\r\nContent-Length: ";
-        var at = text.IndexOf(Name, 0, head + 2, StringComparison.OrdinalIgnoreCase);
-        if (at < 0) return true;
-        var digits = text[(at + Name.Length)..text.IndexOf('\r', at + Name.Length)];
-        return text.Length >= head + 4 + int.Parse(digits, CultureInfo.InvariantCulture);
     }
 
     private static bool IsEnd(Exception e) =>

@@ -9,15 +9,15 @@ namespace Hyperscale.Det.Tests.Shell.Generator.Connections;
 public sealed class FailedRequestTests
 {
     [Fact]
-    public async Task A_request_without_an_answer_counts_with_the_time_that_it_waited()
+    public void A_request_without_an_answer_counts_with_the_time_that_it_waited()
     {
-        using var target = new ScriptedTarget(
+        var target = new VirtualTarget(
             _ => ScriptedAnswer.None with { Delay = TimeSpan.FromMilliseconds(60) });
 
-        var stats = await Loads.RunAsync(Loads.Counted(target.Url, 1, vus: 1));
+        var stats = target.Run(Loads.Counted(target.Url, 1, vus: 1));
 
         Assert.Equal("no answer 1", Loads.Errors(stats));
-        Assert.InRange(stats.Traffic!.Of(Phase.Waiting).Min.Milliseconds, 50, 30_000);
+        Assert.Equal(62, stats.Traffic!.Of(Phase.Waiting).Min.Milliseconds);
         Assert.Empty(stats.Traffic.Statuses);
     }
 

@@ -7,15 +7,15 @@ namespace Hyperscale.Det.Tests.Shell.Generator.Steps;
 public sealed class FailureSampleTests
 {
     [Fact]
-    public async Task A_result_keeps_the_first_failures_of_a_fixed_request()
+    public void A_result_keeps_the_first_failures_of_a_fixed_request()
     {
-        using var target = new ScriptedTarget(
+        var target = new VirtualTarget(
             request => Cases.Answer(400, ["X-Reason: none"], $"quantity {request.Number} is missing"));
 
-        var stats = await Loads.RunAsync(Loads.Order($"{target.Url}/orders", 1000, vus: 1));
+        var stats = target.Run(Loads.Order($"{target.Url}/orders", 1000, vus: 1));
 
         Assert.Equal(
-            Enumerable.Range(1, (int)Math.Min(3, stats.Errors)).Select(i => $"quantity {i} is missing"),
+            Enumerable.Range(1, 3).Select(i => $"quantity {i} is missing"),
             stats.Failures.Select(sample => sample.Body));
         var first = stats.Failures[0];
         Assert.Equal(("", "status 400", 400), (first.Step, first.Kind, first.Status));
@@ -24,13 +24,13 @@ public sealed class FailureSampleTests
     }
 
     [Fact]
-    public async Task A_sample_has_what_the_check_wanted_and_no_secret_that_the_target_repeats()
+    public void A_sample_has_what_the_check_wanted_and_no_secret_that_the_target_repeats()
     {
-        using var target = new ScriptedTarget(request => request.Line.Contains("login")
+        var target = new VirtualTarget(request => request.Line.Contains("login")
             ? Cases.Answer(200, ["Set-Cookie: s=SECRET-cookie"], """{ "t": "SECRET-token" }""")
             : Cases.Answer(200, ["X-State: open"], request.Text));
 
-        var stats = await WholeJobs.RunAsync(
+        var stats = target.RunJob(
             WholeJobs.OncePerRow(
             [
                 new { url = "${TARGET}/login", extract = new { t = "$.t" } },
@@ -43,7 +43,6 @@ public sealed class FailureSampleTests
                     check = new { paid = new { header = "X-State", @is = "paid" } },
                 },
             ]),
-            target.Url,
             [new { password = "SECRET/row" }]);
 
         var sample = Assert.Single(stats.Failures);
@@ -55,12 +54,12 @@ public sealed class FailureSampleTests
     }
 
     [Fact]
-    public async Task A_request_without_an_answer_has_a_sample_too()
+    public void A_request_without_an_answer_has_a_sample_too()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.None);
+        var target = new VirtualTarget(_ => ScriptedAnswer.None);
 
-        var stats = await WholeJobs.RunAsync(
-            WholeJobs.OncePerRow([new { url = "${TARGET}/${row.a}" }]), target.Url, [new { a = 1 }]);
+        var stats = target.RunJob(
+            WholeJobs.OncePerRow([new { url = "${TARGET}/${row.a}" }]), [new { a = 1 }]);
 
         var sample = Assert.Single(stats.Failures);
         Assert.Equal(
@@ -68,38 +67,38 @@ public sealed class FailureSampleTests
     }
 
     [Fact]
-    public async Task A_link_whose_host_is_not_valid_is_not_sent_and_has_a_sample()
+    public void A_link_whose_host_is_not_valid_is_not_sent_and_has_a_sample()
     {
-        var stats = await WholeJobs.RunAsync(
-            WholeJobs.OncePerRow([new { name = "link", url = "${row.a}" }]), "http://127.0.0.1",
+        var stats = new VirtualTarget(_ => ScriptedAnswer.Ok).RunJob(
+            WholeJobs.OncePerRow([new { name = "link", url = "${row.a}" }]),
             [new { a = "http://xn--ü.test/" }]);
 
         Assert.StartsWith("not sent: link: its URL is not valid", Assert.Single(stats.Failures).Kind);
     }
 
     [Fact]
-    public async Task A_job_can_turn_samples_off()
+    public void A_job_can_turn_samples_off()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Status(500));
+        var target = new VirtualTarget(_ => ScriptedAnswer.Status(500));
         var http = new { url = "${TARGET}/" };
         var workflows = new[] { new { name = "main", kind = "http", duration = "1s", vus = 1, http } };
 
-        var stats = await WholeJobs.RunAsync(
-            new { name = "job", failureSamples = false, workflows }, target.Url);
+        var stats = target.RunJob(
+            new { name = "job", failureSamples = false, workflows });
 
         Assert.NotEqual(0, stats.Errors);
         Assert.Empty(stats.Failures);
     }
 
     [Fact]
-    public async Task A_long_name_of_a_check_makes_a_result_that_nodes_can_read()
+    public void A_long_name_of_a_check_makes_a_result_that_nodes_can_read()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
         var name = new string('c', JobLimits.NameLengthMax);
         var check = new Dictionary<string, object> { [name] = new { text = "no" } };
 
-        var stats = await WholeJobs.RunAsync(
-            WholeJobs.OncePerRow([new { url = "${TARGET}/${row.a}", check }]), target.Url, [new { a = 1 }]);
+        var stats = target.RunJob(
+            WholeJobs.OncePerRow([new { url = "${TARGET}/${row.a}", check }]), [new { a = 1 }]);
 
         Assert.Equal(stats.ErrorKinds[0].Kind, stats.Failures[0].Kind);
         Assert.Equal(JobLimits.NameLengthMax, stats.Failures[0].Kind.Length);

@@ -15,11 +15,11 @@ public sealed class SessionTests
     [Theory]
     [InlineData("'vus': 4")]
     [InlineData("'rate': 2000, 'maxVus': 4")]
-    public async Task Each_account_logs_in_once_and_keeps_its_token_and_cookie(string load)
+    public void Each_account_logs_in_once_and_keeps_its_token_and_cookie(string load)
     {
-        using var target = new ScriptedTarget(Shop);
+        var target = new VirtualTarget(Shop);
 
-        var stats = await RunAsync($"{load}, 'workers': 2, 'iterations': 101, {LogsIn}", target, 2, rows: 8);
+        var stats = Run($"{load}, 'workers': 2, 'iterations': 101, {LogsIn}", target, 2, rows: 8);
 
         var (logins, work) = (Sent(target, "login"), Sent(target, "work"));
         Assert.Equal(logins.Count, logins.DistinctBy(login => Part(login, 2)).Count());
@@ -30,12 +30,12 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public async Task A_listed_status_makes_the_user_log_in_again_without_its_old_cookie()
+    public void A_listed_status_makes_the_user_log_in_again_without_its_old_cookie()
     {
-        using var target = new ScriptedTarget(
+        var target = new VirtualTarget(
             request => request.Number == 3 ? ScriptedAnswer.Status(401) : Shop(request));
 
-        var stats = await RunAsync(
+        var stats = Run(
             $"'vus': 1, 'iterations': 3, 'setupAgain': {{ 'status': [401] }}, {LogsIn}", target);
 
         Assert.Equal(["login", "work", "work", "login", "work"], target.Requests.Select(one => Part(one, 1)));
@@ -46,24 +46,24 @@ public sealed class SessionTests
     [Theory]
     [InlineData("'vus': 2", 2)]
     [InlineData("'rate': 500, 'maxVus': 6", 6)]
-    public async Task A_failing_setup_is_told_and_not_repeated_at_once(string load, int loginsMax)
+    public void A_failing_setup_is_told_and_not_repeated_at_once(string load, int logins)
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Status(403));
+        var target = new VirtualTarget(_ => ScriptedAnswer.Status(403));
 
-        var stats = await RunAsync($"{load}, 'duration': '900ms', {LogsIn}", target, rows: 8);
+        var stats = Run($"{load}, 'duration': '900ms', {LogsIn}", target, rows: 8);
 
-        Assert.InRange(target.Requests.Count, 0, loginsMax);
+        Assert.Equal(logins, target.Requests.Count);
         Assert.Equal((0, 0), (stats.Requests, stats.Errors));
         Assert.Equal(target.Requests.Count, stats.Apart.SelectMany(one => one.Steps).Sum(one => one.Errors));
         Assert.Equal(target.Requests.Count, stats.Notes.Sum(note => note.Count));
     }
 
     [Fact]
-    public async Task Iterations_use_exactly_the_first_rows_over_all_loops_workers_and_datacenters()
+    public void Iterations_use_exactly_the_first_rows_over_all_loops_workers_and_datacenters()
     {
-        using var target = new ScriptedTarget(Shop);
+        var target = new VirtualTarget(Shop);
 
-        await RunAsync(
+        Run(
             "'vus': 64, 'workers': 2, 'iterations': 151, 'steps': [{ 'url': '${TARGET}/work/${row.id}' }]",
             target, datacenters: 2, rows: 302);
 
@@ -75,12 +75,12 @@ public sealed class SessionTests
     [Theory]
     [InlineData(60_000, 50)]
     [InlineData(50, 1_000_000_000)]
-    public async Task A_plain_request_ends_with_its_iterations_or_says_how_many_are_left(
+    public void A_plain_request_ends_with_its_iterations_or_says_how_many_are_left(
         int milliseconds, long iterations)
     {
-        using var target = new ScriptedTarget(Shop);
+        var target = new VirtualTarget(Shop);
 
-        var stats = await Loads.RunAsync(
+        var stats = target.Run(
             Loads.Order(target.Url, milliseconds, vus: 3) with { Iterations = iterations });
 
         Assert.Equal(iterations, target.Requests.Count + stats.Notes.Sum(note => note.Count));
@@ -88,19 +88,19 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public async Task Each_run_takes_one_list_by_weight_and_the_same_with_any_number_of_workers()
+    public void Each_run_takes_one_list_by_weight_and_the_same_with_any_number_of_workers()
     {
-        var counts = await Task.WhenAll(Enumerable.Range(1, 2).Select(async workers =>
+        var counts = Enumerable.Range(1, 2).Select(workers =>
         {
-            using var target = new ScriptedTarget(Shop);
-            await RunAsync($$"""
+            var target = new VirtualTarget(Shop);
+            Run($$"""
                 'vus': 4, 'workers': {{workers}}, 'iterations': 500, 'steps': [{ 'choose': [
                   { 'weight': 7, 'steps': [{ 'url': '${TARGET}/a/' }] },
                   { 'weight': 0, 'steps': [{ 'url': '${TARGET}/never/' }] },
                   { 'weight': 3, 'steps': [{ 'url': '${TARGET}/b/' }, { 'url': '${TARGET}/c/' }] }] }]
                 """, target);
             return (A: Sent(target, "a").Count, C: Sent(target, "c").Count, All: target.Requests.Count);
-        }));
+        }).ToList();
 
         Assert.Equal(counts[0], counts[1]);
         Assert.InRange(counts[0].A, 320, 380);
@@ -115,16 +115,15 @@ public sealed class SessionTests
     private static string Part(ScriptedRequest request, int index) =>
         request.Line.Split(' ')[1].Split('/')[index];
 
-    private static List<ScriptedRequest> Sent(ScriptedTarget target, string path) =>
+    private static List<ScriptedRequest> Sent(VirtualTarget target, string path) =>
         [.. target.Requests.Where(request => Part(request, 1) == path)];
 
-    private static Task<RunStats> RunAsync(
-        string fields, ScriptedTarget target, int datacenters = 1, int rows = 1) => WholeJobs.RunAsync(
+    private static RunStats Run(
+        string fields, VirtualTarget target, int datacenters = 1, int rows = 1) => target.RunJob(
         JsonSerializer.Deserialize<JsonElement>($$"""
             { 'name': 'job', 'seed': 1, 'datacenters': { 'count': {{datacenters}} },
               'data': { 'row': { 'file': 'rows.jsonl', 'pick': 'unique' } },
               'workflows': [{ 'name': 'main', 'kind': 'http', {{fields}} }] }
             """.Replace('\'', '"')),
-        target.Url,
         Enumerable.Range(0, rows).Select(id => new { id }));
 }

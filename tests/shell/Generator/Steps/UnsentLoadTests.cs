@@ -17,101 +17,97 @@ public sealed class UnsentLoadTests
     [Theory]
     [InlineData(0, 0)]
     [InlineData(3, 75)]
-    public async Task Users_whose_setup_fails_are_missing_for_all_their_time(int refused, int percent)
+    public void Users_whose_setup_fails_are_missing_for_all_their_time(int refused, int percent)
     {
-        using var target = new ScriptedTarget(request =>
+        var target = new VirtualTarget(request =>
             Path(request) is ["login", var id] && id[0] - '0' < refused
                 ? ScriptedAnswer.Status(401)
                 : ScriptedAnswer.Ok);
 
-        var unsent = (await RunAsync($"'vus': 4, 'duration': 2, {LogsIn}", target, rows: 4)).Unsent!;
+        var unsent = Run($"'vus': 4, 'duration': 2, {LogsIn}", target, rows: 4).Unsent!;
 
-        // A busy machine begins the setups late.
-        Assert.InRange(100 * unsent.WithoutSession / unsent.UserTime, percent * 2 / 3, percent);
+        Assert.Equal(percent, Math.Round(100.0 * unsent.WithoutSession / unsent.UserTime));
     }
 
     [Fact]
-    public async Task Users_whose_setup_outlasts_the_load_spend_all_their_time_in_it()
+    public void Users_whose_setup_outlasts_the_load_spend_all_their_time_in_it()
     {
-        using var target =
-            new ScriptedTarget(_ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromSeconds(1) });
+        var target =
+            new VirtualTarget(_ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromSeconds(1) });
 
-        var unsent = (await RunAsync($"'vus': 2, 'duration': 1, {LogsIn}", target, rows: 2)).Unsent!;
+        var unsent = Run($"'vus': 2, 'duration': 1, {LogsIn}", target, rows: 2).Unsent!;
 
-        Assert.InRange(unsent.InSetup, unsent.UserTime / 2, unsent.UserTime);
+        Assert.Equal((2000, 2000), (unsent.UserTime, unsent.InSetup));
         Assert.Equal(0, unsent.WithoutSession);
     }
 
     [Theory]
     [InlineData(LogsIn, true)]
     [InlineData(UsesRows, false)]
-    public async Task Users_that_pause_ask_the_server_how_long_it_keeps_their_connection(
+    public void Users_that_pause_ask_the_server_how_long_it_keeps_their_connection(
         string steps, bool asks)
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
 
-        await RunAsync($"'vus': 1, 'iterations': 1, {steps}", target, rows: 1);
+        Run($"'vus': 1, 'iterations': 1, {steps}", target, rows: 1);
 
         Assert.Equal(asks, target.Requests.Last().Text.Split("\r\n").Contains("Connection: keep-alive"));
     }
 
     [Fact]
-    public async Task Users_without_rows_are_missing_until_the_planned_end()
+    public void Users_without_rows_are_missing_until_the_planned_end()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
 
-        var unsent = (await RunAsync($"'vus': 2, 'duration': '1h', {UsesRows}", target, rows: 5)).Unsent!;
+        var unsent = Run($"'vus': 2, 'duration': '1h', {UsesRows}", target, rows: 5).Unsent!;
 
-        Assert.InRange(unsent.UserTime, 7_100_000, 7_200_000);
-        Assert.InRange(unsent.WithoutRows, 7_100_000, unsent.UserTime);
+        // The five requests and the look-up have taken 14 ms.
+        Assert.Equal((7_200_000, 7_199_985), (unsent.UserTime, unsent.WithoutRows));
     }
 
     [Theory]
     [InlineData("'vus': 10, 'iterations': 20", 15)]
     [InlineData("'rate': 100, 'iterations': 20", 15)]
     [InlineData("'rate': 100, 'duration': 20", 1995)]
-    public async Task Runs_without_rows_are_left(string load, int left)
+    public void Runs_without_rows_are_left(string load, int left)
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
 
-        var stats = await RunAsync($"{load}, {UsesRows}", target, rows: 5);
+        var stats = Run($"{load}, {UsesRows}", target, rows: 5);
 
-        // On a busy machine a rate drops runs. Only iterations make them again.
-        var dropped = load.Contains("iterations", StringComparison.Ordinal) ? 0 : stats.Dropped;
-        Assert.Equal((5, left), (target.Requests.Count, stats.Unsent!.Runs + dropped));
+        Assert.Equal((5, left, 0), (target.Requests.Count, stats.Unsent!.Runs, stats.Dropped));
     }
 
     [Fact]
-    public async Task With_a_rate_all_accounts_take_turns_and_none_is_missed()
+    public void With_a_rate_all_accounts_take_turns_and_none_is_missed()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
 
-        var stats = await RunAsync($"'rate': 50, 'iterations': 100, {LogsIn}", target, rows: 10);
+        var stats = Run($"'rate': 50, 'iterations': 100, {LogsIn}", target, rows: 10);
 
         var work = target.Requests.Select(Path).Where(path => path[0] == "work").CountBy(path => path[1]);
         Assert.Equal((10, 110), (work.Count(), target.Requests.Count));
-        Assert.All(work, account => Assert.InRange(account.Value, 3, 30));
+        Assert.All(work, account => Assert.InRange(account.Value, 9, 11));
         Assert.Equal(0, stats.Unsent!.Runs);
     }
 
     [Fact]
-    public async Task A_later_first_run_goes_on_with_the_next_rows()
+    public void A_later_first_run_goes_on_with_the_next_rows()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
 
-        await RunAsync($"'vus': 1, 'iterations': 2, 'firstRun': 3, {UsesRows}", target, rows: 9);
+        Run($"'vus': 1, 'iterations': 2, 'firstRun': 3, {UsesRows}", target, rows: 9);
 
         Assert.Equal(["3", "4"], target.Requests.Select(request => Path(request)[1]));
     }
 
     private static string[] Path(ScriptedRequest request) => request.Line.Split(' ')[1].Split('/')[1..];
 
-    private static Task<RunStats> RunAsync(string fields, ScriptedTarget target, int rows) =>
-        WholeJobs.RunAsync(
+    private static RunStats Run(string fields, VirtualTarget target, int rows) =>
+        target.RunJob(
             JsonSerializer.Deserialize<JsonElement>($$"""
                 { 'name': 'job', 'data': { 'row': { 'file': 'rows.jsonl', 'pick': 'unique' } },
                   'workflows': [{ 'name': 'main', 'kind': 'http', {{fields}} }] }
                 """.Replace('\'', '"')),
-            target.Url,
             Enumerable.Range(0, rows).Select(id => new { id }));
 }

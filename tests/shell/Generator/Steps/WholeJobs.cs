@@ -2,8 +2,10 @@ using System.Text.Json;
 using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Workloads;
+using Hyperscale.Det.Shell.WorkloadPipe;
+using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Generator.Steps;
 
@@ -11,24 +13,19 @@ namespace Hyperscale.Det.Tests.Shell.Generator.Steps;
 /// process.</summary>
 internal static class WholeJobs
 {
+    private const string RowsFile = "rows.jsonl";
+
     /// <param name="job">Becomes the job file.</param>
     /// <param name="rows">Become the file <c>rows.jsonl</c>.</param>
     public static async Task<RunStats> RunAsync(object job, string target, IEnumerable<object>? rows = null)
     {
-        var faults = new List<JobFault>();
-        var spec = JobSpecReader.Read(JsonSerializer.SerializeToUtf8Bytes(job), target, faults);
-        Assert.True(spec is not null, string.Join('\n', faults));
         var files = Directory.CreateTempSubdirectory("job-").FullName;
         try
         {
-            await File.WriteAllLinesAsync(
-                Path.Combine(files, "rows.jsonl"), (rows ?? []).Select(row => JsonSerializer.Serialize(row)));
+            await File.WriteAllTextAsync(Path.Combine(files, RowsFile), TextOf(rows));
             return RunStats.Sum(await Task.WhenAll(
-                from datacenter in Enumerable.Range(0, spec.Datacenters.Count)
-                from index in Enumerable.Range(0, spec.Workflows.Count)
-                let workflow = SharedValues.WorkflowOf(spec, index)
-                let order = WorkloadOrders.HttpOrderOf(workflow, index, datacenter)
-                select Loads.RunAsync(order with { FilesDirectory = files })));
+                OrdersOf(job, target)
+                    .Select(order => Loads.RunAsync(order with { FilesDirectory = files }))));
         }
         finally
         {
@@ -36,12 +33,31 @@ internal static class WholeJobs
         }
     }
 
+    /// <summary>The same in virtual time.</summary>
+    public static RunStats RunJob(this VirtualTarget target, object job, IEnumerable<object>? rows = null) =>
+        target.With(RowsFile, TextOf(rows)).Run(OrdersOf(job, target.Url));
+
     /// <summary>A job whose one user goes through the steps once for each row, which is <c>${row}</c>.
     /// </summary>
     public static object OncePerRow(IEnumerable<object> steps) => new
     {
         name = "job",
-        data = new { row = new { file = "rows.jsonl", pick = "unique" } },
+        data = new { row = new { file = RowsFile, pick = "unique" } },
         workflows = new[] { new { name = "main", kind = "http", duration = "25s", vus = 1, steps } },
     };
+
+    private static string TextOf(IEnumerable<object>? rows) =>
+        string.Join('\n', (rows ?? []).Select(row => JsonSerializer.Serialize(row)));
+
+    private static IEnumerable<HttpOrder> OrdersOf(object job, string target)
+    {
+        var faults = new List<JobFault>();
+        var spec = JobSpecReader.Read(JsonSerializer.SerializeToUtf8Bytes(job), target, faults);
+        Assert.True(spec is not null, string.Join('\n', faults));
+        return
+            from datacenter in Enumerable.Range(0, spec.Datacenters.Count)
+            from index in Enumerable.Range(0, spec.Workflows.Count)
+            let entropy = Rng.Draw((ulong)datacenter, "entropy", n: (ulong)index)
+            select HttpOrder.Of(SharedValues.WorkflowOf(spec, index), index, datacenter, 1, 1, entropy);
+    }
 }
