@@ -15,12 +15,12 @@ public sealed class StepAnswerTests
     [InlineData("app://done", "\"redirects\": 2, \"expect\": [302]", 2, null)]
     [InlineData("http://", "\"redirects\": 2", 1, "redirect to an invalid URL")]
     [InlineData("", "\"redirects\": 2", 2, null)]
-    public async Task A_redirect_that_cannot_be_followed_ends_the_run_unless_the_step_names_its_status(
+    public void A_redirect_that_cannot_be_followed_ends_the_run_unless_the_step_names_its_status(
         string location, string fields, int requests, string? error)
     {
-        using var target = new ScriptedTarget(_ => Cases.Answer(302, [$"Location: {location}"]));
+        var target = new VirtualTarget(_ => Cases.Answer(302, [$"Location: {location}"]));
 
-        Assert.Equal(error, await ErrorOfAsync(target, fields));
+        Assert.Equal(error, ErrorOf(target, fields));
         Assert.Equal(requests, target.Requests.Count);
     }
 
@@ -29,12 +29,12 @@ public sealed class StepAnswerTests
     [InlineData("Content-Encoding: gzip", "\u001F\u008B\b", "the body cannot be unpacked: gzip is cut off")]
     [InlineData("Content-Encoding: br, br, br, br, br, br", "x", "the body is packed too many times")]
     [InlineData("Content-Encoding: gzip", "", null)]
-    public async Task A_damaged_body_fails_also_a_check_that_any_text_passes(
+    public void A_damaged_body_fails_also_a_check_that_any_text_passes(
         string header, string body, string? error)
     {
-        using var target = new ScriptedTarget(_ => Cases.Answer(200, [header], body));
+        var target = new VirtualTarget(_ => Cases.Answer(200, [header], body));
 
-        Assert.Equal(error, await ErrorOfAsync(target, """ "check": { "c": { "regex": ".*" } } """));
+        Assert.Equal(error, ErrorOf(target, """ "check": { "c": { "regex": ".*" } } """));
     }
 
     [Theory]
@@ -43,24 +43,24 @@ public sealed class StepAnswerTests
     [InlineData("latin1", """{ "a": "Ã©" }""", null)]
     [InlineData("latin1", """{ "a": "é" }""", null)]
     [InlineData("utf-9", """{ "a": "é" }""", "check failed: c (unknown charset: utf-9)")]
-    public async Task JSON_is_read_in_its_charset_and_must_be_whole(
+    public void JSON_is_read_in_its_charset_and_must_be_whole(
         string charset, string body, string? error)
     {
-        using var target = new ScriptedTarget(
+        var target = new VirtualTarget(
             _ => Cases.Answer(200, [$"Content-Type: application/json; charset={charset}"], body));
 
         Assert.Equal(
-            error, await ErrorOfAsync(target, """ "check": { "c": { "json": "$.a", "is": "é" } } """));
+            error, ErrorOf(target, """ "check": { "c": { "json": "$.a", "is": "é" } } """));
     }
 
     [Fact]
-    public async Task A_cookie_that_a_redirect_sets_is_extracted_and_replaces_the_own_one()
+    public void A_cookie_that_a_redirect_sets_is_extracted_and_replaces_the_own_one()
     {
-        using var target = new ScriptedTarget(request => request.Number == 1
+        var target = new VirtualTarget(request => request.Number == 1
             ? Cases.Answer(302, ["Location: /home", "Set-Cookie: sid=1", "Set-Cookie: sid=2"])
             : ScriptedAnswer.Ok);
 
-        Assert.Null(await ErrorOfAsync(target, """
+        Assert.Null(ErrorOf(target, """
             "redirects": 1, "headers": { "Cookie": "sid=0; b=1" },
             "extract": { "sid": { "cookie": "sid" } }, "check": { "c": { "cookie": "sid", "is": "2" } }
             """));
@@ -70,12 +70,12 @@ public sealed class StepAnswerTests
     }
 
     [Fact]
-    public async Task A_check_looks_at_every_header_of_a_name()
+    public void A_check_looks_at_every_header_of_a_name()
     {
-        using var target = new ScriptedTarget(_ => Cases.Answer(200, ["Vary: Origin", "Vary: Cookie"]));
+        var target = new VirtualTarget(_ => Cases.Answer(200, ["Vary: Origin", "Vary: Cookie"]));
 
         Assert.Null(
-            await ErrorOfAsync(target, """ "check": { "c": { "header": "vary", "is": "Cookie" } } """));
+            ErrorOf(target, """ "check": { "c": { "header": "vary", "is": "Cookie" } } """));
     }
 
     [Fact]
@@ -90,11 +90,14 @@ public sealed class StepAnswerTests
     }
 
     // Of one run, whose second step is a plain request.
-    private static async Task<string?> ErrorOfAsync(ScriptedTarget target, string fields)
+    private static string? ErrorOf(VirtualTarget target, string fields)
     {
-        var stats = await Cases.RunAsync(
-            $$"""{ "url": "${c.v0}", {{fields}} }, { "url": "${c.v0}/next" }""", [[target.Url, ""]]);
-        return stats.ErrorKinds.Select(kind => kind.Kind)
-            .SingleOrDefault(kind => !kind.StartsWith("not sent: no row", StringComparison.Ordinal));
+        var stats = target.Run(Loads.Counted(target.Url, 1, vus: 1) with
+        {
+            Scenario = $$"""
+                { "steps": [{ "url": "{{target.Url}}", {{fields}} }, { "url": "{{target.Url}}/next" }] }
+                """,
+        });
+        return stats.ErrorKinds.SingleOrDefault()?.Kind;
     }
 }

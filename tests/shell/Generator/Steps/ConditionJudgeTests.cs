@@ -16,18 +16,17 @@ public sealed class ConditionJudgeTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public async Task A_step_runs_exactly_when_its_condition_holds(ulong seed)
+    public void A_step_runs_exactly_when_its_condition_holds(ulong seed)
     {
         var rng = new Rng(seed);
         var conditions = Enumerable.Range(0, 64).Select(_ => Any(rng, depth: 3)).ToList();
         var rows = Enumerable.Range(0, 12)
             .Select(id => new Row(id, rng.Between(-3, 12), rng.Between(1, 4), rng.Pick(Words))).ToList();
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
 
-        var stats = await WholeJobs.RunAsync(
+        var stats = target.RunJob(
             WholeJobs.OncePerRow(conditions.Select((condition, step) =>
                 new { url = $"${{TARGET}}/{step}/${{row.Id}}", @if = condition.Text })),
-            target.Url,
             rows);
 
         var got = target.Requests.Select(request => request.Line.Split(' ')[1].Split('/'))

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Load.Network;
 using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Generator.Steps;
@@ -34,11 +36,11 @@ public sealed class RequestEndsTests
     [InlineData("stalls", "errors 1, latencies 1, checks 0/1, status 200, bytes 3, waiting 1")]
     [InlineData("closes", "errors 1, latencies 1, checks 0/1, status , bytes 0, waiting 1")]
     [InlineData("breaks off", "errors 1, latencies 1, checks 0/1, status 200, bytes 3, waiting 1")]
-    public async Task A_request_counts_in_each_metric_however_it_ends(string end, string counted)
+    public void A_request_counts_in_each_metric_however_it_ends(string end, string counted)
     {
-        using var target = new ScriptedTarget(_ => Answers[end]);
+        var target = new VirtualTarget(_ => Answers[end]);
 
-        var stats = await RunAsync(Check, target.Url, timesOut: end is "silent" or "stalls");
+        var stats = Run(Check, target);
 
         Assert.Equal(counted, Counted(stats));
         var step = Assert.Single(stats.Steps);
@@ -48,11 +50,13 @@ public sealed class RequestEndsTests
     }
 
     [Fact]
-    public async Task A_request_without_a_connection_fails_its_checks_and_has_no_latency()
+    public void A_request_without_a_connection_fails_its_checks_and_has_no_latency()
     {
-        using var port = new ClosedPort();
+        var target = new VirtualTarget(
+            _ => ScriptedAnswer.Ok, new LoadFault(
+                LoadFaultKind.Refuse, Duration.Zero, Duration.FromSeconds(9)));
 
-        var stats = await RunAsync(Check, port.Url, timesOut: false);
+        var stats = Run(Check, target);
 
         Assert.Equal("errors 1, latencies 0, checks 0/1, status , bytes 0, waiting 0", Counted(stats));
     }
@@ -60,11 +64,11 @@ public sealed class RequestEndsTests
     [Theory]
     [InlineData("no event", Phase.FirstEvent)]
     [InlineData("one event", Phase.BetweenEvents)]
-    public async Task A_stream_that_stalls_counts_its_last_wait(string end, Phase phase)
+    public void A_stream_that_stalls_counts_its_last_wait(string end, Phase phase)
     {
-        using var target = new ScriptedTarget(_ => Answers[end]);
+        var target = new VirtualTarget(_ => Answers[end]);
 
-        var stats = await RunAsync("'stream': true", target.Url, timesOut: true);
+        var stats = Run("'stream': true", target);
 
         Assert.Equal((1, 1), (stats.Errors, stats.Traffic!.Of(phase).Count));
     }
@@ -75,10 +79,9 @@ public sealed class RequestEndsTests
         + $"status {stats.Traffic!.Statuses.SingleOrDefault()?.Status}, bytes {stats.BytesReceived}, "
         + $"waiting {stats.Traffic.Of(Phase.Waiting).Count}";
 
-    private static Task<RunStats> RunAsync(string fields, string url, bool timesOut) => WholeJobs.RunAsync(
+    private static RunStats Run(string fields, VirtualTarget target) => target.RunJob(
         JsonSerializer.Deserialize<JsonElement>($$"""
             { 'name': 'job', 'workflows': [{ 'name': 'main', 'kind': 'http', 'vus': 1, 'iterations': 1,
-              'steps': [{ 'url': '${TARGET}/', 'timeout': {{(timesOut ? 1 : 20)}}, {{fields}} }] }] }
-            """.Replace('\'', '"')),
-        url);
+              'steps': [{ 'url': '${TARGET}/', 'timeout': 1, {{fields}} }] }] }
+            """.Replace('\'', '"')));
 }

@@ -26,14 +26,14 @@ public sealed class StreamTests
     [InlineData("""{ "events": 2 }""", false, "[1,2]", 2)]
     [InlineData("""{ "until": { "event": "done" } }""", false, "[1,2,3]", 2)]
     [InlineData("""{ "until": { "json": "$.n", "above": 1 } }""", false, "[1,2]", 2)]
-    public async Task A_step_takes_the_events_up_to_its_end(
+    public void A_step_takes_the_events_up_to_its_end(
         string stream, bool serverEnds, string numbers, int connections)
     {
-        using var target = new ScriptedTarget(request => request.Number > 1
+        var target = new VirtualTarget(request => request.Number > 1
             ? ScriptedAnswer.Ok
             : new ScriptedAnswer([Head, .. Chunks, serverEnds ? End : ""]));
 
-        var stats = await RunAsync(target, $$"""
+        var stats = Run(target, $$"""
             { "url": "${TARGET}/", "stream": {{stream}},
               "check": { "two": { "event": "token", "count": 2 } },
               "extract": { "all": { "json": "$.n", "match": "all" } } },
@@ -47,11 +47,11 @@ public sealed class StreamTests
     }
 
     [Fact]
-    public async Task The_end_of_its_duration_is_no_timeout_even_without_the_awaited_event()
+    public void The_end_of_its_duration_is_no_timeout_even_without_the_awaited_event()
     {
-        using var target = new ScriptedTarget(_ => new ScriptedAnswer(Head + string.Concat(Chunks)));
+        var target = new VirtualTarget(_ => new ScriptedAnswer(Head + string.Concat(Chunks)));
 
-        var stats = await RunAsync(
+        var stats = Run(
             target, """{ "url": "${TARGET}/", "stream": { "duration": "1s", "until": "never" } }""");
 
         Assert.Equal((1, ""), (stats.Requests, Loads.Errors(stats)));
@@ -67,11 +67,11 @@ public sealed class StreamTests
         "the stream is compressed; remove the header Accept-Encoding")]
     [InlineData("HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n", """{ "events": 5 }""", "status 503")]
     [InlineData("", """{ "duration": "50ms" }""", "timeout")]
-    public async Task A_stream_that_goes_wrong_is_an_error(string answer, string stream, string error)
+    public void A_stream_that_goes_wrong_is_an_error(string answer, string stream, string error)
     {
-        using var target = new ScriptedTarget(_ => new ScriptedAnswer(answer));
+        var target = new VirtualTarget(_ => new ScriptedAnswer(answer));
 
-        var stats = await RunAsync(target, $$"""{ "url": "${TARGET}/", "stream": {{stream}} }""");
+        var stats = Run(target, $$"""{ "url": "${TARGET}/", "stream": {{stream}} }""");
 
         Assert.Equal($"{error} 1", Loads.Errors(stats));
     }
@@ -79,12 +79,12 @@ public sealed class StreamTests
     [Theory]
     [InlineData("lines", """{ "regex": "^[abc]$", "count": 3 }""")]
     [InlineData("chunks", """{ "text": "a\nb\nc" }""")]
-    public async Task Rules_look_at_each_line_or_at_all_chunks_together(string format, string check)
+    public void Rules_look_at_each_line_or_at_all_chunks_together(string format, string check)
     {
-        using var target = new ScriptedTarget(
+        var target = new VirtualTarget(
             _ => new ScriptedAnswer(Head, Chunk("a\nb"), Chunk("\nc"), End));
 
-        var stats = await RunAsync(target, $$"""
+        var stats = Run(target, $$"""
             { "url": "${TARGET}/", "stream": { "format": "{{format}}" }, "check": { "a": {{check}} } }
             """);
 
@@ -105,10 +105,9 @@ public sealed class StreamTests
         stats.Steps[0].Traffic!.Of(Phase.FirstEvent).Count,
         stats.Steps[0].Traffic!.Of(Phase.BetweenEvents).Count);
 
-    private static Task<RunStats> RunAsync(ScriptedTarget target, string steps) => WholeJobs.RunAsync(
+    private static RunStats Run(VirtualTarget target, string steps) => target.RunJob(
         JsonNode.Parse($$"""
             { "name": "a", "workflows": [
               { "name": "a", "kind": "http", "iterations": 1, "vus": 1, "steps": [{{steps}}] }] }
-            """)!,
-        target.Url);
+            """)!);
 }
