@@ -74,9 +74,10 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     public override bool IsOpen => _link.IsOpen;
 
-    protected override long FairDeadline => _from + LinkDelay + _timeout;
+    protected override long FairDeadline => FairFrom + _timeout;
 
-    private long LinkDelay => _isLinkNew ? _link.Times.Delay : 0;
+    private long FairFrom =>
+        _stage > Stage.Asking ? _from : _user.Timing.From + (_isLinkNew ? _link.Times.Delay : 0);
 
     public override void Send(OutgoingRequest request, long now)
     {
@@ -127,7 +128,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
             return;
         }
 
-        var waited = Math.Max(now - _from - LinkDelay, _timeout);
+        var waited = Math.Max(now - FairFrom, _timeout);
         Close();
         NoteFailure(now);
         End();
@@ -195,6 +196,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     private void Ask()
     {
+        NoteLink();
         (_stage, _asked, _askedAt) = (Stage.Asking, _asked + 1, _link.Written);
         _bytes = _link.Forwarding is { } route ? Forwarded(route, _request.Whole) : _request.Whole;
         SendRest();
@@ -345,10 +347,15 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         Deadlines.Remove(Waiting);
     }
 
-    private void RecordTiming()
+    private void NoteLink()
     {
         if (_isLinkNew) _user.Timing.Linked(_link.Times);
         _isLinkNew = false;
+    }
+
+    private void RecordTiming()
+    {
+        NoteLink();
         _user.Timing.Sent(_sent);
         _user.Timing.Got(_answer.HasHead ? _answer.Status : 0, _answer.BodyBytes);
         _user.RecordTiming();

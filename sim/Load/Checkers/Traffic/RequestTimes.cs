@@ -48,8 +48,6 @@ internal sealed class RequestTimes(GeneratorTraffic generator, StepTraffic step,
     public TimeWindow FirstEvent => Latency with
     {
         IsSure = Latency.IsSure && request.Status / 100 != 3,
-        // With HTTP/1.1, the generator does not leave the loop's delay out of this phase.
-        Most = Latency.Most + (request.Stream == 0 ? LoopDelay : Duration.Zero),
     };
 
     private bool HasFirst => request.WasRead(request.First);
