@@ -44,7 +44,8 @@ public sealed class MeterCopy
         };
     }
 
-    private static List<StepStats> StatsOf(List<StepMeter> steps) => [.. steps.Select(step => step.ToStats())];
+    private static List<StepStats> StatsOf(List<StepMeter> steps) =>
+        [.. steps.Select(step => step.ToStats())];
 
     private static List<CheckCount> ChecksOf(List<StepMeter> steps) =>
         [.. steps.SelectMany(step => step.ToChecks())];

@@ -42,8 +42,12 @@ internal sealed class LoadLoop : IDisposable
     private WorkloadLease? _lease;
     private RampHold? _hold;
 
-    // When the last wait began. All that had come by then is read, so only earlier deadlines have passed.
+    // All that had come by then is read, so only earlier deadlines have passed.
     private long _polled;
+
+    // When the current round through all sockets began, and how many events it can still take.
+    private long _roundBegan;
+    private int _roundLeft;
     private int _addresses;
     private int _sockets;
     private bool _isPerforming;
@@ -125,8 +129,9 @@ internal sealed class LoadLoop : IDisposable
     /// <summary>Waits for events, at most until an instant, and handles them.</summary>
     public void Wait(long until)
     {
-        _polled = Now;
-        var count = Queue.Wait(until, _polled);
+        var began = Now;
+        var count = Queue.Wait(until, began);
+        NotePoll(began, count);
         // Whatever the events tell of had happened by now, however long it takes to read it all.
         var now = Now;
         // Nothing goes on that slept past its lease; the probe ends each wait soon enough to see it end.
@@ -239,6 +244,14 @@ internal sealed class LoadLoop : IDisposable
     {
         _machine.Stop(new Instant(Now));
         while (_waiting.First is { } first) first.Stop();
+    }
+
+    // One wait tells only so many events, in turn. So a socket is read after as many as there are sockets.
+    private void NotePoll(long began, int count)
+    {
+        if (_roundLeft <= 0) (_roundBegan, _roundLeft) = (began, _links.Count + 1);
+        _roundLeft = count == 0 ? 0 : _roundLeft - count;
+        if (_roundLeft <= 0) _polled = count == 0 ? began : _roundBegan;
     }
 
     private void Tick()

@@ -27,6 +27,8 @@ internal abstract class Watchable
 /// that the loop has named is over.</remarks>
 internal sealed class VirtualQueue(VirtualSockets sockets, Processor processor) : IEventQueue
 {
+    private const int EventsMax = 256;
+
     private readonly List<Watchable> _ready = [];
     private readonly List<(long Key, DescriptorEvents Events)> _told = [];
     private bool _isWoken;
@@ -82,7 +84,11 @@ internal sealed class VirtualQueue(VirtualSockets sockets, Processor processor) 
         }
 
         _isWoken = false;
-        foreach (var one in _ready) _told.Add((one.Key, one.Told));
+        var told = _ready[..Math.Min(_ready.Count, EventsMax)];
+        foreach (var one in told) _told.Add((one.Key, one.Told));
+        // Those that were not told come first next time.
+        _ready.RemoveRange(0, told.Count);
+        _ready.AddRange(told);
         return _told.Count;
     }
 

@@ -23,6 +23,19 @@ public sealed class LoopDelayTests
         Assert.InRange(stats.Lag.Max.Milliseconds, 255, 300);
     }
 
+    [Fact]
+    public void No_answer_that_is_there_times_out_when_one_wait_cannot_tell_all()
+    {
+        var target = new VirtualTarget(
+            _ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromMilliseconds(50) },
+            Stall(at: 40, milliseconds: 900));
+        var order = Loads.Counted(target.Url, 2000, vus: 2000) with { TimeoutNanoseconds = 500_000_000 };
+
+        var stats = target.Run(order);
+
+        Assert.Equal((2000, ""), (stats.Requests, Loads.Errors(stats)));
+    }
+
     private static LoadFault Stall(int at, int milliseconds) =>
         new(LoadFaultKind.Stall, Duration.FromMilliseconds(at), Duration.FromMilliseconds(milliseconds));
 }

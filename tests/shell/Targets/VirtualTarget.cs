@@ -28,8 +28,9 @@ internal sealed class VirtualTarget
     public VirtualTarget(Func<ScriptedRequest, ScriptedAnswer> script, params LoadFault[] faults)
     {
         var agenda = new Agenda();
+        var timetable = new FaultTimes(faults, agenda);
         (_script, _plan) = (script, LoadPlan.Calm(1, new LoadJob("", _files)));
-        _internet = new Internet(agenda, _plan.Network, new Faults(faults, agenda), new Rng(1), new WireLog())
+        _internet = new Internet(agenda, _plan.Network, timetable, new Rng(1), new WireLog())
         {
             Accept = socket => new Connection(this, socket, ++Connections),
         };

@@ -53,8 +53,8 @@ public sealed class RequestEndsTests
     public void A_request_without_a_connection_fails_its_checks_and_has_no_latency()
     {
         var target = new VirtualTarget(
-            _ => ScriptedAnswer.Ok, new LoadFault(
-                LoadFaultKind.Refuse, Duration.Zero, Duration.FromSeconds(9)));
+            _ => ScriptedAnswer.Ok,
+            new LoadFault(LoadFaultKind.Refuse, Duration.Zero, Duration.FromSeconds(9)));
 
         var stats = Run(Check, target);
 
