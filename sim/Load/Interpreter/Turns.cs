@@ -43,7 +43,6 @@ internal static class Turns
         from runs in found.Runs.GroupBy(run => run.User.Timing)
         let workflow = runs.First().User.Workflow
         let files = workflow.Lasting.Select(name => found.Job.Sources[name]).Where(one => one.IsData).ToList()
-        where found.IsLossless && !found.Unsteady.Contains(runs.Key)
         where workflow.HasRate && runs.Key.Life.Loops == 1 && files.Count > 0
         select Unfair([.. runs]) ?? TooFew([.. runs], files, found))
             .FirstOrDefault(fault => fault is not null);
@@ -53,8 +52,8 @@ internal static class Turns
         var waits = WalkedRun.Successive(runs).ToList();
         // A run that waited for its user's setup has begun with that setup.
         return waits
-            .Where(wait => waits.Exists(other =>
-                other.First.Begin.To < (wait.First.Setup ?? wait.First.Begin).From
+            .Where(wait => waits.Exists(other => other.First.Flow is Flow.Passed or Flow.Failed
+                && other.First.Begin.To < (wait.First.Setup ?? wait.First.Begin).From
                 && other.First.Free < wait.Second.Begin.From
                 && wait.Second.Begin.To < other.Second.Begin.From))
             .Select(wait => $"the run of '{wait.Second.User.Workflow.Name}' at {wait.Second.Begin.To} did "
@@ -65,8 +64,8 @@ internal static class Turns
     private static string? TooFew(List<WalkedRun> runs, List<ValueSource> files, Interpretation found)
     {
         var (workflow, timing) = (runs[0].User.Workflow, runs[0].User.Timing);
-        if (!workflow.ShowsEachRun || files.Exists(file => file.Pick == "unique" && !IsOwn(file, workflow)))
-            return null;
+        if (!found.IsLossless || found.Unsteady.Contains(timing) || !workflow.ShowsEachRun) return null;
+        if (files.Exists(file => file.Pick == "unique" && !IsOwn(file, workflow))) return null;
         var workers = (int?)workflow.Json["workers"] ?? 1;
         var generators = workers * ((int?)found.Job.Json["datacenters"]?["count"] ?? 1);
         var usersMax = ((int?)workflow.Json["maxVus"] ?? 1000) / workers;

@@ -5,6 +5,11 @@ namespace Hyperscale.Det.Sim.Load.Jobs;
 /// <summary>Writes how much load a workflow makes, and for how long.</summary>
 internal sealed class LoadWriter(Dice dice)
 {
+    /// <summary>The feature of a rate with accounts. Its parts would seldom meet by chance.</summary>
+    public const string Turns = "turns";
+
+    public const int TurnsJobs = 8;
+
     /// <param name="workflows">How many share the job's some hundred requests.</param>
     public void AddTo(JsonObject workflow, int workflows, int datacenters)
     {
@@ -12,7 +17,7 @@ internal sealed class LoadWriter(Dice dice)
         var scale = dice.Has("large", 40) ? 5 : 1;
         var milliseconds = dice.Has("long", 10) ? 8000 : dice.Pick(600, 1000, 1500, 2000, 3000, 4500);
         var sharers = workflows * datacenters * (milliseconds == 8000 ? 3 : 1);
-        var field = dice.OneIn(2) ? "vus" : "rate";
+        var field = dice.OneIn(2) && !dice.Has(Turns, TurnsJobs) ? "vus" : "rate";
         var total = field == "vus" ? dice.Between(1, 20) : dice.Between(2, 90);
         var peak = scale * Math.Max(workers, total / sharers);
         if (workers > 1) workflow["workers"] = workers;

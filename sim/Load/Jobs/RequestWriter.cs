@@ -58,12 +58,12 @@ internal sealed class RequestWriter(Dice dice, IDictionary<string, string> files
     {
         var (type, text) = dice.Between(0, 10) switch
         {
-            0 or 1 or 8 => ("application/json", JsonText(scope)),
+            0 or 1 => ("application/json", JsonText(scope)),
             2 => ("application/x-ndjson", $"{{\"a\": \"{scope.Any()}\"}}\n{{\"b\": {scope.Number()}}}\n"),
             3 or 4 => (dice.Pick("application/xml", "text/xml; charset=utf-8"), Xml(scope)),
             5 => ("application/x-www-form-urlencoded", $"a={scope.Any()}&k{scope.OneLine()}=b+c"),
             6 => ("text/csv", $"id,note,more\n1,{scope.Any()},\"x {scope.Any()}\"\n"),
-            7 => ("application/graphql", GraphQl(scope)),
+            7 or 8 => ("application/graphql", GraphQl(scope)),
             9 => ("text/html", $"<p title=\"{scope.Any()}\">{scope.Any()}</p>"),
             _ => ("text/plain", $"note: {scope.Any()} is \"{scope.Any()}\""),
         };
@@ -86,13 +86,14 @@ internal sealed class RequestWriter(Dice dice, IDictionary<string, string> files
         + $"<raw><![CDATA[{scope.Any()}]]></raw></order>";
 
     private static string GraphQl(Scope scope) =>
-        $"query {{ find(name: \"{scope.Any()}\", first: {scope.Number()}) {{ id }} }}";
+        $"query {{ find(name: \"{scope.Any()}\", tag: \"#{scope.Any()}\", "
+        + $"first: {scope.Number()}) {{ id }} }}";
 
     private static string JsonText(Scope scope) =>
         $"{{\"name\": \"a {scope.Any()}\", \"n\": {scope.Number()}, "
         + $"\"any\": {(scope.Values.Count == 0 ? "null" : scope.Find(ValueShape.Json) ?? scope.Any())}}}";
 
-    private string Inner(Scope scope) => !dice.Uses("nested")
+    private string Inner(Scope scope) => !dice.Uses("nested", 2)
         ? scope.Any()
         : dice.Pick<Func<Scope, string>>(JsonText, Xml, GraphQl)(scope);
 

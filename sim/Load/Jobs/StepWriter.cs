@@ -53,6 +53,14 @@ internal sealed class StepWriter(Dice dice, RequestWriter requests, string workf
         return step;
     }
 
+    /// <summary>A step that fails before its last request, so that no run succeeds.</summary>
+    public JsonObject DeadEnd()
+    {
+        var step = Visit("/nowhere");
+        step["repeat"] = 2;
+        return step;
+    }
+
     /// <summary>A choice with even chances. A few draws show whether it is fair.</summary>
     public JsonObject Doors()
     {

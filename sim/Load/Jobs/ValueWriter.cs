@@ -17,7 +17,7 @@ internal sealed class ValueWriter(Dice dice, IDictionary<string, string> files)
         AddConstants();
         AddDrawn();
         if (dice.Has("rows")) AddData("rows", dice.Pick(null, "inOrder", "random"), dice.Between(1, 8));
-        if (dice.Has("accounts"))
+        if (dice.Has("accounts", 4) || dice.Has(LoadWriter.Turns, LoadWriter.TurnsJobs))
             AddData("accounts", dice.Pick("unique", "unique", null), dice.Pick(6, 24, 300));
         if (_variables.Count > 0) job["variables"] = _variables;
         if (_data.Count > 0) job["data"] = _data;
