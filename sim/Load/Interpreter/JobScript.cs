@@ -11,6 +11,8 @@ namespace Hyperscale.Det.Sim.Load.Interpreter;
 /// </summary>
 internal sealed partial class JobScript
 {
+    private static readonly string[] OnceNames = ["before", "after"];
+
     public JobScript(LoadJob job)
     {
         Json = JsonNode.Parse(job.Text.Replace("${TARGET}", JobWriter.Target, StringComparison.Ordinal))!;
@@ -29,7 +31,7 @@ internal sealed partial class JobScript
         }
 
         Workflows = [.. Json["workflows"]!.AsArray().Select(workflow => new WorkflowScript(this, workflow!))];
-        foreach (var name in new[] { "before", "after" }.Where(name => Json[name] is not null))
+        foreach (var name in OnceNames.Where(name => Json[name] is not null))
             Workflows.Add(new WorkflowScript(
                 this, new JsonObject { ["name"] = name, ["steps"] = Json[name]!.DeepClone() }));
     }

@@ -13,6 +13,9 @@ internal sealed class SocketWalk(
     private Queue<LoggedMessage> _sent = [];
     private List<LoggedMessage> _replies = [];
 
+    /// <summary>The user has surely read what had come by then.</summary>
+    private Instant _read;
+
     public Flow Walk(JsonObject step)
     {
         var socket = step["webSocket"]!.AsObject();
@@ -28,6 +31,7 @@ internal sealed class SocketWalk(
         var isOpen = ending.Passages is not null && logged.Answer!.Status == 101;
         requests.ReadHead(logged, isOpen, expected, []);
         if (!isOpen) return verdicts.Judge(step, null, false, begin, ending.At with { To = Instant.Never });
+        _read = ending.At.From;
         _sent = new(logged.Messages.Where(message => !message.IsFromServer));
         _replies =
             logged.Messages.FindAll(message => message is { IsFromServer: true, AtGenerator: not null });
@@ -63,9 +67,9 @@ internal sealed class SocketWalk(
         var begin = opened ?? waiting;
         var rule = socket["await"] ?? ((step["check"] ?? step["extract"]) is null ? null : (JsonNode)true);
         if (rule is null) return verdicts.Judge(step, new Received(null, []), true, begin, waiting);
-        // The generator can take a message that it has read just before it sent, against the manual.
-        if (sends && _replies.Exists(reply => reply.AtGenerator <= waiting.From
-            && user.Timing.Noticed(reply.AtGenerator.Value) >= waiting.From
+        // What comes between a user's last read and its send looks like a reply to it.
+        if (sends && _replies.Exists(reply => _read < reply.AtGenerator && reply.AtGenerator <= waiting.From
+            && waiting.From <= user.Timing.Noticed(reply.AtGenerator.Value)
             && _rules.IsAwaited(rule, new Passage(TextOf(reply)))))
             return verdicts.Doubt(step);
         var at = _replies.FindIndex(reply => (!sends || reply.AtGenerator > waiting.From)
@@ -74,6 +78,7 @@ internal sealed class SocketWalk(
         var ending = Ending.Of(awaited?.AtGenerator, waiting, user.Workflow.TimeoutOf(socket), () => []);
         if (ReferenceEquals(ending, Ending.Doubtful)) return verdicts.Doubt(step);
         _replies.RemoveRange(0, at + 1);
+        _read = ending.At.From;
         var received = awaited is null ? null : new Received(null, [new Passage(TextOf(awaited))]);
         return verdicts.Judge(step, received, true, begin, ending.At);
     }

@@ -44,6 +44,8 @@ internal static class Turns
         let workflow = runs.First().User.Workflow
         let files = workflow.Lasting.Select(name => found.Job.Sources[name]).Where(one => one.IsData).ToList()
         where workflow.HasRate && runs.Key.Life.Loops == 1 && files.Count > 0
+        // A user is busy until its WebSocket has closed, and the log does not say when that is.
+        where WorkflowScript.Flat([.. workflow.Setup, .. workflow.Steps]).All(one => one["webSocket"] is null)
         select Unfair([.. runs]) ?? TooFew([.. runs], files, found))
             .FirstOrDefault(fault => fault is not null);
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Sim.Load.Interpreter;
 
