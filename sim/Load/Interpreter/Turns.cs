@@ -1,4 +1,5 @@
 using System.Globalization;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Load.Log;
 
 namespace Hyperscale.Det.Sim.Load.Interpreter;
@@ -46,20 +47,25 @@ internal static class Turns
         where workflow.HasRate && runs.Key.Life.Loops == 1 && files.Count > 0
         // A user is busy until its WebSocket has closed, and the log does not say when that is.
         where WorkflowScript.Flat([.. workflow.Setup, .. workflow.Steps]).All(one => one["webSocket"] is null)
-        select Unfair([.. runs]) ?? TooFew([.. runs], files, found))
+        select Unfair([.. runs], found) ?? TooFew([.. runs], files, found))
             .FirstOrDefault(fault => fault is not null);
 
-    private static string? Unfair(List<WalkedRun> runs)
+    private static string? Unfair(List<WalkedRun> runs, Interpretation found)
     {
-        var waits = WalkedRun.Successive(runs).ToList();
+        var (user, pairs) = (runs[0].User, WalkedRun.Successive(runs).ToList());
+        var waits = pairs.ConvertAll(pair => (Run: pair.First, Until: pair.Second.Begin.From));
+        // Unless its session or its requests can get lost, a user stays free after its last run.
+        if (found.IsLossless && !found.Unsteady.Contains(user.Timing) && user.Workflow.ShowsEachRun
+            && user.Workflow.Json["setupAgain"] is null)
+            waits.AddRange(runs.GroupBy(run => run.User).Select(own => (own.Last(), Instant.Never)));
+        waits.RemoveAll(wait => wait.Run.Flow is Flow.Missing or Flow.Doubtful);
         // A run that waited for its user's setup has begun with that setup.
-        return waits
-            .Where(wait => waits.Exists(other => other.First.Flow is Flow.Passed or Flow.Failed
-                && other.First.Begin.To < (wait.First.Setup ?? wait.First.Begin).From
-                && other.First.Free < wait.Second.Begin.From
-                && wait.Second.Begin.To < other.Second.Begin.From))
-            .Select(wait => $"the run of '{wait.Second.User.Workflow.Name}' at {wait.Second.Begin.To} did "
-                + "not go to the free user whose last run began first")
+        return pairs
+            .Where(pair => waits.Exists(wait =>
+                wait.Run.Begin.To < (pair.First.Setup ?? pair.First.Begin).From
+                && wait.Run.Free < pair.Second.Begin.From && pair.Second.Begin.To < wait.Until))
+            .Select(pair => $"the run of '{user.Workflow.Name}' at {pair.Second.Begin.To} did not go to the "
+                + "free user whose last run began first")
             .FirstOrDefault();
     }
 

@@ -105,6 +105,7 @@ internal sealed class StepWriter(Dice dice, RequestWriter requests, string workf
             return (dice.OneIn(8) ? "/logout" : "/account", PageRules.Any);
         }
 
+        if (dice.Uses("bodies", 2)) return Upload(request, scope);
         if (canRedirect && dice.Uses("redirects")) return (Redirect(request, scope), PageRules.Any);
         if (dice.Uses("cookies")) return ("/cookies", PageRules.Cookies);
         if (dice.Uses("html", 4))
@@ -113,12 +114,17 @@ internal sealed class StepWriter(Dice dice, RequestWriter requests, string workf
         if (dice.Uses("json", 2)) return ("/items" + Coding("wrong", "mark"), PageRules.Items);
         if (dice.Uses("odd pages", 5))
             return (dice.Pick("/large", "/nowhere", "/echo?wait=900", "/account"), PageRules.Any);
-        if (dice.OneIn(4))
+        if (dice.OneIn(3))
         {
             if (dice.OneIn(3)) request["method"] = dice.Pick("HEAD", "get", "OPTIONS", "POST");
             return ("/cached" + requests.Tail(scope), PageRules.Any);
         }
 
+        return Upload(request, scope);
+    }
+
+    private (string Path, PageRules Rules) Upload(JsonObject request, Scope scope)
+    {
         requests.AddBody(request, scope);
         return ((dice.Uses("refusals") ? "/refuse" : "/echo") + requests.Tail(scope), PageRules.Any);
     }

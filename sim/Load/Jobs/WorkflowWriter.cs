@@ -64,7 +64,7 @@ internal sealed class WorkflowWriter(Dice dice, RequestWriter requests, JsonObje
         else if (dice.Uses("login")) steps.Add(_steps.Login(scope));
         var more = _steps.List(scope, dice.Between(1, 4), canChoose: true);
         foreach (var step in more) steps.Add(step!.DeepClone());
-        if (dice.Uses("dead end", 8)) steps.Add(_steps.DeadEnd());
+        if (NeedsPause && dice.Has("dead end", 6)) steps.Add(_steps.DeadEnd());
         workflow["steps"] = steps;
         if (!NeedsPause) return;
         var sure = steps.LastOrDefault(step => step!["if"] is null && step["choose"] is null)?.AsObject();
