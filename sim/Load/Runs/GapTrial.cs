@@ -9,12 +9,15 @@ namespace Hyperscale.Det.Sim.Load.Runs;
 /// <param name="Damage">Null if the job itself is the cause.</param>
 internal sealed record GapTrial(ulong Seed, LoadJob Job, Damage? Damage) : ILoadCase
 {
-    public static GapTrial Draw(ulong seed, Rng rng) => rng.Below(3) switch
+    public static GapTrial Draw(ulong seed, Rng rng) => rng.Below(4) switch
     {
         0 => new(
             seed, TrialJobs.WithLogins(rng),
             new Damage(TrialSite.Login, 100, Harm.Slow, Duration.FromMilliseconds(rng.Between(1200, 2200)))),
         1 => new(
+            seed, TrialJobs.WithLogins(rng),
+            new Damage(TrialSite.Login, 80, Harm.SlowAndWrong, Duration.Zero)),
+        2 => new(
             seed, TrialJobs.BesideLargeWorkflow(rng),
             new Damage(TrialSite.Pages[0], 30, Harm.SlowAndWrong, Duration.Zero)),
         _ => new(seed, TrialJobs.WithListThatNeverEnds(rng), null),

@@ -28,7 +28,7 @@ internal static class TrialJobs
     public static LoadJob WithLogins(Rng rng)
     {
         var workflow = NewWorkflow(rng, hasSetup: true, thinkMs: 50, TrialSite.Pages);
-        (workflow["duration"], workflow["vus"]) = ("3s", rng.Between(2, 6));
+        (workflow["duration"], workflow["vus"]) = ("3s", rng.Between(4, 8));
         return Write(NewJob(rng, workflow, ["errorRate < 0.05"]));
     }
 
