@@ -55,8 +55,9 @@ internal sealed class RequestWalk(UserLog user, UserValues values, Verdicts verd
     }
 
     /// <summary>Whether a request of this setup was lost, and the next one may begin another try.</summary>
-    public bool MayBeNewSetup() =>
-        user.IsInSetup && !found.IsLossless && user.Next!.Sent - user.Last.Sent >= Duration.FromSeconds(1);
+    /// <remarks>A setup that got no socket has not failed, so its user need not wait.</remarks>
+    public bool MayBeNewSetup() => user.IsInSetup && !found.IsLossless
+        && (user.Timing.HadShortage || user.Next!.Sent - user.Last.Sent >= Duration.FromSeconds(1));
 
     /// <summary>Takes the next request of the log, which must be the expected one.</summary>
     public (LoggedRequest Logged, Window Begin) Take(ExpectedRequest expected)

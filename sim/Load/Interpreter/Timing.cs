@@ -18,6 +18,9 @@ internal sealed class Timing(LoadOutcome outcome, int generator)
 
     public GeneratorLife Life { get; } = outcome.Generators[generator];
 
+    /// <summary>Whether it has ever found no free file or port.</summary>
+    public bool HadShortage => outcome.Wire.Kernels[generator].Shortages > 0;
+
     /// <summary>By when a loop has done what was due at that time.</summary>
     public Instant Noticed(Instant due)
     {

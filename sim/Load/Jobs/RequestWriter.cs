@@ -133,6 +133,7 @@ internal sealed class RequestWriter(Dice dice, IDictionary<string, string> files
         var isLarge = dice.Uses("uploads", 6);
         var name = isLarge ? "large.bin" : "order.json";
         files[name] = isLarge ? new string('u', 150_000) : "{\"note\": \"${vu} Köln\"}\r\n--\r\n";
+        if (dice.Has("padded files", 2)) files[name] = files[name].PadRight(20_000);
         return name;
     }
 }
