@@ -147,9 +147,7 @@ internal sealed class Counts : ILoadChecker
         // A run that was due in the warm-up counts if it begins after it, once its user has logged in.
         if (workflow.WarmUp is not null && (stats.Dropped > 0 || generator.Steps[0].IsSetup)) yield break;
         yield return Within(generator, "runs that began", begun, 0, most);
-        // A user that gets no socket is dropped only once, however many iterations that costs it.
-        if (generator.Life.IsStopped || (workflow.Vus is not null && generator.Kernel.Shortages > 0))
-            yield break;
+        if (generator.Life.IsStopped) yield break;
         yield return Within(
             generator, "runs that began, were dropped or were left", begun + stats.Dropped + left, least,
             addsUp ? most : long.MaxValue);

@@ -50,7 +50,7 @@ internal sealed class Shape : ILoadChecker
             yield return $"{generator} has dropped {dropped} requests, and does not say why for all";
         if (generator.ErrorsOf("not sent: the load generator could not") is [var late]
             && generator.LongestStall < LatenessMax)
-            yield return $"{generator} has dropped {late.Count} runs as late, but was never {LatenessMax} behind";
+            yield return $"{generator} has dropped {late.Count} runs as late without a long stall";
         if (generator.Workflow.MaxVus is null && generator.ErrorsOf("not sent: all ") is [var busy])
             yield return $"{generator} has dropped {busy.Count} runs, although it may have more users";
     }
@@ -153,8 +153,7 @@ internal sealed class Shape : ILoadChecker
             {
                 var now = connection.Began.At;
                 // An address that has failed is avoided.
-                if (earlier.Exists(
-                    one => one.HasLostSyn || (one.Established is null && one.Closed!.At <= now)))
+                if (earlier.Exists(one => one.HasLostSyn || (one.Requests is [] && one.Closed!.At <= now)))
                     break;
                 var addresses =
                     found.FindLast(one => one.Answered <= now)!.Addresses.Where(IsPreferred).ToList();

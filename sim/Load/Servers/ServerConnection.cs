@@ -20,6 +20,9 @@ internal sealed class ServerConnection : IPeer
     // A timer of an earlier pause is still in the agenda.
     private int _pause;
 
+    // Not null if the pause is to end just when the generator sends its next bytes.
+    private Action? _endIdle;
+
     public ServerConnection(Backend backend, TcpSocket socket)
     {
         (Backend, Socket) = (backend, socket);
@@ -38,8 +41,12 @@ internal sealed class ServerConnection : IPeer
     /// <summary>Whether the server still reads and writes.</summary>
     public bool IsOpen { get; private set; } = true;
 
-    public int Read(ReadOnlySpan<byte> bytes, long position, Moment sent) =>
-        Protocol.Read(bytes, position, sent);
+    public int Read(ReadOnlySpan<byte> bytes, long position, Moment sent)
+    {
+        if (_endIdle is { } end) After(Duration.Zero, end);
+        _endIdle = null;
+        return Protocol.Read(bytes, position, sent);
+    }
 
     public void OnClosed() => IsOpen = false;
 
@@ -53,11 +60,13 @@ internal sealed class ServerConnection : IPeer
     public void BeIdle(Action onTimeout)
     {
         var pause = ++_pause;
-        if (Backend.Plan.IdleTimeout is not { } timeout) return;
-        After(timeout, () =>
+        _endIdle = Backend.Rng.Chance(Backend.Plan.CrossingsPerMille, 1000) ? End : null;
+        if (Backend.Plan.IdleTimeout is { } timeout) After(timeout, End);
+
+        void End()
         {
             if (pause == _pause) onTimeout();
-        });
+        }
     }
 
     public void BeBusy() => _pause++;

@@ -32,6 +32,10 @@ internal sealed record ServerPlan
     /// <summary>After which an idle connection is closed; null for never.</summary>
     public Duration? IdleTimeout { get; init; }
 
+    /// <summary>How often it closes an idle connection just when the next request leaves the generator.
+    /// </summary>
+    public int CrossingsPerMille { get; init; }
+
     /// <summary>Of one connection; null for no limit.</summary>
     public int? RequestsMax { get; init; }
 

@@ -48,6 +48,7 @@ internal sealed class WorldDraw(Rng rng, LoadPlan calm)
         BodyDelay = Sometimes(4) ? Milliseconds(1, 30) : Duration.Zero,
         EndDelay = Milliseconds(0, 1, 20, 20, 400),
         IdleTimeout = Sometimes(2) ? DrawIdleTimeout(network) : null,
+        CrossingsPerMille = Sometimes(4) ? rng.Pick([30, 300]) : 0,
         RequestsMax = Sometimes(3) ? rng.Pick([1, 2, 3, 9, 10, 20]) : null,
         AnnouncesClose = Sometimes(2),
         IsTerse = Sometimes(2),

@@ -23,13 +23,14 @@ internal sealed class RequestTimes(GeneratorTraffic generator, StepTraffic step,
         : MayHaveJoined ? Window(Duration.Zero, request.Sent.At - request.Earliest) with { IsSure = false }
         : null;
 
-    public TimeWindow? Lookup => Connecting is { } connecting
+    // A request that joins a shared connection keeps the loop's delay, and has it in this phase.
+    public TimeWindow? Lookup => request.IsFirst && Connecting is { } connecting
         ? connecting with
         {
             Least = Duration.Zero,
             Most = Duration.Longer(Duration.Zero, _connection.Began.At - request.Earliest),
         }
-        : null;
+        : Connecting;
 
     // A request that never gets a byte waits until it fails.
     public TimeWindow Waiting => Window(
