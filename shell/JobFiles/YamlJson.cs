@@ -43,6 +43,8 @@ internal sealed partial class YamlJson
                     return Write(item, shape?.Each, depth + 1);
                 });
             default:
+                // The fields of an object that is sent as JSON are the user's own.
+                if (shape?.Types.HasFlag(JobFileTypes.Json) == true) shape = null;
                 return WriteAll("{"u8, "}"u8, ((YamlNode.Map)node).Fields, field =>
                 {
                     GoTo(field.Line);
@@ -78,11 +80,11 @@ internal sealed partial class YamlJson
         var text = scalar.Text;
         var types = shape?.Types ?? JobFileTypes.Scalar;
         var isText = types.HasFlag(JobFileTypes.Text) && !types.HasFlag(JobFileTypes.Scalar);
+        var isFlag = text is "true" or "True" or "TRUE" or "false" or "False" or "FALSE";
         if (!scalar.IsPlain) WriteText(text);
         else if (text is "" or "~" or "null" or "Null" or "NULL") _json.Write("null"u8);
-        else if (isText) WriteText(text);
-        else if (text is "true" or "True" or "TRUE") _json.Write("true"u8);
-        else if (text is "false" or "False" or "FALSE") _json.Write("false"u8);
+        else if (isText && !(isFlag && types.HasFlag(JobFileTypes.Flag))) WriteText(text);
+        else if (isFlag) _json.Write(text[0] is 't' or 'T' ? "true"u8 : "false"u8);
         else if (types.HasFlag(JobFileTypes.Flag) && YesOrNo(text) is { } flag)
             _json.Write(flag ? "true"u8 : "false"u8);
         else if (Number().IsMatch(text)) _json.Write(Encoding.UTF8.GetBytes(text));

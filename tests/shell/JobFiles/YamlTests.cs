@@ -22,6 +22,12 @@ public sealed class YamlTests
         "variables: { a: 007, b: 1.10, c: yes, d: !!str 5 }",
         "{\"variables\":{\"a\":\"007\",\"b\":1.10,\"c\":\"yes\",\"d\":\"5\"}}")]
     [InlineData("thresholds: [p95Ms < 200]", "{\"thresholds\":[\"p95Ms < 200\"]}")]
+    [InlineData(
+        "before: [{ webSocket: { send: { v: 1, b: true }, await: true } }]",
+        """{"before":[{"webSocket":{"send":{"v":1,"b":true},"await":true}}]}""")]
+    [InlineData(
+        "before: [{ webSocket: { send: [1, { v: 1 }], await: no } }, { stream: { until: true } }]",
+        """{"before":[{"webSocket":{"send":["1",{"v":1}],"await":"no"}},{"stream":{"until":true}}]}""")]
     public void Values_get_the_type_that_the_reader_wants(string yaml, string json) =>
         Assert.Equal(json, JsonOf(yaml));
 
