@@ -16,6 +16,7 @@ internal sealed class MadeUpHost
     private readonly LoadMachine _machine;
     private readonly Outbox<LoadEffect> _effects = new();
     private readonly IReadOnlyList<Duration> _latencies;
+    private readonly Func<Duration, double> _weightAt;
 
     // By when their answers come.
     private readonly UserQueue _waiting = new();
@@ -23,9 +24,10 @@ internal sealed class MadeUpHost
     private Instant _now = Start;
 
     /// <param name="latencies">By step.</param>
-    public MadeUpHost(SharedLoad load, IReadOnlyList<Duration> latencies)
+    /// <param name="weightAt">For how many a user stands, at a time since the start.</param>
+    public MadeUpHost(SharedLoad load, IReadOnlyList<Duration> latencies, Func<Duration, double> weightAt)
     {
-        (_load, _latencies) = (load, latencies);
+        (_load, _latencies, _weightAt) = (load, latencies, weightAt);
         _machine = new LoadMachine(load, 0, 1, new AnswerParts(), _effects);
     }
 
@@ -57,7 +59,7 @@ internal sealed class MadeUpHost
             var next = Instant.Later(_now, Instant.Sooner(_machine.NextDeadline, new(_waiting.KeyMin)));
             if (next == _now) continue;
             UsersMax = Math.Max(UsersMax, _machine.BusyUsers);
-            series.AddUsers(_machine.BusyUsers, Ran, next - Start);
+            series.AddUsers(_machine.BusyUsers * _weightAt(Ran), Ran, next - Start);
             _now = next;
         }
 
@@ -70,7 +72,7 @@ internal sealed class MadeUpHost
     {
         if (effect.Action == LoadAction.Show) return;
         Invariant.Holds(effect.Action is LoadAction.Send or LoadAction.SendAsNewVisitor);
-        series.AddRequest(effect.User.Step, Ran);
+        series.AddRequest(effect.User.Step, Ran, _weightAt(Ran));
         _waiting.Add(effect.User, (_now + _latencies[effect.User.Step]).Nanoseconds);
     }
 

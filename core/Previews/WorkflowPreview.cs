@@ -36,6 +36,8 @@ public sealed record WorkflowPreview(
     /// <param name="workflow">As its first worker gets it.</param>
     public static WorkflowPreview Of(WorkflowSpec workflow, PreviewSetting setting)
     {
+        // The target gets the warm-up too.
+        workflow = workflow with { WarmUp = null };
         var run = PreviewRun.Of(workflow, setting, setting.TicksMax);
         // What a limit keeps from being sent says nothing about what the load needs.
         var free = run.Stats.Any(stats => stats.ErrorKinds.Count > 0)
@@ -46,10 +48,10 @@ public sealed record WorkflowPreview(
             workflow.Name,
             run.IsWhole ? run.Ran : workflow.Duration,
             [.. workflow.ToScenario().Steps.Select(step => step.Name)],
-            run.Series.Intervals(shown, IntervalsMax, run.Weight),
+            run.Series.Intervals(shown, IntervalsMax),
             free.Users,
             [.. RowsOf(workflow, free, setting)],
-            [.. PreviewNotes.Of(run)])
+            [.. PreviewNotes.Of(run, setting.Latency)])
         {
             IsWhole = run.IsWhole,
             IsExact = run is { Stride: 1, IsWhole: true } && free is { Stride: 1, IsWhole: true },
@@ -58,7 +60,7 @@ public sealed record WorkflowPreview(
 
     private static WorkflowSpec WithoutLimits(WorkflowSpec workflow) => workflow with
     {
-        MaxVus = workflow.Rate is null ? null : JobLimits.VusMax,
+        MaxVus = workflow.Rate is null ? null : int.MaxValue,
         Scenario = workflow.Scenario is not { } scenario ? null : scenario with
         {
             Data = [.. scenario.Data.Select(data =>
@@ -73,7 +75,12 @@ public sealed record WorkflowPreview(
         let numbers = table.IsPerUser ? free.Users : free.RunNumbers
         select new RowsNeeded(
             table.Data, setting.RowsOf(table).Length,
-            numbers == 0 ? 0 : (table.Lane?.NumberOf(numbers - 1) + 1) ?? numbers, table.Lane is not null);
+            numbers == 0 ? 0 : (table.Lane?.NumberOf(numbers - 1) + 1) ?? numbers, table.Lane is not null)
+        {
+            DependsOnLatency = table.IsPerUser
+                ? workflow.Vus is null
+                : workflow is { Rate: null, Iterations: null },
+        };
 }
 
 /// <param name="Requests">By step, those that begin in it.</param>
@@ -82,4 +89,7 @@ public sealed record PreviewInterval(Duration From, Duration To, IReadOnlyList<l
 
 /// <param name="Needed">With so many rows in the file, the workflow finds one for each run or user.</param>
 /// <param name="IsShared">Whether other workflows take their shares of the rows.</param>
-public sealed record RowsNeeded(DataSpec Data, long Rows, long Needed, bool IsShared);
+public sealed record RowsNeeded(DataSpec Data, long Rows, long Needed, bool IsShared)
+{
+    public bool DependsOnLatency { get; init; }
+}

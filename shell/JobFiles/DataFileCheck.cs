@@ -37,7 +37,7 @@ internal static class DataFileCheck
             var setting = new PreviewSetting(PreviewSetting.UsualLatency, tables.RowsOf);
             var preview = WorkflowPreview.Of(workflow, setting with { TicksMax = TicksMax });
             foreach (var rows in preview.Rows.Where(one => one.Rows < one.Needed))
-                Add(notes, new JobNote(PathOf(rows.Data), Shortage(workflow, rows)));
+                Add(notes, new JobNote(PathOf(rows.Data), Shortage(preview, rows)));
         }
     }
 
@@ -60,11 +60,12 @@ internal static class DataFileCheck
         }
     }
 
-    private static string Shortage(WorkflowSpec workflow, RowsNeeded rows) =>
-        $"has {Figures.Counted(rows.Rows, "row")}, and workflow '{workflow.Name}' needs about {rows.Needed}"
+    private static string Shortage(WorkflowPreview workflow, RowsNeeded rows) =>
+        $"has {Figures.Counted(rows.Rows, "row")}, and workflow '{workflow.Name}' needs "
+        + $"{(workflow.IsExact && !rows.DependsOnLatency ? "" : "about ")}{rows.Needed}"
         + (rows.IsShared ? " with the shares of others" : "")
-        + $" if answers take {PreviewSetting.UsualLatency}; without a row, nothing is sent. "
-        + "'hyperscale preview' shows more";
+        + (rows.DependsOnLatency ? $" if answers take {PreviewSetting.UsualLatency}" : "")
+        + "; without a row, nothing is sent. 'hyperscale preview' shows more";
 
     // In JSON Lines, a value that is null or missing is empty too.
     private static IEnumerable<string> Gaps(ProgramTable used, DataTable table) =>

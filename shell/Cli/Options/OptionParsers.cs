@@ -19,17 +19,17 @@ internal static class OptionParsers
                 int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out value)
                 && value >= min && value <= max);
 
-    public static Option<TimeSpan> Time(string name, TimeSpan max, string description) =>
-        Of(name, "DURATION", TimeSpan.Zero,
+    public static Option<Duration> Time(
+        string name, TimeSpan max, string description, Duration absent = default) =>
+        Of(name, "DURATION", absent,
             string.Create(
                 CultureInfo.InvariantCulture, $"{Duration.Grammar}, at most {max.TotalSeconds:0} seconds"),
             description,
-            (string text, out TimeSpan value) =>
-            {
-                var isDuration = Duration.TryParse(text, out var duration);
-                value = TimeSpan.FromMicroseconds(duration.Nanoseconds / 1000);
-                return isDuration && value <= max;
-            });
+            (string text, out Duration value) =>
+                Duration.TryParse(text, out value) && value.ToTimeSpan() <= max);
+
+    public static TimeSpan ToTimeSpan(this Duration duration) =>
+        TimeSpan.FromMicroseconds(duration.Nanoseconds / 1000);
 
     /// <summary>A part of 1, in thousandths.</summary>
     public static Option<int> PerMille(string name, string description) =>

@@ -12,7 +12,7 @@ internal static class PreviewView
     {
         var about = preview.Workflows.All(workflow => workflow.IsExact) ? ""
             : preview.Workflows.All(workflow => workflow.IsWhole) ? "about "
-            : "more than ";
+            : "at least ";
         context.Out.WriteLine(Figures.Clean(
             $"'{job.Name}' would send {about}{Figures.Counted(preview.Requests, "request")} in "
             + $"{Rounded(preview.Length)}, if the target answers each one well after {latency}"));
@@ -26,9 +26,9 @@ internal static class PreviewView
     {
         var about = workflow.IsExact ? "" : "about ";
         context.Out.WriteLine();
+        var start = workflow.Start == Duration.Zero ? "" : $", after {Rounded(workflow.Start)}";
         context.Out.WriteLine(Figures.Clean(
-            $"workflow '{workflow.Name}', from {Rounded(workflow.Start)} to "
-            + $"{Rounded(workflow.Start + workflow.Length)}; requests a second:"));
+            $"workflow '{workflow.Name}', for {Rounded(workflow.Length)}{start}; requests a second:"));
         Screen.Draw(SheetOf(workflow), context);
         context.Out.WriteLine($"needs {about}{Figures.Counted(workflow.Users, "user")} at once");
         foreach (var (data, rows, needed, isShared) in workflow.Rows)
@@ -47,7 +47,7 @@ internal static class PreviewView
         if (rows.Count != 1) rows.Add(Row("(all)", workflow.Requests, interval => interval.Requests.Sum()));
         rows.Add(["(users)", "", .. intervals.Select(interval => Figures.Count(interval.Users))]);
 
-        var titles = intervals.Select(one => $"to {Rounded(workflow.Start + one.To)}").Prepend("requests");
+        var titles = intervals.Select(one => $"to {Rounded(one.To)}").Prepend("requests");
         return new Sheet([new("step"), .. titles.Select(one => new SheetColumn(one, IsNumber: true))], rows);
 
         IReadOnlyList<string> Row(string name, long all, Func<PreviewInterval, long> requestsIn) =>
@@ -56,7 +56,9 @@ internal static class PreviewView
     }
 
     private static string RateOf(long requests, Duration time) =>
-        Figures.Rate(requests * 1e9 / Math.Max(1, time.Nanoseconds));
+        requests * 1e9 / Math.Max(1, time.Nanoseconds) is var rate && rate is > 0 and < 1
+            ? Figures.Exact(decimal.Round((decimal)rate, 4))
+            : Figures.Rate(rate);
 
     // From 10 seconds on, the last answers' latency would only make it hard to read.
     private static Duration Rounded(Duration time) => time.Milliseconds < 10_000

@@ -54,7 +54,7 @@ public sealed class JobPreviewTests
     [InlineData(""" "repeat": 1 """, "9s",
         "step 'b' would never run, because the load ends before a user comes to it")]
     [InlineData(
-        """ "if": "${id} == 9" """, "1s", "the 'if' of step 'b' depends on the target; here it holds")]
+        """ "if": "${id} == 9" """, "1s", "the 'if' of step 'b' depends on the target; it is taken to hold")]
     public void A_step_that_may_never_run_is_named(string field, string think, string note)
     {
         var workflow = Preview($$"""
@@ -82,6 +82,56 @@ public sealed class JobPreviewTests
         Assert.InRange(sample.Users, 0.95 * whole.Users, 1.05 * whole.Users);
         Assert.InRange(sample.Rows[0].Needed, 0.95 * whole.Rows[0].Needed, 1.05 * whole.Rows[0].Needed);
     }
+
+    [Fact]
+    public void A_sample_keeps_a_stage_of_few_users()
+    {
+        var workflow = Preview(
+            """
+            "stages": [{ "duration": 0, "vus": 5 }, { "duration": "1m", "vus": 5 },
+                       { "duration": 0, "vus": 2000 }, { "duration": "1m", "vus": 2000 }],
+            "steps": [{ "url": "${TARGET}/", "think": "900ms" }]
+            """,
+            ticksMax: 30_000);
+
+        Assert.Equal((false, true), (workflow.IsExact, workflow.IsWhole));
+        Assert.Equal((75, 5), (workflow.Intervals[0].Requests[0], workflow.Intervals[0].Users));
+        Assert.Equal((30_000, 2000), (workflow.Intervals[^1].Requests[0], workflow.Intervals[^1].Users));
+    }
+
+    [Fact]
+    public void A_rate_can_need_more_users_than_any_job_may_have() => Assert.InRange(
+        Preview(
+            """ "rate": 50000, "duration": "1m", "steps": [{ "url": "${TARGET}/", "think": "2900ms" }] """)
+            .Users,
+        149_000, 151_000);
+
+    [Fact]
+    public void Drops_of_the_warm_up_count_as_its_requests_do() => Assert.Contains(
+        "160 runs are dropped, because no user is free; raise maxVus",
+        Preview($""" "rate": 100, "maxVus": 2, "duration": "2s", "warmUp": "1s", {Plain} """).Notes);
+
+    [Fact]
+    public void A_message_that_awaits_nothing_takes_no_time()
+    {
+        var workflow = Preview("""
+            "vus": 1, "iterations": 1, "steps": [
+              { "webSocket": { "url": "${TARGET}/", "send": "a", "await": true } },
+              { "webSocket": { "send": "b" }, "repeat": 20, "check": { "a": { "latency": "1s" } } },
+              { "webSocket": { "send": "c" }, "repeat": 20 }]
+            """);
+
+        // The check needs a message.
+        Assert.Equal((41, 2200), (workflow.Requests, workflow.Length.Milliseconds));
+    }
+
+    [Fact]
+    public void A_check_that_the_latency_would_fail_is_named() => Assert.Equal(
+        ["step 'a' would fail a check of the latency and end the run; it is taken to pass"],
+        Preview("""
+            "vus": 1, "iterations": 1,
+            "steps": [{ "name": "a", "url": "${TARGET}/", "check": { "quick": { "latency": "99ms" } } }]
+            """).Notes);
 
     [Fact]
     public void A_load_that_is_too_long_for_a_sample_is_shown_in_part_and_says_so()

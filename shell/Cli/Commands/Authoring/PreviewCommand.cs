@@ -20,7 +20,8 @@ internal static class PreviewCommand
         var variables = SharedOptions.Variables();
         var latency = OptionParsers.Time(
             "--latency", TimeSpan.FromSeconds(JobLimits.RequestTimeoutSecondsMax),
-            $"How long the target takes for each answer [default: {PreviewSetting.UsualLatency}]");
+            "How long the target takes for each answer",
+            PreviewSetting.UsualLatency);
         var json = SharedOptions.Json("Print the preview as JSON");
         var command = new DescribedCommand("preview", "Show what a job would send, without sending it", """
             Runs the job in virtual time, with the code that makes the load. It shows the requests over time
@@ -40,11 +41,7 @@ internal static class PreviewCommand
         {
             var job = LocalJob.Open(parsed.GetRequiredValue(file), parsed.GetValue(variables));
             var spec = job.CheckOrThrow(parsed.GetValue(target));
-            var setting = new PreviewSetting(
-                parsed.GetResult(latency) is { Implicit: false }
-                    ? new Duration(parsed.GetValue(latency).Ticks * TimeSpan.NanosecondsPerTick)
-                    : PreviewSetting.UsualLatency,
-                new LocalTables(job.Files).RowsOf);
+            var setting = new PreviewSetting(parsed.GetValue(latency), new LocalTables(job.Files).RowsOf);
             return (int)Run(spec, setting, parsed.GetValue(json), context);
         });
         return command;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Access;
 using Hyperscale.Det.Shell.Cli.Options;
@@ -38,8 +39,8 @@ internal static class JoinTokenCommand
             Description = "The datacenter that workers join with the token",
         };
         var validFor = OptionParsers.Time(
-            "--valid-for", JoinToken.ValidForMax, "For how long new workers can join with the token");
-        validFor.DefaultValueFactory = _ => TimeSpan.FromDays(1);
+            "--valid-for", JoinToken.ValidForMax, "For how long new workers can join with the token",
+            Duration.FromMinutes(24 * 60));
         var revoke = new Option<bool>("--revoke") { Description = "Remove the token from the file" };
         var command = new DescribedCommand("join-token", "Make or revoke a token for workers to join", More)
         {
@@ -48,7 +49,7 @@ internal static class JoinTokenCommand
         command.SetAction(parsed =>
         {
             var (gate, token) = (Gate(parsed.GetRequiredValue(config)), parsed.GetRequiredValue(name));
-            var expires = context.Time.GetUtcNow() + parsed.GetValue(validFor);
+            var expires = context.Time.GetUtcNow() + parsed.GetValue(validFor).ToTimeSpan();
             context.Out.WriteLine(parsed.GetValue(revoke)
                 ? Revoke(gate.Join!.Tokens, token)
                 : Add(gate, token, parsed.GetValue(datacenter) ?? "", expires));
