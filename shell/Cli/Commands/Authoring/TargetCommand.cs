@@ -41,8 +41,8 @@ internal static class TargetCommand
         };
         command.SetAction((parsed, _) => RunAsync(
             new TargetOptions(
-                "127.0.0.1", parsed.GetValue(port), parsed.GetValue(latency)
-                    .ToTimeSpan(), parsed.GetValue(jitter).ToTimeSpan(),
+                "127.0.0.1", parsed.GetValue(port), parsed.GetValue(latency).ToTimeSpan(),
+                parsed.GetValue(jitter).ToTimeSpan(),
                 parsed.GetValue(errorRate)),
             context));
         return command;

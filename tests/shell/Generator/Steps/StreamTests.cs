@@ -41,8 +41,8 @@ public sealed class StreamTests
             """);
 
         Assert.Equal(("", connections), (Loads.Errors(stats), target.Connections));
-        Assert.Contains("Accept: text/event-stream", target.Requests.First().Text, StringComparison.Ordinal);
-        Assert.EndsWith($"\r\n{numbers}", target.Requests.Last().Text, StringComparison.Ordinal);
+        Assert.Contains("Accept: text/event-stream", target.Requests[0].Text, StringComparison.Ordinal);
+        Assert.EndsWith($"\r\n{numbers}", target.Requests[^1].Text, StringComparison.Ordinal);
         Assert.Equal((1, numbers.Count(c => c == ',')), EventTimes(stats));
     }
 

@@ -51,7 +51,7 @@ public sealed class UnsentLoadTests
 
         Run($"'vus': 1, 'iterations': 1, {steps}", target, rows: 1);
 
-        Assert.Equal(asks, target.Requests.Last().Text.Split("\r\n").Contains("Connection: keep-alive"));
+        Assert.Equal(asks, target.Requests[^1].Text.Split("\r\n").Contains("Connection: keep-alive"));
     }
 
     [Fact]
