@@ -74,8 +74,7 @@ internal sealed class GeneratorTraffic
     public long UnsentMax => LookUps.Exists(lookUp => lookUp.Addresses.Count == 0) || HasLongStall
         || Connections.Exists(one => one.Greeting is not null && (one.WasFull || one.HasPing))
             ? int.MaxValue
-            : Streams * Connections.Count(one => one.Requests is [] or [{ Stream: 1 }]
-                && one.Greeting?.Read is null);
+            : Streams * Connections.Count(CanHaveKeptRequests);
 
     /// <summary>Stalls that follow each other closely are one.</summary>
     public Duration LongestStall =>
@@ -117,4 +116,10 @@ internal sealed class GeneratorTraffic
         [.. ErrorKinds.Where(one => kinds.Any(kind => one.Kind.StartsWith(kind, StringComparison.Ordinal)))];
 
     public override string ToString() => $"generator {Number} of '{Life.Workflow}'";
+
+    // Only the first stream leaves before the server's settings are read.
+    private bool CanHaveKeptRequests(WireConnection connection) => connection.Greeting?.Read is { } read
+        ? connection.Requests is not [var first, ..]
+            || (Streams > 1 && read.Turn.Ended - first.Earliest >= Steps.Min(step => step.Timeout))
+        : connection.Requests is [] or [{ Stream: 1 }];
 }
