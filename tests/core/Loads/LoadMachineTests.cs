@@ -54,8 +54,8 @@ public sealed class LoadMachineTests
     [Fact]
     public void What_is_due_while_every_user_is_busy_is_dropped_and_none_of_the_iterations()
     {
-        var host =
-            new ScriptedHost($""" "rate": 100, "maxVus": 1, "iterations": 3, "duration": "9s", {Plain} """)
+        var workflow = $""" "rate": 100, "maxVus": 1, "iterations": 3, "duration": "9s", {Plain} """;
+        var host = new ScriptedHost(workflow)
         {
             Target = (_, _) => (200, 55),
         };
@@ -187,8 +187,8 @@ public sealed class LoadMachineTests
             Gen.Int[1, 3], Gen.Int[1, 200], Gen.Int[3, 20], Gen.Int[0, 2500], Gen.Int[0, 3000])
         .Sample((loops, rate, users, at, stall) =>
         {
-            var host =
-                new ScriptedHost($""" "rate": {rate}, "maxVus": {users}, "duration": "3s", {Plain} """, loops)
+            var workflow = $""" "rate": {rate}, "maxVus": {users}, "duration": "3s", {Plain} """;
+            var host = new ScriptedHost(workflow, loops)
             {
                 Target = (_, time) => (time % 11 == 3 ? 0 : 200, 1 + (int)(time % 300)),
             };
