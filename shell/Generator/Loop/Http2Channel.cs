@@ -187,7 +187,7 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
             }
 
             if (received <= 0) return _link.NameOfEnd(received);
-            _heardAt = now = _link.ArrivedAt(Math.Max(_heardAt, _link.Times.Ready) - 1);
+            _heardAt = now = _link.ArrivedAt(_link.Times.Ready - 1);
             session.Receive(loop.Buffer.AsSpan(0, received), now);
         }
 
