@@ -66,7 +66,10 @@ internal sealed class ReplayCommand(string? active)
         if (Has(_journal) && (Has(_againstReal) || Has(_againstPlan)))
             result.AddError(
                 "a journal is compared with its own record; remove --against-real, --against-plan");
-        var files = result.Command.Options.OfType<Option<FileInfo?>>().Select(result.GetValue).ToList();
+        var options = result.Command.Options.OfType<Option<FileInfo?>>().ToList();
+        // The parser itself tells of a missing name.
+        if (options.Exists(option => Has(option) && result.GetResult(option)!.Tokens.Count != 1)) return;
+        var files = options.ConvertAll(result.GetValue);
         // Windows and macOS usually ignore case, so the file to write could be the file to read.
         var names = OperatingSystem.IsLinux() ? StringComparer.Ordinal : StringComparer.OrdinalIgnoreCase;
         foreach (var written in new[] { _trace, _html }.Select(result.GetValue).OfType<FileInfo>())
