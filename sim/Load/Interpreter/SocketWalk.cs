@@ -15,6 +15,7 @@ internal sealed class SocketWalk(
 
     /// <summary>The user has surely read what had come by then.</summary>
     private Instant _read;
+    private bool _wasFull;
 
     public Flow Walk(JsonObject step)
     {
@@ -31,7 +32,7 @@ internal sealed class SocketWalk(
         var isOpen = ending.Passages is not null && logged.Answer!.Status == 101;
         requests.ReadHead(logged, isOpen, expected, []);
         if (!isOpen) return verdicts.Judge(step, null, false, begin, ending.At with { To = Instant.Never });
-        _read = ending.At.From;
+        (_read, _wasFull) = (ending.At.From, user.Timing.WasFull(logged));
         _sent = new(logged.Messages.Where(message => !message.IsFromServer));
         _replies =
             logged.Messages.FindAll(message => message is { IsFromServer: true, AtGenerator: not null });
@@ -85,7 +86,9 @@ internal sealed class SocketWalk(
 
     private void Compare(JsonNode template, LoggedMessage message)
     {
-        Pace.Check(user, new Window(message.AtGenerator!.Value, message.AtGenerator.Value), found.IsLossless);
+        // The log sees a message only when the socket has taken those before it.
+        var seen = message.AtGenerator!.Value;
+        Pace.Check(user, new Window(seen, seen), found.IsLossless && !_wasFull);
         var type = template is JsonValue ? null : Meaning.Json;
         if (!new Meaning(values).IsSame(template.ToString(), TextOf(message), type))
             throw DisagreementException.Of("the message", template.ToString(), TextOf(message), values);

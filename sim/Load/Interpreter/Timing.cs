@@ -34,6 +34,10 @@ internal sealed class Timing(LoadOutcome outcome, int generator)
         .Where(stall => stall.From <= to && from <= stall.To)
         .Aggregate(Duration.Zero, (sum, stall) => sum + (stall.To - stall.From));
 
+    /// <summary>Whether its socket was ever full, so that bytes have waited in the generator.</summary>
+    public bool WasFull(LoggedRequest logged) =>
+        outcome.Wire.Requests.Find(request => ReferenceEquals(request.Logged, logged))!.Connection.WasFull;
+
     /// <summary>Whether anything but its user may have ended the answer before its end.</summary>
     public bool HasBroken(LoggedRequest logged) => Life.IsStopped
         || outcome.Wire.Requests.Find(request => ReferenceEquals(request.Logged, logged))
