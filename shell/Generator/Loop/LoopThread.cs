@@ -24,10 +24,11 @@ internal sealed class LoopThread(LoadLoop loop)
     /// <summary>From one thread at a time.</summary>
     public LoadNumbers Numbers()
     {
+        lock (_gate) (_numbers, _isAsked) = (null, _isRunning);
+        // Outside of the lock: the loop may take this thread's processor at once, and must not wait for it.
+        if (_isAsked) loop.Queue.Wake();
         lock (_gate)
         {
-            (_numbers, _isAsked) = (null, _isRunning);
-            if (_isRunning) loop.Queue.Wake();
             while (_isAsked && _isRunning) Monitor.Wait(_gate);
             return _numbers ?? loop.Numbers();
         }
