@@ -132,9 +132,10 @@ public sealed partial class LoadUser
         IsOpen = false;
         if (!IsInSetup)
         {
-            // A run that has sent nothing is none of the iterations, and nothing else would tell of it.
+            // A run that has sent nothing is none of the iterations, unless waiting cannot help.
+            var isForbidden = limit is RequestErrors.NotAllowed or RequestErrors.ProxyNotAllowed;
             if (_hasSent) Session?.OnRunEnded();
-            else _load.Load.Budget?.GiveBack();
+            else if (!isForbidden) _load.Load.Budget?.GiveBack();
         }
 
         Plan.Refuse(this, limit);

@@ -110,7 +110,7 @@ public sealed class AllowedTargetTests
 
     private static void IsRefused(RunStats stats)
     {
-        Assert.Equal(0, stats.Requests);
+        Assert.Equal((0, 1), (stats.Requests, stats.Runs));
         Assert.StartsWith("not sent: target not allowed ", Loads.Errors(stats), StringComparison.Ordinal);
     }
 
