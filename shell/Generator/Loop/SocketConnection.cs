@@ -236,13 +236,15 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         _link.Continue();
         if ((events & DescriptorEvents.Writable) != 0) SendRest();
         else WatchUnsent();
-        if (_link.Tls is not null || (events & ~DescriptorEvents.Writable) != 0) ReadAnswer();
+        if (_link.Tls is not null || (events & ~DescriptorEvents.Writable) != 0)
+            ReadAnswer(hasEnded: (events & DescriptorEvents.Ended) != 0);
     }
 
-    private void ReadAnswer()
+    private void ReadAnswer(bool hasEnded)
     {
-        // The socket does not tell what TLS holds already, so that has to be read to its end.
-        var reads = _link.Tls is null ? 1 : TlsReadsMax;
+        // The socket does not tell what TLS holds already, so that has to be read to its end. So has a close
+        // that is there: it can end the answer, which must not time out before the next turn.
+        var reads = _link.Tls is null && !hasEnded ? 1 : TlsReadsMax;
         while (reads-- > 0 && _stage == Stage.Asking)
         {
             var received = _link.Receive();

@@ -36,6 +36,19 @@ public sealed class LoopDelayTests
         Assert.Equal((2000, ""), (stats.Requests, Loads.Errors(stats)));
     }
 
+    [Fact]
+    public void An_answer_that_ends_with_the_close_is_whole_after_a_stall()
+    {
+        var answer = new ScriptedAnswer("HTTP/1.1 200 OK\r\n\r\nok") { ClosesAfter = TimeSpan.Zero };
+        var target = new VirtualTarget(
+            _ => answer with { Delay = TimeSpan.FromMilliseconds(50) }, Stall(at: 40, milliseconds: 900));
+        var order = Loads.Counted(target.Url, 3, vus: 3) with { TimeoutNanoseconds = 500_000_000 };
+
+        var stats = target.Run(order);
+
+        Assert.Equal((3, ""), (stats.Requests, Loads.Errors(stats)));
+    }
+
     private static LoadFault Stall(int at, int milliseconds) =>
         new(LoadFaultKind.Stall, Duration.FromMilliseconds(at), Duration.FromMilliseconds(milliseconds));
 }
