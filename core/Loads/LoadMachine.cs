@@ -103,6 +103,7 @@ public sealed class LoadMachine
 
     /// <summary>Lets one user go on and begins one run, if they are due. So the host can send each request
     /// before it tells the time again.</summary>
+    /// <param name="wall">Only for variables with a time.</param>
     public TickVerdict Tick(Instant now, WallTime wall)
     {
         (Now, Wall) = (Instant.Later(Now, now), wall);

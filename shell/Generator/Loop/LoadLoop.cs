@@ -38,6 +38,7 @@ internal sealed class LoadLoop : IDisposable
     private readonly Stack<int> _freeLinks = new();
 
     private readonly LagProbe _probe;
+    private readonly bool _needsWall;
     private Http2Pool? _http2;
     private WorkloadLease? _lease;
     private RampHold? _hold;
@@ -64,6 +65,7 @@ internal sealed class LoadLoop : IDisposable
         var parts = new AnswerParts(AnswerQueries.ReadyFor(scenario.Steps)).ReadyFor(scenario.Steps);
         _machine = new LoadMachine(load, index, loops, parts, _effects, new Duration(Sockets.TimerSlack));
         (Http2Options, ShowsAll) = (Http2Options.Of(scenario), load.Order.IsOnce);
+        _needsWall = scenario.Variables.Any(variable => variable.Source is VariableSource.Time);
         (_probe, Queue) = (new LagProbe(Host), Sockets.NewQueue());
     }
 
@@ -256,11 +258,10 @@ internal sealed class LoadLoop : IDisposable
 
     private void Tick()
     {
-        var wall = Host.Wall;
         for (var ticks = 0; ticks < TicksPerTurnMax; ticks++)
         {
             var now = new Instant(Now);
-            var verdict = _machine.Tick(now, wall);
+            var verdict = _machine.Tick(now, _needsWall ? Host.Wall : default);
             Perform();
             if (verdict == TickVerdict.ReadFirst || _machine.NextDeadline > now) return;
         }
