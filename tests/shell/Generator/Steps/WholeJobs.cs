@@ -2,9 +2,9 @@ using System.Text.Json;
 using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.WorkloadPipe;
+using Hyperscale.Det.Shell.Workloads;
 using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Generator.Steps;
@@ -35,7 +35,8 @@ internal static class WholeJobs
 
     /// <summary>The same in virtual time.</summary>
     public static RunStats RunJob(this VirtualTarget target, object job, IEnumerable<object>? rows = null) =>
-        target.With(RowsFile, TextOf(rows)).Run(OrdersOf(job, target.Url));
+        target.With(RowsFile, TextOf(rows)).Run(
+            OrdersOf(job, target.Url).Select((order, i) => order with { Salt = SaltOf(order, i) }));
 
     /// <summary>A job whose one user goes through the steps once for each row, which is <c>${row}</c>.
     /// </summary>
@@ -45,6 +46,9 @@ internal static class WholeJobs
         data = new { row = new { file = RowsFile, pick = "unique" } },
         workflows = new[] { new { name = "main", kind = "http", duration = "25s", vus = 1, steps } },
     };
+
+    // Without a seed, each run would draw other values.
+    private static ulong SaltOf(HttpOrder order, int index) => order.Salt == 0 ? 0 : (ulong)index + 1;
 
     private static string TextOf(IEnumerable<object>? rows) =>
         string.Join('\n', (rows ?? []).Select(row => JsonSerializer.Serialize(row)));
@@ -57,7 +61,6 @@ internal static class WholeJobs
         return
             from datacenter in Enumerable.Range(0, spec.Datacenters.Count)
             from index in Enumerable.Range(0, spec.Workflows.Count)
-            let entropy = Rng.Draw((ulong)datacenter, "entropy", n: (ulong)index)
-            select HttpOrder.Of(SharedValues.WorkflowOf(spec, index), index, datacenter, 1, 1, entropy);
+            select WorkloadOrders.HttpOrderOf(SharedValues.WorkflowOf(spec, index), index, datacenter);
     }
 }
