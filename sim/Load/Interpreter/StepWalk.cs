@@ -5,7 +5,8 @@ namespace Hyperscale.Det.Sim.Load.Interpreter;
 
 /// <summary>Follows one user through a list of steps: conditions, choices, repeats and think times.</summary>
 internal sealed class StepWalk(
-    UserLog user, UserValues values, RequestWalk requests, SocketWalk sockets, Interpretation found)
+    UserLog user, UserValues values, Verdicts verdicts, RequestWalk requests, SocketWalk sockets,
+    Interpretation found)
 {
     /// <summary>The step that has ended the list early.</summary>
     public string Stopper { get; private set; } = "";
@@ -74,6 +75,10 @@ internal sealed class StepWalk(
         var name = $"the choice with {lists.SelectMany(list => list.Steps).FirstOrDefault()?["name"]}";
         if (taken < 0)
         {
+            // A message has no header that names its step, so the log does not tell which list it is of.
+            var talk = lists.SelectMany(list => list.Steps)
+                .FirstOrDefault(step => step["webSocket"] is { } socket && socket["url"] is null);
+            if (talk is not null) return verdicts.Doubt(talk);
             Stopper = name;
             return lists.Exists(list => list.Steps.TrueForAll(step => MayBeLeftOut(step)))
                 ? Flow.Passed

@@ -30,7 +30,7 @@ internal sealed class UserWalk
         _verdicts = new Verdicts(user, Values, found);
         _requests = new RequestWalk(user, Values, _verdicts, found);
         _sockets = new SocketWalk(user, Values, _verdicts, _requests, found);
-        _steps = new StepWalk(user, Values, _requests, _sockets, found);
+        _steps = new StepWalk(user, Values, _verdicts, _requests, _sockets, found);
         Values.Drawn["vu"] = user.Next!.Request.Header(JobHeaders.User) ?? "1";
     }
 
