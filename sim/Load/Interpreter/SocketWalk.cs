@@ -67,7 +67,9 @@ internal sealed class SocketWalk(
 
         var begin = opened ?? waiting;
         var rule = socket["await"] ?? ((step["check"] ?? step["extract"]) is null ? null : (JsonNode)true);
-        if (rule is null) return verdicts.Judge(step, new Received(null, []), true, begin, waiting);
+        // A step that awaits nothing still waits until its socket has taken all.
+        var taken = _wasFull ? waiting with { To = Instant.Never } : waiting;
+        if (rule is null) return verdicts.Judge(step, new Received(null, []), true, begin, taken);
         // What comes between a user's last read and its send looks like a reply to it.
         if (sends && _replies.Exists(reply => _read < reply.AtGenerator && reply.AtGenerator <= waiting.From
             && waiting.From <= user.Timing.Noticed(reply.AtGenerator.Value)
