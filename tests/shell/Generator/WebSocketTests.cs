@@ -2,6 +2,7 @@ using System.Net.WebSockets;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Generator.WebSockets;
 using Hyperscale.Det.Shell.Target;
+using Hyperscale.Det.Tests.Shell.Generator.Http;
 using Hyperscale.Det.Tests.Shell.Targets;
 using Hyperscale.Det.Tests.Shell.Workloads;
 
@@ -33,6 +34,25 @@ public sealed class WebSocketTests
         Assert.Equal((target.Served, target.Messages), (open.Requests, say.Requests));
         Assert.Equal((open.Requests, say.Requests), (open.Succeeded.Count, say.Succeeded.Count));
         Assert.InRange(say.Succeeded.Min.Nanoseconds, 1000, 100_000_000);
+    }
+
+    [Theory]
+    [InlineData("", "")]
+    [InlineData(""" "send": "hello", """, "no message in time 1")]
+    public void A_message_that_comes_with_the_handshake_is_no_answer_to_a_send(string send, string error)
+    {
+        var target = new VirtualTarget(request => new ScriptedAnswer(
+            "HTTP/1.1 101 Yes\r\nSec-WebSocket-Accept: "
+            + $"{WebSocketKey.AcceptOf(request.Header("Sec-WebSocket-Key")!)}\r\n\r\n\u0081\u0002hi"));
+
+        var stats = target.Run(Loads.Counted(target.Url, 1, vus: 1) with
+        {
+            Scenario = $$"""
+                { "steps": [{ "webSocket": { "url": "{{target.Url}}", {{send}} "await": true } }] }
+                """,
+        });
+
+        Assert.Equal((1, error), (stats.Requests, Loads.Errors(stats)));
     }
 
     [Fact]

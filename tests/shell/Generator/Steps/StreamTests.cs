@@ -92,6 +92,17 @@ public sealed class StreamTests
     }
 
     [Fact]
+    public void An_error_page_in_place_of_a_stream_has_no_events()
+    {
+        var target = new VirtualTarget(_ => ScriptedAnswer.Status(500, "done"));
+
+        var stats = Run(
+            target, """{ "url": "${TARGET}/", "stream": true, "check": { "a": { "event": "done" } } }""");
+
+        Assert.Equal(("status 500 1", 1), (Loads.Errors(stats), stats.Checks[0].Failed));
+    }
+
+    [Fact]
     public void A_workflow_does_not_count_as_hung_while_its_last_stream_runs()
     {
         var job = OneStep.Read("stream: { duration: 5m }", []);

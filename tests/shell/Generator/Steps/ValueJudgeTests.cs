@@ -180,6 +180,14 @@ public sealed class ValueJudgeTests
         Assert.Equal(uuids.Count, uuids.Distinct().Count());
     }
 
+    [Fact]
+    public void A_return_in_CDATA_reaches_the_parser()
+    {
+        var sent = $"<a><![CDATA[{ValueEscapes.InCData("a\r\nb")}]]></a>";
+
+        Assert.Equal("a\r\nb", XElement.Parse(sent, LoadOptions.PreserveWhitespace).Value);
+    }
+
     private static object SharingJob(Rng rng) => new
     {
         name = "job",
