@@ -61,8 +61,10 @@ public sealed partial class LoadUser
 
     /// <summary>A message has come. True if the step has waited for it, and so has ended.</summary>
     /// <param name="latency">Since the step began to wait.</param>
-    public bool OnMessage(ReadOnlySpan<byte> message, Duration latency, Instant at)
+    /// <param name="isGreeting">Whether it came with the handshake, and so answers no message.</param>
+    public bool OnMessage(ReadOnlySpan<byte> message, Duration latency, Instant at, bool isGreeting)
     {
+        if (isGreeting && ListensFrom is null) return false;
         if (_isListening) return TryTake(message, latency, at);
         if (_load.KeepsMessages) (_earlier ??= new EarlierMessages()).Add(message);
         return false;

@@ -130,10 +130,18 @@ public sealed partial class LoadUser
     {
         _load.OnInput(now);
         IsOpen = false;
+        // Waiting does not help against these, so they fail a setup and use up an iteration.
+        var isForbidden = limit is RequestErrors.NotAllowed or RequestErrors.ProxyNotAllowed;
+        if (IsInSetup && isForbidden)
+        {
+            _meter.Refuse(Step, limit, now);
+            _run.Fail();
+            Think(now);
+            return;
+        }
+
         if (!IsInSetup)
         {
-            // A run that has sent nothing is none of the iterations, unless waiting cannot help.
-            var isForbidden = limit is RequestErrors.NotAllowed or RequestErrors.ProxyNotAllowed;
             if (_hasSent) Session?.OnRunEnded();
             else if (!isForbidden) _load.Load.Budget?.GiveBack();
         }

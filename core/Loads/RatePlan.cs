@@ -41,7 +41,7 @@ internal sealed class RatePlan : ILoadPlan
 
     // So many users log in, also if fewer could keep the rate; 0 without accounts.
     private readonly int _accounts;
-    private readonly FreeUsers _free = new();
+    private readonly FreeUsers _free;
 
     // Those in their setup, each with a run that is due, and those that wait to try it again.
     private readonly SortedKeys<int> _owing = [];
@@ -68,6 +68,7 @@ internal sealed class RatePlan : ILoadPlan
         (_usersMax, _busy) =
             ((int)Math.Max(1, share.Of(most ?? UsersMax)), RequestErrors.AllBusy(most ?? UsersMax));
         _accounts = (int)share.Of(Math.Min(load.Load.AccountsHere, most ?? AccountsMax));
+        _free = new FreeUsers(_accounts > 0);
         MoveTo(0);
     }
 
@@ -225,8 +226,11 @@ internal sealed class RatePlan : ILoadPlan
 
     private LoadUser? FindOther(int most)
     {
-        if (_free.TakeOther(mayConnect: _limit is null) is { } user) return user;
-        if (_limit is not null || _users >= most || IsSetupFailing) return null;
+        var mayAdd = _limit is null && _users < most && !IsSetupFailing;
+        // An account that has not logged in yet comes before one whose session has ended.
+        var isNewFirst = mayAdd && _users < _accounts;
+        if (!isNewFirst && _free.TakeOther(mayConnect: _limit is null) is { } user) return user;
+        if (!mayAdd) return null;
         _users++;
         return _load.AddUser();
     }

@@ -81,7 +81,7 @@ internal sealed partial class SocketConnection
         _user.Timing.Answered(_answer.Status);
         End();
         _user.OnAnswer(_answer.Status, _answer.BodyBytes, Math.Max(0, now - _user.Timing.From), now);
-        if (_channel == channel) TakeMessages(rest, now);
+        if (_channel == channel) TakeMessages(rest, now, isGreeting: true);
     }
 
     private void Listen(long now)
@@ -113,7 +113,7 @@ internal sealed partial class SocketConnection
         if (_channel is not null) WatchUnsent();
     }
 
-    private void TakeMessages(ReadOnlyMemory<byte> bytes, long now)
+    private void TakeMessages(ReadOnlyMemory<byte> bytes, long now, bool isGreeting = false)
     {
         if (_stage == Stage.Closing) return;
         var channel = _channel!;
@@ -123,7 +123,7 @@ internal sealed partial class SocketConnection
             switch (channel.Read())
             {
                 case MessageProgress.Whole:
-                    _user.OnMessage(channel.Message, now);
+                    _user.OnMessage(channel.Message, now, isGreeting);
                     break;
                 case MessageProgress.Closed:
                     EndMessages(RequestErrors.ClosedByServer(channel.CloseStatus), now);

@@ -17,11 +17,11 @@ internal sealed partial class UserAgent
     // Since when the latency of the awaited message counts.
     private long _listensFrom;
 
-    public void OnMessage(ReadOnlySpan<byte> message, long now)
+    /// <param name="isGreeting">Whether it came with the handshake.</param>
+    public void OnMessage(ReadOnlySpan<byte> message, long now, bool isGreeting)
     {
-        // It came with the handshake, before the step sent anything, so it is no answer to that.
-        if (now < _listensFrom && user.ListensFrom is null) return;
-        if (!user.OnMessage(message, new Duration(Math.Max(0, now - _listensFrom)), new Instant(now))) return;
+        var latency = new Duration(Math.Max(0, now - _listensFrom));
+        if (!user.OnMessage(message, latency, new Instant(now), isGreeting)) return;
         _webSocket!.EndAwait();
         loop.Perform();
     }

@@ -98,7 +98,9 @@ internal sealed class Bounds : ILoadChecker
         var each = (generator.IsHttp2 ? 2 : 1)
             * (generator.UnsentMax > 0 ? LoadJob.Hosts.Count : Math.Max(1, servers))
             + (generator.Workflow.UsesWebSockets ? 1 : 0);
-        if (UsersOf(generator) is { } users && kernel.OpenSocketsMax > Math.Max(1, users) * each)
+        // A socket that finds no port is open for a moment, and its server may never get a request.
+        var portless = kernel.Shortages > 0 ? generator.Life.Loops : 0;
+        if (UsersOf(generator) is { } users && kernel.OpenSocketsMax > (Math.Max(1, users) * each) + portless)
             yield return $"{generator} had {kernel.OpenSocketsMax} sockets open for {users} users";
         foreach (var connection in generator.Connections)
         {

@@ -29,7 +29,9 @@ internal sealed class Shape : ILoadChecker
         foreach (var workers in generators.GroupBy(generator => generator.Life.Workflow))
         {
             var workflow = workers.First().Workflow;
-            var firsts = workers.SelectMany(one => one.Connections.DistinctBy(connection => connection.Host));
+            // One that got no socket for its first address has gone on to the next.
+            var firsts = workers.Where(one => one.Kernel.Shortages == 0)
+                .SelectMany(one => one.Connections.DistinctBy(connection => connection.Host));
             foreach (var ofName in firsts.GroupBy(connection => connection.Host))
             {
                 var found =
@@ -67,7 +69,9 @@ internal sealed class Shape : ILoadChecker
             yield return $"{late} began after the end of its workflow";
         foreach (var fault in OfDrops(generator)) yield return fault;
         if (generator.Opener is not { } opener) yield break;
-        var runs = opener.Requests.FindAll(request => request.Fate != Fate.Untaken);
+        // What a leaving server has not taken can come again.
+        var runs = opener.Requests.FindAll(request =>
+            request is not ({ Fate: Fate.Untaken } or { Fate: Fate.Refused, Connection.IsRetired: true }));
         // The errors and drops of a warm-up are in no report.
         var isHealthy = workflow is { WarmUp: null, Iterations: null }
             && generator is { UnsentMax: 0, Life.IsStopped: false }

@@ -8,7 +8,7 @@ internal static class Pace
     /// <exception cref="DisagreementException">It has begun too soon or too late.</exception>
     public static void Check(UserLog user, Window begin, bool isLossless)
     {
-        if (begin.To < user.Ready.From)
+        if (begin.To + user.Timing.EarlyMax < user.Ready.From)
             throw new DisagreementException(
                 $"it was sent {user.Ready.From - begin.To} before its wait was over");
         if (isLossless && begin.From > user.Ready.To)
@@ -26,7 +26,7 @@ internal static class Pace
             var passed = runs.Where(run => run.Flow == Flow.Passed).ToList();
             var firstSuccess = passed.Select(run => run.End.From).Append(Instant.Never).Min();
             foreach (var (run, next) in WalkedRun.Successive(runs))
-                if (run.HasSkipped && timing.Noticed(run.End.To) < firstSuccess
+                if (run.HasSkipped && timing.Noticed(run.Free) < firstSuccess
                     && next.Begin.To - run.Begin.From + Timing.Grain < Duration.FromSeconds(1))
                     yield return $"workflow '{workflow.Name}': no run has succeeded, but the failed one at "
                         + $"{run.Begin.To} took only {next.Begin.To - run.Begin.From}";

@@ -1,3 +1,4 @@
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -143,9 +144,12 @@ internal sealed class Rules(UserValues values)
 
     private sealed record Found(string Text, JsonElement? Json = null)
     {
+        private static readonly JsonSerializerOptions Plain =
+            new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
         public bool IsNull => Json?.ValueKind == JsonValueKind.Null;
 
-        public string AsJson => Json?.GetRawText() ?? JsonValue.Create(Text).ToJsonString();
+        public string AsJson => Json?.GetRawText() ?? JsonValue.Create(Text).ToJsonString(Plain);
 
         public static Found Of(JsonElement json) =>
             new(json.ValueKind == JsonValueKind.String ? json.GetString()! : json.GetRawText(), json);

@@ -61,6 +61,8 @@ internal sealed class UserWalk
         if (_session is { } old && !_requests.EndsSession
             && !(first.Sent + Timing.Grain >= old.From + AgeMax))
             throw new DisagreementException($"the setup at {first.Sent} was not due");
+        // A session expires only after a run, also if that run has sent nothing.
+        if (_session is not null && !_requests.EndsSession) _failedSetups = 0;
         if (!_hadSession && _failedSetups >= FirstSetupsMax)
             throw new DisagreementException($"the user goes on after {FirstSetupsMax} failed setups");
         Forget(_ => true);

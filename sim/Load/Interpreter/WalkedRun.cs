@@ -5,7 +5,7 @@ namespace Hyperscale.Det.Sim.Load.Interpreter;
 /// <summary>One run of a user, for the rules that concern several users.</summary>
 /// <param name="Begin">Of its first request.</param>
 /// <param name="End">Of its last request.</param>
-/// <param name="Free">The latest time at which its user was free again, if the workflow has a rate.</param>
+/// <param name="Free">The latest time at which its user had thought after that request.</param>
 internal sealed record WalkedRun(UserLog User, Window Begin, Flow Flow, Window End, Instant Free)
 {
     /// <summary>Whether the user's run before it is known, and no setup came between.</summary>

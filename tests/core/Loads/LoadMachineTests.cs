@@ -1,4 +1,5 @@
 using CsCheck;
+using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Tests.Core.Loads;
@@ -95,6 +96,41 @@ public sealed class LoadMachineTests
         host.Run();
 
         Assert.Equal(["in", "a", "in", "a"], host.Sent.Select(sent => sent.Url.Split('/')[^1]));
+    }
+
+    [Fact]
+    public void Accounts_take_turns_although_their_sessions_expire()
+    {
+        const string Workflow = """
+            "rate": 2, "iterations": 12, "setupAgain": { "after": "200ms" },
+            "setup": [{ "url": "${TARGET}/in/${a.id}" }], "steps": [{ "url": "${TARGET}/${a.id}" }]
+            """;
+        var host = new ScriptedHost(Workflow, rows: 4);
+
+        host.Run();
+
+        var accounts = host.Sent.Select(sent => sent.Url.Split('/')[3]).Where(path => path != "in");
+        Assert.Equal("012301230123", string.Concat(accounts));
+    }
+
+    [Theory]
+    [InlineData("\"rate\": 1")]
+    [InlineData("\"vus\": 1")]
+    public void A_setup_whose_target_is_forbidden_fails_and_does_not_wait_for_the_duration(string load)
+    {
+        var host = new ScriptedHost($$"""
+            {{load}}, "iterations": 3,
+            "setup": [{ "url": "${TARGET}/in" }], "steps": [{ "url": "${TARGET}/" }]
+            """)
+        {
+            Target = (_, _) => (0, 0),
+            Limit = RequestErrors.NotAllowed,
+        };
+
+        var errors = Assert.Single(host.Run().Apart).ErrorKinds;
+
+        Assert.Equal(RequestErrors.NotAllowed, Assert.Single(errors).Kind);
+        Assert.InRange(host.Now, 15_000, 30_000);
     }
 
     [Fact]

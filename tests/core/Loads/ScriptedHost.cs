@@ -33,9 +33,11 @@ internal sealed class ScriptedHost
         foreach (var machine in _machines) machine.Begin(Start, new WallTime(0));
     }
 
-    /// <summary>Status and latency for a step and a time. Status 0 refuses the request for want of sockets.
-    /// </summary>
+    /// <summary>Status and latency for a step and a time. Status 0 refuses the request.</summary>
     public Func<int, long, (int Status, int Latency)> Target { get; init; } = (_, _) => (200, 10);
+
+    /// <summary>Why it refuses requests.</summary>
+    public string Limit { get; init; } = "not sent: no socket";
 
     /// <summary>When each request left, and its URL.</summary>
     public List<(long At, string Url)> Sent { get; } = [];
@@ -111,7 +113,7 @@ internal sealed class ScriptedHost
         var (status, milliseconds) = Target(user.Step, Now);
         if (status == 0)
         {
-            user.OnRefused("not sent: no socket", _now);
+            user.OnRefused(Limit, _now);
             return;
         }
 
