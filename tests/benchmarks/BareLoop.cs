@@ -7,18 +7,19 @@ namespace Hyperscale.Det.Benchmarks;
 
 /// <summary>The limit for any generator of HTTP/1.1: a loop that only sends and receives.</summary>
 /// <remarks>It asks no queue for events, parses nothing and times no request. Each read is taken as one
-/// response, which holds for small ones on loopback; nginx's count shows it. It never sleeps, so the server
-/// never has to wake it.</remarks>
+/// response, which holds for small ones on loopback. It never sleeps, so the server never has to wake it.
+/// </remarks>
 internal static class BareLoop
 {
     private static readonly TimeSpan LastResponsesWithin = TimeSpan.FromSeconds(10);
 
-    public static LoadFigures Run(string url, int connections, int seconds) => Task.Factory.StartNew(
-        () => RunPinned(new Uri(url), connections, TimeSpan.FromSeconds(seconds)),
+    public static LoadTurn Take(Nginx nginx, int connections, TimeSpan length) => Task.Factory.StartNew(
+        () => RunPinned(nginx, connections, length),
         CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Result;
 
-    private static LoadFigures RunPinned(Uri url, int connections, TimeSpan length)
+    private static LoadTurn RunPinned(Nginx nginx, int connections, TimeSpan length)
     {
+        var url = new Uri(nginx.Plain);
         Launcher.PinThreadTo(Launcher.Cores[0]);
         var request = Encoding.ASCII.GetBytes($"GET {url.AbsolutePath} HTTP/1.1\r\nHost: a\r\n\r\n");
         var sockets = Enumerable.Range(0, connections)
@@ -27,9 +28,7 @@ internal static class BareLoop
         try
         {
             foreach (var socket in sockets) socket.Connect(IPAddress.Parse(url.Host), url.Port);
-            var clock = Stopwatch.StartNew();
-            var requests = Exchange([.. sockets], request, length);
-            return new LoadFigures(requests, requests / clock.Elapsed.TotalSeconds);
+            return nginx.Watch(() => (Exchange([.. sockets], request, length), TimeSpan.Zero));
         }
         finally
         {
@@ -37,9 +36,9 @@ internal static class BareLoop
         }
     }
 
-    private static long Exchange(List<Socket> waiting, byte[] request, TimeSpan length)
+    private static TimeSpan Exchange(List<Socket> waiting, byte[] request, TimeSpan length)
     {
-        var (clock, buffer, responses) = (Stopwatch.StartNew(), new byte[4096], 0L);
+        var (clock, buffer) = (Stopwatch.StartNew(), new byte[4096]);
         foreach (var socket in waiting)
         {
             socket.Blocking = false;
@@ -53,12 +52,11 @@ internal static class BareLoop
             for (var i = waiting.Count - 1; i >= 0; i--)
             {
                 if (waiting[i].Receive(buffer, SocketFlags.None, out _) == 0) continue;
-                responses++;
                 if (elapsed < length) waiting[i].Send(request);
                 else waiting.RemoveAt(i);
             }
         }
 
-        return responses;
+        return clock.Elapsed;
     }
 }

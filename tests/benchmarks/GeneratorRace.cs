@@ -11,10 +11,9 @@ internal sealed class GeneratorRace(OwnGenerator own, Nginx nginx, Goals goals, 
     /// <summary>The case for the loads that have no peer.</summary>
     public const string Alone = "alone";
 
-    // wrk takes no shorter time.
-    private const int TurnSeconds = 1;
+    private const string Limit = "bare loop";
     private const int SecondsAlone = 3;
-    private const int SecondsOfSteps = 25;
+    private const int SecondsOfSteps = 10;
     private const int Connections = 32;
     private const int PacedRate = 20_000;
     private const int ManyConnections = 10_000;
@@ -36,17 +35,17 @@ internal sealed class GeneratorRace(OwnGenerator own, Nginx nginx, Goals goals, 
     private readonly Launcher _launcher = Launcher.OfGenerator.With("SSL_CERT_FILE", nginx.Authority);
 
     private readonly List<string> _wrongCounts = [];
+    private readonly List<string> _notes = [];
 
-    /// <summary>With the loads that have no peer, their times add up to 7 minutes.</summary>
     public static IReadOnlyList<Case> Cases { get; } =
     [
-        new("http", "HTTP/1.1", server => server.Plain, Seconds: 90) { IsPlain = true },
+        new("http", "HTTP/1.1", server => server.Plain, Seconds: 30) { IsPlain = true },
         new("https", "HTTPS", server => server.Tls),
-        new("many", "HTTPS, 1,000 connections", server => server.Tls, Users: 1000, Turn: 5, Seconds: 95),
+        new("many", "HTTPS, 1,000 connections", server => server.Tls, Users: 1000, TurnMs: 250, Start: 6),
         new("http2", "HTTP/2 with TLS", server => server.Http2, Peer: "h2load"),
         new("large", "HTTPS, answers of 100 kB", server => $"{server.Tls}large"),
-        new("new", "new TLS connections", server => $"{server.TlsWithoutTickets}close"),
-        new("resumed", "the same with session tickets", server => $"{server.Tls}close"),
+        new("new", "new TLS connections", server => $"{server.TlsWithoutTickets}close", TurnMs: 500),
+        new("resumed", "the same with session tickets", server => $"{server.Tls}close", TurnMs: 500),
     ];
 
     /// <param name="build">Another build of ours that is a peer too; null for none.</param>
@@ -56,15 +55,14 @@ internal sealed class GeneratorRace(OwnGenerator own, Nginx nginx, Goals goals, 
         MarkdownTable.Begin(
             "Case", "Peer", "Rounds", "Requests/s", "Ratio (95%)", "Ours is", "CPU for each, µs",
             "Ratio (95%)", "nginx busy, %");
-        List<Outcome> outcomes = [.. cases.SelectMany(one => Race(one, [.. PeersOf(one, build, hasTools)]))];
+        List<Outcome> outcomes = [.. cases.SelectMany(one => Race(one, build, hasTools))];
         Console.WriteLine("\nEach pair is ours / the peer's. A ratio above 1 means that ours is better.");
-        foreach (var note in outcomes.SelectMany(NotesOn)) Console.WriteLine(note);
-        foreach (var (one, peer, _, _, speed) in outcomes.Where(outcome => !outcome.Peer.IsLimit))
+        _notes.ForEach(Console.WriteLine);
+        foreach (var (one, peer, speed) in outcomes.Where(outcome => outcome.Peer != Limit))
         {
-            if (one.IsPlain && peer.Name == one.Peer)
-                goals.Speed($"{one.Name}: faster than {peer.Name}", speed.IsSurelyAboveOne);
-            else
-                goals.Speed($"{one.Name}: not shown to be slower than {peer.Name}", !speed.IsSurelyBelowOne);
+            if (one.IsPlain && peer == one.Peer)
+                goals.Speed($"{one.Name}: faster than {peer}", speed.IsSurelyAboveOne);
+            else goals.Speed($"{one.Name}: not shown to be slower than {peer}", !speed.IsSurelyBelowOne);
         }
 
         JudgeCounts();
@@ -73,93 +71,113 @@ internal sealed class GeneratorRace(OwnGenerator own, Nginx nginx, Goals goals, 
     public void RunAlone()
     {
         var length = seconds ?? SecondsAlone;
-        var users = OwnGenerator.Users(nginx.Plain, Connections, seconds ?? TurnSeconds);
-        var withSteps = OwnGenerator.WithSteps(users, Steps);
+        var users = OwnGenerator.Users(nginx.Plain, Connections, length);
         MarkdownTable.Begin("HTTP/1.1", "Requests/s", "CPU for each, µs", "p50, ms", "p99, ms");
-        var turns = Take(SecondsOfSteps, [() => Run(own, users), () => Run(own, withSteps)]);
-        Show("one request", turns[0]);
-        Show("two steps with values and a check", turns[1]);
-        var paced = Run(own, OwnGenerator.Rate(nginx.Plain, PacedRate, length));
-        Show("`rate` 20,000", [paced]);
+        Show("one request", Run(users));
+        Show("two steps with values and a check", Run(OwnGenerator.WithSteps(users, Steps)));
+        var paced = Run(OwnGenerator.Rate(nginx.Plain, PacedRate, length));
+        Show("`rate` 20,000", paced);
         var crowd = OwnGenerator.Users(nginx.Plain, ManyConnections, Math.Max(length, SecondsAlone));
-        Show("10,000 users", [Run(own, crowd with { Ramp = Ramp })]);
+        Show("10,000 users", Run(crowd with { Ramp = Ramp }));
         Console.WriteLine();
+        var one = Cases[0] with { Seconds = SecondsOfSteps };
+        var turns = Take(one, [Ours("plain", own, one), Ours("steps", own, one, Steps)], hasLimit: false);
         var share = Ratio.Of(turns[1], turns[0], PerSecond);
         goals.Speed($"steps leave at least {ShareOfStepsMin:F2}: {share}", share.Median >= ShareOfStepsMin);
-        goals.Speed(
-            $"all of {PacedRate} requests/s are sent", paced.Figures.Requests == (long)PacedRate * length);
-        var late = paced.Figures.LateShare;
-        goals.Speed($"at most 0.1% are late by over 1 ms ({late:P2})", late <= 0.001);
+        goals.Speed($"all of {PacedRate} requests/s are sent", paced.Requests == (long)PacedRate * length);
+        goals.Speed($"at most 0.1% are late by over 1 ms ({paced.LateShare:P2})", paced.LateShare <= 0.001);
         JudgeCounts();
     }
 
-    private static double PerSecond(ServedLoad load) => load.Figures.PerSecond;
+    private static double PerSecond(LoadTurn turn) => turn.PerSecond;
 
-    private static double Cpu(ServedLoad load) => load.Figures.CpuMicroseconds;
+    private static double Cpu(LoadTurn turn) => turn.CpuMicroseconds;
 
-    private static double Busy(ServedLoad load) => load.BusyShare * 100;
+    private static double Busy(LoadTurn turn) => turn.BusyShare * 100;
 
-    private static IEnumerable<string> NotesOn(Outcome outcome)
+    private static void Show(string title, LoadFigures load) => MarkdownTable.Row(
+        $"{title}", $"{load.PerSecond:N0}", $"{load.CpuMicroseconds:F1}", $"{load.P50Ms:F2}",
+        $"{load.P99Ms:F2}");
+
+    private static Outcome Show(Case one, string peer, List<LoadTurn> ours, List<LoadTurn> theirs)
     {
-        var (one, peer, ours, theirs, _) = outcome;
-        if (theirs.Exists(load => load.Figures.Requests == 0))
-            yield return $"{one.Name}: {peer.Name} got no answer in a turn; give it more with --seconds";
-        if (theirs.Sum(load => load.Figures.Errors) is > 0 and var errors)
-            yield return $"{one.Name}: {peer.Name} had {errors} errors";
-        if (theirs.Average(load => load.ResumedShare) is { } share)
-            yield return $"{one.Name}: nginx resumed {ours.Average(load => load.ResumedShare):P0} of our "
-                + $"sessions and {share:P0} of {peer.Name}'s";
-    }
-
-    private static void Show(string title, List<ServedLoad> turns) => MarkdownTable.Row(
-        $"{title}", $"{Turns.Median(turns, PerSecond):N0}", $"{Turns.Median(turns, Cpu):F1}",
-        $"{Turns.Median(turns, load => load.Figures.P50Ms!.Value):F2}",
-        $"{Turns.Median(turns, load => load.Figures.P99Ms!.Value):F2}");
-
-    private static void Show(Outcome outcome)
-    {
-        var (one, peer, ours, theirs, speed) = outcome;
+        var speed = Ratio.Of(ours, theirs, PerSecond);
         // The bare loop never sleeps, so its CPU time says nothing.
         var cpu = $"{Turns.Median(ours, Cpu):F1} / {Turns.Median(theirs, Cpu):F1}";
         MarkdownTable.Row(
-            $"{one.Title}", $"{peer.Name}", $"{ours.Count}",
+            $"{one.Title}", $"{peer}", $"{ours.Count}",
             $"{Turns.Median(ours, PerSecond):N0} / {Turns.Median(theirs, PerSecond):N0}", $"{speed}",
-            $"{speed.Verdict}", $"{(peer.IsLimit ? "" : cpu)}",
-            $"{(peer.IsLimit ? null : Ratio.Of(theirs, ours, Cpu))}",
+            $"{speed.Verdict}", $"{(peer == Limit ? "" : cpu)}",
+            $"{(peer == Limit ? null : Ratio.Of(theirs, ours, Cpu))}",
             $"{Turns.Median(ours, Busy):F0} / {Turns.Median(theirs, Busy):F0}");
+        return new Outcome(one, peer, speed);
     }
 
-    private IEnumerable<Peer> PeersOf(Case one, (string Name, OwnGenerator Generator)? build, bool hasTools)
+    private Rival Ours(string name, OwnGenerator generator, Case one, string? steps = null) =>
+        new(name, (launcher, length) =>
+        {
+            var workflow = OwnGenerator.Users(one.Url(nginx), one.Users, length);
+            var scenario = one.Peer == "h2load" ? OverHttp2 : steps;
+            return generator.Run(
+                launcher, scenario is null ? workflow : OwnGenerator.WithSteps(workflow, scenario));
+        });
+
+    private Rival Tool(Case one) => new(one.Peer, (launcher, length) => one.Peer == "h2load"
+        ? OtherGenerators.H2load(launcher, one.Url(nginx), one.Users, length)
+        : OtherGenerators.Wrk(launcher, one.Url(nginx), one.Users, length));
+
+    private List<Outcome> Race(Case one, (string Name, OwnGenerator Generator)? build, bool hasTools)
     {
-        var (url, length) = (one.Url(nginx), seconds ?? one.Turn);
-        if (build is var (name, generator)) yield return new(name, () => Run(generator, WorkflowOf(one)));
-        if (!hasTools) yield break;
-        yield return new(one.Peer, () => nginx.Serve(() => one.Peer == "h2load"
-            ? OtherGenerators.H2load(_launcher, url, one.Users, length)
-            : OtherGenerators.Wrk(_launcher, url, one.Users, length)));
-        if (one.IsPlain)
-            yield return new("bare loop", () => Counted(() => BareLoop.Run(url, one.Users, length)), true);
+        List<Rival> rivals = [Ours("ours", own, one)];
+        if (build is var (name, generator)) rivals.Add(Ours(name, generator, one));
+        if (hasTools) rivals.Add(Tool(one));
+        Check(one, rivals);
+        var turns = Take(one, rivals, hasLimit: hasTools && one.IsPlain);
+        var peers = rivals.Select(rival => rival.Name).Append(Limit);
+        return [.. peers.Zip(turns).Skip(1).Select(peer => Show(one, peer.First, turns[0], peer.Second))];
     }
 
-    private List<Outcome> Race(Case one, List<Peer> peers)
+    // In the race, only nginx counts. So each generator first runs to its end once, and reports its errors.
+    private void Check(Case one, List<Rival> rivals)
     {
-        var turns = Take(one.Seconds, [() => Run(own, WorkflowOf(one)), .. peers.Select(peer => peer.Run)]);
-        List<Outcome> outcomes =
-        [
-            .. peers.Zip(turns.Skip(1), (peer, theirs) =>
-                new Outcome(one, peer, turns[0], theirs, Ratio.Of(turns[0], theirs, PerSecond))),
-        ];
-        outcomes.ForEach(Show);
-        return outcomes;
+        var ours = Counted(() => rivals[0].Run(_launcher, one.Start));
+        foreach (var peer in rivals.Skip(1))
+        {
+            var theirs = nginx.Serve(() => peer.Run(_launcher, one.Start));
+            if (theirs.Figures.Errors is > 0 and var errors)
+                _notes.Add($"{one.Name}: {peer.Name} had {errors} errors");
+            if (theirs.ResumedShare is { } share)
+                _notes.Add($"{one.Name}: nginx resumed {ours.ResumedShare:P0} of our sessions and {share:P0} "
+                    + $"of {peer.Name}'s");
+        }
     }
 
-    private List<ServedLoad>[] Take(int secondsInAll, IReadOnlyList<Func<ServedLoad>> rivals) =>
-        rounds is { } count
-            ? Turns.Take(count, rivals)
-            : Turns.TakeFor(TimeSpan.FromSeconds(secondsInAll), rivals);
+    private List<LoadTurn>[] Take(Case one, List<Rival> rivals, bool hasLimit)
+    {
+        var length = TimeSpan.FromMilliseconds(1000 * seconds ?? one.TurnMs);
+        var paused = new List<PausedGenerator>();
+        try
+        {
+            foreach (var rival in rivals)
+            {
+                paused.Add(new PausedGenerator(
+                    nginx, _launcher, launcher => rival.Run(launcher, PausedGenerator.Seconds),
+                    TimeSpan.FromSeconds(one.Start)));
+            }
 
-    private ServedLoad Run(OwnGenerator generator, WorkflowSpec workflow) =>
-        Counted(() => generator.Run(_launcher, workflow));
+            var turns = paused.ConvertAll<Func<LoadTurn>>(generator => () => generator.Take(length));
+            if (hasLimit) turns.Add(() => BareLoop.Take(nginx, one.Users, length));
+            return rounds is { } count
+                ? Turns.Take(count, turns)
+                : Turns.TakeFor(TimeSpan.FromSeconds(one.Seconds), turns);
+        }
+        finally
+        {
+            paused.ForEach(generator => generator.Dispose());
+        }
+    }
+
+    private LoadFigures Run(WorkflowSpec workflow) => Counted(() => own.Run(_launcher, workflow)).Figures;
 
     private ServedLoad Counted(Func<LoadFigures> generate)
     {
@@ -173,28 +191,22 @@ internal sealed class GeneratorRace(OwnGenerator own, Nginx nginx, Goals goals, 
     private void JudgeCounts()
     {
         foreach (var wrong in _wrongCounts) Console.WriteLine($"  {wrong}");
-        goals.Bound("no errors, and nginx's count in every turn", _wrongCounts.Count == 0);
+        goals.Bound("no errors, and nginx's count in every whole run", _wrongCounts.Count == 0);
         _wrongCounts.Clear();
     }
 
-    private WorkflowSpec WorkflowOf(Case one)
-    {
-        var workflow = OwnGenerator.Users(one.Url(nginx), one.Users, seconds ?? one.Turn);
-        return one.Peer == "h2load" ? OwnGenerator.WithSteps(workflow, OverHttp2) : workflow;
-    }
-
-    /// <param name="Turn">The seconds of one turn.</param>
+    /// <param name="Start">Seconds that are enough to open all connections.</param>
     /// <param name="Seconds">Of all turns together.</param>
     internal sealed record Case(
         string Name, string Title, Func<Nginx, string> Url, string Peer = "wrk", int Users = Connections,
-        int Turn = TurnSeconds, int Seconds = 40)
+        int TurnMs = 100, int Start = 1, int Seconds = 20)
     {
         /// <summary>Whether the bare loop can run it.</summary>
         public bool IsPlain { get; init; }
     }
 
-    private sealed record Peer(string Name, Func<ServedLoad> Run, bool IsLimit = false);
+    /// <param name="Run">Makes load for so many seconds.</param>
+    private sealed record Rival(string Name, Func<Launcher, int, LoadFigures> Run);
 
-    private sealed record Outcome(
-        Case Case, Peer Peer, List<ServedLoad> Ours, List<ServedLoad> Theirs, Ratio Speed);
+    private sealed record Outcome(Case Case, string Peer, Ratio Speed);
 }

@@ -9,6 +9,16 @@ internal static class KernelAccount
     public static double MemoryMebibytes(int process) =>
         Number($"/proc/{process}/smaps_rollup", "Pss:") / 1024.0;
 
+    /// <summary>User and system time of all its threads, exact to the nanosecond.</summary>
+    public static TimeSpan CpuTime(int process)
+    {
+        // This is the clock that clock_getcpuclockid(3) names.
+        var time = new long[2];
+        if (CLibrary.ReadClock((~process << 3) | 2, time) != 0)
+            throw new InvalidOperationException($"process {process} has ended");
+        return TimeSpan.FromSeconds(time[0]) + TimeSpan.FromTicks(time[1] / TimeSpan.NanosecondsPerTick);
+    }
+
     /// <summary>The most memory that it has held; null once it has ended.</summary>
     public static long? PeakBytes(int process)
     {

@@ -48,7 +48,7 @@ internal sealed record Launcher(IReadOnlyList<string> Words)
         using var process = Process.Start(
             new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true })!;
         var text = process.StandardOutput.ReadToEndAsync();
-        if (!process.WaitForExit(TimeSpan.FromMinutes(5))) process.Kill();
+        if (!process.WaitForExit(TimeSpan.FromHours(1))) process.Kill();
         process.WaitForExit();
         return process.ExitCode == 0
             ? text.Result

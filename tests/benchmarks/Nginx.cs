@@ -47,6 +47,9 @@ internal sealed class Nginx : IDisposable
     /// <param name="address">Stands for a number from 1 to <see cref="Addresses"/>.</param>
     public string PlainAt(string address) => $"http://127.0.0.{address}:{_ports[0]}/";
 
+    /// <summary>How many requests of generators it has got.</summary>
+    public long Requests => Status().Requests;
+
     private string Log => PathOf("resumed.log");
 
     public void AwaitReady() => _process.AwaitReady(WaitMax);
@@ -54,14 +57,24 @@ internal sealed class Nginx : IDisposable
     /// <summary>Runs a load, and adds what nginx has seen of it.</summary>
     public ServedLoad Serve(Func<LoadFigures> load)
     {
-        var (requests, cpu) = (RequestsWhenIdle(), _process.CpuTime);
+        var requests = RequestsWhenIdle();
         File.WriteAllText(Log, "");
         var figures = LoadFigures.Measure(load);
         var served = RequestsWhenIdle() - requests;
         var log = File.ReadAllLines(Log);
         return new ServedLoad(
-            figures, served, (_process.CpuTime - cpu).TotalSeconds * figures.PerSecond / figures.Requests,
-            log.Length == 0 ? null : (double)log.Count(line => line == "r") / log.Length);
+            figures, served, log.Length == 0 ? null : (double)log.Count(line => line == "r") / log.Length);
+    }
+
+    /// <summary>Counts the requests of a turn, which tells how long it took and its generator's CPU time.
+    /// </summary>
+    public LoadTurn Watch(Func<(TimeSpan Length, TimeSpan Cpu)> turn)
+    {
+        var (before, busy) = (Requests, KernelAccount.CpuTime(_process.Id));
+        var (length, cpu) = turn();
+        busy = KernelAccount.CpuTime(_process.Id) - busy;
+        var requests = Requests - before;
+        return new LoadTurn(requests / length.TotalSeconds, cpu.TotalMicroseconds / requests, busy / length);
     }
 
     public void Dispose()
@@ -74,15 +87,16 @@ internal sealed class Nginx : IDisposable
     private long RequestsWhenIdle()
     {
         for (var clock = Stopwatch.StartNew(); clock.Elapsed < WaitMax; Thread.Sleep(20))
-        {
-            var words = _client.GetStringAsync(new Uri($"{Plain}status")).Result
-                .Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
-            _ownRequests++;
-            // "Active connections: 1 server accepts handled requests 5 5 9"
-            if (words[2] == "1") return long.Parse(words[9], CultureInfo.InvariantCulture) - _ownRequests;
-        }
-
+            if (Status() is (IsIdle: true, var requests)) return requests;
         throw new InvalidOperationException($"nginx still has connections after {WaitMax.TotalSeconds} s");
+    }
+
+    private (bool IsIdle, long Requests) Status()
+    {
+        // "Active connections: 1 server accepts handled requests 5 5 9"
+        var words = _client.GetStringAsync(new Uri($"{Plain}status")).Result
+            .Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
+        return (words[2] == "1", long.Parse(words[9], CultureInfo.InvariantCulture) - ++_ownRequests);
     }
 
     private string PathOf(string name) => Path.Combine(_directory, name);
@@ -138,9 +152,8 @@ internal sealed class Nginx : IDisposable
 
 /// <summary>A load as its generator and nginx have seen it.</summary>
 /// <param name="Served">Requests that nginx has counted.</param>
-/// <param name="BusyShare">How much of its core nginx has used.</param>
 /// <param name="ResumedShare">Of the TLS sessions; null unless each request had its own connection.</param>
-internal sealed record ServedLoad(LoadFigures Figures, long Served, double BusyShare, double? ResumedShare)
+internal sealed record ServedLoad(LoadFigures Figures, long Served, double? ResumedShare)
 {
     public bool IsCountedRight => Figures.Errors == 0 && Figures.Requests == Served;
 }
