@@ -107,10 +107,13 @@ internal sealed class RequestTimes(GeneratorTraffic generator, StepTraffic step,
         request.Earliest + step.Timeout - Setup - FirstTry) - Unnoticed;
 
     // The kernel keeps one time for all bytes that one read takes.
-    private (Instant Least, Instant Most) Readable(Delivery delivery) => _connection.HasLoss
-        ? (delivery.Arrived!.Value - Unnoticed,
-            delivery.Newest + Coarse + (delivery.Read!.Turn.Ended - delivery.Read.At))
-        : (delivery.Arrived!.Value, delivery.Newest);
+    private (Instant Least, Instant Most) Readable(Delivery delivery)
+    {
+        if (!_connection.HasLoss) return (delivery.Arrived!.Value, delivery.Newest);
+        // A loop that stalls before it asks for the age of its data gets that of later bytes.
+        var (ended, rest) = (delivery.Read!.Turn.Ended, delivery.Read.Turn.Ended - delivery.Read.At);
+        return (delivery.Arrived!.Value - Unnoticed, rest > Coarse ? ended : delivery.Newest + Coarse + rest);
+    }
 
     // A request that is cut off has no latency, and one that is turned away has that of its second try.
     private TimeWindow Window(Duration least, Duration most)
