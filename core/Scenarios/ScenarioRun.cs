@@ -129,8 +129,7 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
             return;
         }
 
-        Array.Clear(_isExtracted);
-        Array.Fill(_values, "");
+        for (var slot = 0; slot < _values.Length; slot++) (_values[slot], _isExtracted[slot]) = ("", false);
     }
 
     private int Choose(IReadOnlyList<int> weights)

@@ -46,7 +46,7 @@ internal struct AnswerHead
         var colon = line.IndexOf((byte)':');
         if (colon <= 0) return false;
         // A blank there is wrong, but a proxy would read it (RFC 9112, 5.1).
-        var name = line[..colon].TrimEnd(" \t"u8);
+        var name = line[colon - 1] <= ' ' ? line[..colon].TrimEnd(" \t"u8) : line[..colon];
         var value = line[(colon + 1)..];
         switch (name.Length)
         {
@@ -74,6 +74,13 @@ internal struct AnswerHead
 
     private void TakeConnection(ReadOnlySpan<byte> value)
     {
+        // Nearly every answer says this.
+        if (value.SequenceEqual(" keep-alive"u8))
+        {
+            _saysKeep = true;
+            return;
+        }
+
         foreach (var range in value.Split((byte)','))
         {
             var option = Trimmed(value[range]);

@@ -88,7 +88,7 @@ internal sealed unsafe partial class NativeSocket
                 if (received > 0)
                     stamp = control.Type == Timestamps ? (control.Seconds * 1_000_000_000) + control.Rest : 0;
                 if (received >= 0) return received;
-                var error = Marshal.GetLastPInvokeError();
+                var error = Marshal.GetLastSystemError();
                 if (error != Interrupted) return -error;
             }
         }
@@ -121,7 +121,7 @@ internal sealed unsafe partial class NativeSocket
         Volatile.Write(ref _offsetAt, after);
     }
 
-    [LibraryImport("libc", EntryPoint = "recvmsg", SetLastError = true)]
+    [LibraryImport("libc", EntryPoint = "recvmsg"), SuppressGCTransition]
     private static partial nint ReceiveMessage(int socket, Header* header, int flags);
 
     [LibraryImport("libc", EntryPoint = "clock_getres")]

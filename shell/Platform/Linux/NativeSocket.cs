@@ -68,7 +68,7 @@ internal sealed partial class NativeSocket : ISockets
             {
                 var sent = (int)Send(socket, start, bytes.Length, NoSignal);
                 if (sent >= 0) return sent;
-                var error = Marshal.GetLastPInvokeError();
+                var error = Marshal.GetLastSystemError();
                 if (error != Interrupted) return -error;
             }
         }
@@ -101,6 +101,7 @@ internal sealed partial class NativeSocket : ISockets
     [LibraryImport("libc", EntryPoint = "ioctl")]
     private static unsafe partial int Ask(int socket, nuint request, int* value);
 
-    [LibraryImport("libc", EntryPoint = "send", SetLastError = true)]
+    // Each request makes this call and one that receives. Neither waits, so a collection can wait for them.
+    [LibraryImport("libc", EntryPoint = "send"), SuppressGCTransition]
     private static unsafe partial nint Send(int socket, byte* bytes, nint length, int flags);
 }
