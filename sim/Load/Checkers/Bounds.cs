@@ -36,6 +36,7 @@ internal sealed class Bounds : ILoadChecker
         var events = kernel.Segments + kernel.Shortages + generator.Connections.Count
             + generator.LookUps.Count + (TunnelAnswerBytes * tunnels)
             + generator.Requests.Sum(request => 1 + request.Texts.Count)
+            + Math.Min(generator.UnsentMax, generator.Stats.Errors)
             + generator.Stats.Dropped + (generator.Opener is null ? generator.Stats.Runs ?? 0 : 0);
         var most = (CallsPerEventMax * events)
             + (life.Loops * (20 + (CallsPerSecondMax * (life.Ended - life.Began).Milliseconds / 1000)));

@@ -40,7 +40,7 @@ internal static class Pace
         // A stage with fewer users stops some of them in the middle of a run.
         if (life.IsStopped || (workflow.Json["stages"] is not null && !workflow.HasRate)) return true;
         // A late loop still begins the runs that a rate had planned before the end.
-        return (user.Next is null || workflow.HasRate) && life.Began + workflow.Length <= user.Ready.To;
+        return (user.Next is null || workflow.HasRate) && life.Began + workflow.LengthMin <= user.Ready.To;
     }
 
     /// <summary>Whether the load has surely ended before the user's next step.</summary>

@@ -74,6 +74,10 @@ internal static class Turns
         var (workflow, timing) = (runs[0].User.Workflow, runs[0].User.Timing);
         if (!found.IsLossless || found.Unsteady.Contains(timing) || !workflow.ShowsEachRun) return null;
         if (files.Exists(file => file.Pick == "unique" && !IsOwn(file, workflow))) return null;
+        // No new user starts while most are refused in their first runs. That takes three of them.
+        if (workflow.Json["setupAgain"]?["status"] is not null
+            && runs.Count(run => run is { Setup: not null, Flow: Flow.Failed }) >= 3)
+            return null;
         var workers = (int?)workflow.Json["workers"] ?? 1;
         var generators = workers * ((int?)found.Job.Json["datacenters"]?["count"] ?? 1);
         var usersMax = ((int?)workflow.Json["maxVus"] ?? 1000) / workers;

@@ -72,7 +72,10 @@ internal sealed class WorkflowScript
 
     public bool HasRate => (Json["rate"] ?? Json["stages"]?[0]!["rate"]) is not null;
 
-    /// <summary>Null if only its iterations end it.</summary>
+    /// <summary>The least time that its load lasts, unless its iterations end it.</summary>
+    public Duration LengthMin => Length ?? Duration.FromMinutes(10);
+
+    /// <summary>Null if it has the default of a workflow with iterations.</summary>
     public Duration? Length => Json["stages"] is JsonArray stages
         ? stages.Aggregate(
             Duration.Zero, (sum, stage) => sum + JobScript.DurationOf(stage!["duration"])!.Value)

@@ -21,7 +21,7 @@ internal static class RequestStarts
             {
                 var turn = request.IsFirst ? request.Connection.Began.Turn : request.Sent.Turn;
                 var earliest = turn.Began;
-                if ((turn.ResumesRequests || MayHaveLeftSilentServer(request, turn, requests))
+                if ((turn.ResumesRequests || MayHaveMovedOn(request, turn, requests))
                     && (request.IsFirst || request.Stream != 0)
                     && waits.FindLastIndex(wait => wait.From <= turn.Began) is >= 0 and var last
                     && turn.Began <= waits[last].To + Gap)
@@ -32,7 +32,7 @@ internal static class RequestStarts
     }
 
     // When the first request of a connection times out before the server's settings, the others move on.
-    private static bool MayHaveLeftSilentServer(WireRequest request, Turn turn, IEnumerable<WireRequest> all) =>
+    private static bool MayHaveMovedOn(WireRequest request, Turn turn, IEnumerable<WireRequest> all) =>
         request.Stream != 0 && all.Any(other => other.Stream == 1 && other.Sent.At < turn.Began
             && other.Connection.Host == request.Connection.Host && other.Connection.Closed!.At >= turn.Began
             && other.Connection != request.Connection && !(other.Connection.Greeting?.Read?.At < turn.Began));
