@@ -57,6 +57,14 @@ public sealed class ResultReaderTests
     }
 
     [Fact]
+    public void Ab_has_no_more_errors_than_requests()
+    {
+        var stats = Read(new AbReader(null), "Complete requests: 56\nNon-2xx responses: 57", shown: 2);
+
+        Assert.Equal((56, 56), (stats.Errors, Assert.Single(stats.ErrorKinds).Count));
+    }
+
+    [Fact]
     public void Ab_tells_only_a_sum_when_it_gives_up()
     {
         var stats = Read(new AbReader(null), "(be patient)...Total of 7 requests completed", shown: 1);
