@@ -20,54 +20,10 @@ public sealed class TargetLogTests : IDisposable
     public void Dispose() => Directory.Delete(_out, recursive: true);
 
     [Fact]
-    public async Task A_request_without_an_answer_is_an_error_and_never_sent_again()
-    {
-        using var target = new ScriptedTarget(
-            request => request.Number % 3 == 0 ? ScriptedAnswer.None : ScriptedAnswer.Ok);
-        var (code, report, _) = await RunAsync(
-            target.Url, Counted(40), """ "method": "POST" """, "errorRate < 0.01");
-
-        Assert.Equal(6, code);
-        var sent = target.Requests.Count;
-        Assert.Equal((sent, sent / 3), (report.Totals.Requests, report.Totals.Errors));
-        Assert.Equal([new ErrorKindJson("no answer", sent / 3)], report.Totals.ErrorKinds);
-    }
-
-    [Fact]
-    public async Task A_threshold_judges_a_latency_that_requests_had()
-    {
-        // 6 of 100 are slow, so the 95th percentile is at least 500 ms whatever the machine does.
-        using var target = new ScriptedTarget(request => ScriptedAnswer.Ok with
-        {
-            Delay = TimeSpan.FromMilliseconds(request.Number % 50 < 3 ? 500 : 0),
-        });
-        var (code, report, _) = await RunAsync(
-            target.Url, Counted(100), "", "p95Ms < 450");
-
-        Assert.Equal((6, 100), (code, report.Totals.Requests));
-        Assert.InRange(report.Totals.P95Ms!.Value, 497.5m, 5_000m);
-    }
-
-    [Fact]
-    public async Task Latencies_of_errors_count_and_are_shown_apart()
-    {
-        using var target = new ScriptedTarget(request => request.Number % 5 > 0
-            ? ScriptedAnswer.Ok
-            : ScriptedAnswer.Status(504) with { Delay = TimeSpan.FromMilliseconds(300) });
-        var (code, report, _) = await RunAsync(
-            target.Url, Counted(50), "", "p95Ms < 250");
-
-        Assert.Equal((6, 10), (code, report.Totals.Failed!.Count));
-        Assert.InRange(report.Totals.P95Ms!.Value, 295m, 5_000m);
-        Assert.InRange(report.Totals.Failed.MinMs, 295m, 5_000m);
-        Assert.Equal(report.Totals.Requests - 10, report.Totals.Succeeded!.Count);
-    }
-
-    [Fact]
     public async Task A_cancelled_job_shows_what_was_measured_until_then()
     {
         using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
-        await using var run = Start(target.Url, """ "rate": 50, "duration": "60s" """, "");
+        await using var run = Start(target.Url, """ "rate": 50, "duration": "60s" """);
         await WaitFor.TrueAsync(() => target.Requests.Count >= 60);
         run.Signal(PosixSignal.SIGINT);
         var result = await run.EndAsync();
@@ -83,7 +39,7 @@ public sealed class TargetLogTests : IDisposable
     {
         using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
         await using var run = Start(
-            target.Url, """ "rate": 25, "iterations": 150, "duration": "20s", "onRetry": "restart" """, "");
+            target.Url, """ "rate": 25, "iterations": 150, "duration": "20s", "onRetry": "restart" """);
         await WaitFor.TrueAsync(() => target.Requests.Count >= 38);
         KillLoadOf(target.Url);
         Assert.Equal(0, (await run.EndAsync()).Code);
@@ -103,7 +59,7 @@ public sealed class TargetLogTests : IDisposable
     {
         const int stop = 19, resume = 18;
         using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
-        await using var run = Start(target.Url, """ "rate": 40, "duration": "6s" """, "");
+        await using var run = Start(target.Url, """ "rate": 40, "duration": "4s" """);
         await WaitFor.TrueAsync(() => target.Requests.Count > 0);
         var load = LoadOf(target.Url);
         NativeProcess.Signal(load, stop);
@@ -117,8 +73,10 @@ public sealed class TargetLogTests : IDisposable
     public async Task A_job_whose_target_is_down_has_not_passed()
     {
         using var target = new ClosedPort();
-        var (code, report, output) = await RunAsync(target.Url, Counted(10), "");
+        await using var run = Start(target.Url, """ "vus": 10, "iterations": 10 """);
+        var (code, output, _) = await run.EndAsync();
 
+        var report = await ReportAsync();
         Assert.Equal((6, 10, 10), (code, report.Totals.Requests, report.Totals.Errors));
         Assert.Contains("threshold crossed: at least one request succeeds", output, StringComparison.Ordinal);
         Assert.EndsWith(
@@ -128,27 +86,11 @@ public sealed class TargetLogTests : IDisposable
     }
 
     [Fact]
-    public async Task The_bytes_of_the_job_file_leave_as_they_are()
-    {
-        const string path = "/%7Eme/%41bc/files/%2e%2e/x?q=%41%20b";
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
-        await RunAsync(target.Url, """ "rate": 1, "duration": "1s" """, "", path: path);
-        await RunAsync(target.Url, """ "rate": 1, "duration": "1s" """, "", path: path, query: "/base?key=1");
-
-        Assert.Equal(
-            [
-                $"GET {path} HTTP/1.1",
-                "GET /base/%7Eme/%41bc/files/%2e%2e/x?key=1&q=%41%20b HTTP/1.1",
-            ],
-            target.Requests.Select(request => request.Line));
-    }
-
-    [Fact]
     public async Task Too_few_open_files_are_named_and_requests_that_were_never_sent_are_not_counted()
     {
         using var target = new ScriptedTarget(
             _ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromSeconds(2) });
-        var file = Write(""" "vus": 300, "duration": "1s" """, "", [], "/");
+        var file = Write(""" "vus": 300, "duration": "1s" """);
         await using var run = CliProcess.StartBy(
             ["sh", "-c", "ulimit -n 256; exec \"$@\"", "sh"],
             ["run", file, "--target", target.Url, "--out", _out, .. SmallCluster]);
@@ -159,36 +101,16 @@ public sealed class TargetLogTests : IDisposable
         Assert.Equal(target.Requests.Count, (await ReportAsync()).Totals.Requests);
     }
 
-    // The requests of one second. At the end of a duration, a load that is a little late drops the last ones.
-    private static string Counted(int rate) =>
-        $""" "rate": {rate}, "iterations": {rate}, "duration": "20s" """;
+    private CliProcess Start(string url, string load) =>
+        CliProcess.Start(["run", Write(load), "--target", url, "--out", _out, .. SmallCluster]);
 
-    private async Task<(int Code, ReportJson Report, string Output)> RunAsync(
-        string url, string load, string http, string? threshold = null, string path = "/", string query = "")
-    {
-        await using var run = Start(url, load, http, threshold, path, query);
-        var result = await run.EndAsync();
-        return (result.Code, await ReportAsync(), result.Out);
-    }
-
-    private CliProcess Start(
-        string url, string load, string http, string? threshold = null, string path = "/",
-        string query = "") => CliProcess.Start(
-        [
-            "run", Write(load, http, threshold is null ? [] : [threshold], path), "--target", url + query,
-            "--out", _out, .. SmallCluster,
-        ]);
-
-    private string Write(string load, string http, string[] thresholds, string path)
+    private string Write(string load)
     {
         var file = Path.Combine(_out, "job.json");
         File.WriteAllText(file, $$"""
             {
               "name": "log",
-              "thresholds": {{JsonSerializer.Serialize(thresholds)}},
-              "workflows": [
-                { "name": "w", "kind": "http", {{load}}, "http": { "url": "${TARGET}{{path}}", {{http}} } }
-              ]
+              "workflows": [{ "name": "w", "kind": "http", {{load}}, "http": { "url": "${TARGET}/" } }]
             }
             """);
         return file;

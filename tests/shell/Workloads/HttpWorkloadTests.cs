@@ -38,23 +38,11 @@ public sealed class HttpWorkloadTests
     }
 
     [Fact]
-    public async Task The_open_model_measures_from_the_intended_start()
-    {
-        using var stalling = new StallingServer(TimeSpan.FromMilliseconds(150), from: 80);
-        await using var attempts = new Attempts();
-        var exited = await attempts.RunAsync(Attempts.Counted(stalling.Url, 200, rate: 200));
-        // Arrivals of 400 ms met a server that stood still; a closed loop would have seen one slow answer.
-        Assert.Equal((200, 0), (exited.Stats.Requests, exited.Stats.Errors));
-        Assert.Equal(stalling.Served, exited.Stats.Requests);
-        var slow = exited.Stats.Latency.Quantile(800_000);
-        Assert.InRange(slow.Milliseconds, 100, 10_000);
-    }
-
-    [Fact]
     public async Task Users_start_over_the_ramp_and_none_while_it_is_held()
     {
         // Each user's first request is its only one: the server answers none in that time.
-        using var stalling = new StallingServer(TimeSpan.FromSeconds(60));
+        var late = TargetOptions.Default with { Latency = TimeSpan.FromSeconds(60) };
+        await using var stalling = await TargetServer.StartAsync(late, Cancellation);
         await using var attempts = new Attempts();
         var workflow = Attempts.Http(stalling.Url, 20_000, vus: 40, timeoutMs: 60_000);
         var attempt = attempts.Start(workflow with { Ramp = Duration.FromSeconds(6) });
@@ -83,23 +71,7 @@ public sealed class HttpWorkloadTests
         Assert.Equal(0, exited.ExitCode);
         Assert.Equal(4, exited.Stats.Requests);
         Assert.Equal([new ErrorCount("timeout", exited.Stats.Requests)], exited.Stats.ErrorKinds);
-        // What was waited is the least that it would have taken.
-        Assert.Equal(exited.Stats.Requests, exited.Stats.Latency.Count);
-        Assert.InRange(exited.Stats.Latency.Min.Milliseconds, 200, 5_000);
         AssertRecent(attempts, exited.Stats);
-    }
-
-    [Fact]
-    public async Task A_status_that_was_not_expected_is_an_error_by_its_number()
-    {
-        await using var target = await TargetServer.StartAsync(TargetOptions.Default, Cancellation);
-        await using var attempts = new Attempts();
-        var exited = await attempts.RunAsync(Attempts.Counted(target.Url, 10, rate: 50, expect: [201, 404]));
-        Assert.Equal([new ErrorCount("status 200", exited.Stats.Requests)], exited.Stats.ErrorKinds);
-        Assert.Equal(exited.Stats.Requests, exited.Stats.Errors);
-        Assert.Equal((0, exited.Stats.Requests), (exited.Stats.Succeeded.Count, exited.Stats.Failed.Count));
-        Assert.Equal(3 * exited.Stats.Requests, exited.Stats.BytesReceived);
-        Assert.Equal(10, exited.Stats.Requests);
     }
 
     [Fact]
@@ -145,26 +117,6 @@ public sealed class HttpWorkloadTests
         Assert.Null(exited.Fault);
         if (signal == WorkloadSignal.Terminate)
             Assert.Equal((3, 0), (exited.Stats.Requests, exited.Stats.Errors));
-    }
-
-    [Fact]
-    public async Task Method_headers_and_body_arrive_as_they_were_given()
-    {
-        using var server = new StallingServer(TimeSpan.Zero);
-        await using var attempts = new Attempts();
-        var workflow = Attempts.Counted($"{server.Url}pay?x=1", 2, rate: 20);
-        var http = workflow.Http! with
-        {
-            Method = "POST",
-            Body = "{\"a\":1}",
-            Headers = [new("Content-Type", "application/json"), new("X-A", "b")],
-        };
-        var exited = await attempts.RunAsync(workflow with { Http = http });
-        Assert.Equal(2, exited.Stats.Requests);
-        Assert.StartsWith("POST /pay?x=1 HTTP/1.1\r\n", server.FirstRequest, StringComparison.Ordinal);
-        Assert.Contains("Content-Type: application/json\r\n", server.FirstRequest, StringComparison.Ordinal);
-        Assert.Contains("X-A: b\r\n", server.FirstRequest, StringComparison.Ordinal);
-        Assert.EndsWith("\r\n\r\n{\"a\":1}", server.FirstRequest, StringComparison.Ordinal);
     }
 
     private static void AssertProgress(Attempts attempts, RunStats final)

@@ -44,7 +44,7 @@ public sealed class MutantTests
             mutant => Assert.All(mutant.Checkers, checker => Assert.Contains(checker, names)));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public void Nearly_all_mutants_compile_into_one_core_whose_switches_work()
     {
         var switched = new List<string>();

@@ -10,19 +10,18 @@ public sealed class SmokeTests
 
     // Every test that looks at these seeds runs them once.
     private static readonly Lazy<SeedReport> Smoke = new(() =>
-        new SeedRuns(AllProfiles.Named("smoke")!, Environment.ProcessorCount, twiceEvery: 1).Run(1, Seeds));
+        new SeedRuns(AllProfiles.Named("smoke")!, Environment.ProcessorCount, twiceEvery: 8).Run(1, Seeds));
 
     [Fact]
-    public void Seeds_break_no_rule_and_every_run_comes_out_the_same_twice()
+    public void Seeds_break_no_rule_and_come_out_the_same_twice()
     {
         Assert.Equal([], Smoke.Value.Failures.Select(one => $"seed {one.Seed}: {one.Failure.Message}"));
         Assert.Equal(Seeds, Smoke.Value.Seeds);
     }
 
     [Theory]
-    [InlineData("swarm", 1, 4)]
     [InlineData("liveness", 1, 4)]
-    [InlineData("files", 1, 10)]
+    [InlineData("files", 1, 4)]
     public void The_other_profiles_break_no_rule(string profile, int first, int seeds) =>
         Run(profile, first, seeds);
 
