@@ -27,14 +27,12 @@ internal sealed class PausedGenerator : IDisposable
     public PausedGenerator(
         Nginx nginx, Launcher launcher, Func<Launcher, LoadFigures> generate, TimeSpan warmUp)
     {
-        var (idFile, before, clock) = (Path.GetTempFileName(), nginx.Requests, Stopwatch.StartNew());
+        var idFile = Path.GetTempFileName();
         (_nginx, _load) = (nginx, Task.Run(() => generate(launcher.WritingIdTo(idFile))));
-        while (nginx.Requests == before)
-        {
-            if (_load.Wait(TimeSpan.FromMilliseconds(50)) || clock.Elapsed > StartsWithin)
-                throw new InvalidOperationException("a generator sends no request");
-        }
-
+        // Meanwhile nginx finishes the requests of the generator that was stopped last.
+        Await(() => File.ReadAllText(idFile) != "", "does not start");
+        var before = nginx.Requests;
+        Await(() => nginx.Requests > before, "sends no request");
         _id = int.Parse(File.ReadAllText(idFile), CultureInfo.InvariantCulture);
         File.Delete(idFile);
         Thread.Sleep(warmUp);
@@ -59,5 +57,16 @@ internal sealed class PausedGenerator : IDisposable
         if (!_load.IsCompleted) NativeProcess.Signal(_id, NativeProcess.SignalKill);
         // The load fails by that signal.
         Task.WaitAny(_load);
+    }
+
+    private void Await(Func<bool> condition, string fault)
+    {
+        var clock = Stopwatch.StartNew();
+        do
+        {
+            if (_load.Wait(TimeSpan.FromMilliseconds(50)) || clock.Elapsed > StartsWithin)
+                throw new InvalidOperationException($"a generator {fault}");
+        }
+        while (!condition());
     }
 }
