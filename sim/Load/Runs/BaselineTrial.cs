@@ -28,7 +28,12 @@ internal sealed record BaselineTrial(ulong Seed, LoadJob Job, Damage Damage) : I
             new(page, 100, Harm.Slow, Duration.FromMilliseconds(60)),
             new(page, 25, Harm.SlowAndWrong, Duration.Zero),
             new(null, 100, Harm.SlowAndWrong, Duration.Zero) { From = from },
-            new(null, 100, Harm.Slow, Duration.FromMilliseconds(400)) { From = from },
+            // Few users send few slow requests, so only the requests a second show this. It must last long
+            // enough to exceed their noise.
+            new(null, 100, Harm.Slow, Duration.FromMilliseconds(400))
+            {
+                From = Duration.Shorter(from, Duration.FromMilliseconds(5500)),
+            },
         ];
         return new BaselineTrial(seed, TrialJobs.ForBaseline(rng), rng.Pick(damages));
     }
