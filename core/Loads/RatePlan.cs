@@ -22,6 +22,9 @@ internal sealed class RatePlan : ILoadPlan
     private const string NoSession = $"{RequestErrors.NotSent}no user with a session was free";
     private const string TooLate = $"{RequestErrors.NotSent}the load generator could not keep the rate";
 
+    private const string UntriedNote =
+        "later accounts were never tried, because most of the first ones failed";
+
     private static readonly Duration RefusedPause = Duration.FromMilliseconds(100);
 
     // To wake up for each run costs more than to send it, so those that are due within this time leave
@@ -91,7 +94,7 @@ internal sealed class RatePlan : ILoadPlan
         if (!IsOver && IsDone)
         {
             LeaveFrom(_next);
-            IsOver = true;
+            Close();
         }
 
         if (IsOver) return (Instant.Never, TickVerdict.Done);
@@ -262,6 +265,7 @@ internal sealed class RatePlan : ILoadPlan
         for (var i = 0; i < _owing.Count; i++) _budget?.GiveBack();
         if (_owing.Count > 0) Drop(NoSession, _owing.Count);
         _owing.Clear();
+        if (IsSetupFailing && _users < _accounts) _load.Meter.Tell(UntriedNote);
         IsOver = true;
     }
 }

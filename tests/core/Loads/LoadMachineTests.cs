@@ -114,6 +114,25 @@ public sealed class LoadMachineTests
     }
 
     [Theory]
+    [InlineData("6s")]
+    [InlineData("5m")]
+    public void The_result_says_that_failing_accounts_have_kept_others_from_a_try(string duration)
+    {
+        var host = new ScriptedHost($$"""
+            "rate": 10, "duration": "{{duration}}",
+            "setup": [{ "url": "${TARGET}/in/${a.id}" }], "steps": [{ "url": "${TARGET}/" }]
+            """, rows: 20)
+        {
+            Target = (_, _) => (403, 1),
+        };
+
+        var notes = host.Run().Notes;
+
+        Assert.Equal(3, host.Sent.DistinctBy(sent => sent.Url).Count());
+        Assert.Single(notes, note => note.Text.StartsWith("later accounts", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("\"rate\": 1")]
     [InlineData("\"vus\": 1")]
     public void A_setup_whose_target_is_forbidden_fails_and_does_not_wait_for_the_duration(string load)
