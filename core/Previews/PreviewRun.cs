@@ -54,8 +54,9 @@ internal sealed class PreviewRun
     private long Ticks { get; set; }
 
     /// <summary>Runs as much of the load as the ticks allow.</summary>
-    public static PreviewRun Of(WorkflowSpec workflow, PreviewSetting setting, long ticksMax)
+    public static PreviewRun Of(WorkflowSpec workflow, PreviewSetting setting)
     {
+        var ticksMax = setting.TicksMax;
         var runs = workflow.Iterations ?? (workflow.PlannedRuns * workflow.Part.Count / SampleRunsOfUser);
         var users = Math.Min(workflow.Vus ?? workflow.MaxVus ?? RatePlan.UsersMax, runs ?? long.MaxValue);
         var widest = PrimeUpTo((int)(Math.Min(users, JobLimits.VusMax) / SampleUsersMin));

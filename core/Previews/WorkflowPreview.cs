@@ -38,10 +38,10 @@ public sealed record WorkflowPreview(
     {
         // The target gets the warm-up too.
         workflow = workflow with { WarmUp = null };
-        var run = PreviewRun.Of(workflow, setting, setting.TicksMax);
+        var run = PreviewRun.Of(workflow, setting);
         // What a limit keeps from being sent says nothing about what the load needs.
         var free = run.Stats.Any(stats => stats.ErrorKinds.Count > 0)
-            ? PreviewRun.Of(WithoutLimits(workflow), setting, setting.TicksMax)
+            ? PreviewRun.Of(WithoutLimits(workflow), setting)
             : run;
         var shown = Duration.Shorter(run.Ran, workflow.Duration);
         return new WorkflowPreview(

@@ -95,7 +95,7 @@ internal sealed partial class SocketConnection
 
         // The socket does not tell what TLS holds already, so that has to be read to its end.
         _mayHaveMessages = _link.Tls is not null;
-        var reads = _mayHaveMessages ? TlsReadsMax : 1;
+        var reads = _mayHaveMessages ? ReadsMax : 1;
         while (reads-- > 0 && _channel is not null)
         {
             var received = _link.Receive();

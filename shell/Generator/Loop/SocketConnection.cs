@@ -16,7 +16,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     private const int RequestTimeout = 408;
 
     // Then other connections have their turn.
-    private const int TlsReadsMax = 16;
+    private const int ReadsMax = 16;
     private const int WritesMax = 8;
 
     // A server that has kept a connection for so many answers does not close it right after the next one
@@ -244,7 +244,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     {
         // The socket does not tell what TLS holds already, so that has to be read to its end. So has a close
         // that is there: it can end the answer, which must not time out before the next turn.
-        var reads = _link.Tls is null && !hasEnded ? 1 : TlsReadsMax;
+        var reads = _link.Tls is null && !hasEnded ? 1 : ReadsMax;
         while (reads-- > 0 && _stage == Stage.Asking)
         {
             var received = _link.Receive();
