@@ -31,10 +31,10 @@ internal sealed class PausedGenerator : IDisposable
         (_nginx, _load) = (nginx, Task.Run(() => generate(launcher.WritingIdTo(idFile))));
         // Meanwhile nginx finishes the requests of the generator that was stopped last.
         Await(() => File.ReadAllText(idFile) != "", "does not start");
-        var before = nginx.Requests;
-        Await(() => nginx.Requests > before, "sends no request");
         _id = int.Parse(File.ReadAllText(idFile), CultureInfo.InvariantCulture);
+        var before = nginx.Requests;
         File.Delete(idFile);
+        Await(() => nginx.Requests > before, "sends no request");
         Thread.Sleep(warmUp);
         NativeProcess.Signal(_id, NativeProcess.SignalStop);
     }
@@ -64,8 +64,9 @@ internal sealed class PausedGenerator : IDisposable
         var clock = Stopwatch.StartNew();
         do
         {
-            if (_load.Wait(TimeSpan.FromMilliseconds(50)) || clock.Elapsed > StartsWithin)
-                throw new InvalidOperationException($"a generator {fault}");
+            if (!_load.Wait(TimeSpan.FromMilliseconds(50)) && clock.Elapsed < StartsWithin) continue;
+            if (_id != 0) Dispose();
+            throw new InvalidOperationException($"a generator {fault}");
         }
         while (!condition());
     }
