@@ -93,6 +93,8 @@ internal sealed class RequestTimes(GeneratorTraffic generator, StepTraffic step,
         {
             var noticed = request.Done.Turn.Ended;
             var (least, most) = HasFailed ? (Failure, noticed) : Readable(request.End!);
+            // One that may have timed out may also have got its answer before that.
+            if (request.IsComplete) least = Instant.Sooner(least, Readable(request.End!).Least);
             // The kernel gives a close no time stamp.
             if (request.IsUntilClose) most = noticed;
             if (step.IsStream && request.WasRead(request.Head))
