@@ -1,4 +1,5 @@
 using CsCheck;
+using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Results;
 
@@ -150,6 +151,27 @@ public sealed class LoadMachineTests
 
         Assert.Equal(RequestErrors.NotAllowed, Assert.Single(errors).Kind);
         Assert.InRange(host.Now, 15_000, 30_000);
+    }
+
+    [Fact]
+    public void A_greeting_is_no_reply_to_the_first_message()
+    {
+        var host = new ScriptedHost("""
+            "vus": 1, "iterations": 1,
+            "steps": [{ "webSocket": { "url": "ws://t.test/", "send": "hello", "await": true } }]
+            """)
+        {
+            Target = (_, _) => (101, 1),
+            OnTalk = (user, now) =>
+            {
+                user.OnMessage("welcome"u8, Duration.Zero, now, isGreeting: true);
+                user.OnMessage("hi"u8, Duration.FromMilliseconds(8), now, isGreeting: false);
+            },
+        };
+
+        var stats = host.Run();
+
+        Assert.Equal((1, 8), (stats.Requests, stats.Latency.Max.Milliseconds));
     }
 
     [Fact]

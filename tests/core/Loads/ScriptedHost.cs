@@ -39,6 +39,9 @@ internal sealed class ScriptedHost
     /// <summary>Why it refuses requests.</summary>
     public string Limit { get; init; } = "not sent: no socket";
 
+    /// <summary>Acts for a WebSocket whose step has sent its messages.</summary>
+    public Action<LoadUser, Instant>? OnTalk { get; init; }
+
     /// <summary>When each request left, and its URL.</summary>
     public List<(long At, string Url)> Sent { get; } = [];
 
@@ -110,6 +113,13 @@ internal sealed class ScriptedHost
             return;
         }
 
+        if (effect.Action == LoadAction.Talk) OnTalk!(user, _now);
+        else if (effect.Action == LoadAction.CloseWebSocket) user.OnWebSocketClosed(_now);
+        else Send(user);
+    }
+
+    private void Send(LoadUser user)
+    {
         var (status, milliseconds) = Target(user.Step, Now);
         if (status == 0)
         {
@@ -120,8 +130,12 @@ internal sealed class ScriptedHost
         Sent.Add((Now, _load.Program.Steps[user.Step].Request.Url.Fill(user.Values)));
         var latency = Duration.FromMilliseconds(milliseconds);
         var answer = new Answer(status, 2, latency, _now + latency);
-        _answers.Enqueue(
-            () => user.OnAnswer(answer, new(status, default, default, latency), default, new RequestTiming()),
-            (answer.At, Sent.Count));
+        _answers.Enqueue(Deliver, (answer.At, Sent.Count));
+
+        void Deliver()
+        {
+            if (OnTalk is not null) user.OnHandshake(answer, null);
+            else user.OnAnswer(answer, new(status, default, default, latency), default, new RequestTiming());
+        }
     }
 }
