@@ -97,8 +97,7 @@ internal sealed class AbReader(double? timeoutMilliseconds) : ResultReader
                 results.Count(_requests);
                 break;
             case "Non-2xx responses":
-                // ab also counts the heads of answers that its end has cut off.
-                results.AddErrors("status not 2xx", Math.Min((long)number, _requests));
+                results.AddErrors("status not 2xx", (long)number);
                 break;
             case "Total transferred":
                 results.AddBytes((long)number);

@@ -163,7 +163,10 @@ internal sealed class ToolResults
         var errors = Math.Min(Requests, _errors.Values.Aggregate(0L, (a, b) => Sum(a, b)));
         var answered = LatencyShare.Split(_answered.ToHistogram(), Requests).Part;
         var (succeeded, others) = LatencyShare.Split(answered, Requests - errors);
-        var kinds = new SortedDictionary<string, long>(_errors, StringComparer.Ordinal);
+        var kinds = new SortedDictionary<string, long>(StringComparer.Ordinal);
+        // Some tools also count the errors of requests that their end has cut off.
+        foreach (var (kind, count) in _errors)
+            if (errors > 0) kinds[kind] = Math.Min(count, errors);
         foreach (var (kind, count) in DropKinds.Zip(_dropped))
             if (count > 0) kinds[kind] = count;
         return new RunStats(
