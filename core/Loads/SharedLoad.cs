@@ -53,7 +53,7 @@ public sealed class SharedLoad
     /// <summary>Why a load that has ended is a failure; null if it is none.</summary>
     public static string? FaultOf(IReadOnlyList<LoadNumbers> machines) =>
         machines.Any(one => one.HasSetupFailed) && machines.All(one => one.Runs == 0)
-            ? "no user of this worker got through its setup; 'hyperscale try' shows each step"
+            ? "no user of this worker got through its setup; see the errors of its steps"
             : null;
 
     /// <summary>The numbers of the whole load.</summary>
