@@ -21,9 +21,11 @@ internal sealed class Timing(LoadOutcome outcome, int generator)
     /// <summary>Whether it has ever found no free file or port.</summary>
     public bool HadShortage => outcome.Wire.Kernels[generator].Shortages > 0;
 
-    /// <summary>How much too early it can date an answer that has waited for a lost segment.</summary>
+    /// <summary>How much too early it can date an answer, if it has lost a segment.</summary>
     public Duration EarlyMax { get; } =
-        Duration.FromMilliseconds(outcome.Wire.Connections.Exists(one => one.HasLoss) ? 1 : 0);
+        outcome.Wire.Connections.Exists(one => one.Generator == generator && one.HasLoss)
+            ? WireConnection.Unnoticed
+            : Duration.Zero;
 
     /// <summary>By when a loop has done what was due at that time.</summary>
     public Instant Noticed(Instant due)

@@ -5,6 +5,9 @@ namespace Hyperscale.Det.Sim.Load.Log;
 /// <summary>One attempt to connect, and what became of it.</summary>
 internal sealed class WireConnection(int number, int generator, string host, string address, Moment began)
 {
+    /// <summary>So much of the wait for a lost segment can go unnoticed by the generator.</summary>
+    public static readonly Duration Unnoticed = Duration.FromMilliseconds(1);
+
     public int Number => number;
 
     public int Generator => generator;

@@ -17,11 +17,12 @@ internal static class RequestStarts
         foreach (var requests in wire.Requests.GroupBy(request => request.Connection.Generator))
         {
             var waits = Joined(WaitsOf(wire, requests.Key));
+            var givenUp = requests.Where(IsGivenUpBeforeSettings).ToList();
             foreach (var request in requests)
             {
                 var turn = request.IsFirst ? request.Connection.Began.Turn : request.Sent.Turn;
                 var earliest = turn.Began;
-                if ((turn.ResumesRequests || MayHaveMovedOn(request, turn, requests))
+                if ((turn.ResumesRequests || MayHaveMovedOn(request, turn, givenUp))
                     && (request.IsFirst || request.Stream != 0)
                     && waits.FindLastIndex(wait => wait.From <= turn.Began) is >= 0 and var last
                     && turn.Began <= waits[last].To + Gap)
@@ -31,9 +32,12 @@ internal static class RequestStarts
         }
     }
 
+    private static bool IsGivenUpBeforeSettings(WireRequest request) =>
+        request.Stream == 1 && !(request.Connection.Greeting?.Read?.At < request.Done.At);
+
     // When the first request of a connection times out before the server's settings, the others move on.
-    private static bool MayHaveMovedOn(WireRequest request, Turn turn, IEnumerable<WireRequest> all) =>
-        request.Stream != 0 && all.Any(other => other.Stream == 1 && other.Sent.At < turn.Began
+    private static bool MayHaveMovedOn(WireRequest request, Turn turn, List<WireRequest> givenUp) =>
+        request.Stream != 0 && givenUp.Exists(other => other.Sent.At < turn.Began
             && other.Connection.Host == request.Connection.Host && other.Connection.Closed!.At >= turn.Began
             && other.Connection != request.Connection && !(other.Connection.Greeting?.Read?.At < turn.Began));
 

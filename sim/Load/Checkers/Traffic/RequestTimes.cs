@@ -7,8 +7,9 @@ namespace Hyperscale.Det.Sim.Load.Checkers.Traffic;
 /// manual allows.</summary>
 internal sealed class RequestTimes(GeneratorTraffic generator, StepTraffic step, WireRequest request)
 {
-    // After a lost packet: how much can go unnoticed, and two ticks of the kernel.
-    private static readonly Duration Unnoticed = Duration.FromMilliseconds(1);
+    private static readonly Duration Unnoticed = WireConnection.Unnoticed;
+
+    // After a lost packet, a time is as exact as two ticks of the kernel.
     private static readonly Duration Coarse = Duration.FromMilliseconds(8);
 
     private readonly WireConnection _connection = request.Connection;
