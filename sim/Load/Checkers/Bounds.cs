@@ -5,8 +5,8 @@ using Hyperscale.Det.Sim.Load.Log;
 
 namespace Hyperscale.Det.Sim.Load.Checkers;
 
-/// <summary>Sockets follow the users, and system calls follow the traffic. A file is sent from the memory
-/// that it was read into, so memory does not grow with users times its size.</summary>
+/// <summary>Sockets and memory follow the users, and system calls follow the traffic. A file is sent from the
+/// memory that it was read into, so memory does not grow with users times its size.</summary>
 internal sealed class Bounds : ILoadChecker
 {
     // The generator may copy a shorter body, as that is cheaper than a further call.
@@ -20,6 +20,9 @@ internal sealed class Bounds : ILoadChecker
 
     // Before HTTP/2, the proxy's answer is read byte by byte.
     private const int TunnelAnswerBytes = 40;
+
+    // Objects of one type for each user, open socket, and step on a loop.
+    private const int KeptItemsMax = 10;
 
     public string Name => "bounds";
 
@@ -101,8 +104,16 @@ internal sealed class Bounds : ILoadChecker
             + (generator.Workflow.UsesWebSockets ? 1 : 0);
         // A socket that finds no port is open for a moment, and its server may never get a request.
         var portless = kernel.Shortages > 0 ? generator.Life.Loops : 0;
-        if (UsersOf(generator) is { } users && kernel.OpenSocketsMax > (Math.Max(1, users) * each) + portless)
-            yield return $"{generator} had {kernel.OpenSocketsMax} sockets open for {users} users";
+        if (UsersOf(generator) is { } users)
+        {
+            if (kernel.OpenSocketsMax > (Math.Max(1, users) * each) + portless)
+                yield return $"{generator} had {kernel.OpenSocketsMax} sockets open for {users} users";
+            var owners = 1 + users + kernel.OpenSocketsMax + (generator.Steps.Count * generator.Life.Loops);
+            var (type, kept) = generator.Life.Growth;
+            if (kept > KeptItemsMax * owners)
+                yield return $"{generator} has kept {kept} of {type} for {users} users";
+        }
+
         foreach (var connection in generator.Connections)
         {
             if (connection.Closed!.At < generator.Life.Ended && !HasReasonToClose(generator, connection))

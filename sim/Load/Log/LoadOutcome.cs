@@ -45,6 +45,9 @@ internal sealed record GeneratorLife(
     public bool WasHeld { get; init; }
 
     public int Loops { get; init; } = 1;
+
+    /// <summary>The kind of objects or entries that grew the most in its memory, and by how many.</summary>
+    public (string Type, int Count) Growth { get; init; }
 }
 
 internal sealed record LoadProgress(int Generator, Instant At, RunStats Stats);

@@ -26,6 +26,7 @@ internal sealed class GeneratorRun(LoadWorld world, WorkflowSpec workflow, int i
     private HttpLoad? _load;
     private LoadReports? _reports;
     private Instant _began;
+    private Dictionary<Type, int> _firstFootprint = [];
     private bool _isStopped;
     private bool _wasHeld;
 
@@ -53,6 +54,7 @@ internal sealed class GeneratorRun(LoadWorld world, WorkflowSpec workflow, int i
             throw new InvalidDataException($"the generator refuses workflow '{workflow.Name}': {fault}");
         _reports = new LoadReports(_load, once, report =>
             world.Progress.Add(new LoadProgress(_host.Generator, _agenda.Now, Piped(report).Stats)));
+        _firstFootprint = Footprint.Of(_load);
         _load.Begin(lease: null, _hold);
         var running = _load.Loops.Count;
         foreach (var loop in _load.Loops)
@@ -119,6 +121,7 @@ internal sealed class GeneratorRun(LoadWorld world, WorkflowSpec workflow, int i
         {
             WasHeld = _wasHeld,
             Loops = _load!.Loops.Count,
+            Growth = Footprint.Growth(_firstFootprint, Footprint.Of(_load)),
         };
         _load.Dispose();
 
