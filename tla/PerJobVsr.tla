@@ -137,9 +137,10 @@ LeaveView(r) ==
   /\ JoinView(r, view[r] + 1)
   /\ UNCHANGED <<log, life, known, prep, sv, exits, answers, committed, given, ops, crashes, losses>>
 
+\* A vote makes the view's primary join. The primary's own vote calls the others.
 RecvDoViewChange(r) == AskExit /\ status[r] \in {"normal", "vc"} /\ \E nv \in (view[r] + 1)..MaxView :
-  /\ Primary(nv) = r
-  /\ \E d \in dvc : d[1] = nv /\ (d[3] = known[r][d[2]] \/ Bug = "OldLifeCounts")
+  /\ \E d \in dvc : /\ d[1] = nv /\ Primary(nv) \in {r, d[2]}
+                    /\ d[3] = known[r][d[2]] \/ Bug = "OldLifeCounts"
   /\ JoinView(r, nv)
   /\ UNCHANGED <<log, life, known, prep, sv, exits, answers, committed, given, ops, crashes, losses>>
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.ClusterReports;
 
@@ -20,6 +21,7 @@ public static class ClusterProblems
     {
         var nodes = cluster.Nodes is { Count: > 0 } told ? told : GatesOf(cluster);
         var managers = nodes.Where(node => node.Role == "manager").ToLookup(node => node.Datacenter);
+        nodes = [.. nodes.Select(node => WithoutBlame(node, managers[node.Datacenter]))];
         cluster = cluster with
         {
             Nodes = nodes,
@@ -56,6 +58,13 @@ public static class ClusterProblems
            },
     ];
 
+    /// <summary>A leader that is cut off from workers cannot tell whether they are well.</summary>
+    private static NodeJson WithoutBlame(NodeJson node, IEnumerable<NodeJson> managers) =>
+        node is { Role: "worker", State: NodeJson.Silent }
+        && managers.Any(manager => manager is { Leads: true, State: NodeReport.CutOff })
+            ? node with { State = NodeJson.Unknown, IsProblem = false }
+            : node;
+
     private static DatacenterJson WithState(DatacenterJson datacenter, IReadOnlyList<NodeJson> managers)
     {
         var contact = managers.Min(manager => manager.LastContact) ?? datacenter.Heard?.Age;
@@ -70,10 +79,13 @@ public static class ClusterProblems
             : datacenter.Health is { } health ? NodeJson.WordOf(health.State)
             // An older gate tells no health.
             : "up";
+        var isWell = state is "healthy" or "busy" or "up";
+        // The gate has just started, and what it has not heard yet may explain the rest.
+        var isOpen = !isWell && managers.Any(manager => manager.State == NodeJson.Unknown);
         return datacenter with
         {
-            State = state,
-            IsProblem = state is not ("healthy" or "busy" or "up"),
+            State = isOpen ? NodeJson.Unknown : state,
+            IsProblem = !isWell && !isOpen,
             LastContact = contact,
         };
     }
@@ -105,6 +117,8 @@ public static class ClusterProblems
             NoWorkers => ("has no workers", "have no workers"),
             NodeJson.NoQuorum => ("reaches no quorum", "reach no quorum"),
             "diskFull" => ("has a full disk", "have a full disk"),
+            NodeReport.WrongClock => ("has a wrong clock", "have a wrong clock"),
+            NodeReport.CutOff => ("is cut off from workers", "are cut off from workers"),
             "overBudget" => ("is overloaded", "are overloaded"),
             "pressed" => ("is short of CPU or memory", "are short of CPU or memory"),
             _ => ($"is {state}", $"are {state}"),

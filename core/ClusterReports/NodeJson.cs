@@ -14,6 +14,8 @@ public sealed record NodeJson(string Id, string Role, string State)
 
     public const string Silent = "silent";
 
+    public const string Unknown = "unknown";
+
     public const string NoQuorum = "noQuorum";
 
     // The states in the order in which nodes are listed.
@@ -54,7 +56,8 @@ public sealed record NodeJson(string Id, string Role, string State)
     /// <summary>Problems come first, and within a state gates, then managers, then workers.</summary>
     public static IReadOnlyList<NodeJson> ListOf(IEnumerable<NodeReport> reports) =>
     [
-        .. reports.OrderBy(report => Order.IndexOf(report.State)).ThenBy(report => report.Role)
+        .. reports.OrderBy(report => report.Trouble is null ? Order.IndexOf(report.State) : 0)
+            .ThenBy(report => report.Role)
             .ThenBy(report => report.Datacenter, StringComparer.Ordinal)
             // So that worker-2 comes before worker-10.
             .ThenBy(report => report.Node.Name.Length).ThenBy(report => report.Node).Select(Of),
@@ -64,11 +67,11 @@ public sealed record NodeJson(string Id, string Role, string State)
         JsonNamingPolicy.CamelCase.ConvertName(value.ToString());
 
     private static NodeJson Of(NodeReport report) =>
-        new(report.Node.Name, WordOf(report.Role), WordOf(report.State))
+        new(report.Node.Name, WordOf(report.Role), report.Trouble ?? WordOf(report.State))
         {
             Datacenter = report.Datacenter,
-            IsProblem = Problems.Contains(report.State),
-            Version = report.Release ?? (report.State == NodeState.Silent ? null : Older),
+            IsProblem = report.Trouble is not null || Problems.Contains(report.State),
+            Version = report.Release ?? (report.State == NodeState.Silent || report.Age is null ? null : Older),
             Leads = report.Leads,
             Cores = report.Cores,
             CoresUsed = report.CoresUsed,

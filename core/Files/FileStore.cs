@@ -88,7 +88,10 @@ public sealed partial class FileStore(
 
             if (Expect(file, now, outbox) is not { } expected)
             {
-                outbox.Emit(new FileEffect.Settle(file, "there is no room for more files"));
+                outbox.Emit(new FileEffect.Settle(file, "there is no room for more files")
+                {
+                    Lack = FileLack.NoRoom,
+                });
                 return FileVerdict.Full;
             }
 
@@ -198,7 +201,8 @@ public sealed partial class FileStore(
     private FileVerdict OnLost(FileInput.Lost lost, Instant now, Outbox<FileEffect> outbox)
     {
         if (!_arriving.TryGetValue(lost.File, out var arrival)) return FileVerdict.Stale;
-        if (arrival.IsFetched)
+        if (arrival.IsFetched && lost.IsDiskFault) Drop(lost.File, lost.Reason, outbox, FileLack.NotStored);
+        else if (arrival.IsFetched)
         {
             // Another node may have it undamaged.
             arrival.Restart();
@@ -330,7 +334,8 @@ public sealed partial class FileStore(
     }
 
     /// <summary>Gives up a file that arrives.</summary>
-    private void Drop(FileId file, string reason, Outbox<FileEffect> outbox)
+    private void Drop(
+        FileId file, string reason, Outbox<FileEffect> outbox, FileLack lack = FileLack.NotFound)
     {
         Invariant.Holds(_arriving.Remove(file, out var arrival));
         _deadlines.Remove(file);
@@ -338,6 +343,6 @@ public sealed partial class FileStore(
         outbox.Emit(new FileEffect.Delete(file));
         foreach (var reader in arrival!.Readers.Select(reader => reader.Node).Distinct())
             outbox.Emit(new FileEffect.Send(reader, new FileMessage(FileWord.Missing, file)));
-        outbox.Emit(new FileEffect.Settle(file, reason));
+        outbox.Emit(new FileEffect.Settle(file, reason) { Lack = lack });
     }
 }

@@ -25,7 +25,10 @@ public abstract record FileInput
     public sealed record Stored(FileId File) : FileInput;
 
     /// <summary>The file is not on disk: its content was wrong, or it could not be written.</summary>
-    public sealed record Lost(FileId File, string Reason) : FileInput;
+    public sealed record Lost(FileId File, string Reason) : FileInput
+    {
+        public bool IsDiskFault { get; init; }
+    }
 
     /// <summary>The disk read a piece for another node.</summary>
     /// <param name="Piece">Null if the file cannot be read.</param>
@@ -51,7 +54,23 @@ public abstract record FileEffect
     public sealed record Delete(FileId File) : FileEffect;
 
     /// <summary>Tells the node that a file is there, or why it is not.</summary>
-    public sealed record Settle(FileId File, string? Fault) : FileEffect;
+    public sealed record Settle(FileId File, string? Fault) : FileEffect
+    {
+        public FileLack Lack { get; init; }
+    }
+}
+
+/// <summary>Why a file has not come.</summary>
+public enum FileLack : byte
+{
+    /// <summary>Nobody has sent it.</summary>
+    NotFound,
+
+    /// <summary>The store is at its limit, so nobody was asked.</summary>
+    NoRoom,
+
+    /// <summary>Another node has sent it, and this node's disk has not taken it.</summary>
+    NotStored,
 }
 
 public enum FileVerdict : byte

@@ -131,6 +131,10 @@ public static partial class JobFields
         writer.Number(20, workflow.Part.Count);
     }
 
+    /// <summary>Whether nodes before protocol 4.3 would misread its steps.</summary>
+    public static bool HasNewerConditions(WorkflowSpec workflow) => workflow.Scenario is { } scenario
+        && !ScenarioText.SuitsOlderNodes(scenario, ScenarioText.Of(scenario));
+
     // The scenario goes into the oldest field whose readers all understand the workflow: 14, 23 or 29.
     private static void WriteScenario(FieldWriter writer, WorkflowSpec workflow)
     {

@@ -67,6 +67,10 @@ public sealed record WorkflowSpec(
     /// <c>after</c>.</summary>
     public bool IsOnce { get; init; }
 
+    /// <summary>Whether it is a job's <c>after</c>. One such workflow may run beside the cores of a worker,
+    /// so that a job's end waits for no other job.</summary>
+    public bool IsAfter => IsOnce && Name == "after";
+
     /// <summary>What the job's <c>before</c> has extracted for it. Only its worker gets this
     /// (<c>SharedValues</c>).</summary>
     public IReadOnlyList<GivenValue> Given { get; init; } = [];

@@ -39,6 +39,7 @@ internal static class InputFields
             case NodeInput.FileUsed { Told: FileInput.Lost i }:
                 As(Kind.FileLost).Nested(1, i.File, FileId.Write);
                 writer.Text(2, i.Reason);
+                if (i.IsDiskFault) writer.Flag(3, true);
                 break;
             case NodeInput.FileUsed { Told: FileInput.PieceRead i }: Write(As(Kind.PieceRead), i); break;
             case NodeInput.ClientRequested i:
@@ -73,8 +74,7 @@ internal static class InputFields
             Kind.WorkloadExited => WorkloadFields.ReadExited(ref reader),
             Kind.ResourcesSampled => WorkloadFields.ReadSampled(ref reader),
             Kind.FileStored => new NodeInput.FileUsed(new FileInput.Stored(ReadFile(ref reader, 1))),
-            Kind.FileLost => new NodeInput.FileUsed(new FileInput.Lost(
-                ReadFile(ref reader, 1), reader.At(2).Text("reason", JournalCodec.TextLengthMax))),
+            Kind.FileLost => new NodeInput.FileUsed(ReadLost(ref reader)),
             Kind.PieceRead => new NodeInput.FileUsed(ReadPiece(ref reader)),
             Kind.ClientRequested when ReadMessage(ref reader, 1) is Message.ClientCall call =>
                 new NodeInput.ClientRequested(call.CallId, call.Request),
@@ -157,6 +157,12 @@ internal static class InputFields
         writer.Number(3, read.Offset);
         if (read.Piece is { } piece) writer.Bytes(4, piece.Span);
     }
+
+    private static FileInput.Lost ReadLost(ref FieldReader reader) =>
+        new(ReadFile(ref reader, 1), reader.At(2).Text("reason", JournalCodec.TextLengthMax))
+        {
+            IsDiskFault = reader.Has(3) && reader.Flag("isDiskFault"),
+        };
 
     private static FileInput.PieceRead ReadPiece(ref FieldReader reader)
     {

@@ -126,11 +126,15 @@ internal static class WorkloadFields
         writer.Number(2, node.CpuNanoseconds);
         writer.Number(3, node.MemoryUsedBytes);
         writer.Number(4, node.MemoryTotalBytes);
+        if (node.DiskFreeBytes is { } free) writer.Number(5, free);
     }
 
     private static NodeReading ReadNode(ref FieldReader reader) => new(
         new Instant(reader.At(1).Number("at")),
         reader.At(2).Number("cpu"),
         reader.At(3).Number("memoryUsed"),
-        reader.At(4).Number("memoryTotal"));
+        reader.At(4).Number("memoryTotal"))
+    {
+        DiskFreeBytes = reader.Has(5) ? reader.Number("diskFree") : null,
+    };
 }

@@ -23,6 +23,9 @@ internal sealed partial class NodeMembership(
 
     public Swim Swim => _swim;
 
+    /// <summary>By the node's last sample of itself; null if unknown.</summary>
+    public long? DiskFreeBytes => _last?.DiskFreeBytes;
+
     public Instant NextDeadline => _swim.NextDeadline;
 
     /// <summary>The health that members reported.</summary>

@@ -85,6 +85,12 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     /// <summary>Whether this node keeps all its groups alone.</summary>
     public bool HasNoPeers => _replicas.Peers.Count == 0;
 
+    /// <inheritdoc cref="LedgerReplicas.HasSubstitutes"/>
+    public bool HasSubstitutes => _replicas.HasSubstitutes;
+
+    /// <inheritdoc cref="LedgerReplicas.IsDraining"/>
+    public bool IsDraining => _replicas.IsDraining;
+
     /// <summary>Whether a quorum of the group has room on its disks.</summary>
     public bool HasSpace(int group) => _replicas.HasSpace(group);
 
@@ -133,7 +139,9 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     public NodeVerdict Receive(NodeId from, Message message, Turn turn)
     {
         var verdict = ReplicaTraffic.VerdictOf(Step(ReplicaTraffic.InputOf(from, message), turn));
-        if (message is not Message.ReplicaHeartbeatAnswered) return verdict;
+        if (message is not Message.ReplicaHeartbeatAnswered answered) return verdict;
+        if (verdict == NodeVerdict.Accepted && answered.Wall is { } wall)
+            Clock.Hear(from, wall, _replicas.AnsweredAt(from)!.Value, turn.Now);
         // The answer may have renewed the lease that reads wait for.
         _isLeadershipNews = true;
         if (_replicas.IsInQuorum(turn.Now)) _inQuorumAt = turn.Now;
@@ -196,7 +204,7 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     /// <summary>Proposes an entry. False if too many are waiting for the disk, or another node
     /// leads.</summary>
     public bool Propose(int group, ReadOnlyMemory<byte> command, Turn turn) =>
-        Step(new ReplicaInput.Proposed(group, command, Clock.At(turn.Now)), turn) == ReplicaVerdict.Accepted;
+        Step(new ReplicaInput.Proposed(group, command, Clock.Stamp(turn.Now)), turn) == ReplicaVerdict.Accepted;
 
     /// <summary>Whether leaders or leases may have changed since the last call.</summary>
     public bool TakeLeadershipNews()
@@ -237,7 +245,7 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
 
     private void Route(ReplicaEffect effect, IReplicatedState state, Turn turn)
     {
-        if (ReplicaTraffic.EffectOf(effect) is { } carried)
+        if (ReplicaTraffic.EffectOf(effect, Clock.OwnAt(turn.Now)) is { } carried)
         {
             turn.Outbox.Emit(carried);
             return;

@@ -13,21 +13,35 @@ internal sealed class OwnReport(
     NodeMembership membership,
     NodeDrain drain)
 {
-    public NodeReport At(Instant now)
+    /// <summary>Less leaves no room for the files of a job, although the log may still have some.</summary>
+    private const long DiskFreeBytesMin = 16 * 1024 * 1024;
+
+    /// <param name="cutOff">Which workers a manager misses; null if none.</param>
+    public NodeReport At(Instant now, string? cutOff = null)
     {
         var health = membership.Health.Of(self, now);
         var (state, note) = replicas.WhyNoQuorum(now) is { } why ? (NodeState.NoQuorum, why)
-            : replicas.FullDisks.Contains(self) ? (NodeState.DiskFull, null)
+            : replicas.FullDisks.Contains(self) || membership.DiskFreeBytes < DiskFreeBytesMin
+                ? (NodeState.DiskFull, null)
             : drain.Told is { } rest ? (NodeState.Draining, rest)
             : health?.WorstPressure >= Pressure.High ? (NodeState.Pressed, null)
             : (NodeState.Up, (string?)null);
+        var (trouble, detail) = state > NodeState.Pressed ? default
+            : cutOff is not null ? (NodeReport.CutOff, cutOff)
+            : replicas.Clock.ErrorAt(now) is { } error ? (NodeReport.WrongClock, Told(error))
+            : default((string?, string?));
         return new NodeReport(self, role, state)
         {
+            Trouble = trouble,
             Release = release,
             CpuPermille = health?.CpuPermille,
             MemoryPermille = health?.MemoryPermille,
-            Note = note,
+            Note = detail ?? note,
             Age = Duration.Zero,
         };
     }
+
+    private static string Told(Duration error) =>
+        $"its clock is {Duration.FromSeconds((Math.Abs(error.Milliseconds) + 500) / 1000)} "
+        + $"{(error > Duration.Zero ? "ahead of" : "behind")} the cluster's time";
 }

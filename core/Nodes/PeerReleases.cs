@@ -1,11 +1,12 @@
+using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes;
 
-/// <summary>Which gates and managers run an older release during an upgrade. They must not store what they
-/// would misread.</summary>
+/// <summary>Which nodes run an older release during an upgrade. They must not store or run what they would
+/// misread.</summary>
 [Fingerprinted]
 internal sealed partial class PeerReleases
 {
@@ -14,6 +15,9 @@ internal sealed partial class PeerReleases
 
     // The one that knows entries about the archive.
     private const int Archive = 2;
+
+    // The one that knows all conditions, and the target of a job in its steps.
+    private const int Conditions = 3;
 
     // The one that adds late numbers to a cancelled job.
     private const int LateNumbers = 4;
@@ -28,10 +32,41 @@ internal sealed partial class PeerReleases
     // and checks for null.
     private const int WholeLoads = 6;
 
+    // The one that runs after steps beside the cores of a worker.
+    private const int SpareCore = 7;
+
     private readonly SortedMap<NodeId, int> _minors = [];
 
     /// <summary>A node told its minor version.</summary>
     public void Hear(NodeId node, int minor) => _minors[node] = minor;
+
+    /// <summary>A worker has joined. Only those of older releases are kept.</summary>
+    public void Hear(NodeId worker, Message.WorkerHeartbeat heartbeat)
+    {
+        _minors[worker] = heartbeat.Minor ?? (heartbeat.Fence is null ? 0 : Resuming);
+        if (_minors[worker] >= ProtocolVersion.Current.Minor) Forget(worker);
+    }
+
+    public void Forget(NodeId node) => _minors.Remove(node);
+
+    /// <summary>The workers that would misread the workflow.</summary>
+    /// <param name="goesOn">Whether it must go on with values that no earlier attempt has sent.</param>
+    public IReadOnlyCollection<NodeId> TooOldFor(WorkflowSpec workflow, bool goesOn)
+    {
+        if (_minors.Count == 0) return [];
+        var needed = workflow.Scenario?.HasValueSyntax == true ? WholeLoads
+            : SessionSyntax.IsUsedBy(workflow) ? Sessions
+            : goesOn ? Resuming
+            : JobFields.HasNewerConditions(workflow) ? Conditions
+            : workflow.UsesWebSockets ? WebSockets
+            : 0;
+        return [.. _minors.Where(told => told.Value < needed).Select(told => told.Key)];
+    }
+
+    /// <summary>Whether the node lets after steps run beside the cores of a worker.</summary>
+    /// <param name="ifUnheard">The answer if it has told nothing.</param>
+    public bool KnowsSpareCore(NodeId node, bool ifUnheard) =>
+        _minors.TryGetValue(node, out var minor) ? minor >= SpareCore : ifUnheard;
 
     /// <summary>Whether the gate can read entries about the archive. One that was not heard yet counts as
     /// older, because such an entry would stop it for good.</summary>

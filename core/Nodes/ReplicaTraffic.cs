@@ -29,7 +29,7 @@ internal static class ReplicaTraffic
     };
 
     /// <summary>Translates a replica's effect for the host; null if the node handles it itself.</summary>
-    public static NodeEffect? EffectOf(ReplicaEffect effect) => effect switch
+    public static NodeEffect? EffectOf(ReplicaEffect effect, WallTime wall) => effect switch
     {
         ReplicaEffect.Append append =>
             new NodeEffect.Append(new WalRecord(WalRecordKind.LogEntry, append.Record)),
@@ -49,7 +49,7 @@ internal static class ReplicaTraffic
             Barrier.None),
         ReplicaEffect.AnswerHeartbeat answer => new NodeEffect.Send(
             answer.To,
-            new Message.ReplicaHeartbeatAnswered(answer.Sequence, answer.Following),
+            new Message.ReplicaHeartbeatAnswered(answer.Sequence, answer.Following) { Wall = wall },
             Barrier.None),
         _ => null,
     };

@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Protocol;
 /// adds fields, which older nodes skip, and things that are held back from older nodes.</summary>
 public readonly record struct ProtocolVersion(int Major, int Minor)
 {
-    public static readonly ProtocolVersion Current = new(4, 6);
+    public static readonly ProtocolVersion Current = new(4, 7);
 
     /// <summary>Largest major or minor number.</summary>
     public const int NumberMax = 1_000_000;
@@ -45,6 +45,11 @@ public sealed record Hello(
     /// <summary>Whether the sender only tries the connection, perhaps beside the running node of this id.
     /// Since protocol 4.4.</summary>
     public bool IsProbe { get; init; }
+
+    /// <summary>Adds to a message of this sender what its release leaves out.</summary>
+    public Message Complete(Message message) => message is Message.WorkerHeartbeat { Minor: null } heartbeat
+        ? heartbeat with { Minor = Version.Minor }
+        : message;
 
     public byte[] Encode()
     {

@@ -71,6 +71,11 @@ public abstract partial record Message
         /// from workers before 4.4, which also begin the runs of every attempt at zero.</summary>
         [Field(8)]
         public long? Fence { get; init; }
+
+        /// <summary>The minor version of its protocol. Workers before 4.7 tell it only in their
+        /// <see cref="Hello"/>.</summary>
+        [Field(9, Max = ProtocolVersion.NumberMax)]
+        public int? Minor { get; init; }
     }
 
     public sealed record AttemptAccepted([Field(1)] AttemptKey Attempt) : Message;

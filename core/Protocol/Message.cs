@@ -58,7 +58,12 @@ public abstract partial record Message
     /// <param name="Following">The groups in which the sender follows the receiver.</param>
     public sealed record ReplicaHeartbeatAnswered(
         [Field(1)] long Sequence,
-        [Field(2, CountMax = ProtocolLimits.GroupsMax)] IReadOnlyList<FollowedView> Following) : Message;
+        [Field(2, CountMax = ProtocolLimits.GroupsMax)] IReadOnlyList<FollowedView> Following) : Message
+    {
+        /// <summary>The sender's own wall clock; null before protocol 4.7.</summary>
+        [Field(3)]
+        public WallTime? Wall { get; init; }
+    }
 
     // Between the managers of a datacenter.
 
@@ -68,6 +73,10 @@ public abstract partial record Message
         [Field(1, CountMax = ManagerResourceGossip.ViewsMax, IsClipped = true)]
         IReadOnlyList<ManagerLocalView> Views) : Message
     {
+        /// <summary>How many workers the sender has heard lately; null before protocol 4.7.</summary>
+        [Field(2, Max = NodeReport.CountMax, IsClipped = true)]
+        public int? WorkersHeard { get; init; }
+
         internal void AfterRead(ref FieldReader reader)
         {
             for (var i = 1; i < Views.Count; i++)

@@ -9,6 +9,11 @@ namespace Hyperscale.Det.Protocol;
 public sealed partial record NodeReport(
     [Field(1)] NodeId Node, [Field(2)] NodeRole Role, [Field(3)] NodeState State)
 {
+    public const string WrongClock = "wrongClock";
+
+    /// <summary>A manager hears fewer workers than another one.</summary>
+    public const string CutOff = "cutOff";
+
     public const int ReleaseLengthMax = 64;
 
     public const int NoteLengthMax = 256;
@@ -50,6 +55,12 @@ public sealed partial record NodeReport(
     [Field(12, Max = ProtocolLimits.NanosecondsMax, IsClipped = true)]
     public Duration? Age { get; init; }
 
+    /// <summary>A state that replaces <see cref="NodeState.Up"/>: <see cref="WrongClock"/> or
+    /// <see cref="CutOff"/>. It is a text, because older gates cannot read a new <see cref="NodeState"/>.
+    /// </summary>
+    [Field(13, Max = ReleaseLengthMax)]
+    public string? Trouble { get; init; }
+
     /// <summary>What is left of the report when it is too old to believe.</summary>
     public NodeReport Outdated(NodeState state) =>
         new(Node, Role, state) { Datacenter = Datacenter, Release = Release, Cores = Cores, Age = Age };
@@ -73,7 +84,8 @@ public enum NodeState : byte
     Stopped,
     Silent,
 
-    /// <summary>A worker whose managers tell nothing new about it.</summary>
+    /// <summary>A worker whose managers tell nothing new about it, or a manager that a gate has not heard
+    /// in the first moments after its own start.</summary>
     Unknown,
 }
 

@@ -130,25 +130,50 @@ public sealed partial class VsrReplica
 
     private void SendDoViewChange(Instant now, Outbox<VsrEffect> outbox)
     {
+        if (IsOwnView) Vote(config.Self, OwnVote(), now, outbox);
+        else Send(config.PrimaryOf(View), OwnVote(), afterPersist: true, outbox);
+    }
+
+    private VsrMessage.DoViewChange OwnVote()
+    {
         // A lost disk may have held the only copy of a committed entry in this quorum.
         Invariant.Holds(!_isDiskLost);
-        var change = new VsrMessage.DoViewChange(
+        return new VsrMessage.DoViewChange(
             View, _incarnation, LastNormalView, _log.At(Commit),
             _log.After(Commit, int.MaxValue, int.MaxValue))
         {
             Lives = KnownLives,
         };
-        if (IsOwnView) Vote(config.Self, change, now, outbox);
-        else Send(config.PrimaryOf(View), change, afterPersist: true, outbox);
+    }
+
+    /// <summary>Shows its own vote to those whose votes it lacks. If the last primary has left by itself,
+    /// nobody else knows of this view.</summary>
+    private void CallForVotes(Outbox<VsrEffect> outbox)
+    {
+        for (var peer = 0; peer < config.Replicas.Count; peer++)
+            if (!_votes.ContainsKey(peer)) Send(peer, OwnVote(), afterPersist: true, outbox);
+    }
+
+    private VsrVerdict OnCallForVotes(long view, Instant now, Outbox<VsrEffect> outbox)
+    {
+        if (view == View && (Status != VsrStatus.CatchingUp || LastNormalView == View))
+            return VsrVerdict.Duplicate;
+
+        if (view > View) LeaveView(view, outbox);
+        EndTransfer();
+        BeginViewChange(now, outbox);
+        return VsrVerdict.Accepted;
     }
 
     private VsrVerdict OnDoViewChange(
         int from, VsrMessage.DoViewChange change, Instant now, Outbox<VsrEffect> outbox)
     {
         if (TellNewerView(from, change, outbox)) return VsrVerdict.StaleView;
-        if (config.PrimaryOf(change.View) != config.Self) return VsrVerdict.Unexpected;
+        var primary = config.PrimaryOf(change.View);
+        if (primary != config.Self && primary != from) return VsrVerdict.Unexpected;
         if (_isDiskLost) return VsrVerdict.NotNormal;
         if (!IsWhole(change)) return VsrVerdict.Unexpected;
+        if (primary == from) return OnCallForVotes(change.View, now, outbox);
         if (change.View > View) JoinView(change.View, now, outbox);
         if (Status == VsrStatus.Normal)
         {
@@ -353,7 +378,8 @@ public sealed partial class VsrReplica
                 AskForState(outbox);
                 break;
             case VsrStatus.ViewChange:
-                if (!IsOwnView) SendDoViewChange(now, outbox);
+                if (IsOwnView) CallForVotes(outbox);
+                else SendDoViewChange(now, outbox);
                 break;
             case VsrStatus.LostDisk:
                 AskForRecovery(outbox);

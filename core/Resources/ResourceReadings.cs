@@ -45,6 +45,9 @@ public sealed record TreeReading(
 public sealed record NodeReading(
     Instant At, long CpuNanoseconds, long MemoryUsedBytes, long MemoryTotalBytes)
 {
+    /// <summary>On the disk that has the node's data; null if unknown.</summary>
+    public long? DiskFreeBytes { get; init; }
+
     /// <summary>The average number of cores that the node's own process used since an earlier
     /// reading.</summary>
     public double CoresSince(NodeReading earlier) =>

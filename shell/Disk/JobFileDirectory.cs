@@ -32,6 +32,12 @@ public sealed class JobFileDirectory(string path, bool isTemporary)
     public static JobFileDirectory In(string dataDirectory) =>
         new(Path.Combine(dataDirectory, Name), isTemporary: false);
 
+    /// <summary>On the disk of a data directory; null if it does not tell.</summary>
+    public long? FreeBytes =>
+        !isTemporary && new DriveInfo(Path.GetDirectoryName(path)!) is { IsReady: true, TotalSize: > 0 } drive
+            ? drive.AvailableFreeSpace
+            : null;
+
     public string PathOf(FileId file) => Path.Combine(path, file.Name);
 
     public string PartialPathOf(FileId file) => PathOf(file) + Partial;

@@ -92,7 +92,7 @@ public sealed class JobFileDisk(JobFileDirectory directory, Action<FileInput> te
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             Forget(file);
-            tell(new FileInput.Lost(file, e.Message));
+            tell(new FileInput.Lost(file, e.Message) { IsDiskFault = true });
         }
     }
 

@@ -65,7 +65,8 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
         if (parts.SampleInterval is { } interval)
         {
             _sampler = new ResourceSampler(
-                Id, interval, parts.Mailbox, _workloads, Now, parts.Time, parts.Logger);
+                Id, interval, parts.Mailbox, _workloads, Now, parts.Time, parts.Logger,
+                at => MachineReader.Read(at) with { DiskFreeBytes = parts.Files?.FreeBytes });
         }
     }
 

@@ -53,7 +53,7 @@ internal sealed class AcceptedPeers(TransportContext context, IReadOnlyDictionar
         var options = context.Options;
         var known = dialed.GetValueOrDefault(peer);
         var queue = known is null ? new SendQueue(options.QueueMessagesMax, options.QueueBytesMax) : null;
-        var session = new PeerSession(connection, frames, peer, context);
+        var session = new PeerSession(connection, frames, hello, context);
         var entry = new Entry(queue, new WayBack(session), ending);
         if (queue is not null) entry.Way.TryUse(queue);
         var (older, hasMissed) = Enter(peer, entry);

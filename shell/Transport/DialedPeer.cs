@@ -200,7 +200,7 @@ internal sealed class DialedPeer
         var started = _context.Time.GetTimestamp();
         ShellLog.PeerConnected(_context.Logger, _context.Self, _peer, _address.ToString(), hello.Boot);
         _context.Metrics.Connected(1);
-        var session = new PeerSession(connection, frames, _peer, _context);
+        var session = new PeerSession(connection, frames, hello, _context);
         var reason = await session.RunAsync(Task.FromResult<SendQueue?>(_queue), cancellation);
         _context.Metrics.Connected(-1);
         ShellLog.PeerDisconnected(

@@ -1,13 +1,14 @@
 using System.Net.Sockets;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.Codec;
 
 namespace Hyperscale.Det.Shell.Transport;
 
 /// <summary>A connection whose two ends know each other: messages in, and out where it has a queue.</summary>
 internal sealed class PeerSession(
-    PeerConnection connection, FrameReader frames, NodeId peer, TransportContext context)
+    PeerConnection connection, FrameReader frames, Hello peer, TransportContext context)
 {
     // So much is given to the system at a time that a slow peer still shows progress.
     private const int ChunkBytes = 256 * 1024;
@@ -50,7 +51,7 @@ internal sealed class PeerSession(
                 if (_isDeaf) continue;
                 if (!MessageCodec.TryDecode(payload.Span, out var message, out var fault))
                     return $"the peer sent a message that cannot be read: {fault}";
-                var input = new NodeInput.Received(peer, message);
+                var input = new NodeInput.Received(peer.Node, peer.Complete(message));
                 _isDeaf = !await context.Mailbox.PostAsync(input, cancellation);
                 Count();
             }
@@ -72,7 +73,7 @@ internal sealed class PeerSession(
             while (await queue.WaitAsync(cancellation))
             {
                 await SendAsync(queue, stall);
-                context.TellDrops(peer, queue);
+                context.TellDrops(peer.Node, queue);
             }
 
             await connection.EndSendingAsync();

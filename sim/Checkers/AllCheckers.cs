@@ -15,6 +15,7 @@ public static class AllCheckers
         .. OfOrder(),
         new PartsApart(),
         new FilesFirst(),
+        new UnderstoodWork(),
         new LeasedWork(),
         new ResourceGuards(),
         new TrueReports(),
@@ -64,11 +65,15 @@ public static class AllCheckers
     private static Checker[] OfReplicas() =>
     [
         new OnePrimary(), new OneLease(), new ReplicasRise(), new RealAcknowledgements(), new SteadyIsQuiet(),
-        new QuickRecovery(), new ReplicasRest(), new TrueReadiness(),
+        new QuickRecovery(), new ReplicasRest(), new TrueReadiness(), new TrueProblems(),
+        new FaultContained(),
     ];
 
     private static Checker[] OfOrder() =>
-        [new DependenciesFirst(), new LoadBetweenSteps(), new SameValues(), new StepsOnce()];
+    [
+        new DependenciesFirst(), new LoadBetweenSteps(), new SameValues(), new StepsOnce(),
+        new AfterIsPrompt(),
+    ];
 
     private static Checker[] OfRetries() =>
         [new RetryBudgets(), new Backoff(), new LoadResumes(), new QuickHandover()];

@@ -8,7 +8,8 @@ using Hyperscale.Det.Sim.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
-/// <summary>A worker never runs more work than it has cores, its manager never assigns more, and the reported
+/// <summary>A worker never runs more work than it has cores and one list of <c>after</c> steps,
+/// its manager never assigns more, and the reported
 /// numbers match.</summary>
 public sealed class CoreConservation() : Checker("core-conservation", CheckerViews.Steps)
 {
@@ -16,7 +17,8 @@ public sealed class CoreConservation() : Checker("core-conservation", CheckerVie
     {
         var running = World.Processes.RunningOn(process.Host.Place.Index);
         var cores = running.Sum(one => one.Workflow.Cores);
-        Require(cores <= process.Host.Place.Cores, $"{Describe(process.Host, cores)}");
+        var spare = running.Any(one => one.Workflow is { IsOnce: true, Name: "after" }) ? 1 : 0;
+        Require(cores <= process.Host.Place.Cores + spare, $"{Describe(process.Host, cores)}");
     }
 
     public override void OnStep(
@@ -32,7 +34,13 @@ public sealed class CoreConservation() : Checker("core-conservation", CheckerVie
         }
 
         if (host.Node is not ManagerNode { Leads: true } manager) return;
-        foreach (var worker in manager.Workers) JudgeWorker(host, worker, manager.Ledger.CoresOn(worker.Id));
+        foreach (var worker in manager.Workers)
+        {
+            var active = manager.Ledger.CoresOn(worker.Id);
+            var usesSpare = active == worker.Cores + 1
+                && manager.Ledger.LiveOn(worker.Id).Any(one => manager.Ledger.SpecOf(one).Name == "after");
+            JudgeWorker(host, worker, usesSpare ? worker.Cores : active);
+        }
     }
 
     /// <summary>Checks a worker's cores as its manager counts them.</summary>

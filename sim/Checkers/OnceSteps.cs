@@ -52,6 +52,9 @@ public sealed class LoadBetweenSteps() : OnceChecker("load-between-steps")
     // Jobs whose after steps have asked for a core.
     private readonly SortedKeys<JobId> _asked = [];
 
+    // Jobs that a user has cancelled while their after steps waited for a worker.
+    private readonly SortedKeys<JobId> _givenUp = [];
+
     // A worker that stands still stops no workload, and leases count by clocks.
     private bool IsTimeKept => World.Plan.Options.Families
         .Concat(World.Plan.Faults.Select(fault => fault.Family))
@@ -60,6 +63,9 @@ public sealed class LoadBetweenSteps() : OnceChecker("load-between-steps")
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
         base.OnSent(host, to, message);
+        if (message is Message.ClientCall { Request: ClientRequest.CancelJob cancel }
+            && HasAfterWaited(cancel.Job))
+            _givenUp.Add(cancel.Job);
         if (message is not Message.ReserveSlot { Spec.Workflows: [{ IsOnce: true, Name: "after" }] } reserve)
             return;
         if (JobOf(reserve.Slot.Job) is not { } job || !_asked.Add(job.Id) || !IsTimeKept) return;
@@ -75,11 +81,14 @@ public sealed class LoadBetweenSteps() : OnceChecker("load-between-steps")
         Require(after.State != OnceState.Completed || job.Of("after").Any(process => process.ExitCode == 0),
             $"{job.Id} says that its after steps completed, and they did not");
         var hasBegun = job.Load.Any() || status.Before?.State == OnceState.Completed;
-        var isExcused = status.Slots.Any(slot =>
+        var isExcused = _givenUp.Contains(job.Id) || status.Slots.Any(slot =>
             slot is { Datacenter: not "", Outcome: null } or { IsLate: true });
         Require(after.State != OnceState.Skipped || !hasBegun || isExcused,
             $"{job.Id} ended without its after steps ({after.Reason}), and every datacenter had reported");
     }
+
+    // In a healthy cluster they never wait.
+    private bool HasAfterWaited(JobId job) => !IsSteady && JobOf(job)?.Of("after").Any() == false;
 
     protected override void OnStarted(SimProcess process, OnceJob job)
     {

@@ -16,12 +16,12 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
     // Time for a worker's report to reach the gates through any manager.
     private static readonly Duration Spreading = Duration.FromSeconds(10);
 
-    private readonly SortedMap<AttemptKey, (Instant At, long Cpu, long Peak)> _used = [];
+    private readonly SortedMap<AttemptKey, (Instant At, long Cpu, long Peak, int Processes)> _used = [];
     private readonly SortedKeys<AttemptKey> _exited = [];
     private readonly SortedMap<NodeId, Queue<(Instant At, ResourceUsage Used)>> _reports = [];
 
     public override void OnProcessStarted(SimProcess process) =>
-        _used[process.Attempt] = (process.Host.LocalNow, 0, 0);
+        _used[process.Attempt] = (process.Host.LocalNow, 0, 0, 0);
 
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
@@ -33,8 +33,9 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
             if (_exited.Contains(attempt) || reading.At - used.At < ProcessResourceMonitor.IntervalMin)
                 continue;
             var truth = process.Tree.TruthAt(reading.At).Group;
-            _used[attempt] =
-                (reading.At, truth.CpuNanoseconds / 1_000_000, Math.Max(used.Peak, truth.MemoryBytes));
+            _used[attempt] = (
+                reading.At, truth.CpuNanoseconds / 1_000_000, Math.Max(used.Peak, truth.MemoryBytes),
+                reading.Processes.Count);
         }
     }
 
@@ -42,18 +43,31 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
     {
         if (!IsSteady) return;
         if (message is Message.AttemptFinished { Outcome: { State: AttemptState.Completed } end } finished)
-            Judge(finished.Attempt, end.Stats);
+            JudgeResult(finished.Attempt, end.Stats);
+        if (message is Message.AttemptProgressed progressed && !IsStopped(progressed.Attempt))
+            JudgeProgress(progressed.Attempt, progressed.Stats);
         if (message is Message.WorkerHeartbeat { Resources: { } report }) Note(host, report);
         if (message is Message.ManagerHeartbeat { IsPrimary: true } beat && to == World.Topology.Gates[0])
             Judge(host, beat.Resources);
     }
 
-    private void Judge(AttemptKey attempt, RunStats stats)
+    // The guard gets no more samples then.
+    private bool IsStopped(AttemptKey attempt) => World.Processes.Of(attempt)[^1].IsStopped;
+
+    private void JudgeProgress(AttemptKey attempt, RunStats stats)
     {
-        var (_, cpu, peak) = _used[attempt];
-        // Clock ticks are 10 ms, and the time of processes that nobody waited for may be missing.
-        var isCounted = Math.Abs((stats.CpuMilliseconds ?? 0) - cpu) <= 100 + (cpu / 10);
-        Require(isCounted && (stats.PeakMemoryBytes ?? 0) == peak,
+        var (_, cpu, _, processes) = _used[attempt];
+        // The kernel rounds the time of each process down to 10 ms, and that of processes that nobody
+        // waited for may be missing.
+        Require(Math.Abs((stats.CpuMilliseconds ?? 0) - cpu) <= 100 + (cpu / 10) + (10 * processes),
+            $"{attempt} has used {cpu} ms; its progress says {stats.CpuMilliseconds} ms");
+    }
+
+    private void JudgeResult(AttemptKey attempt, RunStats stats)
+    {
+        var cpu = World.Processes.Of(attempt)[^1].Tree.Family.CpuNanoseconds / 1_000_000;
+        var peak = _used[attempt].Peak;
+        Require(stats.CpuMilliseconds == cpu && (stats.PeakMemoryBytes ?? 0) == peak,
             $"{attempt} used {cpu} ms and {peak} bytes; its result says {stats.CpuMilliseconds} ms and "
             + $"{stats.PeakMemoryBytes} bytes");
     }

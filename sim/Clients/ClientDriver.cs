@@ -194,6 +194,9 @@ public sealed class ClientDriver
                 break;
             case PlannedOperation.Cancel or PlannedOperation.Get:
                 break;
+            case PlannedOperation.ClusterStatus:
+                Ask(host, new ClientRequest.GetCluster(LocalOnly: false), Purpose.Other, index);
+                break;
             case PlannedOperation.List list:
                 Ask(host, new ClientRequest.ListJobs(list.Limit, list.LocalOnly), Purpose.Other, index);
                 break;

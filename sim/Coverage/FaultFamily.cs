@@ -187,6 +187,9 @@ public enum FaultFamily : byte
     /// <summary>The members of a ledger are cut off one after the other, so each leads again.</summary>
     Elections,
 
+    /// <summary>An operator runs <c>stop-load</c> on the host of a manager or worker.</summary>
+    StopLoad,
+
     /// <summary>More disks are lost than the ledger survives. This is beyond the fault budget.</summary>
     QuorumLoss,
 }

@@ -58,7 +58,7 @@ public sealed class SimJobFiles
         if (isDiskFull)
         {
             _partial.Remove(file);
-            return new FileInput.Lost(file, "the disk is full");
+            return new FileInput.Lost(file, "the disk is full") { IsDiskFault = true };
         }
 
         if (write.Offset == 0) _partial[file] = [];

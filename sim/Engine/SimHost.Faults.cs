@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Coverage;
@@ -12,6 +13,9 @@ namespace Hyperscale.Det.Sim.Engine;
 /// <summary>Carries out the faults of timers, reports and identity.</summary>
 public sealed partial class SimHost
 {
+    // Clients number their requests from 1.
+    private const long OperatorRequest = -1;
+
     private static readonly Duration Correction = Duration.FromSeconds(1);
 
     // Null while there are none, so that a healthy node pays one comparison.
@@ -31,6 +35,7 @@ public sealed partial class SimHost
         {
             case PlannedFault.Lasting lasting:
                 (_lasting ??= []).Add(lasting);
+                if (lasting is PlannedFault.StopLoad && IsRunning) StopLoad();
                 break;
             case PlannedFault.StaysDown:
                 StaysDown = true;
@@ -62,6 +67,19 @@ public sealed partial class SimHost
         _lasting!.Remove(fault);
         if (_lasting.Count == 0) _lasting = null;
         if (fault is PlannedFault.FalseCapacity) _staleHeartbeat = null;
+        if (fault is PlannedFault.StopLoad) EndLoadStop();
+    }
+
+    private void StopLoad()
+    {
+        Coverage.Fired(FaultFamily.StopLoad);
+        Post(new NodeInput.ClientRequested(OperatorRequest, LoadStop.RequestFor(Id)));
+    }
+
+    // A worker drains from then on, until its operator restarts it.
+    private void EndLoadStop()
+    {
+        if (IsRunning && Place.Role == NodeRole.Worker) End(CrashExtent.Process, Duration.Zero);
     }
 
     /// <summary>Starts a node that stayed down.</summary>

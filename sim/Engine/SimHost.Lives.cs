@@ -113,6 +113,7 @@ public sealed partial class SimHost
         FillDisk(false);
         _log?.FailNext(false);
         _log?.FailsWrite = false;
+        if (Active<PlannedFault.StopLoad>() is not null) EndLoadStop();
         (_lasting, _wrongId) = (null, null);
         SlowBy = Duration.Zero;
         DiskStall = Duration.Zero;

@@ -233,6 +233,8 @@ public sealed partial class SimHost : ISimLogOwner
                 _log!.Snapshot(snapshot.Lsn, snapshot.State);
                 _appended = true;
                 break;
+            case NodeEffect.Reply { RequestId: OperatorRequest }:
+                break;
             case NodeEffect.Reply reply:
                 _world.Clients.OnReply(this, reply.RequestId, reply.Response);
                 break;

@@ -91,6 +91,8 @@ internal sealed partial class FaultPatterns
                 _at / 2, _until, _rng.Pick(Workers), _rng.Pick([Duration.Zero, Second, Second * 60_000])),
         ],
         FaultFamily.Reconfiguration => [Reconfigure()],
+        FaultFamily.StopLoad =>
+            [new PlannedFault.StopLoad(_at, _until, _rng.Pick([.. Managers, .. Workers]))],
         FaultFamily.WrongIdentity => [MixUp(Shuffled(Disks))],
         _ => [],
     };

@@ -32,7 +32,7 @@ public static class PlanGenerator
             faults = [.. faults, .. UpgradeGenerator.Generate(seed, build, topology, profile.FaultsEnd)];
         var operations = OperationGenerator.Generate(seed, profile, topology);
         // A client of an older build cannot submit a job that it does not know.
-        if (clientBuild != profile.Build) operations = UpgradeGenerator.WithWebSockets(seed, operations);
+        if (clientBuild != profile.Build) operations = UpgradeGenerator.WithNewFields(seed, operations);
         var plan = new Plan(
             Plan.FormatVersion,
             seed,

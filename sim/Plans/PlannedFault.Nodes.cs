@@ -42,6 +42,14 @@ public abstract partial record PlannedFault
         protected override FaultFamily OwnFamily => FaultFamily.WrongIdentity;
     }
 
+    /// <summary>An operator runs <c>stop-load</c> on the node's host, and restarts a worker at the end.
+    /// </summary>
+    public sealed record StopLoad(Duration At, Duration Until, string Node)
+        : Lasting(At, Until, Node)
+    {
+        protected override FaultFamily OwnFamily => FaultFamily.StopLoad;
+    }
+
     /// <summary>Reading a file of a job fails.</summary>
     public sealed record ReadError(Duration At, Duration Until, string Node)
         : Lasting(At, Until, Node)

@@ -35,6 +35,7 @@ namespace Hyperscale.Det.Sim.Plans;
 [JsonDerivedType(typeof(FalseCapacity), "falseCapacity")]
 [JsonDerivedType(typeof(PoisonedDigest), "poisonedDigest")]
 [JsonDerivedType(typeof(WrongIdentity), "wrongIdentity")]
+[JsonDerivedType(typeof(StopLoad), "stopLoad")]
 public abstract partial record PlannedFault(Duration At)
 {
     /// <summary>The family whose pattern has this fault, such as a crash loop; null for none.</summary>

@@ -14,6 +14,7 @@ namespace Hyperscale.Det.Sim.Plans;
 [JsonDerivedType(typeof(Cancel), "cancel")]
 [JsonDerivedType(typeof(Get), "get")]
 [JsonDerivedType(typeof(List), "list")]
+[JsonDerivedType(typeof(ClusterStatus), "clusterStatus")]
 public abstract record PlannedOperation(Duration At, int Client)
 {
     /// <summary>The fault family that added it, such as a surge; null for none.</summary>
@@ -36,6 +37,9 @@ public abstract record PlannedOperation(Duration At, int Client)
     public sealed record Cancel(Duration At, int Client, int JobOf) : PlannedOperation(At, Client);
 
     public sealed record Get(Duration At, int Client, int JobOf) : PlannedOperation(At, Client);
+
+    /// <summary>Asks what <c>status --cluster</c> asks.</summary>
+    public sealed record ClusterStatus(Duration At, int Client) : PlannedOperation(At, Client);
 
     public sealed record List(Duration At, int Client, int Limit, bool LocalOnly)
         : PlannedOperation(At, Client);
@@ -63,6 +67,10 @@ public sealed record PlannedJob(
     /// <summary>Whether its HTTP workflows use a WebSocket. Nodes that speak protocol 4.0 do not know
     /// them.</summary>
     public bool UsesWebSocket { get; init; }
+
+    /// <summary>Of each HTTP workflow. Nodes before protocol 4.5 do not know them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Iterations { get; init; }
 
     /// <summary>How long its <c>before</c> steps take; null without any.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -98,6 +106,7 @@ public sealed record PlannedJob(
 
     private WorkflowSpec WithSteps(WorkflowSpec workflow)
     {
+        if (workflow.Http is not null) workflow = workflow with { Iterations = Iterations };
         if (!UsesWebSocket || workflow.Http is not { } http) return workflow;
         var request = new RequestSpec("GET", TextTemplate.Literal(http.Url), [], null, [], http.Timeout);
         var step = new StepSpec("socket", request) { WebSocket = new WebSocketSpec(Opens: true, [], null) };

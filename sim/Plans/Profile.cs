@@ -199,7 +199,7 @@ public sealed record Profile(
 
     public static readonly Profile Users = FewUsers with
     {
-        Variants = [.. Enumerable.Repeat(FewUsers, 7), ManyUsers],
+        Variants = [.. Enumerable.Repeat(FewUsers, 6), FewUsers with { HasOnceSteps = true }, ManyUsers],
     };
 
     public static readonly Profile Files = Smoke with

@@ -25,7 +25,8 @@ internal static class SingleFault
         {
             PlannedFault.Partition { OneWay: false } cut when IsSimple(cut, plan) => fault,
             PlannedFault.DiskLoss { Kind: DiskLossKind.Everything } or PlannedFault.Stop
-                or PlannedFault.Crash { Point: CrashPoint.Anywhere } => fault,
+                or PlannedFault.Crash { Point: CrashPoint.Anywhere } or PlannedFault.DiskFull
+                or PlannedFault.WallJump or PlannedFault.StopLoad => fault,
             _ => null,
         };
     }
@@ -40,6 +41,7 @@ internal static class SingleFault
         var (node, at) = (ledger[0], rng.Between(Earliest, Second * 14));
         var length = rng.Pick([Second / 10, Second * 4, Second * 34]);
         var kind = rng.Below(7);
+        if (rng.Chance(1, 3)) return QuietFaults.AddTo(plan, at, rng);
         if (kind == 4) plan = WithCancelledChain(plan, at);
         PlannedFault fault = kind switch
         {
@@ -54,10 +56,19 @@ internal static class SingleFault
             _ => new PlannedFault.Crash(
                 at, node, CrashPoint.Anywhere, rng.Pick(Enum.GetValues<CrashExtent>()), length),
         };
+        return With(plan, fault);
+    }
+
+    /// <summary>The plan with this fault alone, and with an operator who watches the cluster.</summary>
+    public static Plan With(Plan plan, PlannedFault fault)
+    {
         var network = plan.Options.Network with { WanLatencyMax = WanLatencyMax };
+        var looks = Enumerable.Range(0, 40)
+            .Select(i => new PlannedOperation.ClusterStatus(fault.At + (Second * i * 9 / 10), Client: 0));
         return plan with
         {
             Faults = [fault],
+            Operations = [.. plan.Operations, .. looks],
             Options = plan.Options with { Families = [fault.Family], Network = network },
         };
     }
@@ -85,6 +96,7 @@ internal static class SingleFault
     }
 
     private static bool IsSimple(PlannedFault.Partition cut, Plan plan) => cut is { From: [_], To: [_] }
+        || QuietFaults.CutsOffWorkers(cut)
         || (cut.From.Count + cut.To.Count == WorldNames.Of(plan.Topology).Count()
             && (cut.From.Count == 1 || (cut.From.All(InDatacenter) && !cut.To.Any(InDatacenter))));
 

@@ -41,8 +41,9 @@ public sealed class NodeLooks(World world)
         var now = host.LocalNow;
         if (used.Life != life) used = (life, Instant.Zero, 0);
         used = (life, now, used.CpuNanoseconds + ((now - used.At).Nanoseconds / 100 * percent));
+        var reading = new NodeReading(now, used.CpuNanoseconds, MachineBytes / 100 * percent, MachineBytes);
         host.Post(new NodeInput.ResourcesSampled(
-            [], new NodeReading(now, used.CpuNanoseconds, MachineBytes / 100 * percent, MachineBytes)));
+            [], reading with { DiskFreeBytes = host.IsDiskFull ? 0 : MachineBytes }));
         LookLater(host);
     }
 

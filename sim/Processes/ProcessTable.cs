@@ -178,6 +178,7 @@ public sealed class ProcessTable(World world)
         process.Host.Post(new NodeInput.WorkloadExited(process.Attempt, exitCode, stats, output, fault)
         {
             Recent = recent,
+            End = new TreeEnd(process.Tree.Family.CpuNanoseconds),
         });
     }
 

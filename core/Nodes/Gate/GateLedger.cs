@@ -71,7 +71,7 @@ internal sealed class GateLedger(
     {
         submissions.Leave(group, turn);
         archive.Moves.Forget(group);
-        foreach (var (id, work) in slots.Leave(group)) requests.Leave(id, work, turn);
+        foreach (var work in slots.Leave(group)) requests.Leave(work, turn);
         requests.Leave(group, turn);
     }
 

@@ -206,6 +206,7 @@ public sealed partial class GateNode : IReplicaNode
         _forwarding.Start(started.Seed, started.Boot);
         if (_replicas.Start(started, _ledger, turn) != NodeVerdict.Accepted) return NodeVerdict.Refused;
         _membership.Start(started, turn);
+        _board.Start(turn.Now);
         _routing.Start(Id, started.Boot, started.Seed, turn.Now);
         _files.Start(started, turn);
         _archive.Start(started);

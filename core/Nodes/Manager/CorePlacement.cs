@@ -84,6 +84,7 @@ internal sealed partial class CorePlacement(
             else Start(ask.Key.Slot, ask.Key.Attempt, seats);
         }
 
+        UseSpareCores();
         return true;
     }
 
@@ -107,8 +108,10 @@ internal sealed partial class CorePlacement(
             if (!_held.ContainsKey(slot.Key)) yield return AskOf(slot);
     }
 
-    public CoreAsk AskOf(SlotRecord slot) =>
-        new(new AttemptKey(slot.Key, 0, 0), FreeCores.BeginningOf(slot.Needs, workers.Sizes), OthersAt(slot));
+    public CoreAsk AskOf(SlotRecord slot) => new(
+        new AttemptKey(slot.Key, 0, 0),
+        [.. FreeCores.BeginningOf(slot.Needs, workers.Sizes).Select(one => starts.WithoutTooOld(slot, one))],
+        OthersAt(slot));
 
     public BusyCores Busy() => new(Active().Select(one => CoreUse.Of(one.Work, one.Length, context.Now)));
 
@@ -170,6 +173,21 @@ internal sealed partial class CorePlacement(
         var due = _offered.Values.Where(offer => offer.IsDue).Select(offer => offer.Seats);
         List<Seat> seats = [.. _held.Values.Concat(due).SelectMany(hold => hold)];
         Invariant.Holds(_isDue || workers.Free().TryTake(seats));
+    }
+
+    /// <summary><c>after</c> steps that have found no free core run beside the cores of a worker.</summary>
+    private void UseSpareCores()
+    {
+        foreach (var slot in context.Ledger.Reserved)
+            if (starts.SpareWorkerFor(slot) is not null && !HasCores(slot.Key))
+                _offered.Add(slot.Key, ([], false));
+        foreach (var ready in _placeable.InOrder.Where(one => !starts.Placings.ContainsKey(one.Key)))
+        {
+            if (starts.SpareWorkerFor(context.Ledger.Find(ready.Slot)!) is not { } worker) continue;
+            Start(ready.Slot, ready.Attempt, [new Seat(worker, starts.NeedOf(ready.Key))]);
+            // It may have taken a core that is held or kept for others.
+            _isDue = true;
+        }
     }
 
     private Instant? OthersAt(SlotRecord slot) =>

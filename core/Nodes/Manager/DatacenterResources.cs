@@ -59,12 +59,15 @@ internal sealed partial class DatacenterResources
     }
 
     /// <summary>Gossips to a few other managers when that is due.</summary>
-    public void Tick(Turn turn)
+    public void Tick(WorkerRoster roster, Turn turn)
     {
         var peers = _gossip.TakePeers(turn.Now);
         if (peers.Count == 0) return;
         Refresh(turn.Now);
-        var message = new Message.ResourcesGossiped(_gossip.Choose(_self, [.. _view.Views(turn.Now)]));
+        var message = new Message.ResourcesGossiped(_gossip.Choose(_self, [.. _view.Views(turn.Now)]))
+        {
+            WorkersHeard = roster.CountHeard(turn.Now),
+        };
         foreach (var peer in peers) turn.Send(peer, message);
     }
 

@@ -56,6 +56,10 @@ internal sealed partial class DispatchContext(NodeId self, NodeReplicas replicas
     public bool AllKnowSavedNumbers => Topology.Datacenter(Datacenter)!.Managers
         .All(manager => manager == self || releases.KnowsSavedNumbers(manager));
 
+    /// <summary>Whether every manager lets after steps run beside the cores of a worker.</summary>
+    public bool AllKnowSpareCore => Topology.Datacenter(Datacenter)!.Managers
+        .All(manager => manager == self || releases.KnowsSpareCore(manager, ifUnheard: false));
+
     /// <summary>Why the log takes no further slots; null if it does.</summary>
     public string? WhyLogIsFull => replicas.WhyFull(ManagerNode.DispatchGroup);
 

@@ -56,7 +56,8 @@ internal sealed partial class DispatchPrimary
             context, _workers, _watch, _starts, _contacts, _outcomes, _retries, _progress, _latencies);
         _reports = new ProgressReports(
             context, _workers, _starts, _contacts, _attempts, _pauses, nextRevision);
-        _slots = new SlotCommands(context, _workers, _answers, _contacts, _outcomes, _attempts, _progress);
+        _slots = new SlotCommands(
+            context, _workers, _starts.Releases, _answers, _contacts, _outcomes, _attempts, _progress);
         _keys = new DispatchKeyExpiry(context);
     }
 

@@ -30,6 +30,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
     private readonly DatacenterResources _resources;
     private readonly ManagerHeartbeat _heartbeat;
     private readonly WorkerRoster _roster;
+    private readonly WorkerReach _reach = new();
     [NotInFingerprint("has no state")]
     private readonly OwnReport _report;
     private readonly NodeFiles _files;
@@ -205,7 +206,7 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
             Message.Membership membership => _membership.Receive(from, membership, _turn),
             Message.HeartbeatEchoed echoed => _heartbeat.OnEchoed(from, echoed, _turn.Now),
             Message.OfFile file => _files.Receive(from, file, _turn),
-            Message.ResourcesGossiped gossiped => _resources.OnGossiped(from, gossiped, _turn.Now),
+            Message.ResourcesGossiped gossiped => OnGossiped(from, gossiped),
             Message.ClientCall { Request: ClientRequest.GetCluster { Drain: { } order } } call =>
                 OnOrder(from, order, call),
             _ => NodeVerdict.Misdirected,
@@ -258,9 +259,25 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
     private NodeVerdict Drained(bool isNews)
     {
         if (!isNews) return NodeVerdict.Duplicate;
-        if (_drain.IsDraining) _primary?.SaveNumbers();
-        _replicas.Drain(_drain.IsDraining, _turn);
+        FollowReach();
         return NodeVerdict.Accepted;
+    }
+
+    private NodeVerdict OnGossiped(NodeId from, Message.ResourcesGossiped gossiped)
+    {
+        if (IsManager(from) && gossiped.WorkersHeard is { } heard)
+            _reach.Compare(from, heard, _roster.CountHeard(_turn.Now), _turn.Now);
+        FollowReach();
+        return _resources.OnGossiped(from, gossiped, _turn.Now);
+    }
+
+    /// <summary>A manager that drains or misses workers lets another one lead.</summary>
+    private void FollowReach()
+    {
+        var yields = _drain.IsDraining || (_reach.LackAt(_turn.Now) is not null && _replicas.HasSubstitutes);
+        if (yields == _replicas.IsDraining) return;
+        if (yields) _primary?.SaveNumbers();
+        _replicas.Drain(yields, _turn);
     }
 
     private NodeVerdict OnShutdown()
@@ -277,7 +294,8 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
         _replicas.Clock.Observe(wall, _turn.Now);
         if (_heartbeat.NextDeadline <= _turn.Now) SendHeartbeat();
         _membership.Tick(_turn);
-        _resources.Tick(_turn);
+        _resources.Tick(_roster, _turn);
+        FollowReach();
         _replicas.Tick(_turn);
         _files.Tick(_turn);
         _primary?.Tick();
@@ -307,12 +325,13 @@ public sealed partial class ManagerNode : IReplicaNode, IReplicatedState
     {
         var message = _primary?.Heartbeat() ?? ManagerHeartbeat.OfBackup(_datacenter, _replicas.Boot, Ledger);
         IEnumerable<DrainingNode> own = _drain.Told is { } rest ? [new DrainingNode(Id, rest)] : [];
+        var report = _report.At(_turn.Now, _reach.LackAt(_turn.Now)) with { Leads = Leads };
         message = message with
         {
             Resources = _resources.Now(_turn.Now),
             Draining = [.. own, .. _primary?.Draining ?? []],
             Minor = ProtocolVersion.Current.Minor,
-            Report = _roster.Take(_report.At(_turn.Now) with { Leads = Leads }, Ledger.CoresOn, _turn.Now),
+            Report = _roster.Take(report, Ledger.CoresOn, _turn.Now),
         };
         _heartbeat.Send(message, _turn);
         if (_primary is { Context: { IsGathering: true } context }) _heartbeat.SendBy(context.GatheredAt);

@@ -100,8 +100,8 @@ internal sealed class ProgressReports(
                 $"pauses for {spec.Pause} after {Names(slot, spec.DependsOn, isEnded: true)}",
             WaitReason.Dependencies => $"waits for {Names(slot, spec.DependsOn)}",
             WaitReason.Cores when workers.Count == 0 => $"{context.Datacenter} has no workers",
-            WaitReason.Cores when starts.AvoidsOlder(slot, index) =>
-                $"queued for {new CoreNeed(spec.Cores)} on an upgraded worker; older ones repeat values",
+            WaitReason.Cores when starts.TooOldFor(slot, index).Count > 0 =>
+                $"queued for {new CoreNeed(spec.Cores)} on an upgraded worker; older ones cannot run it",
             WaitReason.Cores when spec.Part.Count > 1 && workflow.Attempts > 0 =>
                 $"queued for {new CoreNeed(spec.Cores)} on a worker without another part of the workflow",
             WaitReason.Cores => $"queued for {CoreNeed.Of(spec)}",

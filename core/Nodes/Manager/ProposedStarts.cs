@@ -11,28 +11,47 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
 {
     private readonly SortedMap<AttemptKey, Placing> _placing = [];
 
-    // Registered workers of releases that would send the values of earlier attempts again.
-    private readonly SortedKeys<NodeId> _older = [];
-
     public IReadOnlyDictionary<AttemptKey, Placing> Placings => _placing;
 
-    public void SetOlder(NodeId worker, bool isOlder)
+    /// <summary>Of the registered workers.</summary>
+    public PeerReleases Releases { get; } = new();
+
+    /// <summary>The workers whose release cannot run the next attempt of a workflow.</summary>
+    public IReadOnlyCollection<NodeId> TooOldFor(SlotRecord slot, int index)
     {
-        if (isOlder) _older.Add(worker);
-        else _older.Remove(worker);
+        var spec = slot.Spec.Workflows[index];
+        return Releases.TooOldFor(
+            spec, spec.HasUniqueValues && slot.Workflows[index].StartOf(spec).FirstRun + spec.FirstRun > 0);
     }
 
-    /// <summary>Whether the next attempt of a workflow must keep away from workers of older
-    /// releases.</summary>
-    public bool AvoidsOlder(SlotRecord slot, int index) => _older.Count > 0
-        && slot.Spec.Workflows[index] is { HasUniqueValues: true } spec
-        && slot.Workflows[index].StartOf(spec).FirstRun + spec.FirstRun > 0;
+    /// <summary>The need of a workflow, kept away from such workers.</summary>
+    public CoreNeed WithoutTooOld(SlotRecord slot, CoreNeed need) =>
+        TooOldFor(slot, need.Workflow) is { Count: > 0 } older ? need with { Except = older } : need;
 
-    /// <summary>Cores of the attempts that one boot of a worker has or is about to get.</summary>
-    public int CoresGiven(NodeId worker, BootId boot) =>
-        context.Ledger.LiveOn(worker).Where(a => context.Ledger.Find(a)!.Boot == boot)
-            .Sum(a => context.Ledger.SpecOf(a).Cores)
-        + _placing.Values.Where(p => p.Worker == worker && p.Boot == boot).Sum(p => p.Cores);
+    /// <summary>A worker that can run the slot's <c>after</c> steps beside its cores; null if there is none,
+    /// or the slot has other work.</summary>
+    public NodeId? SpareWorkerFor(SlotRecord slot)
+    {
+        if (slot.Spec.Workflows is not [{ IsAfter: true }] || !context.AllKnowSpareCore) return null;
+        foreach (var worker in workers.Views.OrderBy(one => (one.Standing, -one.FreeCores)))
+        {
+            if (workers.TakesWork(worker.Id) && workers.UsedOn(worker.Id) <= worker.Cores
+                && Releases.KnowsSpareCore(worker.Id, ifUnheard: true))
+                return worker.Id;
+        }
+
+        return null;
+    }
+
+    /// <summary>Whether one boot of a worker has, or is about to get, more work than so many cores take.
+    /// </summary>
+    public bool Overloads(NodeId worker, BootId boot, int cores)
+    {
+        var given = context.Ledger.LiveOn(worker).Where(live => context.Ledger.Find(live)!.Boot == boot)
+            .Concat(_placing.Where(p => p.Value.Worker == worker && p.Value.Boot == boot).Select(p => p.Key))
+            .Select(context.Ledger.SpecOf).ToList();
+        return given.Sum(spec => spec.Cores) > cores + (given.Exists(spec => spec.IsAfter) ? 1 : 0);
+    }
 
     /// <summary>Cores of all attempts that the worker has or is about to get, from any boot.</summary>
     public int CoresGiven(NodeId worker) => context.Ledger.CoresOn(worker)
@@ -73,10 +92,8 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
     public CoreNeed NeedOf(AttemptKey ready)
     {
         var slot = context.Ledger.Find(ready.Slot)!;
-        var need = slot.Needs.All[ready.Workflow];
-        if (ready.Attempt == 1) return need;
-        if (AvoidsOlder(slot, ready.Workflow)) need = need with { Except = [.. _older] };
-        if (need.Workers == 1) return need;
+        var need = WithoutTooOld(slot, slot.Needs.All[ready.Workflow]);
+        if (ready.Attempt == 1 || need.Workers == 1) return need;
         return need with { Workers = 1, Except = [.. need.Except, .. WorkersOf(slot, ready.Workflow)] };
     }
 
@@ -92,7 +109,7 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
 
         foreach (var worker in workers.Views)
         {
-            Invariant.Holds(CoresGiven(worker.Id, worker.Boot) <= worker.Cores);
+            Invariant.Holds(!Overloads(worker.Id, worker.Boot, worker.Cores));
             Invariant.Holds(workers.UsedOn(worker.Id) == CoresGiven(worker.Id));
         }
     }

@@ -13,6 +13,7 @@ namespace Hyperscale.Det.Nodes.Manager;
 internal sealed partial class SlotCommands(
     DispatchContext context,
     WorkerPool workers,
+    PeerReleases releases,
     ReservationAnswers answers,
     SlotContacts contacts,
     SlotOutcomes outcomes,
@@ -273,9 +274,13 @@ internal sealed partial class SlotCommands(
         foreach (var workflow in spec.Workflows)
         {
             var need = CoreNeed.Of(workflow);
-            if (workers.IsLargeEnoughFor(need)) continue;
-            return $"workflow '{workflow.Name}' needs {need}; {context.Datacenter} has "
-                + $"{workers.Views.Count(worker => worker.Cores >= need.Cores)}";
+            if (!workers.IsLargeEnoughFor(need))
+                return $"workflow '{workflow.Name}' needs {need}; {context.Datacenter} has "
+                    + $"{workers.Views.Count(worker => worker.Cores >= need.Cores)}";
+            var older = releases.TooOldFor(workflow, workflow is { HasUniqueValues: true, FirstRun: > 0 });
+            if (older.Count > 0 && !workers.Free().Idle().Fits([need with { Except = older }]))
+                return $"{older.First()} runs an older release, which does not know all fields of workflow "
+                    + $"'{workflow.Name}'; upgrade the workers first";
         }
 
         return null;

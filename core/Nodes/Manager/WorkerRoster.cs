@@ -33,6 +33,8 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
         _heard[worker] = (report, now);
     }
 
+    public int CountHeard(Instant now) => _heard.Values.Count(one => !IsSilent(one.At, now));
+
     /// <summary>The report for the next heartbeat. Busy datacenters send several a second, so it lists the
     /// workers only from time to time, and when one has changed its state.</summary>
     /// <param name="coresUsedOn">The cores that attempts have on a worker.</param>

@@ -56,7 +56,7 @@ internal sealed partial class WorkerWatch(
         if (!workers.Contains(from, heartbeat.Boot))
         {
             // This boot of the worker already has more work than the cores it reports.
-            if (starts.CoresGiven(from, heartbeat.Boot) > heartbeat.Cores) return NodeVerdict.Refused;
+            if (starts.Overloads(from, heartbeat.Boot, heartbeat.Cores)) return NodeVerdict.Refused;
             Register(from, heartbeat);
         }
 
@@ -73,7 +73,7 @@ internal sealed partial class WorkerWatch(
         if (!_deadAt.TryPop(context.Now, out worker)) return false;
         if (!_heard.Remove(worker)) return true;
         workers.Remove(worker);
-        starts.SetOlder(worker, isOlder: false);
+        starts.Releases.Forget(worker);
         _draining.Remove(worker);
         placement.SetDue();
         context.Tell(new TelemetryEvent.WorkerLost(worker, $"no heartbeat for {context.Config.DeadAfter}"));
@@ -102,7 +102,7 @@ internal sealed partial class WorkerWatch(
     {
         if (workers.Contains(worker)) context.Tell(new TelemetryEvent.WorkerLost(worker, "it restarted"));
         workers.Register(worker, heartbeat.Boot, heartbeat.Cores, starts.CoresGiven(worker));
-        starts.SetOlder(worker, isOlder: heartbeat.Fence is null);
+        starts.Releases.Hear(worker, heartbeat);
         placement.SetDue();
         context.Tell(new TelemetryEvent.WorkerJoined(worker, heartbeat.Boot, heartbeat.Cores));
         heartbeats.SendSoon(context.Now);

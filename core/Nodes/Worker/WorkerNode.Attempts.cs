@@ -26,6 +26,8 @@ public sealed partial class WorkerNode
     [field: NotInFingerprint("follows from _running")]
     public int CoresUsed { get; private set; }
 
+    private int SpareCores => _running.Values.Any(workload => workload.Spec.IsAfter) ? 1 : 0;
+
     private NodeVerdict OnStartAttempt(NodeId from, Message.StartAttempt start)
     {
         var attempt = start.Attempt;
@@ -78,7 +80,7 @@ public sealed partial class WorkerNode
         if (_running.Count + _finished.Count >= _knownMax)
             return $"{Id} has {_running.Count} running attempts and {_finished.Count} unsaved ones; at most "
                 + $"{_knownMax} are allowed";
-        var free = _config.Cores - CoresUsed;
+        var free = _config.Cores + (start.Workflow.IsAfter ? 1 : SpareCores) - CoresUsed;
         return start.Workflow.Cores > free
             ? $"{Id} has {free} of {_config.Cores} cores free; the workflow needs {start.Workflow.Cores}"
             : null;

@@ -123,7 +123,7 @@ public sealed partial class WorkerNode : INode, IServingNode
     /// <inheritdoc/>
     public void CheckInvariants()
     {
-        Invariant.Holds(CoresUsed <= _config.Cores);
+        Invariant.Holds(CoresUsed <= _config.Cores + SpareCores);
         Invariant.Holds(CoresUsed == _running.Values.Sum(w => w.Spec.Cores));
         Invariant.Holds(_running.Count + _finished.Count <= _knownMax);
         Invariant.Holds(_heartbeats.Count <= HeartbeatsMax);
@@ -293,6 +293,7 @@ public sealed partial class WorkerNode : INode, IServingNode
             Draining = _drain.Told,
             Release = _config.Release,
             Fence = _fence,
+            Minor = ProtocolVersion.Current.Minor,
         };
         foreach (var manager in _datacenter.Managers) Send(manager, message);
     }

@@ -127,6 +127,9 @@ internal sealed class Shape : ILoadChecker
     {
         if (generator.ErrorKinds.Any() || generator.Workflow.UsesWebSockets || generator.Life.WasHeld)
             yield break;
+        // A user whose new session is refused waits before it logs in again, also if its step expects that.
+        var refusals = generator.Workflow.Scenario?.SetupAgain?.Statuses ?? [];
+        if (generator.Requests.Exists(request => refusals.Contains(request.Status))) yield break;
         var (plan, began) = (new PlannedLoad(generator.Workflow), generator.Life.Began);
         List<(Instant From, Instant To)> busy =
         [

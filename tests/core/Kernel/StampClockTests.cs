@@ -30,7 +30,7 @@ public sealed class StampClockTests
     {
         var clock = new StampClock();
         clock.Observe(new WallTime(10_000), At(0));
-        Assert.Equal(new WallTime(10_000), clock.At(At(0)));
+        Assert.Equal(new WallTime(10_000), clock.Stamp(At(0)));
         clock.Observe(new WallTime(4_000), At(1));
 
         Assert.Equal(new WallTime(10_000), clock.At(At(5_000)));
@@ -61,12 +61,42 @@ public sealed class StampClockTests
                 now += Duration.FromMilliseconds(passed);
                 if (kind == 0) clock.Observe(new WallTime(wall), now);
                 if (kind == 1) clock.NotBefore(new WallTime(wall));
-                var shown = clock.At(now);
+                var shown = clock.Stamp(now);
                 Assert.True(shown >= last);
                 if (kind == 1) Assert.True(shown >= new WallTime(wall));
                 last = shown;
             }
         });
+    }
+
+    [Theory]
+    [InlineData(900, new[] { 100, 101 }, 101, 799)]
+    [InlineData(7, new[] { 100, 101 }, 100, -93)]
+    [InlineData(100, new[] { 900, 101 }, 100, null)]
+    [InlineData(104, new[] { 100, 100 }, 104, null)]
+    [InlineData(900, new[] { 100 }, 100, 800)]
+    [InlineData(100, new[] { 900 }, 100, null)]
+    public void A_clock_that_is_far_from_the_middle_one_does_not_count(
+        int own, int[] others, int stamp, int? error)
+    {
+        var clock = new StampClock();
+        clock.Observe(new WallTime(own * 1000), At(0));
+        clock.At(At(0));
+        foreach (var (i, other) in others.Index())
+            clock.Hear(NodeId.Of($"gate-{i}"), new WallTime(other * 1000), At(0), At(0));
+
+        Assert.Equal(new WallTime((stamp + 60) * 1000), clock.Stamp(At(60_000)));
+        Assert.Equal(error * 1000, clock.ErrorAt(At(60_000))?.Milliseconds);
+    }
+
+    [Fact]
+    public void An_answer_that_took_long_tells_nothing_about_a_clock()
+    {
+        var clock = new StampClock();
+        clock.Observe(new WallTime(100_000), At(0));
+        clock.Hear(NodeId.Of("gate-1"), new WallTime(100_000), askedAt: At(0), At(9_000));
+
+        Assert.Null(clock.ErrorAt(At(9_000)));
     }
 
     [Fact]

@@ -32,6 +32,8 @@ public sealed partial class DatacenterBoard(Topology topology, Duration stalenes
 
     private readonly DatacenterNodes _nodes = new(topology);
 
+    public void Start(Instant now) => _nodes.Start(now);
+
     /// <inheritdoc cref="DatacenterNodes.All"/>
     public IEnumerable<NodeReport> Nodes(Duration silenceMax, Instant now) => _nodes.All(silenceMax, now);
 

@@ -9,6 +9,9 @@ internal sealed partial class DatacenterNodes(Topology topology)
 {
     private readonly SortedMap<NodeId, (NodeReport Report, Instant At)> _managers = [];
     private readonly SortedMap<string, (IReadOnlyList<NodeReport> Reports, Instant At)> _workers = [];
+    private Instant _startedAt;
+
+    public void Start(Instant now) => _startedAt = now;
 
     public void OnManagerHeard(NodeId manager, Message.ManagerHeartbeat heartbeat, Instant now) =>
         _managers[manager] = (heartbeat.Report?.Self ?? OfOlderRelease(manager, heartbeat), now);
@@ -36,8 +39,9 @@ internal sealed partial class DatacenterNodes(Topology topology)
 
     private NodeReport ManagerAt(NodeId manager, Duration silenceMax, Instant now)
     {
+        var unheard = now - _startedAt > silenceMax ? NodeState.Silent : NodeState.Unknown;
         if (!_managers.TryGetValue(manager, out var told))
-            return new NodeReport(manager, NodeRole.Manager, NodeState.Silent);
+            return new NodeReport(manager, NodeRole.Manager, unheard);
         var aged = told.Report with { Node = manager, Age = now - told.At };
         return aged.Age > silenceMax ? aged.Outdated(NodeState.Silent) : aged;
     }

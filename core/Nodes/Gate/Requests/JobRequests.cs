@@ -80,21 +80,21 @@ internal sealed partial class JobRequests(
         if (works.Find(id) is not { } work) return;
         work.IsCancelProposed = false;
         _cancelCallers -= work.CancelCallers.Count;
-        ClientResponse response = jobs.TryGet(id, out var job)
+        ClientResponse response = jobs.TryGet(work.CancelledJob, out var job)
             ? new ClientResponse.CancelAccepted(statuses.StatusOf(job, turn.Now))
-            : new ClientResponse.NotFound(id);
+            : new ClientResponse.NotFound(work.CancelledJob);
         foreach (var caller in work.CancelCallers) turn.Answer(caller, response);
         work.CancelCallers.Clear();
     }
 
     /// <summary>Another gate leads the job's group: it is asked for the cancellation.</summary>
-    public void Leave(JobId id, JobWork work, Turn turn)
+    public void Leave(JobWork work, Turn turn)
     {
         _cancelCallers -= work.CancelCallers.Count;
         var until = turn.Now + config.ForwardDeadline;
+        var cancel = new ClientRequest.CancelJob(work.CancelledJob);
         foreach (var caller in work.CancelCallers)
-            forwarding.Postpone(
-                new Asked(caller, 0, new ClientRequest.CancelJob(id), until) { MayBeDone = true }, turn);
+            forwarding.Postpone(new Asked(caller, 0, cancel, until) { MayBeDone = true }, turn);
     }
 
     /// <summary>Another gate leads the group: it is asked for the jobs that are watched.</summary>
@@ -159,18 +159,19 @@ internal sealed partial class JobRequests(
 
     private NodeVerdict OnCancelJob(Caller caller, LedgerJob job, Turn turn)
     {
-        if (job.IsEnded || job.IsCancelling)
+        var after = statuses.AfterWithoutWorker(job, turn.Now);
+        if (after is null && (job.IsEnded || job.IsCancelling))
         {
             turn.Answer(caller, new ClientResponse.CancelAccepted(statuses.StatusOf(job, turn.Now)));
             return NodeVerdict.Duplicate;
         }
 
         if (!load.HasRoom) return turn.TurnAway(caller, Refusals.TooManyRequests);
-        var work = works.Of(job);
-        if (!work.IsCancelProposed && !works.Propose(job.Id, new JobCommand.CancelRequested(job.Id), turn))
+        var (id, work) = ((after ?? job).Id, works.Of(after ?? job));
+        if (!work.IsCancelProposed && !works.Propose(id, new JobCommand.CancelRequested(id), turn))
             return turn.TurnAway(caller, Refusals.SlowDisk);
 
-        work.IsCancelProposed = true;
+        (work.IsCancelProposed, work.CancelledJob) = (true, job.Id);
         work.CancelCallers.Add(caller);
         _cancelCallers++;
         return NodeVerdict.Accepted;

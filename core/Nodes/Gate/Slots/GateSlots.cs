@@ -50,8 +50,8 @@ internal sealed partial class GateSlots
     }
 
     /// <summary>Another gate leads the group. Returns the work that this one leaves undone.</summary>
-    public List<(JobId Job, JobWork Work)> Leave(int group) =>
-        [.. Works.Jobs.Where(id => id.Group == group).ToList().Select(id => (id, _driver.Release(id)))];
+    public List<JobWork> Leave(int group) =>
+        [.. Works.Jobs.Where(id => id.Group == group).ToList().Select(_driver.Release)];
 
     /// <summary>The part that proposed the entry stops waiting for it, whatever its verdict.</summary>
     public void Conclude(AppliedEntry applied, Turn turn)

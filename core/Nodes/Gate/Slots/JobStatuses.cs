@@ -18,6 +18,8 @@ internal sealed class JobStatuses(
     DatacenterBoard board,
     DatacenterRouting routing)
 {
+    private static readonly Duration AfterStartsWithin = Duration.FromSeconds(2);
+
     public JobStatus StatusOf(LedgerJob job, Instant now)
     {
         var work = works.Find(job.Id);
@@ -65,6 +67,17 @@ internal sealed class JobStatuses(
         if (!jobs.TryGet(id, out var job)) return [];
         var notes = job.Terms.NotesOn(job.Spec);
         return WaitOf(job, now) is { } wait ? [.. notes, new JobNote("$.datacenters", wait)] : notes;
+    }
+
+    /// <summary>The child that has the job's <c>after</c> steps, if these find no worker. A cancel ends only
+    /// those, so that a repeated one does not end steps that would run.</summary>
+    public LedgerJob? AfterWithoutWorker(LedgerJob job, Instant now)
+    {
+        if (!job.AwaitsAfter || job.AwaitsBefore || jobs.ChildOf(job) is not { IsCancelling: false } child)
+            return null;
+        var (slot, work) = (child.Slots[0], works.Find(child.Id)?.Slots[0]);
+        var waits = PhaseOf(child, slot, work) != SlotPhase.Running || IsOutOfContact(work, now);
+        return waits && replicas.Clock.Since(child.Submitted, now) >= AfterStartsWithin ? child : null;
     }
 
     /// <summary>Steps that run are as far as the job's child is.</summary>

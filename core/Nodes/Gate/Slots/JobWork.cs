@@ -34,6 +34,9 @@ internal sealed partial class JobWork(int slots)
     /// <summary>A cancellation is proposed and not committed.</summary>
     public bool IsCancelProposed { get; set; }
 
+    /// <summary>The job that was asked to be cancelled: this one, or the one whose steps it runs.</summary>
+    public JobId CancelledJob { get; set; }
+
     /// <summary>When to look again whether its thresholds can still hold.</summary>
     public Instant JudgeAfter { get; set; }
 

@@ -15,7 +15,7 @@ internal sealed partial class SubmissionFiles(
     private readonly PostponedRequests _waiting = new(config.ResendInterval);
 
     // Why files did not come, until the submissions that wait for them are answered.
-    private readonly SortedMap<FileId, string> _faults = [];
+    private readonly SortedMap<FileId, FileEffect.Settle> _faults = [];
     private bool _isNews;
     private Instant _reviewAt = Instant.Never;
 
@@ -24,19 +24,22 @@ internal sealed partial class SubmissionFiles(
 
     public Instant NextDeadline => Instant.Sooner(_waiting.NextDeadline, _reviewAt);
 
-    /// <summary>Null if the job's files are there. Otherwise the submission waits for them, or is refused
-    /// because no gate has them.</summary>
+    /// <summary>Null if this gate has the job's files, or has seen them at another one. Otherwise the
+    /// submission waits for them, or is refused.</summary>
     public NodeVerdict? Check(Asked asked, JobSpec spec, Turn turn)
     {
-        var missing = spec.Files.Where(file => !files.Has(file.Id, turn.Now)).ToList();
+        var missing = spec.Files.Where(file => !files.Has(file.Id, turn.Now)
+            && _faults.GetValueOrDefault(file.Id)?.Lack != FileLack.NotStored).ToList();
         if (missing.Count == 0) return null;
         // Files that surely do not come are settled at once.
         foreach (var file in missing)
             if (!_faults.ContainsKey(file.Id)) files.Want(file.Id, turn);
         if (missing.Find(file => _faults.ContainsKey(file.Id)) is { } lost)
         {
+            var (why, lack) = (_faults[lost.Id].Fault, _faults[lost.Id].Lack);
+            if (lack == FileLack.NoRoom) return turn.TurnAway(asked.Caller, $"{lost.Name} must wait: {why}");
             var fault = new JobFault("$.files", JobLimits.Clip(
-                $"{lost.Name} is on no gate: {_faults[lost.Id]}; send it with PUT /v1/files/{lost.Sha256}, "
+                $"{lost.Name} is on no gate: {why}; send it with PUT /v1/files/{lost.Sha256}, "
                 + "then submit the job again"));
             return turn.RefuseJob(asked.Caller, spec, [fault]);
         }
@@ -49,7 +52,7 @@ internal sealed partial class SubmissionFiles(
     public void OnSettled(FileEffect.Settle settled)
     {
         _isNews = true;
-        if (settled.Fault is { } fault) _faults[settled.File] = fault;
+        if (settled.Fault is not null) _faults[settled.File] = settled;
         else _faults.Remove(settled.File);
     }
 

@@ -20,7 +20,8 @@ internal static class CancelCommand
         var command = new DescribedCommand("cancel", "Cancel a job", """
             Has the cluster store the cancellation, and waits up to 3 s until the datacenters have stopped
             the job. If one has not, a warning says until when load may run there; the exit code is still 0.
-            Cancelling a job that has already ended changes nothing and is not an error.
+            Cancelling a job that has already ended changes nothing and is not an error. A job's after steps
+            still run. If they have found no worker for 2 s, cancel ends them too.
 
             Examples:
               hyperscale cancel 012-0000000042
@@ -34,17 +35,28 @@ internal static class CancelCommand
             var status = await client.CancelAsync(parsed.GetValue(id), cancellation);
             if (status.State is JobState.Cancelling or JobState.Cancelled)
                 ResultView.DrawEnd(status, context);
-            else
+            else if (status.IsTerminal)
                 context.Out.WriteLine($"job {status.Id} had already ended: {Figures.Word(status.State)}");
+            else
+                context.Out.WriteLine($"the load of job {status.Id} had already ended");
             status = await AwaitStopAsync(client, status, context, cancellation);
             foreach (var slot in status.Slots.Where(slot => slot.LoadUntil is not null))
                 context.Error.WriteLine(Figures.Clean($"warning: {slot.Silence(status.State)}"));
+            if (AfterOf(status) is { } after) context.Out.WriteLine(Figures.Clean(after));
         }, context));
         return command;
     }
 
-    /// <summary>The newest status that a gate gave before the load had stopped or the time was
-    /// over.</summary>
+    private static string? AfterOf(StatusJson status) => status.After switch
+    {
+        { State: OnceState.Running } => "its after steps run; the job ends with them",
+        { State: OnceState.Waiting } => "its after steps still wait; if they find no worker, cancel it again",
+        { State: OnceState.Skipped } after => $"its after steps did not run: {after.Reason}",
+        _ => null,
+    };
+
+    /// <summary>The newest status that a gate gave before the load had stopped and no after steps waited, or
+    /// the time was over.</summary>
     private static async Task<StatusJson> AwaitStopAsync(
         GateClient client, StatusJson status, CliContext context, CancellationToken cancellation)
     {
@@ -52,7 +64,8 @@ internal static class CancelCommand
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellation, patience.Token);
         try
         {
-            while (status.Slots.Any(slot => slot is { LoadUntil: not null, SilentSeconds: null }))
+            while (status.Slots.Any(slot => slot is { LoadUntil: not null, SilentSeconds: null })
+                || status.After?.State == OnceState.Waiting)
             {
                 await Task.Delay(AskInterval, context.Time, end.Token);
                 status = await client.GetAsync(status.Id, end.Token);

@@ -46,12 +46,14 @@ public sealed class GateNodesTests
             Assert.IsType<ClientResponse.Cluster>(trio.ReplyTo(ofLoner)).Nodes.Select(node => node.State));
     }
 
-    [Fact]
-    public void A_manager_that_was_never_heard_is_silent()
+    [Theory]
+    [InlineData(10, NodeState.Unknown)]
+    [InlineData(11, NodeState.Silent)]
+    public void A_manager_that_was_never_heard_is_silent_after_10_seconds(int second, NodeState state)
     {
-        var manager = Assert.Single(NodesAt(second: 0));
+        var manager = Assert.Single(NodesAt(second));
 
-        Assert.Equal((Manager, NodeState.Silent, null), (manager.Node, manager.State, manager.Age));
+        Assert.Equal((Manager, state, null), (manager.Node, manager.State, manager.Age));
     }
 
     [Fact]

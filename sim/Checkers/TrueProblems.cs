@@ -1,0 +1,53 @@
+using Hyperscale.Det.ClusterReports;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Plans;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>With one fault, <c>status --cluster</c> soon names the node that has it, and blames nobody
+/// else.</summary>
+public sealed class TrueProblems() : Checker("true-problems", CheckerViews.None)
+{
+    // A manager is silent after two heartbeats, and a gate may ask just before that.
+    private static readonly Duration NamedWithin = Duration.FromSeconds(16);
+
+    public override void OnAnswer(
+        SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
+    {
+        if (response is not ClientResponse.Cluster told || Culprit() is not var (culprit, until)) return;
+        var gates = World.Topology.Gates.Select(gate => gate.Name).ToList();
+        var cluster = ClusterProblems.Add(
+            new ClusterJson(
+                "", told.Gates[0].Gate.Name, gates,
+                [.. World.Topology.Datacenters.Select(one => new DatacenterJson(one.Name, [], null, null))],
+                ClusterReplicas.Of(told.Gates), [.. told.Missing])
+            {
+                Nodes = NodeJson.ListOf(told.Nodes),
+            });
+        var gone = cluster.Datacenters.FirstOrDefault(one => one.State == ClusterProblems.Gone);
+        Require(gone is null, $"{cluster.Gate} says that {gone?.Name} is gone");
+        var blamed = cluster.Nodes!.Where(node => node is { IsProblem: true, State: not "pressed" }).ToList();
+        var isKnown = askedAt >= Instant.Zero + OnlyFault!.At + NamedWithin;
+        // Workers fall silent for a manager before it can know that it is the cause.
+        var innocent = blamed.Find(node => node.Id != culprit && (isKnown || node.Role != "worker"));
+        Require(innocent is null, $"{cluster.Gate} says that {innocent?.Id} is {innocent?.State}");
+        Require(!isKnown || World.Now >= Instant.Zero + until || blamed.Count > 0,
+            $"{cluster.Gate} names no problem of {culprit}: {OnlyFault}");
+    }
+
+    // What a gate sees of other partitions depends on its side.
+    private (string Node, Duration Until)? Culprit() => OnlyFault switch
+    {
+        PlannedFault.Crash crash => (crash.Node, crash.At + crash.Restart),
+        PlannedFault.DiskLoss loss => (loss.Node, loss.At + loss.Restart),
+        PlannedFault.Stop stop => (stop.Node, Duration.Zero),
+        PlannedFault.DiskFull full => (full.Node, full.Until),
+        // A gate without a ledger group stamps nothing, and compares its clock with nobody.
+        PlannedFault.WallJump jump when World.HostOf(jump.Node).Replicas.Any() =>
+            (jump.Node, World.Plan.FaultsEnd),
+        PlannedFault.Partition cut when QuietFaults.CutsOffWorkers(cut) => (cut.From[0], cut.Until),
+        _ => null,
+    };
+}

@@ -1,0 +1,15 @@
+using Hyperscale.Det.Sim.Processes;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>No worker starts a workflow that is too new for its release.</summary>
+public sealed class UnderstoodWork() : Checker("understood-work", CheckerViews.None)
+{
+    // What such a worker reads in place of the steps.
+    private const string MadeUpFile = "this job needs a newer release";
+
+    public override void OnProcessStarted(SimProcess process) => Require(
+        process.Workflow.Scenario?.Data.Any(data => data.File.StartsWith(MadeUpFile, StringComparison.Ordinal))
+            != true,
+        $"{process.Host.Id} runs {process.Host.Build}, and starts {process.Attempt}, which it cannot read");
+}
