@@ -71,7 +71,8 @@ public sealed record NodeJson(string Id, string Role, string State)
         {
             Datacenter = report.Datacenter,
             IsProblem = report.Trouble is not null || Problems.Contains(report.State),
-            Version = report.Release ?? (report.State == NodeState.Silent || report.Age is null ? null : Older),
+            Version = report.Release
+                ?? (report.State == NodeState.Silent || report.Age is null ? null : Older),
             Leads = report.Leads,
             Cores = report.Cores,
             CoresUsed = report.CoresUsed,

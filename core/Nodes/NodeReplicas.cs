@@ -204,7 +204,8 @@ internal sealed partial class NodeReplicas(LedgerReplicas replicas, int snapshot
     /// <summary>Proposes an entry. False if too many are waiting for the disk, or another node
     /// leads.</summary>
     public bool Propose(int group, ReadOnlyMemory<byte> command, Turn turn) =>
-        Step(new ReplicaInput.Proposed(group, command, Clock.Stamp(turn.Now)), turn) == ReplicaVerdict.Accepted;
+        Step(new ReplicaInput.Proposed(group, command, Clock.Stamp(turn.Now)), turn)
+        == ReplicaVerdict.Accepted;
 
     /// <summary>Whether leaders or leases may have changed since the last call.</summary>
     public bool TakeLeadershipNews()

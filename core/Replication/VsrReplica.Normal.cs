@@ -243,6 +243,8 @@ public sealed partial class VsrReplica
     /// <summary>Commits entries that a quorum has on disk in this view, itself included.</summary>
     private void CommitWhatQuorumHas(Instant now, Outbox<VsrEffect> outbox)
     {
+        Invariant.Holds(IsPrimary);
+        Invariant.Holds(_ownDurable <= _log.Op);
         var held = _held;
         held.Clear();
         for (var i = 0; i < _backups.Length; i++)
@@ -328,6 +330,7 @@ public sealed partial class VsrReplica
 
     private void SendCommit(int to, Backup backup, Outbox<VsrEffect> outbox)
     {
+        Invariant.Holds(backup.Match == _log.Op);
         backup.CommitTold = Commit;
         Send(to, new VsrMessage.Commit(View, _incarnation, Commit), afterPersist: false, outbox);
     }

@@ -60,6 +60,8 @@ public sealed partial class VsrReplica
     /// <summary>The new primary lacks entries of the chosen log.</summary>
     private void Fetch(int source, Instant now, Outbox<VsrEffect> outbox)
     {
+        Invariant.Holds(source != config.Self);
+        Invariant.Holds(_votes.ContainsKey(source));
         _resendAt = ResendAfter(now, config.Resend);
         BeginTransfer(source, outbox);
     }
@@ -111,6 +113,8 @@ public sealed partial class VsrReplica
 
     private void SendEntries(int to, VsrMessage.GetState get, Outbox<VsrEffect> outbox)
     {
+        // Only a log that its own disk stands for may be passed on.
+        Invariant.Holds(!_isDiskLost);
         var entries = _log.After(get.From.Op, Limits.BatchEntriesMax, Limits.BatchBytesMax);
         var end = entries.Count == 0 ? get.From.Op : entries[^1].Op;
         var state = new VsrMessage.NewState(
@@ -199,6 +203,7 @@ public sealed partial class VsrReplica
     /// newest view among them, contain every promise that it made.</summary>
     private void BeginRecovery(Instant now, Outbox<VsrEffect> outbox)
     {
+        Invariant.Holds(_isDiskLost);
         Status = VsrStatus.LostDisk;
         _nonce = _rng.Next();
         _recoveries.Clear();
@@ -251,6 +256,8 @@ public sealed partial class VsrReplica
         // A quorum of the others knows every view that the lost disk had joined. Only the primary of the
         // newest one is sure to have all that it had acknowledged there.
         if (_recoveries.Count < config.Quorum || !hasPrimary) return VsrVerdict.Accepted;
+        Invariant.Holds(_isDiskLost);
+        Invariant.Holds(_recoveries.Values.All(answer => answer.View <= newest));
         _recoveries.Clear();
         Status = VsrStatus.CatchingUp;
         if (newest > View) LeaveView(newest, outbox);

@@ -91,6 +91,8 @@ public sealed partial class ObservedLatencyTracker(AdaptiveRoutingConfig config)
             slot = _states.Add(datacenter, default, 0);
         }
 
+        // Otherwise one new sample would bring back all trust in what was forgotten.
+        if (now - _states.ValueAt(slot).LastUpdate >= config.MaxStaleness) _states.ValueAt(slot) = default;
         var counted = Math.Clamp(sampleMs, 0, config.LatencyCapMs);
         _states.ValueAt(slot) = _states.ValueAt(slot).With(counted, config.EwmaAlpha, sequence, now);
         _states.Move(slot, 0);

@@ -31,6 +31,7 @@ public sealed record CorePlan(
             }
             else if (free.TryTake(Apart(ask, grants), MayUseKept(ask, kept, now)) is { } seats)
             {
+                Invariant.Holds(seats.Count == ask.Workflows);
                 grants.Add(new CoreGrant(ask, seats));
                 busy.Add(seats, now);
                 continue;
@@ -68,6 +69,8 @@ public sealed record CorePlan(
             && previous.Seats.Count == kept.Seats.Count && free.Idle().TryTake(previous.Seats))
             kept = previous with { At = Instant.Later(previous.At, earliest) };
 
+        Invariant.Holds(kept.At >= earliest);
+        Invariant.Holds(kept.Seats.Count == ask.Workflows);
         var then = free.Copy();
         foreach (var use in busy.InOrder.TakeWhile(use => use.End <= kept.At))
             then.Give(use.Worker, use.Cores);
@@ -86,6 +89,7 @@ public sealed record CorePlan(
                 isWorthATry |= free.Give(uses[next].Worker, uses[next].Cores) >= smallest;
             if (isWorthATry && free.TryTake(ask.Needs) is { } seats) return new KeptCores(ask.Key, seats, at);
             if (next == uses.Count) return null;
+            Invariant.Holds(uses[next].End > at);
             isWorthATry = false;
         }
     }
@@ -100,6 +104,7 @@ public sealed record CorePlan(
                 ? kept.Seats
                 : left.SeatsFor(ask.Needs, mayUseKept);
             if (seats is null) continue;
+            Invariant.Holds(left.AreFree(seats));
             offers.Add(new CoreGrant(ask, seats));
             // A slot whose other datacenters have no cores yet cannot start, so it blocks no later slot.
             if (ask.OthersAt <= now) Invariant.Holds(left.TryTake(seats, mayUseKept));

@@ -132,6 +132,7 @@ public sealed partial class FreeCores(IEnumerable<WorkerCores> workers)
                 return null;
             }
 
+            Invariant.Holds(best.Count == need.Workers);
             foreach (var at in best) Change(at, -need.Cores, mayUseKept);
             taken.AddRange(best.Select(at => (at, need)));
         }
@@ -167,6 +168,7 @@ public sealed partial class FreeCores(IEnumerable<WorkerCores> workers)
     {
         _total += cores;
         var worker = _workers[at];
+        Invariant.Holds(cores >= 0 || worker.Free + cores >= 0);
         _workers[at] = worker with
         {
             Free = worker.Free + cores,

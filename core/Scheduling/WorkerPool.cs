@@ -76,6 +76,7 @@ internal sealed partial class WorkerPool
     public void Register(NodeId worker, BootId boot, int cores, int used)
     {
         Invariant.Holds(cores > 0);
+        Invariant.Holds(used >= 0);
         Remove(worker);
         _members.Add(worker, new Member(boot, cores) { Used = used });
         _bySize[cores] = _bySize.GetValueOrDefault(cores) + 1;

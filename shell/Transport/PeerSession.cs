@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.Codec;

@@ -6,10 +6,9 @@ namespace Hyperscale.Det.Sim.Checkers;
 public sealed class UnderstoodWork() : Checker("understood-work", CheckerViews.None)
 {
     // What such a worker reads in place of the steps.
-    private const string MadeUpFile = "this job needs a newer release";
+    private const string MadeUpFile = "this job needs a newer release on every node.csv";
 
     public override void OnProcessStarted(SimProcess process) => Require(
-        process.Workflow.Scenario?.Data.Any(data => data.File.StartsWith(MadeUpFile, StringComparison.Ordinal))
-            != true,
+        process.Workflow.Scenario?.Data is not [{ File: MadeUpFile }],
         $"{process.Host.Id} runs {process.Host.Build}, and starts {process.Attempt}, which it cannot read");
 }

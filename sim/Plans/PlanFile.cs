@@ -27,6 +27,23 @@ public static class PlanFile
     /// <summary>An operation in one line, as it is in the file.</summary>
     public static string Line(PlannedOperation operation) => JsonSerializer.Serialize(operation, OneLine);
 
+    /// <summary>The profile that a text names, whether it is a valid plan or not; empty if none.</summary>
+    internal static string ProfileIn(string text)
+    {
+        try
+        {
+            using var plan = JsonDocument.Parse(text);
+            return plan.RootElement.ValueKind == JsonValueKind.Object
+                && plan.RootElement.TryGetProperty("profile", out var name)
+                    ? $"{name}"
+                    : "";
+        }
+        catch (JsonException)
+        {
+            return "";
+        }
+    }
+
     /// <summary>Reads a plan; null, with a fault, if it is invalid.</summary>
     public static Plan? Read(string text, out string fault)
     {

@@ -24,7 +24,8 @@ internal static class QuietFaults
             0 => SingleFault.With(WithFiles(plan, rng), new PlannedFault.DiskFull(at, at + Length, gate)),
             1 => SingleFault.With(plan, new PlannedFault.WallJump(at, gate, rng.Pick([-3, 3]) * 3_600_000)),
             2 => SingleFault.With(plan, new PlannedFault.Partition(
-                at, at + Length, [WorldNames.Manager(datacenter.Name, member)], all.FindAll(IsWorker), false)),
+                at, at + Length, [WorldNames.Manager(datacenter.Name, member)], all.FindAll(IsWorker),
+                OneWay: false)),
             _ => SingleFault.With(
                 WithCancelledAfter(plan, at),
                 new PlannedFault.StopLoad(at, at + Length, WorldNames.Worker(datacenter.Name, 0))),

@@ -2,8 +2,8 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Sim.Runs;
 
-/// <summary>A kind of worlds: clusters of some sort, or loads. It is all that the commands know of
-/// them.</summary>
+/// <summary>A kind of worlds: clusters of some sort, loads, or one part of core. It is all that the
+/// commands know of them.</summary>
 public interface IProfile
 {
     string Name { get; }

@@ -1,5 +1,8 @@
+using Hyperscale.Det.Sim.Load.Runs;
 using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Profiles;
 using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Small;
 
 namespace Hyperscale.Det.Sim.Shrinking;
 
@@ -46,14 +49,20 @@ internal static class RegressionTest
         """";
 
     /// <summary>The same for a load. Its rule must still find something to judge.</summary>
-    public static string OfLoad(string name, IWorldPlan plan, RunFailure failure)
+    public static string OfLoad(string name, IWorldPlan plan, RunFailure failure) =>
+        Of(name, plan, failure, typeof(LoadResult), nameof(LoadResult.Judged));
+
+    public static string OfSmallWorld(string name, IWorldPlan plan, RunFailure failure) =>
+        Of(name, plan, failure, typeof(SmallResult), nameof(SmallResult.Counts));
+
+    private static string Of(string name, IWorldPlan plan, RunFailure failure, Type result, string counts)
     {
+        string[] namespaces = [result.Namespace!, typeof(AllProfiles).Namespace!];
         var count = failure.Checker is "invariants" or "no-exception"
             ? "run.Events"
-            : $"run.Judged[\"{failure.Checker}\"]";
+            : $"run.{counts}[\"{failure.Checker}\"]";
         return $$""""
-            using Hyperscale.Det.Sim.Load.Runs;
-            using Hyperscale.Det.Sim.Profiles;
+            {{string.Join('\n', namespaces.Order(StringComparer.Ordinal).Select(one => $"using {one};"))}}
 
             namespace Hyperscale.Det.Tests.Sim.Runs;
 
@@ -71,7 +80,7 @@ internal static class RegressionTest
                     var plan = AllProfiles.ReadPlan(text, out var fault);
                     Assert.Equal("", fault);
 
-                    var run = (LoadResult)plan!.Run();
+                    var run = ({{result.Name}})plan!.Run();
 
                     Assert.Null(run.Failure?.Message);
                     Assert.NotEqual(0, {{count}});

@@ -66,6 +66,8 @@ internal sealed partial class ProposedStarts(DispatchContext context, WorkerPool
         {
             Others = bound[1..],
         };
+        Invariant.Holds(bound.TrueForAll(one => workers.Contains(one.Worker)));
+        Invariant.Holds(!_placing.ContainsKey(attempt));
         if (!context.Propose(command)) return false;
         var cores = context.Ledger.SpecOf(attempt).Cores;
         foreach (var one in command.Split())

@@ -55,6 +55,8 @@ public sealed partial class WorkerNode
         _fence = start.Fence;
         _running.Add(attempt, new Workload(start.Workflow, GuardOf(start.Workflow)));
         CoresUsed += start.Workflow.Cores;
+        Invariant.Holds(start.Boot == _boot && _leaseUntil > _now);
+        Invariant.Holds(CoresUsed <= _config.Cores + SpareCores);
         Prepare(attempt, start.Workflow, from);
         Send(from, new Message.AttemptAccepted(attempt));
         return NodeVerdict.Accepted;
@@ -62,6 +64,8 @@ public sealed partial class WorkerNode
 
     private void Run(AttemptKey attempt, WorkflowSpec workflow)
     {
+        Invariant.Holds(_hasLease);
+        Invariant.Holds(_running[attempt] is { StartedAt: null, Cause: null });
         _running[attempt].StartedAt = _now;
         _stopAt.Set(attempt, _now + workflow.Duration + workflow.Timeout);
         Emit(new TelemetryEvent.AttemptStarted(attempt, Id));
@@ -196,6 +200,7 @@ public sealed partial class WorkerNode
     private void Finish(Message.AttemptFinished finished)
     {
         var (attempt, outcome) = finished;
+        Invariant.Holds(!_running.ContainsKey(attempt));
         _finished.Add(attempt, finished);
         Emit(new TelemetryEvent.AttemptEnded(attempt, Id, outcome.State, outcome.Reason));
         SendOutcome(attempt);

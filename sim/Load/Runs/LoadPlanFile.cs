@@ -38,21 +38,6 @@ internal sealed record LoadPlanFile(int Format, string Profile, ILoadCase Case)
         return Line(settings);
     }
 
-    /// <summary>Whether a text is meant as the plan of a load, valid or not.</summary>
-    public static bool IsOne(string text)
-    {
-        try
-        {
-            using var plan = JsonDocument.Parse(text);
-            return plan.RootElement.ValueKind == JsonValueKind.Object
-                && plan.RootElement.TryGetProperty("profile", out var name) && $"{name}" == ProfileName;
-        }
-        catch (JsonException)
-        {
-            return false;
-        }
-    }
-
     /// <summary>Null, with a fault, if it is invalid.</summary>
     public static ILoadCase? Read(string text, out string fault)
     {

@@ -170,7 +170,8 @@ public sealed class FileStoreTests
         Assert.Equal(
             [new FileEffect.Delete(older), Asks(First, Small, 0)], When(new FileInput.Wanted(Small)));
         var refusal = new FileEffect.Settle(FileOf('4', 1000), "there is no room for more files");
-        Assert.Equal([refusal with { Lack = FileLack.NoRoom }], When(new FileInput.Wanted(FileOf('4', 1000))));
+        Assert.Equal(
+            [refusal with { Lack = FileLack.NoRoom }], When(new FileInput.Wanted(FileOf('4', 1000))));
     }
 
     [Fact]

@@ -4,7 +4,7 @@ using Hyperscale.Det.Membership;
 
 namespace Hyperscale.Det.Tests.Core.Membership;
 
-/// <summary>Any history: of one member that is told anything, and of a group with any faults.</summary>
+/// <summary>Any history of one member that is told anything.</summary>
 public sealed class SwimHistoryTests
 {
     private static readonly NodeId[] Names = [.. "abcd".Select(c => NodeId.Of($"{c}"))];
@@ -28,11 +28,6 @@ public sealed class SwimHistoryTests
         Gen.Frequency(
             (6, Gen.Long[0, 1_000_000_000]), (1, Gen.Long[0, 100_000_000_000])).Select(n => new Duration(n)),
         (from, message, after) => (from, (SwimMessage?)message, after));
-
-    private enum Kind : byte { Crash, Start, StartWithoutDisk, Isolate, Split, OneWay, Heal, Lose, Wait }
-
-    private static readonly Gen<(Kind Kind, int Member, int Amount)> Fault =
-        Gen.Select(Gen.Enum<Kind>(), Gen.Int[0, 4], Gen.Int[0, 60], (kind, member, n) => (kind, member, n));
 
     [Fact]
     public void A_member_that_is_told_anything_keeps_its_rules_and_its_order() =>
@@ -81,49 +76,6 @@ public sealed class SwimHistoryTests
             },
             iter: 3000);
 
-    /// <summary>I31 is checked by the group at every step; this is I32, with the bound that it
-    /// names.</summary>
-    [Fact]
-    public void After_any_faults_all_agree_within_the_bound() => Gen.Select(
-        Fault.List[0, 25], Gen.Int[2, 5], Gen.ULong).Sample(
-            (faults, size, seed) =>
-            {
-                var group = new SwimGroup(size, seed);
-                foreach (var (kind, member, amount) in faults) Inflict(group, kind, member % size, amount);
-                Heal(group);
-                var worst = group.Members.Max(member => member?.Health ?? 0);
-                var (_, longest) = Config().Suspicion(Duration.FromMilliseconds(200), worst);
-                // Each of the silent ones is asked in turn.
-                group.Run((longest * 2) + (Duration.FromSeconds(40) * size));
-                Assert.True(group.Agrees, Views(group));
-            },
-            iter: 100);
-
-    private static void Inflict(SwimGroup group, Kind kind, int member, int amount)
-    {
-        switch (kind)
-        {
-            case Kind.Crash: group.Crash(member); break;
-            case Kind.Start: group.Start(member); break;
-            case Kind.StartWithoutDisk: group.Start(member, boot: 1000UL + (ulong)amount); break;
-            case Kind.Isolate: group.Passes = (from, to, _) => from != member && to != member; break;
-            case Kind.Split: group.Passes = (from, to, _) => from <= member == to <= member; break;
-            case Kind.OneWay: group.Passes = (from, _, byStream) => from != member || byStream; break;
-            case Kind.Heal: Heal(group); break;
-            case Kind.Lose: (group.LossPercent, group.StreamLossPercent) = (amount, amount / 2); break;
-            case Kind.Wait: break;
-            default: throw new System.Diagnostics.UnreachableException($"unhandled {kind}");
-        }
-
-        group.Run(Duration.FromSeconds(amount));
-    }
-
-    private static void Heal(SwimGroup group)
-    {
-        group.Passes = (_, _, _) => true;
-        (group.LossPercent, group.StreamLossPercent) = (0, 0);
-    }
-
     private static void JudgeEffects(Outbox<SwimEffect> outbox, Swim swim)
     {
         foreach (var effect in outbox.Effects)
@@ -144,9 +96,6 @@ public sealed class SwimHistoryTests
     }
 
     private static SwimConfig Config() => SwimConfig.Default(Names[0], Names);
-
-    private static string Views(SwimGroup group) => string.Join('\n', group.Members.Select((member, i) =>
-        $"{i}: {(member is null ? "down" : string.Join(' ', member.Others.Select(other => other.State)))}"));
 
     private static ulong Print(Swim swim)
     {

@@ -1,6 +1,7 @@
 using CsCheck;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Membership;
+using Hyperscale.Det.Sim.Small.Members;
 
 namespace Hyperscale.Det.Tests.Core.Membership;
 

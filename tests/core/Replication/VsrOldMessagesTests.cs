@@ -1,4 +1,5 @@
 using Hyperscale.Det.Replication;
+using Hyperscale.Det.Sim.Small.Replicas;
 
 namespace Hyperscale.Det.Tests.Core.Replication;
 

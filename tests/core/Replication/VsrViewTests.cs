@@ -1,5 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Replication;
+using Hyperscale.Det.Sim.Small.Replicas;
 
 namespace Hyperscale.Det.Tests.Core.Replication;
 

@@ -2,6 +2,7 @@ using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Load.Runs;
 using Hyperscale.Det.Sim.Mutation;
 using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Small;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 
@@ -37,7 +38,7 @@ public sealed class MutantTests
     public void Every_mutant_names_checkers_that_exist()
     {
         var names = AllCheckers.Create().Select(checker => checker.Name).Concat(LoadCheckers.Names)
-            .Append("no-exception").ToList();
+            .Concat(SmallProfile.All.SelectMany(profile => profile.Counted)).Append("no-exception").ToList();
 
         Assert.All(
             MutantShelf.All,

@@ -296,6 +296,9 @@ internal sealed class SlotDriver(
             return;
         }
 
+        Invariant.Holds(slot.IsOpen);
+        Invariant.Holds(command == SlotCommand.Cancel == (job.IsEnded || job.IsCancelling));
+        Invariant.Holds(command != SlotCommand.Start || slot.Stage == SlotStage.Starting);
         var fence = replicas.FenceOf(job.Id.Group);
         work.CountSending(command);
         var manager = board.ManagerFor(datacenter, work.Sent - 1);

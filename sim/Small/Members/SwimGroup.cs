@@ -3,12 +3,15 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Membership;
 using Hyperscale.Det.Wire;
 
-namespace Hyperscale.Det.Tests.Core.Membership;
+namespace Hyperscale.Det.Sim.Small.Members;
 
 /// <summary>Members on a network with delays, losses and partitions, all on one clock. Messages travel as
 /// bytes, and after every step what must always hold is checked.</summary>
 internal sealed class SwimGroup
 {
+    public const string NewsMoveOn = "news-move-on";
+
+    private readonly Rules _rules;
     private readonly SortedDictionary<(Instant At, long Order), Datagram> _network = [];
     private readonly Outbox<SwimEffect> _outbox = new();
     private readonly FieldWriter _writer = new();
@@ -18,9 +21,9 @@ internal sealed class SwimGroup
     private readonly SortedDictionary<(int Of, int About), (Incarnation, MemberState)> _seen = [];
     private long _order;
 
-    public SwimGroup(int size, ulong seed, bool starts = true)
+    public SwimGroup(int size, ulong seed, bool starts = true, Rules? rules = null)
     {
-        _rng = new Rng(seed);
+        (_rng, _rules) = (new Rng(seed), rules ?? new Rules());
         Seed = seed;
         Names = [.. Enumerable.Range(0, size).Select(i => NodeId.Of($"node-{i}"))];
         Members = new Swim?[size];
@@ -107,9 +110,8 @@ internal sealed class SwimGroup
         _network.Remove(key);
         if (Members[to] is null) return;
         var reader = new FieldReader(bytes);
-        var message = SwimFields.ReadMessage(ref reader);
-        Assert.True(message is not null, reader.Fault);
-        Step(to, new SwimInput.Received(Names[from], message!));
+        var message = SwimFields.ReadMessage(ref reader) ?? throw new InvalidDataException(reader.Fault);
+        Step(to, new SwimInput.Received(Names[from], message));
     }
 
     private void Step(int i, SwimInput input)
@@ -118,7 +120,7 @@ internal sealed class SwimGroup
         _outbox.Clear();
         member.Step(input, Now, _outbox);
         member.CheckInvariants();
-        Assert.True(member.NextDeadline > Now || input is not SwimInput.Tick, "a tick leaves nothing due");
+        Invariant.Holds(member.NextDeadline > Now || input is not SwimInput.Tick);
         _claimed[i] = Math.Max(_claimed[i], member.Own.Number);
         CheckOrder(i, member);
         foreach (var effect in _outbox.Effects) Carry(i, effect);
@@ -133,8 +135,11 @@ internal sealed class SwimGroup
             if (about == i) continue;
             var view = (member.IncarnationOf(Names[about]), member.StateOf(Names[about]));
             var before = _seen.GetValueOrDefault((i, about));
-            Assert.True(view.CompareTo(before) >= 0, $"{i} of {about}: from {before} to {view}");
-            Assert.True(view.Item1.Number <= _claimed[about], $"{i} of {about}: {view} was never claimed");
+            if (view == before) continue;
+            var (other, claimed) = (about, _claimed[about]);
+            _rules.Require(
+                NewsMoveOn, view.CompareTo(before) > 0 && view.Item1.Number <= claimed,
+                () => $"{i} takes {other} for {view} after {before}; it has claimed {claimed} at most");
             _seen[(i, about)] = view;
         }
     }
@@ -151,6 +156,7 @@ internal sealed class SwimGroup
                 Post(i, stream.To, stream.Message, true);
                 break;
             case SwimEffect.MemberChanged changed:
+                _rules.Trace?.Write($"    {Now} {i} takes {changed.Node} for {changed.State}\n");
                 Changes.Add((Now, i, changed.Node, changed.State));
                 break;
             case SwimEffect.RttMeasured measured:

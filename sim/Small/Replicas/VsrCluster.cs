@@ -1,9 +1,8 @@
-using System.Buffers.Binary;
 using System.Collections.Immutable;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Replication;
 
-namespace Hyperscale.Det.Tests.Core.Replication;
+namespace Hyperscale.Det.Sim.Small.Replicas;
 
 /// <summary>The replicas of one group on a network that loses, doubles and reorders, with disks that lose
 /// what was not synced. Checks after every step what must never happen.</summary>
@@ -11,30 +10,33 @@ internal sealed class VsrCluster
 {
     private readonly List<(int From, int To, VsrMessage Message)> _network = [];
     private readonly Outbox<VsrEffect> _outbox = new();
-    private readonly SortedDictionary<long, ulong> _committed = [];
+    private readonly int[,] _underWay;
+    private readonly Rules _rules;
+    private readonly VsrTruth _truth;
+    private readonly ReplicaLimits _limits;
     private readonly ulong _seed;
     private ulong _starts;
 
-    public VsrCluster(int replicas, ulong seed, int keptEntries = 4)
+    public VsrCluster(
+        int replicas, ulong seed, int keptEntries = 4, ReplicaLimits? limits = null, Rules? rules = null)
     {
-        _seed = seed;
+        (_seed, _limits, _rules) = (seed, limits ?? ReplicaLimits.Default, rules ?? new Rules());
+        (_truth, _underWay) = (new VsrTruth(_rules), new int[replicas, replicas]);
         Names = [.. Enumerable.Range(0, replicas).Select(i => NodeId.Of($"gate-{i}"))];
         KeptEntries = keptEntries;
-        Nodes = [.. Enumerable.Range(0, replicas).Select(_ => new Node())];
+        Nodes = [.. Enumerable.Range(0, replicas).Select(_ => new VsrNode())];
         for (var i = 0; i < replicas; i++) Start(i);
     }
 
     public IReadOnlyList<NodeId> Names { get; }
 
-    public IReadOnlyList<Node> Nodes { get; }
+    public IReadOnlyList<VsrNode> Nodes { get; }
 
     public Instant Now { get; private set; } = Instant.Zero;
 
     public int InNetwork => _network.Count;
 
-    public int Committed => _committed.Count;
-
-    public SortedDictionary<VsrVerdict, int> Verdicts { get; } = [];
+    public int Committed => _truth.Committed;
 
     private int KeptEntries { get; }
 
@@ -42,7 +44,7 @@ internal sealed class VsrCluster
     {
         var node = Nodes[i];
         long? newLife = node.Life > 0 ? node.Life : null;
-        var config = VsrConfig.Default(0, Names, i) with { KeptEntries = KeptEntries };
+        var config = VsrConfig.Default(0, Names, i) with { KeptEntries = KeptEntries, Limits = _limits };
         // Some short logs are limited by their bytes instead.
         if (KeptEntries < 1024 && i == 1)
             config = config with { KeptEntries = 1024, KeptBytes = KeptEntries };
@@ -62,7 +64,8 @@ internal sealed class VsrCluster
         node.Replica = null;
         node.Unsynced.Clear();
         node.Held.Clear();
-        _network.RemoveAll(m => m.From == i && rng.Chance(1, 2));
+        for (var index = _network.Count - 1; index >= 0; index--)
+            if (_network[index].From == i && rng.Chance(1, 2)) Drop(index);
     }
 
     /// <summary>The disk is empty; the node starts a new life.</summary>
@@ -72,7 +75,8 @@ internal sealed class VsrCluster
         node.Replica = null;
         node.Disk.Clear();
         node.Base = new VsrDurable();
-        node.Promised = default;
+        (node.Promised, node.VotedIn) = (default, 0);
+        _truth.OnDiskLost(i);
         node.Losses++;
         // Where nothing is left to count on, a clock that went back gives a lower number than before.
         node.Life = node.Losses % 2 == 0 ? 1000 - node.Losses : 1000 + node.Losses;
@@ -86,7 +90,7 @@ internal sealed class VsrCluster
         node.Disk.Clear();
         node.Disk.AddRange(records);
         node.Base = new VsrDurable();
-        (node.Promised, node.Life) = (default, 0);
+        (node.Promised, node.VotedIn, node.Life) = (default, 0, 0);
         Start(i);
     }
 
@@ -125,7 +129,7 @@ internal sealed class VsrCluster
     public void Deliver(int index, bool keep)
     {
         var (from, to, message) = _network[index];
-        if (!keep) _network.RemoveAt(index);
+        if (!keep) Drop(index);
         if (Nodes[to].Replica is null) return;
         Step(to, new VsrInput.Received(Names[from], message));
     }
@@ -149,7 +153,26 @@ internal sealed class VsrCluster
     public IReadOnlyList<VsrMessage> Sent(int from, int to) =>
         [.. _network.Where(m => m.From == from && m.To == to).Select(m => m.Message)];
 
-    public void Drop(int index) => _network.RemoveAt(index);
+    public int CountUnderWay(int from, int to) => _underWay[from, to];
+
+    /// <summary>The place in the network of the oldest message from one to another, or the newest.</summary>
+    public int IndexOf(int from, int to, bool isNewest = false) => isNewest
+        ? _network.FindLastIndex(m => m.From == from && m.To == to)
+        : _network.FindIndex(m => m.From == from && m.To == to);
+
+    public void Drop(int index)
+    {
+        _underWay[_network[index].From, _network[index].To]--;
+        _network.RemoveAt(index);
+    }
+
+    /// <summary>The answer to a heartbeat tells a primary how far this backup is.</summary>
+    public void Follow(int i)
+    {
+        var replica = Nodes[i].Replica!;
+        var told = new FollowedView(0, replica.View, replica.Commit, replica.MayHaveAskedToLeave);
+        Step((int)(replica.View % Nodes.Count), new VsrInput.Followed(Names[i], told));
+    }
 
     public VsrVerdict Propose(int i, byte value) =>
         Step(i, new VsrInput.Proposed(new byte[] { value }, new WallTime(Now.Nanoseconds / 1_000_000)));
@@ -172,10 +195,11 @@ internal sealed class VsrCluster
     /// <summary>Everything works again; true when all replicas agree within the bound of steps.</summary>
     public bool Heal(int stepsMax = 4000)
     {
+        foreach (var node in Nodes) node.IsCutOff = false;
         for (var i = 0; i < Nodes.Count; i++) if (Nodes[i].Replica is null) Start(i);
         for (var i = 0; i < Nodes.Count; i++)
             for (var other = 0; other < Nodes.Count; other++) if (i != other) Suspect(i, other, false);
-        var before = _committed.Count;
+        var before = Committed;
         var proposed = false;
         for (var steps = 0; steps < stepsMax; steps++)
         {
@@ -188,7 +212,7 @@ internal sealed class VsrCluster
 
             var primary = Nodes.ToList().FindIndex(n => n.Replica!.IsPrimary);
             if (!proposed && primary >= 0) proposed = Propose(primary, 255) == VsrVerdict.Accepted;
-            if (proposed && _committed.Count > before && HasConverged) return true;
+            if (proposed && Committed > before && HasConverged) return true;
             var next = Nodes.Select((n, i) => (n.Replica!.NextDeadline, i)).Min();
             if (next.NextDeadline == Instant.Never) return false;
             Tick(next.i);
@@ -201,12 +225,20 @@ internal sealed class VsrCluster
         Nodes.All(n => n.Replica is { Status: VsrStatus.Normal })
         && Nodes.Select(n => n.Replica!.View).Distinct().Count() == 1
         && Nodes.Select(n => n.Applied).Distinct().Count() == 1
-        && Nodes[0].Applied.Op == _committed.Keys.LastOrDefault();
+        && Nodes[0].Applied.Op == Committed;
 
-    public override string ToString() => string.Join("; ", Nodes.Select((n, i) =>
-        $"{i}: {n.Replica?.Status} v{n.Replica?.View} l{n.Replica?.LastNormalView} "
-        + $"c{n.Replica?.Commit}/{n.Replica?.Op} {n.Applied.Op} next {n.Replica?.NextDeadline}"))
-        + $" net {_network.Count} committed {_committed.Keys.LastOrDefault()}";
+    public override string ToString() =>
+        string.Join("; ", Nodes.Select((_, i) => $"{i}: {Describe(i)}")) + $"; {Committed} are committed";
+
+    private static string RecordOf(VsrInput input) => input switch
+    {
+        VsrInput.Received received => $"{received.Message.GetType().Name} of view {received.Message.View}",
+        _ => input.GetType().Name,
+    };
+
+    private string Describe(int i) => Nodes[i].Replica is { } replica
+        ? $"{replica.Status} in view {replica.View}, op {replica.Op}, commit {replica.Commit}"
+        : "down";
 
     private VsrVerdict Step(int i, VsrInput input)
     {
@@ -215,13 +247,10 @@ internal sealed class VsrCluster
         var (view, lastNormal, commit) = (replica.View, replica.LastNormalView, replica.Commit);
         _outbox.Clear();
         var verdict = replica.Step(input, Now, _outbox);
-        Verdicts[verdict] = Verdicts.GetValueOrDefault(verdict) + 1;
+        _rules.Trace?.Write($"    {i} <- {RecordOf(input)}: {verdict}; {Describe(i)}\n");
         foreach (var effect in _outbox.Effects.ToList()) CarryOut(i, effect);
         replica.CheckInvariants();
-        Assert.True(replica.View >= view && replica.LastNormalView >= lastNormal && replica.Commit >= commit);
-        Assert.True(
-            node.Promised.View != replica.LastNormalView || node.Promised.Op <= replica.Op,
-            $"{i} promised {node.Promised} and holds {replica.Op}");
+        _truth.OnStep(i, node, (view, lastNormal, commit));
         return verdict;
     }
 
@@ -241,22 +270,20 @@ internal sealed class VsrCluster
                 else Leave(i, to, send.Message);
                 break;
             case VsrEffect.Apply apply:
-                Assert.Equal(node.Applied.Op + 1, apply.Entry.Op);
-                Assert.True(apply.Entry.Follows(node.Applied));
+                _truth.OnApplied(i, node, apply.Entry);
                 node.Applied = new LogPosition(apply.Entry.Op, apply.Entry.Hash);
-                Assert.True(
-                    _committed.TryAdd(apply.Entry.Op, apply.Entry.Hash)
-                    || _committed[apply.Entry.Op] == apply.Entry.Hash,
-                    $"two entries are committed at op {apply.Entry.Op}");
                 break;
             case VsrEffect.Restore restore:
                 node.Restore(restore.State);
-                Assert.True(node.Applied.Op == 0 || _committed[node.Applied.Op] == node.Applied.Hash);
+                _truth.OnRestored(i, node);
                 break;
             case VsrEffect.CaptureState capture:
                 Step(i, new VsrInput.StateCaptured(capture, node.State()));
                 break;
-            case VsrEffect.ViewStarted or VsrEffect.ViewLeft:
+            case VsrEffect.ViewStarted started:
+                _truth.OnViewStarted(i, node.Replica!, started.IsPrimary);
+                break;
+            case VsrEffect.ViewLeft:
                 break;
             default:
                 throw new System.Diagnostics.UnreachableException($"unhandled {effect}");
@@ -268,62 +295,10 @@ internal sealed class VsrCluster
         var node = Nodes[from];
         if (message is VsrMessage.PrepareOk ok && (ok.View, ok.End.Op).CompareTo(node.Promised) > 0)
             node.Promised = (ok.View, ok.End.Op);
+        if (message is VsrMessage.DoViewChange) node.VotedIn = Math.Max(node.VotedIn, message.View);
+        if (message is VsrMessage.NewState { Piece: not null, Part: 0 }) _rules.Meet(VsrTruth.StateSent);
+        if (Nodes[from].IsCutOff != Nodes[to].IsCutOff) return;
         _network.Add((from, to, message));
-    }
-
-    /// <summary>One machine, its disk and its ledger: the position it has applied up to.</summary>
-    internal sealed class Node
-    {
-        public VsrReplica? Replica { get; set; }
-
-        public VsrDurable Base { get; set; } = new();
-
-        public List<VsrRecord> Disk { get; } = [];
-
-        public List<VsrRecord> Unsynced { get; } = [];
-
-        public List<(long After, int To, VsrMessage Message)> Held { get; } = [];
-
-        /// <summary>The newest PrepareOk that left: view and op.</summary>
-        public (long View, long Op) Promised { get; set; }
-
-        public long Issued { get; set; }
-
-        public long Synced { get; set; }
-
-        /// <summary>Of the disk; 0 in the first.</summary>
-        public long Life { get; set; }
-
-        public int Losses { get; set; }
-
-        public LogPosition Applied { get; set; }
-
-        public ReadOnlyMemory<byte> State()
-        {
-            var bytes = new byte[16];
-            BinaryPrimitives.WriteInt64LittleEndian(bytes, Applied.Op);
-            BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(8), Applied.Hash);
-            return bytes;
-        }
-
-        public void Restore(ReadOnlyMemory<byte> state) => Applied = state.IsEmpty
-            ? LogPosition.Start
-            : new LogPosition(
-                BinaryPrimitives.ReadInt64LittleEndian(state.Span),
-                BinaryPrimitives.ReadUInt64LittleEndian(state.Span[8..]));
-
-        /// <summary>What a start reads; the fold must not touch what the next start reads.</summary>
-        public VsrDurable Fold()
-        {
-            var log = new VsrLog(Base.Log.Base, Base.Log.BaseStamp);
-            var tail = Base.Log.After(Base.Log.Base.Op, int.MaxValue, int.MaxValue);
-            foreach (var entry in tail) log.Append(entry);
-            var durable = new VsrDurable(
-                Base.View, Base.LastNormalView, Base.Incarnation, Base.DiskLife, Base.IsDiskLost, Base.State,
-                log,
-                Base.PeerIncarnations.ToImmutableSortedDictionary());
-            foreach (var record in Disk) Assert.True(durable.TryReplay(record), $"{record} does not fit");
-            return durable;
-        }
+        _underWay[from, to]++;
     }
 }
