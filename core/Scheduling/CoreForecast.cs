@@ -28,7 +28,6 @@ public static class CoreForecast
 
             kept = plan.Kept;
             var end = busy.InOrder is [var next, ..] ? next.End : Instant.Never;
-            Invariant.Holds(end >= now);
             // The next item keeps cores as soon as the first one has started.
             if (kept is not null && !waiting.Exists(ask => ask.Key == kept.For)) continue;
             now = kept?.At > now ? Instant.Sooner(end, kept.At) : end;

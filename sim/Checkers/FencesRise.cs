@@ -69,6 +69,8 @@ public sealed class FencesRise() : Checker(
             _commands.Add(host.Place.Index, commands = new Commands());
         if (input is NodeInput.Durable durable) commands.Commit(durable.Lsn);
         if (input is not NodeInput.Received received || verdict != NodeVerdict.Accepted) return;
+        // Another manager passes on what its operator has ordered, and has no fence of a job.
+        if (!World.Topology.Gates.Contains(received.From)) return;
         if (Fences.OfJob(received.Message) is not var (job, fence)) return;
 
         var last = commands.Committed.GetValueOrDefault(job, long.MinValue);

@@ -27,12 +27,12 @@ public sealed class OneCompletion() : Checker("one-completion", CheckerViews.Eff
         switch (response)
         {
             case ClientResponse.Status status:
-                Saw(status.Job, askedAt);
+                Saw(host, status.Job, askedAt);
                 break;
             case ClientResponse.CancelAccepted cancel:
                 if (cancel.Job.IsTerminal && cancel.Job.State != JobState.Cancelled)
                     World.Coverage.Sometimes(Probe.CancelAfterTheEnd);
-                Saw(cancel.Job, askedAt);
+                Saw(host, cancel.Job, askedAt);
                 break;
             case ClientResponse.Jobs jobs:
                 foreach (var job in jobs.List) Saw(job, askedAt);
@@ -59,7 +59,7 @@ public sealed class OneCompletion() : Checker("one-completion", CheckerViews.Eff
         SameResults(job.Id, end, slots, $"the ledger of {host.Id} has");
     }
 
-    private void Saw(JobStatus job, Instant askedAt)
+    private void Saw(SimHost client, JobStatus job, Instant askedAt)
     {
         if (!job.IsTerminal)
         {
@@ -69,7 +69,8 @@ public sealed class OneCompletion() : Checker("one-completion", CheckerViews.Eff
 
         var end = Same(job.Id, job.State, job.Reason, "a client sees");
         var slots = job.Slots.Select(slot => (slot.Slot, slot.Datacenter, slot.Outcome));
-        SameResults(job.Id, end, slots, "a client sees");
+        // A client of an older release drops the numbers that it does not know.
+        if (!client.IsOtherBuild) SameResults(job.Id, end, slots, "a client sees");
         end.SeenAt = Instant.Sooner(end.SeenAt, World.Now);
     }
 

@@ -184,6 +184,7 @@ public sealed partial class SimHost : ISimLogOwner
         try
         {
             Stepping?.Invoke(input);
+            if (IsOtherBuild && HasNewFields(input)) throw new UnreadableMessageException("an unknown field");
             verdict = _node!.Step(input, LocalNow, _outbox);
         }
         catch (UnreadableMessageException) when (input is NodeInput.Received received && HasNewerClients)
@@ -209,6 +210,11 @@ public sealed partial class SimHost : ISimLogOwner
             CrashIfArmedFor(_armed.Point, Decision.Fits(_armed.Point, _node, input, verdict, _outbox));
     }
 
+    // A real gate gets a job file, and refuses a field that it does not know.
+    private static bool HasNewFields(NodeInput input) =>
+        input is NodeInput.Received { Message: Message.ClientCall { Request: ClientRequest.SubmitJob job } }
+        && job.Spec.Workflows.Any(workflow => workflow.Iterations is not null);
+
     private bool HasNewerClients => _world.Plan.ClientBuild != _world.Plan.Build;
 
     private void CarryOut(NodeEffect effect)
@@ -233,10 +239,8 @@ public sealed partial class SimHost : ISimLogOwner
                 _log!.Snapshot(snapshot.Lsn, snapshot.State);
                 _appended = true;
                 break;
-            case NodeEffect.Reply { RequestId: OperatorRequest }:
-                break;
-            case NodeEffect.Reply reply:
-                _world.Clients.OnReply(this, reply.RequestId, reply.Response);
+            case NodeEffect.Reply(var request, var response, _):
+                if (request != OperatorRequest) _world.Clients.OnReply(this, request, response);
                 break;
             case NodeEffect.StartWorkload start:
                 _world.Processes.Start(this, start.Attempt, start.Workflow);

@@ -16,6 +16,31 @@ internal static class OncePlans
             rng.Chance(3, 4) ? rng.Between(Duration.FromMilliseconds(10), Duration.FromSeconds(3)) : null;
     }
 
+    /// <summary>Adds a job that fills a datacenter, and a longer one that takes all its cores next.</summary>
+    public static Plan WithFullDatacenter(Plan plan)
+    {
+        var rng = Rng.Stream(plan.Seed, "full datacenter");
+        var datacenter = rng.Pick(plan.Topology.Datacenters);
+        var (at, second) = (rng.Between(plan.FaultsEnd / 5, plan.FaultsEnd / 2), Duration.FromSeconds(1));
+        return plan with
+        {
+            Operations =
+            [
+                .. plan.Operations,
+                new PlannedOperation.Submit(at, 0, Job("fills", second * 3) with { After = second }, true),
+                new PlannedOperation.Submit(at + second, 0, Job("follows", second * 12), Watches: false),
+            ],
+        };
+
+        PlannedJob Job(string name, Duration length) => new(
+            name, 1, [], [datacenter.Name], null, null, null,
+            [.. datacenter.WorkerCores.Select(cores =>
+                new PlannedWorkflow(WorkflowKind.Exec, cores, length, second, []))])
+        {
+            Target = plan.Targets[0].Host,
+        };
+    }
+
     /// <summary>How long after its submission a client cancels the job, mostly in the middle of its load;
     /// null for never.</summary>
     public static Duration? CancelOf(PlannedJob job, ulong seed)

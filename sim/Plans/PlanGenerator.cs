@@ -51,6 +51,7 @@ public static class PlanGenerator
         };
         if (profile.StreamEvery is { } every) plan = JobStream.AddTo(plan, every, profile.DemandsGoodput);
         if (profile.HasSingleFault) plan = SingleFault.AddTo(plan);
+        if (profile.HasOnceSteps) plan = OncePlans.WithFullDatacenter(plan);
         if (profile.HasMixedCrowd) plan = MixedCrowd.AddTo(plan);
         plan = ClientPatterns.AddTo(FaultPatterns.AddTo(plan, families));
         return profile.HasArchive ? ArchivePlans.AddTo(plan) : plan;

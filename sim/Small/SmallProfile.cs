@@ -54,7 +54,7 @@ internal sealed record SmallProfile(
         public IEnumerable<string> NeverMet => Situations.Where(one => one.Value == 0).Select(one => one.Key);
 
         public IEnumerable<IEnumerable<object[]>> Tables =>
-            [[["rule or situation", "met"], .. _counts.Select(ITally.RowOf)]];
+            [[["rule or situation", "judged or met"], .. _counts.Select(ITally.RowOf)]];
 
         public string Totals => $"{_moves} moves";
 

@@ -54,7 +54,10 @@ internal sealed class SmallRun(SmallProfile profile, ulong seed, TextWriter? tra
     {
         var moves = World.Moves.ToDictionary(move => move.Name);
         foreach (var name in names)
-            if (moves.GetValueOrDefault(name) is { } move && move.IsPossible()) Make(move);
+        {
+            if (moves[name].IsPossible()) Make(moves[name]);
+            else trace?.Write($"{World.Now} skipped, as it is not possible now: {name}\n");
+        }
     }
 
     private RunFailure? FailureOf(Action run)

@@ -83,12 +83,13 @@ internal sealed class CoreWorld : SmallWorld
         var length = Second * rng.Between(1, rng.Pick([3, 10, 40]));
         var key = new AttemptKey(new SlotKey(new JobId(0, ++_submitted), 0, 1), 0, 0);
         _queue.Add(new Work(new CoreAsk(key, [new CoreNeed((int)cores, (int)workers) { Length = length }])));
-        Rules.Trace?.Write($"    {_queue[^1]} waits\n");
+        Rules.Trace?.Write($"    {_queue[^1]} comes\n");
         Plan();
     }
 
     private void Cancel(Work work)
     {
+        Rules.Trace?.Write($"    {work} leaves\n");
         _queue.Remove(work);
         Plan();
     }
@@ -101,6 +102,7 @@ internal sealed class CoreWorld : SmallWorld
 
     private void MoveEnd(Work work, Instant end)
     {
+        Rules.Trace?.Write($"    {work} will end at {end}\n");
         work.End = end;
         PassUntil(_now);
     }
@@ -110,6 +112,8 @@ internal sealed class CoreWorld : SmallWorld
         while (_running.Count > 0 && _running.Min(work => work.End) is var end && end <= until)
         {
             _now = end;
+            Rules.Trace?.Write(
+                $"    {end} ends: {string.Join(", ", _running.Where(one => one.End == end))}\n");
             _running.RemoveAll(work => work.End == end);
             Plan();
         }
@@ -125,7 +129,7 @@ internal sealed class CoreWorld : SmallWorld
         {
             var work = _queue.Find(one => one.Ask.Key == ask.Key)!;
             work.Begin(_now, [.. seats.Select(seat => Array.IndexOf(_workers, seat.Worker))]);
-            Rules.Trace?.Write($"    {_now} {work} starts on {string.Join(", ", work.Workers)}\n");
+            Rules.Trace?.Write($"    {_now} {work} starts on workers {string.Join(", ", work.Workers)}\n");
             if (_truth.First is { } first && first != work) Rules.Meet(Backfilled);
             _truth.OnStart(work, _now);
         }

@@ -44,7 +44,8 @@ internal sealed class ReplicaWorld : SmallWorld
             InFlightMax = rng.Pick([3, 4096]),
             HintEvery = rng.Pick([1, 3, 64]),
         };
-        Settings = $"{size} replicas that keep {kept} entries; {limits}";
+        Settings = $"{size} replicas that keep {kept} entries; a message has up to {limits.BatchEntriesMax} "
+            + $"entries or {limits.BatchBytesMax} bytes, and {limits.WindowMax} may be unanswered";
         (_crashes, _diskLosses, _suspicions) = (rng.Pick([0, 2]), rng.Pick([0, 1, 4]), rng.Pick([0, 2, 8]));
         Length = 80 * size * size;
         _group = new VsrCluster(size, seed, kept, limits, rules);

@@ -15,6 +15,9 @@ internal sealed partial class JobDeadlines(
     /// <summary>How long a datacenter may take to acknowledge that its slot was cancelled.</summary>
     public static readonly Duration CancelTerm = Duration.FromSeconds(30);
 
+    // A job that is in a hurry to start still wants its clean-up, which may be behind that of others.
+    private static readonly Duration AfterWaitMin = Duration.FromMinutes(5);
+
     private readonly DeadlineQueue<JobId> _deadlines = new();
 
     // When to give up a job with a pending key that no datacenter has taken.
@@ -147,7 +150,9 @@ internal sealed partial class JobDeadlines(
         return end;
     }
 
-    private Duration MaxWaitOf(LedgerJob job) => job.Terms.MaxWait ?? config.Capacity.JobMaxWait;
+    private Duration MaxWaitOf(LedgerJob job) => Duration.Longer(
+        job.Terms.MaxWait ?? config.Capacity.JobMaxWait,
+        job.Parent is not null && job.Spec.Workflows[0].IsAfter ? AfterWaitMin : Duration.Zero);
 
     /// <summary>Sets the timer. A best-effort job is also checked at an interval, as a safety net.</summary>
     private void LookAt(LedgerJob job, Instant deadline, Instant now) => _deadlines.Set(

@@ -23,8 +23,11 @@ internal sealed class JobStatuses(
     public JobStatus StatusOf(LedgerJob job, Instant now)
     {
         var work = works.Find(job.Id);
+        var after = StatusOf(job, job.Once?.After, now);
+        var waits = after?.State == OnceState.Waiting && job.Once!.After!.State == OnceState.Running;
+        var reason = waits ? "waiting to run its after steps" : job.Reason;
         return new JobStatus(
-            job.Id, job.Spec, job.ShownState, job.Reason, RevisionOf(job, now), job.Submitted, job.Ended,
+            job.Id, job.Spec, job.ShownState, reason, RevisionOf(job, now), job.Submitted, job.Ended,
             [.. job.Slots.Select(slot => StatusOf(job, slot, work?.Slots[slot.Slot], now))])
         {
             Since = job.Since,
@@ -34,7 +37,7 @@ internal sealed class JobStatuses(
             MaxMissingLoad = job.Terms.MaxMissingLoad,
             IsAborted = job.Crossed is not null,
             Before = StatusOf(job, job.Once?.Before, now),
-            After = StatusOf(job, job.Once?.After, now),
+            After = after,
             Slo = routing.SloLines(job.Spec, DatacentersOf(job), now),
         };
     }
@@ -76,7 +79,9 @@ internal sealed class JobStatuses(
         if (!job.AwaitsAfter || job.AwaitsBefore || jobs.ChildOf(job) is not { IsCancelling: false } child)
             return null;
         var (slot, work) = (child.Slots[0], works.Find(child.Id)?.Slots[0]);
-        var waits = PhaseOf(child, slot, work) != SlotPhase.Running || IsOutOfContact(work, now);
+        // A datacenter that expects a core has workers.
+        var waits = IsOutOfContact(work, now)
+            || (PhaseOf(child, slot, work) != SlotPhase.Running && ExpectedAt(work) is null);
         return waits && replicas.Clock.Since(child.Submitted, now) >= AfterStartsWithin ? child : null;
     }
 
@@ -158,8 +163,8 @@ internal sealed class JobStatuses(
     private WallTime? CoresAt(SlotWork work, Instant now) =>
         ExpectedAt(work) is { } at ? replicas.Clock.At(now) + (at - now) : null;
 
-    private static Instant? ExpectedAt(SlotWork work) =>
-        work.Phase is Phase.Queued queued && queued.CoresAt != Instant.Never ? queued.CoresAt : null;
+    private static Instant? ExpectedAt(SlotWork? work) =>
+        work?.Phase is Phase.Queued queued && queued.CoresAt != Instant.Never ? queued.CoresAt : null;
 
     private static WorkflowProgress FinalOf(WorkflowResult result) =>
         new(result.Workflow, WorkflowPhase.Ended, result.Worker, result.Outcome.Stats);

@@ -50,7 +50,9 @@ internal static class CancelCommand
     private static string? AfterOf(StatusJson status) => status.After switch
     {
         { State: OnceState.Running } => "its after steps run; the job ends with them",
-        { State: OnceState.Waiting } => "its after steps still wait; if they find no worker, cancel it again",
+        { State: OnceState.Waiting } after =>
+            $"its after steps still wait ({after.Reason}); without any worker, cancel ends them",
+        { State: OnceState.Failed } after => $"its after steps did not complete: {after.Reason}",
         { State: OnceState.Skipped } after => $"its after steps did not run: {after.Reason}",
         _ => null,
     };
