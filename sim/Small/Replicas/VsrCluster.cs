@@ -200,7 +200,7 @@ internal sealed class VsrCluster
         for (var i = 0; i < Nodes.Count; i++)
             for (var other = 0; other < Nodes.Count; other++) if (i != other) Suspect(i, other, false);
         var before = Committed;
-        var proposed = false;
+        var proposedIn = -1L;
         for (var steps = 0; steps < stepsMax; steps++)
         {
             for (var i = 0; i < Nodes.Count; i++) Sync(i, int.MaxValue);
@@ -211,8 +211,10 @@ internal sealed class VsrCluster
             }
 
             var primary = Nodes.ToList().FindIndex(n => n.Replica!.IsPrimary);
-            if (!proposed && primary >= 0) proposed = Propose(primary, 255) == VsrVerdict.Accepted;
-            if (proposed && Committed > before && HasConverged) return true;
+            // A view that is about to end may lose the entry, so each view gets one.
+            var view = primary >= 0 ? Nodes[primary].Replica!.View : -1;
+            if (view > proposedIn && Propose(primary, 255) == VsrVerdict.Accepted) proposedIn = view;
+            if (proposedIn >= 0 && Committed > before && HasConverged) return true;
             var next = Nodes.Select((n, i) => (n.Replica!.NextDeadline, i)).Min();
             if (next.NextDeadline == Instant.Never) return false;
             Tick(next.i);
