@@ -21,7 +21,7 @@ public sealed class AfterIsPrompt() : OnceChecker("after-is-prompt")
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
         base.OnSent(host, to, message);
-        if (message is Message.ReserveSlot { Spec.Workflows: [{ IsOnce: true, Name: "after" }] } reserve
+        if (message is Message.ReserveSlot { Spec.Workflows: [{ IsAfter: true }] } reserve
             && JobOf(reserve.Slot.Job) is { } job)
             _askedAt.TryAdd(job.Id, World.Now);
     }
@@ -41,7 +41,7 @@ public sealed class AfterIsPrompt() : OnceChecker("after-is-prompt")
 
     protected override void OnStarted(SimProcess process, OnceJob job)
     {
-        if (!IsCalm || process.Workflow is not { IsOnce: true, Name: "after" }) return;
+        if (!IsCalm || !process.Workflow.IsAfter) return;
         Require(World.Now - _askedAt[job.Id] <= StartWithin,
             $"the after steps of {job.Id} begin only now; its load has ended at {_askedAt[job.Id]}");
     }

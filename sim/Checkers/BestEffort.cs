@@ -135,7 +135,7 @@ public sealed class BestEffort() : Checker("best-effort", CheckerViews.Steps | C
         spec.BestEffort!.MinDcs ?? World.Plan.Options.Gate.BestEffort.DefaultMinDcs;
 
     private bool IsDue(LedgerJob job) =>
-        !IsClockSteady || job.Terms.Deadline is not { } deadline
+        !IsClockSteady || HasGateClockStepped || job.Terms.Deadline is not { } deadline
         || job.Ended + Rounding >= job.Submitted + Duration.Shorter(deadline, MaxWaitOf(job));
 
     private Duration MaxWaitOf(LedgerJob job) =>

@@ -36,6 +36,8 @@ public sealed class CheckBoard
         foreach (var checker in _all) checker.World = world;
     }
 
+    public IReadOnlyList<Checker> All => _all;
+
     /// <summary>Whether no checker is waiting for anything.</summary>
     public bool AreAtRest => Array.TrueForAll(_all, checker => checker.IsAtRest);
 

@@ -24,6 +24,9 @@ public abstract class Checker(string name, CheckerViews views)
 
     public CheckerViews Views { get; } = views;
 
+    /// <summary>How often it had something to judge.</summary>
+    public long Judged { get; protected set; }
+
     /// <summary>The watched world; set before the run.</summary>
     public World World { get; internal set; } = null!;
 
@@ -43,6 +46,10 @@ public abstract class Checker(string name, CheckerViews views)
     /// <summary>Whether the wall clock of a gate has jumped so far. Keys expire by these clocks.</summary>
     protected bool HasGateClockJumped => World.Plan.Faults.OfType<PlannedFault.WallJump>()
         .Any(jump => Instant.Zero + jump.At <= World.Now && IsGate(jump.Node));
+
+    /// <summary>Whether a gate's monotonic clock has jumped so far. Its timers then fire early.</summary>
+    protected bool HasGateClockStepped => World.Plan.Faults.OfType<PlannedFault.ClockStep>()
+        .Any(step => Instant.Zero + step.At <= World.Now && IsGate(step.Node));
 
     /// <summary>The shortest real time in which gates can count so much.</summary>
     protected Duration ByFastestGate(Duration time) =>
@@ -129,6 +136,7 @@ public abstract class Checker(string name, CheckerViews views)
 
     protected void Require(bool holds, [InterpolatedStringHandlerArgument(nameof(holds))] FailureText message)
     {
+        Judged++;
         if (!holds) throw Broken(message.ToString());
     }
 

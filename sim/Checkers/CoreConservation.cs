@@ -17,7 +17,7 @@ public sealed class CoreConservation() : Checker("core-conservation", CheckerVie
     {
         var running = World.Processes.RunningOn(process.Host.Place.Index);
         var cores = running.Sum(one => one.Workflow.Cores);
-        var spare = running.Any(one => one.Workflow is { IsOnce: true, Name: "after" }) ? 1 : 0;
+        var spare = running.Any(one => one.Workflow.IsAfter) ? 1 : 0;
         Require(cores <= process.Host.Place.Cores + spare, $"{Describe(process.Host, cores)}");
     }
 
@@ -38,7 +38,7 @@ public sealed class CoreConservation() : Checker("core-conservation", CheckerVie
         {
             var active = manager.Ledger.CoresOn(worker.Id);
             var usesSpare = active == worker.Cores + 1
-                && manager.Ledger.LiveOn(worker.Id).Any(one => manager.Ledger.SpecOf(one).Name == "after");
+                && manager.Ledger.LiveOn(worker.Id).Any(one => manager.Ledger.SpecOf(one).IsAfter);
             JudgeWorker(host, worker, usesSpare ? worker.Cores : active);
         }
     }

@@ -33,7 +33,7 @@ public sealed class DirectoryWhole() : Checker("directory-whole", CheckerViews.S
         // A start may delete the older snapshot to get room.
         if (input is not NodeInput.SnapshotDurable || ++_lives[host.Place.Index].Snapshots is < 2 or > 4)
             return;
-        var files = host.Directory.Read();
+        var files = host.Directory.Look();
         var snapshots = files.Where(file => WalFiles.TryParseSnapshot(file.Name, out _)).ToList();
         Require(snapshots.Count <= 3, $"{host.Id} keeps {snapshots.Count} snapshots");
         var newest = snapshots.MaxBy(file => file.Name, StringComparer.Ordinal);
@@ -45,7 +45,7 @@ public sealed class DirectoryWhole() : Checker("directory-whole", CheckerViews.S
     {
         if (++_lives[host.Place.Index].Copies > CopiesMax) return;
         var rng = Rng.Stream(World.Plan.Seed, "power of a copy", host.Id.Name, (ulong)lsn);
-        Holds(host, host.Directory.Crash(rng, out _).Read(), lsn, "if the power fails");
+        Holds(host, host.Directory.Crash(rng, out _).Look(), lsn, "if the power fails");
     }
 
     private void Holds(SimHost host, IReadOnlyList<DiskFile> files, long lsn, string when)

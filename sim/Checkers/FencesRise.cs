@@ -70,7 +70,7 @@ public sealed class FencesRise() : Checker(
         if (input is NodeInput.Durable durable) commands.Commit(durable.Lsn);
         if (input is not NodeInput.Received received || verdict != NodeVerdict.Accepted) return;
         // Another manager passes on what its operator has ordered, and has no fence of a job.
-        if (!World.Topology.Gates.Contains(received.From)) return;
+        if (received.Message is Message.CancelSlot && !World.Topology.Gates.Contains(received.From)) return;
         if (Fences.OfJob(received.Message) is not var (job, fence)) return;
 
         var last = commands.Committed.GetValueOrDefault(job, long.MinValue);

@@ -66,8 +66,7 @@ public sealed class LoadBetweenSteps() : OnceChecker("load-between-steps")
         if (message is Message.ClientCall { Request: ClientRequest.CancelJob cancel }
             && HasAfterWaited(cancel.Job))
             _givenUp.Add(cancel.Job);
-        if (message is not Message.ReserveSlot { Spec.Workflows: [{ IsOnce: true, Name: "after" }] } reserve)
-            return;
+        if (message is not Message.ReserveSlot { Spec.Workflows: [{ IsAfter: true }] } reserve) return;
         if (JobOf(reserve.Slot.Job) is not { } job || !_asked.Add(job.Id) || !IsTimeKept) return;
         var running = job.Load.FirstOrDefault(load => load.IsRunning);
         Require(running is null, $"the after steps of {job.Id} begin, and {running?.Attempt} still runs");
@@ -88,7 +87,8 @@ public sealed class LoadBetweenSteps() : OnceChecker("load-between-steps")
     }
 
     // In a healthy cluster they never wait.
-    private bool HasAfterWaited(JobId job) => !IsSteady && JobOf(job)?.Of("after").Any() == false;
+    private bool HasAfterWaited(JobId job) =>
+        _asked.Contains(job) && !IsSteady && JobOf(job)?.Of("after").Any() == false;
 
     protected override void OnStarted(SimProcess process, OnceJob job)
     {

@@ -4,13 +4,15 @@ using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>Retries never exceed the budget of the job or the limit of the workflow, over all datacenters,
-/// whatever fails. The limits follow from the submission and the gates' settings.</summary>
+/// whatever fails. No workflow fails for good before that. The limits follow from the submission and the
+/// gates' settings.</summary>
 public sealed class RetryBudgets() : Checker("retry-budget", CheckerViews.Effects | CheckerViews.Sent)
 {
     private readonly SortedMap<JobId, JobRetries> _jobs = [];
@@ -22,6 +24,7 @@ public sealed class RetryBudgets() : Checker("retry-budget", CheckerViews.Effect
     {
         if (message is Message.AttemptFinished { Outcome.IsHandedOver: true } finished)
             _handedOver.Add(finished.Attempt);
+        if (message is Message.SlotFinished { Outcome.State: SlotState.Failed } slot) IsUsedUp(slot);
     }
 
     public override void OnEffect(SimHost host, NodeEffect effect)
@@ -34,18 +37,33 @@ public sealed class RetryBudgets() : Checker("retry-budget", CheckerViews.Effect
         if (process.Attempt.Attempt > 1) Count(process.Attempt);
     }
 
+    /// <summary>With several datacenters, gates may have counted a retry that is not granted yet.</summary>
+    private void IsUsedUp(Message.SlotFinished slot)
+    {
+        if (RetriesOf(slot.Slot.Job) is not { HasOneSlot: true, Terms: var terms }) return;
+        var results = slot.Outcome.Workflows;
+        foreach (var result in results.Where(one => one.Outcome.State == AttemptState.Failed))
+        {
+            var last = new AttemptKey(slot.Slot, result.Workflow, result.Attempts);
+            // Steps before and after the load are not repeated once they have run.
+            if (World.Processes.Of(last) is not [{ ExitCode: SimProcess.Failed, IsStopped: false } process]
+                || process.Workflow.IsOnce)
+                continue;
+            Require(
+                result.Attempts > terms.RetryBudgetPerWorkflow
+                    || results.Sum(one => Math.Max(0, one.Attempts - 1)) >= terms.RetryBudget,
+                $"{last} fails for good, although its job has retries left: {result.Outcome.Reason}");
+        }
+    }
+
+    // A running job is in the ledger of the gate that started it.
+    private JobRetries? RetriesOf(JobId id) => _jobs.GetValueOrDefault(id)
+        ?? World.Hosts.Select(host => Find(host, id)).OfType<LedgerJob>().Select(Take).FirstOrDefault();
+
     private void Count(AttemptKey attempt)
     {
         var id = attempt.Slot.Job;
-        if (!_jobs.TryGetValue(id, out var job))
-        {
-            // A running job is in the ledger of the gate that started it.
-            if (World.Hosts.Select(host => Find(host, id)).FirstOrDefault(found => found is not null)
-                is not { } found)
-                return;
-            job = Take(found);
-        }
-
+        if (RetriesOf(id) is not { } job) return;
         var key = (attempt.Slot.Slot, attempt.Workflow);
         var retries = Enumerable.Range(1, attempt.Attempt - 1)
             .Count(earlier => !_handedOver.Contains(attempt with { Attempt = earlier }));
@@ -63,7 +81,7 @@ public sealed class RetryBudgets() : Checker("retry-budget", CheckerViews.Effect
     /// <summary>Starts to count the retries of a job.</summary>
     public JobRetries Take(LedgerJob job)
     {
-        var retries = new JobRetries(TermsOf(job));
+        var retries = new JobRetries(TermsOf(job), job is { Slots.Count: 1, Once: null });
         _jobs.Add(job.Id, retries);
         return retries;
     }
@@ -86,7 +104,7 @@ public sealed class RetryBudgets() : Checker("retry-budget", CheckerViews.Effect
         host.Node is GateNode gate && gate.Ledger.TryGet(id, out var job) ? job : null;
 
     /// <summary>The retry limits of a job, and its used retries.</summary>
-    public sealed record JobRetries(JobTerms Terms)
+    public sealed record JobRetries(JobTerms Terms, bool HasOneSlot)
     {
         /// <summary>By slot and workflow.</summary>
         public SortedMap<(int Slot, int Workflow), int> Retries { get; } = [];

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Hyperscale.Det.Sim.Coyote;
+using Hyperscale.Det.Sim.Small;
 
 namespace Hyperscale.Det.Sim.Cli;
 
@@ -14,12 +15,12 @@ internal sealed class CoyoteOptions(string? active)
 
     private readonly Option<string> _strategy = new Option<string>("--strategy")
     {
-        Description = "Coyote: how it chooses the next node.",
-        DefaultValueFactory = _ => Strategy.Portfolio.Name,
-    }.AcceptOnlyFromAmong([.. Strategy.All.Select(strategy => strategy.Name)]);
+        Description = "Coyote: how it chooses when a fault strikes.",
+        DefaultValueFactory = _ => Strategy.PortfolioName,
+    }.AcceptOnlyFromAmong([Strategy.PortfolioName, .. Strategy.All.Select(strategy => strategy.Name)]);
 
     private readonly Option<int> _iterations =
-        SimCommands.NumberOption("--iterations", 50, "Coyote: schedules of each suite.", 1, 10_000_000);
+        SimCommands.NumberOption("--iterations", 500, "Coyote: schedules of each suite.", 1, 10_000_000);
 
     private readonly Option<int> _seed =
         SimCommands.NumberOption("--seed", 1, "Coyote: seed of the first schedule.", 0, int.MaxValue);
@@ -30,8 +31,10 @@ internal sealed class CoyoteOptions(string? active)
     };
 
     private readonly Option<int> _complete = SimCommands.NumberOption(
-        "--complete", 0, "Coyote: runs all schedules of a small cluster with up to so many deviations.", 0,
-        Suite.DeviationsMax);
+        "--complete", 0,
+        "Coyote: runs all schedules of each suite's smallest cluster with up to so many faults.", 0, 3);
+
+    private readonly Option<int> _jobs = SimCommands.JobsOption();
 
     private readonly Option<DirectoryInfo> _folder = new("--schedules")
     {
@@ -45,7 +48,7 @@ internal sealed class CoyoteOptions(string? active)
     }.AcceptExistingOnly();
 
     /// <summary>All options but <see cref="Replay"/>.</summary>
-    public Option[] OfSearch => [_suite, _strategy, _iterations, _seed, _planted, _complete, _folder];
+    public Option[] OfSearch => [_suite, _strategy, _iterations, _seed, _planted, _complete, _jobs, _folder];
 
     /// <summary>Returns the exit code.</summary>
     public int Run(ParseResult parsed)
@@ -53,81 +56,62 @@ internal sealed class CoyoteOptions(string? active)
         if (parsed.GetValue(Replay) is { } file) return Follow(file);
         // A bad folder must not cost the result of a long search.
         parsed.GetRequiredValue(_folder).Create();
-        var isComplete = IsGiven(_complete);
-        Option[] ofSuites = [_suite, _strategy, _iterations, _seed];
-        if (isComplete && Array.Find(ofSuites, IsGiven) is { } unused)
+        Option[] ofSamples = [_strategy, _iterations, _planted];
+        if (IsGiven(parsed, _complete) && Array.Find(ofSamples, one => IsGiven(parsed, one)) is { } unused)
             return RunCommand.Refuse($"{unused.Name} has no effect with --complete; leave it out");
-        var passes = true;
-        var suites = isComplete ? [Suite.Complete(parsed.GetValue(_complete))] : Suite.All;
-        foreach (var suite in suites.Where(suite => suite.Name == (parsed.GetValue(_suite) ?? suite.Name)))
+        if (parsed.GetValue(_jobs) < 1) return RunCommand.Refuse("--jobs is at least 1");
+        var (passes, report) = (true, new CoyoteReport(parsed.GetRequiredValue(_folder).ToString(), active));
+        foreach (var suite in Suite.All.Where(suite => suite.Name == (parsed.GetValue(_suite) ?? suite.Name)))
         {
-            if (!parsed.GetValue(_planted)) passes &= Check(parsed, suite);
-            else foreach (var bug in suite.Bugs) passes &= Hunt(parsed, suite, bug);
+            if (parsed.GetValue(_planted))
+            {
+                foreach (var bug in suite.Bugs)
+                    passes &= report.OfHunt(suite, bug, Explore(parsed, suite, bug));
+                continue;
+            }
+
+            var result = Explore(parsed, suite, null);
+            passes &= IsGiven(parsed, _complete)
+                ? report.OfCompleteSearch(suite, result)
+                : report.OfSearch(suite, result);
         }
 
         return passes ? SimCommands.Ok : SimCommands.Failed;
-
-        bool IsGiven(Option option) => parsed.GetResult(option) is { Implicit: false };
     }
 
-    private bool Check(ParseResult parsed, Suite suite)
+    private static bool IsGiven(ParseResult parsed, Option option) =>
+        parsed.GetResult(option) is { Implicit: false };
+
+    private Explored Explore(ParseResult parsed, Suite suite, PlantedBug? bug)
     {
-        var result = Explore(parsed, suite, null);
-        if (result.Violation is not null)
-        {
-            Console.WriteLine($"{suite.Name}: broken in schedule {result.Schedules}: {result.Violation}");
-            Save(parsed, result, suite.Name);
-            return false;
-        }
-
-        Console.WriteLine($"{suite.Name}: {result.Schedules} schedules keep the rules");
-        foreach (var (goal, count) in suite.Goals.Zip(result.Reached))
-            Console.WriteLine($"    {goal.Name}: {(count > 0 ? $"{count}" : "never; raise --iterations")}");
-        return true;
-    }
-
-    private bool Hunt(ParseResult parsed, Suite suite, PlantedBug bug)
-    {
-        var result = Explore(parsed, suite, bug);
-        var isFound = result.Violation?.Contains(bug.Breaks, StringComparison.Ordinal) == true;
-        var end = isFound ? $"found in schedule {result.Schedules}: {result.Violation}"
-            : result.Violation is null ? $"not found in {result.Schedules} schedules; raise --iterations"
-            : $"another rule is broken in schedule {result.Schedules}: {result.Violation}";
-        Console.WriteLine($"{suite.Name}: {bug.Name}: {end}");
-        Save(parsed, result, bug.Name);
-        return isFound;
-    }
-
-    private SuiteResult Explore(ParseResult parsed, Suite suite, PlantedBug? bug) =>
-        suite.Name == Suite.CompleteName
-            ? SuiteRunner.Explore(suite, bug, Strategy.DepthFirst, int.MaxValue, seed: 0)
-            : SuiteRunner.Explore(
-                suite, bug, Strategy.All.Single(strategy => strategy.Name == parsed.GetValue(_strategy)),
-                parsed.GetValue(_iterations), parsed.GetValue(_seed));
-
-    private void Save(ParseResult parsed, SuiteResult result, string name)
-    {
-        if (result.Broken is not { } schedule) return;
-        var path = Path.Combine(parsed.GetRequiredValue(_folder).ToString(), $"{name}.schedule");
-        File.WriteAllText(path, schedule.ToText());
-        var mutant = active is null ? "" : $" --mutant {active}";
-        Console.WriteLine($"    hyperscale-sim explore --coyote --replay {PathArgument.Of(path)}{mutant}");
+        var seed = (uint)parsed.GetValue(_seed);
+        if (IsGiven(parsed, _complete))
+            return SuiteRunner.Complete(suite, parsed.GetValue(_complete), seed, bug).Run();
+        var strategy = Strategy.All.SingleOrDefault(one => one.Name == parsed.GetValue(_strategy));
+        return SuiteRunner.Run(
+            SuiteRunner.BatchesOf(suite, parsed.GetValue(_iterations), seed, strategy, bug),
+            parsed.GetValue(_jobs));
     }
 
     private static int Follow(FileInfo file)
     {
-        if (Schedule.Read(File.ReadAllText(file.FullName), out var fault) is not { } schedule)
-            return Refuse(file, fault);
-        var violation = SuiteRunner.Replay(schedule, Console.Out, out var fits);
-        if (!fits)
-            return Refuse(file, "the nodes leave this schedule; use the version and mutant that saved it");
-        Console.WriteLine(violation is null ? "the schedule keeps the rules" : $"broken: {violation}");
-        return violation is null ? SimCommands.Ok : SimCommands.Failed;
-    }
+        if (PlanCommand.Read(file) is not { } plan) return SimCommands.Usage;
+        if (plan is not SmallPlan { Moves: { } moves } schedule)
+            return RunCommand.Refuse($"{file}: is no schedule; run it with replay --plan");
+        var result = schedule.Play(Console.Out);
+        if (result.Failure is { } failure)
+        {
+            Console.WriteLine($"broken: {failure.Message}");
+            return SimCommands.Failed;
+        }
 
-    private static int Refuse(FileInfo file, string reason)
-    {
-        Console.Error.WriteLine($"{file}: {reason}");
-        return SimCommands.Usage;
+        if (result.Moves.Count < moves.Count)
+        {
+            return RunCommand.Refuse(
+                $"{file}: the nodes leave this schedule; use the version and mutant that saved it");
+        }
+
+        Console.WriteLine("the schedule keeps the rules");
+        return SimCommands.Ok;
     }
 }

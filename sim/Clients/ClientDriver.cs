@@ -40,11 +40,7 @@ public sealed class ClientDriver
     {
         (_world, _hosts) = (world, hosts);
         _jobOf = new AcceptedJob?[world.Plan.Operations.Count];
-        for (var i = 0; i < world.Plan.Operations.Count; i++)
-        {
-            var index = i;
-            Later(Instant.Zero + world.Plan.Operations[i].At, $"operation {i}", () => OnOperationDue(index));
-        }
+        for (var i = 0; i < world.Plan.Operations.Count; i++) Schedule(world.Plan.Operations[i], i);
     }
 
     /// <summary>Jobs whose acceptance a client has seen.</summary>
@@ -65,6 +61,9 @@ public sealed class ClientDriver
         _isSettling = true;
         SettleOn();
     }
+
+    /// <summary>Adds an operation about a planned job.</summary>
+    internal void Inject(PlannedOperation operation) => Schedule(operation, index: -1);
 
     internal void OnReply(SimHost host, long requestId, ClientResponse response)
     {
@@ -172,9 +171,11 @@ public sealed class ClientDriver
         Submit(_hosts[submit.Client], submit.Job, operation);
     }
 
-    private void OnOperationDue(int index)
+    private void Schedule(PlannedOperation operation, int index) =>
+        Later(Instant.Zero + operation.At, $"operation {index}", () => OnOperationDue(operation, index));
+
+    private void OnOperationDue(PlannedOperation operation, int index)
     {
-        var operation = _world.Plan.Operations[index];
         var host = _hosts[operation.Client];
         var lastBefore = _lastRequest;
         switch (operation)

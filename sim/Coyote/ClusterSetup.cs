@@ -1,121 +1,86 @@
 using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Replication;
+using Hyperscale.Det.Sim.Coverage;
+using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Small;
 
 namespace Hyperscale.Det.Sim.Coyote;
 
-/// <summary>A small cluster, its jobs and its faults. Times are in ticks: a tick wakes one node.</summary>
+/// <summary>A small cluster, its jobs, and what may go wrong in it. A seed draws its settings.</summary>
 /// <param name="Managers">How many each datacenter has. Each also has one worker.</param>
-internal sealed record ClusterSetup(string Name, int Gates, IReadOnlyList<int> Managers, int TicksMax)
+internal sealed record ClusterSetup(
+    string Name, int Gates, IReadOnlyList<int> Managers, IReadOnlyList<Trouble> Troubles)
 {
-    private const int SnapshotEvery = 6;
+    /// <summary>The cluster has its leaders by then, and the first job comes.</summary>
+    public static readonly Duration Formed = Duration.FromMilliseconds(1200);
+
+    private static readonly Duration Second = Duration.FromSeconds(1);
 
     public int Jobs { get; init; } = 1;
 
-    /// <summary>Workflows of a job. Each waits for the one before, and all run in every datacenter.</summary>
-    public int Workflows { get; init; } = 1;
+    /// <summary>The most workflows of a job. All run in every datacenter.</summary>
+    public int WorkflowsMax { get; init; } = 1;
 
-    public int RetryBudget { get; init; } = 1;
+    public int FailPerThousand { get; init; }
 
-    public BestEffortSpec? BestEffort { get; init; }
+    public bool HasKeys { get; init; } = true;
 
-    /// <summary>So many exit codes are equally likely. Only 0 is success.</summary>
-    public int ExitCodes { get; init; } = 4;
+    public bool IsBestEffort { get; init; }
 
-    /// <summary>How often each submission is repeated under its key; without repeats it has none.</summary>
-    public int Repeats { get; init; } = 1;
+    public bool HasOnceSteps { get; init; }
 
-    /// <summary>Whether repeats wait until a job is accepted and another view has begun.</summary>
-    public bool RepeatsInLaterViews { get; init; }
+    /// <summary>Whether faults also strike at gossip and at the heartbeats of managers.</summary>
+    public bool WatchesGossip { get; init; }
 
-    /// <summary>The client cancels each new job within this time; 0 for never.</summary>
-    public int CancelTicks { get; init; }
-
-    /// <summary>So many of sixteen messages come a second time, late.</summary>
-    public int LateCopies { get; init; } = 2;
-
-    /// <summary>The longest delay of a late message.</summary>
-    public int LateTicks { get; init; } = 10;
-
-    /// <summary>The longest time for which gossip between two nodes is held up; 0 for never.</summary>
-    public int GossipTicks { get; init; }
-
-    /// <summary>How far a clock may jump ahead of the slowest one.</summary>
-    public Duration DriftMax { get; init; } = Duration.FromSeconds(20);
-
-    public int CrashesMax { get; init; }
-
-    /// <summary>Whom crashes may hit.</summary>
+    /// <summary>Whom the faults of nodes may hit.</summary>
     public IReadOnlyList<NodeRole> Victims { get; init; } =
         [NodeRole.Gate, NodeRole.Manager, NodeRole.Worker];
 
-    /// <summary>The mean time between crashes.</summary>
-    public int TicksPerCrash { get; init; } = 30;
+    public SmallProfile Worlds(PlantedBug? bug = null) => new(
+        bug is null ? Name : $"{Name}, {bug.Name}", Name, Counted: [],
+        (seed, rules) => new ClusterWorld(this, seed, rules, bug));
 
-    /// <summary>A victim also crashes soon after such an effect.</summary>
-    public Func<NodeEffect, bool> CrashesAfter { get; init; } = _ => false;
-
-    /// <summary>Whether a crash may lose the disk, if the ledger survives that.</summary>
-    public bool LosesDisks { get; init; }
-
-    /// <summary>The longest time for which a victim is cut off; 0 for never.</summary>
-    public int CutTicks { get; init; }
-
-    /// <summary>Whether each key also comes with another job.</summary>
-    public bool ReusesKeys { get; init; }
-
-    /// <summary>How long the answer to a key is kept.</summary>
-    public Duration KeysLast { get; init; } = IdempotencyConfig.Default.CommittedTtl;
-
-    /// <summary>For a complete search: how many messages of a schedule are lost, come again, or crash their
-    /// receiver. Null if Coyote chooses everything.</summary>
-    public int? Deviations { get; init; }
-
-    public GateConfig Gate => GateConfig.Default with
+    public Plan PlanOf(ulong seed)
     {
-        SnapshotEveryRecords = SnapshotEvery,
-        ReplicaLimits = Small,
-        Idempotency = IdempotencyConfig.Default with { CommittedTtl = KeysLast, CleanupInterval = KeysLast },
-    };
+        var datacenters =
+            Managers.Select((count, i) => new PlanDatacenter($"dc-{(char)('a' + i)}", count, [2]));
+        var rng = Rng.Stream(seed, "jobs");
+        return new Plan(
+            Plan.FormatVersion, seed, Name, new PlanTopology(Gates, 1, [.. datacenters], Clients: 1),
+            OptionsOf(seed), FaultsEnd: Second * 120, SettleWithin: Second * 600, Faults: [],
+            [.. Enumerable.Range(0, Jobs).Select(job => Submission(seed, job, rng))], Overrides: []);
+    }
 
-    public static ManagerConfig Manager { get; } =
-        ManagerConfig.Default with { SnapshotEveryRecords = SnapshotEvery, ReplicaLimits = Small };
-
-    // Short runs then take snapshots, and send states in pieces.
-    private static ReplicaLimits Small => ReplicaLimits.Default with
+    private PlanOptions OptionsOf(ulong seed)
     {
-        KeptEntries = 1,
-        BatchEntriesMax = 2,
-        BatchBytesMax = 400,
-        HintEvery = 2,
-    };
+        var drawn = OptionsGenerator.WithSmallSizes(
+            seed, OptionsGenerator.Generate(seed, new Dictionary<FaultFamily, int>()));
+        var moment = Duration.FromMilliseconds(5);
+        return drawn with
+        {
+            Families = [FaultFamily.Workload, .. Troubles.Select(trouble => trouble.Family).Distinct()],
+            Network = drawn.Network with { WanLatencyMax = moment },
+            Disk = drawn.Disk with { SegmentBytes = 16 * 1024 },
+            Host = drawn.Host with { BootTime = moment, LookInterval = WatchesGossip ? Second : null },
+            Workload = drawn.Workload with { FailPerThousand = FailPerThousand, RequestsPerSecondMax = 50 },
+        };
+    }
 
-    public Topology Topology => new(
-        "coyote",
-        [.. Enumerable.Range(1, Gates).Select(number => NodeId.Of($"gate-{number}"))],
-        [.. Managers.Select(Datacenter)],
-        LedgerGroups: 1);
-
-    public JobSpec JobOf(string name) => new(
-        name, new DatacenterChoice(Managers.Count, [], []), null, null, BestEffort, null, [],
-        [.. Enumerable.Range(0, Workflows).Select(Workflow)])
+    private PlannedOperation.Submit Submission(ulong seed, int number, Rng rng)
     {
-        RetryBudget = RetryBudget,
-        RetryBudgetPerWorkflow = 2,
-    };
-
-    private static WorkflowSpec Workflow(int index) => new(
-        $"workflow-{index}", WorkflowKind.Exec, 1, Duration.FromSeconds(1), Duration.FromSeconds(60), null,
-        null, index == 0 ? [] : [index - 1], null, new ExecSpec(["true"]), null);
-
-    private static DatacenterTopology Datacenter(int managers, int index)
-    {
-        var name = $"dc-{(char)('a' + index)}";
-        return new DatacenterTopology(
-            name,
-            [.. Enumerable.Range(1, managers).Select(number => NodeId.Of($"{name}/manager-{number}"))]);
+        var count = Managers.Count;
+        var workflows = Enumerable.Range(0, (int)rng.Between(1, WorkflowsMax))
+            .Select(i => new PlannedWorkflow(
+                WorkflowKind.Http, Cores: 1, Second / 5, Second, i > 0 && rng.Chance(1, 2) ? [i - 1] : []));
+        var effort = new BestEffortSpec(true, 1, rng.Between(Second / 5, Second * 2), rng.Chance(1, 2));
+        var job = new PlannedJob(
+            $"job-{number}", count, Preferred: [], Only: [], RetryBudget: (int)rng.Between(1, 3),
+            RetryBudgetPerWorkflow: 2, IsBestEffort ? effort : null, [.. workflows]);
+        if (HasOnceSteps) job = job with { Before = Second / 10, After = Second / 10 };
+        var key = rng.Chance(1, 2) ? $"key {number}" : IdempotencyKey.Of("client-1", number, seed).Text;
+        var at = Formed + (rng.Between(Duration.Zero, Second / 2) * number);
+        return new PlannedOperation.Submit(at, Client: 0, job, Watches: true, HasKeys ? key : null);
     }
 }

@@ -3,33 +3,40 @@ using Microsoft.Coyote;
 
 namespace Hyperscale.Det.Sim.Coyote;
 
-/// <summary>How Coyote chooses the next actor.</summary>
-internal sealed record Strategy(string Name, Func<Configuration, Configuration> Apply)
+/// <summary>How Coyote chooses between the world and the next fault.</summary>
+/// <param name="Apply">Gets the most faults of a schedule.</param>
+internal sealed record Strategy(string Name, Func<Configuration, uint, Configuration> Apply)
 {
-    /// <summary>Ticks bound a schedule, so one with this many steps never ends.</summary>
-    public const uint StepsMax = 200_000;
+    public const string PortfolioName = "portfolio";
 
     // After so many steps, a fair strategy chooses at random.
-    private const uint UnfairStepsMax = 2_000;
+    private const uint UnfairStepsMax = 200;
 
-    public static readonly Strategy Portfolio = new("portfolio", Fair);
+    // The world keeps its turn 15 times in 16.
+    private const uint CoinsToSwitch = 4;
+
+    /// <summary>Batches take these in turn, unless the user names one strategy.</summary>
+    public static readonly IReadOnlyList<Strategy> Portfolio =
+    [
+        new("delay-bounding", (settings, faults) => settings.WithDelayBoundingStrategy(false, faults)),
+        new("probabilistic", (settings, _) => settings.WithProbabilisticStrategy(CoinsToSwitch)),
+        new("pct", (settings, faults) => settings.WithPrioritizationStrategy(false, faults)),
+    ];
 
     public static readonly IReadOnlyList<Strategy> All =
     [
-        Portfolio,
-        new("random", settings => settings.WithRandomStrategy()),
-        new("pct", settings => settings.WithPrioritizationStrategy(isFair: false)),
-        new("fair-pct", settings => Fair(settings).WithPrioritizationStrategy(isFair: true)),
-        new("q-learning", settings => settings.WithQLearningStrategy()),
+        .. Portfolio,
+        new("fair-pct", (settings, faults) => settings.WithPrioritizationStrategy(true, faults)
+            .WithMaxSchedulingSteps(UnfairStepsMax, int.MaxValue)),
+        new("random", (settings, _) => settings.WithRandomStrategy()),
+        new("q-learning", (settings, _) => settings.WithQLearningStrategy()),
     ];
 
     /// <summary>Tries every choice once, and then ends.</summary>
-    public static readonly Strategy DepthFirst = new("depth-first", WithDFSStrategy);
+    public static readonly Strategy DepthFirst =
+        new("depth-first", (settings, _) => WithDFSStrategy(settings));
 
     // Coyote offers this strategy on its command line, and keeps the method internal.
     [UnsafeAccessor(UnsafeAccessorKind.Method)]
     private static extern Configuration WithDFSStrategy(Configuration settings);
-
-    private static Configuration Fair(Configuration settings) =>
-        settings.WithMaxSchedulingSteps(UnfairStepsMax, StepsMax);
 }

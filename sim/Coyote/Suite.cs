@@ -1,198 +1,138 @@
-using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Reliability;
-using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Coverage;
+using Hyperscale.Det.Sim.Small;
+using static Hyperscale.Det.Sim.Coyote.Trouble;
 
 namespace Hyperscale.Det.Sim.Coyote;
 
-/// <summary>Clusters with one kind of trouble. All suites check the same rules.</summary>
-/// <param name="Setups">Schedules take them in turn.</param>
+/// <summary>Worlds with one kind of trouble.</summary>
+/// <param name="Parts">Names of the small worlds that it has beside its clusters.</param>
+/// <param name="Smallest">A cluster so small that all its schedules can be run.</param>
 /// <param name="Goals">What schedules have to reach, or they prove nothing.</param>
 internal sealed record Suite(
     string Name,
-    IReadOnlyList<ClusterSetup> Setups,
+    IReadOnlyList<ClusterSetup> Clusters,
+    IReadOnlyList<string> Parts,
+    ClusterSetup Smallest,
     IReadOnlyList<PlantedBug> Bugs,
-    IReadOnlyList<SuiteGoal> Goals)
+    IReadOnlyList<Probe> Goals)
 {
-    public const string CompleteName = "complete";
+    private static readonly Trouble[] OfMessages = [Loss, Delay, Duplicate];
 
-    public const int DeviationsMax = 2;
+    private static readonly Trouble[] OfLeaders =
+        [SenderCrashes, SilentCrash, ReceiverCrashes, TornWrite, CutOff, DiskLoss, Pause, Loss, Duplicate];
 
-    private static readonly SuiteGoal[] GoalsOfAll =
+    private static readonly Trouble[] OfAnyNode =
     [
-        new("a job ends", run => run.Observer.Ended > 0),
-        new("a repeat gets the first job", run => run.Observer.Duplicates > 0),
-        new("a job uses up its retries", run => run.Observer.Budgets.IsUsedUp),
+        SenderCrashes, SilentCrash, ReceiverCrashes, TornWrite, CutOff, Pause, Stop, ClockJump, .. OfMessages,
     ];
 
     public static readonly Suite DuplicateSubmissions = new(
         "duplicate-submissions",
         [
-            new("one key", Gates: 3, Managers: [1], TicksMax: 300) { Repeats = 3, LateCopies = 4 },
-            new("two keys and crashes", Gates: 3, Managers: [1], TicksMax: 300)
+            new("one key", Gates: 1, Managers: [1], [Repeat, Reuse, ReceiverCrashes, .. OfMessages]),
+            new("two keys", Gates: 3, Managers: [1], [Repeat, Reuse, SenderCrashes, .. OfMessages])
             {
                 Jobs = 2,
-                Repeats = 2,
-                CrashesMax = 3,
                 Victims = [NodeRole.Gate],
-            },
-            new("a key is reused and expires", Gates: 2, Managers: [1], TicksMax: 400)
-            {
-                Repeats = 2,
-                ReusesKeys = true,
-                KeysLast = Duration.FromSeconds(1),
-                LateCopies = 6,
-                LateTicks = 200,
-                CrashesMax = 2,
-                Victims = [NodeRole.Gate],
-                TicksPerCrash = 100,
             },
         ],
+        Parts: [],
+        new("every repeat", Gates: 2, Managers: [1], [Repeat, Reuse, Duplicate, Loss]),
         [PlantedBug.HastyGate],
-        [.. GoalsOfAll, new("a repeat waits for the first submission", run => run.Observer.HasWaited)]);
+        [Probe.KeyAnsweredAgain, Probe.KeyPending, Probe.KeyReusedForAnother, Probe.KeyExpired]);
 
     public static readonly Suite ViewChanges = new(
         "view-changes",
         [
-            new("gates crash after a new job", Gates: 3, Managers: [1], TicksMax: 300)
+            new("three gates", Gates: 3, Managers: [1], [Repeat, .. OfLeaders]) { Victims = [NodeRole.Gate] },
+            new("three gates without keys", Gates: 3, Managers: [1], OfLeaders)
             {
-                Repeats = 2,
-                RepeatsInLaterViews = true,
-                CrashesMax = 3,
+                HasKeys = false,
                 Victims = [NodeRole.Gate],
-                TicksPerCrash = 100,
-                CrashesAfter = effect =>
-                    effect is NodeEffect.Emit { Event: TelemetryEvent.JobAccepted }
-                        or NodeEffect.Send { Message: Message.StartSlot },
             },
-            new("managers crash after a grant", Gates: 1, Managers: [2, 1], TicksMax: 400)
+            new("three managers and retries", Gates: 1, Managers: [3], OfLeaders)
             {
-                RetryBudget = 3,
-                CrashesMax = 6,
+                FailPerThousand = 700,
                 Victims = [NodeRole.Manager],
-                TicksPerCrash = 200,
-                CrashesAfter = effect => effect is NodeEffect.Emit { Event: TelemetryEvent.RetryGranted },
-            },
-            new("gates crash anywhere, no keys", Gates: 3, Managers: [1], TicksMax: 200)
-            {
-                Jobs = 2,
-                Repeats = 0,
-                CrashesMax = 3,
-                Victims = [NodeRole.Gate],
-                LateTicks = 40,
-            },
-            new("gates are cut off and lose disks", Gates: 3, Managers: [1], TicksMax: 400)
-            {
-                Jobs = 2,
-                CutTicks = 80,
-                CrashesMax = 4,
-                LosesDisks = true,
-                Victims = [NodeRole.Gate],
-                TicksPerCrash = 60,
-            },
-            new("five managers do so", Gates: 1, Managers: [5], TicksMax: 500)
-            {
-                CutTicks = 120,
-                CrashesMax = 4,
-                LosesDisks = true,
-                Victims = [NodeRole.Manager],
-                TicksPerCrash = 60,
             },
         ],
+        Parts: ["vsr"],
+        new("every crash of a gate", Gates: 3, Managers: [1], [SilentCrash, TornWrite, DiskLoss])
+        {
+            Victims = [NodeRole.Gate],
+        },
         [PlantedBug.ForgetfulLeader, PlantedBug.DeafGate],
         [
-            .. GoalsOfAll,
-            new("a disk is lost", run => run.DisksLost > 0),
-            new("a replica gets a whole state", run => run.Replicas.HasTransferred),
-            new("several gates lead in turn", run => run.Observer is { Accepted: > 0, Leaders: > 1 }),
-            new("a repeat is answered in a later view", run => run.Observer.DuplicatesOverViews > 0),
-            new("several retries are granted", run => run.Observer.Budgets.Granted > 1),
-            new("a retry starts in a later view than its grant", run => run.Observer.Budgets.HasMoved),
+            Probe.ViewChanged, Probe.LostDiskMadeGood, Probe.BackupCaughtUpByState,
+            Probe.JobSurvivedCrashOfItsGate, Probe.SlotSurvivedCrashOfItsManager,
         ]);
 
     public static readonly Suite Failures = new(
         "failures",
         [
-            new("any node crashes", Gates: 1, Managers: [1], TicksMax: 120)
+            new("any node fails", Gates: 1, Managers: [1], OfAnyNode)
             {
                 Jobs = 2,
-                Workflows = 2,
-                ExitCodes = 2,
-                CrashesMax = 3,
-                TicksPerCrash = 10,
-                DriftMax = Duration.FromMinutes(60),
+                WorkflowsMax = 2,
+                FailPerThousand = 300,
             },
-            new("workers crash after a start", Gates: 1, Managers: [1, 1], TicksMax: 120)
+            new("a worker restarts", Gates: 1, Managers: [1], [SilentCrash, ReceiverCrashes, Duplicate])
             {
-                CrashesMax = 3,
                 Victims = [NodeRole.Worker],
-                TicksPerCrash = 100,
-                LateCopies = 8,
-                CrashesAfter = effect => effect is NodeEffect.StartWorkload,
             },
-            new("a deadline races with results", Gates: 2, Managers: [1, 1], TicksMax: 300)
+            new("two datacenters retry", Gates: 1, Managers: [1, 1], OfAnyNode) { FailPerThousand = 700 },
+            new("a deadline races with results", Gates: 1, Managers: [1, 1], [Cancel, .. OfAnyNode])
             {
-                ExitCodes = 2,
-                CrashesMax = 2,
-                Victims = [NodeRole.Gate],
-                BestEffort = new BestEffortSpec(true, 1, Duration.FromSeconds(4), WaitForAll: true),
+                IsBestEffort = true,
+                FailPerThousand = 300,
             },
-            new("a cancellation races with both", Gates: 2, Managers: [1, 1], TicksMax: 300)
+            new("before and after", Gates: 1, Managers: [1], [Cancel, .. OfAnyNode])
             {
-                ExitCodes = 2,
-                CrashesMax = 2,
-                CancelTicks = 30,
-                BestEffort = new BestEffortSpec(true, 1, Duration.FromSeconds(4), WaitForAll: true),
+                HasOnceSteps = true,
+                FailPerThousand = 200,
             },
         ],
+        Parts: ["cores", "guard"],
+        new("every crash", Gates: 1, Managers: [1], [SilentCrash, ReceiverCrashes, TornWrite, Cancel])
+        {
+            FailPerThousand = 1000,
+        },
         [PlantedBug.AmnesiacWorker, PlantedBug.GreedyManager],
         [
-            .. GoalsOfAll,
-            new("two jobs end through all crashes", run => run is { Observer.Ended: 2, CrashesLeft: 0 }),
-            new("a best-effort job gets all results", run => run.Setup.BestEffort is not null
-                && run.Observer.Budgets.Ends.Contains((JobState.Completed, CompletionReason.AllDcsReported))),
-            new("a job fails", run => Ends(run).Contains(JobState.Failed)),
-            new("a cancellation wins", run => Ends(run).Contains(JobState.Cancelled)),
-            new("a cancellation comes too late", run =>
-                run.Setup.CancelTicks > 0 && Ends(run).Any(end => end != JobState.Cancelled)),
+            Probe.JobBudgetExhausted, Probe.RetryAfterLostWorker, Probe.DeadlineReached, Probe.JobCancelled,
+            Probe.CancelAfterTheEnd,
         ]);
 
     public static readonly Suite GossipDelays = new(
         "gossip-delays",
         [
-            new("late gossip of managers", Gates: 1, Managers: [2, 1], TicksMax: 300) { GossipTicks = 120 },
-            new("late gossip of gates, a crash", Gates: 3, Managers: [1, 1], TicksMax: 400)
+            new("gossip of managers", Gates: 1, Managers: [2, 1], [CutOff, Pause, .. OfMessages])
             {
-                GossipTicks = 200,
-                CrashesMax = 1,
+                WatchesGossip = true,
+                FailPerThousand = 700,
+            },
+            new("gossip of gates", Gates: 3, Managers: [1], [CutOff, SenderCrashes, .. OfMessages])
+            {
+                WatchesGossip = true,
+                Jobs = 2,
                 Victims = [NodeRole.Gate],
-                TicksPerCrash = 100,
             },
         ],
+        Parts: ["swim", "router"],
+        new("every late message", Gates: 2, Managers: [1], OfMessages) { WatchesGossip = true },
         [PlantedBug.LonelyManager],
-        [.. GoalsOfAll, new("a running member is suspected", run => run.Observer.HasSuspected)]);
+        [Probe.MemberSuspected, Probe.SuspicionContradicted]);
 
     public static readonly IReadOnlyList<Suite> All =
         [DuplicateSubmissions, ViewChanges, Failures, GossipDelays];
 
-    /// <summary>A cluster so small that all its schedules with so many deviations can be run.</summary>
-    public static Suite Complete(int deviations) => new(
-        CompleteName,
-        [
-            new($"{CompleteName} {deviations}", Gates: 3, Managers: [1], TicksMax: 0)
-            {
-                Deviations = deviations,
-                LateTicks = 20,
-            },
-        ],
-        [PlantedBug.ForgetfulLeader],
-        GoalsOfAll[..2]);
+    public static readonly IReadOnlyList<Probe> AllGoals = [.. All.SelectMany(suite => suite.Goals)];
 
-    private static IEnumerable<JobState> Ends(Cluster run) =>
-        run.Observer.Budgets.Ends.Select(end => end.State);
+    /// <summary>The worlds that a saved schedule names; null if no suite has them.</summary>
+    public static SmallProfile? WorldsNamed(string name) => (
+        from suite in All
+        from cluster in suite.Clusters.Append(suite.Smallest)
+        from bug in suite.Bugs.Append<PlantedBug?>(null)
+        select cluster.Worlds(bug)).FirstOrDefault(worlds => worlds.Name == name);
 }
-
-/// <summary>A situation that a suite is meant to test.</summary>
-internal sealed record SuiteGoal(string Name, Func<Cluster, bool> IsReached);

@@ -1,78 +1,61 @@
-using Microsoft.Coyote;
-using Microsoft.Coyote.Actors;
-using Microsoft.Coyote.Logging;
-using Microsoft.Coyote.SystematicTesting;
+using System.Collections.Concurrent;
+using Hyperscale.Det.Sim.Small;
 
 namespace Hyperscale.Det.Sim.Coyote;
 
-/// <summary>Lets Coyote search the schedules of a suite, or follow a saved one.</summary>
+/// <summary>Splits the schedules of a suite into batches, and runs them on several threads.</summary>
 internal static class SuiteRunner
 {
-    /// <summary>Stops at the first schedule that breaks a rule.</summary>
-    public static SuiteResult Explore(
-        Suite suite, PlantedBug? bug, Strategy strategy, int iterations, int seed)
+    /// <summary>Of each suite.</summary>
+    public const int SchedulesInCi = 2500;
+
+    private const int SchedulesInBatch = 25;
+
+    private const int FaultsInCluster = 5;
+
+    private const int FaultsInPart = 24;
+
+    /// <summary>The suite's worlds take turns. A bug is planted only in clusters.</summary>
+    /// <param name="strategy">Null for the portfolio.</param>
+    public static IEnumerable<Batch> BatchesOf(
+        Suite suite, int schedules, uint seed, Strategy? strategy = null, PlantedBug? bug = null)
     {
-        var reached = new int[suite.Goals.Count];
-        var schedules = 0;
-        Cluster run = null!;
-        using var engine = TestingEngine.Create(
-            strategy.Apply(Settings().WithTestingIterations((uint)iterations))
-                .WithRandomGeneratorSeed((uint)seed),
-            (IActorRuntime runtime) =>
-            {
-                run = new Cluster(suite.Setups[schedules++ % suite.Setups.Count], bug);
-                run.Run(runtime);
-            });
-        engine.RegisterEndIterationCallBack(_ =>
+        List<(SmallProfile Worlds, int Faults)> kinds =
+        [
+            .. suite.Clusters.Select(cluster => (cluster.Worlds(bug), FaultsInCluster)),
+            .. SmallProfile.All.Where(part => bug is null && suite.Parts.Contains(part.Name))
+                .Select(part => (part, FaultsInPart)),
+        ];
+        // Even a short search gets to every world.
+        var size = Math.Clamp(schedules / kinds.Count, 1, SchedulesInBatch);
+        for (var (done, batch) = (0, 0); done < schedules; done += size, batch++)
         {
-            for (var goal = 0; goal < reached.Length; goal++)
-                if (suite.Goals[goal].IsReached(run)) reached[goal]++;
-        });
-        RunQuietly(engine);
-        var broken = engine.TestReport.NumOfFoundBugs > 0
-            ? new Schedule(run.Setup, bug, engine.ReproducibleTrace)
-            : null;
-        return new SuiteResult(schedules, reached, ViolationOf(engine.TestReport), broken);
+            var ((worlds, faults), round) = (kinds[batch % kinds.Count], batch / kinds.Count);
+            yield return new Batch(
+                worlds, strategy ?? Strategy.Portfolio[round % Strategy.Portfolio.Count], seed + (uint)done,
+                Math.Min(size, schedules - done), faults);
+        }
     }
 
-    /// <summary>Follows a schedule. Returns the broken rule, or null.</summary>
-    /// <param name="story">Gets a line for each input and each report of a node.</param>
-    /// <param name="fits">False if the nodes do something else than when the schedule was saved.</param>
-    public static string? Replay(Schedule schedule, TextWriter story, out bool fits)
+    public static IEnumerable<Batch> BatchesInCi(Suite suite) => BatchesOf(suite, SchedulesInCi, seed: 1);
+
+    /// <summary>All schedules of the suite's smallest cluster with up to so many faults.</summary>
+    public static Batch Complete(Suite suite, int faults, uint seed, PlantedBug? bug = null) =>
+        new(suite.Smallest.Worlds(bug), Strategy.DepthFirst, seed, int.MaxValue, faults);
+
+    /// <summary>The result is that of one thread: it ends with the first batch that breaks a rule.</summary>
+    public static Explored Run(IEnumerable<Batch> batches, int jobs)
     {
-        var run = new Cluster(schedule.Setup, schedule.Bug) { Story = story };
-        using var engine = TestingEngine.Create(
-            Settings().WithReproducibleTrace(schedule.Trace), (IActorRuntime runtime) => run.Run(runtime));
-        RunQuietly(engine);
-        var violation = ViolationOf(engine.TestReport);
-        fits = violation is not null || run.IsOver;
-        return violation;
+        var results = new ConcurrentDictionary<long, Explored>();
+        Parallel.ForEach(
+            Partitioner.Create(batches, EnumerablePartitionerOptions.NoBuffering),
+            new ParallelOptions { MaxDegreeOfParallelism = jobs },
+            (batch, loop, index) =>
+            {
+                if ((results[index] = batch.Run()).Failure is not null) loop.Break();
+            });
+        var all = new Explored();
+        foreach (var (_, result) in results.OrderBy(one => one.Key)) all.Add(result);
+        return all;
     }
-
-    private static void RunQuietly(TestingEngine engine)
-    {
-        using var nowhere = new TextWriterLogger(TextWriter.Null, VerbosityLevel.None);
-        engine.SetLogger(nowhere);
-        engine.Run();
-    }
-
-    private static Configuration Settings() => Configuration.Create()
-        .WithTelemetryEnabled(false)
-        // A busy machine is no deadlock.
-        .WithDeadlockTimeout(60_000)
-        .WithMaxSchedulingSteps(Strategy.StepsMax, Strategy.StepsMax)
-        // Ticks limit how long a monitor may be hot.
-        .WithLivenessTemperatureThreshold(Strategy.StepsMax)
-        .WithFailureOnMaxStepsBoundEnabled();
-
-    private static string? ViolationOf(TestReport report) => report.BugReports
-        .Concat(report.InternalErrors)
-        .Concat(report.UncontrolledInvocations.Select(call => $"Coyote does not control {call}"))
-        .FirstOrDefault();
 }
-
-/// <param name="Reached">For each goal of the suite, how many schedules reached it.</param>
-/// <param name="Violation">The broken rule; null if there is none.</param>
-/// <param name="Broken">The schedule that broke it, if Coyote has one.</param>
-internal sealed record SuiteResult(
-    int Schedules, IReadOnlyList<int> Reached, string? Violation, Schedule? Broken);

@@ -33,6 +33,10 @@ public sealed partial class SimDirectory
             WalFiles.IsRead(entry.Key) ? entry.Value.Read() : ReadOnlyMemory<byte>.Empty)),
     ];
 
+    /// <summary>All files as they are, for a checker. Later writes change their content.</summary>
+    public IReadOnlyList<DiskFile> Look() =>
+        [.. _names.Select(entry => new DiskFile(entry.Key, entry.Value.Bytes.Length, entry.Value.Bytes))];
+
     /// <summary>Other programs use all free space, or release it.</summary>
     public void Fill(bool isFull) =>
         _bytesMax = isFull ? _names.Values.Sum(file => (long)file.Bytes.Length) : long.MaxValue;

@@ -16,6 +16,8 @@ public sealed class EventHeap
     /// <summary>Time of the next event; <see cref="Instant.Never"/> if there is none.</summary>
     public Instant Next => Count == 0 ? Instant.Never : new Instant(_entries[0].Time);
 
+    public SimEvent? First => _entries[0].Event;
+
     public void Add(Instant at, ulong tie, long sequence, SimEvent simEvent)
     {
         if (Count == _entries.Length) Array.Resize(ref _entries, _entries.Length * 2);

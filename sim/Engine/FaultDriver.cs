@@ -30,6 +30,22 @@ public sealed class FaultDriver
     /// <summary>From when on all nodes run again.</summary>
     public Instant AllUpAt { get; private set; }
 
+    /// <summary>Adds a fault to the plan, and begins it before the next event.</summary>
+    internal void Inject(PlannedFault fault)
+    {
+        _world.Plan = _world.Plan with { Faults = [.. _world.Plan.Faults, fault] };
+        Begin(fault);
+        if (EndOf(fault) is { } end) Schedule(end, fault, _world.Plan.Faults.Count, () => End(fault));
+    }
+
+    /// <summary>Ends the faults now, before the planned time.</summary>
+    internal void HealEarly()
+    {
+        _world.Plan = _world.Plan with { FaultsEnd = _world.Now - Instant.Zero };
+        AllUpAt = _world.Now;
+        Heal();
+    }
+
     /// <summary>Every job has ended, so the nodes that stayed down may start.</summary>
     internal void OnJobsEnded()
     {
@@ -169,6 +185,7 @@ public sealed class FaultDriver
 
     private void Heal()
     {
+        if (_world.IsHealed) return;
         _world.IsHealed = true;
         _world.Network.Heal();
         foreach (var host in _world.Hosts) host.Recover();

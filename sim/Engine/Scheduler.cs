@@ -36,6 +36,9 @@ public sealed class Scheduler
 
     public Instant Next => _heap.Next;
 
+    /// <summary>The event that happens next; null if there is none.</summary>
+    public SimEvent? NextEvent => _heap.First;
+
     /// <summary>Identifies the run so far.</summary>
     public ulong Hash => _hash.Value;
 

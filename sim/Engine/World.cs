@@ -52,7 +52,8 @@ public sealed class World : INetworkEnds
         foreach (var host in _hosts) host.Start();
     }
 
-    public Plan Plan { get; }
+    /// <summary>It grows with each fault that Coyote injects.</summary>
+    public Plan Plan { get; internal set; }
 
     public Topology Topology { get; }
 
@@ -85,6 +86,9 @@ public sealed class World : INetworkEnds
 
     /// <summary>A run that lasts longer is cut off, and its end is not checked.</summary>
     public Instant GiveUpAt { get; init; } = Instant.Never;
+
+    /// <summary>Changes or drops what the network tells a node, to plant a bug; null for no bug.</summary>
+    internal Func<SimHost, NodeInput, NodeInput?>? Distort { get; init; }
 
     /// <summary>Runs to the end of the plan.</summary>
     /// <exception cref="CheckFailedException">A rule was broken.</exception>
@@ -148,7 +152,10 @@ public sealed class World : INetworkEnds
 
     int INetworkEnds.Life(int node) => _hosts[node].Life;
 
-    void INetworkEnds.Post(int node, NodeInput input) => _hosts[node].Post(input);
+    void INetworkEnds.Post(int node, NodeInput input)
+    {
+        if ((Distort is null ? input : Distort(_hosts[node], input)) is { } given) _hosts[node].Post(given);
+    }
 
     /// <param name="build">Another build of core; null for the running one.</param>
     internal INode CreateNode(NodePlace place, string? build) => build is null

@@ -9,9 +9,6 @@ namespace Hyperscale.Det.Sim.Mutation;
 /// <param name="tests">Path of core's test assembly; null if no test is to run.</param>
 internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan budget, string? tests, int jobs)
 {
-    // Enough to tell which suites reach a mutant.
-    private const int CoyoteRounds = 2;
-
     private readonly ConcurrentDictionary<Trial, (TrialResult Result, long[] Hits)> _unmutated = [];
 
     /// <summary>The trials that fail without a mutant. They do not count.</summary>
@@ -31,21 +28,16 @@ internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan bud
         MutatedSimulator.Share(simulators, mutants, (simulator, mutant) =>
         {
             var number = switched.IndexOf(mutant.Name) + 1;
-            var catches = kinds.Where(kind => kind != TrialKind.Coyote || IsForCoyote(mutant))
-                .ToDictionary(kind => kind, kind => Try(simulator, number, kind));
+            var catches = kinds.ToDictionary(kind => kind, kind => Try(simulator, number, kind));
             onDone(scores[mutant] = new MutantScore(mutant, catches));
         });
         return [.. mutants.Select(mutant => scores[mutant])];
     }
 
-    /// <summary>Coyote's suites are about keys, budgets and view changes.</summary>
-    private static bool IsForCoyote(Mutant mutant) =>
-        MutantSample.FolderOf(mutant.File) is "Idempotency" or "Reliability" or "Replication";
-
     private static IEnumerable<Trial> TrialsOf(TrialKind kind, MutatedSimulator simulator) => kind switch
     {
         TrialKind.Seeds => Trial.OfCi,
-        TrialKind.Coyote => Enumerable.Range(0, CoyoteRounds).SelectMany(Trial.OfCoyote),
+        TrialKind.Coyote => Trial.OfCoyote,
         TrialKind.Tests => simulator.TestNames.Select(test => new Trial(kind, test)),
     };
 
@@ -73,24 +65,14 @@ internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan bud
         return new Catch(outcome, spent, "");
     }
 
-    /// <summary>Later rounds of Coyote were not measured, and a mutant can damage a test's static
-    /// data.</summary>
-    private static bool IsToBlame(MutatedSimulator simulator, Trial trial) => trial.Kind == TrialKind.Seeds
+    /// <summary>A mutant can damage a test's static data.</summary>
+    private static bool IsToBlame(MutatedSimulator simulator, Trial trial) => trial.Kind != TrialKind.Tests
         || simulator.SwitchTo(0).Run(trial).Broken is null;
 
-    private IEnumerable<(Trial Trial, TrialResult Usual)> Reaching(int number, TrialKind kind)
-    {
-        var reaching = _unmutated
-            .Where(
-                one => one.Key.Kind == kind && one.Value.Result.Broken is null && one.Value.Hits[number] > 0)
-            .OrderByDescending(one => one.Value.Hits[number] / one.Value.Result.Took.TotalSeconds)
-            .Select(one => (Trial: one.Key, Usual: one.Value.Result)).ToList();
-        if (kind != TrialKind.Coyote || reaching.Count == 0) return reaching;
-        var suites = reaching.DistinctBy(one => one.Trial.Name).ToDictionary(one => one.Trial.Name);
-        return Enumerable.Range(0, short.MaxValue).SelectMany(Trial.OfCoyote)
-            .Where(trial => suites.ContainsKey(trial.Name))
-            .Select(trial => (trial, suites[trial.Name].Usual));
-    }
+    private IEnumerable<(Trial Trial, TrialResult Usual)> Reaching(int number, TrialKind kind) => _unmutated
+        .Where(one => one.Key.Kind == kind && one.Value.Result.Broken is null && one.Value.Hits[number] > 0)
+        .OrderByDescending(one => one.Value.Hits[number] / one.Value.Result.Took.TotalSeconds)
+        .Select(one => (one.Key, one.Value.Result));
 }
 
 /// <summary>What one kind of checks made of a mutant.</summary>

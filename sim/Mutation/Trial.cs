@@ -11,15 +11,13 @@ internal enum TrialKind : byte { Seeds, Coyote, Tests }
 /// <param name="Name">The profile, suite or test.</param>
 internal sealed record Trial(TrialKind Kind, string Name, int Seed = 0)
 {
-    private const int SchedulesAtOnce = 12;
-
     /// <summary>The seeds that CI runs.</summary>
     public static IEnumerable<Trial> OfCi => AllProfiles.InCi.SelectMany(set =>
         Enumerable.Range(1, set.Seeds).Select(seed => new Trial(TrialKind.Seeds, set.Profile, seed)));
 
-    /// <summary>The schedules of a round of Coyote's suites.</summary>
-    public static IEnumerable<Trial> OfCoyote(int round) =>
-        Suite.All.Select(suite => new Trial(TrialKind.Coyote, suite.Name, 1 + (round * SchedulesAtOnce)));
+    /// <summary>The batches of schedules that CI runs, each by its first seed.</summary>
+    public static IEnumerable<Trial> OfCoyote => Suite.All.SelectMany(suite => SuiteRunner.BatchesInCi(suite)
+        .Select(batch => new Trial(TrialKind.Coyote, suite.Name, (int)batch.Seed)));
 
     /// <summary>The broken rule and the run's hash. It has only common types, because the caller is another
     /// copy of the simulator.</summary>
@@ -30,9 +28,9 @@ internal sealed record Trial(TrialKind Kind, string Name, int Seed = 0)
     }
 
     /// <summary>The broken rule; null if there is none.</summary>
-    public static string? RunSchedules(string suite, int seed) => SuiteRunner.Explore(
-        Suite.All.Single(one => one.Name == suite), null, Strategy.Portfolio, SchedulesAtOnce, seed)
-            .Violation;
+    public static string? RunSchedules(string suite, int seed) =>
+        SuiteRunner.BatchesInCi(Suite.All.Single(one => one.Name == suite))
+            .Single(batch => batch.Seed == seed).Run().Failure?.Checker;
 
     public override string ToString() =>
         Kind == TrialKind.Tests ? Name : string.Create(CultureInfo.InvariantCulture, $"{Name} {Seed}");

@@ -75,4 +75,5 @@ public sealed class Direction
 
 /// <summary>A message on its way.</summary>
 /// <param name="Number">Its number on the path.</param>
-public sealed record InFlight(NetworkPath Path, long Number, MessageBytes Bytes);
+/// <param name="Kind">The type of the message.</param>
+public sealed record InFlight(NetworkPath Path, long Number, MessageBytes Bytes, Type Kind);

@@ -3,36 +3,40 @@ using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Network;
 
+/// <summary>A message reaches the machine of its receiver.</summary>
+internal abstract class Arrival(InFlight message) : SimEvent(message.Path.To)
+{
+    public InFlight Message => message;
+}
+
 /// <summary>A message of a stream arrives.</summary>
 internal sealed class StreamArrival(
     SimNetwork network, Connection connection, Direction direction, InFlight message, bool isStraggler)
-    : SimEvent(message.Path.To)
+    : Arrival(message)
 {
     public Connection Connection => connection;
 
     public Direction Direction => direction;
 
-    public InFlight Message => message;
-
     /// <summary>Whether it is a copy or comes from a broken connection, and so out of order.</summary>
     public bool IsStraggler => isStraggler;
 
     public override ulong Identity =>
-        (1UL << 60) | ((ulong)message.Path.From << 44) | ((ulong)Lane << 32) | message.Bytes.Checksum;
+        (1UL << 60) | ((ulong)Message.Path.From << 44) | ((ulong)Lane << 32) | Message.Bytes.Checksum;
 
     public override void Fire() => network.OnStreamArrival(this);
 
-    public override string ToString() => $"message {message.Number} from {message.Path.From} arrives";
+    public override string ToString() => $"message {Message.Number} from {Message.Path.From} arrives";
 }
 
-internal sealed class DatagramArrival(SimNetwork network, InFlight message) : SimEvent(message.Path.To)
+internal sealed class DatagramArrival(SimNetwork network, InFlight message) : Arrival(message)
 {
     public override ulong Identity =>
-        (2UL << 60) | ((ulong)message.Path.From << 44) | ((ulong)Lane << 32) | message.Bytes.Checksum;
+        (2UL << 60) | ((ulong)Message.Path.From << 44) | ((ulong)Lane << 32) | Message.Bytes.Checksum;
 
-    public override void Fire() => network.OnDatagramArrival(message);
+    public override void Fire() => network.OnDatagramArrival(Message);
 
-    public override string ToString() => $"datagram {message.Number} from {message.Path.From} arrives";
+    public override string ToString() => $"datagram {Message.Number} from {Message.Path.From} arrives";
 }
 
 /// <summary>The result of a connection attempt.</summary>

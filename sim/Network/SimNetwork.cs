@@ -112,9 +112,19 @@ public sealed partial class SimNetwork
         }
 
         if (path.Faults is not null && !PassesFaults(item, null, ref arrival)) return;
-        _scheduler.At(arrival, new DatagramArrival(this, item));
-        if (Doubles(item, change))
-            _scheduler.At(arrival + DuplicateDelay(item), new DatagramArrival(this, item));
+        var datagram = new DatagramArrival(this, item);
+        _scheduler.At(arrival, datagram);
+        if (Doubles(item, change)) Repeat(datagram, arrival + DuplicateDelay(item));
+    }
+
+    /// <summary>Lets a message arrive once more.</summary>
+    internal void Repeat(Arrival arrival, Instant at)
+    {
+        _coverage.Fired(FaultFamily.Duplication);
+        _coverage.Sometimes(Probe.MessageDuplicated);
+        _scheduler.At(at, arrival is StreamArrival one
+            ? new StreamArrival(this, one.Connection, one.Direction, one.Message, isStraggler: true)
+            : arrival);
     }
 
     internal void OnDatagramArrival(InFlight item)
@@ -205,10 +215,9 @@ public sealed partial class SimNetwork
 
         arrival = Instant.Later(arrival, direction.LastArrival + Gap);
         direction.LastArrival = arrival;
-        _scheduler.At(arrival, new StreamArrival(this, connection, direction, item, isStraggler: false));
-        if (!Doubles(item, change)) return;
-        var again = arrival + DuplicateDelay(item);
-        _scheduler.At(again, new StreamArrival(this, connection, direction, item, isStraggler: true));
+        var first = new StreamArrival(this, connection, direction, item, isStraggler: false);
+        _scheduler.At(arrival, first);
+        if (Doubles(item, change)) Repeat(first, arrival + DuplicateDelay(item));
     }
 
     private InFlight Encode(NetworkPath path, Message message)
@@ -224,7 +233,7 @@ public sealed partial class SimNetwork
             bytes = bytes.Corrupted(path.Draw(Fate.Corrupt, number));
         }
 
-        return new InFlight(path, number, bytes);
+        return new InFlight(path, number, bytes, message.GetType());
     }
 
     private bool TryDecode(InFlight item, out Message message)
@@ -239,14 +248,8 @@ public sealed partial class SimNetwork
         return false;
     }
 
-    private bool Doubles(InFlight item, DeliveryOverride? change)
-    {
-        var doubles = Befalls(item, Fate.Duplicate, _options.DuplicatePerMillion);
-        if (!doubles && change?.Duplicate != true) return false;
-        _coverage.Fired(FaultFamily.Duplication);
-        _coverage.Sometimes(Probe.MessageDuplicated);
-        return true;
-    }
+    private bool Doubles(InFlight item, DeliveryOverride? change) =>
+        Befalls(item, Fate.Duplicate, _options.DuplicatePerMillion) || change?.Duplicate == true;
 
     private Duration DuplicateDelay(InFlight item) =>
         item.Path.Wait(Fate.DuplicateDelay, item.Number, _options.ReorderBy);

@@ -166,7 +166,7 @@ public sealed class ProcessTable(World world)
         string? fault = fate == WorkloadFate.DoesNotStart ? "command not found: run" : null;
         int? exitCode = fault is not null ? null : 0;
         if (!process.IsDone) exitCode = 143;
-        else if (fate == WorkloadFate.Fails) exitCode = 3;
+        else if (fate == WorkloadFate.Fails) exitCode = SimProcess.Failed;
         var (stats, recent) = Measure(process);
         if (process.Target is not null && fault is null) stats = stats with { IsLast = true };
         process.Target?.ChangeLoad(-process.Behaviour.RequestsPerSecond);

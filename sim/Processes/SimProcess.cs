@@ -21,6 +21,9 @@ public sealed class SimProcess(
     SystemUnderTest? target,
     Instant startedAt)
 {
+    /// <summary>The exit code of a workload that fails by itself.</summary>
+    public const int Failed = 3;
+
     public SimHost Host { get; } = host;
 
     public int Life { get; } = life;

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Sim.Coyote;
 using Hyperscale.Det.Sim.Load.Runs;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Runs;
@@ -26,7 +27,8 @@ public static class AllProfiles
     public static IWorldPlan? ReadPlan(string text, out string fault)
     {
         var profile = PlanFile.ProfileIn(text);
-        if (Named(profile) is SmallProfile small) return SmallPlan.Read(small, text, out fault);
+        if ((Named(profile) ?? Suite.WorldsNamed(profile)) is SmallProfile small)
+            return SmallPlan.Read(small, text, out fault);
         if (profile == LoadPlanFile.ProfileName)
             return LoadPlanFile.Read(text, out fault) is { } load ? new LoadCasePlan(load) : null;
         return PlanFile.Read(text, out fault) is { } plan ? new ClusterPlan(plan) : null;

@@ -1,3 +1,5 @@
+using Hyperscale.Det.Sim.Checkers;
+
 namespace Hyperscale.Det.Sim.Small;
 
 /// <summary>Judges the rules of a small world, and counts how often each had something to judge.</summary>
@@ -11,16 +13,12 @@ internal sealed class Rules
     /// <summary>Null if nobody reads it.</summary>
     public TextWriter? Trace { get; set; }
 
-    public void Meet(string situation) => _counts[situation] = _counts.GetValueOrDefault(situation) + 1;
+    public void Meet(string situation, long times = 1) =>
+        _counts[situation] = _counts.GetValueOrDefault(situation) + times;
 
     public void Require(string rule, bool holds, Func<string> otherwise)
     {
         Meet(rule);
-        if (!holds) throw new BrokenRuleException(rule, otherwise());
+        if (!holds) throw new CheckFailedException(rule, otherwise());
     }
-}
-
-internal sealed class BrokenRuleException(string rule, string message) : Exception($"{rule}: {message}")
-{
-    public string Rule { get; } = rule;
 }

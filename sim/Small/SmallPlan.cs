@@ -77,7 +77,7 @@ internal sealed record SmallPlan(SmallProfile Worlds, ulong Seed, IReadOnlyList<
         }
     }
 
-    private SmallResult Play(TextWriter? trace = null) => new SmallRun(Worlds, Seed, trace).Run(run =>
+    public SmallResult Play(TextWriter? trace = null) => new SmallRun(Worlds, Seed, trace).Run(run =>
     {
         if (Moves is null) SeededMoves.Make(run, Seed);
         else run.Follow(Moves);

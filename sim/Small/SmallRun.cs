@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Runs;
 
 namespace Hyperscale.Det.Sim.Small;
@@ -20,7 +21,7 @@ internal sealed class SmallRun(SmallProfile profile, ulong seed, TextWriter? tra
 
     public SmallWorld World => _world!;
 
-    public bool IsOver => _made.Count >= World.Length;
+    public bool IsOver => _made.Count >= World.Length || World.IsDone;
 
     /// <param name="choose">Makes the moves. The world is finished after it.</param>
     public SmallResult Run(Action<SmallRun> choose)
@@ -67,9 +68,9 @@ internal sealed class SmallRun(SmallProfile profile, ulong seed, TextWriter? tra
             run();
             return null;
         }
-        catch (BrokenRuleException e)
+        catch (CheckFailedException e)
         {
-            return new RunFailure(e.Rule, e.Message, e.Message);
+            return new RunFailure(e.Checker, e.Message, e.InnerException is null ? e.Message : $"{e}");
         }
         // A machine must not throw, whatever happens. An I/O error can only be that of the trace.
         catch (Exception e) when (trace is null || e is not IOException)

@@ -7,9 +7,13 @@ namespace Hyperscale.Det.Sim.Small;
 /// <param name="Act">Gets random numbers that only this kind of move uses.</param>
 /// <param name="Nodes">Those that it needs. A seed lets some of them stand still for a while.</param>
 internal sealed record Move(
-    string Name, int Weight, Func<bool> IsPossible, Action<Rng> Act, params int[] Nodes);
+    string Name, int Weight, Func<bool> IsPossible, Action<Rng> Act, params int[] Nodes)
+{
+    /// <summary>Whether a healthy world would not do it. Coyote decides when such a move strikes.</summary>
+    public bool IsFault { get; init; }
+}
 
-/// <summary>A few machines of one kind, beside a plain model that knows the truth. The world only offers
+/// <summary>A few machines, and rules that know the truth about them. The world only offers
 /// moves. A seed, a file or Coyote chooses among them, and the same rules judge all three.</summary>
 internal abstract class SmallWorld(Rules rules)
 {
@@ -19,8 +23,11 @@ internal abstract class SmallWorld(Rules rules)
 
     public IReadOnlyList<Move> Moves => _moves;
 
-    /// <summary>How many moves a run has.</summary>
+    /// <summary>The most moves that a run has.</summary>
     public abstract int Length { get; }
+
+    /// <summary>Whether it has done all its work, so that more moves would show nothing.</summary>
+    public virtual bool IsDone => false;
 
     /// <summary>What its seed has drawn, for a person.</summary>
     public abstract string Settings { get; }
@@ -37,4 +44,11 @@ internal abstract class SmallWorld(Rules rules)
         _moves.Add(new Move(name, weight, isPossible, act, nodes));
 
     protected void Offer(string name, int weight, Action<Rng> act) => Offer(name, weight, () => true, act);
+
+    protected void OfferFault(
+        string name, int weight, Func<bool> isPossible, Action<Rng> act, params int[] nodes) =>
+        _moves.Add(new Move(name, weight, isPossible, act, nodes) { IsFault = true });
+
+    protected void OfferFault(string name, int weight, Action<Rng> act) =>
+        OfferFault(name, weight, () => true, act);
 }

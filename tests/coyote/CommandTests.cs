@@ -14,7 +14,7 @@ public sealed class CommandTests : IDisposable
 
     [Fact]
     public Task Another_process_replays_a_saved_schedule() =>
-        FindAndReplay(["--planted"], SimCommands.Ok, [], "one key made two jobs");
+        FindAndReplay(["--planted"], SimCommands.Ok, [], "broken: one-job-per-");
 
     // It compiles core twice.
     [Fact(Explicit = true)]
@@ -27,6 +27,7 @@ public sealed class CommandTests : IDisposable
     [Theory]
     [InlineData("--iterations 3", "--iterations needs --coyote")]
     [InlineData("--coyote --views 2", "--views has no effect with --coyote")]
+    [InlineData("--coyote --complete 1 --planted", "--planted has no effect with --complete")]
     [InlineData("--coyote --strategy luck", "fair-pct")]
     public async Task A_wrong_option_is_refused_with_the_reason(string options, string reason)
     {
@@ -47,6 +48,6 @@ public sealed class CommandTests : IDisposable
 
         Assert.True(again.ExitCode == SimCommands.Failed, again.Output);
         Assert.Contains(rule, again.Output, StringComparison.Ordinal);
-        Assert.Contains("client-1 <- SubmitJob", again.Output, StringComparison.Ordinal);
+        Assert.Contains("<- request 1: SubmitJob", again.Output, StringComparison.Ordinal);
     }
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
 using Hyperscale.Det.Replication;
+using Hyperscale.Det.Sim.Checkers;
 
 namespace Hyperscale.Det.Sim.Small.Replicas;
 
@@ -63,7 +64,7 @@ internal sealed class VsrNode
             Base.PeerIncarnations.ToImmutableSortedDictionary());
         foreach (var record in Disk)
             if (!durable.TryReplay(record))
-                throw new BrokenRuleException(VsrTruth.KeepsPromises, $"{record} does not fit its disk");
+                throw new CheckFailedException(VsrTruth.KeepsPromises, $"{record} does not fit its disk");
         return durable;
     }
 }
