@@ -27,6 +27,7 @@ internal static class ReportNotes
             var makesLoad = status.Spec.Workflows[run.Index].MakesLoad;
             if (makesLoad && run.Attempts > 1) notes.AddRange(Retries(run));
             if (makesLoad && run.State == AttemptState.Lost) notes.Add(Loss(run));
+            else if (makesLoad && run.Attempts == 1) notes.AddRange(Unknown(run));
         }
 
         notes.AddRange(runs.Where(run => run.Counts).SelectMany(UsedUp).Distinct());
@@ -89,12 +90,17 @@ internal static class ReportNotes
         if (hasPlace) yield return Resumption(run);
         if (repeated.Ran > Duration.Zero) yield return Repeat(run, repeated);
         else if (!hasPlace) yield return SilentRepeat(run);
-        if (run.Unknown > Duration.Zero)
-            yield return $"{Place(run)}: up to {Seconds(run.Unknown)} of load are unknown. The target may "
-                + "have got and failed requests that are missing in the result";
+        foreach (var note in Unknown(run)) yield return note;
         if (run.Earlier.Sum(earlier => earlier.Next?.Skipped ?? 0) is > 0 and var skipped)
             yield return $"{Place(run)} skipped the counter values and unique rows of up to {skipped} runs, "
                 + "because a lost attempt may have used them";
+    }
+
+    private static IEnumerable<string> Unknown(WorkflowRun run)
+    {
+        if (run.Unknown > Duration.Zero)
+            yield return $"{Place(run)}: up to {Seconds(run.Unknown)} of load are unknown. The target may "
+                + "have got and failed requests that are missing in the result";
     }
 
     private static string Resumption(WorkflowRun run)
