@@ -3,7 +3,7 @@ using Hyperscale.Det.Scenarios;
 namespace Hyperscale.Det.Previews;
 
 /// <summary>Takes out of a scenario what only a real target can decide.</summary>
-internal static class AssumedAnswers
+public static class AssumedAnswers
 {
     /// <summary>Every step is a request that succeeds, and each condition on an answer holds.</summary>
     public static ScenarioSpec In(ScenarioSpec scenario) => scenario with

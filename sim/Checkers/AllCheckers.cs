@@ -56,10 +56,14 @@ public static class AllCheckers
         .. OfCoverage(),
     ];
 
+    internal static bool IsForCoverage(Checker checker) =>
+        checker.GetType().Namespace == typeof(Situations).Namespace;
+
     private static Checker[] OfStoredData() =>
     [
         new LogSurvives(), new AcknowledgedJobs(), new ArchivedJobs(), new OneHistory(),
         new CommittedSurvives(), new DirectoryWhole(), new SnapshotsWhole(), new MessagesWhole(),
+        new SecretsErased(),
     ];
 
     private static Checker[] OfReplicas() =>
@@ -76,7 +80,10 @@ public static class AllCheckers
     ];
 
     private static Checker[] OfRetries() =>
-        [new RetryBudgets(), new Backoff(), new LoadResumes(), new QuickHandover()];
+    [
+        new RetryBudgets(), new Backoff(), new LoadResumes(), new ValuesOnce(), new QuickHandover(),
+        new DrainHolds(),
+    ];
 
     private static Checker[] OfTurns() =>
         [new JobsStart(), new SlotsTogether(), new FewMoves(), new OldestFirst(), new PromisedWait()];

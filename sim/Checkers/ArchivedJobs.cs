@@ -88,8 +88,11 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
             Require(MayBeGone(missing.Job), $"{missing.Job} has not expired and is not found");
         if (request is not ClientRequest.ListJobs { LocalOnly: false } list) return;
         if (response is not ClientResponse.Jobs { Missing.Count: 0, List: var listed }) return;
+        var name = list.Filter?.Name;
+        Require(name is null || listed.All(one => one.Name == name), $"a list of '{name}' has other jobs");
         foreach (var job in World.Clients.Accepted.Values.Where(job => job.AcceptedAt <= askedAt))
         {
+            if (name is not null && job.Spec.Name != name) continue;
             Require(listed.Count >= list.Limit || listed.Any(one => one.Id == job.Id) || MayBeGone(job.Id),
                 $"{job.Id} has not expired and is not in a list asked for at {askedAt}");
         }
@@ -126,7 +129,9 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
         if (ledger.AppliedOp(group) <= before) return;
         _applied[group] = ledger.AppliedOp(group);
         if (ledger.ArchiveOf(group)?.ChangedOp > before) IsUnderstood(group);
-        foreach (var job in ledger.In(group)) _jobs[job.Id] = job;
+        // The jobs for before and after steps end with their parents.
+        foreach (var job in ledger.In(group))
+            if (!job.Spec.Workflows[0].IsOnce) _jobs[job.Id] = job;
         foreach (var job in _jobs.Values.Where(job => job.Id.Group == group).ToList())
         {
             if (ledger.TryGet(job.Id, out _)) continue;

@@ -41,6 +41,14 @@ public sealed class CheckBoard
     /// <summary>Whether no checker is waiting for anything.</summary>
     public bool AreAtRest => Array.TrueForAll(_all, checker => checker.IsAtRest);
 
+    /// <summary>Adds every rule and kind of request to the coverage, also the idle ones.</summary>
+    internal void CountUses()
+    {
+        foreach (var kind in typeof(ClientRequest).GetNestedTypes()) _world.Coverage.Used(kind.Name, 0);
+        foreach (var rule in _all.Where(one => !AllCheckers.IsForCoverage(one)))
+            _world.Coverage.Used(rule.Name, rule.Judged);
+    }
+
     internal void OnStarted(SimHost host, RecoveredLog recovered)
     {
         _world.Trace?.OnNote(
@@ -100,6 +108,7 @@ public sealed class CheckBoard
 
     internal void OnAsked(SimHost host, long requestId, ClientRequest request)
     {
+        _world.Coverage.Used(request.GetType().Name, 1);
         foreach (var checker in _all) checker.OnAsked(host, requestId, request);
     }
 

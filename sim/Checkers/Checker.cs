@@ -1,5 +1,8 @@
 using System.Runtime.CompilerServices;
 using Hyperscale.Det.Durability;
+using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.JobCodec;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
@@ -56,6 +59,10 @@ public abstract class Checker(string name, CheckerViews views)
         World.Plan.Faults.OfType<PlannedFault.ClockRate>().Any(rate => IsGate(rate.Node))
             ? time * 9 / 10
             : time;
+
+    /// <summary>The values of secrets do not make another job.</summary>
+    private protected static PayloadFingerprint PayloadOf(JobSpec job) =>
+        PayloadFingerprint.Of(JobSecrets.Erased(job), JobFields.Write);
 
     /// <summary>Counts that a rule was not demanded. Returns true.</summary>
     protected bool Excuse(Probe why)
@@ -165,11 +172,4 @@ public enum CheckerViews : byte
     Sent = 4,
     Effects = 8,
     Samples = 16,
-}
-
-/// <summary>A rule was broken, so the run has failed.</summary>
-public sealed class CheckFailedException(string checker, string message, Exception? cause = null)
-    : Exception($"{checker}: {message}", cause)
-{
-    public string Checker { get; } = checker;
 }

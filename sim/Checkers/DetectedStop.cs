@@ -37,8 +37,8 @@ public sealed class DetectedStop() : Checker("detected-stop", CheckerViews.None)
     {
         if (response is not ClientResponse.Accepted { WasDuplicate: false, Job: var job }) return;
         if (!_stoppedSince.TryGetValue(job.Group, out var since) || askedAt < since) return;
-        if (HasStopped(AnyGate, job.Group))
-            throw Broken($"{job} is accepted, but its group has had no quorum of disks since {since}");
+        Require(!HasStopped(AnyGate, job.Group),
+            $"{job} is accepted, but its group has had no quorum of disks since {since}");
     }
 
     /// <summary>Checks the acknowledged jobs, and tells whether a ledger has stopped.</summary>
@@ -49,8 +49,8 @@ public sealed class DetectedStop() : Checker("detected-stop", CheckerViews.None)
         {
             var isKept = World.Hosts.Any(host => host.Node is GateNode gate
                 && gate.Ledger.TryGet(job.Id, out var found) && found.Spec.Name == job.Spec.Name);
-            if (!isKept && !HasStopped(AnyGate, job.Id.Group))
-                throw Broken($"{job.Id} was acknowledged and no gate has it, but its group has not stopped");
+            Require(isKept || HasStopped(AnyGate, job.Id.Group),
+                $"{job.Id} was acknowledged and no gate has it, but its group has not stopped");
         }
 
         var stopped = World.Hosts.Where(host => host.IsBeyondBudget && HasStopped(host)).ToList();

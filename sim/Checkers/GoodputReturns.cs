@@ -16,10 +16,10 @@ public sealed class GoodputReturns() : Checker("goodput-returns", CheckerViews.N
             if (submit.At < goodput.From) continue;
             var name = $"{submit.Job.Name}, submitted at {submit.At},";
             var job = World.Clients.Accepted.Values.FirstOrDefault(one => one.Spec.Name == submit.Job.Name);
-            if (job?.Ended is not { State: JobState.Completed })
-                throw Broken($"{name} did not complete: {job?.Ended?.Reason ?? "it has no result"}");
-            var took = job.EndedAt - (Instant.Zero + submit.At);
-            if (took > goodput.Within) throw Broken($"{name} took {took}; {goodput.Within} are allowed");
+            Require(job?.Ended is { State: JobState.Completed },
+                $"{name} did not complete: {job?.Ended?.Reason ?? "it has no result"}");
+            var took = job!.EndedAt - (Instant.Zero + submit.At);
+            Require(took <= goodput.Within, $"{name} took {took}; {goodput.Within} are allowed");
         }
     }
 }

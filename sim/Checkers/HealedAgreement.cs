@@ -13,8 +13,7 @@ public abstract class HealedAgreement(string name, CheckerViews views, Duration 
 
     public sealed override void OnEnd()
     {
-        if (SinceHealed < bound) return;
-        Require(Disagreement() is null,
+        Require(SinceHealed < bound || Disagreement() is null,
             $"the world healed at {World.Plan.FaultsEnd}, and still {Disagreement()}");
     }
 

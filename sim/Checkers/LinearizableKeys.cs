@@ -1,5 +1,4 @@
 using Hyperscale.Det.Idempotency;
-using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
@@ -26,7 +25,7 @@ public sealed class LinearizableKeys() : Checker("linearizable-keys", CheckerVie
             _keysOfGroup[group] = _keysOfGroup.GetValueOrDefault(group) + 1;
         }
 
-        history.OnAsked(PayloadFingerprint.Of(submit.Spec, JobFields.Write), World.Now);
+        history.OnAsked(PayloadOf(submit.Spec), World.Now);
     }
 
     public override void OnAnswer(
@@ -35,7 +34,7 @@ public sealed class LinearizableKeys() : Checker("linearizable-keys", CheckerVie
         if (request is not ClientRequest.SubmitJob { Key: { } key } submit) return;
         var history = _keys[key];
         if (MayBeForgotten(key, history.Calls[0].Asked)) return;
-        history.OnAnswer(PayloadFingerprint.Of(submit.Spec, JobFields.Write), response, askedAt, World.Now);
+        history.OnAnswer(PayloadOf(submit.Spec), response, askedAt, World.Now);
     }
 
     public override void OnDetectedStop() => OnEnd();
@@ -45,6 +44,7 @@ public sealed class LinearizableKeys() : Checker("linearizable-keys", CheckerVie
         foreach (var (key, history) in _keys)
         {
             var order = Linearizability.Search(history.Calls, default(KeyState), KeyState.Apply);
+            Judged++;
             if (order.Stuck is not { } stuck) continue;
             var before = order.Calls.Where(call => call.Answered != Instant.Never).Select(Describe);
             throw Broken(

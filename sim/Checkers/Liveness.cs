@@ -89,6 +89,7 @@ public sealed class NodeInvariants() : Checker("invariants", CheckerViews.None)
 
     public override void OnEnd()
     {
+        Judged++;
         foreach (var host in World.Hosts) host.Node?.CheckInvariants();
     }
 }

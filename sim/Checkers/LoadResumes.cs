@@ -34,9 +34,16 @@ public sealed class LoadResumes() : Checker("load-resumes", CheckerViews.None)
         var made = spec.Kind == WorkflowKind.Http && !spec.RestartsOnRetry
             ? result.Earlier.Aggregate(Duration.Zero, (sum, earlier) => sum + earlier.Stats.Ran)
             : Duration.Zero;
+        // A warm-up is not repeated once a report came after it.
+        if (made > Duration.Zero) made += spec.WarmUp ?? Duration.Zero;
         var left = Duration.Longer(spec.Duration - made, Duration.Zero);
         var surplus = last.Workflow.Duration - left;
         Require(surplus >= Duration.Zero && surplus <= Rounding * result.Attempts,
             $"{last.Attempt} is to run for {last.Workflow.Duration}; {left} of {spec.Duration} were left");
+        if (spec is not { Iterations: { } all, RestartsOnRetry: false } || last.Machine is null) return;
+        var (share, done) = (spec.Part.Of(all), result.Earlier.Sum(earlier => earlier.Stats.Runs ?? 0));
+        var rest = spec.Part.Of(last.Workflow.Iterations!.Value);
+        Require(rest == Math.Max(0, share - done),
+            $"{last.Attempt} is to make {rest} runs; the result has {done} of {share} already");
     }
 }

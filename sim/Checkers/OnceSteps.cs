@@ -86,9 +86,9 @@ public sealed class LoadBetweenSteps() : OnceChecker("load-between-steps")
             $"{job.Id} ended without its after steps ({after.Reason}), and every datacenter had reported");
     }
 
-    // In a healthy cluster they never wait.
-    private bool HasAfterWaited(JobId job) =>
-        _asked.Contains(job) && !IsSteady && JobOf(job)?.Of("after").Any() == false;
+    // In a healthy cluster they never wait. Without any manager, they cannot even ask for a core.
+    private bool HasAfterWaited(JobId id) => !IsSteady && JobOf(id) is { } job && !job.Of("after").Any()
+        && (_asked.Contains(id) || (job.Load.Any() && job.Load.All(load => !load.IsRunning)));
 
     protected override void OnStarted(SimProcess process, OnceJob job)
     {
@@ -135,7 +135,9 @@ public sealed class StepsOnce() : OnceChecker("steps-once")
         base.OnSent(host, to, message);
         if (message is not Message.StartAttempt { Workflow.IsOnce: true } start) return;
         if ((host.Node as ManagerNode)?.Ledger.Find(start.Attempt)?.Earlier is not [.., var earlier]) return;
-        Require(earlier.State == AttemptState.Lost,
+        // An attempt whose files did not come has sent nothing.
+        var hasRun = World.Processes.Of(start.Attempt with { Attempt = earlier.Attempt }).Count > 0;
+        Require(earlier.State == AttemptState.Lost || !hasRun,
             $"{host.Id} starts {start.Attempt}; the attempt before was {earlier.State}, not lost");
     }
 

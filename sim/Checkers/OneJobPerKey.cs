@@ -1,5 +1,4 @@
 using Hyperscale.Det.Idempotency;
-using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes;
@@ -40,7 +39,7 @@ public sealed class OneJobPerKey() : ReplicaChecker("one-job-per-key", CheckerVi
     {
         if (request is not ClientRequest.SubmitJob { Key: { } key } submit) return;
         var history = _histories[key];
-        var given = PayloadFingerprint.Of(submit.Spec, JobFields.Write);
+        var given = PayloadOf(submit.Spec);
         var isLater = history.Answer is { } first && askedAt > first.At;
         switch (response)
         {

@@ -19,6 +19,7 @@ public sealed class PartsApart() : Checker("parts-apart", CheckerViews.Samples)
     {
         var (attempt, part) = (process.Attempt, process.Workflow.Part);
         if (part.Count == 1) return;
+        Judged++;
         var first = attempt.Workflow - part.Index;
         foreach (var other in World.Processes.RunningOn(process.Host.Place.Index))
         {

@@ -49,7 +49,7 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
 
     public override void OnProcessStarted(SimProcess process)
     {
-        _watched[process.Attempt] = new WatchedWorkload(process, process.Host.LocalNow);
+        if (Config.IsEnabled) _watched[process.Attempt] = new WatchedWorkload(process, process.Host.LocalNow);
         Require(process.Host.Node is not WorkerNode { OverBudget: not null },
             $"{process.Host.Id} starts {process.Attempt} although it takes no work");
     }
@@ -182,6 +182,7 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
 
     private void OnLevel(SimHost host, TelemetryEvent.GuardLevelChanged changed)
     {
+        Require(Config.IsEnabled, $"guards are off, and that of {changed.Attempt} goes to {changed.To}");
         if (!_watched.TryGetValue(changed.Attempt, out var watched)) return;
         var at = watched.Levels.GetValueOrDefault(changed.Dimension);
         Require(changed.From == at && Math.Abs((int)changed.To - (int)at) == 1,
@@ -230,6 +231,8 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
         NothingLives(attempt);
         if (kill.WasForced) World.Coverage.Sometimes(Probe.GuardForcedTheEnd);
         if (!_ended.TryGetValue(attempt, out var watched)) return;
+        // The kernel may kill before the first sample, and counts for itself.
+        if (watched.Process.KilledAtLimit > 0) return;
         var seen = watched.LastSeen;
         var most = seen.Group.Processes + watched.Process.Tree.Family.Started - seen.Started;
         Require(kill.ProcessesKilled >= seen.Group.Processes && kill.ProcessesKilled <= most,

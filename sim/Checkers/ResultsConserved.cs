@@ -153,7 +153,8 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
         }
 
         if (job.State != JobState.Completed) return;
-        var min = job.Spec.BestEffort is { Enabled: true } effort ? effort.MinDcs : job.Slots.Count;
+        var usual = Math.Min(World.Plan.Options.Gate.BestEffort.DefaultMinDcs, job.Slots.Count);
+        var min = job.Spec.BestEffort is { Enabled: true } effort ? effort.MinDcs ?? usual : job.Slots.Count;
         var slots = job.Slots.Count(slot => slot.Outcome?.State == SlotState.Completed);
         Require(slots >= min, $"{job.Id} completed with {slots} slots; it needs {min}");
     }

@@ -6,8 +6,8 @@ using Hyperscale.Det.Sim.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
-/// <summary>If the gates limit it, no load goes on for longer after a gate last confirmed its slot, whichever
-/// manager leads.</summary>
+/// <summary>If the job or the gates limit it, no load goes on for longer after a gate last confirmed its
+/// slot, whichever manager leads.</summary>
 public sealed class StopsWithoutGate() : Checker("stops-without-gate", CheckerViews.Received)
 {
     // What gates add when they tell users until when load may run.
@@ -15,18 +15,21 @@ public sealed class StopsWithoutGate() : Checker("stops-without-gate", CheckerVi
 
     private readonly SortedMap<SlotKey, Instant> _confirmedAt = [];
 
-    private Duration? Limit => World.Plan.Options.Gate.Capacity.JobStopWithoutGate;
-
     public override void OnReceived(SimHost host, NodeId from, Message message)
     {
-        if (message is Message.StartSlot or Message.SlotWanted && Limit is not null)
+        if (message is Message.StartSlot or Message.SlotWanted)
             _confirmedAt[((ISlotCommand)message).Slot] = World.Now;
     }
 
     public override void OnProcessEnded(SimProcess process)
     {
-        if (!_confirmedAt.TryGetValue(process.Attempt.Slot, out var at)) return;
-        Require(World.Now - at <= Limit + Slack,
-            $"{process.Attempt} ends now; a gate last confirmed it at {at}, and {Limit} are allowed");
+        var slot = process.Attempt.Slot;
+        var own = World.Clients.Accepted.GetValueOrDefault(slot.Job)?.Spec.StopWithoutGate;
+        var ofGates = World.Plan.Options.Gate.Capacity.JobStopWithoutGate;
+        if (new[] { own, ofGates }.Min() is not { } limit) return;
+        if (!_confirmedAt.TryGetValue(slot, out var at)) return;
+        // A worker that stands still stops no command.
+        Require(World.Now - at <= limit + Slack || World.Now <= process.Host.HamperedUntil + Slack,
+            $"{process.Attempt} ends now; a gate last confirmed it at {at}, and {limit} are allowed");
     }
 }

@@ -106,7 +106,8 @@ public sealed class TargetCounts() : Checker("target-counts", CheckerViews.Steps
         string what, WorkflowResult result, IReadOnlyList<AttemptKey> attempts, long requests, long counted)
     {
         var states = result.Earlier.Select(earlier => earlier.State).Append(result.Outcome.State);
-        Require(states.Any(state => state is AttemptState.Lost or AttemptState.Cancelled),
+        var isCutShort = attempts.SelectMany(World.Processes.Of).Any(process => process.IsCutShort);
+        Require(isCutShort || states.Any(state => state is AttemptState.Lost or AttemptState.Cancelled),
             $"{what} has {requests} requests; the target counted {counted}, and no attempt was lost");
         var heard = attempts.Sum(attempt => _reported.GetValueOrDefault(attempt).Requests);
         Require(requests >= heard,

@@ -29,7 +29,11 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
     {
         if (response is not ClientResponse.Status { Job: { State: JobState.Completed } job }) return;
         if (World.Plan.Build is not null || HasWallJumps || !_judged.Add(job.Id)) return;
-        var report = JobReport.Of(job with { Spec = job.Spec with { Thresholds = [Any] } });
+        var report = JobReport.Of(job with
+        {
+            Spec = job.Spec with { Thresholds = [Any] },
+            MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
+        });
         var completed = job.Slots.Where(slot => slot.Outcome?.State == SlotState.Completed)
             .Select(slot => slot.Datacenter).ToList();
         var runs = report.Runs.Where(run => completed.Contains(run.Datacenter))
@@ -45,7 +49,11 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
         }
 
         var isWhole = !job.IsRestored && runs.TrueForAll(run => run is { Attempts: 1, Stats.Requests: > 0 });
-        Require(!isWhole || report.Conclusion != JobConclusion.Inconclusive,
+        // A real load can lack runs for reasons of its own.
+        var isDoubted = World.Plan.Options.Workload.HasLoadMachines
+            ? report.Missing.Any(missing => missing.Cause == MissingCause.Unknown)
+            : report.Conclusion == JobConclusion.Inconclusive;
+        Require(!isWhole || !isDoubted,
             $"{job.Id} lost no attempt, and is inconclusive: {string.Join("; ", report.Missing)}");
     }
 
@@ -73,6 +81,10 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
         return lost;
     }
 
-    private Duration LoadTimeOf(SimProcess process) => Duration.Shorter(
-        Instant.Sooner(process.EndedAt, World.Now) - process.StartedAt, process.Workflow.Duration);
+    private Duration LoadTimeOf(SimProcess process)
+    {
+        var ran = Instant.Sooner(process.EndedAt, World.Now) - process.StartedAt;
+        var warmUp = process.Workflow.WarmUp ?? Duration.Zero;
+        return Duration.Longer(Duration.Shorter(ran, process.Workflow.Duration) - warmUp, Duration.Zero);
+    }
 }

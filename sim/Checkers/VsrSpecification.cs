@@ -66,6 +66,7 @@ public sealed class VsrSpecification()
 
     public override void OnEnd()
     {
+        Judged += _traces.Count;
         if (_refusal is not null) throw _refusal;
     }
 

@@ -23,6 +23,7 @@ public static class SimCommands
         var root = new RootCommand("Runs whole clusters and loads in a simulated world, from seeds.")
         {
             RunCommand.Create(active),
+            CiCommand.Create(),
             NightlyCommand.Create(),
             MergeCommand.Create(),
             HashesCommand.Create(),

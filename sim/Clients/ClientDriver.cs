@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Idempotency;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
@@ -119,37 +118,31 @@ public sealed class ClientDriver
 
     private void Submit(SimHost host, PlannedJob job, int operation)
     {
-        if (job.Files.Count == 0) SubmitNow(host, job, operation);
-        else if (host.IsRunning && _sending.TryAdd(operation, host)) SendFile(host, job, operation, 0, 0);
-    }
+        var files = job.Contents().ConvertAll(content => (PlannedFile.RefOf("", content).Id, content));
+        if (files.Count == 0) SubmitNow(host, job, operation);
+        else if (host.IsRunning && _sending.TryAdd(operation, host)) Send(file: 0, offset: 0);
 
-    /// <summary>Sends the job's files from this piece on, and then submits the job.</summary>
-    private void SendFile(SimHost host, PlannedJob job, int operation, int file, long offset)
-    {
-        if (!_sending.TryGetValue(operation, out var sender) || sender != host) return;
-        if (file == job.Files.Count)
+        // Sends the files from this piece on, and then submits the job.
+        void Send(int file, long offset)
         {
-            _sending.Remove(operation);
-            SubmitNow(host, job, operation);
-            return;
+            if (!_sending.TryGetValue(operation, out var sender) || sender != host) return;
+            if (file == files.Count)
+            {
+                _sending.Remove(operation);
+                SubmitNow(host, job, operation);
+                return;
+            }
+
+            var piece = files[file].content.AsMemory((int)offset);
+            var request = new ClientRequest.KeepFile(
+                files[file].Id, offset, piece[..Math.Min(FileLimits.PieceBytes, piece.Length)]);
+            Ask(host, request, Purpose.File, operation, response =>
+            {
+                if (response is ClientResponse.FileHeld { IsKept: true }) Send(file + 1, 0);
+                else if (response is ClientResponse.FileHeld held) Send(file, held.Bytes);
+                else Later(_world.Now + AskAgain, $"send files of {operation}", () => Send(file, 0));
+            });
         }
-
-        var content = PlannedFile.ContentOf(job.Files[file]);
-        var piece = content.AsMemory((int)offset);
-        var request = new ClientRequest.KeepFile(
-            PlannedFile.RefOf(job.Files[file]).Id, offset,
-            piece[..Math.Min(FileLimits.PieceBytes, piece.Length)]);
-        Ask(host, request, Purpose.File, operation, response =>
-        {
-            if (response is ClientResponse.FileHeld { IsKept: true })
-                SendFile(host, job, operation, file + 1, 0);
-            else if (response is ClientResponse.FileHeld held)
-                SendFile(host, job, operation, file, held.Bytes);
-            else
-                Later(
-                    _world.Now + AskAgain, $"send files of {operation}",
-                    () => SendFile(host, job, operation, file, 0));
-        });
     }
 
     private void SubmitNow(SimHost host, PlannedJob job, int operation)
@@ -176,6 +169,7 @@ public sealed class ClientDriver
 
     private void OnOperationDue(PlannedOperation operation, int index)
     {
+        if (IsSettled) return;
         var host = _hosts[operation.Client];
         var lastBefore = _lastRequest;
         switch (operation)
@@ -191,7 +185,11 @@ public sealed class ClientDriver
                 Ask(host, new ClientRequest.CancelJob(job.Id), Purpose.Other, index);
                 break;
             case PlannedOperation.Get get when _jobOf[get.JobOf] is { } job:
-                Ask(host, new ClientRequest.GetJob(job.Id), Purpose.Other, index);
+                Ask(host, job.RequestFor(get.Asks), Purpose.Other, index);
+                break;
+            case PlannedOperation.Drain drain:
+                var order = new DrainOrder(_world.HostOf(drain.Node).Id, drain.IsDraining);
+                Ask(host, new ClientRequest.GetCluster(false) { Drain = order }, Purpose.Other, index);
                 break;
             case PlannedOperation.Cancel or PlannedOperation.Get:
                 break;
@@ -338,29 +336,4 @@ public sealed class ClientDriver
         /// <summary>What follows from the answer.</summary>
         public Action<ClientResponse>? Then { get; init; }
     }
-}
-
-/// <summary>A job whose acceptance a client has seen.</summary>
-/// <param name="host">The client that submitted it.</param>
-public sealed class AcceptedJob(JobId id, JobSpec spec, SimHost host, bool isWatched, Instant acceptedAt)
-{
-    public JobId Id { get; } = id;
-
-    public JobSpec Spec { get; } = spec;
-
-    public SimHost Host { get; } = host;
-
-    /// <summary>Whether its client watches it.</summary>
-    public bool IsWatched { get; } = isWatched;
-
-    public Instant AcceptedAt { get; } = acceptedAt;
-
-    public bool IsBeingWatched { get; set; }
-
-    public long Revision { get; set; } = -1;
-
-    /// <summary>Its end as a client first saw it.</summary>
-    public JobStatus? Ended { get; set; }
-
-    public Instant EndedAt { get; set; } = Instant.Never;
 }

@@ -11,6 +11,12 @@ public sealed class CoverageBoard
     private readonly long[] _faults = new long[Enum.GetValues<FaultFamily>().Length];
     private readonly SortedMap<VerdictKey, long> _verdicts = [];
     private readonly Dictionary<(nint, NodeRole, NodeVerdict), Counter> _fast = [];
+    private readonly SortedDictionary<string, long> _uses = new(StringComparer.Ordinal);
+
+    /// <summary>How often each rule had something to judge, and clients sent each kind of request.</summary>
+    public IReadOnlyDictionary<string, long> Uses => _uses;
+
+    public void Used(string name, long times) => _uses[name] = _uses.GetValueOrDefault(name) + times;
 
     /// <summary>Counts a situation.</summary>
     public void Sometimes(Probe probe) => _probes[(int)probe]++;
@@ -47,6 +53,7 @@ public sealed class CoverageBoard
     {
         for (var i = 0; i < _probes.Length; i++) _probes[i] += other._probes[i];
         for (var i = 0; i < _faults.Length; i++) _faults[i] += other._faults[i];
+        foreach (var (name, count) in other._uses) Used(name, count);
         foreach (var (key, count) in other.Verdicts)
             _verdicts[key] = _verdicts.GetValueOrDefault(key) + count;
     }

@@ -192,6 +192,9 @@ public enum FaultFamily : byte
 
     /// <summary>More disks are lost than the ledger survives. This is beyond the fault budget.</summary>
     QuorumLoss,
+
+    /// <summary>An operator drains a node, and undoes that later.</summary>
+    Drain,
 }
 
 internal static class FaultFamilies

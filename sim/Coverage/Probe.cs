@@ -78,6 +78,7 @@ public enum Probe : byte
     RampHeld,
     GuardKilled,
     GuardKilledForCpu,
+    KilledByKernel,
     GuardHeldAHog,
     GuardForcedTheEnd,
     WorkerOverBudget,

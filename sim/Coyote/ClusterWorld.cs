@@ -1,7 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Checkers;
-using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Network;
 using Hyperscale.Det.Sim.Plans;
@@ -91,12 +90,12 @@ internal sealed class ClusterWorld : SmallWorld
         Await(operation.At);
     }
 
-    /// <summary>Between nodes the copy reaches any later process, as if the sender had tried again. A
-    /// client's call ends with its connection.</summary>
+    /// <summary>The copy reaches any later process, as if the sender had tried again. Nobody sends a
+    /// client's call again, so that ends with its connection.</summary>
     public void Repeat(Duration after)
     {
-        var isOfClient = Sender.Place.Role == NodeRole.Client || Receiver.Place.Role == NodeRole.Client;
-        var copy = isOfClient ? _next : new DatagramArrival(_world.Network, _next.Message);
+        var isCall = _next.Message.Kind == typeof(Message.ClientCall);
+        var copy = isCall ? _next : new DatagramArrival(_world.Network, _next.Message);
         _world.Network.Repeat(copy, _world.Scheduler.Next + after);
         Await(_world.Scheduler.Next - Instant.Zero + after);
     }

@@ -1,6 +1,5 @@
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Idempotency;
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;

@@ -17,6 +17,9 @@ public sealed class SimJobFiles
     public bool IsWhole(FileId file) =>
         _kept.TryGetValue(file, out var bytes) && HashOf(bytes) == file.Sha256;
 
+    /// <summary>Null if the file is not there.</summary>
+    public byte[]? ContentOf(FileId file) => _kept.GetValueOrDefault(file);
+
     /// <summary>Carries out an order. Null if it needs no answer.</summary>
     public FileInput? Execute(FileEffect order, bool isDiskFull)
     {

@@ -243,7 +243,7 @@ public sealed partial class SimHost : ISimLogOwner
                 if (request != OperatorRequest) _world.Clients.OnReply(this, request, response);
                 break;
             case NodeEffect.StartWorkload start:
-                _world.Processes.Start(this, start.Attempt, start.Workflow);
+                _world.Processes.Start(this, start.Attempt, start.Workflow, start.MemoryLimit);
                 break;
             case NodeEffect.StopWorkload stop:
                 _world.Processes.Stop(this, stop.Attempt, stop.Signal);

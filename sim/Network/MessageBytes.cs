@@ -17,6 +17,8 @@ public readonly struct MessageBytes
 
     public int Length => _frame.Length;
 
+    internal ReadOnlySpan<byte> Span => _frame;
+
     public uint Checksum => BinaryPrimitives.ReadUInt32LittleEndian(_frame.AsSpan(CrcAt));
 
     /// <param name="writer">Reused for all messages.</param>

@@ -1,6 +1,8 @@
 using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Coverage;
+using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Plans;
 
@@ -31,6 +33,7 @@ internal sealed class ClientPatterns(Plan plan, FaultFamily family)
             FaultFamily.Abandon => Abandon,
             FaultFamily.SkewedKeys => SkewKeys,
             FaultFamily.InvalidInput => SubmitInvalid,
+            FaultFamily.Drain => Drain,
             FaultFamily.StaysDown or FaultFamily.QuorumLoss => _ => SubmitLast(),
             _ => null,
         };
@@ -55,6 +58,21 @@ internal sealed class ClientPatterns(Plan plan, FaultFamily family)
         var job = JobStream.Job(plan, NextName);
         var expiry = begin + job.Workflows[0].Duration + plan.Options.Gate.Idempotency.CommittedTtl;
         if (expiry < plan.FaultsEnd) Repeat(Submit(begin, job), expiry, Second * 3, times: 12);
+    }
+
+    /// <summary>The command asks again while it waits. The undo is repeated after the faults.</summary>
+    private void Drain(Duration at)
+    {
+        var role = _rng.Pick([NodeRole.Gate, NodeRole.Manager, NodeRole.Worker, NodeRole.Worker]);
+        var node = _rng.Pick([.. NodePlace.Of(plan.Topology).Where(place => place.Role == role)]);
+        // A worker is mostly idle, except soon after a submission.
+        if (UsualJobs().ToList() is { Count: > 0 } jobs) at = plan.Operations[_rng.Pick(jobs)].At + (Second / 2);
+        var asks = (int)_rng.Between(1, 8);
+        for (var ask = 0; ask <= asks; ask++) Order(at + (Second * ask / 2), isDraining: ask < asks);
+        foreach (var seconds in (int[])[5, 15, 40]) Order(plan.FaultsEnd + (Second * seconds), false);
+
+        void Order(Duration when, bool isDraining) => _operations.Add(
+            new PlannedOperation.Drain(when, 0, node.Id.Name, isDraining) { PartOf = family });
     }
 
     private void CancelAll(Duration at)

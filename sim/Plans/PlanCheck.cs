@@ -47,6 +47,7 @@ public static class PlanCheck
     private static string? FaultOfNames(Plan plan, HashSet<string> names)
     {
         var named = plan.Faults.SelectMany(NodesOf)
+            .Concat(plan.Operations.OfType<PlannedOperation.Drain>().Select(drain => drain.Node))
             .Concat(plan.Overrides.SelectMany(change => new[] { change.From, change.To }));
         return named.FirstOrDefault(name => !names.Contains(name)) is { } unknown
             ? $"'{unknown}' is no node of the plan's topology"
@@ -73,6 +74,9 @@ public static class PlanCheck
             if (operation is PlannedOperation.Submit submit
                 && plan.Targets.All(target => target.Host != submit.Job.Target))
                 return $"operations[{i}].job.target: '{submit.Job.Target}' is not in targets";
+            if (operation is PlannedOperation.Submit { Job: { Written: { } file } job }
+                && WrittenJobs.FaultOf(file, job.Target) is { } fault)
+                return $"operations[{i}].job.written: {fault}";
             var key = (operation as PlannedOperation.Submit)?.Key;
             if (key is not null && !IdempotencyKey.TryParse(key, out _))
                 return $"operations[{i}].key: '{key}' is none; {IdempotencyKey.Grammar} are allowed";

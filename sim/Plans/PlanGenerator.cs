@@ -52,9 +52,12 @@ public static class PlanGenerator
         if (profile.StreamEvery is { } every) plan = JobStream.AddTo(plan, every, profile.DemandsGoodput);
         if (profile.HasSingleFault) plan = SingleFault.AddTo(plan);
         if (profile.HasOnceSteps) plan = OncePlans.WithFullDatacenter(plan);
+        if (profile.HasWrittenJobs) plan = WrittenJobs.AddTo(TypedSettings.AddTo(plan));
         if (profile.HasMixedCrowd) plan = MixedCrowd.AddTo(plan);
         plan = ClientPatterns.AddTo(FaultPatterns.AddTo(plan, families));
-        return profile.HasArchive ? ArchivePlans.AddTo(plan) : plan;
+        // Half of the worlds with typed settings keep those of the archive too.
+        var keepsArchive = profile.HasWrittenJobs && Rng.Stream(seed, "typed archive").Chance(1, 2);
+        return profile.HasArchive && !keepsArchive ? ArchivePlans.AddTo(plan) : plan;
     }
 
     private static PlanOptions WithUsualLogs(PlanOptions options) => options with

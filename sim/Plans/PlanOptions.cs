@@ -86,6 +86,10 @@ public sealed record WorkloadOptions(
     /// <summary>The highest request rate of an HTTP workload. Each workload has its own rate.</summary>
     public int RequestsPerSecondMax { get; init; } = 5000;
 
+    /// <summary>Whether the real load machine runs the http workflows. Otherwise each has a constant
+    /// rate.</summary>
+    public bool HasLoadMachines { get; init; }
+
     /// <summary>Failed measurements of a worker's machine.</summary>
     public int LostSamplePerThousand { get; init; }
 

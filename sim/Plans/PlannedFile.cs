@@ -19,7 +19,7 @@ public static class PlannedFile
         (6 * FileLimits.PieceBytes) + 100,
     ];
 
-    // Every piece and every submission names its file.
+    // Every submission names its files.
     private static readonly ConcurrentDictionary<int, JobFileRef> Refs = [];
 
     public static byte[] ContentOf(int number)
@@ -30,12 +30,9 @@ public static class PlannedFile
         return content;
     }
 
-    public static JobFileRef RefOf(int number) => Refs.GetOrAdd(number, Hash);
+    public static JobFileRef RefOf(int number) =>
+        Refs.GetOrAdd(number, static number => RefOf($"data/{number}.csv", ContentOf(number)));
 
-    private static JobFileRef Hash(int number)
-    {
-        var content = ContentOf(number);
-        return new JobFileRef(
-            $"data/{number}.csv", Convert.ToHexStringLower(SHA256.HashData(content)), content.Length);
-    }
+    internal static JobFileRef RefOf(string name, byte[] content) =>
+        new(name, Convert.ToHexStringLower(SHA256.HashData(content)), content.Length);
 }

@@ -1,8 +1,10 @@
+using System.Text;
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Sim.Coverage;
+using Hyperscale.Det.Sim.Load.Log;
 
 namespace Hyperscale.Det.Sim.Plans;
 
@@ -13,6 +15,7 @@ namespace Hyperscale.Det.Sim.Plans;
 [JsonDerivedType(typeof(Repeat), "repeat")]
 [JsonDerivedType(typeof(Cancel), "cancel")]
 [JsonDerivedType(typeof(Get), "get")]
+[JsonDerivedType(typeof(Drain), "drain")]
 [JsonDerivedType(typeof(List), "list")]
 [JsonDerivedType(typeof(ClusterStatus), "clusterStatus")]
 public abstract record PlannedOperation(Duration At, int Client)
@@ -36,7 +39,15 @@ public abstract record PlannedOperation(Duration At, int Client)
     /// <param name="JobOf">Index of the submitting operation.</param>
     public sealed record Cancel(Duration At, int Client, int JobOf) : PlannedOperation(At, Client);
 
-    public sealed record Get(Duration At, int Client, int JobOf) : PlannedOperation(At, Client);
+    public sealed record Get(Duration At, int Client, int JobOf) : PlannedOperation(At, Client)
+    {
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public JobQuestion Asks { get; init; }
+    }
+
+    /// <summary>Asks what <c>drain</c> asks, or <c>drain --undo</c>.</summary>
+    public sealed record Drain(Duration At, int Client, string Node, bool IsDraining)
+        : PlannedOperation(At, Client);
 
     /// <summary>Asks what <c>status --cluster</c> asks.</summary>
     public sealed record ClusterStatus(Duration At, int Client) : PlannedOperation(At, Client);
@@ -44,6 +55,9 @@ public abstract record PlannedOperation(Duration At, int Client)
     public sealed record List(Duration At, int Client, int Limit, bool LocalOnly)
         : PlannedOperation(At, Client);
 }
+
+/// <summary>What a user asks about a job.</summary>
+public enum JobQuestion : byte { Status, Explain, Resume, Route, File, ListByName }
 
 /// <summary>A short form of a job. Its full specification follows from it.</summary>
 /// <param name="Datacenters">How many datacenters it uses.</param>
@@ -80,6 +94,10 @@ public sealed record PlannedJob(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Duration? After { get; init; }
 
+    /// <summary>Its job file. The job then has only its name and its target from this record.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LoadJob? Written { get; init; }
+
     /// <summary>Host name of its target.</summary>
     public string Target { get; init; } = PlannedTarget.StandardHost;
 
@@ -87,7 +105,14 @@ public sealed record PlannedJob(
     [JsonIgnore]
     public PlannedJob Other => this with { Name = Name + "-other" };
 
-    public JobSpec ToSpec() => OncePlans.AddTo(LoadSpec(), this);
+    public JobSpec ToSpec() => Written is { } file
+        ? WrittenJobs.Read(file, Target) with { Name = Name }
+        : OncePlans.AddTo(LoadSpec(), this);
+
+    /// <summary>The files that its client sends first.</summary>
+    internal List<byte[]> Contents() => Written is { } file
+        ? [.. file.Files.Values.Select(Encoding.UTF8.GetBytes)]
+        : [.. Files.Select(PlannedFile.ContentOf)];
 
     private JobSpec LoadSpec() => new(
         Name,

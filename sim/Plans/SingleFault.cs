@@ -84,8 +84,12 @@ internal static class SingleFault
         {
             Target = plan.Targets[0].Host,
         };
+        var gate = plan.Options.Gate;
+        if (Rng.Stream(plan.Seed, "stop without gate").Chance(1, 2))
+            gate = gate with { Capacity = gate.Capacity with { JobStopWithoutGate = Second * 15 } };
         return plan with
         {
+            Options = plan.Options with { Gate = gate },
             Operations =
             [
                 .. plan.Operations,

@@ -15,8 +15,8 @@ public sealed class LoadMeter
     private LatencyHistogram _succeeded = LatencyHistogram.Empty;
     private LatencyHistogram _failed = LatencyHistogram.Empty;
 
-    /// <summary>Sent requests. Each was answered, timed out or lost its connection.</summary>
-    public long Requests { get; private set; }
+    /// <summary>Sent requests. Each is answered, times out or loses its connection.</summary>
+    public long Requests { get; internal set; }
 
     public RunStats StatsAfter(Duration ran) => new(
         Requests,
@@ -32,9 +32,8 @@ public sealed class LoadMeter
 
     /// <summary>Adds the answers to further requests.</summary>
     /// <returns>Latencies for judging datacenters: of successes and timeouts.</returns>
-    internal LatencyDigest Take(long requests, TargetAnswers answers)
+    internal LatencyDigest Take(TargetAnswers answers)
     {
-        Requests += requests;
         IReadOnlyList<(long Microseconds, long Count)> late =
             answers.TimedOut > 0 ? [(answers.Timeout.Nanoseconds / 1000, answers.TimedOut)] : [];
         _succeeded = _succeeded.Merge(LatencyHistogram.From(answers.Succeeded));

@@ -19,6 +19,7 @@ public sealed class ProcessTable(World world)
 
     private readonly SortedMap<AttemptKey, List<SimProcess>> _all = [];
     private readonly ResourceTable _resources = new(world);
+    private readonly Instant[] _leases = new Instant[world.Places.Count];
     private readonly NodeLooks _looks = new(world);
     private readonly SortedMap<(JobId, string), (long Count, Duration Slowest)> _answers = [];
     private readonly SortedMap<(JobId, string), List<SimProcess>> _ofJobs = [];
@@ -46,7 +47,7 @@ public sealed class ProcessTable(World world)
 
     public int StartedCount { get; private set; }
 
-    internal void Start(SimHost host, AttemptKey attempt, WorkflowSpec workflow)
+    internal void Start(SimHost host, AttemptKey attempt, WorkflowSpec workflow, long? memoryLimit = null)
     {
         var plan = world.Plan;
         var behaviour = WorkloadBehaviour.Of(
@@ -57,7 +58,10 @@ public sealed class ProcessTable(World world)
         var tree = _resources.Start(host, shape, workflow, behaviour.IsStubborn);
         var process = new SimProcess(
             host, host.Life, attempt, workflow, behaviour, shape, tree, world.Targets.Of(workflow),
-            world.Now);
+            world.Now)
+        {
+            MemoryLimit = _resources.HasKernelLimits(host) ? memoryLimit : null,
+        };
         if (!_all.TryGetValue(attempt, out var processes)) _all.Add(attempt, processes = []);
         processes.Add(process);
         var job = (attempt.Slot.Job, host.Place.Datacenter);
@@ -69,9 +73,24 @@ public sealed class ProcessTable(World world)
         world.Checks.OnProcessStarted(process);
         MarkStart(process);
         _resources.OnStarted(process);
-        if (behaviour.Fate != WorkloadFate.Hangs)
+        Begin(process);
+    }
+
+    private void Begin(SimProcess process)
+    {
+        var (options, behaviour) = (world.Plan.Options.Workload, process.Behaviour);
+        var makesLoad = process.Target is not null && behaviour.Fate != WorkloadFate.DoesNotStart;
+        if (options.HasLoadMachines && makesLoad)
+        {
+            process.Machine = new MachineLoad(world, process);
+            world.Scheduler.After(Duration.Zero, new TurnDue(this, process));
+        }
+
+        // A load machine knows when it is done.
+        var isTimed = process.Machine is null || behaviour.Fate == WorkloadFate.Fails;
+        if (isTimed && behaviour.Fate != WorkloadFate.Hangs)
             world.Scheduler.After(behaviour.Length, new ProcessDoneDue(this, process));
-        world.Scheduler.After(plan.Options.Workload.ReportInterval, new ReportDue(this, process));
+        world.Scheduler.After(options.ReportInterval, new ReportDue(this, process));
     }
 
     internal void Stop(SimHost host, AttemptKey attempt, WorkloadSignal signal)
@@ -84,10 +103,9 @@ public sealed class ProcessTable(World world)
 
     /// <summary>A paused worker reads its samples late, so its host may have stopped measuring when it goes
     /// over its budget.</summary>
-    /// <remarks>Leases need nothing: simulated workloads end when they are stopped, or with their process.
-    /// </remarks>
     internal void OnEffect(SimHost host, NodeEffect effect)
     {
+        if (effect is NodeEffect.RenewLease lease) _leases[host.Place.Index] = lease.Until;
         if (effect is NodeEffect.Emit { Event: TelemetryEvent.WorkerOverBudget { Reason: not null } })
             _resources.LookLater(host);
     }
@@ -107,6 +125,9 @@ public sealed class ProcessTable(World world)
         if (Find(host, attempt) is not { } process) return;
         process.IsRampHeld = isHeld;
         _resources.HoldRamp(process, isHeld);
+        if (process.Machine is not { } machine) return;
+        machine.Hold(isHeld);
+        world.Scheduler.After(Duration.Zero, new TurnDue(this, process));
     }
 
     /// <summary>A node's process has started.</summary>
@@ -134,14 +155,40 @@ public sealed class ProcessTable(World world)
     {
         if (!process.IsRunning) return;
         var (stats, recent) = Measure(process);
+        process.Reported = stats;
         process.Host.Post(new NodeInput.WorkloadReported(process.Attempt, stats) { Recent = recent });
         if (!process.IsRunning) return;
         world.Scheduler.After(world.Plan.Options.Workload.ReportInterval, new ReportDue(this, process));
     }
 
+    internal void OnTurnDue(SimProcess process)
+    {
+        var machine = process.Machine!;
+        if (!process.IsRunning || process.IsDone || machine.NextTurn > world.Now) return;
+        process.IsOutOfLease = process.Host.LocalNow > _leases[process.Host.Place.Index];
+        if (process.IsOutOfLease) Finish(process);
+        else if (!machine.Turn()) world.Scheduler.At(machine.NextTurn, new TurnDue(this, process));
+        // One with iterations may take hours until it counts as hung.
+        else if (process.Behaviour.Fate != WorkloadFate.Hangs || process.Workflow.Iterations is not null)
+            Finish(process);
+    }
+
     internal void OnDoneDue(SimProcess process)
     {
-        if (!process.IsRunning) return;
+        if (!process.IsRunning || process.IsDone) return;
+        process.IsCutShort = process.Machine is not null;
+        Finish(process);
+    }
+
+    internal void KillAtLimit(SimProcess process)
+    {
+        world.Coverage.Sometimes(Probe.KilledByKernel);
+        (process.KilledAtLimit, process.IsCutShort) = (process.Tree.Family.Living.Count, true);
+        Finish(process);
+    }
+
+    private void Finish(SimProcess process)
+    {
         process.IsDone = true;
         OnSignalDue(process, WorkloadSignal.Kill);
     }
@@ -149,6 +196,7 @@ public sealed class ProcessTable(World world)
     internal void OnSignalDue(SimProcess process, WorkloadSignal signal)
     {
         if (!process.IsRunning) return;
+        process.IsCutShort |= signal == WorkloadSignal.Kill && !process.IsDone && process.Machine is not null;
         _resources.Signal(process, signal);
         if (process.Tree.Family.Living.Count == 0) OnEnded(process);
         else if (process.IsDone)
@@ -162,13 +210,8 @@ public sealed class ProcessTable(World world)
 
     private void OnEnded(SimProcess process)
     {
-        var fate = process.Behaviour.Fate;
-        string? fault = fate == WorkloadFate.DoesNotStart ? "command not found: run" : null;
-        int? exitCode = fault is not null ? null : 0;
-        if (!process.IsDone) exitCode = 143;
-        else if (fate == WorkloadFate.Fails) exitCode = SimProcess.Failed;
-        var (stats, recent) = Measure(process);
-        if (process.Target is not null && fault is null) stats = stats with { IsLast = true };
+        var (stats, recent) = LastNumbers(process);
+        var (exitCode, fault) = EndOf(process, stats);
         process.Target?.ChangeLoad(-process.Behaviour.RequestsPerSecond);
         process.Tree.Dispose();
         process.End(world.Now, exitCode, fault, stats);
@@ -178,13 +221,41 @@ public sealed class ProcessTable(World world)
         process.Host.Post(new NodeInput.WorkloadExited(process.Attempt, exitCode, stats, output, fault)
         {
             Recent = recent,
-            End = new TreeEnd(process.Tree.Family.CpuNanoseconds),
+            IsOutOfLease = process.IsOutOfLease,
+            End = new TreeEnd(process.Tree.Family.CpuNanoseconds, process.KilledAtLimit),
         });
+    }
+
+    private static (int? ExitCode, string? Fault) EndOf(SimProcess process, RunStats stats) => process switch
+    {
+        { Behaviour.Fate: WorkloadFate.DoesNotStart } =>
+            (process.IsDone ? null : 143, "command not found: run"),
+        { KilledAtLimit: > 0 } => (137, null),
+        { IsDone: false } or { IsOutOfLease: true } => (143, null),
+        { IsCutShort: true } => (null, "the workload's process ended without a result (exit code 134)"),
+        { Machine: null, Behaviour.Fate: WorkloadFate.Fails } => (SimProcess.Failed, null),
+        { Machine: not null, Workflow.IsOnce: true } when stats.Errors > 0 => (1, "a step has failed"),
+        _ => (0, null),
+    };
+
+    private (RunStats Stats, LatencyDigest Recent) LastNumbers(SimProcess process)
+    {
+        if (process.IsCutShort)
+        {
+            world.Targets.Load(process, world.Now);
+            return (process.Reported, LatencyDigest.Empty);
+        }
+
+        process.Machine?.Stop();
+        var (stats, recent) = Measure(process);
+        var hasNumbers = process.Target is not null && process.Behaviour.Fate != WorkloadFate.DoesNotStart;
+        return (hasNumbers ? stats with { IsLast = true } : stats, recent);
     }
 
     private (RunStats Stats, LatencyDigest Recent) Measure(SimProcess process)
     {
-        var recent = world.Targets.Load(process, world.Now);
+        var made = process.Machine?.Measure();
+        var recent = made?.Recent ?? world.Targets.Load(process, world.Now);
         if (recent.Count > 0 && process.Host.Strike<PlannedFault.PoisonedDigest>() is { } poison)
             recent = LatencyDigest.From([(poison.Latency.Nanoseconds / 1000, recent.Count)]);
         var key = (process.Attempt.Slot.Job, process.Host.Place.Datacenter);
@@ -193,7 +264,7 @@ public sealed class ProcessTable(World world)
         process.RequestsTold = process.Load.Requests;
         var stats = process.Target is null || process.Behaviour.Fate == WorkloadFate.DoesNotStart
             ? RunStats.None
-            : process.Load.StatsAfter(world.Now - process.StartedAt);
+            : made?.Stats ?? process.Load.StatsAfter(world.Now - process.StartedAt);
         return (stats, recent);
     }
 

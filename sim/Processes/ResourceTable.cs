@@ -46,6 +46,11 @@ public sealed class ResourceTable
 
     public EnforcerKind KindOf(int place) => _enforcers[place].Kind;
 
+    /// <summary>Whether the kernel kills a workload at its memory limit: on half of the hosts with control
+    /// groups. Workers of earlier releases may not know such an end.</summary>
+    internal bool HasKernelLimits(SimHost host) => !KindOf(host.Place.Index).ReadsProcesses
+        && !host.IsOtherBuild && Rng.Draw(_world.Plan.Seed, "kernel limits", host.Id.Name) % 2 == 0;
+
     /// <summary>Used memory of a worker's machine.</summary>
     public long UsedOn(int place) => Math.Min(
         MachineBytes, IdleBytes + _machines[place].Entries.Sum(entry => entry.MemoryBytes));
@@ -135,6 +140,12 @@ public sealed class ResourceTable
         var place = host.Place.Index;
         _machines[place].AdvanceTo(_world.Now);
         Mark(place);
+        foreach (var process in _world.Processes.RunningOn(place).ToList())
+        {
+            if (!process.IsDone && process.Tree.Family.MemoryBytes > process.MemoryLimit)
+                _world.Processes.KillAtLimit(process);
+        }
+
         _enforcers[place].Refresh();
         var options = _world.Plan.Options;
         var rng = Rng.Stream(_world.Plan.Seed, "lost sample", host.Id.Name, (ulong)_looks[place]++);

@@ -73,8 +73,28 @@ public sealed class SimProcess(
     public long RequestsTold { get; internal set; }
 
     /// <summary>What it extracts if it succeeds: another value in each attempt of <c>before</c>.</summary>
-    public IReadOnlyList<GivenValue> Extracted =>
-        Workflow.IsOnce ? [new GivenValue("token", $"{Attempt}")] : [];
+    public IReadOnlyList<GivenValue> Extracted => Workflow is { IsOnce: true, Scenario: { } steps }
+        ? [.. GivenValue.NamesIn(steps).DefaultIfEmpty("token").Select(name => new GivenValue(name, Token))]
+        : [];
+
+    /// <summary>The value that it extracts.</summary>
+    public string Token => $"token of {Attempt};";
+
+    /// <summary>Whether it ended without a last report: it crashed, or SIGKILL came.</summary>
+    public bool IsCutShort { get; internal set; }
+
+    /// <summary>How many of its processes the kernel killed at the memory limit.</summary>
+    public int KilledAtLimit { get; internal set; }
+
+    /// <summary>Null if the kernel enforces none.</summary>
+    internal long? MemoryLimit { get; init; }
+
+    /// <summary>Null if it has a constant rate, or sends no requests.</summary>
+    internal MachineLoad? Machine { get; set; }
+
+    internal bool IsOutOfLease { get; set; }
+
+    internal RunStats Reported { get; set; } = RunStats.None;
 
     public bool IsRunning => EndedAt == Instant.Never;
 
@@ -89,6 +109,17 @@ internal sealed class ReportDue(ProcessTable table, SimProcess process) : SimEve
     public override void Fire() => table.OnReportDue(process);
 
     public override string ToString() => $"workload {process.Attempt} reports";
+}
+
+/// <summary>A load machine has something to send or to read.</summary>
+internal sealed class TurnDue(ProcessTable table, SimProcess process) : SimEvent(process.Host.Place.Index)
+{
+    public override ulong Identity =>
+        (14UL << 60) | (1UL << 56) | ((ulong)Lane << 32) | (uint)process.Attempt.Attempt;
+
+    public override void Fire() => table.OnTurnDue(process);
+
+    public override string ToString() => $"workload {process.Attempt} makes load";
 }
 
 /// <summary>The workload finishes its work or fails.</summary>

@@ -17,10 +17,13 @@ internal sealed class ClusterTally : ITally
 
     public IEnumerable<string> NeverMet => _coverage.NeverMet.Select(probe => $"{probe}");
 
+    public IEnumerable<KeyValuePair<string, long>> Uses => Faults.Concat(_coverage.Uses);
+
     public IEnumerable<IEnumerable<object[]>> Tables =>
     [
         [["fault", "fired"], .. Faults.Select(ITally.RowOf)],
         [["situation", "met"], .. Situations.Where(one => one.Value > 0).Select(ITally.RowOf)],
+        [["rule or request", "judged or sent"], .. _coverage.Uses.Select(ITally.RowOf)],
         [["role", "input", "verdicts"], .. VerdictRows],
     ];
 

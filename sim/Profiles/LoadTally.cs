@@ -20,6 +20,8 @@ internal sealed class LoadTally : ITally
 
     public IEnumerable<string> NeverMet => Situations.Where(one => one.Value == 0).Select(one => one.Key);
 
+    public IEnumerable<KeyValuePair<string, long>> Uses => Faults.Concat(Situations);
+
     public IEnumerable<IEnumerable<object[]>> Tables =>
     [
         [["fault", "fired"], .. _faults.Select(ITally.RowOf)],

@@ -51,6 +51,10 @@ public interface ITally
     /// <summary>The situations that a large set of seeds should have met.</summary>
     IEnumerable<string> NeverMet { get; }
 
+    /// <summary>How often each rule had something to judge, and each fault and request came. In CI, none
+    /// may stay at zero.</summary>
+    IEnumerable<KeyValuePair<string, long>> Uses { get; }
+
     /// <summary>Tables for a person. The first row of each names its columns.</summary>
     IEnumerable<IEnumerable<object[]>> Tables { get; }
 

@@ -28,6 +28,7 @@ public static class PlanRunner
             trace?.OnNote(world.Now, $"FAILED {e.Message}");
         }
 
+        world.Checks.CountUses();
         return new RunResult(
             plan,
             failure,

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Sim.Coverage;
+using Hyperscale.Det.Sim.Load.Jobs;
 using Hyperscale.Det.Sim.Plans;
 
 namespace Hyperscale.Det.Sim.Shrinking;
@@ -96,8 +97,12 @@ internal static class PlanParts
             ],
         };
         // A job without a place for it waits for ever, which is another failure.
-        bool Fits(PlannedOperation operation) =>
-            operation is not PlannedOperation.Submit submit || topology.Fits(submit.Job.ToSpec());
+        bool Fits(PlannedOperation operation) => operation switch
+        {
+            PlannedOperation.Submit submit => topology.Fits(submit.Job.ToSpec()),
+            PlannedOperation.Drain drain => names.Contains(drain.Node),
+            _ => true,
+        };
         return WithOperations(smaller, [.. smaller.Operations.Where(Fits)]);
     }
 
@@ -143,6 +148,8 @@ internal static class PlanParts
         if (job.Datacenters > 1)
             yield return submit with { Job = job with { Datacenters = 1, BestEffort = null } };
         if (job.Files.Count > 0) yield return submit with { Job = job with { Files = [] } };
+        foreach (var smaller in job.Written is { } file ? JobShrinker.Smaller(file) : [])
+            yield return submit with { Job = job with { Written = smaller } };
     }
 
     /// <summary>A job stays for the datacenters that are left.</summary>

@@ -53,6 +53,8 @@ internal sealed record SmallProfile(
 
         public IEnumerable<string> NeverMet => Situations.Where(one => one.Value == 0).Select(one => one.Key);
 
+        public IEnumerable<KeyValuePair<string, long>> Uses => Situations;
+
         public IEnumerable<IEnumerable<object[]>> Tables =>
             [[["rule or situation", "judged or met"], .. _counts.Select(ITally.RowOf)]];
 

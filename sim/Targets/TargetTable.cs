@@ -22,7 +22,10 @@ public sealed class TargetTable
 
     /// <summary>The target of a workflow; null if it sends no requests.</summary>
     public SystemUnderTest? Of(WorkflowSpec workflow) =>
-        workflow.Http is { } http ? _targets[new Uri(http.Url).Host] : null;
+        workflow.Http is not { } http ? null
+        // Job files also name other hosts.
+        : All.FirstOrDefault(one => http.Url.Contains($"/{one.Plan.Host}", StringComparison.Ordinal))
+            ?? All.First();
 
     /// <summary>The counts of all targets for an attempt.</summary>
     public TargetCount CountOf(AttemptKey attempt) => All.Aggregate(
@@ -32,16 +35,22 @@ public sealed class TargetTable
     /// <returns>The latencies of the new answers.</returns>
     internal Slo.LatencyDigest Load(SimProcess process, Instant now)
     {
-        if (process.Target is not { } target) return Slo.LatencyDigest.Empty;
+        if (process.Target is null || process.Machine is not null) return Slo.LatencyDigest.Empty;
         var due = process.Behaviour.RequestsAfter(now - process.StartedAt) - process.Load.Requests;
-        var answers = target.Serve(
-            process.Attempt, process.Host.Place.Datacenter, due, process.Workflow.Http!.Timeout, now);
+        return process.Load.Take(Serve(process, due, process.Workflow.Http!.Timeout, now));
+    }
+
+    internal TargetAnswers Serve(SimProcess process, long requests, Duration timeout, Instant now)
+    {
+        var target = process.Target!;
+        var answers = target.Serve(process.Attempt, process.Host.Place.Datacenter, requests, timeout, now);
+        process.Load.Requests += requests;
         if (answers.Refused.Count > 0) _coverage.Sometimes(Probe.TargetAnsweredAnError);
         if (answers.Unanswered > 0) _coverage.Sometimes(Probe.TargetGaveNoAnswer);
         if (answers.TimedOut > 0) _coverage.Sometimes(Probe.TargetAnsweredTooLate);
         if (target.RequestsPerSecond > target.Plan.RequestsPerSecondMax)
             _coverage.Sometimes(Probe.TargetOverloaded);
-        return process.Load.Take(due, answers);
+        return answers;
     }
 
     /// <summary>Targets answer a datacenter this many times slower.</summary>

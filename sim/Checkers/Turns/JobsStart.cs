@@ -74,6 +74,7 @@ public sealed partial class JobsStart() : TurnChecker("jobs-start")
         var (before, waiting) = (_hasRoomSince, World.Now < HealthyFrom ? [] : Unstarted.ToList());
         _hasRoomSince = [];
         if (ready.Count + waiting.Count == 0) return;
+        Judged++;
         var cores = World.Plan.Topology.Datacenters.Select(datacenter => datacenter.Name).ToDictionary(
             name => name,
             name => CoresOf(name, ready.Where(one => one.Datacenter == name).Select(r => r.one)));

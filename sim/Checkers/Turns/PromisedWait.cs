@@ -65,6 +65,7 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
     private void Judge(Promise promise)
     {
         var (slot, start) = (promise.Slot, promise.Slot.LeftAt);
+        Judged++;
         var isLate = start > promise.At;
         var error = isLate ? start - promise.At : promise.At - start;
         if (error <= Slack) return;

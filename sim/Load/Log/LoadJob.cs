@@ -3,7 +3,7 @@ namespace Hyperscale.Det.Sim.Load.Log;
 /// <summary>What a user submits.</summary>
 /// <param name="Text">The job file, as JSON.</param>
 /// <param name="Files">The texts of the files that it names.</param>
-internal sealed record LoadJob(string Text, IReadOnlyDictionary<string, string> Files)
+public sealed record LoadJob(string Text, IReadOnlyDictionary<string, string> Files)
 {
     /// <summary>Every request has this header: its workflow, a slash, and its step if it has one.</summary>
     public const string StepHeader = "X-Step";

@@ -1,13 +1,10 @@
-using System.Text;
 using Hyperscale.Det.JobCodec;
-using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Generator.Queries;
-using Hyperscale.Det.Sim.Load.Jobs;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.Network;
+using Hyperscale.Det.Sim.Plans;
 
 namespace Hyperscale.Det.Sim.Load.World;
 
@@ -41,13 +38,7 @@ internal sealed class JobRun(LoadWorld world, JobSpec submitted)
     public IReadOnlyList<GeneratorRun> Generators => _generators;
 
     /// <exception cref="InvalidDataException">The product refuses the job.</exception>
-    public static JobSpec Read(LoadJob job)
-    {
-        var faults = new List<JobFault>();
-        return JobSpecReader.Read(
-            Encoding.UTF8.GetBytes(job.Text), JobWriter.Target, faults, [], [], null, new AnswerQueries())
-            ?? throw new InvalidDataException($"the job is refused: {faults[0].Path}: {faults[0].Message}");
-    }
+    public static JobSpec Read(LoadJob job) => WrittenJobs.Read(job, LoadJob.Hosts[0]);
 
     public void Begin()
     {

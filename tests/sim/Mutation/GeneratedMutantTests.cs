@@ -1,5 +1,4 @@
 using Hyperscale.Det.Sim.Mutation;
-using Hyperscale.Det.Sim.Profiles;
 using Microsoft.CodeAnalysis.CSharp;
 
 namespace Hyperscale.Det.Tests.Sim.Mutation;
@@ -38,22 +37,6 @@ public sealed class GeneratedMutantTests
     [Fact]
     public void Every_mutant_that_is_listed_as_harmless_exists() =>
         Assert.DoesNotContain(MutantShelf.Harmless, name => MutantSample.Named(name) is null);
-
-    [Fact]
-    public void The_page_names_the_seeds_that_mutants_are_scored_with()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (folder.GetFiles("*.sln").Length == 0) folder = folder.Parent!;
-
-        var commands = File.ReadLines(Path.Combine(folder.FullName, "sim", "README.md"))
-            .SkipWhile(line => !line.StartsWith("**In CI**", StringComparison.Ordinal))
-            .SkipWhile(line => !line.StartsWith(' ')).TakeWhile(line => line.StartsWith(' '))
-            .Select(line => line.Trim().Split(' ')).Where(words => words[1] == "run");
-
-        Assert.Equal(
-            AllProfiles.InCi.Select(set => $"{set.Profile} {set.Seeds}"),
-            commands.Select(words => $"{words[3]} {words[5]}"));
-    }
 
     // It compiles core, and runs all of Coyote's suites.
     [Fact(Explicit = true)]

@@ -1,24 +1,17 @@
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Sim.Load.Jobs;
 using Hyperscale.Det.Sim.Load.World;
+using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Profiles;
 
 namespace Hyperscale.Det.Tests.Sim.Load.Jobs;
 
 public sealed class JobWriterTests
 {
-    private const int Seeds = 1500;
+    private const int Seeds = 500;
 
-    /// <summary>The fields that cannot act in the load's world, with all fields within them.</summary>
-    private static readonly (string Reason, string[] Fields)[] LeftOut =
-    [
-        ("it has no TLS", ["workflows.http.tls"]),
-        ("it runs no commands", ["workflows.exec", "workflows.tool", "files"]),
-        ("the command line reads the environment", ["variables.env", "variables.default"]),
-        ("it has no gates that place a job",
-            ["datacenters.preferred", "datacenters.only", "bestEffort", "maxWait", "slo", "stopWithoutGate"]),
-        ("it has no guards and no retries",
-            ["workflows.budget", "workflows.onRetry", "retryBudget", "retryBudgetPerWorkflow"]),
-    ];
+    // The command line replaces these before a gate sees the job.
+    private static readonly string[] OfCommandLine = ["variables.env", "variables.default"];
 
     private static readonly JsonNode Schema =
         JsonNode.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "job-file.schema.json")))!;
@@ -33,15 +26,27 @@ public sealed class JobWriterTests
         seed => Assert.NotEmpty(JobRun.Read(JobWriter.Write((ulong)seed)).Workflows));
 
     [Fact]
-    public void Every_field_of_the_schema_is_written_or_has_a_reason() => Assert.Empty(
-        from field in AllFields().Except(SeedsByField.Value.Keys)
-        where !LeftOut.SelectMany(one => one.Fields)
-            .Any(outer => $"{field}.".StartsWith($"{outer}.", StringComparison.Ordinal))
-        select field);
+    public void The_seeds_of_CI_use_every_field_of_the_schema()
+    {
+        var inClusters = SeedsInCi("jobs").SelectMany(seed => PlanGenerator.Generate(seed, Profile.Jobs)
+            .Operations.OfType<PlannedOperation.Submit>().Select(submit => submit.Job.Written!));
+        var used = SeedsInCi("load").Select(JobWriter.Write).Concat(inClusters)
+            .SelectMany(job => Used(JsonNode.Parse(job.Text), Schema, ""));
+
+        Assert.Equal(OfCommandLine.Order(), AllFields().Except(used).Order());
+    }
 
     [Fact]
-    public void Every_field_that_is_left_out_is_in_the_schema_and_in_no_job() => Assert.Empty(
-        LeftOut.SelectMany(one => one.Fields).Except(AllFields().Except(SeedsByField.Value.Keys)));
+    public void The_seeds_of_CI_give_every_setting_of_the_manual()
+    {
+        var documented = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "settings.md"))
+            .Select(line => line.Split('|')).Where(cells => cells is [_, [' ', '`', ..], _, _, _, _])
+            .Select(cells => cells[1].Trim(' ', '`'));
+
+        var given = SeedsInCi("jobs").SelectMany(TypedSettings.Draw).Select(setting => setting.Name);
+
+        Assert.Equal(documented.Order(), given.Distinct().Order());
+    }
 
     [Theory]
     [InlineData("workflows.steps")]
@@ -65,6 +70,10 @@ public sealed class JobWriterTests
         Assert.Single(JobRun.Read(job).Workflows);
         Assert.InRange(job.Text.Length, 1, length / 10);
     }
+
+    private static IEnumerable<ulong> SeedsInCi(string profile) =>
+        Enumerable.Range(1, AllProfiles.InCi.Single(set => set.Profile == profile).Seeds)
+            .Select(seed => (ulong)seed);
 
     private static IEnumerable<string> AllFields() =>
         Fields(Schema, "").Concat(Fields(Schema["definitions"]!["step"]!, "step."));

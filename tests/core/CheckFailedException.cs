@@ -1,0 +1,7 @@
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>
+/// What the linked small worlds throw. The simulator's own is public, and its tests would see it twice.
+/// </summary>
+internal sealed class CheckFailedException(string checker, string message)
+    : Exception($"{checker}: {message}");
