@@ -28,6 +28,9 @@ public static class SpilloverEvaluator
         if (best < 0) return Stay(SpilloverReason.NoSpilloverWithCapacity, home);
         ref readonly var found = ref candidates[best];
         var wait = WaitOf(found.Capacity, cores)!.Value;
+        Invariant.Holds(found.Capacity.IsFresh);
+        Invariant.Holds(found.Capacity.Health <= home.Health);
+        Invariant.Holds(!(wait > home.EstimatedWait));
         var isEnough = Saved(home.EstimatedWait, wait) >= config.MinImprovementRatio;
         return new SpilloverDecision(
             isEnough,

@@ -33,9 +33,12 @@ public sealed partial class Swim
 
     private void BeginProbe(Instant now, Outbox<SwimEffect> outbox)
     {
+        Invariant.Holds(_probe is null);
         _nextProbe = now + Period;
         if (NextTarget() is not { } target) return;
         _probe = new Probe(++_sequence, target, now, now + TimeoutOf(_members[target]));
+        // The indirect step needs the rest of the period.
+        Invariant.Holds(_probe.NextStep < _nextProbe);
         SendPing(target, _sequence, outbox);
     }
 
@@ -98,6 +101,7 @@ public sealed partial class Swim
             Send(relay, request, outbox);
         }
 
+        Invariant.Holds(!probe.Asked.Contains(probe.Target));
         // If only datagrams are lost, the stream still shows that the member is alive.
         var ping = new SwimMessage.Ping(_own, probe.Sequence, ByStream: true, NewsFor(probe.Target));
         outbox.Emit(new SwimEffect.SendStream(probe.Target, ping));
@@ -106,6 +110,9 @@ public sealed partial class Swim
     /// <summary>Nobody got an answer. If the helpers were silent too, this node may be the problem.</summary>
     private void EndProbe(Probe probe, Instant now, Outbox<SwimEffect> outbox)
     {
+        // Nobody is accused before others were asked.
+        Invariant.Holds(probe.IsIndirect);
+        Invariant.Holds(probe.Silent.Count <= probe.Asked.Count);
         _probe = null;
         var member = _members[probe.Target];
         // A member that may never have started says nothing about this node's health.

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Reliability;
 
@@ -45,8 +46,12 @@ public static class BestEffortManager
         if (isDeadlineReached) return Complete(CompletionReason.DeadlineExpired, isEnough);
         return Complete(CompletionReason.Waiting, false);
 
-        CompletionCheck Complete(CompletionReason reason, bool isSuccess) =>
-            new(reason, isSuccess, completed, open);
+        CompletionCheck Complete(CompletionReason reason, bool isSuccess)
+        {
+            Invariant.Holds(!isSuccess || completed >= (state.Enabled ? 1 : state.Targets.Count));
+            Invariant.Holds(reason != CompletionReason.Waiting || (open.Count > 0 && !isDeadlineReached));
+            return new(reason, isSuccess, completed, open);
+        }
     }
 
     public static string NameOf(CompletionReason reason) => reason switch

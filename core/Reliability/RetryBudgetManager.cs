@@ -39,6 +39,7 @@ public static class RetryBudgetManager
         if (state.Consumed >= state.Share.Total) return RetryDecision.JobExhausted;
         if (state.ConsumedByWorkflow[workflow] >= state.Share.PerWorkflow)
             return RetryDecision.WorkflowExhausted;
+        Invariant.Holds(state.Left >= 0);
         return state.Left == 0 ? RetryDecision.UpToGates : RetryDecision.Granted;
     }
 

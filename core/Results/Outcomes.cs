@@ -191,6 +191,8 @@ public sealed partial record EarlierAttempt(
     public static IReadOnlyList<EarlierAttempt> Append(
         IReadOnlyList<EarlierAttempt> list, EarlierAttempt last)
     {
+        Invariant.Holds(list.Count <= CountMax);
+        Invariant.Holds(list.Count == 0 || list[^1].Attempt < last.Attempt);
         if (list.Count < CountMax) return [.. list, last];
         var (first, second) = (list[0], list[1]);
         var skipped = Math.Min((first.Next?.Skipped ?? 0) + (second.Next?.Skipped ?? 0), JobLimits.CountMax);

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Results;
 
@@ -34,12 +35,14 @@ internal static class PooledParts
         var pooled = new List<T>(parts.Count);
         foreach (var workflow in parts.GroupBy(part => FirstPartOf(spec, read(part).Index)))
         {
+            Invariant.Holds(spec.Workflows[workflow.Key].Part.Index == 0);
             var first = workflow.Select(part => read(part).Stats).Aggregate(WithPartsOf);
             if (!IsWithinLimits(first)) return parts;
             foreach (var (i, part) in workflow.Index())
                 pooled.Add(change(part, i == 0 ? first : read(part).Stats.WithoutParts()));
         }
 
+        Invariant.Holds(pooled.Count == parts.Count);
         return pooled;
     }
 

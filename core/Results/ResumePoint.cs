@@ -45,8 +45,13 @@ public sealed partial record ResumePoint(
     /// <param name="loadMax">How long the attempt can have made load; null if that is unknown.</param>
     public ResumePoint? After(WorkflowSpec workflow, AttemptOutcome outcome, Duration? loadMax)
     {
-        var next = NumbersAfter(workflow, outcome, loadMax);
-        return next is not null && workflow is { Resumes: true, Iterations: { } all }
+        if (NumbersAfter(workflow, outcome, loadMax) is not { } next) return null;
+        // No number is used twice, and load that goes on never steps back.
+        Invariant.Holds(!workflow.HasUniqueValues || next.FirstRun >= FirstRun);
+        Invariant.Holds(next.Place is null != workflow.Resumes);
+        Invariant.Holds(!(next.Place < Place));
+        Invariant.Holds(!(next.Place > workflow.Duration));
+        return workflow is { Resumes: true, Iterations: { } all }
             ? next with { Done = Math.Min(Done + (outcome.Stats.Runs ?? 0), all) }
             : next;
     }

@@ -105,8 +105,13 @@ public sealed partial record RunStats(
     public long Timed => Succeeded.Count + Failed.Count + Digest.Count;
 
     /// <summary>The sum of many parts. Everything is exact, in any order, except for the peak.</summary>
-    public static RunStats Sum(IEnumerable<RunStats> parts) =>
-        parts.Aggregate(None, (sum, part) => sum.With(part));
+    public static RunStats Sum(IEnumerable<RunStats> parts) => parts.Aggregate(None, (sum, part) =>
+    {
+        var both = sum.With(part);
+        Invariant.Holds(both.Timed == sum.Timed + part.Timed);
+        Invariant.Holds(both.Lag.Count == sum.Lag.Count + part.Lag.Count);
+        return both;
+    });
 
     /// <summary>The same steps as ones that are not load, so that they change no sum of the load.</summary>
     public RunStats AsApart(StepRole role) => None with
@@ -212,6 +217,7 @@ public sealed partial record RunStats(
             }
         }
 
+        Invariant.Holds(sums.Count <= JobLimits.ErrorKindsMax);
         return [.. sums.Select(s => new ErrorCount(s.Key, s.Value))];
     }
 

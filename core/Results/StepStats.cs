@@ -99,6 +99,7 @@ internal static class NamedSums
         if (places.TryGetValue(nameOf(surplus), out var place) && place < sums.Count)
             sums[place] = add(sums[place], surplus);
         else sums.Add(surplus);
+        Invariant.Holds(sums.Count <= countMax);
         return sums;
 
         void Add(T item)

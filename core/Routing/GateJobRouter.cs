@@ -86,6 +86,7 @@ public sealed partial class GateJobRouter(
         if (detours.Count > 0) reason = RoutingReasons.Of(detours[^1].Why);
         var ranking = new DatacenterRoutingScore[eligible];
         for (var i = 0; i < eligible; i++) ranking[i] = _scores[_ranked[i].Index];
+        CheckRanking(request, view, eligible, primaries);
         return new RoutingDecision(
             request,
             view,
@@ -100,6 +101,20 @@ public sealed partial class GateJobRouter(
         {
             Detours = detours,
         };
+    }
+
+    /// <summary>Detours only change the order: a job gets different datacenters, and only allowed
+    /// ones.</summary>
+    private void CheckRanking(RoutingRequest request, RoutingView view, int eligible, int primaries)
+    {
+        for (var i = 0; i < primaries; i++)
+        {
+            var chosen = _ranked[i].Index;
+            var exclusion = CandidateFilter.ExclusionOf(view.Datacenters[chosen], request);
+            Invariant.Holds(exclusion == ExclusionReason.None);
+            for (var other = i + 1; other < eligible; other++)
+                Invariant.Holds(_ranked[other].Index != chosen);
+        }
     }
 
     /// <summary>Scores and sorts the datacenters that can run the job: by health, then by score with a bonus

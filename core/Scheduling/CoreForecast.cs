@@ -30,6 +30,7 @@ public static class CoreForecast
             var end = busy.InOrder is [var next, ..] ? next.End : Instant.Never;
             // The next item keeps cores as soon as the first one has started.
             if (kept is not null && !waiting.Exists(ask => ask.Key == kept.For)) continue;
+            Invariant.Holds(end >= now);
             now = kept?.At > now ? Instant.Sooner(end, kept.At) : end;
         }
 

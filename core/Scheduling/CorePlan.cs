@@ -32,6 +32,8 @@ public sealed record CorePlan(
             else if (free.TryTake(Apart(ask, grants), MayUseKept(ask, kept, now)) is { } seats)
             {
                 Invariant.Holds(seats.Count == ask.Workflows);
+                Invariant.Holds(seats.Sum(seat => (long)seat.Need.Cores) == CoreAsk.CoresOf(ask.Needs));
+                Invariant.Holds(!seats.Any(seat => seat.Need.Except.Contains(seat.Worker)));
                 grants.Add(new CoreGrant(ask, seats));
                 busy.Add(seats, now);
                 continue;
@@ -71,6 +73,7 @@ public sealed record CorePlan(
 
         Invariant.Holds(kept.At >= earliest);
         Invariant.Holds(kept.Seats.Count == ask.Workflows);
+        Invariant.Holds(kept.For == ask.Key);
         var then = free.Copy();
         foreach (var use in busy.InOrder.TakeWhile(use => use.End <= kept.At))
             then.Give(use.Worker, use.Cores);

@@ -88,6 +88,7 @@ internal sealed partial class WorkerPool
         if (!_members.Remove(worker, out var member)) return;
         if (--_bySize[member.Cores] == 0) _bySize.Remove(member.Cores);
         CoresTotal -= member.Cores;
+        Invariant.Holds(CoresTotal == 0 == (Count == 0));
     }
 
     /// <summary>Marks cores as used, or as free with a negative number. Ignores unregistered
