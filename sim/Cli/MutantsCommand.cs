@@ -55,7 +55,8 @@ internal sealed class MutantsCommand
         var unknown = only.FirstOrDefault(name => MutantShelf.Named(name) is null);
         if (unknown is not null) return SimCommands.NoMutant(unknown);
         List<Mutant> named = [.. only.Distinct().Select(name => MutantShelf.Named(name)!)];
-        var isScored = parsed.GetValue(_score.Count) > 0 || named.Exists(mutant => mutant.At is not null);
+        var isScored = parsed.GetValue(_score.Count) > 0
+            || named.Exists(mutant => mutant.At is not null || _score.NamesKinds(parsed));
         Option[] unused = !isScored ? _score.Others : named.Count > 0 ? [.. OfHunt, _score.Count] : OfHunt;
         if (Array.Find(unused, one => parsed.GetResult(one) is { Implicit: false }) is { } option)
             return RunCommand.Refuse(isScored

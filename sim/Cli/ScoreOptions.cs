@@ -26,7 +26,7 @@ internal sealed class ScoreOptions
 
     private readonly Option<string[]> _kinds = new Option<string[]>("--by")
     {
-        Description = "Generated: the kinds of checks to try.",
+        Description = "The kinds of CI's checks to try on generated mutants, or on those of --only.",
         AllowMultipleArgumentsPerToken = true,
         DefaultValueFactory = _ => KindNames,
     }.AcceptOnlyFromAmong(KindNames);
@@ -37,7 +37,9 @@ internal sealed class ScoreOptions
     /// <summary>The options that need <see cref="Count"/>.</summary>
     public Option[] Others => [_seed, _seconds, _folders, _kinds];
 
-    /// <param name="named">Generated mutants to score in place of a sample.</param>
+    public bool NamesKinds(ParseResult parsed) => parsed.GetResult(_kinds) is { Implicit: false };
+
+    /// <param name="named">Mutants to score in place of a sample.</param>
     public IReadOnlyList<Mutant> Sample(ParseResult parsed, IReadOnlyList<Mutant> named) => named.Count > 0
         ? named
         : MutantSample.Draw(

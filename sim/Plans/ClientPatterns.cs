@@ -66,7 +66,8 @@ internal sealed class ClientPatterns(Plan plan, FaultFamily family)
         var role = _rng.Pick([NodeRole.Gate, NodeRole.Manager, NodeRole.Worker, NodeRole.Worker]);
         var node = _rng.Pick([.. NodePlace.Of(plan.Topology).Where(place => place.Role == role)]);
         // A worker is mostly idle, except soon after a submission.
-        if (UsualJobs().ToList() is { Count: > 0 } jobs) at = plan.Operations[_rng.Pick(jobs)].At + (Second / 2);
+        if (UsualJobs().ToList() is { Count: > 0 } jobs)
+            at = plan.Operations[_rng.Pick(jobs)].At + (Second / 2);
         var asks = (int)_rng.Between(1, 8);
         for (var ask = 0; ask <= asks; ask++) Order(at + (Second * ask / 2), isDraining: ask < asks);
         foreach (var seconds in (int[])[5, 15, 40]) Order(plan.FaultsEnd + (Second * seconds), false);

@@ -5,6 +5,7 @@ using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Routing;
+using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Sim.Plans;
 
@@ -48,7 +49,7 @@ internal static class SettingsCheck
     };
 
     private static bool MayBeZero(object config, string name) =>
-        config is RetryBudgetConfig or HysteresisConfig
+        config is RetryBudgetConfig or HysteresisConfig or SustainedTimes
         || name is nameof(CapacityConfig.MaxWait) or nameof(CapacityConfig.MaxLatencyPenaltyMs)
             or nameof(ResourceConfig.GracePeriod) or nameof(ArchiveConfig.Retention)
             or nameof(ArchiveConfig.JobsInMemory);

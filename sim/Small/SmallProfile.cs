@@ -1,5 +1,6 @@
 using Hyperscale.Det.Sim.Runs;
 using Hyperscale.Det.Sim.Small.Cores;
+using Hyperscale.Det.Sim.Small.Dispatch;
 using Hyperscale.Det.Sim.Small.Guards;
 using Hyperscale.Det.Sim.Small.Members;
 using Hyperscale.Det.Sim.Small.Replicas;
@@ -24,6 +25,9 @@ internal sealed record SmallProfile(
         new(
             "cores", "the scheduler of one datacenter, beside the true ends of all work",
             CoreWorld.Counted, (seed, rules) => new CoreWorld(seed, rules)),
+        new(
+            "dispatch", "the manager and workers of one datacenter, beside what really ran",
+            DispatchWorld.Counted, (seed, rules) => new DispatchWorld(seed, rules)),
         new(
             "guard", "the guard of one workload, beside what the workload really uses",
             GuardWorld.Counted, (seed, rules) => new GuardWorld(seed, rules)),

@@ -9,8 +9,8 @@ public sealed class AllCheckersTests
     {
         var checkers = typeof(Checker).Assembly.GetTypes()
             .Where(type => type.IsSubclassOf(typeof(Checker)) && !type.IsAbstract)
-            // This one has no rule: it only records a run for its page.
-            .Where(type => type.Name != "WorldWatcher");
+            // These have no rule: they only record a run, for its page and for planted bugs.
+            .Where(type => type.Name is not ("WorldWatcher" or "ToldEvents"));
 
         Assert.Empty(checkers.Except(AllCheckers.Create().Select(checker => checker.GetType())));
     }

@@ -39,6 +39,10 @@ public sealed class PlanTests
         Assert.All(Plans(profile, 5), plan => Assert.Null(PlanCheck.Fault(plan)));
 
     [Fact]
+    public void A_plan_file_takes_every_setting_that_seeds_draw() =>
+        Assert.All(Plans("jobs", 40), plan => Assert.Null(PlanCheck.Fault(plan)));
+
+    [Fact]
     public void Two_seeds_make_two_plans() =>
         Assert.Distinct(Plans("smoke", 20).Select(plan => PlanFile.Write(plan with { Seed = 0 })));
 

@@ -1,13 +1,12 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Results;
 
-namespace Hyperscale.Det.Tests.Core.Nodes.Gates;
+namespace Hyperscale.Det.Sim.Small.Dispatch;
 
 /// <summary>A gate as its datacenters see it: it asks until it is answered, moves a refused slot to its next
 /// epoch and sometimes takes a job back.</summary>
-internal sealed class StormGate(DispatchStorm storm)
+internal sealed class ModelGate(DispatchWorld world)
 {
     private readonly SortedDictionary<JobId, Order> _orders = [];
     private long _fence = 1;
@@ -16,46 +15,41 @@ internal sealed class StormGate(DispatchStorm storm)
 
     public bool IsDone => _orders.Values.All(order => order.Stage == Stage.Done);
 
-    /// <summary>How the slots ended, by job.</summary>
-    public IEnumerable<SlotOutcome?> Outcomes => _orders.Values.Select(order => order.Outcome);
+    public int Jobs => _orders.Count;
 
-    public void Submit(long job, JobSpec spec, Instant at)
+    public void Submit(JobSpec spec)
     {
-        var order = new Order(spec);
-        _orders.Add(new JobId(0, job), order);
-        storm.At(at, () => Ask(new JobId(0, job)));
-        if (!storm.IsCancelled()) return;
-        storm.At(at + storm.Rng.Between(Duration.Zero, Duration.FromSeconds(30)), () =>
-        {
-            if (order.Stage != Stage.Done) order.Stage = Stage.Cancelling;
-        });
+        var job = new JobId(0, Jobs + 1);
+        _orders.Add(job, new Order(spec));
+        Ask(job);
     }
+
+    public void Cancel(Rng rng) =>
+        rng.Pick(_orders.Values.Where(order => order.Stage != Stage.Done).ToList()).Stage = Stage.Cancelling;
+
+    public void Restart() => _fence++;
 
     public void Receive(Message message)
     {
-        // From time to time the gate has restarted.
-        if (storm.Happens(1)) _fence++;
         switch (message)
         {
             case Message.SlotReserved m when IsAt(m.Slot, Stage.Reserving):
                 OnReserved(m.Slot);
                 break;
             case Message.SlotStarted m:
-                storm.Checks.OnSlotStarted(m.Slot);
+                world.Truth.OnSlotStarted(m.Slot);
                 if (IsAt(m.Slot, Stage.Starting)) _orders[m.Slot.Job].Stage = Stage.Started;
                 break;
             case Message.SlotHeld m when IsAt(m.Slot, Stage.Started):
-                storm.Deliver(
-                    Dispatch.Gate, Dispatch.Manager,
-                    new Message.SlotWanted(m.Slot, _fence, m.Boot, m.Question));
+                Send(new Message.SlotWanted(m.Slot, _fence, m.Boot, m.Question));
                 break;
             case Message.SlotRefused m:
-                storm.Checks.OnSlotRefused(m.Slot);
+                world.Truth.OnSlotRefused(m.Slot);
                 OnRefused(m.Slot);
                 break;
             case Message.SlotFinished m:
-                storm.Checks.OnFinished(m.Slot, m.Outcome);
-                OnFinished(m.Slot, m.Outcome);
+                world.Truth.OnFinished(m.Slot, m.Outcome);
+                OnFinished(m.Slot);
                 break;
             default:
                 break;
@@ -67,10 +61,10 @@ internal sealed class StormGate(DispatchStorm storm)
     {
         var order = _orders[slot.Job];
         order.Stage = Stage.Dawdling;
-        var wait = storm.Happens(10)
-            ? storm.Rng.Between(Duration.FromSeconds(5), Duration.FromSeconds(20))
+        var wait = world.Strikes(Spell.SlowGate)
+            ? world.Rng.Between(Duration.FromSeconds(5), Duration.FromSeconds(20))
             : Duration.Zero;
-        storm.After(wait, () =>
+        world.After(wait, () =>
         {
             if (IsAt(slot, Stage.Dawdling)) order.Stage = Stage.Starting;
         });
@@ -84,17 +78,14 @@ internal sealed class StormGate(DispatchStorm storm)
         else (order.Stage, order.Epoch) = (Stage.Reserving, order.Epoch + 1);
     }
 
-    private void OnFinished(SlotKey slot, SlotOutcome outcome)
+    private void OnFinished(SlotKey slot)
     {
         var order = _orders[slot.Job];
-        if (slot.Epoch == order.Epoch)
-        {
-            order.Stage = Stage.Done;
-            order.Outcome = outcome;
-        }
-
-        storm.Deliver(Dispatch.Gate, Dispatch.Manager, new Message.SlotResultCommitted(slot, _fence));
+        if (slot.Epoch == order.Epoch) order.Stage = Stage.Done;
+        Send(new Message.SlotResultCommitted(slot, _fence));
     }
+
+    private void Send(Message message) => world.Deliver(DispatchWorld.Gate, DispatchWorld.Manager, message);
 
     private bool IsAt(SlotKey slot, Stage stage) =>
         _orders[slot.Job] is var order && order.Stage == stage && order.Epoch == slot.Epoch;
@@ -112,8 +103,8 @@ internal sealed class StormGate(DispatchStorm storm)
             // What has started is not asked for again: its outcome will come.
             _ => null,
         };
-        if (command is not null) storm.Deliver(Dispatch.Gate, Dispatch.Manager, command);
-        storm.After(Duration.FromMilliseconds(500), () => Ask(job));
+        if (command is not null) Send(command);
+        world.After(Duration.FromMilliseconds(500), () => Ask(job));
     }
 
     private sealed class Order(JobSpec spec)
@@ -123,7 +114,5 @@ internal sealed class StormGate(DispatchStorm storm)
         public int Epoch { get; set; } = 1;
 
         public Stage Stage { get; set; } = Stage.Reserving;
-
-        public SlotOutcome? Outcome { get; set; }
     }
 }
