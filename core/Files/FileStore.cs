@@ -322,6 +322,8 @@ public sealed partial class FileStore(
     private void TryNext(
         FileId file, FileArrival arrival, string reason, Instant now, Outbox<FileEffect> outbox)
     {
+        // Nobody is asked for a file that is whole.
+        Invariant.Holds(!arrival.IsWhole);
         arrival.MissingAt.Add(sources[arrival.Source]);
         if (arrival.MissingAt.Count == sources.Count)
         {

@@ -63,7 +63,7 @@ public static class AllCheckers
     [
         new LogSurvives(), new AcknowledgedJobs(), new ArchivedJobs(), new OneHistory(),
         new CommittedSurvives(), new DirectoryWhole(), new SnapshotsWhole(), new MessagesWhole(),
-        new SecretsErased(),
+        new SecretsErased(), new TrueReceipts(),
     ];
 
     private static Checker[] OfReplicas() =>

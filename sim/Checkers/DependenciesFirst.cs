@@ -19,7 +19,7 @@ public sealed class DependenciesFirst() : Checker("dependencies-first", CheckerV
     public override void OnProcessStarted(SimProcess process)
     {
         var attempt = process.Attempt;
-        foreach (var workflow in process.Workflow.DependsOn)
+        foreach (var workflow in process.Workflow.DependsOn.SelectMany(one => PartsOf(attempt.Slot.Job, one)))
         {
             Require(_completed.TryGetValue((attempt.Slot, workflow), out var completed),
                 $"{process.Host.Id} starts {attempt}, and w{workflow} has not completed");
@@ -35,4 +35,10 @@ public sealed class DependenciesFirst() : Checker("dependencies-first", CheckerV
         if (process is { ExitCode: 0, IsStopped: false })
             _completed.TryAdd((process.Attempt.Slot, process.Attempt.Workflow), World.Now);
     }
+
+    /// <summary>A job file names whole workflows, however many workers share them.</summary>
+    private IEnumerable<int> PartsOf(JobId job, int workflow) =>
+        World.Clients.Accepted.GetValueOrDefault(job)?.Spec.Workflows is { } all
+            ? Enumerable.Range(0, all.Count).Where(i => all[i].Name == all[workflow].Name)
+            : [workflow];
 }

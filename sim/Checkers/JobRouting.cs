@@ -13,7 +13,8 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// <summary>Jobs go only to datacenters that they allow, and never to a less healthy one if a healthier one
 /// is left. Spillover never goes to a less healthy one either. To avoid a slow datacenter, a job needs
 /// another one that is as healthy and has free cores. A job starts in a preferred datacenter that has free
-/// cores and is not degraded. Every decision mentions all datacenters.</summary>
+/// cores and is not degraded. Every decision mentions all datacenters, and excludes none without a
+/// reason.</summary>
 public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | CheckerViews.Sent)
 {
     public override void OnSent(SimHost host, NodeId to, Message message)
@@ -88,6 +89,13 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         Require(decision.PrimaryCount == primaries,
             $"{job} has {decision.PrimaryCount} primaries; {primaries} are right");
         foreach (var name in ranked) RequireAllowed(job, spec, name);
+        foreach (var excluded in decision.Excluded)
+        {
+            var (there, only) = (CandidateOf(decision, excluded.Datacenter), spec.Datacenters.Only);
+            Require((only.Count > 0 && !only.Contains(excluded.Datacenter))
+                || there.Capacity.Health == DatacenterHealth.Unhealthy || there.OpenCircuits == there.Managers,
+                $"{job} may not go to {excluded.Datacenter}, which has managers that answer: {excluded.Text}");
+        }
     }
 
     private void JudgeDetour(JobId job, RoutingDecision decision, LatencyDetour detour)

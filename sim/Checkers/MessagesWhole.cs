@@ -31,6 +31,8 @@ public sealed class MessagesWhole() : Checker("messages-whole", CheckerViews.Sen
     {
         Message.Replication batch => batch.Messages[^1].Message.GetType(),
         Message.Membership membership => membership.Told.GetType(),
+        // Each job has other fields.
+        Message.ClientCall { Request: ClientRequest.SubmitJob job } => job.Spec,
         Message.ClientCall call => call.Request.GetType(),
         Message.ClientAnswer answer => answer.Response.GetType(),
         Message.AttemptFinished finished => finished.Outcome.State,

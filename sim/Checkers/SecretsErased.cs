@@ -1,10 +1,12 @@
 using System.Text;
 using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Network;
@@ -14,13 +16,15 @@ using Hyperscale.Det.Wire;
 namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>No result and no archive file has a secret, or a value that <c>before</c> has
-/// extracted. After the end of its job, neither has any ledger or new snapshot.</summary>
+/// extracted. After the end of its job, neither has any ledger or new snapshot. Other users read nothing that
+/// a workload has said.</summary>
 /// <remarks>It searches the bytes. Logs and earlier snapshots may keep a secret.</remarks>
 public sealed class SecretsErased() : Checker("secrets-erased", CheckerViews.Effects)
 {
     private const int LookEvery = 64;
 
     private readonly SortedKeys<string> _secrets = [];
+    private readonly SortedMap<JobId, SortedKeys<string>> _said = [];
     private readonly FieldWriter _writer = new();
 
     // A snapshot is written in steps, so one of them may have begun before the job's end.
@@ -47,10 +51,26 @@ public sealed class SecretsErased() : Checker("secrets-erased", CheckerViews.Eff
         if (process.Workflow.IsOnce) _secrets.Add(process.Token);
     }
 
+    public override void OnProcessEnded(SimProcess process)
+    {
+        var requests = (process.Told ?? process.Reported).Failures.Select(sample => sample.Request);
+        var job = process.Attempt.Slot.Job;
+        foreach (var text in requests.Append(process.Fault ?? "").Where(text => text.Length > 0))
+            (_said.GetValueOrDefault(job) ?? (_said[job] = [])).Add(text);
+    }
+
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
-        if (_secrets.Count == 0 || response is not ClientResponse.Status { Job: var job }) return;
+        if (response is not ClientResponse.Status { Job: var job } status) return;
+        if (_said.GetValueOrDefault(job.Id) is { } said)
+        {
+            var masked = status with { Job = new JobMask("a stranger").Apply(job) };
+            var seen = MessageBytes.Of(new Message.ClientAnswer(0, masked), _writer);
+            foreach (var text in said) Require(!Has(seen.Span, text), $"others read '{text}' of {job.Id}");
+        }
+
+        if (_secrets.Count == 0) return;
         Search(ShownJob.Of(job.Spec), $"{job.Id} as a status shows it");
         if (!job.IsTerminal) return;
         var bytes = MessageBytes.Of(new Message.ClientAnswer(0, response), _writer);

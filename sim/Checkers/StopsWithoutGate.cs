@@ -7,8 +7,9 @@ using Hyperscale.Det.Sim.Processes;
 namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>If the job or the gates limit it, no load goes on for longer after a gate last confirmed its
-/// slot, whichever manager leads.</summary>
-public sealed class StopsWithoutGate() : Checker("stops-without-gate", CheckerViews.Received)
+/// slot, whichever manager leads. In a healthy cluster, the limit stops no load.</summary>
+public sealed class StopsWithoutGate()
+    : Checker("stops-without-gate", CheckerViews.Received | CheckerViews.Sent)
 {
     // What gates add when they tell users until when load may run.
     private static readonly Duration Slack = Duration.FromSeconds(3);
@@ -19,6 +20,13 @@ public sealed class StopsWithoutGate() : Checker("stops-without-gate", CheckerVi
     {
         if (message is Message.StartSlot or Message.SlotWanted)
             _confirmedAt[((ISlotCommand)message).Slot] = World.Now;
+    }
+
+    public override void OnSent(SimHost host, NodeId to, Message message)
+    {
+        if (message is not Message.AttemptFinished finished || !IsSteady) return;
+        Require(finished.Outcome.Reason != SlotTerm.ReasonOf(host.Place.Datacenter),
+            $"{finished.Attempt} is stopped for lack of a gate, and all gates are well");
     }
 
     public override void OnProcessEnded(SimProcess process)

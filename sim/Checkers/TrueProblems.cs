@@ -1,4 +1,5 @@
 using Hyperscale.Det.ClusterReports;
+using Hyperscale.Det.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Engine;
@@ -7,16 +8,23 @@ using Hyperscale.Det.Sim.Plans;
 namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>With one fault, <c>status --cluster</c> soon names the node that has it, and blames nobody
-/// else.</summary>
+/// else. A datacenter that has lost most of its managers never looks well.</summary>
 public sealed class TrueProblems() : Checker("true-problems", CheckerViews.None)
 {
     // A manager is silent after two heartbeats, and a gate may ask just before that.
     private static readonly Duration NamedWithin = Duration.FromSeconds(16);
 
+    private readonly Dictionary<SimHost, Instant> _downSince = [];
+
+    public override void OnStarted(SimHost host, RecoveredLog recovered) => _downSince.Remove(host);
+
+    public override void OnEnded(SimHost host, CrashExtent extent) => _downSince.TryAdd(host, World.Now);
+
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
-        if (response is not ClientResponse.Cluster told || Culprit() is not var (culprit, until)) return;
+        if (response is not ClientResponse.Cluster told) return;
+        if (request is not ClientRequest.GetCluster { Drain: null }) return;
         var gates = World.Topology.Gates.Select(gate => gate.Name).ToList();
         var cluster = ClusterProblems.Add(
             new ClusterJson(
@@ -26,6 +34,24 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.None)
             {
                 Nodes = NodeJson.ListOf(told.Nodes),
             });
+        foreach (var datacenter in cluster.Datacenters.Where(one => HasNoQuorum(one.Name, askedAt)))
+        {
+            Require(datacenter.IsProblem || datacenter.State == NodeJson.Unknown,
+                $"{cluster.Gate} says that {datacenter.Name} is {datacenter.State}; most managers are down");
+        }
+
+        if (Culprit() is var (culprit, until)) JudgeBlame(cluster, culprit, until, askedAt);
+    }
+
+    private bool HasNoQuorum(string datacenter, Instant at)
+    {
+        var managers = World.Topology.Datacenters.First(one => one.Name == datacenter).Managers;
+        return managers.Count <= 2 * managers.Count(one =>
+            _downSince.TryGetValue(World.HostOf(one.Name), out var since) && at - since >= NamedWithin);
+    }
+
+    private void JudgeBlame(ClusterJson cluster, string culprit, Duration until, Instant askedAt)
+    {
         var gone = cluster.Datacenters.FirstOrDefault(one => one.State == ClusterProblems.Gone);
         Require(gone is null, $"{cluster.Gate} says that {gone?.Name} is gone");
         var blamed = cluster.Nodes!.Where(node => node is { IsProblem: true, State: not "pressed" }).ToList();

@@ -270,9 +270,15 @@ public sealed partial class SimHost : ISimLogOwner
 
     private void UseFile(FileEffect order)
     {
-        var told = order is FileEffect.ReadPiece read && Strike<PlannedFault.ReadError>() is not null
-            ? new FileInput.PieceRead(read.Reader, read.File, read.Offset, null)
-            : Files.Execute(order, IsDiskFull);
+        var told = Files.Execute(order, IsDiskFull);
+        if (told is FileInput.PieceRead read && Strike<PlannedFault.ReadError>() is not null)
+        {
+            // Some disks report the error, and others return wrong bytes.
+            told = _seed % 2 == 0 || read.Piece is not { Length: > 0 } piece
+                ? read with { Piece = null }
+                : read with { Piece = new byte[piece.Length] };
+        }
+
         if (told is not null) _world.Scheduler.After(FileTime, new FileUsed(this, Life, told));
     }
 

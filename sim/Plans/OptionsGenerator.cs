@@ -25,6 +25,14 @@ internal static class OptionsGenerator
         WorkerOf(seed),
         ClientConfig.Default);
 
+    public static PlanOptions WithShortStopWithoutGate(PlanOptions options) => options with
+    {
+        Gate = options.Gate with
+        {
+            Capacity = options.Gate.Capacity with { JobStopWithoutGate = Duration.FromSeconds(15) },
+        },
+    };
+
     /// <summary>Lowers some limits so far that a few jobs reach them.</summary>
     public static PlanOptions WithTightLimits(ulong seed, PlanOptions options)
     {

@@ -23,6 +23,8 @@ public static class PlanGenerator
         if (!profile.HasShortLogs) options = WithUsualLogs(options);
         else if (families.Keys.Except(FaultFamilies.OfWorkloads).Any())
             options = OptionsGenerator.WithSmallSizes(seed, options);
+        else if (Rng.Stream(seed, "stop without gate").Chance(1, 2))
+            options = OptionsGenerator.WithShortStopWithoutGate(options);
         // Small ledgers then need many steps for a snapshot, as large ones do, and crash between them.
         if (options.Has(FaultFamily.StepCrash))
             options = options with { Gate = options.Gate with { SnapshotStepBytes = 200 } };

@@ -124,6 +124,7 @@ public sealed partial record Profile
     {
         Name = "files",
         About = "small clusters whose jobs bring files",
+        AlwaysOn = [FaultFamily.ReadError],
         HasFiles = true,
     };
 

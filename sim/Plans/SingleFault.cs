@@ -42,6 +42,7 @@ internal static class SingleFault
         var length = rng.Pick([Second / 10, Second * 4, Second * 34]);
         var kind = rng.Below(7);
         if (rng.Chance(1, 3)) return QuietFaults.AddTo(plan, at, rng);
+        if (kind == 6 && role != "gate-") return WithoutQuorum(plan, at, ledger);
         if (kind == 4) plan = WithCancelledChain(plan, at);
         PlannedFault fault = kind switch
         {
@@ -73,6 +74,15 @@ internal static class SingleFault
         };
     }
 
+    /// <summary>One loss of power takes all managers but the first leader or another one.</summary>
+    private static Plan WithoutQuorum(Plan plan, Duration at, List<string> managers)
+    {
+        var left = Rng.Stream(plan.Seed, "last manager").Pick([WorldNames.Manager("dc-a", 1), managers[0]]);
+        List<PlannedFault> crashes = [.. managers.Where(node => node != left).Select(node =>
+            new PlannedFault.Crash(at, node, CrashPoint.Anywhere, CrashExtent.Machine, Second * 34))];
+        return With(plan, crashes[0]) with { Faults = crashes };
+    }
+
     /// <summary>A long chain of workflows, which is cancelled just after its datacenter is cut off.</summary>
     private static Plan WithCancelledChain(Plan plan, Duration cutAt)
     {
@@ -84,12 +94,10 @@ internal static class SingleFault
         {
             Target = plan.Targets[0].Host,
         };
-        var gate = plan.Options.Gate;
-        if (Rng.Stream(plan.Seed, "stop without gate").Chance(1, 2))
-            gate = gate with { Capacity = gate.Capacity with { JobStopWithoutGate = Second * 15 } };
+        var stops = Rng.Stream(plan.Seed, "stop without gate").Chance(1, 2);
         return plan with
         {
-            Options = plan.Options with { Gate = gate },
+            Options = stops ? OptionsGenerator.WithShortStopWithoutGate(plan.Options) : plan.Options,
             Operations =
             [
                 .. plan.Operations,

@@ -80,9 +80,13 @@ internal static class WrittenJobs
             if (!load.Text.Contains(mark, StringComparison.Ordinal)) continue;
             var job = ClusterFields.AddTo(load, datacenters, rng.Next());
             var spec = Read(job, target);
-            if (topology.Fits(spec) && !spec.Workflows.Any(HasIdleValue)) return job;
+            if (topology.Fits(spec) && !spec.Workflows.Any(one => IsSoak(one) || HasIdleValue(one))) return job;
         }
     }
+
+    // It would outlast the world.
+    private static bool IsSoak(WorkflowSpec workflow) =>
+        workflow.Stages.Count > 0 && workflow.Duration > Second * 60;
 
     // A shared header that every step replaces leaves a value that the first message drops. That harms
     // nobody, and messages-whole would report it.

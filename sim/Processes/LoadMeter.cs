@@ -10,6 +10,7 @@ namespace Hyperscale.Det.Sim.Processes;
 public sealed class LoadMeter
 {
     private const int BytesOfAnswer = 512;
+    private const string Request = "GET http://target/?key=of-its-owner";
 
     private readonly SortedMap<string, long> _errors = [];
     private LatencyHistogram _succeeded = LatencyHistogram.Empty;
@@ -28,6 +29,7 @@ public sealed class LoadMeter
     {
         Failed = _failed,
         Ran = ran,
+        Failures = [.. _errors.Keys.Take(1).Select(kind => new FailureSample("", kind, default, Request))],
     };
 
     /// <summary>Adds the answers to further requests.</summary>

@@ -1,3 +1,5 @@
+using Hyperscale.Det.Baselines;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.Verdicts;
@@ -5,7 +7,7 @@ using Hyperscale.Det.Sim.Load.Verdicts;
 namespace Hyperscale.Det.Sim.Load.Checkers;
 
 /// <summary>A job has passed only if the targets' log meets every threshold and has the planned
-/// load.</summary>
+/// load. No threshold has a better number than the log allows, and no baseline makes a job pass.</summary>
 internal sealed class Conclusion : ILoadChecker
 {
     public const string Rule = "conclusion";
@@ -18,21 +20,34 @@ internal sealed class Conclusion : ILoadChecker
 
     public string? Check(LoadOutcome outcome)
     {
-        if (outcome.Report.Conclusion != JobConclusion.Passed) return null;
-        if (outcome.Log.All(line => line.Arrivals.Count == 0)) return "the job passed without any answer";
-        if (outcome.Spec.Thresholds.Count == 0) return null;
+        var hasPassed = outcome.Report.Conclusion == JobConclusion.Passed;
+        if (hasPassed && outcome.Log.All(line => line.Arrivals.Count == 0))
+            return "the job passed without any answer";
+        if (outcome.Spec.Thresholds.Count == 0 || outcome.Report.State != JobState.Completed) return null;
         var workflows = LoggedWorkflow.In(outcome);
-        return CrossedThreshold(outcome, workflows) ?? MissingLoad(outcome, workflows);
+        return FlatteredThreshold(outcome, workflows)
+            ?? (hasPassed ? MissingLoad(outcome, workflows) : PassedByBaseline(outcome));
     }
 
-    private string? CrossedThreshold(LoadOutcome outcome, List<LoggedWorkflow> workflows)
+    private static string? PassedByBaseline(LoadOutcome outcome)
+    {
+        var report = ReportJson.Of(outcome.Status);
+        return new Baseline(report, tolerance: 0).Judge(report).Conclusion == JobConclusion.Passed
+            ? $"the job is {report.Conclusion}, but it passes with itself as its baseline"
+            : null;
+    }
+
+    private string? FlatteredThreshold(LoadOutcome outcome, List<LoggedWorkflow> workflows)
     {
         foreach (var threshold in outcome.Spec.Thresholds)
         {
-            if (LoggedMetrics.BestOf(threshold, workflows, outcome.IsLossless) is not { } value) continue;
+            if (LoggedMetrics.BestOf(threshold, workflows, outcome.IsLossless) is not { } best) continue;
             Judged++;
-            if (!LoggedMetrics.Holds(threshold, value))
-                return $"the job passed, but for {threshold.Described} the log has {value:0.###} at best";
+            if (outcome.Report.Conclusion == JobConclusion.Passed && !LoggedMetrics.Holds(threshold, best))
+                return $"the job passed, but for {threshold.Described} the log has {best:0.###} at best";
+            var told = outcome.Report.Thresholds.First(one => one.Threshold == threshold).MeasuredMillionths;
+            if ((decimal?)told / 1e6m is { } value && LoggedMetrics.IsBetter(threshold, value, best))
+                return $"the report has {value} for {threshold.Described}; the log has {best:0.###} at best";
         }
 
         return null;

@@ -107,6 +107,8 @@ internal sealed class Counts : ILoadChecker
         yield return Equal(timeline, "requests", seconds.Sum(one => one.Requests), stats.Requests);
         yield return Equal(timeline, "errors", seconds.Sum(one => one.Errors), stats.Errors);
         yield return Equal(timeline, "dropped requests", seconds.Sum(one => one.Dropped), stats.Dropped);
+        yield return Equal(
+            timeline, "errors by kind", stats.Timeline.ErrorKinds.Sum(kind => kind.Counts.Sum()), stats.Errors);
         if (generator is not { Workflow.WarmUp: null, Life.IsStopped: false, Kernel.Shortages: 0 })
             yield break;
 
@@ -151,6 +153,8 @@ internal sealed class Counts : ILoadChecker
         yield return Within(
             generator, "runs that began, were dropped or were left", begun + stats.Dropped + left, least,
             addsUp ? most : long.MaxValue);
+        if (workflow.Iterations is not null && generator.Kernel.Shortages == 0)
+            yield return Equal(generator, "iterations that began or were left", begun + left, most);
     }
 
     private static IEnumerable<string?> OfProgress(GeneratorTraffic generator, LoadOutcome outcome)

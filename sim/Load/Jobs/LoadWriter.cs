@@ -22,13 +22,28 @@ internal sealed class LoadWriter(Dice dice)
         var peak = scale * Math.Max(workers, total / sharers);
         if (workers > 1) workflow["workers"] = workers;
         if (dice.Uses("cores", 5) && peak >= 2 * workers) workflow["cores"] = 2;
-        if (dice.Uses("stages")) milliseconds = AddStages(workflow, field, peak);
+        if (dice.Has("soak", 16)) milliseconds = AddSoak(workflow, workers);
+        else if (dice.Uses("stages")) milliseconds = AddStages(workflow, field, peak);
         else AddSteady(workflow, field, peak, milliseconds);
         if (field == "rate" && dice.Uses("maxVus")) workflow["maxVus"] = workers * dice.Pick(1, 2, 5, 50);
         if (workflow["iterations"] is null && dice.Uses("warmUp", 4))
             workflow["warmUp"] = dice.Duration(milliseconds / dice.Between(2, 5));
         if (dice.Uses("hung", 8)) workflow["timeout"] = dice.Pick("40s", "1m");
         if (dice.Uses("firstRun", 8)) workflow["firstRun"] = dice.Pick(1, 7, 5000);
+    }
+
+    /// <summary>So long that its timeline gets longer intervals, and keep-alives and sessions end.</summary>
+    private int AddSoak(JsonObject workflow, int workers)
+    {
+        var milliseconds = dice.Pick(310_000, 650_000);
+        workflow.Remove("cores");
+        workflow["stages"] = new JsonArray(
+            Stage(0, 4 * workers), Stage(3000, 4 * workers), Stage(0, 0.01m * workers),
+            Stage(milliseconds - 3000, 0.01m * workers));
+        return milliseconds;
+
+        JsonObject Stage(int length, decimal rate) =>
+            new() { ["duration"] = length == 0 ? 0 : dice.Duration(length), ["rate"] = rate };
     }
 
     private void AddSteady(JsonObject workflow, string field, int peak, int milliseconds)

@@ -25,11 +25,20 @@ internal sealed record LimitTrial(ulong Seed, LoadJob Job, int Capacity, bool Sh
     // Datacenters send at the same instants, and the search ends within 5%.
     private decimal HeldMin => Capacity * 0.9m;
 
+    /// <summary>For how many jobs the target is down after an overload.</summary>
+    public int Downtime { get; init; }
+
     public static LimitTrial Draw(ulong seed, Rng rng) =>
-        new(seed, TrialJobs.ForLimit(rng), (int)rng.Between(30, 45), rng.Chance(1, 2));
+        new(seed, TrialJobs.ForLimit(rng), (int)rng.Between(30, 45), rng.Chance(1, 2))
+        {
+            Downtime = rng.Pick([0, 0, 1, 3]),
+        };
 
     public IEnumerable<string> Troubles() =>
-        [$"limit: the target makes {Capacity} items a second, and {(ShedsLoad ? "sheds" : "queues")} more"];
+    [
+        $"limit: the target makes {Capacity} items a second, and {(ShedsLoad ? "sheds" : "queues")} more",
+        $"limit: after an overload, the target is down for {Downtime} jobs",
+    ];
 
     public void Run(LoadRunner runner)
     {
@@ -46,7 +55,7 @@ internal sealed record LimitTrial(ulong Seed, LoadJob Job, int Capacity, bool Sh
     {
         var (nextRuns, cache, outbox) = (new NextRuns(), new HashSet<string>(), new Outbox<LimitEffect>());
         var config = new LimitConfig(jobs.UsualLevelMin(levelMax), levelMax, Pause: Duration.Zero);
-        var (now, search) = (Instant.Zero, new LimitSearch(config, Instant.Zero));
+        var (now, search, down) = (Instant.Zero, new LimitSearch(config, Instant.Zero), 0);
         for (LimitInput input = new LimitInput.Tick(); ; outbox.Clear())
         {
             search.Step(input, now, outbox);
@@ -63,7 +72,7 @@ internal sealed record LimitTrial(ulong Seed, LoadJob Job, int Capacity, bool Sh
         LimitInput RunStep(LimitEffect.RunJob job)
         {
             var file = jobs.Write(Encoding.UTF8.GetBytes(Job.Text), job.Level, nextRuns.Of);
-            var site = new LimitedSite(Capacity, ShedsLoad, cache);
+            var site = new LimitedSite(down > 0 ? 0 : Capacity, ShedsLoad, cache);
             var seed = Rng.Draw(Seed, "step", n: (ulong)job.Number);
             var outcome = runner.Run(seed, Job with { Text = Encoding.UTF8.GetString(file) }, site);
             runner.Demand(
@@ -71,7 +80,9 @@ internal sealed record LimitTrial(ulong Seed, LoadJob Job, int Capacity, bool Sh
                 $"job {job.Number} of limit asks for {site.Hits} items that the target has in its cache");
             var report = ReportJson.Of(outcome.Status);
             nextRuns.Add(report);
-            return new LimitInput.JobEnded(job.Number, StepReport.Read(report, outcome.Spec, jobs).Verdict);
+            var verdict = StepReport.Read(report, outcome.Spec, jobs).Verdict;
+            down = down > 0 ? down - 1 : verdict == LoadVerdict.Crossed ? Downtime : 0;
+            return new LimitInput.JobEnded(job.Number, verdict);
         }
     }
 }

@@ -21,7 +21,7 @@ internal static class LoggedMetrics
             .. scope.SelectMany(workflow => workflow.Load)
                 .Where(line => threshold.Step is null || line.Step?.Name == threshold.Step),
         ];
-        var wantsLess = threshold.Operator is ThresholdOperator.Below or ThresholdOperator.AtMost;
+        var wantsLess = WantsLess(threshold);
         // A request without a line is an error that fails its checks, but it can have any latency.
         return (threshold.Metric, wantsLess) switch
         {
@@ -48,6 +48,13 @@ internal static class LoggedMetrics
             ThresholdOperator.AtLeast => value >= limit,
         };
     }
+
+    /// <summary>Reports round down to millionths.</summary>
+    public static bool IsBetter(Threshold threshold, decimal reported, decimal than) =>
+        WantsLess(threshold) ? reported + 0.000001m < than : reported > than;
+
+    private static bool WantsLess(Threshold threshold) =>
+        threshold.Operator is ThresholdOperator.Below or ThresholdOperator.AtMost;
 
     private static decimal? CheckRateOf(List<LoggedStep> lines, string? name)
     {

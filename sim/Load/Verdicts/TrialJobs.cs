@@ -22,7 +22,16 @@ internal static class TrialJobs
         if (workflow["rate"] is not null && rng.Chance(1, 2)) workflow["maxVus"] = 6;
         string[] thresholds = ["p95Ms < 250", "errorRate < 0.05", "checkRate > 0.95"];
         var chosen = thresholds.Where(_ => rng.Chance(1, 3)).DefaultIfEmpty(rng.Pick(thresholds));
-        return Write(NewJob(rng, workflow, [.. chosen]));
+        var job = NewJob(rng, workflow, [.. chosen]);
+        // These always hold. Their numbers are compared with the log.
+        foreach (var page in TrialSite.Pages)
+        {
+            var condition = rng.Pick(["p95Ms < 9000", "avgMs < 9000", "errorRate <= 1"]);
+            job["thresholds"]!.AsArray().Add(
+                new JsonObject { ["condition"] = condition, ["workflow"] = Workflow, ["step"] = page });
+        }
+
+        return Write(job);
     }
 
     public static LoadJob WithLogins(Rng rng)

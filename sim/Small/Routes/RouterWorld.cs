@@ -1,8 +1,10 @@
+using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Routing;
 using Hyperscale.Det.Sim.Plans;
 
 namespace Hyperscale.Det.Sim.Small.Routes;
@@ -12,22 +14,29 @@ namespace Hyperscale.Det.Sim.Small.Routes;
 internal sealed class RouterWorld : SmallWorld
 {
     public static readonly string[] Counted =
-        [Eligible, FreeCores, LearnedOverheads.Rule, LeavesSlow, FairBlame, AvoidsSlowTarget];
+    [
+        Eligible, FreeCores, SpillsNear, LearnedOverheads.Rule, LeavesSlow, FairBlame, AvoidsSlowTarget,
+        TrueHealth,
+    ];
 
     private const string Eligible = "eligible-datacenter";
     private const string FreeCores = "goes-to-free-cores";
+    private const string SpillsNear = "spills-near";
+    private const string TrueHealth = "true-health";
     private const string LeavesSlow = "leaves-a-slow-datacenter";
     private const string FairBlame = "fair-blame";
     private const string AvoidsSlowTarget = "avoids-a-slow-target";
 
     private static readonly Duration Second = Duration.FromSeconds(1);
     private static readonly Duration Beat = Second * 5;
+    private static readonly SloSpec Wanted = new(40, 60, 80);
     private static readonly NodeId Gate = NodeId.Of("gate");
 
     private readonly List<ModelDatacenter> _datacenters;
     private readonly DatacenterBoard _board;
     private readonly DatacenterRouting _routing;
     private readonly LearnedOverheads _learned;
+    private readonly (int Slowness, DatacenterHealth Health) _ailment;
     private Instant _now;
     private long _jobs;
 
@@ -36,7 +45,14 @@ internal sealed class RouterWorld : SmallWorld
     {
         var rng = Rng.Stream(seed, "settings");
         _datacenters = [.. Enumerable.Range(0, (int)rng.Between(2, 4)).Select(i => new ModelDatacenter(
-            $"dc-{(char)('a' + i)}", rng.Pick([4, 8, 16]), Second * rng.Between(5, 60) / 1000, seed))];
+            $"dc-{(char)('a' + i)}", rng.Pick([4, 8, 16]),
+            Second * rng.Between(5, i < 2 ? 60 : 400) / 1000, seed))];
+        // The usual latency is half of the p50 that jobs want, a third of their p95 and a quarter of their p99.
+        _ailment = rng.Pick<(int, DatacenterHealth)>(
+        [
+            (2, DatacenterHealth.Healthy), (4, DatacenterHealth.Busy), (7, DatacenterHealth.Degraded),
+            (16, DatacenterHealth.Degraded), (24, DatacenterHealth.Unhealthy),
+        ]);
         var topology = new Topology("small", [Gate], [.. _datacenters.Select(one => one.Topology)], 1);
         _board = new DatacenterBoard(topology, GateConfig.Default.ManagerStaleness);
         _routing = new DatacenterRouting(topology, GateConfig.Default, _board);
@@ -65,6 +81,34 @@ internal sealed class RouterWorld : SmallWorld
 
     public override void Finish()
     {
+        Renew();
+        var slow = Stream(10, null)[^1];
+        slow.Overhead = Second * 3;
+        // It keeps its jobs for the hold-down, and until the first slow results have come.
+        var got = Stream(40, null).Count(one => one == slow);
+        Rules.Require(
+            LeavesSlow, got <= 10,
+            () => $"{slow.Name} adds {slow.Overhead} to each job, and gets {got} of 40");
+        var far = Stream(20, Wanted)[^1];
+        SlowTarget([far], 10);
+        Rules.Require(
+            AvoidsSlowTarget, !Stream(60, Wanted)[50..].Contains(far),
+            () => $"the target answers {far.Name} 10 times slower than others, and it still gets its jobs");
+        Renew();
+        JudgeHealth();
+    }
+
+    public override void AddTo(ref Fingerprint fingerprint) => _routing.AddTo(ref fingerprint);
+
+    private static PlannedJob JobOf(
+        int cores, Duration length, SloSpec? slo, string[] preferred, string[] only)
+    {
+        var work = new PlannedWorkflow(WorkflowKind.Http, cores, length, Second, []);
+        return new PlannedJob("job", 1, preferred, only, null, null, null, [work]) { Slo = slo };
+    }
+
+    private void Renew()
+    {
         foreach (var one in _datacenters)
         {
             foreach (var job in one.Jobs)
@@ -75,32 +119,36 @@ internal sealed class RouterWorld : SmallWorld
         // No heartbeat matters until all that the gate has learned is forgotten.
         _now += Duration.FromMinutes(40);
         Pass(Beat * 12);
-        var slow = Stream(10, null)[^1];
-        slow.Overhead = Second * 3;
-        // It keeps its jobs for the hold-down, and until the first slow results have come.
-        var got = Stream(40, null).Count(one => one == slow);
-        Rules.Require(
-            LeavesSlow, got <= 10,
-            () => $"{slow.Name} adds {slow.Overhead} to each job, and gets {got} of 40");
-        var slo = new SloSpec(40, 60, 80);
-        var far = Stream(20, slo)[^1];
-        SlowTarget([far], 10);
-        Rules.Require(
-            AvoidsSlowTarget, !Stream(60, slo)[50..].Contains(far),
-            () => $"the target answers {far.Name} 10 times slower than others, and it still gets its jobs");
     }
 
-    public override void AddTo(ref Fingerprint fingerprint) => _routing.AddTo(ref fingerprint);
-
-    private static JobSpec JobOf(int cores, Duration length, SloSpec? slo, string[] preferred, string[] only)
+    /// <summary>Two targets answer one datacenter slower than another.</summary>
+    private void JudgeHealth()
     {
-        var work = new PlannedWorkflow(WorkflowKind.Http, cores, length, Second, []);
-        return new PlannedJob("job", 1, preferred, only, null, null, null, [work]) { Slo = slo }.ToSpec();
+        var slow = _datacenters[0];
+        SlowTarget([slow], _ailment.Slowness);
+        foreach (var one in _datacenters[..2])
+            foreach (var target in (string[])["shop.test", "bank.test"])
+                Submit(JobOf(1, Second * 400, Wanted, [], [one.Name]) with { Target = target }, fails: false);
+        Expect(Second * 55, DatacenterHealth.Healthy);
+        Expect(Second * 120, (DatacenterHealth)Math.Min((int)_ailment.Health, (int)DatacenterHealth.Busy));
+        Expect(Second * 160, _ailment.Health);
+
+        void Expect(Duration after, DatacenterHealth right)
+        {
+            Pass(after);
+            var seen = _routing.Route(JobOf(1, Second, null, [], []).ToSpec(), _now, out _).View.Datacenters;
+            Rules.Require(
+                TrueHealth,
+                seen.All(one =>
+                    one.Signals.LatencyHealth == (one.Name.Text == slow.Name ? right : DatacenterHealth.Healthy)),
+                () => $"targets answer {slow.Name} {slow.Slowness} times slower, so it is {right} by now; the "
+                    + $"gate sees {string.Join(", ", seen.Select(one => one.Signals.LatencyHealth))}");
+        }
     }
 
-    private JobSpec DrawJob(Rng rng) => JobOf(
+    private PlannedJob DrawJob(Rng rng) => JobOf(
         (int)rng.Between(1, 4), Second * rng.Between(1, rng.Pick([5, 30, 200])),
-        rng.Chance(1, 2) ? new SloSpec(40, 60, 80) : null,
+        rng.Chance(1, 2) ? Wanted : null,
         rng.Chance(1, 5) ? [rng.Pick(_datacenters).Name] : [],
         rng.Chance(1, 5) ? [.. _datacenters.Where(_ => rng.Chance(1, 2)).Select(one => one.Name)] : []);
 
@@ -118,8 +166,9 @@ internal sealed class RouterWorld : SmallWorld
         foreach (var one in _datacenters) one.WasSlower |= one.Slowness > 1;
     }
 
-    private ModelDatacenter? Submit(JobSpec spec, bool fails)
+    private ModelDatacenter? Submit(PlannedJob planned, bool fails)
     {
+        var spec = planned.ToSpec();
         // So the gate knows all that it can know.
         _now += Duration.FromMilliseconds(1);
         Heartbeats();
@@ -128,6 +177,7 @@ internal sealed class RouterWorld : SmallWorld
         var scores = decision.Ranking.Select(one => $"{one.Datacenter} {one.Bucket} {one.Score:0.#}");
         Rules.Trace?.Write($"    {_now} {decision.Reason}: {string.Join(", ", scores)}\n");
         Judge(spec, chosen);
+        foreach (var spill in decision.Spillovers.Where(one => one.ShouldSpill)) JudgeSpill(decision, spill);
         if (chosen is null) return null;
         var job = new ModelJob(new JobId(0, ++_jobs), spec, _now, chosen.Overhead) { Fails = fails };
         var dispatch = new SlotDispatch(job.Id, 0, JobShape.Of(spec.Workflows), _now + (Second * 3600));
@@ -161,6 +211,16 @@ internal sealed class RouterWorld : SmallWorld
         Rules.Require(
             FreeCores, chosen.FreeAt(_now) > 0,
             () => $"a job goes to {chosen.Name}, which is full; {free.Name} has its cores free");
+    }
+
+    private void JudgeSpill(RoutingDecision decision, SpilloverDecision spill)
+    {
+        var farther = DistanceOf(spill.SpilloverDatacenter) - DistanceOf(spill.PrimaryDatacenter);
+        Rules.Require(
+            SpillsNear, farther <= 100,
+            () => $"a job spills to {spill.SpilloverDatacenter}, which is {farther:0} ms farther away");
+
+        double DistanceOf(string? name) => decision.View.Datacenters.First(one => one.Name.Text == name).RttMs;
     }
 
     private void Pass(Duration time)
