@@ -156,12 +156,20 @@ public sealed partial class FreeCores(IEnumerable<WorkerCores> workers)
         return CoreAsk.CoresOf(needs) > Total;
     }
 
-    private List<int> BestFor(CoreNeed need, bool mayUseKept) =>
-    [
-        .. _workers.Select((worker, at) => (worker, at, Cores: mayUseKept ? worker.Free : worker.Unkept))
-            .Where(one => one.Cores >= need.Cores && !need.Except.Contains(one.worker.Id))
-            .OrderBy(one => (one.worker.IsPressed, -one.Cores)).Take(need.Workers).Select(one => one.at),
-    ];
+    private List<int> BestFor(CoreNeed need, bool mayUseKept)
+    {
+        var fitting = new List<(bool IsPressed, int Lack, int At)>();
+        for (var at = 0; at < _workers.Length; at++)
+        {
+            var worker = _workers[at];
+            var cores = mayUseKept ? worker.Free : worker.Unkept;
+            if (cores >= need.Cores && !need.Except.Contains(worker.Id))
+                fitting.Add((worker.IsPressed, -cores, at));
+        }
+
+        fitting.Sort();
+        return [.. fitting.Take(need.Workers).Select(one => one.At)];
+    }
 
     // Work that may use kept cores is gone when they are needed, so it leaves the spare ones as they are.
     private void Change(int at, int cores, bool mayUseKept)

@@ -19,13 +19,10 @@ public sealed class DirectoryWhole() : Checker("directory-whole", CheckerViews.S
     {
         if (!host.Place.HasDisk) return;
         _lives[host.Place.Index] = new Life();
-        if (host.Directory.HasUnsynced) FailPower(host, recovered.LastLsn);
+        FailPower(host, recovered.LastLsn);
     }
 
-    public override void OnDurable(SimHost host, long lsn)
-    {
-        if (host.Directory.HasUnsynced) FailPower(host, lsn);
-    }
+    public override void OnDurable(SimHost host, long lsn) => FailPower(host, lsn);
 
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
@@ -43,7 +40,9 @@ public sealed class DirectoryWhole() : Checker("directory-whole", CheckerViews.S
 
     private void FailPower(SimHost host, long lsn)
     {
-        if (++_lives[host.Place.Index].Copies > CopiesMax) return;
+        var life = _lives[host.Place.Index];
+        if (life.Copies == CopiesMax || !host.Directory.HasUnsynced) return;
+        life.Copies++;
         var rng = Rng.Stream(World.Plan.Seed, "power of a copy", host.Id.Name, (ulong)lsn);
         Holds(host, host.Directory.Crash(rng, out _).Look(), lsn, "if the power fails");
     }

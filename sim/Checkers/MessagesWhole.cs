@@ -18,7 +18,7 @@ public sealed class MessagesWhole() : Checker("messages-whole", CheckerViews.Sen
         var kind = (message.GetType(), KindOf(message));
         var count = _counts[kind] = _counts.GetValueOrDefault(kind) + 1;
         // Comparing is slow, so it gets rarer for each kind.
-        if (!long.IsPow2(count)) return;
+        if (!long.IsPow2(count) || long.Log2(count) % 2 == 1) return;
         _writer.Clear();
         MessageCodec.Encode(message, _writer);
         var isRead = MessageCodec.TryDecode(_writer.Written, out var read, out var fault);

@@ -13,12 +13,14 @@ internal static class StateDifference
 {
     private const BindingFlags Any = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
+    private static readonly Type Table = typeof(LaneTable<,>);
     private static readonly ConcurrentDictionary<Type, FieldInfo[]> Fields = [];
 
     /// <summary>The path to the first difference, with both values; null if there is none.</summary>
     public static string? Of(object? one, object? other)
     {
-        if (ReferenceEquals(one, other)) return null;
+        // Most values are plain and equal, and need no look at their fields.
+        if (ReferenceEquals(one, other) || (one is ValueType or string && one.Equals(other))) return null;
         // Measurements and times travel with less precision.
         if ((one, other) is (double real, double rounded)
             && Math.Abs(real - rounded) <= 0.5 + Math.Abs(real / 1000))
@@ -31,9 +33,10 @@ internal static class StateDifference
         if (one is StoredSpec spec) return spec.Digest == ((StoredSpec)other).Digest ? null : " in bytes";
         if (one is ReadOnlyMemory<byte> bytes)
             return bytes.Span.SequenceEqual(((ReadOnlyMemory<byte>)other).Span) ? null : " in bytes";
-        if (one is IEnumerable items) return OfLists([.. items.Cast<object?>()], (IEnumerable)other);
+        if (one is IEnumerable items) return OfLists(items, (IEnumerable)other);
         // Where a table keeps its entries depends on its history.
-        if (one.GetType().Name == typeof(LaneTable<,>).Name) return Of(LanesOf(one), LanesOf(other));
+        if (one.GetType() is { IsGenericType: true } type && type.GetGenericTypeDefinition() == Table)
+            return Of(LanesOf(one), LanesOf(other));
         if (one.GetType() != other.GetType()) return $" from {one} to {other}";
         if (one is IHashed or JobSpec && one.Equals(other)) return null;
         foreach (var field in Fields.GetOrAdd(one.GetType(), StateOf))
@@ -41,12 +44,16 @@ internal static class StateDifference
         return null;
     }
 
-    private static string? OfLists(List<object?> one, IEnumerable others)
+    private static string? OfLists(IEnumerable items, IEnumerable others)
     {
-        List<object?> other = [.. others.Cast<object?>()];
-        if (one.Count != other.Count) return $" from {one.Count} to {other.Count} items";
-        return one.Select((item, i) => Of(item, other[i]) is { } path ? $"[{i}]{path}" : null)
-            .FirstOrDefault(path => path is not null);
+        var (one, other) = (items.GetEnumerator(), others.GetEnumerator());
+        for (var i = 0; ; i++)
+        {
+            var hasMore = one.MoveNext();
+            if (hasMore != other.MoveNext()) return $" to {(hasMore ? "" : "more than ")}{i} items";
+            if (!hasMore) return null;
+            if (Of(one.Current, other.Current) is { } path) return $"[{i}]{path}";
+        }
     }
 
     private static IEnumerable<object?> LanesOf(object table)

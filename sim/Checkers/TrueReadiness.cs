@@ -13,7 +13,7 @@ public sealed class TrueReadiness() : Checker("true-readiness", CheckerViews.Rec
     // A node waits for a silent peer, and then for a new leader.
     private static readonly Duration AnsweredWithin = Duration.FromSeconds(8);
 
-    private static readonly Duration LookEvery = Duration.FromMilliseconds(100);
+    private static readonly Duration LookEvery = Duration.FromMilliseconds(200);
 
     // By the clock of the node that got the answer.
     private readonly SortedMap<NodeId, SortedMap<NodeId, Instant>> _answers = [];

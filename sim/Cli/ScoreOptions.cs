@@ -26,7 +26,7 @@ internal sealed class ScoreOptions
 
     private readonly Option<string[]> _kinds = new Option<string[]>("--by")
     {
-        Description = "The kinds of CI's checks to try on generated mutants, or on those of --only.",
+        Description = "The checks of CI to try on generated mutants, or on those of --only.",
         AllowMultipleArgumentsPerToken = true,
         DefaultValueFactory = _ => KindNames,
     }.AcceptOnlyFromAmong(KindNames);

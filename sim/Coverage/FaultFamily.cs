@@ -124,7 +124,7 @@ public enum FaultFamily : byte
     /// <summary>A write fails half way.</summary>
     WriteError,
 
-    /// <summary>The files of jobs cannot be read.</summary>
+    /// <summary>The files of jobs cannot be read, or give wrong bytes.</summary>
     ReadError,
 
     /// <summary>A disk damages, misplaces or drops one block.</summary>

@@ -11,6 +11,9 @@ public sealed partial class SimDirectory
     private readonly SortedMap<string, SimFile> _safeNames = [];
     private readonly List<(string Name, SimFile? File)[]> _unsyncedNames = [];
 
+    // Only these can have unsynced bytes. A long log has hundreds of others.
+    private readonly List<SimFile> _written = [];
+
     private long _bytesMax = long.MaxValue;
 
     /// <summary>Free space besides its own files.</summary>
@@ -19,7 +22,7 @@ public sealed partial class SimDirectory
         : Math.Max(0, _bytesMax - _names.Values.Sum(file => (long)file.Bytes.Length));
 
     /// <summary>Whether a crash of the machine could lose anything.</summary>
-    public bool HasUnsynced => _unsyncedNames.Count > 0 || _names.Values.Any(file => file.HasUnsynced);
+    public bool HasUnsynced => _unsyncedNames.Count > 0 || _written.Exists(file => file.HasUnsynced);
 
     /// <summary>Whether the crash that left this directory undid a rename.</summary>
     public bool HasLostRename { get; private init; }
@@ -47,18 +50,20 @@ public sealed partial class SimDirectory
         {
             case DiskCommand.CreateFile create:
                 Rename((create.Name, new SimFile(new byte[create.Length])));
+                Written(create.Name);
                 break;
             case DiskCommand.GrowFile grow:
                 Invariant.Holds(grow.Offset == _names[grow.Name].Bytes.Length);
-                _names[grow.Name].Write(grow.Offset, new byte[grow.Length]);
+                Written(grow.Name).Write(grow.Offset, new byte[grow.Length]);
                 break;
             case DiskCommand.Write write:
                 // Writing beyond the end of a file would need more space than was planned.
                 Invariant.Holds(write.Offset + write.Bytes.Length <= _names[write.Name].Bytes.Length);
-                _names[write.Name].Write(write.Offset, write.Bytes.Span);
+                Written(write.Name).Write(write.Offset, write.Bytes.Span);
                 break;
             case DiskCommand.SyncFile sync:
                 _names[sync.Name].Sync();
+                _written.RemoveAll(file => !file.HasUnsynced);
                 break;
             case DiskCommand.SyncDirectory:
                 foreach (var change in _unsyncedNames) Apply(_safeNames, change);
@@ -68,7 +73,7 @@ public sealed partial class SimDirectory
                 Rename((rename.From, null), (rename.To, _names[rename.From]));
                 break;
             case DiskCommand.Delete delete:
-                Invariant.Holds(_names.ContainsKey(delete.Name));
+                _written.Remove(_names[delete.Name]);
                 Rename((delete.Name, null));
                 break;
             case DiskCommand.SetAside aside:
@@ -161,6 +166,13 @@ public sealed partial class SimDirectory
             if (file is null) names.Remove(name);
             else names[name] = file;
         }
+    }
+
+    private SimFile Written(string name)
+    {
+        var file = _names[name];
+        if (!_written.Contains(file)) _written.Add(file);
+        return file;
     }
 
     private void Rename(params (string Name, SimFile? File)[] change)
