@@ -92,9 +92,10 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         foreach (var excluded in decision.Excluded)
         {
             var (there, only) = (CandidateOf(decision, excluded.Datacenter), spec.Datacenters.Only);
-            Require((only.Count > 0 && !only.Contains(excluded.Datacenter))
-                || there.Capacity.Health == DatacenterHealth.Unhealthy || there.OpenCircuits == there.Managers,
-                $"{job} may not go to {excluded.Datacenter}, which has managers that answer: {excluded.Text}");
+            if (only.Count > 0 && !only.Contains(excluded.Datacenter)) continue;
+            Require(
+                there.Capacity.Health == DatacenterHealth.Unhealthy || there.OpenCircuits == there.Managers,
+                $"{job} may not go to {excluded.Datacenter}, where some manager answers: {excluded.Text}");
         }
     }
 

@@ -50,6 +50,8 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
     public override void OnProcessStarted(SimProcess process)
     {
         if (Config.IsEnabled) _watched[process.Attempt] = new WatchedWorkload(process, process.Host.LocalNow);
+        // Work with files was taken before they came.
+        if (process.Workflow.Files.Count > 0) return;
         Require(process.Host.Node is not WorkerNode { OverBudget: not null },
             $"{process.Host.Id} starts {process.Attempt} although it takes no work");
     }

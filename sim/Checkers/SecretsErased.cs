@@ -55,7 +55,7 @@ public sealed class SecretsErased() : Checker("secrets-erased", CheckerViews.Eff
     {
         var requests = (process.Told ?? process.Reported).Failures.Select(sample => sample.Request);
         var job = process.Attempt.Slot.Job;
-        foreach (var text in requests.Append(process.Fault ?? "").Where(text => text.Length > 0))
+        foreach (var text in requests.Append(process.IsCutShort ? SimProcess.LastWords : "").Except([""]))
             (_said.GetValueOrDefault(job) ?? (_said[job] = [])).Add(text);
     }
 

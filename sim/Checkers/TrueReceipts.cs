@@ -20,7 +20,7 @@ public sealed class TrueReceipts() : Checker("true-receipts", CheckerViews.Sent)
                 $"{host.Id} lets {to} forget the result of {key}, which its ledger lacks");
         }
 
-        if (message is Message.AttemptResultCommitted { Attempt: var attempt } && host.Node is ManagerNode own)
+        if (message is Message.AttemptResultCommitted(var attempt) && host.Node is ManagerNode own)
         {
             Require(!own.Ledger.IsLive(attempt) || own.Ledger.Find(attempt)!.Worker != to,
                 $"{host.Id} lets {to} forget the result of {attempt}, which its ledger lacks");

@@ -80,7 +80,8 @@ internal static class WrittenJobs
             if (!load.Text.Contains(mark, StringComparison.Ordinal)) continue;
             var job = ClusterFields.AddTo(load, datacenters, rng.Next());
             var spec = Read(job, target);
-            if (topology.Fits(spec) && !spec.Workflows.Any(one => IsSoak(one) || HasIdleValue(one))) return job;
+            if (topology.Fits(spec) && !spec.Workflows.Any(one => IsSoak(one) || HasIdleValue(one)))
+                return job;
         }
     }
 

@@ -232,7 +232,8 @@ public sealed class ProcessTable(World world)
             (process.IsDone ? null : 143, "command not found: run"),
         { KilledAtLimit: > 0 } => (137, null),
         { IsDone: false } or { IsOutOfLease: true } => (143, null),
-        { IsCutShort: true } => (null, "the workload's process ended without a result (exit code 134)"),
+        { IsCutShort: true } =>
+            (null, $"the workload's process ended without a result (exit code 134): {SimProcess.LastWords}"),
         { Machine: null, Behaviour.Fate: WorkloadFate.Fails } => (SimProcess.Failed, null),
         { Machine: not null, Workflow.IsOnce: true } when stats.Errors > 0 => (1, "a step has failed"),
         _ => (0, null),

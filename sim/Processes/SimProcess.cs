@@ -24,6 +24,9 @@ public sealed class SimProcess(
     /// <summary>The exit code of a workload that fails by itself.</summary>
     public const int Failed = 3;
 
+    /// <summary>What a workload prints when it crashes.</summary>
+    public const string LastWords = "assertion failed for the key of its owner";
+
     public SimHost Host { get; } = host;
 
     public int Life { get; } = life;

@@ -107,8 +107,8 @@ internal sealed class Counts : ILoadChecker
         yield return Equal(timeline, "requests", seconds.Sum(one => one.Requests), stats.Requests);
         yield return Equal(timeline, "errors", seconds.Sum(one => one.Errors), stats.Errors);
         yield return Equal(timeline, "dropped requests", seconds.Sum(one => one.Dropped), stats.Dropped);
-        yield return Equal(
-            timeline, "errors by kind", stats.Timeline.ErrorKinds.Sum(kind => kind.Counts.Sum()), stats.Errors);
+        var byKind = stats.Timeline.ErrorKinds.Sum(kind => kind.Counts.Sum());
+        yield return Equal(timeline, "errors by kind", byKind, stats.Errors);
         if (generator is not { Workflow.WarmUp: null, Life.IsStopped: false, Kernel.Shortages: 0 })
             yield break;
 

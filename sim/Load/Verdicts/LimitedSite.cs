@@ -25,7 +25,8 @@ internal sealed class LimitedSite(int capacity, bool shedsLoad, HashSet<string> 
         }
 
         var start = Instant.Later(_freeAt, now);
-        if (capacity == 0 || (shedsLoad && start - now > WaitMax)) return TrialSite.Answer(503, Duration.Zero);
+        if (capacity == 0 || (shedsLoad && start - now > WaitMax))
+            return TrialSite.Answer(503, Duration.Zero);
         _freeAt = start + (Duration.FromSeconds(1) / capacity);
         return TrialSite.Answer(200, _freeAt - now);
     }

@@ -47,7 +47,7 @@ internal sealed class RouterWorld : SmallWorld
         _datacenters = [.. Enumerable.Range(0, (int)rng.Between(2, 4)).Select(i => new ModelDatacenter(
             $"dc-{(char)('a' + i)}", rng.Pick([4, 8, 16]),
             Second * rng.Between(5, i < 2 ? 60 : 400) / 1000, seed))];
-        // The usual latency is half of the p50 that jobs want, a third of their p95 and a quarter of their p99.
+        // Usual latencies are half of the wanted p50, a third of the p95 and a quarter of the p99.
         _ailment = rng.Pick<(int, DatacenterHealth)>(
         [
             (2, DatacenterHealth.Healthy), (4, DatacenterHealth.Busy), (7, DatacenterHealth.Degraded),
@@ -137,12 +137,12 @@ internal sealed class RouterWorld : SmallWorld
         {
             Pass(after);
             var seen = _routing.Route(JobOf(1, Second, null, [], []).ToSpec(), _now, out _).View.Datacenters;
-            Rules.Require(
-                TrueHealth,
-                seen.All(one =>
-                    one.Signals.LatencyHealth == (one.Name.Text == slow.Name ? right : DatacenterHealth.Healthy)),
-                () => $"targets answer {slow.Name} {slow.Slowness} times slower, so it is {right} by now; the "
-                    + $"gate sees {string.Join(", ", seen.Select(one => one.Signals.LatencyHealth))}");
+            foreach (var (name, health) in seen.Select(one => (one.Name.Text, one.Signals.LatencyHealth)))
+            {
+                Rules.Require(
+                    TrueHealth, health == (name == slow.Name ? right : DatacenterHealth.Healthy),
+                    () => $"{name} counts as {health}; {slow.Name} is {slow.Slowness} times slower");
+            }
         }
     }
 
@@ -220,7 +220,8 @@ internal sealed class RouterWorld : SmallWorld
             SpillsNear, farther <= 100,
             () => $"a job spills to {spill.SpilloverDatacenter}, which is {farther:0} ms farther away");
 
-        double DistanceOf(string? name) => decision.View.Datacenters.First(one => one.Name.Text == name).RttMs;
+        double DistanceOf(string? name) =>
+            decision.View.Datacenters.First(one => one.Name.Text == name).RttMs;
     }
 
     private void Pass(Duration time)
