@@ -17,7 +17,9 @@ public sealed class DrainHolds() : Checker("drain-holds", CheckerViews.None)
     public override void OnAsked(SimHost host, long requestId, ClientRequest request)
     {
         if (request is not ClientRequest.GetCluster { Drain: { } order }) return;
-        if (order.IsDraining) _lives.TryAdd(order.Node, World.HostOf(order.Node.Name).Life);
+        // A worker that is still starting has not got the order.
+        var worker = World.HostOf(order.Node.Name);
+        if (order.IsDraining) _lives.TryAdd(order.Node, worker.IsRunning ? worker.Life : -1);
         else _undone.Add(order.Node);
     }
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Hyperscale.Det.JobFile;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
