@@ -51,6 +51,11 @@ public static class PlanGenerator
             ClientBuild = clientBuild,
             Targets = TargetGenerator.Generate(seed, profile, topology),
         };
+        return WithPatterns(plan, profile, families);
+    }
+
+    private static Plan WithPatterns(Plan plan, Profile profile, SortedDictionary<FaultFamily, int> families)
+    {
         if (profile.StreamEvery is { } every) plan = JobStream.AddTo(plan, every, profile.DemandsGoodput);
         if (profile.HasSingleFault) plan = SingleFault.AddTo(plan);
         if (profile.HasOnceSteps) plan = OncePlans.WithFullDatacenter(plan);
@@ -58,7 +63,7 @@ public static class PlanGenerator
         if (profile.HasMixedCrowd) plan = MixedCrowd.AddTo(plan);
         plan = ClientPatterns.AddTo(FaultPatterns.AddTo(plan, families));
         // Half of the worlds with typed settings keep those of the archive too.
-        var keepsArchive = profile.HasWrittenJobs && Rng.Stream(seed, "typed archive").Chance(1, 2);
+        var keepsArchive = profile.HasWrittenJobs && Rng.Stream(plan.Seed, "typed archive").Chance(1, 2);
         return profile.HasArchive && !keepsArchive ? ArchivePlans.AddTo(plan) : plan;
     }
 

@@ -15,7 +15,9 @@ public sealed class PlanTests
             var plan = PlanGenerator.Generate(seed, Profile.OneFault) with { Profile = "mine" };
             var lossy = plan.Options with { Families = [.. plan.Options.Families, FaultFamily.Loss] };
 
-            Assert.Equal(Assert.Single(plan.Faults), SingleFault.Of(plan));
+            // The loss of a quorum is several crashes, for which these rules do not hold.
+            var losesQuorum = plan.Faults is [PlannedFault.Crash, PlannedFault.Crash, ..];
+            Assert.Equal(losesQuorum ? null : Assert.Single(plan.Faults), SingleFault.Of(plan));
             Assert.Null(SingleFault.Of(plan with { Options = lossy }));
         }
     }
