@@ -89,10 +89,9 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         Require(decision.PrimaryCount == primaries,
             $"{job} has {decision.PrimaryCount} primaries; {primaries} are right");
         foreach (var name in ranked) RequireAllowed(job, spec, name);
-        foreach (var excluded in decision.Excluded)
+        foreach (var excluded in decision.Excluded.Where(one => Allows(spec, one.Datacenter)))
         {
-            var (there, only) = (CandidateOf(decision, excluded.Datacenter), spec.Datacenters.Only);
-            if (only.Count > 0 && !only.Contains(excluded.Datacenter)) continue;
+            var there = CandidateOf(decision, excluded.Datacenter);
             Require(
                 there.Capacity.Health == DatacenterHealth.Unhealthy || there.OpenCircuits == there.Managers,
                 $"{job} may not go to {excluded.Datacenter}, where some manager answers: {excluded.Text}");
@@ -142,12 +141,12 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
             + $"{spillover.SpilloverWait}");
     }
 
-    private void RequireAllowed(JobId job, JobSpec spec, string datacenter)
-    {
-        var only = spec.Datacenters.Only;
-        Require(only.Count == 0 || only.Contains(datacenter),
-            $"{job} is to go to {datacenter}; it may use {string.Join(", ", only)} only");
-    }
+    private void RequireAllowed(JobId job, JobSpec spec, string datacenter) =>
+        Require(Allows(spec, datacenter),
+            $"{job} is to go to {datacenter}; it may use {string.Join(", ", spec.Datacenters.Only)} only");
+
+    private static bool Allows(JobSpec spec, string datacenter) =>
+        spec.Datacenters.Only.Count == 0 || spec.Datacenters.Only.Contains(datacenter);
 
     /// <summary>Whether any worker there has enough cores for the largest workflow. Some may be down, so this
     /// is uncertain for workflows that need several.</summary>

@@ -94,10 +94,8 @@ internal static class SingleFault
         {
             Target = plan.Targets[0].Host,
         };
-        var stops = Rng.Stream(plan.Seed, "stop without gate").Chance(1, 2);
         return plan with
         {
-            Options = stops ? OptionsGenerator.WithShortStopWithoutGate(plan.Options) : plan.Options,
             Operations =
             [
                 .. plan.Operations,

@@ -70,7 +70,7 @@ internal sealed class DispatchTruth(DispatchWorld world)
         if (!_exits.TryGetValue(ended.Attempt, out var exit)) return;
         if (ended.Reason.StartsWith("no heartbeat", StringComparison.Ordinal))
             Rules.Require(LostHasStopped, exit is not null, () => $"{ended.Attempt} is given up, but runs");
-        if (ended.Reason.StartsWith("the worker did not take it", StringComparison.Ordinal))
+        if (ended.Reason.StartsWith("the worker did not accept it", StringComparison.Ordinal))
         {
             var hadOutcome = exit is { Code: not null } end && world.Now - end.At >= Duration.FromSeconds(5);
             Rules.Require(TrueOutcome, !hadOutcome, () => $"{ended.Attempt} counts as not taken, but ran");
