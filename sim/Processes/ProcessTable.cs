@@ -153,6 +153,8 @@ public sealed class ProcessTable(World world)
 
     internal void OnReportDue(SimProcess process)
     {
+        // A worker that is awake stops its workloads sooner.
+        if (process is { IsRunning: true, IsDone: false, Host.IsPaused: true }) EndIfOutOfLease(process);
         if (!process.IsRunning) return;
         var (stats, recent) = Measure(process);
         process.Reported = stats;
@@ -165,9 +167,8 @@ public sealed class ProcessTable(World world)
     {
         var machine = process.Machine!;
         if (!process.IsRunning || process.IsDone || machine.NextTurn > world.Now) return;
-        process.IsOutOfLease = process.Host.LocalNow > _leases[process.Host.Place.Index];
-        if (process.IsOutOfLease) Finish(process);
-        else if (!machine.Turn()) world.Scheduler.At(machine.NextTurn, new TurnDue(this, process));
+        if (EndIfOutOfLease(process)) return;
+        if (!machine.Turn()) world.Scheduler.At(machine.NextTurn, new TurnDue(this, process));
         // One with iterations may take hours until it counts as hung.
         else if (process.Behaviour.Fate != WorkloadFate.Hangs || process.Workflow.Iterations is not null)
             Finish(process);
@@ -185,6 +186,14 @@ public sealed class ProcessTable(World world)
         world.Coverage.Sometimes(Probe.KilledByKernel);
         (process.KilledAtLimit, process.IsCutShort) = (process.Tree.Family.Living.Count, true);
         Finish(process);
+    }
+
+    /// <summary>A workload knows its worker's lease, and ends by itself after it.</summary>
+    private bool EndIfOutOfLease(SimProcess process)
+    {
+        process.IsOutOfLease = process.Host.LocalNow > _leases[process.Host.Place.Index];
+        if (process.IsOutOfLease) Finish(process);
+        return process.IsOutOfLease;
     }
 
     private void Finish(SimProcess process)

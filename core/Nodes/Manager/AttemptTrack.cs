@@ -47,7 +47,7 @@ internal sealed partial class AttemptTrack
     /// <summary>For how long the attempt, which ends now, may have made load that its outcome
     /// lacks.</summary>
     /// <remarks>A silent worker may be dead, or cut off and still sending. Nobody can tell, so all the time
-    /// since its last report counts.</remarks>
+    /// after its last numbers counts.</remarks>
     /// <param name="order">What its worker was to run.</param>
     /// <param name="isTold">Whether its worker reported the outcome.</param>
     public Duration UnknownOf(WorkflowSpec order, AttemptOutcome outcome, bool isTold, Instant now)
@@ -64,7 +64,9 @@ internal sealed partial class AttemptTrack
         if (isTold && (!isHttp || stats.Ran == Duration.Zero)) return Duration.Zero;
         // Numbers are up to one interval old when they are sent.
         var silence = ProgressPace.IntervalOf(order.Part.Count) + (isTold ? Duration.Zero : now - ReportedAt);
-        var left = order.Duration - (order.WarmUp ?? Duration.Zero) - stats.Ran;
-        return Duration.Longer(Duration.Shorter(silence, left), Duration.Zero);
+        var covered = (order.WarmUp ?? Duration.Zero) + stats.Ran;
+        // A report can be much older than its arrival, for example if this manager was paused.
+        if (!isTold) silence = Duration.Longer(silence, now - StartedAt - covered);
+        return Duration.Longer(Duration.Shorter(silence, order.Duration - covered), Duration.Zero);
     }
 }
