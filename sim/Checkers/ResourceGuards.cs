@@ -38,6 +38,7 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
 
     private readonly SortedMap<AttemptKey, WatchedWorkload> _watched = [];
     private readonly SortedMap<AttemptKey, WatchedWorkload> _ended = [];
+    private readonly SortedKeys<AttemptKey> _taken = [];
 
     public ResourceGuards()
         : this((host, attempt) => host.Node is ManagerNode manager
@@ -50,10 +51,6 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
     public override void OnProcessStarted(SimProcess process)
     {
         if (Config.IsEnabled) _watched[process.Attempt] = new WatchedWorkload(process, process.Host.LocalNow);
-        // Work with files was taken before they came.
-        if (process.Workflow.Files.Count > 0) return;
-        Require(process.Host.Node is not WorkerNode { OverBudget: not null },
-            $"{process.Host.Id} starts {process.Attempt} although it takes no work");
     }
 
     public override void OnProcessEnded(SimProcess process)
@@ -76,6 +73,9 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
+        if (message is Message.AttemptAccepted accepted && _taken.Add(accepted.Attempt))
+            Require(host.Node is not WorkerNode { OverBudget: not null },
+                $"{host.Id} accepts {accepted.Attempt} although it takes no work");
         if (message is not Message.StartAttempt { Attempt: { Attempt: > 1 } attempt } start) return;
         if (lastOf(host, attempt) != AttemptState.KilledByGuard) return;
         World.Coverage.Sometimes(Probe.KilledWorkloadRetried);

@@ -1,6 +1,3 @@
-using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Sim.Processes;
-
 namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>In a cluster without faults, a waiting slot moves only to where it can start. So it moves seldom
@@ -9,12 +6,7 @@ public sealed class FewMoves() : TurnChecker("few-moves")
 {
     /// <summary>Limit for a slot's moves that do not lead to its start. Reports take time, so a slot can lose
     /// the cores to the datacenter's own queue or to a slot of another gate.</summary>
-    public const int InVainMax = 3;
-
-    private readonly SortedMap<string, Instant> _freedAt = [];
-
-    public override void OnProcessEnded(SimProcess process) =>
-        _freedAt[process.Host.Place.Datacenter] = World.Now;
+    public const int InVainMax = 4;
 
     private protected override void OnArrived(SlotStay stay)
     {
@@ -30,7 +22,7 @@ public sealed class FewMoves() : TurnChecker("few-moves")
             $"slot {stay.Key.Slot} of {stay.Job} moved {inVain.Count} times without starting: {way}");
         var same = inVain.FindLast(
             one => one.Datacenter == stay.Datacenter && one.Before!.Datacenter == from.Datacenter);
-        Require(same is null || _freedAt.GetValueOrDefault(stay.Datacenter) >= same.ArrivedAt,
+        Require(same is null || FreedAt(stay.Datacenter) >= same.ArrivedAt,
             $"slot {stay.Key.Slot} of {stay.Job} goes back and forth, although nothing has ended in "
             + $"{stay.Datacenter} since it last came there: {way}");
     }

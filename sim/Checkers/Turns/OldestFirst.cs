@@ -28,6 +28,8 @@ public sealed class OldestFirst() : TurnChecker("oldest-first")
     private protected override void OnSlotStarted(SlotStay stay)
     {
         OnSample();
+        // Cores that were freed after the move went to the datacenter's own queue.
+        if (FreedAt(stay.Datacenter) > stay.ArrivedAt) return;
         if (stay.CameForCores && World.Now - stay.ArrivedAt <= AtOnce && World.Now >= HealthyFrom && IsCalm)
             _moved.Enqueue(stay);
     }

@@ -78,6 +78,7 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
         // Younger jobs never delay the first in the queue.
         if ((older.Count == 0 ? [] : others).Exists(one => IsSurprise(one, slot, from))) return;
         if (processes.Exists(one => IsSurprise(one, from))) return;
+        if (!isLate && processes.Exists(one => one.EndedAt <= start && LeftGap(one))) return;
         if (error <= Slack + Drift(processes.Where(one => one.StartedAt + UnderWay >= from))) return;
         Require(older.Exists(one => isLate ? MayHaveMissedGap(promise, one) : MayHaveCaughtGap(slot, one)),
             $"{slot.Job} was told at {promise.ToldAt} that it gets cores in {slot.Datacenter} at "
@@ -98,6 +99,13 @@ public sealed class PromisedWait() : TurnChecker("promised-wait")
     /// <summary>Whether a process was stopped early, or took cores as a later workflow of its slot.</summary>
     private bool IsSurprise(SimProcess process, Instant from) =>
         process.IsStopped || (process.StartedAt + UnderWay >= from && !BeginsSlot(process));
+
+    /// <summary>Whether the plan gave the cores of a process to a later workflow of its slot, which then
+    /// waited for another workflow or for more cores.</summary>
+    private bool LeftGap(SimProcess process) => StayOf(process) is { } stay
+        && _processes[stay.Datacenter].Exists(next => next.Attempt.Slot == process.Attempt.Slot
+            && next.Workflow.Pause is null && next.Workflow.DependsOn.Contains(process.Attempt.Workflow)
+            && next.StartedAt > process.EndedAt + UnderWay);
 
     /// <summary>How far real times may be from planned ones after these starts. A small delay decides whether
     /// a job fits into a gap, so with several starts the order can change too.</summary>

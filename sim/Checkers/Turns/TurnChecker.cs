@@ -24,6 +24,7 @@ public abstract class TurnChecker(string name)
     private readonly SortedKeys<JobId> _ended = [];
     private readonly SortedKeys<JobId> _children = [];
     private readonly SortedMap<string, SortedMap<(WallTime, SlotKey), SlotStay>> _queues = [];
+    private readonly SortedMap<string, Instant> _freedAt = [];
 
     /// <summary>From when the cluster is healthy.</summary>
     protected Instant HealthyFrom
@@ -81,6 +82,12 @@ public abstract class TurnChecker(string name)
         Leave(stay);
         OnSlotStarted(stay);
     }
+
+    public override void OnProcessEnded(SimProcess process) =>
+        _freedAt[process.Host.Place.Datacenter] = World.Now;
+
+    /// <summary>When a process last ended in a datacenter.</summary>
+    private protected Instant FreedAt(string datacenter) => _freedAt.GetValueOrDefault(datacenter);
 
     /// <summary>A slot came to a datacenter.</summary>
     private protected virtual void OnArrived(SlotStay stay)

@@ -149,6 +149,24 @@ public sealed class ManagerResumeTests
         Assert.Contains("ran stop-load", _bench.SentTo<Message.SlotFinished>(Gate)[0].Outcome.Reason);
     }
 
+    [Fact]
+    public void Load_after_the_numbers_of_a_late_report_is_unknown()
+    {
+        Run(Rate, Counter);
+        for (var second = 0; second < 50; second++)
+        {
+            _bench.Receive(Worker1, Heartbeat(_bench.Fence, new AttemptInventory(First, false)));
+            _bench.Pass(Seconds(1));
+        }
+
+        _bench.Receive(Worker1, new Message.AttemptProgressed(First, 2, Reported with { Ran = Seconds(21) }));
+        _bench.Receive(Worker1, Heartbeat(_bench.Fence) with { Boot = new BootId(2) });
+        _bench.Pass(Seconds(2));
+
+        var lost = Assert.Single(_bench.Node.Ledger.Find(First.Slot)!.Workflows[0].Earlier);
+        Assert.Equal(Seconds(29), lost.Unknown);
+    }
+
     private string StopLoad() => LoadStop.RestIn(_bench
         .When(new NodeInput.ClientRequested(1, LoadStop.RequestFor(_bench.Node.Id)))
         .OfType<NodeEffect.Reply>().Single().Response);
