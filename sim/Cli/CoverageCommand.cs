@@ -38,7 +38,7 @@ internal static class CoverageCommand
             Console.WriteLine($"{branch.File}:{branch.Line}: {branch.Way}");
         var table = new Table().Border(TableBorder.Simple).AddColumns("folder", "branches", "taken");
         foreach (var folder in folders) Add(folder.Key, [.. folder]);
-        Add("the folders of mutant samples", [.. MutantSample.Usual.SelectMany(folder => folders[folder])]);
+        Add("all of core", [.. MutantSample.OfCore.SelectMany(folder => folders[folder])]);
         Add("all", branches);
         AnsiConsole.Write(table);
 

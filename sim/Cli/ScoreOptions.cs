@@ -21,7 +21,7 @@ internal sealed class ScoreOptions
         Description = "Generated: the folders of core, or Generator, to draw from.",
         HelpName = "folder",
         AllowMultipleArgumentsPerToken = true,
-        DefaultValueFactory = _ => MutantSample.Usual,
+        DefaultValueFactory = _ => MutantSample.OfCore,
     }.AcceptOnlyFromAmong([.. MutantSample.Folders]);
 
     private readonly Option<string[]> _kinds = new Option<string[]>("--by")

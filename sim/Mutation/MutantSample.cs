@@ -7,11 +7,7 @@ namespace Hyperscale.Det.Sim.Mutation;
 internal static class MutantSample
 {
     /// <summary>The folders that a sample comes from, unless the user names others.</summary>
-    public static readonly string[] Usual =
-    [
-        "Durability", "Idempotency", "Ledgers", "Membership", "Reliability", "Replication", "Resources",
-        "Scheduling",
-    ];
+    public static string[] OfCore => [.. Folders.Where(folder => folder != "Generator")];
 
     /// <summary>The folders of core, and <c>Generator</c>.</summary>
     public static IReadOnlyList<string> Folders =>
