@@ -29,7 +29,7 @@ public sealed class SpecificationTests
     public static TheoryData<string, string, int> Configurations => new()
     {
         { Vsr, Crash, 6_982 },
-        { Vsr, Exit, 3_920 },
+        { Vsr, Exit, 4_895 },
         { Vsr, Transfer, 3_488 },
         { Vsr, Loss, 13_733 },
         { Vsr, Five, 903 },

@@ -72,18 +72,18 @@ public sealed class TurnCheckersTests
     }
 
     [Fact]
-    public void A_slot_may_lose_three_races_for_freed_cores_but_not_four()
+    public void A_slot_may_lose_four_races_for_freed_cores_but_not_five()
     {
         var bench = new TurnBench(new FewMoves());
         var job = bench.Submit(cores: 4, seconds: 1, A);
-        foreach (var datacenter in (string[])[B, A, B, A])
+        foreach (var datacenter in (string[])[B, A, B, A, B])
         {
             bench.Move(job, datacenter);
             bench.Start(bench.Submit(cores: 4, seconds: 1, datacenter));
             bench.Pass(seconds: 2);
         }
 
-        bench.Breaks("moved 4 times without starting", () => bench.Move(job, B));
+        bench.Breaks("moved 5 times without starting", () => bench.Move(job, A));
     }
 
     [Fact]

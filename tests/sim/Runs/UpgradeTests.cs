@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Tests.Sim.Runs;
 public sealed class UpgradeTests
 {
     [Theory]
-    [InlineData("upgrade", 3, false, Explicit = true)]
+    [InlineData("upgrade", 4, false, Explicit = true)]
     [InlineData("rollback", 1, true)]
     public void Every_rule_holds_while_two_builds_work_together(string name, int builds, bool goesBack)
     {
