@@ -18,7 +18,7 @@ internal static class ExploreCommand
         var mutant = SimCommands.MutantOption();
         var coyote = new Option<bool>("--coyote")
         {
-            Description = "Runs small whole clusters instead, in orders of events that Coyote chooses.",
+            Description = "Runs small clusters and small worlds instead, with faults that Coyote places.",
         };
         var suites = new CoyoteOptions(active);
         Option[] ofReplicas = [replicas, views, entries, crashes, ticks, states];

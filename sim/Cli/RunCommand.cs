@@ -83,7 +83,8 @@ internal static class RunCommand
         Refuse($"--seeds is at least 1, and the last seed is at most {ulong.MaxValue}");
 
     internal static int RefuseWithoutCluster(Option option) => Refuse(
-        $"{option.Name} is about the nodes of a cluster, and the profile load has none; leave it out");
+        $"{option.Name} is about the nodes of a cluster, and does not work for loads, small worlds and "
+        + "Coyote's schedules; leave it out");
 
     internal static int Refuse(string message)
     {

@@ -1,3 +1,4 @@
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Hyperscale.Det.Kernel;
@@ -11,6 +12,7 @@ public static class PlanFile
     {
         WriteIndented = true,
         NewLine = "\n",
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,
@@ -26,23 +28,6 @@ public static class PlanFile
 
     /// <summary>An operation in one line, as it is in the file.</summary>
     public static string Line(PlannedOperation operation) => JsonSerializer.Serialize(operation, OneLine);
-
-    /// <summary>The profile that a text names, whether it is a valid plan or not; empty if none.</summary>
-    internal static string ProfileIn(string text)
-    {
-        try
-        {
-            using var plan = JsonDocument.Parse(text);
-            return plan.RootElement.ValueKind == JsonValueKind.Object
-                && plan.RootElement.TryGetProperty("profile", out var name)
-                    ? $"{name}"
-                    : "";
-        }
-        catch (JsonException)
-        {
-            return "";
-        }
-    }
 
     /// <summary>Reads a plan; null, with a fault, if it is invalid.</summary>
     public static Plan? Read(string text, out string fault)

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Hyperscale.Det.Sim.Coyote;
 using Hyperscale.Det.Sim.Load.Runs;
 using Hyperscale.Det.Sim.Plans;
@@ -27,11 +28,37 @@ public static class AllProfiles
     /// <summary>Reads the plan of any profile; null, with a fault, if it is invalid.</summary>
     public static IWorldPlan? ReadPlan(string text, out string fault)
     {
-        var profile = PlanFile.ProfileIn(text);
+        if (HeadOf(text, out fault) is not var (profile, hasMoves)) return null;
         if ((Named(profile) ?? Suite.WorldsNamed(profile)) is SmallProfile small)
             return SmallPlan.Read(small, text, out fault);
+        if (hasMoves)
+        {
+            var names = string.Join(", ", SmallProfile.All.Select(one => one.Name));
+            fault = $"profile: there is no small world '{profile}'; use one of {names}";
+            return null;
+        }
+
         if (profile == LoadPlanFile.ProfileName)
             return LoadPlanFile.Read(text, out fault) is { } load ? new LoadCasePlan(load) : null;
         return PlanFile.Read(text, out fault) is { } plan ? new ClusterPlan(plan) : null;
+    }
+
+    /// <summary>What tells the kind of a plan; null, with a fault, if the text is no JSON.</summary>
+    private static (string Profile, bool HasMoves)? HeadOf(string text, out string fault)
+    {
+        fault = "";
+        try
+        {
+            using var json = JsonDocument.Parse(text);
+            if (json.RootElement is not { ValueKind: JsonValueKind.Object } plan) return ("", false);
+            var profile = plan.TryGetProperty("profile", out var name) ? $"{name}" : "";
+            return (profile, plan.TryGetProperty("moves", out _));
+        }
+        catch (JsonException e)
+        {
+            // The library's own message ends with a position that counts from 0.
+            fault = $"line {e.LineNumber + 1} is not valid JSON: {e.Message.Split(" LineNumber:")[0]}";
+            return null;
+        }
     }
 }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using Hyperscale.Det.Sim.Plans;
 using Hyperscale.Det.Sim.Runs;
@@ -14,9 +13,6 @@ internal sealed record SmallPlan(SmallProfile Worlds, ulong Seed, IReadOnlyList<
     private const int FormatVersion = 1;
     private const int MovesInLine = 6;
 
-    private static readonly JsonSerializerOptions Options =
-        new(PlanFile.Options) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     public string Profile => Worlds.Name;
 
     public bool IsShownWithFailure => false;
@@ -28,7 +24,7 @@ internal sealed record SmallPlan(SmallProfile Worlds, ulong Seed, IReadOnlyList<
     {
         try
         {
-            var file = JsonSerializer.Deserialize<Written>(text, Options)!;
+            var file = JsonSerializer.Deserialize<Written>(text, PlanFile.Options)!;
             var plan = new SmallPlan(profile, file.Seed, file.Moves);
             var known = plan.NewWorld.Moves.Select(move => move.Name).ToList();
             fault = file.Format != FormatVersion
@@ -51,9 +47,8 @@ internal sealed record SmallPlan(SmallProfile Worlds, ulong Seed, IReadOnlyList<
         .. (Moves ?? []).Chunk(MovesInLine).Select(some => $"  {string.Join(", ", some)}"),
     ];
 
-    public string Write() =>
-        JsonSerializer.Serialize(new Written(FormatVersion, Profile, Seed, Moves ?? Play().Moves), Options)
-        + "\n";
+    public string Write() => JsonSerializer.Serialize(
+        new Written(FormatVersion, Profile, Seed, Moves ?? Play().Moves), PlanFile.Options) + "\n";
 
     public WorldResult Run(TextWriter? trace = null) => Play(trace);
 

@@ -35,7 +35,9 @@ internal sealed class SmallRun(SmallProfile profile, ulong seed, TextWriter? tra
         });
         if (failure is not null) trace?.Write($"FAILED {failure.Message}\n");
         var hash = default(Fingerprint);
+        // A machine that threw may be in no state that can be read.
         if (failure is null) World.AddTo(ref hash);
+        else hash.Add($"{string.Join(',', _made)} {failure.Message}");
         var simulated = (_world?.Now ?? Instant.Zero) - Instant.Zero;
         return new SmallResult(failure, hash.Value, simulated, _made, _rules.Counts);
     }

@@ -1,4 +1,3 @@
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
@@ -17,7 +16,6 @@ internal sealed record LoadPlanFile(int Format, string Profile, ILoadCase Case)
 
     private static readonly JsonSerializerOptions Options = new(PlanFile.Options)
     {
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         Converters = { new JobConverter() },
     };
 

@@ -36,6 +36,8 @@ public sealed class SmallWorldTests
     [InlineData("""{ "format": 1, "profile": "cores", "seed": 1, "moves": ["dance"] }""", "'dance'; use one")]
     [InlineData("""{ "format": 2, "profile": "cores", "seed": 1, "moves": [] }""", "this build reads 1")]
     [InlineData("""{ "format": 1, "profile": "cores", "seed": 1 }""", "moves")]
+    [InlineData("""{ "format": 1, "profile": "core", "seed": 1, "moves": [] }""", "no small world 'core'")]
+    [InlineData("{ \"profile\": \"cores\",\n\"moves\": [\"a\" \"b\"] }", "line 2 is not valid JSON")]
     public void A_wrong_plan_is_refused_with_the_reason(string text, string reason)
     {
         Assert.Null(AllProfiles.ReadPlan(text, out var fault));
