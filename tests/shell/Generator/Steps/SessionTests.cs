@@ -9,7 +9,7 @@ public sealed class SessionTests
 {
     private const string LogsIn = """
         'setup': [{ 'url': '${TARGET}/login/${row.id}', 'extract': { 'token': { 'regex': '.+' } } }],
-        'steps': [{ 'url': '${TARGET}/work/${row.id}/${token}' }]
+        'steps': [{ 'url': '${TARGET}/cart/${row.id}/${token}' }]
         """;
 
     [Theory]
@@ -21,12 +21,12 @@ public sealed class SessionTests
 
         var stats = Run($"{load}, 'workers': 2, 'iterations': 101, {LogsIn}", target, 2, rows: 8);
 
-        var (logins, work) = (Sent(target, "login"), Sent(target, "work"));
+        var (logins, cart) = (Sent(target, "login"), Sent(target, "cart"));
         Assert.Equal(logins.Count, logins.DistinctBy(login => Part(login, 2)).Count());
-        Assert.Equal((202, 202L, 0L), (work.Count, stats.Requests, stats.Errors));
+        Assert.Equal((202, 202L, 0L), (cart.Count, stats.Requests, stats.Errors));
         Assert.Equal(logins.Count, Assert.Single(Assert.Single(stats.Apart).Steps).Requests);
-        Assert.All(work, one => Assert.Equal($"t{Part(one, 2)}", Part(one, 3)));
-        Assert.All(work, one => Assert.Contains($"s={Part(one, 2)}\r", one.Text, StringComparison.Ordinal));
+        Assert.All(cart, one => Assert.Equal($"t{Part(one, 2)}", Part(one, 3)));
+        Assert.All(cart, one => Assert.Contains($"s={Part(one, 2)}\r", one.Text, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public sealed class SessionTests
         var stats = Run(
             $"'vus': 1, 'iterations': 3, 'setupAgain': {{ 'status': [401] }}, {LogsIn}", target);
 
-        Assert.Equal(["login", "work", "work", "login", "work"], target.Requests.Select(one => Part(one, 1)));
+        Assert.Equal(["login", "cart", "cart", "login", "cart"], target.Requests.Select(one => Part(one, 1)));
         Assert.DoesNotContain("Cookie", Sent(target, "login")[1].Text, StringComparison.Ordinal);
         Assert.Equal((3, 1), (stats.Requests, stats.Errors));
     }
@@ -64,7 +64,7 @@ public sealed class SessionTests
         var target = new VirtualTarget(Shop);
 
         Run(
-            "'vus': 64, 'workers': 2, 'iterations': 151, 'steps': [{ 'url': '${TARGET}/work/${row.id}' }]",
+            "'vus': 64, 'workers': 2, 'iterations': 151, 'steps': [{ 'url': '${TARGET}/cart/${row.id}' }]",
             target, datacenters: 2, rows: 302);
 
         Assert.Equal(

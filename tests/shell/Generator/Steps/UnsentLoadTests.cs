@@ -9,10 +9,10 @@ public sealed class UnsentLoadTests
 {
     private const string LogsIn = """
         'setup': [{ 'url': '${TARGET}/login/${row.id}' }],
-        'steps': [{ 'url': '${TARGET}/work/${row.id}', 'think': '10ms' }]
+        'steps': [{ 'url': '${TARGET}/cart/${row.id}', 'think': '10ms' }]
         """;
 
-    private const string UsesRows = "'steps': [{ 'url': '${TARGET}/work/${row.id}' }]";
+    private const string UsesRows = "'steps': [{ 'url': '${TARGET}/cart/${row.id}' }]";
 
     [Theory]
     [InlineData(0, 0)]
@@ -85,9 +85,9 @@ public sealed class UnsentLoadTests
 
         var stats = Run($"'rate': 50, 'iterations': 100, {LogsIn}", target, rows: 10);
 
-        var work = target.Requests.Select(Path).Where(path => path[0] == "work").CountBy(path => path[1]);
-        Assert.Equal((10, 110), (work.Count(), target.Requests.Count));
-        Assert.All(work, account => Assert.InRange(account.Value, 9, 11));
+        var cart = target.Requests.Select(Path).Where(path => path[0] == "cart").CountBy(path => path[1]);
+        Assert.Equal((10, 110), (cart.Count(), target.Requests.Count));
+        Assert.All(cart, account => Assert.InRange(account.Value, 9, 11));
         Assert.Equal(0, stats.Unsent!.Runs);
     }
 
