@@ -212,7 +212,9 @@ public sealed partial class ResourceGuard : IMachine<GuardInput, GuardEffect, Gu
         }
         else if (LevelOf(GuardDimension.Cpu) == GuardLevel.Throttle)
         {
-            var factor = Math.Clamp(target / used, AdjustMin, AdjustMax);
+            // Uneven samples press a tree below the threshold. It must get back before its throttle ends.
+            var most = Metrics.CpuPercent < low ? 1 / AdjustMin : AdjustMax;
+            var factor = Math.Clamp(target / used, AdjustMin, most);
             _quota = Math.Clamp(_quota * factor, target / 2, Math.Max(target, high));
             _share *= factor;
         }

@@ -139,6 +139,18 @@ public sealed class ResourceGuardTests
     }
 
     [Fact]
+    public void A_processor_hog_with_uneven_samples_stays_throttled()
+    {
+        for (var i = 0; i < 200; i++)
+        {
+            var (share, noise) = (Guard.Throttled?.RunPermille ?? 1000, i < 20 ? 1 : 0.5 + (i % 2));
+            _bench.Look(cpu: 4 * noise * share / 1000);
+        }
+
+        Assert.Equal([GuardLevel.Warn, GuardLevel.Throttle], _bench.Levels(GuardDimension.Cpu));
+    }
+
+    [Fact]
     public void A_processor_hog_that_no_throttle_holds_is_killed_after_another_grace()
     {
         var looks = 0;
