@@ -4,7 +4,8 @@ namespace Hyperscale.Det.Sim.Mutation;
 
 /// <summary>Finds out which kinds of checks catch each mutant.</summary>
 /// <remarks>Every trial first runs without a mutant and counts the statements that it comes to. A mutant then
-/// gets only the trials that reach it, those with the most hits a second first.</remarks>
+/// gets only the trials that reach it, those with the most hits a second first. Tests go by their time
+/// alone, because one long property would use up the budget before the test of the very rule.</remarks>
 /// <param name="budget">How long each kind may try to catch a mutant.</param>
 /// <param name="tests">Path of core's test assembly; null if no test is to run.</param>
 internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan budget, string? tests, int jobs)
@@ -71,7 +72,8 @@ internal sealed class MutantScoring(IReadOnlyList<TrialKind> kinds, TimeSpan bud
 
     private IEnumerable<(Trial Trial, TrialResult Usual)> Reaching(int number, TrialKind kind) => _unmutated
         .Where(one => one.Key.Kind == kind && one.Value.Result.Broken is null && one.Value.Hits[number] > 0)
-        .OrderByDescending(one => one.Value.Hits[number] / one.Value.Result.Took.TotalSeconds)
+        .OrderByDescending(one =>
+            (kind == TrialKind.Tests ? 1 : one.Value.Hits[number]) / one.Value.Result.Took.TotalSeconds)
         .Select(one => (one.Key, one.Value.Result));
 }
 

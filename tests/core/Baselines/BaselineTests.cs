@@ -61,6 +61,17 @@ public sealed class BaselineTests
     public void A_job_must_have_the_load_of_its_baseline_for_long_enough(string load, string fault) =>
         Assert.StartsWith(fault, Baseline.FaultOf(Run(20), Job(load)));
 
+    [Fact]
+    public void One_workflow_with_requests_is_enough_to_compare()
+    {
+        var job = Job(Steady);
+        var command = job.Workflows[0] with { Name = "c", Kind = WorkflowKind.Exec, Rate = null };
+
+        Assert.Equal(
+            "this job makes no requests", Baseline.FaultOf(Run(20), job with { Workflows = [command] }));
+        Assert.Null(Baseline.FaultOf(Run(20), job with { Workflows = [job.Workflows[0], command] }));
+    }
+
     private static JobSpec Job(string load)
     {
         var file = $"{{ 'name': 'j', 'workflows': [{{ 'name': 'w', 'kind': 'http', {load}, "

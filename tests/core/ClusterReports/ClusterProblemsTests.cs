@@ -22,6 +22,19 @@ public sealed class ClusterProblemsTests
         Assert.Equal(problems, string.Join("; ", ClusterSamples.Of(_small).Problems!));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Only_a_leader_that_is_cut_off_excuses_silent_workers(bool leads)
+    {
+        _small[1] = _small[1] with { Trouble = NodeReport.CutOff, Leads = leads };
+        _small[3] = ClusterSamples.Lost(_small[3]);
+
+        var problems = string.Join("; ", ClusterSamples.Of(_small).Problems!);
+
+        Assert.Equal(!leads, problems.Contains("dc-a/worker-1", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_gate_without_a_quorum_says_so_first_and_leads_nothing()
     {

@@ -13,6 +13,10 @@ public sealed class DiskLifeTests
     private static readonly string[] Damages = ["frame", "segment", "identity", "no identity", "log"];
 
     [Fact]
+    public void A_file_that_was_set_aside_belongs_to_the_log() =>
+        Assert.True(WalFiles.IsOwn($"damaged-2/{WalFiles.Segment(1)}"));
+
+    [Fact]
     public void Damage_in_the_middle_begins_a_life_with_the_records_before_it()
     {
         var history = Filled(batches: 6);

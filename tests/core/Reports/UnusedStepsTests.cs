@@ -41,6 +41,16 @@ public sealed class UnusedStepsTests
         NotesOf(File, Stats((5, 1), (0, 0), (4, 0), (4, 0))));
 
     [Fact]
+    public void Dropped_runs_in_one_datacenter_make_a_condition_only_a_possible_cause()
+    {
+        var stats = Stats((5, 0), (0, 0), (5, 0), (5, 0));
+
+        Assert.Contains(
+            NotesOf(File, stats, stats with { Dropped = 1 }),
+            note => note.Contains("'admin' never ran. Possible causes", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_step_may_have_run_in_the_warm_up() => Assert.Contains(
         "step 'admin' never ran after the warm-up",
         Assert.Single(NotesOf(

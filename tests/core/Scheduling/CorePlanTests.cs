@@ -63,6 +63,23 @@ public sealed class CorePlanTests
         Assert.Equal(jobs, plan.Offers.Select(offer => offer.Ask.Key.Slot.Job.Op));
     }
 
+    [Theory]
+    [InlineData(0, 10)]
+    [InlineData(60, 0)]
+    public void The_forecast_gives_cores_to_an_offer_only_if_its_other_datacenters_are_ready(
+        int othersAt, int nextAt)
+    {
+        CoreAsk[] queue =
+        [
+            Ask(1, cores: 2, seconds: 10) with { OthersAt = At(othersAt) },
+            Ask(2, cores: 2, seconds: 10) with { OthersAt = At(0) },
+        ];
+
+        var starts = CoreForecast.Of(new([new(Worker1, 2, 2)]), new([]), queue, null, At(0));
+
+        Assert.Equal([At(0), At(nextAt)], queue.Select(ask => starts[ask.Key]));
+    }
+
     [Fact]
     public void Parts_that_are_tried_again_together_get_different_workers()
     {

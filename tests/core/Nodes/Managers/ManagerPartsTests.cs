@@ -154,6 +154,22 @@ public sealed class ManagerPartsTests
         Assert.Equal(Seconds(10), _bench.SentTo<Message.SlotReserved>(Gate)[^1].Wait);
     }
 
+    [Fact]
+    public void The_first_part_carries_the_notes_of_all_to_the_gates()
+    {
+        _bench.Join(Worker1);
+        _bench.Join(Worker2);
+        _bench.Run(Spread(2, Workflow()));
+
+        _bench.Finish(Worker1, Attempt(1));
+        _bench.Finish(
+            Worker2, Attempt(1) with { Workflow = 1 },
+            Completed with { Stats = Completed.Stats with { Notes = [new("late", 1)] } });
+
+        var parts = _bench.SentTo<Message.SlotFinished>(Gate)[^1].Outcome.Workflows;
+        Assert.Equal([1, 0], parts.Select(part => part.Outcome.Stats.Notes.Count));
+    }
+
     private void Reserve(JobSpec spec, int retries)
     {
         var share = new RetryShare(retries, retries, retries);
