@@ -17,15 +17,13 @@ internal sealed class CodecSource(Part part)
     public static void Write(Part part)
     {
         var source = new CodecSource(part);
-        if (part.Type.Marker("Encoded")!.ConstructorArguments is [{ Value: INamedTypeSymbol kinds }])
-            source.WriteCases(kinds);
+        var marker = part.Type.Marker("Encoded")!;
+        if (marker.ConstructorArguments is [{ Value: INamedTypeSymbol kinds }]) source.WriteCases(kinds);
+        else if (marker.Option("Of") is INamedTypeSymbol type) source.WriteMethods(type, "private", "Fields");
         else source.WriteMethods(part.Type, "public", "");
     }
 
     private static bool HasOwn(INamedTypeSymbol type, string method) => !type.GetMembers(method).IsEmpty;
-
-    private static IEnumerable<IParameterSymbol> ParametersOf(INamedTypeSymbol type) =>
-        type.InstanceConstructors.FirstOrDefault(one => !one.IsImplicitlyDeclared)?.Parameters ?? [];
 
     // A list is only made for its first element.
     private static string ValueOf(Field field) => field.IsList
@@ -78,7 +76,9 @@ internal sealed class CodecSource(Part part)
         }
 
         if (HasOwn(type, "Read")) return;
-        part.Open($"{access} static {type.Code()}{(type.IsValueType ? "" : "?")} Read{suffix}({Reader})");
+        var result = type.Code() + (type.IsValueType ? "" : "?");
+        var others = fields.Exists(one => one.field.IsByHand) ? ", ref OtherFields others" : "";
+        part.Open($"{access} static {result} Read{suffix}({Reader}{others})");
         ReadFields(fields);
         Construct(type, [.. fields.Select(one => one.field)]);
         part.Close();
@@ -87,17 +87,24 @@ internal sealed class CodecSource(Part part)
     private List<Field> FieldsOf(INamedTypeSymbol type)
     {
         var fields = new List<Field>();
-        foreach (var parameter in ParametersOf(type))
+        foreach (var parameter in type.Parameters())
         {
-            // A parameter that is passed on to the base record is declared there.
-            var marker = type.WithBases().SelectMany(ParametersOf).Where(one => one.Name == parameter.Name)
+            // A parameter that is passed on to the base record or to a property is declared there.
+            var marker = type.WithBases().SelectMany(Symbols.Parameters).Concat(type.GetMembers())
+                .Where(one => one.Name == parameter.Name)
                 .Select(one => one.Marker("Field")).FirstOrDefault(one => one is not null);
             if (marker is not null) fields.Add(new Field(parameter, parameter.Type, marker));
             else part.Refuse(parameter, $"{parameter.Name} would not be sent; give it a [Field]");
         }
 
         foreach (var member in type.WithBases().SelectMany(one => one.GetMembers()).OfType<IPropertySymbol>())
-            if (member.Marker("Field") is { } marker) fields.Add(new Field(member, member.Type, marker));
+        {
+            if (member.Marker("Field") is { } marker && !fields.Exists(one => one.Member.Name == member.Name))
+                fields.Add(new Field(member, member.Type, marker));
+            else if (member is { SetMethod: not null } && member.Marker("JobField") is not null
+                && member.Marker("Field") is null)
+                part.Refuse(member, $"{member.Name} would not be sent; give it a [Field]");
+        }
 
         foreach (var field in fields)
         {
@@ -116,7 +123,8 @@ internal sealed class CodecSource(Part part)
     private void WriteField(Field field, FieldValue code)
     {
         var (value, local) = ($"value.{field.Member.Name}", $"field{field.Number}");
-        if (field.IsList)
+        if (field.IsByHand) part.Line($"Write{field.Member.Name}(writer, value);");
+        else if (field.IsList)
         {
             var count = $"{value}.Count";
             if (field.IsClipped) count = $"System.Math.Min({count}, {field.CountMax})";
@@ -124,6 +132,7 @@ internal sealed class CodecSource(Part part)
         }
         else if (field.IsNullable) part.Line($"if ({value} is {{ }} {local}) {code.Write(local)}");
         else if (field.IsAlwaysWritten) part.Line(code.Write(value));
+        else if (field.Default is { } usual) part.Line($"if ({value} != {usual}) {code.Write(value)}");
         else part.Line($"if ({code.IsThere(value)}) {code.Write(value)}");
     }
 
@@ -131,15 +140,15 @@ internal sealed class CodecSource(Part part)
     {
         foreach (var (field, code) in fields)
         {
-            var local = $"read{field.Member.Name}";
+            var (local, empty) = ($"read{field.Member.Name}", field.Default ?? code.Empty);
             part.Line(field.IsList
                 ? $"System.Collections.Generic.List<{field.ValueType.Code()}>? {local} = null;"
-                : $"{field.Type.Code()} {local} = {(field.IsNullable ? "null" : code.Empty)};");
+                : $"{field.Type.Code()} {local} = {(field.IsNullable ? "null" : empty)};");
         }
 
         part.Open("while (reader.Next(out var number))");
         part.Open("switch (number)");
-        foreach (var (field, code) in fields)
+        foreach (var (field, code) in fields.Where(one => !one.Field.IsByHand))
         {
             var (local, name, most) = ($"read{field.Member.Name}", $"\"{field.Name}\"", field.CountMax ?? 0);
             var read = !field.IsList ? $"{local} = {code.Read}"
@@ -149,7 +158,8 @@ internal sealed class CodecSource(Part part)
             part.Line($"case {field.Number}: {read}; break;");
         }
 
-        part.Line("default: break;");
+        var hasOthers = fields.Exists(one => one.Field.IsByHand);
+        part.Line($"default: {(hasOthers ? "others.Read(ref reader, number); " : "")}break;");
         part.Close();
         part.Close();
         foreach (var (field, _) in fields.Where(one => one.Field.IsRequired))

@@ -2,7 +2,8 @@ using Microsoft.CodeAnalysis;
 
 namespace Hyperscale.Det.Generators;
 
-/// <summary>Writes the mechanical parts of core while it compiles: fingerprints and codecs.</summary>
+/// <summary>Writes the mechanical parts of core while it compiles: fingerprints, codecs, and the fields of
+/// job files.</summary>
 [Generator(LanguageNames.CSharp)]
 public sealed class CoreGenerator : IIncrementalGenerator
 {
@@ -13,6 +14,7 @@ public sealed class CoreGenerator : IIncrementalGenerator
     {
         Register(context, "Kernel", "Fingerprinted", FingerprintSource.Write);
         Register(context, "Wire", "Encoded", CodecSource.Write);
+        Register(context, "Declarations", "JobBlock", JobBlockSource.Write);
     }
 
     private static void Register(

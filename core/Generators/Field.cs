@@ -38,6 +38,11 @@ internal sealed class Field(ISymbol member, ITypeSymbol type, AttributeData mark
 
     public bool IsClipped => Option("IsClipped") is true;
 
+    public bool IsByHand => Option("IsByHand") is true;
+
+    /// <summary>As code.</summary>
+    public string? Default => (string?)(Option("Default") ?? DefaultOfJobFile);
+
     public bool InMilliseconds => Option("InMilliseconds") is true;
 
     public INamedTypeSymbol? Codec => (INamedTypeSymbol?)Option("Codec");
@@ -45,11 +50,15 @@ internal sealed class Field(ISymbol member, ITypeSymbol type, AttributeData mark
     /// <summary>Fields are written in the order of this key.</summary>
     public (int, int) Place => Option("After") is int after ? (after, Number) : (Number, 0);
 
+    private object? DefaultOfJobFile => type.Name is "Boolean" or "Int32" or "Int64"
+        && member.Marker("JobField") is { } declared && declared.Option("Choices") is null
+            ? declared.Option("Default")
+            : null;
+
     private bool HasOwnLoop => Codec is not null && CountMax is null;
 
     private Presence Declared =>
         marker.ConstructorArguments is [_, { Value: int presence }] ? (Presence)presence : Presence.Usual;
 
-    private object? Option(string name) =>
-        marker.NamedArguments.FirstOrDefault(option => option.Key == name).Value.Value;
+    private object? Option(string name) => marker.Option(name);
 }

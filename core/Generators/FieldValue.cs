@@ -16,6 +16,7 @@ internal sealed record FieldValue(
     public static FieldValue Of(Field field, Part part)
     {
         var (type, number, name) = (field.ValueType, field.Number, $"\"{field.Name}\"");
+        if (field.IsByHand) return new(_ => "", "default", _ => "true");
         if (field.Codec is not null) return WithCodec(field, part);
         if (type.TypeKind == TypeKind.Enum) return Choice(field);
         if ((type.IsBytes() || type.Name == "String") && field.Max is null)

@@ -43,6 +43,9 @@ internal sealed class Part
         Line("}" + tail);
     }
 
+    /// <summary>Gives the type an interface. Call it before the first line.</summary>
+    public void Implement(string name) => _text.Insert(_text.ToString().LastIndexOf('{'), $": {name} ");
+
     public void Refuse(ISymbol symbol, string text) =>
         Faults.Add((symbol.Locations.FirstOrDefault(place => place.IsInSource) ?? Type.Locations[0], text));
 

@@ -2,7 +2,7 @@ using Microsoft.CodeAnalysis;
 
 namespace Hyperscale.Det.Generators;
 
-/// <summary>Questions about types and members that both generators ask.</summary>
+/// <summary>Questions about types and members that the generators ask.</summary>
 internal static class Symbols
 {
     /// <summary>The name of a type in generated code.</summary>
@@ -46,4 +46,12 @@ internal static class Symbols
     private static IEnumerable<INamedTypeSymbol> TypesIn(INamespaceOrTypeSymbol outer) =>
         outer.GetTypeMembers().SelectMany(type => TypesIn(type).Prepend(type))
             .Concat((outer as INamespaceSymbol)?.GetNamespaceMembers().SelectMany(TypesIn) ?? []);
+
+    /// <summary>Those of a record's own constructor.</summary>
+    public static IEnumerable<IParameterSymbol> Parameters(this INamedTypeSymbol type) =>
+        type.InstanceConstructors.FirstOrDefault(one => !one.IsImplicitlyDeclared)?.Parameters ?? [];
+
+    /// <summary>A named argument; null if it is not given.</summary>
+    public static object? Option(this AttributeData marker, string name) =>
+        marker.NamedArguments.FirstOrDefault(option => option.Key == name).Value.Value;
 }

@@ -19,7 +19,4 @@ public static partial class JobFields
         digest.Add(writer.Written);
         return (digest.Value, writer.Length);
     }
-
-    internal static Duration ReadDuration(ref FieldReader reader, string name) =>
-        new(reader.Number(name, 0, JobLimits.NanosecondsMax));
 }

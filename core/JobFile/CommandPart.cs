@@ -8,7 +8,7 @@ internal static class CommandPart
 {
     public static string? Read(JsonValue at, TargetPlaceholder target, bool isProgram = false)
     {
-        if (at.Text(JobLimits.CommandPartLengthMax) is not { } part) return null;
+        if (at.Text() is not { } part) return null;
         if (isProgram && part.Trim().Length == 0) at.Refuse("the name or path of a program");
         if (part.Contains('\0', StringComparison.Ordinal)) at.Refuse("a text without the character 0");
         return target.Fill(at, part, JobLimits.CommandPartLengthMax, TextUse.Command);

@@ -12,7 +12,7 @@ internal static class JobFileReader
     public static IReadOnlyList<JobFileRef> Read(JsonValue list)
     {
         var files = new List<JobFileRef>();
-        foreach (var item in list.Items("names of files", 0, FileLimits.FilesMax))
+        foreach (var item in list.Items("names of files"))
         {
             if (!item.IsObject) JobValues.FileName(item);
             else if (Described(item) is not { } file) continue;
@@ -45,15 +45,12 @@ internal static class JobFileReader
 
     private static JobFileRef? Described(JsonValue item)
     {
-        if (item.Fields(["name", "sha256", "bytes"]) is not { } fields) return null;
-        var at = fields.Require("name", JobFileName.Grammar);
-        var name = at is { } value ? JobValues.PathBelow(value) : null;
-        var digits = fields.Require("sha256", "the file's SHA-256 in hexadecimal digits");
-        var sha256 = digits?.Trimmed(JobLimits.NameLengthMax)?.ToLowerInvariant();
+        var fields = item.Fields()!;
+        var name = fields.Require("name") is { } at ? JobValues.PathBelow(at) : null;
+        var digits = fields.Require("sha256");
+        var sha256 = digits?.Trimmed()?.ToLowerInvariant();
         if (sha256 is not null && !FileId.IsSha256(sha256)) digits?.Refuse("64 hexadecimal digits");
-        var bytes = fields.Require("bytes", "the file's length")?.Whole(0, FileLimits.BytesMax);
-        return name is not null && sha256 is not null && bytes is { } length
-            ? new JobFileRef(name, sha256, length)
-            : null;
+        var file = fields.Plain(new JobFileRef(name ?? "", sha256 ?? "", 0));
+        return name is null || sha256 is null ? null : file;
     }
 }

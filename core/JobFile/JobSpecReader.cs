@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
@@ -9,16 +10,11 @@ using Hyperscale.Det.Scenarios.Bodies;
 namespace Hyperscale.Det.JobFile;
 
 /// <summary>Reads a job file in JSON.</summary>
-/// <remarks>Reports all faults at once, each with its JSON path and what to use instead. Defaults are in
-/// <see cref="JobDefaults"/>, limits in <see cref="JobLimits"/>.</remarks>
+/// <remarks>Reports all faults at once, each with its JSON path and what to use instead. The readers have
+/// the rules across fields; all else follows from each <see cref="JobFieldAttribute"/>.</remarks>
 public static class JobSpecReader
 {
-    private static readonly ImmutableArray<string> Known =
-    [
-        "name", "datacenters", "retryBudget", "retryBudgetPerWorkflow", "bestEffort", "maxWait", "slo",
-        "thresholds", "workflows", "files", "failureSamples", "stopWithoutGate", "before", "after",
-        "maxMissingLoad", .. JobValues.Known,
-    ];
+    public static JobFileShape Shape => JobFileShape.Of(JobSpec.Declared);
 
     /// <summary>The job; null if faults were added to <paramref name="faults"/>.</summary>
     /// <param name="target">Replaces <c>${TARGET}</c>.</param>
@@ -44,20 +40,19 @@ public static class JobSpecReader
         List<JobFileUse> files,
         List<JobUrlUse>? urls = null,
         IAnswerQueries? queries = null) =>
-        Read(utf8Json, target, new JobFileFindings(faults, notes, files, urls) { Queries = queries }, null);
+        Read(utf8Json, target, new JobFileFindings(faults, notes, files, urls) { Queries = queries });
 
-    /// <param name="shape">Learns what a job file may contain; null to only read.</param>
-    internal static JobSpec? Read(
-        ReadOnlyMemory<byte> utf8Json, string? target, JobFileFindings findings, JobFileShape? shape)
+    internal static JobSpec? Read(ReadOnlyMemory<byte> utf8Json, string? target, JobFileFindings findings)
     {
         using var document = JsonText.Parse(utf8Json, findings);
         if (document is null) return null;
         var placeholder = new TargetPlaceholder(target, findings);
-        var fields = new JsonValue(document.RootElement, "$", findings, shape)
-            .Fields(Known, ("a workflow", WorkflowReader.Known));
+        var fields = new JsonValue(document.RootElement, "$", findings, Shape)
+            .Fields(("a workflow", WorkflowSpec.Declared));
         var thresholds = new ThresholdReader();
         if (fields is null) return null;
         var spec = Job(fields, placeholder, thresholds, out var values);
+        if (findings.IsStored) return spec;
         // Steps that could not be read would seem to be unknown.
         if (!findings.HasFaults) thresholds.CheckNames(spec.Workflows);
         if (findings.HasFaults) return null;
@@ -77,28 +72,26 @@ public static class JobSpecReader
         var datacenters = fields.Find("datacenters") is { } choice
             ? Datacenters(choice)
             : new DatacenterChoice(JobDefaults.Datacenters, [], []);
-        var (budget, perWorkflow) = RetryBudgets(fields);
+        var job = fields.Plain(new JobSpec("", datacenters, null, null, null, null, [], []));
+        var shortest = Duration.FromSeconds(JobLimits.StopWithoutGateSecondsMin);
+        if (job.StopWithoutGate < shortest)
+            fields.Find("stopWithoutGate")?.Refuse(
+                $"at least {shortest}, so that one lost message stops no job");
         values = JobValues.Read(fields, target);
         var keepsFailures = fields.Find("failureSamples")?.Flag() ?? true;
         var before = OnceReader.Read(fields, "before", values, target, keepsFailures);
         values = OnceReader.WithGiven(values, before, fields);
         IReadOnlyList<JobFileRef> files = [];
-        var job = new JobSpec(
-            fields.Require("name", "a name for the job")?.Name() ?? "",
-            datacenters,
-            budget,
-            perWorkflow,
-            fields.Find("bestEffort") is { } bestEffort ? BestEffort(bestEffort, datacenters.Count) : null,
-            fields.Find("slo") is { } slo ? Slo(slo) : null,
-            fields.Find("thresholds") is { } conditions ? thresholds.Read(conditions) : [],
-            fields.Require("workflows", "a list of 1 to 256 workflows") is { } workflows
+        job = WithRetryBudgets(job, fields) with
+        {
+            BestEffort = fields.Find("bestEffort") is { } block ? BestEffort(block, datacenters.Count) : null,
+            Slo = fields.Find("slo") is { } slo ? Slo(slo) : null,
+            Thresholds = fields.Find("thresholds") is { } conditions ? thresholds.Read(conditions) : [],
+            Workflows = fields.Require("workflows") is { } workflows
                 ? JobFileReader.Give(
                     new WorkflowReader(target, values, datacenters.Count, keepsFailures).Read(workflows),
                     files = fields.Find("files") is { } list ? JobFileReader.Read(list) : [])
-                : [])
-        {
-            MaxWait = fields.Find("maxWait")?.Duration(Duration.FromSeconds(JobLimits.DurationSecondsMax)),
-            StopWithoutGate = fields.Find("stopWithoutGate") is { } silence ? StopWithoutGate(silence) : null,
+                : [],
             MaxMissingLoad = fields.Find("maxMissingLoad") is { } missing ? PercentText.Read(missing) : null,
         };
         var after = OnceReader.Read(fields, "after", values, target, keepsFailures);
@@ -109,37 +102,29 @@ public static class JobSpecReader
         };
     }
 
-    private static Duration? StopWithoutGate(JsonValue at)
-    {
-        var shortest = Duration.FromSeconds(JobLimits.StopWithoutGateSecondsMin);
-        var silence = at.Duration(Duration.FromSeconds(JobLimits.DurationSecondsMax));
-        if (silence < shortest) at.Refuse($"at least {shortest}, so that one lost message stops no job");
-        return silence;
-    }
-
     private static DatacenterChoice Datacenters(JsonValue block)
     {
         var none = new DatacenterChoice(JobLimits.DatacentersMax, [], []);
-        if (block.Fields(["count", "preferred", "only"]) is not { } fields) return none;
+        if (block.Fields() is not { } fields) return none;
         var preferred = fields.Find("preferred") is { } wished ? DatacenterNames(wished) : [];
         var only = fields.Find("only") is { } bound ? DatacenterNames(bound) : [];
         var count = JobDefaults.Datacenters;
         if (fields.Find("count") is { } at)
         {
-            count = at.Integer(1, JobLimits.DatacentersMax) ?? none.Count;
+            count = at.Integer() ?? none.Count;
             if (only.Count > 0 && count > only.Count && count < none.Count)
                 at.Refuse($"at most {only.Count}, the number of datacenters in only");
         }
 
         foreach (var name in preferred.Where(name => only.Count > 0 && !only.Contains(name)))
             fields.Note($"prefers {FoundText.Quoted(name)}, which is not in only");
-        return new DatacenterChoice(count, preferred, only);
+        return fields.Plain(new DatacenterChoice(count, preferred, only));
     }
 
     private static List<string> DatacenterNames(JsonValue list)
     {
         var names = new List<string>();
-        foreach (var item in list.Items("names of datacenters", 0, JobLimits.DatacentersMax))
+        foreach (var item in list.Items("names of datacenters"))
         {
             if (item.Name() is not { } name) continue;
             if (names.Contains(name)) item.Fault($"repeats {FoundText.Quoted(name)}; list it once");
@@ -149,57 +134,40 @@ public static class JobSpecReader
         return names;
     }
 
-    private static (int? Total, int? PerWorkflow) RetryBudgets(JsonFields fields)
+    private static JobSpec WithRetryBudgets(JobSpec job, JsonFields fields)
     {
-        var total = Ceiled(fields.Find("retryBudget"), JobLimits.RetryBudgetMax);
-        var each = fields.Find("retryBudgetPerWorkflow");
-        var perWorkflow = Ceiled(each, JobLimits.RetryBudgetPerWorkflowMax);
-        if (perWorkflow <= total || total is null || perWorkflow is null) return (total, perWorkflow);
-        each?.Note($"is {perWorkflow}; lowered to {total}, the retryBudget of the whole job");
-        return (total, total);
+        var total = Lowered(fields.Find("retryBudget"), job.RetryBudget, JobLimits.RetryBudgetMax);
+        var at = fields.Find("retryBudgetPerWorkflow");
+        var each = Lowered(at, job.RetryBudgetPerWorkflow, JobLimits.RetryBudgetPerWorkflowMax);
+        each = Lowered(at, each, total, "the retryBudget of the whole job");
+        return job with { RetryBudget = total, RetryBudgetPerWorkflow = each };
     }
 
-    private static int? Ceiled(JsonValue? at, int ceiling)
+    private static int? Lowered(JsonValue? at, int? number, int? ceiling, string what = "the maximum")
     {
-        if (at?.Integer(0, int.MaxValue) is not { } number) return null;
-        if (number <= ceiling) return number;
-        at?.Note($"is {number}; lowered to {ceiling}, the maximum");
+        if (!(number > ceiling)) return number;
+        at?.Note($"is {number}; lowered to {ceiling}, {what}");
         return ceiling;
     }
 
     private static BestEffortSpec? BestEffort(JsonValue block, int count)
     {
-        if (block.Fields(["enabled", "minDcs", "deadline", "waitForAll"]) is not { } fields) return null;
-        return new BestEffortSpec(
-            fields.Find("enabled") is { } enabled ? enabled.Flag() ?? false : JobDefaults.IsBestEffort,
-            fields.Find("minDcs") is { } min ? MinDcs(min, count) : null,
-            fields.Find("deadline")?.Duration(Duration.FromSeconds(JobLimits.DurationSecondsMax)),
-            fields.Find("waitForAll")?.Flag() ?? false);
-    }
-
-    private static int? MinDcs(JsonValue at, int count)
-    {
-        if (at.Integer(int.MinValue, int.MaxValue) is not { } asked) return null;
-        var effective = BestEffortManager.MinDcs(asked, count);
-        if (asked < effective) at.Note($"is {asked}; raised to {effective}, the minimum");
-        if (asked > effective) at.Note($"is {asked}; lowered to {effective}, the number of datacenters");
-        return effective;
+        if (block.Fields() is not { } fields) return null;
+        var spec = fields.Plain(new BestEffortSpec(default, null, null, default));
+        if (spec.MinDcs is not { } asked) return spec;
+        var (at, effective) = (fields.Find("minDcs"), BestEffortManager.MinDcs(asked, count));
+        if (asked < effective) at?.Note($"is {asked}; raised to {effective}, the minimum");
+        if (asked > effective) at?.Note($"is {asked}; lowered to {effective}, the number of datacenters");
+        return spec with { MinDcs = effective };
     }
 
     private static SloSpec? Slo(JsonValue block)
     {
-        if (block.Fields(["p50Ms", "p95Ms", "p99Ms"]) is not { } fields) return null;
-        (string Name, int? Target) below = ("", null);
-        var targets = new List<int?>();
-        foreach (var name in (string[])["p50Ms", "p95Ms", "p99Ms"])
-        {
-            var at = fields.Find(name);
-            var target = at?.Integer(1, JobLimits.SloMillisecondsMax);
-            targets.Add(target);
-            if (target < below.Target) at?.Refuse($"at least {below.Target}, the value of {below.Name}");
-            if (target is not null) below = (name, target);
-        }
-
-        return new SloSpec(targets[0], targets[1], targets[2]);
+        if (block.Fields() is not { } fields) return null;
+        var slo = fields.Plain(new SloSpec(null, null, null));
+        if (slo.P95Ms < slo.P50Ms) fields.Find("p95Ms")?.Refuse($"at least {slo.P50Ms}, the value of p50Ms");
+        var (name, below) = slo.P95Ms is null ? ("p50Ms", slo.P50Ms) : ("p95Ms", slo.P95Ms);
+        if (slo.P99Ms < below) fields.Find("p99Ms")?.Refuse($"at least {below}, the value of {name}");
+        return slo;
     }
 }

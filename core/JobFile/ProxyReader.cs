@@ -25,13 +25,13 @@ public static class ProxyReader
 
     internal static TextTemplate? Read(JsonValue at, TemplateReader texts, IReadOnlyList<VariableSpec> known)
     {
-        if (texts.Text(at, JobLimits.UrlLengthMax) is not { } url) return null;
+        if (texts.Text(at) is not { } url) return null;
         var sources = url.Names.Select(name => (Name: name, Source: SourceOf(name, known))).ToList();
         if (sources.Find(one => one.Source is not (VariableSource.Constant or VariableSource.Secret)) is
             { Name: { } changing })
         {
             at.Fault($"uses ${{{FoundText.Shown(changing)}}}; a proxy can use only constants and secrets");
-            return null;
+            return url;
         }
 
         // The secrets of a job that has ended are erased.

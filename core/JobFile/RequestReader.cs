@@ -14,19 +14,9 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
 {
     public const string ForNull = "to send a null of JSON, write \"null\" in quotes";
 
-    public static readonly ImmutableArray<string> Known =
-    [
-        "method", "url", "headers", "body", "bodyFile", "form", "multipart", "auth", "expect", "timeout",
-        "redirects",
-    ];
-
     /// <summary>Fields that steps can share.</summary>
     public static readonly ImmutableArray<string> Shared =
         ["headers", "auth", "expect", "timeout", "redirects"];
-
-    /// <summary>Fields that a plain request does not have.</summary>
-    public static readonly ImmutableArray<string> New =
-        ["bodyFile", "form", "multipart", "auth", "redirects"];
 
     private static readonly ImmutableArray<string> StandIns = ["x", "1", "/x"];
     private static readonly ImmutableArray<string> Bodies = ["body", "bodyFile", "form", "multipart"];
@@ -47,9 +37,9 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
     public static List<int> Statuses(JsonValue list)
     {
         var statuses = new List<int>();
-        foreach (var item in list.Items("statuses from 100 to 599", 0, JobLimits.ExpectMax))
+        foreach (var item in list.Items("statuses from 100 to 599"))
         {
-            if (item.Integer(100, 599) is not { } status) continue;
+            if (item.Integer() is not { } status) continue;
             if (statuses.Contains(status)) item.Fault($"repeats {status}; list each status once");
             statuses.Add(status);
         }
@@ -86,7 +76,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
             Merged(shared, headers, fields),
             null,
             [],
-            Timeout(fields) ?? shared?.Timeout ?? timeout)
+            fields.Find("timeout")?.Duration() ?? shared?.Timeout ?? timeout)
         {
             Auth = Auth(fields, headers, shared),
         };
@@ -96,19 +86,19 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
     public RequestSpec ReadShared(JsonFields fields)
     {
         foreach (var (name, value) in fields.InOrder)
-            if (Known.Contains(name) && !Shared.Contains(name))
+            if (RequestSpec.Declared.Has(name) && !Shared.Contains(name))
                 value.Fault("belongs to a single step; move it there");
-        return new RequestSpec(
+        return fields.Plain(new RequestSpec(
             JobDefaults.Method,
             TextTemplate.Literal(""),
             fields.Find("headers") is { } headers ? Headers(headers) : [],
             null,
             fields.Find("expect") is { } expect ? Statuses(expect) : [],
-            Timeout(fields) ?? timeout)
+            timeout)
         {
             Auth = fields.Find("auth") is { } auth ? Auth(auth) : null,
-            Redirects = Redirects(fields) ?? 0,
-        };
+            Redirects = fields.Find("redirects")?.Integer() ?? 0,
+        });
     }
 
     private RequestSpec Read(JsonFields fields, RequestSpec? shared, string methodOfBody)
@@ -123,25 +113,25 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
             Typed(Merged(shared, headers, fields), headers, body, fields),
             body,
             fields.Find("expect") is { } expect ? Statuses(expect) : shared?.Expect ?? [],
-            Timeout(fields) ?? shared?.Timeout ?? timeout)
+            shared?.Timeout ?? timeout)
         {
             Auth = Auth(fields, headers, shared),
-            Redirects = Redirects(fields) ?? shared?.Redirects ?? 0,
+            Redirects = fields.Find("redirects")?.Integer() ?? shared?.Redirects ?? 0,
         };
         NoteType(request, fields);
-        return request;
+        return fields.Plain(request);
     }
 
     private static string Plain(TextTemplate text) => text.Fill(name => name);
 
     private static string Method(JsonValue at)
     {
-        if (at.Trimmed(JobLimits.MethodLengthMax) is not { } method) return "";
+        if (at.Trimmed() is not { } method) return "";
         var upper = method.ToUpperInvariant();
         if (!HttpToken.Is(method))
-            at.Refuse($"a method such as {FoundText.Listed(WellKnownMethods)}");
+            at.Expect($"a method such as {FoundText.Listed(WellKnownMethods)}");
         else if (upper == "CONNECT")
-            at.Refuse("another method; a load test cannot open tunnels");
+            at.Expect("another method; a load test cannot open tunnels");
         // The case of any other method is its own (RFC 9110, 9.1).
         return WellKnownMethods.Contains(upper) ? upper : method;
     }
@@ -153,12 +143,6 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
             && method.Trim().ToUpperInvariant() is "POST" or "PUT" or "PATCH")
             fields.NoteNull("body", ForNull);
     }
-
-    private static Duration? Timeout(JsonFields fields) =>
-        fields.Find("timeout")?.Duration(Duration.FromSeconds(JobLimits.RequestTimeoutSecondsMax));
-
-    private static int? Redirects(JsonFields fields) =>
-        fields.Find("redirects")?.Integer(0, JobLimits.RedirectsMax);
 
     // A request's own headers and credentials replace the shared ones.
     private static List<TemplateField> Merged(RequestSpec? shared, List<TemplateField> own, JsonFields fields)
@@ -196,8 +180,8 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
 
     private TextTemplate Url(JsonValue at, bool isWebSocket = false)
     {
-        if (at.Trimmed(JobLimits.UrlLengthMax) is not { } text) return TextTemplate.Literal("");
-        if (texts.Of(at, text, JobLimits.UrlLengthMax) is not { } url) return TextTemplate.Literal("");
+        if (at.Trimmed() is not { } text) return TextTemplate.Literal("");
+        if (texts.Of(at, text) is not { } url) return TextTemplate.Literal("");
         // A URL that begins with what an answer or a file brings cannot be checked here.
         var isOpen = url.Parts is [{ IsName: true } first, ..] && texts.ConstantOf(first.Text) is null;
         // Before the path, a value can be a name, a port or the path itself.
@@ -248,19 +232,16 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
 
     private List<TemplateField> Headers(JsonValue block)
     {
-        if (block.AnyFields("an object of header names and their texts") is not { } fields) return [];
-        if (fields.InOrder.Count > JobLimits.HeadersMax)
-            block.Fault($"has {fields.InOrder.Count} headers; at most {JobLimits.HeadersMax} are allowed");
         var headers = new List<TemplateField>();
         var names = new SortedSet<string>(StringComparer.OrdinalIgnoreCase);
-        foreach (var (name, value) in fields.InOrder.Take(JobLimits.HeadersMax))
+        foreach (var (name, value) in block.Entries("header names and their texts", "headers"))
         {
             if (name.Length > JobLimits.HeaderLengthMax || !HttpToken.Is(name))
-                value.Fault($"is not a header name; use letters, digits and {HttpToken.Marks}");
+                value.Unreadable($"is not a header name; use letters, digits and {HttpToken.Marks}");
             else if (!names.Add(name))
                 value.Fault("appears more than once (letter case does not count); keep one");
             else if (ClientsHeaders.Contains(name, StringComparer.OrdinalIgnoreCase))
-                value.Fault("is set from the body; remove it");
+                value.Unreadable("is set from the body; remove it");
             if (HeaderValue(value) is { } text) headers.Add(new TemplateField(name, text));
         }
 
@@ -269,12 +250,12 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
 
     private TextTemplate? HeaderValue(JsonValue at)
     {
-        if (texts.Text(at, JobLimits.HeaderLengthMax) is not { } text) return null;
+        if (texts.Text(at) is not { } text) return null;
         if (text.Names.FirstOrDefault(texts.HasLineBreak) is { } name)
-            at.FaultUnlessStored($"uses ${{{name}}}, which has a line break; remove it from the value");
+            at.Fault($"uses ${{{name}}}, which has a line break; remove it from the value");
         if (text.Parts.All(part => part.IsName || part.Text.All(c => c is (>= ' ' and <= '~') or '\t')))
             return text;
-        at.Refuse("a text of printable ASCII characters, blanks and tabs, without line breaks");
+        at.Expect("a text of printable ASCII characters, blanks and tabs, without line breaks");
         return null;
     }
 
@@ -288,7 +269,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
 
     private AuthSpec? Auth(JsonValue block)
     {
-        if (block.Fields(["basic", "bearer"]) is not { } fields) return null;
+        if (block.Fields() is not { } fields) return null;
         if (fields.InOrder.Count != 1)
         {
             block.Fault("""needs one of { "basic": "user:password" } and { "bearer": "token" }""");
@@ -296,7 +277,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         }
 
         var (name, value) = fields.InOrder[0];
-        if (texts.Text(value, JobLimits.HeaderLengthMax) is not { } text) return null;
+        if (texts.Text(value) is not { } text) return null;
         var isBearer = name == "bearer";
         if (!isBearer && !text.HasNames && !text.Written.Contains(':', StringComparison.Ordinal))
             value.Refuse("user name and password, joined by a colon");
@@ -316,7 +297,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
             "bodyFile" => JobValues.FileName(at) is { } file ? new RequestBody.File(file) : null,
             "form" => Form(at),
             _ => new RequestBody.Multipart([.. at
-                .Items("parts with a name and a text or a file", 1, JobLimits.StepPartsMax)
+                .Items("parts with a name and a text or a file")
                 .Select(Part).OfType<FormPart>()]),
         };
     }
@@ -326,12 +307,12 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
     {
         if (at.IsObject || at.IsList)
         {
-            if (at.Json(JobLimits.BodyLengthMax) is not { } json) return null;
-            var written = texts.Of(at, json, JobLimits.BodyLengthMax);
+            if (at.Json() is not { } json) return null;
+            var written = texts.Of(at, json);
             return written is null ? null : new RequestBody.Text(written, IsObject: true);
         }
 
-        if (texts.Text(at, JobLimits.BodyLengthMax) is not { } text) return null;
+        if (texts.Text(at) is not { } text) return null;
         return new RequestBody.Text(text, IsObject: false);
     }
 
@@ -353,30 +334,20 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
             fields.Note("sends its body in UTF-8, but Content-Type names another charset; correct it");
     }
 
-    private RequestBody.Form Form(JsonValue at)
-    {
-        if (at.AnyFields("an object of names and texts") is not { } fields) return new RequestBody.Form([]);
-        if (fields.InOrder.Count > JobLimits.StepPartsMax)
-            at.Fault($"has {fields.InOrder.Count} fields; at most {JobLimits.StepPartsMax} are allowed");
-        return new RequestBody.Form([
-            .. from field in fields.InOrder.Take(JobLimits.StepPartsMax)
-               let text = field.Value.Scalar(JobLimits.VariableLengthMax)
-               where text is not null
-               let template = texts.Of(field.Value, text, JobLimits.VariableLengthMax)
-               where template is not null
-               select new TemplateField(field.Name, template),
-        ]);
-    }
+    private RequestBody.Form Form(JsonValue at) => new(
+    [
+        .. from field in at.Entries("names and texts", "fields")
+           let text = texts.Scalar(field.Value)
+           where text is not null
+           select new TemplateField(field.Name, text),
+    ]);
 
     private FormPart? Part(JsonValue at)
     {
-        if (at.Fields(["name", "text", "file", "type"]) is not { } fields) return null;
-        var name = fields.Require("name", "the name of the part")?.Name();
-        var text = fields.Find("text") is { } given ? texts.Text(given, JobLimits.VariableLengthMax) : null;
-        var file = fields.Find("file") is { } named ? JobValues.FileName(named) : null;
-        var type = fields.Find("type")?.Name();
+        if (at.Fields() is not { } fields) return null;
+        var text = fields.Find("text") is { } given ? texts.Text(given) : null;
         if (fields.Find("text") is null == fields.Find("file") is null)
-            at.Fault("needs either a text or a file");
-        return name is null ? null : new FormPart(name, text, file, type);
+            at.Unreadable("needs either a text or a file");
+        return fields.Plain(new FormPart("", text, null, null));
     }
 }

@@ -10,36 +10,32 @@ namespace Hyperscale.Det.JobFile;
 /// only one.</summary>
 internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
 {
-    private static readonly ImmutableArray<string> OfConnections = ["version", "streams", "tls", "proxy"];
-    private static readonly ImmutableArray<string> Versions = ["1.1", "2", "auto"];
-
-    /// <summary>The fields of a workflow that belong to its <c>steps</c>.</summary>
-    public static readonly ImmutableArray<string> OfSetup = ["setup", "setupAgain"];
-
-    public static readonly ImmutableArray<string> Http = [.. RequestReader.Known, .. OfConnections];
+    // All that an HttpSpec can hold.
+    private static readonly ImmutableArray<string> OfPlain =
+        ["method", "url", "headers", "body", "expect", "timeout"];
 
     /// <summary>Whether an <c>http</c> block needs more than a fixed request.</summary>
     public bool IsNeededFor(JsonValue http)
     {
         if (!values.IsEmpty) return true;
         return http.IsObject && http.AnyFields("")!.InOrder.Any(field =>
-            RequestReader.New.Contains(field.Name) || OfConnections.Contains(field.Name)
+            (ScenarioSpec.Declared.Has(field.Name) && !OfPlain.Contains(field.Name))
             || (field.Name == "body" && (field.Value.IsObject || field.Value.IsList)));
     }
 
     /// <summary>Reads an <c>http</c> block for which no scenario is needed.</summary>
-    public HttpSpec? ReadPlain(JsonValue http, Duration timeout) => http.Fields(Http) is { } block
+    public HttpSpec? ReadPlain(JsonValue http, Duration timeout) => http.Fields() is { } block
         ? new RequestReader(new TemplateReader(values, target, isTemplated: false), timeout).ReadPlain(block)
         : null;
 
     /// <param name="timeout">Of a request that has none.</param>
-    /// <param name="workflow">Has the fields <see cref="OfSetup"/>; null where there can be no setup.</param>
+    /// <param name="workflow">Null where there can be no setup.</param>
     public ScenarioSpec? Read(
         JsonValue? http, JsonValue? steps, Duration timeout, JsonFields? workflow = null)
     {
         var texts = new TemplateReader(values, target, isTemplated: steps is not null || !values.IsEmpty);
         var requests = new RequestReader(texts, timeout);
-        var block = http?.Fields(Http);
+        var block = http?.Fields();
         if (http is not null && block is null) return null;
         List<StepSpec> read;
         RequestSpec? shared = null;
@@ -57,16 +53,16 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
         }
 
         var proxy = block?.Find("proxy") is { } url ? ProxyReader.Read(url, texts, values.Variables) : null;
-        var version = (HttpVersion)(block?.Find("version")?.Choice(Versions) ?? 0);
         var seed = values.Seed ?? JobDefaults.Seed;
         var spec = new ScenarioSpec(read, texts.UsedVariables, texts.UsedData, seed)
         {
-            Version = version,
-            Streams = block?.Find("streams") is { } streams ? Streams(streams, version) : 1,
             SetupAgain = workflow is null ? null : Again(workflow),
             Tls = block?.Find("tls") is { } tls ? Tls(tls) : null,
             Proxy = proxy,
         };
+        spec = block?.Plain(spec) ?? spec;
+        if (spec.Version == HttpVersion.Http11)
+            block?.Find("streams")?.Fault("needs version 2 or auto, because HTTP/1.1 has no streams");
         spec = spec with { RepeatsValues = values.Seed is not null && spec.IsRandom };
         return shared is not null && block?.Find("headers") is { } at ? Sharing(spec, shared, at) : spec;
     }
@@ -101,34 +97,22 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
     private static Duration LongestTimeout(ScenarioSpec scenario) =>
         scenario.Steps.Select(step => step.Request.Timeout).Aggregate(Duration.Zero, Duration.Longer);
 
-    private static int Streams(JsonValue at, HttpVersion version)
-    {
-        if (version == HttpVersion.Http11)
-            at.Fault("needs version 2 or auto, because HTTP/1.1 has no streams");
-        return at.Integer(1, JobLimits.StreamsMax) ?? 1;
-    }
-
     private static SetupAgain? Again(JsonFields workflow)
     {
         if (workflow.Find("setupAgain") is not { } at) return null;
         if (workflow.Find("setup") is null) at.Fault("needs setup; add the steps that it repeats");
-        if (at.Fields(["after", "status"]) is not { } fields) return null;
+        if (at.Fields() is not { } fields) return null;
         if (fields.Find("after") is null && fields.Find("status") is null or { IsEmptyList: true })
             at.Fault("never repeats the setup; add after or status");
-        return new SetupAgain(
-            fields.Find("after")?.Duration(Duration.FromSeconds(JobLimits.DurationSecondsMax)),
-            fields.Find("status") is { } status ? RequestReader.Statuses(status) : []);
+        return fields.Plain(
+            new SetupAgain(null, fields.Find("status") is { } status ? RequestReader.Statuses(status) : []));
     }
 
     private static TlsSpec? Tls(JsonValue at)
     {
-        if (at.Fields(["ca", "certificate", "key", "unchecked"]) is not { } fields) return null;
-        var (certificate, key) = (File(fields, "certificate"), File(fields, "key"));
-        if (certificate is null != key is null) at.Fault("needs both certificate and key, or neither");
-        return new TlsSpec(
-            File(fields, "ca"), certificate, key, fields.Find("unchecked")?.Flag() ?? false);
+        var tls = at.Fields()?.Plain(new TlsSpec(null, null, null, false));
+        if (tls?.Certificate is null != tls?.Key is null)
+            at.Fault("needs both certificate and key, or neither");
+        return tls;
     }
-
-    private static string? File(JsonFields fields, string name) =>
-        fields.Find(name) is { } at ? JobValues.FileName(at) : null;
 }

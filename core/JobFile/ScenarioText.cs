@@ -1,5 +1,4 @@
-using System.Buffers;
-using System.Text.Json;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Scenarios;
@@ -7,7 +6,8 @@ using Hyperscale.Det.Scenarios;
 namespace Hyperscale.Det.JobFile;
 
 /// <summary>A scenario as JSON, in the words of the job file: so it has one reader and one writer.</summary>
-public static class ScenarioText
+[JobBlock]
+public sealed partial record ScenarioText([JobField] ScenarioValues Values, [JobField] StepLists Steps)
 {
     // With its values and with all that steps share written out, it can be longer than the job file.
     internal const int BytesMax = 4 * JobLimits.SpecBytesMax;
@@ -21,27 +21,16 @@ public static class ScenarioText
     // Older nodes take what follows for a comment.
     private static ReadOnlySpan<byte> Comment => "//"u8;
 
-    /// <summary>Whether nodes of protocol 4.2 read the scenario's text as we do.</summary>
-    internal static bool SuitsOlderNodes(ScenarioSpec scenario, ReadOnlySpan<byte> text) =>
-        scenario.Steps.All(step => step.Condition?.IsPlain != false) && text.IndexOf("${TARGET}"u8) < 0;
+    /// <summary>Whether nodes of protocol 4.2 would find the job's target in a plain text.</summary>
+    internal static bool NamesTarget(ReadOnlySpan<byte> text) => text.IndexOf("${TARGET}"u8) >= 0;
 
     /// <summary>If nodes of protocol 4.5 would misread it, it begins with <see cref="ForOlderNodes"/>, and
     /// that is all that they read.</summary>
     public static byte[] Of(ScenarioSpec scenario)
     {
-        var buffer = new ArrayBufferWriter<byte>();
-        using (var writer = new Utf8JsonWriter(buffer))
-        {
-            writer.WriteStartObject();
-            ScenarioWriter.WriteValues(writer, [scenario]);
-            writer.WriteNumber("seed", scenario.Seed);
-            ScenarioWriter.WriteSteps(writer, scenario);
-            writer.WriteEndObject();
-        }
-
-        return scenario.HasValueSyntax
-            ? [.. ForOlderNodes, .. Comment, .. buffer.WrittenSpan]
-            : buffer.WrittenSpan.ToArray();
+        var text = new ScenarioText(ScenarioValues.Of(scenario), new StepLists(scenario));
+        var json = BlockWriter.ToJson(text);
+        return default(ProtocolNeed).With(text).Minor > 5 ? [.. ForOlderNodes, .. Comment, .. json] : json;
     }
 
     /// <summary>Null, with what is wrong, if nobody of ours wrote it.</summary>
@@ -54,12 +43,12 @@ public static class ScenarioText
         using var document = JsonText.Parse(json.ToArray(), out fault);
         if (document is null) return null;
         var target = new TargetPlaceholder(null, findings);
-        var fields = new JsonValue(document.RootElement, "$", findings)
-            .Fields([.. JobValues.Known, "http", "steps", .. ScenarioReader.OfSetup]);
-        var scenario = fields?.Require("steps", "a list") is { } steps
+        var fields = new JsonValue(document.RootElement, "$", findings, JobFileShape.Of(Declared)).Fields();
+        var scenario = fields?.Find("steps") is { } steps
             ? new ScenarioReader(JobValues.Read(fields, target), target)
                 .Read(fields.Find("http"), steps, JobDefaults.RequestTimeout, fields)
             : null;
+        if (scenario?.Steps.All(step => step.IsSetup) != false) findings.Unreadable("$.steps", "is missing");
         // The text has the default seed also if the job has none.
         if (!findings.HasFaults)
             return scenario?.Seed == JobDefaults.Seed ? scenario with { RepeatsValues = false } : scenario;

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 
@@ -6,9 +7,9 @@ namespace Hyperscale.Det.JobFile;
 /// <summary>A job as its status shows it: a job file whose secrets have no values.</summary>
 public static class ShownJob
 {
-    public static byte[] Of(JobSpec spec) => JobSpecWriter.Canonical(JobSecrets.Erased(spec));
+    public static byte[] Of(JobSpec spec) => BlockWriter.ToJson(JobSecrets.Erased(spec));
 
-    /// <summary>Null if this release cannot read it.</summary>
+    /// <summary>As much as can be read of it, although parts are masked or of a newer release.</summary>
     public static JobSpec? Read(ReadOnlyMemory<byte> json) =>
-        JobSpecReader.Read(json, null, new JobFileFindings([], []) { IsStored = true }, null);
+        JobSpecReader.Read(json, null, new JobFileFindings([], []) { IsStored = true });
 }

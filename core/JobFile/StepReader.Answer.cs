@@ -11,23 +11,12 @@ namespace Hyperscale.Det.JobFile;
 internal sealed partial class StepReader
 {
     private static readonly ImmutableArray<string> Sources =
-        ["json", "css", "header", "regex", "cookie", "event"];
-
-    private static readonly ImmutableArray<string> OfExtract = [.. Sources, "attribute", "match", "default"];
+        [.. AnswerSource.Declared.All.Select(one => one.Name).Where(name => name != "attribute")];
 
     private static readonly ImmutableArray<string> Conditions = ["status", "text", "latency", .. Sources];
 
-    // What may stand beside the condition of an awaited message or event, and of a check.
-    private static readonly ImmutableArray<string> OfAwaited =
-        ["attribute", "is", "contains", .. AnswerNames.Comparisons, "not"];
-
-    private static readonly ImmutableArray<string> OfCondition = [.. OfAwaited, "count", "match"];
-
-    private static readonly ImmutableArray<MatchChoice> ChoicesOfExtract =
-        [MatchChoice.First, MatchChoice.Last, MatchChoice.Random, MatchChoice.All];
-
-    private static readonly ImmutableArray<MatchChoice> ChoicesOfCheck =
-        [MatchChoice.Any, MatchChoice.All, MatchChoice.First, MatchChoice.Last];
+    private static readonly ImmutableArray<string> Comparisons =
+        [.. NumberBounds.Declared.All.Select(one => one.Name)];
 
     private List<ExtractSpec> Extracts(JsonValue block)
     {
@@ -47,32 +36,25 @@ internal sealed partial class StepReader
     private ExtractSpec? Extract(string name, JsonValue at)
     {
         if (!at.IsObject) return Path(at) is { } path ? new ExtractSpec(name, path) : null;
-        if (at.Fields(OfExtract) is not { } fields) return null;
+        if (at.Fields() is not { } fields) return null;
         var kinds = KindsIn(fields, Sources);
         if (kinds is not [var (kind, value)])
         {
-            at.Fault($"has {kinds.Count} sources; use one of {FoundText.Listed(Sources)}");
+            at.Unreadable($"has {kinds.Count} sources; use one of {FoundText.Listed(Sources)}");
             return null;
         }
 
         if (Source(kind, value, fields) is not { } source) return null;
-        return new ExtractSpec(name, source)
+        NoteOneMatch(source, fields);
+        return fields.Plain(new ExtractSpec(name, source)) with
         {
-            Match = Choice(source, fields, ChoicesOfExtract) ?? MatchChoice.First,
             Default =
                 fields.FindNull("default") is null ? Wanted(fields, "default") : TextTemplate.Literal(""),
         };
     }
 
     private static List<T> Named<T>(JsonValue block, string allowed, Func<string, JsonValue, T?> read)
-        where T : class
-    {
-        if (block.AnyFields($"an object of {allowed}") is not { } fields) return [];
-        if (fields.InOrder.Count > JobLimits.StepPartsMax)
-            block.Fault($"has {fields.InOrder.Count} names; at most {JobLimits.StepPartsMax} are allowed");
-        return [.. fields.InOrder.Take(JobLimits.StepPartsMax)
-            .Select(field => read(field.Name, field.Value)).OfType<T>()];
-    }
+        where T : class => [.. block.Entries(allowed).Select(one => read(one.Name, one.Value)).OfType<T>()];
 
     // Beside another source, event only says which events that one looks at.
     private static List<(string Name, JsonValue Value)> KindsIn(
@@ -83,41 +65,37 @@ internal sealed partial class StepReader
         return kinds;
     }
 
-    private MatchChoice? Choice(AnswerSource source, JsonFields fields, ImmutableArray<MatchChoice> allowed)
+    private void NoteOneMatch(AnswerSource source, JsonFields fields)
     {
-        if (fields.Find("match") is not { } match) return null;
         if (source is AnswerSource.Json && _format is null or StreamFormat.Chunks)
-            match.Note("has one match to choose from, also if that is a list; for the elements of a list, "
-                + $"write {FoundText.Shown(source.Written)}[*]");
-        return match.Choice([.. allowed.Select(AnswerNames.Of)]) is { } at ? allowed[at] : null;
+            fields.Find("match")?.Note("has one match to choose from, also if that is a list; for the "
+                + $"elements of a list, write {FoundText.Shown(source.Written)}[*]");
     }
 
     private CheckSpec? Check(string name, JsonValue at)
     {
         if (name.Length > JobLimits.NameLengthMax || name.Trim() == "" || name.Any(char.IsControl))
             at.Fault($"needs a name of 1 to {JobLimits.NameLengthMax} characters");
-        if (!at.IsObject && (Conditions.Contains(name) || OfCondition.Contains(name)))
+        if (!at.IsObject && AnswerTest.Declared.Has(name))
         {
             at.Fault("""belongs to a check with a name, such as { "is ok": { "status": 200 } }""");
             return null;
         }
 
-        if (Test(at, Conditions, OfCondition) is not { } test) return null;
+        if (Test(at) is not { } test) return null;
         if (test is AnswerTest.BodyText { Text.Written: "" } or AnswerTest.Value { Contains.Written: "" })
             at.Note("looks for an empty text, which every text contains; for an empty value, use is: \"\"");
         return new CheckSpec(name, test);
     }
 
-    /// <param name="beside">The fields that may stand beside one of the conditions.</param>
-    private AnswerTest? Test(JsonValue at, ImmutableArray<string> conditions, ImmutableArray<string> beside)
+    private AnswerTest? Test(JsonValue at)
     {
-        if (at.Fields([.. conditions, .. beside]) is not { } fields) return null;
-        var kinds = KindsIn(fields, conditions);
+        if (at.Fields() is not { } fields) return null;
+        var kinds = KindsIn(fields, Conditions);
         if (kinds is [var (kind, value)])
-            return Test(kind, value, fields) is { } test
-                ? test with { IsNegated = fields.Find("not")?.Flag() == true }
-                : null;
-        at.Fault($"has {kinds.Count} conditions; use one of {FoundText.Listed(conditions)}");
+            return Test(kind, value, fields) is { } test ? fields.Plain(test) : null;
+        var conditions = Conditions.RemoveAll(name => at.Shape.Field(name) is null);
+        at.Unreadable($"has {kinds.Count} conditions; use one of {FoundText.Listed(conditions)}");
         return null;
     }
 
@@ -135,15 +113,11 @@ internal sealed partial class StepReader
                 if (at.IsEmptyList) at.Fault("is empty, so no answer has it; list at least one status");
                 return new AnswerTest.Status(RequestReader.Statuses(at));
             case "status":
-                return at.Integer(100, 599) is { } status ? new AnswerTest.Status([status]) : null;
+                return at.Integer() is { } status ? new AnswerTest.Status([status]) : null;
             case "text":
-                return texts.Text(at, JobLimits.VariableLengthMax) is { } text
-                    ? new AnswerTest.BodyText(text)
-                    : null;
+                return texts.Text(at) is { } text ? new AnswerTest.BodyText(text) : null;
             case "latency":
-                return at.Duration(Duration.FromSeconds(JobLimits.RequestTimeoutSecondsMax)) is { } most
-                    ? new AnswerTest.Latency(most)
-                    : null;
+                return at.Duration() is { } most ? new AnswerTest.Latency(most) : null;
             default:
                 return Source(kind, at, fields) is { } source ? ValueTest(source, fields) : null;
         }
@@ -157,8 +131,11 @@ internal sealed partial class StepReader
         {
             Bounds = Bounds(fields),
             Count = fields.Find("count") is { } count ? Count(count) : [],
-            Match = Choice(source, fields, ChoicesOfCheck),
+            Match = fields.Find("match") is { } match && match.Choice() is { } word
+                ? Enum.Parse<MatchChoice>(match.Choices[word], ignoreCase: true)
+                : null,
         };
+        NoteOneMatch(source, fields);
         fields.NoteNull("contains", "to find a null in a list, end the path with [*] and use is: null");
         fields.NoteNull("count", "for no match, use count: 0");
         if (fields.FindNull("is") is null) return test;
@@ -173,18 +150,18 @@ internal sealed partial class StepReader
     private List<NumberBound> Count(JsonValue at)
     {
         if (!at.IsObject) return Bound(NumberRelation.Exactly, at) is { } exact ? [exact] : [];
-        if (at.Fields(AnswerNames.Comparisons) is not { } fields) return [];
+        if (at.Fields() is not { } fields) return [];
         if (fields.InOrder.All(field => field.Value.IsNull))
-            at.Fault($"is empty; use a number, or {FoundText.Alternatives(AnswerNames.Comparisons)}");
+            at.Fault($"is empty; use a number, or {FoundText.Alternatives(Comparisons)}");
         return Bounds(fields);
     }
 
     private List<NumberBound> Bounds(JsonFields fields)
     {
-        foreach (var name in AnswerNames.Comparisons) fields.NoteNull(name, "use a number, or remove it");
+        foreach (var name in Comparisons) fields.NoteNull(name, "use a number, or remove it");
         return
         [
-            .. AnswerNames.Comparisons
+            .. Comparisons
                 .Select((name, i) => fields.Find(name) is { } at ? Bound((NumberRelation)i, at) : null)
                 .OfType<NumberBound>(),
         ];
@@ -192,7 +169,7 @@ internal sealed partial class StepReader
 
     private NumberBound? Bound(NumberRelation relation, JsonValue at)
     {
-        if (Scalar(at) is not { } number) return null;
+        if (texts.Scalar(at) is not { } number) return null;
         if (number.HasNames || ConditionSide.NumberOf(number.Written) is not null)
             return new NumberBound(relation, number);
         at.Refuse("a number or a placeholder");
@@ -200,9 +177,5 @@ internal sealed partial class StepReader
     }
 
     private TextTemplate? Wanted(JsonFields fields, string name) =>
-        fields.Find(name) is { } at ? Scalar(at) : null;
-
-    private TextTemplate? Scalar(JsonValue at) => at.Scalar(JobLimits.VariableLengthMax) is { } text
-        ? texts.Of(at, text, JobLimits.VariableLengthMax)
-        : null;
+        fields.Find(name) is { } at ? texts.Scalar(at) : null;
 }

@@ -8,9 +8,6 @@ namespace Hyperscale.Det.JobFile;
 /// with its <see cref="StepBranch"/>.</summary>
 internal sealed partial class StepReader
 {
-    private const int ListsMax = 32;
-    private const int WeightMax = 1_000_000;
-
     private int _choices;
     private int _count;
 
@@ -26,17 +23,17 @@ internal sealed partial class StepReader
     public List<StepSpec> ReadAll(JsonValue list)
     {
         var steps = new List<StepSpec>();
-        foreach (var item in list.Items("requests in order", 1, JobLimits.StepsMax))
+        foreach (var item in list.Items("requests in order"))
         {
-            if (item.Fields(Known) is not { } fields) continue;
+            if (item.Fields() is not { } fields) continue;
             if (fields.Find("choose") is { } choose) steps.AddRange(Choice(fields, choose));
             else steps.Add(Read(fields));
         }
 
         _count += steps.Count;
         if (_count > JobLimits.StepsMax)
-            list.Fault($"makes {_count} steps with those in setup and choose; at most {JobLimits.StepsMax} "
-                + "are allowed");
+            list.Unreadable($"makes {_count} steps with those in setup and choose; at most "
+                + $"{JobLimits.StepsMax} are allowed");
         return steps;
     }
 
@@ -44,16 +41,16 @@ internal sealed partial class StepReader
     {
         foreach (var (name, value) in step.InOrder)
             if (name != "choose") value.Fault("does not belong to choose; move it to the steps in its lists");
-        var lists = choose.Items("""lists such as { "weight": 70, "steps": [...] }""", 1, ListsMax)
-            .Select(list => list.Fields(["weight", "steps"])).OfType<JsonFields>().ToList();
+        var lists = choose.Items("""lists such as { "weight": 70, "steps": [...] }""")
+            .Select(list => list.Fields()).OfType<JsonFields>().ToList();
         var weights = lists.Select(list =>
-            list.Require("weight", "a whole number such as 70")?.Integer(0, WeightMax) ?? 1).ToList();
+            list.Require("weight")?.Integer() ?? 1).ToList();
         var steps = new List<StepSpec>();
         var (hadWebSocket, isEmpty) = (_hasWebSocket, lists.Count > 0);
         var hasWebSocket = hadWebSocket;
         foreach (var (index, list) in lists.Index())
         {
-            var items = list.Require("steps", "a list")?.Items("requests in order", 0, JobLimits.StepsMax);
+            var items = list.Require("steps")?.Items("requests in order");
             var branch = new StepBranch(_choices, index, weights);
             // No run takes two of the lists.
             _hasWebSocket = hadWebSocket;
@@ -63,14 +60,14 @@ internal sealed partial class StepReader
             isEmpty &= list.Find("steps") is { IsEmptyList: true } || weights[index] == 0;
         }
 
-        if (isEmpty) choose.Fault("never sends a step; give a list with steps a weight above 0");
+        if (isEmpty) choose.Unreadable("never sends a step; give a list with steps a weight above 0");
         (_hasWebSocket, _choices) = (hasWebSocket, _choices + 1);
         return steps;
     }
 
     private StepSpec? Chosen(JsonValue item)
     {
-        if (item.Fields(Known) is not { } fields) return null;
+        if (item.Fields() is not { } fields) return null;
         if (fields.Find("choose") is not { } inner) return Read(fields);
         inner.Fault("is inside another choose; use one choose with more lists");
         return null;

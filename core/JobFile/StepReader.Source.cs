@@ -43,7 +43,7 @@ internal sealed partial class StepReader
 
     private AnswerSource? Path(JsonValue at)
     {
-        if (at.Text(JobLimits.VariableLengthMax) is not { } text) return null;
+        if (at.Text() is not { } text) return null;
         if (JsonPath.TryParse(text) is { } path)
         {
             if (text.Contains('\\', StringComparison.Ordinal))
@@ -53,7 +53,7 @@ internal sealed partial class StepReader
 
         if (text.TrimStart().StartsWith('$') && !text.TrimStart().StartsWith("${", StringComparison.Ordinal))
             return Query(at, QueryLanguage.JsonPath) is { } query ? new AnswerSource.JsonQuery(query) : null;
-        at.Refuse(PathGrammar);
+        at.Expect(PathGrammar);
         return null;
     }
 
@@ -79,7 +79,8 @@ internal sealed partial class StepReader
 
     private static string? Pattern(JsonValue at)
     {
-        if (at.Text(JobLimits.VariableLengthMax) is not { } pattern) return null;
+        if (at.Text() is not { } pattern) return null;
+        if (at.IsStored) return pattern;
         try
         {
             _ = new Regex(pattern, AnswerSource.Regex.Options);

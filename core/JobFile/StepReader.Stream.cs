@@ -10,7 +10,6 @@ namespace Hyperscale.Det.JobFile;
 /// <summary>Reads the <c>stream</c> of a step.</summary>
 internal sealed partial class StepReader
 {
-    private static readonly ImmutableArray<string> OfStream = ["format", "events", "until", "duration"];
     private static readonly Duration LongestStream = Duration.FromSeconds(JobLimits.RequestTimeoutSecondsMax);
 
     // Of the step that is being read; null if it has no stream.
@@ -43,16 +42,13 @@ internal sealed partial class StepReader
         if (at.IsFlag && at.Flag() == false) return null;
         _format = StreamFormat.Events;
         if (at.IsFlag) return new StreamSpec(StreamFormat.Events, null, null, null);
-        if (at.Fields(OfStream) is not { } fields) return null;
-        _format = (StreamFormat?)fields.Find("format")?.Choice(AnswerNames.Formats) ?? _format;
+        if (at.Fields() is not { } fields) return null;
+        var stream = fields.Plain(new StreamSpec(default, null, null, null));
+        _format = stream.Format;
         var until = fields.Find("until");
         fields.NoteNull("until", ForNullMessage);
         if (_format == StreamFormat.Chunks)
             until?.Fault("needs the format events or lines, because a chunk can end anywhere");
-        return new StreamSpec(
-            _format.Value,
-            fields.Find("events")?.Integer(1, int.MaxValue),
-            until is { } awaited ? Awaited(awaited, [.. OfMessage, "event"]) : null,
-            fields.Find("duration")?.Duration(LongestStream));
+        return stream with { Until = until is { } awaited ? Awaited(awaited) : null };
     }
 }

@@ -14,16 +14,12 @@ internal sealed partial class StepReader
     private static readonly ImmutableArray<string> OfHandshake =
         ["url", "headers", "auth", "timeout", "subprotocol"];
 
-    private static readonly ImmutableArray<string> OfWebSocket = [.. OfHandshake, "send", "await"];
-
     // The client sets these itself.
     private static readonly ImmutableArray<string> ClientsHeaders =
         ["Connection", "Upgrade", "Sec-WebSocket-Key", "Sec-WebSocket-Version", "Sec-WebSocket-Extensions"];
 
     // Parts of an answer that a message does not have.
     private static readonly ImmutableArray<string> OfAnswers = ["status", "header", "cookie"];
-
-    private static readonly ImmutableArray<string> OfMessage = ["text", "json", "css", "regex"];
 
     private bool _hasWebSocket;
 
@@ -32,13 +28,13 @@ internal sealed partial class StepReader
         foreach (var (name, value) in step.InOrder)
         {
             if (OfHandshake.Contains(name)) value.Fault("belongs to webSocket; move it there");
-            else if (RequestReader.Known.Contains(name))
+            else if (RequestSpec.Declared.Has(name))
                 value.Fault("does not belong to a step with webSocket; remove it");
         }
 
         foreach (var name in (string[])["check", "extract"])
             if (step.Find(name) is { IsObject: true } rules) RefusePartsOfAnswers(rules);
-        if (at.Fields(OfWebSocket) is not { } fields)
+        if (at.Fields() is not { } fields)
             return new StepSpec("", new RequestSpec("", TextTemplate.Literal(""), [], null, [], default));
         fields.NoteNull("send", RequestReader.ForNull);
         fields.NoteNull("await", ForNullMessage);
@@ -47,7 +43,7 @@ internal sealed partial class StepReader
         var webSocket = new WebSocketSpec(
             opens,
             fields.Find("send") is { } sends ? Sends(sends) : [],
-            fields.Find("await") is { } awaited ? Awaited(awaited, OfMessage) : null);
+            fields.Find("await") is { } awaited ? Awaited(awaited) : null);
         if (!opens && !_hasWebSocket)
             at.Fault("opens no WebSocket, and neither does an earlier step; add its url");
         else if (!opens && webSocket is { Sends.Count: 0, Awaits: null } && fields.Find("await") is null)
@@ -55,7 +51,7 @@ internal sealed partial class StepReader
         _hasWebSocket = true;
         return new StepSpec(Name(step, StepNames.OfWebSocket(handshake)), handshake)
         {
-            WebSocket = webSocket,
+            WebSocket = fields.Plain(webSocket),
         };
     }
 
@@ -95,18 +91,15 @@ internal sealed partial class StepReader
     private List<RequestBody.Text> Sends(JsonValue at)
     {
         var messages = at.IsList
-            ? at.Items("messages: texts, or objects that are sent as JSON", 1, JobLimits.StepPartsMax)
+            ? at.Items("messages: texts, or objects that are sent as JSON")
             : [at];
         return [.. messages.Select(message => requests.TextBody(message)).OfType<RequestBody.Text>()];
     }
 
-    private AnswerTest? Awaited(JsonValue at, ImmutableArray<string> conditions)
+    private AnswerTest? Awaited(JsonValue at)
     {
-        if (at.IsText(out _))
-            return texts.Text(at, JobLimits.VariableLengthMax) is { } text
-                ? new AnswerTest.BodyText(text)
-                : null;
-        if (at.IsObject) return Test(at, conditions, OfAwaited);
+        if (at.IsText(out _)) return texts.Text(at) is { } text ? new AnswerTest.BodyText(text) : null;
+        if (at.IsObject) return Test(at);
         if (at.IsFlag) return at.Flag() == true ? WebSocketSpec.Any : null;
         at.Refuse("""a text that the message contains, true for any message, or { "json": "$.type" }""");
         return null;

@@ -9,13 +9,6 @@ namespace Hyperscale.Det.JobFile;
 /// <summary>Reads one step of a scenario.</summary>
 internal sealed partial class StepReader(TemplateReader texts, RequestReader requests, RequestSpec? shared)
 {
-    private static readonly ImmutableArray<string> Known =
-    [
-        .. RequestReader.Known, "webSocket", "stream", "name", "extract", "check", "think", "if", "repeat",
-        "choose",
-    ];
-
-    private static readonly Duration LongestThink = Duration.FromSeconds(JobLimits.DurationSecondsMax);
     private readonly SortedKeys<string> _names = [];
 
     private StepSpec Read(JsonFields fields)
@@ -23,13 +16,12 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
         var step = fields.Find("webSocket") is { } webSocket
             ? WebSocketStep(fields, webSocket)
             : RequestStep(fields);
-        step = WithStream(step, fields) with
+        step = fields.Plain(WithStream(step, fields)) with
         {
             Condition = fields.Find("if") is { } condition ? Condition(condition) : null,
             Checks = fields.Find("check") is { } checks ? Named(checks, "names and conditions", Check) : [],
             Extracts = fields.Find("extract") is { } extracts ? Extracts(extracts) : [],
             Think = fields.Find("think") is { } think ? Think(think) : null,
-            Repeat = fields.Find("repeat")?.Integer(1, JobLimits.StepRepeatMax) ?? 1,
         };
         return step.WebSocket is null ? step : Awaiting(step);
     }
@@ -56,13 +48,13 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
 
     private StepCondition? Condition(JsonValue at)
     {
-        if (texts.Text(at, JobLimits.VariableLengthMax) is not { } text) return null;
+        if (texts.Text(at) is not { } text) return null;
         var condition = StepCondition.TryParse(text.Written, out var fault);
         if (condition is null)
         {
             var plain = StepCondition.TryParsePlain(text.Written);
-            if (plain is null) at.Fault(fault);
-            else at.FaultUnlessStored(fault);
+            if (plain is null) at.Unreadable(fault);
+            else at.Fault(fault);
             return plain;
         }
 
@@ -88,9 +80,9 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
             return null;
         }
 
-        if (!at.IsList) return at.Duration(LongestThink) is { } time ? new ThinkTime(time, time) : null;
-        var ends = at.Items("two durations, the shorter one first", 2, 2)
-            .Select(end => end.Duration(LongestThink)).ToList();
+        if (!at.IsList) return at.Duration() is { } time ? new ThinkTime(time, time) : null;
+        var ends = at.Items("two durations, the shorter one first")
+            .Select(end => end.Duration()).ToList();
         if (ends is not [{ } from, { } to]) return null;
         if (from <= to) return new ThinkTime(from, to);
         at.Fault($"begins with {from}, which is longer than {to}; write the shorter time first");

@@ -30,14 +30,15 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
     /// <summary>Later texts can use the name.</summary>
     public void Know(string name) => _known.Add(name);
 
-    public TextTemplate? Text(JsonValue at, int lengthMax) =>
-        at.Text(lengthMax) is { } text ? Of(at, text, lengthMax) : null;
+    public TextTemplate? Text(JsonValue at) => at.Text() is { } text ? Of(at, text) : null;
+
+    public TextTemplate? Scalar(JsonValue at) => at.Scalar() is { } text ? Of(at, text) : null;
 
     /// <summary>A text that was found at a place.</summary>
-    public TextTemplate? Of(JsonValue at, string text, int lengthMax)
+    public TextTemplate? Of(JsonValue at, string text, int? lengthMax = null)
     {
         var use = isTemplated ? TextUse.Filled : TextUse.PlainRequest;
-        if (target.Fill(at, text, lengthMax, use) is not { } filled) return null;
+        if (target.Fill(at, text, lengthMax ?? at.Max, use) is not { } filled) return null;
         if (!isTemplated) return TextTemplate.Literal(filled);
         if (TextTemplate.TryParse(filled, out var fault) is { } template)
         {
@@ -45,7 +46,7 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
             return template;
         }
 
-        at.Fault(fault);
+        at.Unreadable(fault);
         return null;
     }
 

@@ -9,14 +9,11 @@ namespace Hyperscale.Det.JobFile;
 /// about.</summary>
 internal sealed class ThresholdReader
 {
-    private static readonly ImmutableArray<string> Known =
-        ["condition", "workflow", "step", "check", "abort"];
-
     private readonly List<(JsonValue Condition, JsonFields? Fields, Threshold Threshold)> _read = [];
 
     public IReadOnlyList<Threshold> Read(JsonValue list) =>
     [
-        .. list.Items("conditions such as p95Ms < 200", 0, JobLimits.ThresholdsMax)
+        .. list.Items("conditions such as p95Ms < 200")
             .Select(item => item.IsObject ? Scoped(item) : Plain(item)).OfType<Threshold>(),
     ];
 
@@ -100,7 +97,7 @@ internal sealed class ThresholdReader
 
     private static Threshold? Condition(JsonValue at)
     {
-        if (at.Text(JobLimits.ThresholdLengthMax) is not { } text) return null;
+        if (at.Text() is not { } text) return null;
         if (ThresholdGrammar.TryRead(text, out var threshold, out var allowed)) return threshold;
         at.Refuse(allowed);
         return null;
@@ -108,26 +105,19 @@ internal sealed class ThresholdReader
 
     private Threshold? Scoped(JsonValue item)
     {
-        if (item.Fields(Known) is not { } fields) return null;
-        var at = fields.Require("condition", "a condition such as p95Ms < 200");
+        if (item.Fields() is not { } fields) return null;
+        var at = fields.Require("condition");
         var read = at is { } condition ? Condition(condition) : null;
-        var (workflow, step, check) = (Name(fields, "workflow"), Name(fields, "step"), Name(fields, "check"));
-        var abort = fields.Find("abort")?.Flag() ?? false;
+        var threshold = fields.Plain(read ?? new Threshold(default, default, 0, ""));
+        // A step without a name is called like its path, placeholders included.
+        foreach (var (_, value) in fields.InOrder) value.UseText("", TextUse.Filled);
         if (read is null) return null;
-        var threshold = read with { Workflow = workflow, Step = step, Check = check, Abort = abort };
+        var (step, check) = (threshold.Step, threshold.Check);
         if (check is not null && threshold.Metric != ThresholdMetric.CheckRate)
             at!.Value.Fault("is not about checks; use checkRate or remove check");
         if (step is not null && threshold.Metric is ThresholdMetric.Dropped or ThresholdMetric.DropRate)
             at!.Value.Fault("is about whole runs through the steps; remove step");
         _read.Add((at!.Value, fields, threshold));
         return threshold;
-    }
-
-    private static string? Name(JsonFields fields, string name)
-    {
-        if (fields.Find(name) is not { } at || at.Name() is not { } found) return null;
-        // A step without a name is called like its path, placeholders included.
-        at.UseText(found, TextUse.Filled);
-        return found;
     }
 }

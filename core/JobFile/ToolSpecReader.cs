@@ -8,8 +8,6 @@ namespace Hyperscale.Det.JobFile;
 /// <summary>Reads the <c>tool</c> block of a workflow, and the load that its tool makes.</summary>
 internal sealed class ToolSpecReader(LoadTool tool, TargetPlaceholder target)
 {
-    public static readonly ImmutableArray<string> Known = ["script", "url", "arguments"];
-
     private static readonly Duration Second = Duration.FromSeconds(1);
     private static readonly Duration Longest = Duration.FromSeconds(JobLimits.DurationSecondsMax);
 
@@ -17,24 +15,22 @@ internal sealed class ToolSpecReader(LoadTool tool, TargetPlaceholder target)
 
     public ToolSpec? Read(JsonValue block)
     {
-        if (block.Fields(Known) is not { } fields) return null;
+        if (block.Fields() is not { } fields) return null;
         var hasUrls = _traits.NeedsScript || (tool == LoadTool.Siege && fields.Find("script") is not null);
         var url = hasUrls ? fields.Find("url") : fields.Require("url", "the URL to load");
         if (tool == LoadTool.Siege && hasUrls)
             url?.Fault("is there beside a file of URLs; remove one of them");
-        return new ToolSpec(
+        return fields.Plain(new ToolSpec(
             tool,
             Script(fields),
             url is { } at ? RequestReader.PlainUrl(at, target) : null,
-            fields.Find("arguments") is { } list ? Arguments(list) : []);
+            fields.Find("arguments") is { } list ? Arguments(list) : []));
     }
 
     /// <summary>Tools with a script can do without <c>vus</c> and <c>rate</c>: then the script has the
     /// load.</summary>
-    public WorkflowLoad Load(JsonFields fields)
+    public WorkflowSpec WithLoad(WorkflowSpec workflow, JsonFields fields)
     {
-        foreach (var name in (string[])["stages", "warmUp"])
-            fields.Find(name)?.Fault("is only for kind http; remove it or change the kind");
         var (vus, rate) = (fields.Find("vus"), fields.Find("rate"));
         if (!_traits.HasVus)
             vus?.Fault($"is not possible: {_traits.Name} has no fixed number of users; use rate");
@@ -47,10 +43,13 @@ internal sealed class ToolSpecReader(LoadTool tool, TargetPlaceholder target)
         if (vus is null && rate is null && _traits.NeedsScript && tool != LoadTool.K6)
             fields.Find("workers")?.Fault("needs vus or rate, which the workers share");
         var duration = WholeSeconds(fields.Require("duration", "a duration such as 30s"), Longest);
-        return new WorkflowLoad(vus?.Integer(1, JobLimits.VusMax), rate?.Rate(), duration)
+        if (rate is null) fields.Find("maxVus")?.Fault("is only for rates; remove it");
+        return workflow with
         {
+            Vus = vus?.Integer(least: 1),
+            Rate = rate?.Rate(),
+            Duration = duration ?? Longest,
             Ramp = Ramp(fields, vus is not null, duration ?? Longest),
-            MaxVus = MaxVus(fields, rate is not null),
         };
     }
 
@@ -72,13 +71,6 @@ internal sealed class ToolSpecReader(LoadTool tool, TargetPlaceholder target)
         return WholeSeconds(ramp, longest);
     }
 
-    private static int? MaxVus(JsonFields fields, bool hasRate)
-    {
-        if (fields.Find("maxVus") is not { } most) return null;
-        if (!hasRate) most.Fault("is only for rates; remove it");
-        return most.Integer(1, JobLimits.VusMax);
-    }
-
     private Duration? WholeSeconds(JsonValue? at, Duration longest)
     {
         if (at?.Duration(longest) is not { } duration) return null;
@@ -89,7 +81,7 @@ internal sealed class ToolSpecReader(LoadTool tool, TargetPlaceholder target)
 
     private List<string> Arguments(JsonValue list) =>
     [
-        .. list.Items("texts", 0, JobLimits.CommandPartsMax)
+        .. list.Items("texts")
             .Select(item => CommandPart.Read(item, target) ?? ""),
     ];
 }

@@ -5,68 +5,56 @@ using Hyperscale.Det.Kernel;
 namespace Hyperscale.Det.JobFile;
 
 /// <summary>Reads how much load a workflow makes: <c>vus</c> or <c>rate</c>, and how it changes.</summary>
-internal sealed record WorkflowLoad(int? Vus, RequestRate? Rate, Duration? Duration)
+internal static class WorkflowLoad
 {
-    private static readonly Duration Longest =
-        Kernel.Duration.FromSeconds(JobLimits.DurationSecondsMax);
+    private static readonly Duration Longest = Duration.FromSeconds(JobLimits.DurationSecondsMax);
 
     /// <summary>The time that <c>iterations</c> get without a <c>duration</c>, beyond what their rate
     /// needs.</summary>
-    private static readonly Duration IterationsTime = Kernel.Duration.FromMinutes(10);
+    private static readonly Duration IterationsTime = Duration.FromMinutes(10);
 
-    public long? Iterations { get; private init; }
-
-    public Duration? Ramp { get; init; }
-
-    public IReadOnlyList<LoadStage> Stages { get; private init; } = [];
-
-    public int? MaxVus { get; init; }
-
-    public Duration? WarmUp { get; private init; }
-
-    public static WorkflowLoad Read(JsonFields fields, WorkflowKind? kind)
+    /// <param name="load">The workflow with its plain fields.</param>
+    public static WorkflowSpec Read(WorkflowSpec load, JsonFields fields, WorkflowKind? kind)
     {
-        var load = fields.Find("stages") is { } stages ? Staged(stages, fields) : Steady(fields, kind);
+        load = fields.Find("stages") is { } list ? Staged(load, list, fields) : Steady(load, fields, kind);
         if (kind == WorkflowKind.Exec)
         {
-            foreach (var name in (string[])["vus", "rate", "stages", "maxVus", "warmUp"])
+            foreach (var name in (string[])["vus", "rate", "maxVus"])
                 fields.Find(name)?.Fault("is only for kind http; remove it or change the kind");
-            return new WorkflowLoad(null, null, load.Duration);
+            return load;
         }
 
         if (fields.Find("iterations") is { } iterations) load = Counted(load, iterations, fields);
-        var warmUp = fields.Find("warmUp");
-        var warm = warmUp?.Duration(Longest);
-        if (warm >= load.Duration)
-            warmUp?.Fault($"is not shorter than the workflow, which takes {load.Duration}");
-        if (fields.Find("maxVus") is not { } most) return load with { WarmUp = warm };
-        if (load.Vus is not null) most.Fault("is only for rates; remove it");
-        return load with { WarmUp = warm, MaxVus = most.Integer(1, JobLimits.VusMax) };
+        if (load.WarmUp >= load.Duration)
+            fields.Find("warmUp")?.Fault($"is not shorter than the workflow, which takes {load.Duration}");
+        if (load.Vus is not null) fields.Find("maxVus")?.Fault("is only for rates; remove it");
+        return load;
     }
 
-    private static WorkflowLoad Counted(WorkflowLoad load, JsonValue at, JsonFields fields)
+    private static WorkflowSpec Counted(WorkflowSpec load, JsonValue at, JsonFields fields)
     {
         fields.Find("warmUp")?.Fault(
             "cannot be there with iterations, which all count; warm up in a workflow before this one");
-        if (at.Whole(1, JobLimits.IterationsMax) is not { } count) return load;
+        if (load.Iterations is not { } count) return load;
         if (count < load.Vus)
             at.Fault($"is less than the {load.Vus} virtual users, who share the iterations; raise it");
         var seconds = load.Rate is { Thousandths: > 0 and var rate } ? ((count * 1000) + rate - 1) / rate : 0;
-        var needed = Kernel.Duration.FromSeconds(Math.Min(seconds, JobLimits.DurationSecondsMax));
-        var duration = load.Duration
-            ?? Kernel.Duration.Shorter(needed + (load.Ramp ?? default) + IterationsTime, Longest);
+        var needed = Duration.FromSeconds(Math.Min(seconds, JobLimits.DurationSecondsMax));
+        var duration = (fields.Find("duration") ?? fields.Find("stages")) is not null
+            ? load.Duration
+            : Duration.Shorter(needed + (load.Ramp ?? default) + IterationsTime, Longest);
         if (load.Rate is { } steady && load.Stages.Count == 0
             && (Int128)(count - 1) * 1_000_000_000_000 >= (Int128)duration.Nanoseconds * steady.Thousandths)
             at.Note($"cannot be reached at this rate in {duration}; the duration ends the workflow first");
-        return load with { Iterations = count, Duration = duration };
+        return load with { Duration = duration };
     }
 
-    private static WorkflowLoad Steady(JsonFields fields, WorkflowKind? kind)
+    private static WorkflowSpec Steady(WorkflowSpec load, JsonFields fields, WorkflowKind? kind)
     {
         var time = kind != WorkflowKind.Exec && fields.Find("iterations") is not null
             ? fields.Find("duration")
             : fields.Require("duration", "a duration such as 30s");
-        var duration = time?.Duration(Longest);
+        var duration = time?.Duration();
         var (vus, rate) = (fields.Find("vus"), fields.Find("rate"));
         if (kind == WorkflowKind.Http && vus is null == rate is null)
         {
@@ -75,40 +63,36 @@ internal sealed record WorkflowLoad(int? Vus, RequestRate? Rate, Duration? Durat
                 + "rate for requests per second");
         }
 
-        if (kind == WorkflowKind.Exec)
-            return new WorkflowLoad(null, null, duration) { Ramp = RampOf(fields, duration) };
-        return new WorkflowLoad(vus?.Integer(1, JobLimits.VusMax), rate?.Rate(), duration)
-        {
-            Ramp = RampOf(fields, duration),
-        };
+        if (kind != WorkflowKind.Exec) load = load with { Vus = vus?.Integer(least: 1), Rate = rate?.Rate() };
+        return load with { Duration = duration ?? Longest, Ramp = RampOf(fields, duration) };
     }
 
     private static Duration? RampOf(JsonFields fields, Duration? duration)
     {
         if (fields.Find("ramp") is not { } ramp) return null;
-        if (fields.Find("vus") is not null) return ramp.Duration(duration ?? Longest);
+        if (fields.Find("vus") is not null) return ramp.Duration(duration);
         ramp.Fault("needs vus; add vus or remove ramp");
         return null;
     }
 
     // The highest level is the workflow's vus or rate, so that whoever looks at these knows the most load.
-    private static WorkflowLoad Staged(JsonValue list, JsonFields fields)
+    private static WorkflowSpec Staged(WorkflowSpec load, JsonValue list, JsonFields fields)
     {
         fields.Find("duration")?.Fault("is the sum of the stages; remove it");
         fields.Find("ramp")?.Fault("is for workflows without stages; add a stage instead");
         var items = list
-            .Items("stages such as { \"duration\": \"1m\", \"vus\": 100 }", 1, JobLimits.StagesMax)
-            .Select(item => item.Fields(["duration", "vus", "rate"])).OfType<JsonFields>().ToList();
+            .Items("stages such as { \"duration\": \"1m\", \"vus\": 100 }")
+            .Select(item => item.Fields()).OfType<JsonFields>().ToList();
         var isRate = fields.Find("rate") is not null || items.Any(item => item.Find("rate") is not null);
         var (name, other) = isRate ? ("rate", "vus") : ("vus", "rate");
         var stages = new List<LoadStage>();
         if (fields.Find(name) is { } start && Level(start, isRate) is { } first)
-            stages.Add(new LoadStage(Kernel.Duration.Zero, first));
+            stages.Add(new LoadStage(Duration.Zero, first));
         fields.Find(other)?.Fault($"cannot be there with stages of {name}; use one of them");
         foreach (var item in items)
         {
             item.Find(other)?.Fault($"cannot be there with stages of {name}; use one of them");
-            var duration = item.Require("duration", "a duration such as 30s")?.DurationOrZero(Longest);
+            var duration = item.Require("duration")?.DurationOrZero();
             var level = item.Require(name, $"the {name} at the end of the stage") is { } at
                 ? Level(at, isRate)
                 : null;
@@ -116,15 +100,18 @@ internal sealed record WorkflowLoad(int? Vus, RequestRate? Rate, Duration? Durat
         }
 
         var most = stages.Count == 0 ? 0 : stages.Max(stage => stage.Level);
-        var sum = stages.Aggregate(Kernel.Duration.Zero, (all, stage) => all + stage.Duration);
+        var sum = stages.Aggregate(Duration.Zero, (all, stage) => all + stage.Duration);
         if (most == 0) list.Fault($"has no load; raise {name} in one of the stages");
-        if (sum == Kernel.Duration.Zero || sum > Longest) list.Fault("takes no time, or more than 30 days");
-        return new WorkflowLoad(isRate ? null : (int)most, isRate ? new RequestRate(most) : null, sum)
+        if (sum == Duration.Zero || sum > Longest) list.Fault("takes no time, or more than 30 days");
+        return load with
         {
+            Vus = isRate ? null : (int)most,
+            Rate = isRate ? new RequestRate(most) : null,
+            Duration = sum,
             Stages = stages,
         };
     }
 
     private static long? Level(JsonValue at, bool isRate) =>
-        isRate ? at.RateOrZero()?.Thousandths : at.Integer(0, JobLimits.VusMax);
+        isRate ? at.RateOrZero()?.Thousandths : at.Integer();
 }

@@ -10,25 +10,16 @@ namespace Hyperscale.Det.JobFile;
 internal sealed class WorkflowReader(
     TargetPlaceholder target, JobValues values, int datacenters, bool keepsFailures)
 {
-    public static readonly ImmutableArray<string> Known =
-    [
-        "name", "kind", "cores", "workers", "duration", "timeout", "vus", "ramp", "rate", "stages", "maxVus",
-        "warmUp", "dependsOn", "pause", "http", "steps", "exec", "tool", "budget", "onRetry", "iterations",
-        "firstRun", .. ScenarioReader.OfSetup,
-    ];
-
-    private static readonly ImmutableArray<string> OfExec = ["command", "results"];
-    private static readonly ImmutableArray<string> Kinds = ["http", "exec", .. ToolRules.Names];
     private static readonly Duration Longest = Duration.FromSeconds(JobLimits.DurationSecondsMax);
 
     private readonly List<string?> _names = [];
 
     public IReadOnlyList<WorkflowSpec> Read(JsonValue list)
     {
-        var items = list.Items("workflows", 1, JobLimits.WorkflowsMax);
+        var items = list.Items("workflows");
         // Read all names first, because a workflow may depend on a later one.
         var fields = items.Select(item => item.Fields(
-            Known, ("http", ScenarioReader.Http), ("exec", OfExec), ("tool", ToolSpecReader.Known))).ToList();
+            ("http", ScenarioSpec.Declared), ("exec", ExecSpec.Declared), ("tool", ToolSpec.Declared))).ToList();
         foreach (var workflow in fields) _names.Add(workflow is null ? null : Name(workflow));
         var workflows = new List<WorkflowSpec>();
         for (var i = 0; i < fields.Count; i++)
@@ -45,7 +36,7 @@ internal sealed class WorkflowReader(
         for (var i = 0; i < fields.Count; i++)
         {
             var at = fields[i]!.Find("workers");
-            var count = at?.Integer(1, JobLimits.WorkflowsMax) ?? 1;
+            var count = at?.Integer() ?? 1;
             // After a fault in its stages, a workflow can have no users at all.
             if (workflows[i].Vus is > 0 and var vus && vus < count)
                 at?.Fault($"is more than the {vus} virtual users");
@@ -62,7 +53,7 @@ internal sealed class WorkflowReader(
 
     private string? Name(JsonFields fields)
     {
-        if (fields.Require("name", "a name of its own") is not { } at) return null;
+        if (fields.Require("name") is not { } at) return null;
         if (at.Name() is not { } name) return null;
         var first = _names.IndexOf(name);
         if (first >= 0)
@@ -72,42 +63,30 @@ internal sealed class WorkflowReader(
 
     private WorkflowSpec Workflow(JsonFields fields, int index)
     {
-        var (kind, tool) = fields.Require("kind", FoundText.Alternatives(Kinds)) is { } at
-            ? Kind(at)
-            : default;
-        var timeout = fields.Find("timeout")?.Duration(Longest);
+        var (kind, tool) = fields.Require("kind") is { } at ? Kind(at) : default;
+        var timeout = fields.Find("timeout")?.Duration();
         var exec = Block(fields, "exec", kind, WorkflowKind.Exec) is { } execBlock ? Exec(execBlock) : null;
         var toolBlock = ToolBlock(fields, kind);
         var tools = new ToolSpecReader(tool, target);
-        var load = kind == WorkflowKind.Tool ? tools.Load(fields) : WorkflowLoad.Read(fields, kind);
-        if (kind is not (null or WorkflowKind.Http))
-            fields.Find("iterations")?.Fault("is only for kind http; remove it or change the kind");
+        var workflow = fields.Plain(new WorkflowSpec(
+            _names[index] ?? "", kind ?? WorkflowKind.Http, 0, Longest, default, null, null, [], null, exec,
+            fields.Find("budget")?.Fields()?.Plain(new ResourceBudget(null, null, null))));
+        workflow = kind == WorkflowKind.Tool
+            ? tools.WithLoad(workflow, fields)
+            : WorkflowLoad.Read(workflow, fields, kind);
+        if (kind is not (null or WorkflowKind.Http)) RefuseFieldsOfHttp(fields);
+        if (fields.Find("dependsOn") is null or { IsEmptyList: true })
+            fields.Find("pause")?.Fault("needs dependsOn, which names what it follows");
         var (scenario, http) = Requests(fields, kind, timeout);
         var (grace, request) = JobDefaults.Timeouts(timeout, http?.Timeout);
         if (kind == WorkflowKind.Http && request > grace)
             fields.Note($"lets a request take {request}, but ends {grace} after its duration: a request that "
                 + "takes longer fails the workflow");
-        return new WorkflowSpec(
-            _names[index] ?? "",
-            kind ?? WorkflowKind.Http,
-            fields.Find("cores") is { } cores ? cores.Integer(1, JobLimits.CoresMax) ?? 1 : JobDefaults.Cores,
-            load.Duration ?? Longest,
-            kind is null or WorkflowKind.Http ? grace : timeout ?? JobDefaults.WorkflowTimeout,
-            load.Vus,
-            load.Rate,
-            fields.Find("dependsOn") is { } names ? DependsOn(names, index) : [],
-            http,
-            exec,
-            fields.Find("budget") is { } budget ? Budget(budget) : null)
+        return workflow with
         {
-            Ramp = load.Ramp,
-            Stages = load.Stages,
-            MaxVus = load.MaxVus,
-            WarmUp = load.WarmUp,
-            Iterations = load.Iterations,
-            Pause = Pause(fields),
-            RestartsOnRetry = fields.Find("onRetry") is { } onRetry && Restarts(onRetry, kind),
-            FirstRun = fields.Find("firstRun") is { } firstRun ? FirstRun(firstRun, kind) : 0,
+            Timeout = kind is null or WorkflowKind.Http ? grace : timeout ?? JobDefaults.WorkflowTimeout,
+            DependsOn = fields.Find("dependsOn") is { } names ? DependsOn(names, index) : [],
+            Http = http,
             Scenario = scenario,
             Datacenters = datacenters,
             KeepsFailures = keepsFailures,
@@ -120,11 +99,9 @@ internal sealed class WorkflowReader(
         JsonFields fields, WorkflowKind? kind, Duration? timeout)
     {
         var steps = fields.Find("steps");
-        if (kind is not (null or WorkflowKind.Http))
-            steps?.Fault("is only for kind http; remove it or change the kind");
         if (steps is null)
         {
-            foreach (var name in ScenarioReader.OfSetup)
+            foreach (var name in (string[])["setup", "setupAgain"])
                 fields.Find(name)?.Fault("needs steps, which each user runs after its setup");
         }
 
@@ -141,29 +118,17 @@ internal sealed class WorkflowReader(
         return (scenario, scenarios.FirstRequest(scenario));
     }
 
-    private static long FirstRun(JsonValue at, WorkflowKind? kind)
+    private static void RefuseFieldsOfHttp(JsonFields fields)
     {
-        if (kind is null or WorkflowKind.Http) return at.Whole(0, JobLimits.FirstRunMax) ?? 0;
-        at.Fault("is only for kind http, because commands and tools draw their own values; remove it");
-        return 0;
+        foreach (var name in (string[])["stages", "warmUp", "iterations", "steps"])
+            fields.Find(name)?.Fault("is only for kind http; remove it or change the kind");
+        fields.Find("onRetry")?.Fault(
+            "is only for kind http, because commands and tools always start again; remove it");
+        fields.Find("firstRun")?.Fault(
+            "is only for kind http, because commands and tools draw their own values; remove it");
     }
 
-    private static bool Restarts(JsonValue at, WorkflowKind? kind)
-    {
-        if (kind is null or WorkflowKind.Http) return at.Choice(["resume", "restart"]) == 1;
-        at.Fault("is only for kind http, because commands and tools always start again; remove it");
-        return false;
-    }
-
-    private static Duration? Pause(JsonFields fields)
-    {
-        if (fields.Find("pause") is not { } pause) return null;
-        if (fields.Find("dependsOn") is null or { IsEmptyList: true })
-            pause.Fault("needs dependsOn, which names what it follows");
-        return pause.Duration(Longest);
-    }
-
-    private static (WorkflowKind? Kind, LoadTool Tool) Kind(JsonValue at) => at.Choice(Kinds) switch
+    private static (WorkflowKind? Kind, LoadTool Tool) Kind(JsonValue at) => at.Choice() switch
     {
         // A plain default would be kind http.
         null => ((WorkflowKind?)null, default),
@@ -196,9 +161,9 @@ internal sealed class WorkflowReader(
     private List<int> DependsOn(JsonValue list, int index)
     {
         var indices = new List<int>();
-        foreach (var item in list.Items("names of workflows", 0, JobLimits.WorkflowsMax))
+        foreach (var item in list.Items("names of workflows"))
         {
-            if (item.Trimmed(JobLimits.NameLengthMax) is not { } name) continue;
+            if (item.Trimmed() is not { } name) continue;
             var found = _names.IndexOf(name);
             if (found < 0)
                 item.RefuseName("the name of another workflow", name, _names.OfType<string>());
@@ -215,22 +180,13 @@ internal sealed class WorkflowReader(
 
     private ExecSpec? Exec(JsonValue block)
     {
-        if (block.Fields(OfExec) is not { } fields) return null;
-        if (fields.Require("command", "a list of the program and its arguments") is not { } list) return null;
-        var items = list.Items("texts (the program and its arguments)", 1, JobLimits.CommandPartsMax);
-        return new ExecSpec(
+        if (block.Fields() is not { } fields) return null;
+        if (fields.Require("command") is not { } list) return null;
+        var items = list.Items("texts (the program and its arguments)");
+        return fields.Plain(new ExecSpec(
             [.. items.Select((item, at) => CommandPart.Read(item, target, isProgram: at == 0) ?? "")],
-            fields.Find("results") is { } results ? JobValues.PathBelow(results) : null);
+            fields.Find("results") is { } results ? JobValues.PathBelow(results) : null));
     }
-
-    private static ResourceBudget? Budget(JsonValue block) =>
-        block.Fields(["cpuPercent", "memoryBytes", "fileDescriptors", "retryKilled"]) is { } fields
-            ? new ResourceBudget(
-                fields.Find("cpuPercent")?.Integer(1, JobLimits.CpuPercentMax),
-                fields.Find("memoryBytes")?.Whole(1, long.MaxValue),
-                fields.Find("fileDescriptors")?.Integer(1, JobLimits.FileDescriptorsMax),
-                fields.Find("retryKilled")?.Flag() ?? false)
-            : null;
 
     private static void RefuseCircles(List<JsonFields?> fields, List<WorkflowSpec> workflows)
     {

@@ -18,9 +18,6 @@ public static class JobDefaults
     /// <summary>For random values other than UUIDs, so that the same job sends the same.</summary>
     public const long Seed = 1;
 
-    /// <summary>A <c>bestEffort</c> block turns best effort on unless it says otherwise.</summary>
-    public const bool IsBestEffort = true;
-
     /// <summary>Which share of a workflow's load may be missing: 5%.</summary>
     public const int MaxMissingLoadMillionths = 50_000;
 

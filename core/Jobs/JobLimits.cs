@@ -1,3 +1,4 @@
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs;
@@ -5,18 +6,18 @@ namespace Hyperscale.Det.Jobs;
 /// <summary>Limits of a job, for validation and for decoding.</summary>
 public static class JobLimits
 {
-    public const int NameLengthMax = 128;
+    public const int NameLengthMax = FieldLimits.NameLengthMax;
     public const int WorkflowsMax = 256;
     public const int DatacentersMax = 64;
     public const int ThresholdsMax = 64;
     public const int CoresMax = 4096;
     public const int VusMax = 100_000;
     public const int RateMax = 10_000_000;
-    public const int UrlLengthMax = 8192;
-    public const int HeadersMax = 64;
-    public const int HeaderLengthMax = 8192;
-    public const int BodyLengthMax = 256 * 1024;
-    public const int ExpectMax = 64;
+    public const int UrlLengthMax = FieldLimits.UrlLengthMax;
+    public const int HeadersMax = FieldLimits.PartsMax;
+    public const int HeaderLengthMax = FieldLimits.HeaderLengthMax;
+    public const int BodyLengthMax = FieldLimits.BodyLengthMax;
+    public const int ExpectMax = FieldLimits.PartsMax;
     public const int CommandPartsMax = 256;
     public const int CommandPartLengthMax = 32 * 1024;
     public const int OutputBytesMax = 64 * 1024;
@@ -43,31 +44,25 @@ public static class JobLimits
     public const int SloMillisecondsMax = Slo.LatencySlo.TargetMsMax;
     public const int RetryBudgetMax = Reliability.RetryBudgetConfig.CeilingMax;
     public const int RetryBudgetPerWorkflowMax = Reliability.RetryBudgetConfig.PerWorkflowCeilingMax;
-    public const int MethodLengthMax = 32;
+    public const int MethodLengthMax = FieldLimits.MethodLengthMax;
     public const int StatusCodeMax = 999;
     public const int ThresholdLengthMax = 256;
 
-    public const int StepsMax = 64;
+    public const int StepsMax = FieldLimits.PartsMax;
 
     public const long IterationsMax = 1_000_000_000_000;
 
-    /// <summary>Users that share one connection of HTTP/2.</summary>
-    public const int StreamsMax = 1000;
-    public const int StepRepeatMax = 1000;
-    public const int RedirectsMax = 20;
-
     /// <summary>Values that one step extracts, its checks, and the parts of a form.</summary>
-    public const int StepPartsMax = 64;
+    public const int StepPartsMax = FieldLimits.PartsMax;
 
     /// <summary>All checks of a workflow.</summary>
     public const int ChecksMax = StepsMax * StepPartsMax;
 
     /// <summary>Variables of a job, and its files with rows.</summary>
-    public const int VariablesMax = 64;
+    public const int VariablesMax = FieldLimits.PartsMax;
 
-    public const int VariableLengthMax = 32 * 1024;
-    public const int ChoicesMax = 1000;
-    public const int FileNameLengthMax = 256;
+    public const int VariableLengthMax = FieldLimits.TextLengthMax;
+    public const int FileNameLengthMax = FieldLimits.FileNameLengthMax;
     public const int StagesMax = 256;
 
     /// <summary>How often a slot can move to another datacenter.</summary>
@@ -99,7 +94,7 @@ public static class JobLimits
     public const int NotesMax = 16;
 
     /// <summary>Longest duration, wait for cores and deadline: 30 days.</summary>
-    public const long DurationSecondsMax = 30L * 24 * 3600;
+    public const long DurationSecondsMax = FieldLimits.DurationSecondsMax;
 
     /// <summary>The numbers of all workers of a job then still fit 64 bits.</summary>
     public const long FirstRunMax = 1_000_000_000_000;
@@ -118,7 +113,7 @@ public static class JobLimits
     public const long WallTimeMax = 253_402_300_799_999;
 
     /// <summary>Longest time limit of one request: a day.</summary>
-    public const long RequestTimeoutSecondsMax = 24L * 3600;
+    public const long RequestTimeoutSecondsMax = FieldLimits.DaySeconds;
 
     /// <summary>Shortens a text that is too long to store and send.</summary>
     public static string Clip(string reason) => ClippedText.Of(reason, ReasonLengthMax);

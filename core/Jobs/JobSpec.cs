@@ -1,5 +1,8 @@
+using System.Globalization;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Jobs;
@@ -7,28 +10,88 @@ namespace Hyperscale.Det.Jobs;
 /// <summary>A submitted job: workflows that run in each of the chosen datacenters.</summary>
 /// <remarks><c>JobSpecReader</c> returns only valid jobs. A job from another node was validated there, and
 /// its size is checked again.</remarks>
-public sealed record JobSpec(
-    string Name,
-    DatacenterChoice Datacenters,
-    int? RetryBudget,
-    int? RetryBudgetPerWorkflow,
-    BestEffortSpec? BestEffort,
+[JobBlock("Job")]
+public sealed partial record JobSpec(
+    [JobField(0, Seen.ByAll, "The job's name in lists and reports", Is = Forms.Name,
+        Required = "a name for the job", Example = "'checkout'")]
+    [Field(1, Max = JobLimits.NameLengthMax)] string Name,
+    [JobField(0, Seen.ByAll, "How many datacenters run the job, and which", Default = "1 datacenter",
+        Example = "{ 'count': 2 }")]
+    [Field(2)] DatacenterChoice Datacenters,
+    [JobField(0, Seen.ByAll, "Retries of the whole job, over all its datacenters", Default = "20",
+        Max = int.MaxValue, Rule = "lowered to 50", Example = "20")]
+    [Field(3, Max = JobLimits.RetryBudgetMax)] int? RetryBudget,
+    [JobField(0, Seen.ByAll, "Retries of one workflow, over all datacenters", Default = "3",
+        Max = int.MaxValue, Rule = "lowered to 5", Example = "3")]
+    [Field(4, Max = JobLimits.RetryBudgetPerWorkflowMax)] int? RetryBudgetPerWorkflow,
+    [JobField(0, Seen.ByAll, "Lets the job complete without its slow datacenters", Default = "waits for all",
+        Example = "{ 'minDcs': 1 }")]
+    [Field(5)] BestEffortSpec? BestEffort,
     SloSpec? Slo,
     IReadOnlyList<Threshold> Thresholds,
     IReadOnlyList<WorkflowSpec> Workflows)
 {
+    [JobField(0, Seen.ByAll, "How long the job may wait for cores", Default = "1d", Example = "'10m'")]
+    [Field(9, Max = JobLimits.NanosecondsMax)]
+    public Duration? MaxWait { get; init; }
+
+    [JobField(4, Seen.ByAll, "A datacenter that reaches no gate for this long stops the job's load",
+        Default = "the load goes on", Rule = "at least `15s`", Example = "'1m'")]
+    [Field(10, Max = JobLimits.NanosecondsMax)]
+    public Duration? StopWithoutGate { get; init; }
+
+    /// <summary>In millionths.</summary>
+    [JobField(6, Seen.ByAll, "How much of a workflow's load may be [unsent or "
+        + "unknown](result.md#missing-load) before the job is inconclusive", Is = Forms.Text, Max = 16,
+        Default = "5%", Rule = "`0%` to `100%`", Example = "'20%'")]
+    [Field(14, Max = JobLimits.MillionthsMax)]
+    public int? MaxMissingLoad { get; init; }
+
+    [JobField(0, Seen.ByAll, "Latency targets, by which gates avoid slow datacenters",
+        Example = "{ 'p95Ms': 200 }")]
+    [Field(6)]
+    public SloSpec? Slo { get; init; } = Slo;
+
+    [JobField(0, Seen.ByAll, "Conditions on the result. A crossed one gives exit code 6",
+        Each = Forms.Text | Forms.Block, Max = JobLimits.ThresholdLengthMax, IsAlwaysWritten = true,
+        Example = "['p95Ms < 200']")]
+    [Field(7, CountMax = JobLimits.ThresholdsMax)]
+    public IReadOnlyList<Threshold> Thresholds { get; init; } = Thresholds;
+
+    [JobField]
+    private ScenarioValues Values =>
+        ScenarioValues.OfJob([.. AllWorkflows.Select(one => one.Scenario).OfType<ScenarioSpec>()]);
+
+    [JobField(0, Seen.ByAll,
+        "Whether the result keeps [samples of failed requests](result.md#samples-of-failures)",
+        Default = "true", Example = "false")]
+    private bool FailureSamples => Workflows.All(workflow => workflow.KeepsFailures);
+
     /// <summary>The files that its workflows use, each once.</summary>
+    [JobField(0, Seen.ByAll, "Files that commands need", Each = Forms.File | Forms.Block,
+        CountMax = FileLimits.FilesMax, Example = "['run.sh']")]
     public IReadOnlyList<JobFileRef> Files => AllWorkflows.Any(workflow => workflow.Files.Count > 0)
         ? [.. AllWorkflows.SelectMany(workflow => workflow.Files).DistinctBy(file => file.Name)]
         : [];
 
-    /// <summary>Steps that run once for the whole job, before its load; null without any.</summary>
+    [JobField(5, Seen.ByAll, "Steps that run [once for the whole job](before-and-after.md), before its load",
+        Is = Forms.List, Each = Forms.Block, Of = typeof(StepSpec), CountMin = 1,
+        Example = "[{ 'url': '${TARGET}/fill' }]")]
+    [Field(11)]
     public WorkflowSpec? Before { get; init; }
 
-    /// <summary>Steps that run once for the whole job, after its load; null without any.</summary>
+    [JobField(0, Seen.ByAll, "The parts of the job, each with its own load and duration", CountMin = 1,
+        Required = "a list of 1 to 256 workflows")]
+    [Field(8, Presence.Required, CountMax = JobLimits.WorkflowsMax)]
+    public IReadOnlyList<WorkflowSpec> Workflows { get; init; } = Workflows;
+
+    [JobField(5, Seen.ByAll, "Steps that run once for the whole job, after its load", Is = Forms.List,
+        Each = Forms.Block, Of = typeof(StepSpec), CountMin = 1, Example = "[{ 'url': '${TARGET}/reset' }]")]
+    [Field(12)]
     public WorkflowSpec? After { get; init; }
 
     /// <summary>What <see cref="Before"/> has extracted. Only datacenters get this.</summary>
+    [Field(13, CountMax = JobLimits.VariablesMax)]
     public IReadOnlyList<GivenValue> Given { get; init; } = [];
 
     /// <summary>Its workflows with <see cref="Before"/> and <see cref="After"/>.</summary>
@@ -36,25 +99,37 @@ public sealed record JobSpec(
         ? Workflows
         : [.. Workflows.Prepend(Before).Append(After).OfType<WorkflowSpec>()];
 
-    /// <summary>How long the job may wait for cores; null for the gates' default.</summary>
-    public Duration? MaxWait { get; init; }
+    private string? WrittenMaxMissingLoad => MaxMissingLoad is { } millionths
+        ? string.Create(CultureInfo.InvariantCulture, $"{millionths / 10_000m:0.####}%")
+        : null;
 
-    /// <summary>How long a datacenter goes on with the job while no gate answers it; null for no
-    /// limit.</summary>
-    public Duration? StopWithoutGate { get; init; }
+    // A plain condition stays a text, so that older jobs keep their fingerprints.
+    private IEnumerable<object> WrittenThresholds =>
+        Thresholds.Select(one => BlockWriter.CountOf(one) == 1 ? one.Text : (object)one);
 
-    /// <summary>Which share of a workflow's load may be missing, in millionths; null for the
-    /// default.</summary>
-    public int? MaxMissingLoad { get; init; }
+    private int SinceOfThresholds => Thresholds.Any(one => one.Phase is not null) ? 5 : 0;
+
+    private IEnumerable<IJobBlock>? WrittenBefore => StepLists.Written(Before?.Scenario!.Steps);
+
+    private IEnumerable<IJobBlock>? WrittenAfter => StepLists.Written(After?.Scenario!.Steps);
+
+    // The others are parts of the same workflow.
+    private IEnumerable<WorkflowSpec> WrittenWorkflows => Workflows.Where(one => one.Part.Index == 0);
+
+    public ProtocolNeed ProtocolNeeded() => default(ProtocolNeed).With(this);
 }
 
 /// <summary>A file that comes with a job.</summary>
-/// <param name="Name">Relative to the job file.</param>
-/// <param name="Sha256">In lower-case hexadecimal digits.</param>
-[Encoded]
+[Encoded, JobBlock("files")]
 public sealed partial record JobFileRef(
+    [JobField(0, Seen.ByAll, "The file's name, as the job uses it", Required = JobFileName.Grammar,
+        IsPlain = false, Example = "'other.csv'")]
     [Field(1, Max = JobLimits.FileNameLengthMax)] string Name,
+    // Whoever knows it can use the file in a job of their own.
+    [JobField(0, Seen.ByOwner, "The file's SHA-256 in 64 hexadecimal digits", Max = JobLimits.NameLengthMax,
+        Required = "the file's SHA-256 in hexadecimal digits", IsPlain = false)]
     [Field(2, Max = 64)] string Sha256,
+    [JobField(0, Seen.ByAll, "The file's length", Required = "the file's length", Example = "1234")]
     [Field(3, Max = FileLimits.BytesMax)] long Bytes)
 {
     public FileId Id => new(Sha256, Bytes);
@@ -67,29 +142,41 @@ public sealed partial record JobFileRef(
     }
 }
 
-/// <summary>How many datacenters to use. <paramref name="Only"/> excludes all others if it is not
-/// empty.</summary>
-[Encoded]
+[Encoded, JobBlock("datacenters")]
 public sealed partial record DatacenterChoice(
+    [JobField(0, Seen.ByAll, "How many datacenters run the job. Each makes the whole load", Default = "1",
+        IsAlwaysWritten = true, IsPlain = false, Example = "2")]
     [Field(1, Min = 1, Max = JobLimits.DatacentersMax)] int Count,
+    [JobField(0, Seen.ByAll, "Datacenters that are used if they have free cores and are not degraded",
+        IsAlwaysWritten = true, Example = "['dc-a']")]
     [Field(2, CountMax = JobLimits.DatacentersMax, Max = JobLimits.NameLengthMax)]
     IReadOnlyList<string> Preferred,
+    [JobField(0, Seen.ByAll, "The job uses no other datacenters", Default = "all of them",
+        Rule = "at least `count`", IsAlwaysWritten = true, Example = "['dc-a', 'dc-b']")]
     [Field(3, CountMax = JobLimits.DatacentersMax, Max = JobLimits.NameLengthMax)]
     IReadOnlyList<string> Only);
 
-/// <summary>Best effort: the job may end without slow datacenters. The deadline counts from when enough of
-/// them have started.</summary>
-/// <param name="MinDcs">Null for the gates' default.</param>
-[Encoded]
+/// <summary>Best effort: the job may end without slow datacenters.</summary>
+[Encoded, JobBlock("bestEffort")]
 public sealed partial record BestEffortSpec(
+    [JobField(0, Seen.ByAll, "With false, the job waits for all its datacenters", Default = "true",
+        IsAlwaysWritten = true, Example = "true")]
     [Field(1)] bool Enabled,
+    [JobField(0, Seen.ByAll, "How many datacenters must complete", Default = "1", Min = int.MinValue,
+        Max = int.MaxValue, Rule = "1 to `count`", Example = "1")]
     [Field(2, Max = JobLimits.DatacentersMax)] int? MinDcs,
+    [JobField(0, Seen.ByAll, "How long the job may run once `minDcs` datacenters have started",
+        Default = "1.5 times the longest time that the workflows may take, plus `1m`", Example = "'5m'")]
     [Field(3, Max = JobLimits.NanosecondsMax)] Duration? Deadline,
+    [JobField(0, Seen.ByAll, "Waits for the other datacenters until the deadline", IsAlwaysWritten = true,
+        Example = "true")]
     [Field(4)] bool WaitForAll);
 
-/// <summary>Latency targets of the job, in milliseconds.</summary>
-[Encoded]
+[Encoded, JobBlock("slo")]
 public sealed partial record SloSpec(
+    [JobField(0, Seen.ByAll, "Target for the median latency, in milliseconds", Example = "50")]
     [Field(1, Min = 1, Max = JobLimits.SloMillisecondsMax)] int? P50Ms,
+    [JobField(0, Seen.ByAll, "Target for the 95th percentile", Rule = "at least `p50Ms`", Example = "200")]
     [Field(2, Min = 1, Max = JobLimits.SloMillisecondsMax)] int? P95Ms,
+    [JobField(0, Seen.ByAll, "Target for the 99th percentile", Rule = "at least `p95Ms`", Example = "500")]
     [Field(3, Min = 1, Max = JobLimits.SloMillisecondsMax)] int? P99Ms);

@@ -1,12 +1,25 @@
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Jobs;
 
 /// <summary>The load goes evenly from the last level to this one.</summary>
-/// <param name="Duration">Zero for a jump.</param>
 /// <param name="Level">Virtual users, or requests in 1000 seconds.</param>
-[Encoded]
+[Encoded, JobBlock("stages")]
 public readonly partial record struct LoadStage(
+    [JobField(0, Seen.ByAll, "How long the stage lasts; `0` jumps to the new value at once",
+        Required = "a duration such as 30s", Rule = "for all stages together", IsPlain = false,
+        Example = "'1m'")]
     [Field(1, Max = JobLimits.NanosecondsMax)] Duration Duration,
-    [Field(2, Max = RequestRate.ThousandthsMax)] long Level);
+    [Field(2, Max = RequestRate.ThousandthsMax)] long Level)
+{
+    [JobField(0, Seen.ByAll, "Virtual users at the end of the stage", Max = JobLimits.VusMax,
+        Default = "required without `rate`", Example = "100")]
+    private long? Vus(WorkflowSpec workflow) => workflow.Rate is null ? Level : null;
+
+    [JobField(0, Seen.ByAll, "Requests or runs a second at the end of the stage", Max = JobLimits.RateMax,
+        Default = "required without `vus`", Rule = "three decimals", Example = "50")]
+    private decimal? Rate(WorkflowSpec workflow) =>
+        workflow.Rate is null ? null : new RequestRate(Level).Number;
+}

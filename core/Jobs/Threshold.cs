@@ -1,3 +1,4 @@
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Jobs;
@@ -35,30 +36,33 @@ public enum ThresholdOperator : byte { Below, AtMost, Above, AtLeast }
 
 /// <summary>A condition on the merged result, such as <c>p95Ms &lt; 200</c>. The limit is in millionths of
 /// the metric's unit, which avoids floating point.</summary>
-[Encoded]
+[Encoded, JobBlock("thresholds")]
 public sealed partial record Threshold(
     [Field(1)] ThresholdMetric Metric,
     [Field(2)] ThresholdOperator Operator,
     [Field(3, Min = long.MinValue)] long LimitMillionths,
+    [JobField(0, Seen.ByAll, "A metric, one of `<`, `<=`, `>` and `>=`, and a number", Name = "condition",
+        Required = "a condition such as p95Ms < 200", IsPlain = false, Example = "'checkRate > 0.9'")]
     [Field(4, Max = JobLimits.ThresholdLengthMax)] string Text)
 {
     /// <summary>The percentile of <see cref="ThresholdMetric.PercentileMs"/>: 99.9 is 999000.</summary>
     [Field(5, Max = 1_000_000)]
     public int PerMillion { get; init; }
 
-    /// <summary>The workflow that it is about; null for all.</summary>
+    [JobField(0, Seen.ByAll, "Judges only this workflow", Is = Forms.Name, Example = "'steps'")]
     [Field(6, Max = JobLimits.NameLengthMax)]
     public string? Workflow { get; init; }
 
-    /// <summary>The step that it is about; null for all.</summary>
+    [JobField(0, Seen.ByAll, "Judges only this step", Is = Forms.Name, Example = "'all'")]
     [Field(7, Max = JobLimits.NameLengthMax)]
     public string? Step { get; init; }
 
-    /// <summary>The check that it is about; null for all.</summary>
+    [JobField(0, Seen.ByAll, "Judges only this check, with `checkRate`", Is = Forms.Name, Example = "'text'")]
     [Field(8, Max = JobLimits.NameLengthMax)]
     public string? Check { get; init; }
 
-    /// <summary>Whether the job ends as soon as it can no longer hold.</summary>
+    [JobField(0, Seen.ByAll,
+        "Ends the job as soon as the condition [can no longer hold](result.md#thresholds)", Example = "true")]
     [Field(9)]
     public bool Abort { get; init; }
 

@@ -41,9 +41,6 @@ public static class ToolRules
         new("k6", "a test script (.js)", true, HasVus: true, HasRate: false, HasRamp: true, ""),
     ];
 
-    /// <summary>The kinds of their workflows, in the order of <see cref="LoadTool"/>.</summary>
-    public static readonly ImmutableArray<string> Names = [.. All.Select(tool => tool.Name)];
-
     public static LoadToolTraits Of(LoadTool tool) => All[(int)tool];
 
     /// <summary>What an exit code says about a script or its load; null if it says nothing certain.</summary>

@@ -35,7 +35,7 @@ public static class WorkflowParts
 
     /// <summary>Checks workflows from another node: the parts of one are complete, in order and
     /// alike.</summary>
-    internal static void Check(ref FieldReader reader, List<WorkflowSpec> workflows)
+    internal static void Check(ref FieldReader reader, IReadOnlyList<WorkflowSpec> workflows)
     {
         for (var i = 0; i < workflows.Count && reader.Fault is null; i++)
         {

@@ -1,3 +1,5 @@
+using Hyperscale.Det.Declarations;
+using Hyperscale.Det.Files;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Scenarios;
@@ -9,62 +11,139 @@ public enum WorkflowKind : byte { Http, Exec, Tool }
 
 /// <summary>A workflow. It runs on one worker with <paramref name="Cores"/> cores, after every workflow in
 /// <paramref name="DependsOn"/> (indices in the job) has completed.</summary>
-/// <param name="Timeout">How long it may take beyond <paramref name="Duration"/> before it counts as
-/// hung.</param>
-/// <param name="Vus">Virtual users in each datacenter. Kind http has either vus or rate.</param>
-/// <param name="Rate">Requests per second in each datacenter.</param>
-public sealed record WorkflowSpec(
-    string Name,
-    WorkflowKind Kind,
-    int Cores,
+[JobBlock("workflows")]
+public sealed partial record WorkflowSpec(
+    [JobField(0, Seen.ByAll, "The workflow's name, unique in the job", Is = Forms.Name,
+        Required = "a name of its own", IsPlain = false, Example = "'search'")]
+    [Field(1, Max = JobLimits.NameLengthMax)] string Name,
+    [JobField(0, Seen.ByAll, "What makes the load: our generator, a command, or a [load tool](load-tools.md)",
+        Choices = "http exec wrk hey ab siege jmeter locust artillery autocannon k6",
+        Required = "http, exec, or a load tool such as k6", Example = "'http'")]
+    [Field(2)] WorkflowKind Kind,
+    [JobField(0, Seen.ByAll, "Cores that the workflow takes on each of its workers", Default = "1",
+        IsAlwaysWritten = true, Example = "1")]
+    [Field(3, Min = 1, Max = JobLimits.CoresMax)] int Cores,
     Duration Duration,
     Duration Timeout,
     int? Vus,
     RequestRate? Rate,
     IReadOnlyList<int> DependsOn,
-    HttpSpec? Http,
+    [Field(9)] HttpSpec? Http,
     ExecSpec? Exec,
     ResourceBudget? Budget)
 {
-    /// <summary>Time over which the virtual users start evenly; null starts all at once.</summary>
+    /// <summary>Which part of a workflow that several workers share.</summary>
+    [JobField(0, Seen.ByAll, "Workers in each datacenter that share the load", Name = "workers",
+        Is = Forms.Whole, Min = 1, Max = JobLimits.WorkflowsMax, Default = "1", Rule = "in the whole job too",
+        Example = "2")]
+    [Field(19, IsByHand = true, After = 41)]
+    public WorkflowPart Part { get; init; } = WorkflowPart.Whole;
+
+    [JobField(0, Seen.ByAll, "How long the workflow runs",
+        Default = "required without `stages` and `iterations`", Example = "'1m30s'")]
+    [Field(4, Max = JobLimits.NanosecondsMax)]
+    public Duration Duration { get; init; } = Duration;
+
+    [JobField(0, Seen.ByAll, "Extra time before the workflow counts as hung",
+        Default = "`30s`, or the request's if longer", IsPlain = false, Example = "'5s'")]
+    [Field(5, Max = JobLimits.NanosecondsMax)]
+    public Duration Timeout { get; init; } = Timeout;
+
+    [JobField(0, Seen.ByAll, "Virtual users in each datacenter", Min = 0,
+        Default = "`http` requires `vus`, `rate` or `stages`", Rule = "0 only with `stages`", Example = "20")]
+    [Field(6, Min = 1, Max = JobLimits.VusMax)]
+    public int? Vus { get; init; } = Vus;
+
+    [JobField(0, Seen.ByAll, "Time over which the virtual users start", Default = "all start at once",
+        Rule = "at most `duration`; only with `vus`", IsPlain = false, Example = "'2s'")]
+    [Field(12, Max = JobLimits.NanosecondsMax)]
     public Duration? Ramp { get; init; }
 
-    /// <summary>How the load changes; empty for a steady load. <see cref="Vus"/> or <see cref="Rate"/> is its
-    /// highest level.</summary>
+    [JobField(0, Seen.ByAll, "Requests, or runs through `steps`, a second in each datacenter",
+        Max = JobLimits.RateMax, Rule = "three decimals; 0 only with `stages`", Example = "0.5")]
+    [Field(7, IsByHand = true)]
+    public RequestRate? Rate { get; init; } = Rate;
+
+    /// <summary><see cref="Vus"/> or <see cref="Rate"/> is their highest level.</summary>
+    [JobField(0, Seen.ByAll, "How `vus` or `rate` changes over time", CountMin = 1,
+        Example = "[{ 'duration': '1m', 'vus': 100 }]")]
+    [Field(15, CountMax = JobLimits.StagesMax)]
     public IReadOnlyList<LoadStage> Stages { get; init; } = [];
 
-    /// <summary>Most users at once with a rate; null for the generator's limit.</summary>
-    public int? MaxVus { get; init; }
-
-    /// <summary>After how many runs in each datacenter it ends; null if only its duration ends it.</summary>
+    [JobField(5, Seen.ByAll, "The workflow [ends after so many runs](sessions.md) in each datacenter",
+        Min = 1, Max = JobLimits.IterationsMax, Rule = "at least `vus`; not with `warmUp`", Example = "100")]
+    [Field(31, Max = JobLimits.CountMax)]
     public long? Iterations { get; init; }
 
-    /// <summary>Time at the beginning whose requests do not count.</summary>
+    [JobField(0, Seen.ByAll, "The most users at once with `rate`; further requests are dropped",
+        Default = "4096", Example = "1000")]
+    [Field(16, Min = 1, Max = JobLimits.VusMax)]
+    public int? MaxVus { get; init; }
+
+    [JobField(0, Seen.ByAll, "Time at the beginning that does not count in the result",
+        Rule = "shorter than the workflow", Example = "'5s'")]
+    [Field(17, Max = JobLimits.NanosecondsMax)]
     public Duration? WarmUp { get; init; }
 
-    /// <summary>Time to wait after the workflows that it depends on.</summary>
+    [JobField(0, Seen.ByAll, "Workflows that must complete first", Each = Forms.Name,
+        Max = JobLimits.NameLengthMax, Rule = "no circles", IsAlwaysWritten = true, Example = "['plain']")]
+    [Field(8, CountMax = JobLimits.WorkflowsMax, Max = JobLimits.WorkflowsMax - 1)]
+    public IReadOnlyList<int> DependsOn { get; init; } = DependsOn;
+
+    [JobField(0, Seen.ByAll, "Time to wait after the workflows in `dependsOn` have completed",
+        Example = "'10s'")]
+    [Field(18, Max = JobLimits.NanosecondsMax)]
     public Duration? Pause { get; init; }
+
+    /// <summary>For a retry, the manager adds the runs of the earlier attempts.</summary>
+    [JobField(6, Seen.ByAll, "Each worker skips the counter values, rows and random values of so many runs. "
+        + "With `nextRun` of an earlier report, the job sends none of that job's values", Default = "0",
+        Max = JobLimits.FirstRunMax, Rule = "only for kind `http`", Example = "5000")]
+    [Field(28, Max = JobLimits.CountMax)]
+    public long FirstRun { get; init; }
+
+    [JobField(4, Seen.ByAll, "Whether a retry [goes on where the load stopped](long-tests.md)",
+        Name = "onRetry", Choices = "resume restart", Default = "resume", Rule = "only for kind `http`",
+        Example = "'restart'")]
+    [Field(27)]
+    public bool RestartsOnRetry { get; init; }
 
     /// <summary>The steps of its users; null if they repeat the request of <see cref="Http"/>. Otherwise
     /// <see cref="Http"/> is the first step, by which latencies of datacenters are compared.</summary>
+    [JobField(Of = typeof(StepLists))]
+    [Field(14, IsByHand = true)]
     public ScenarioSpec? Scenario { get; init; }
+
+    [JobField(0, Seen.ByAll, "The command", Default = "required for kind `exec`",
+        Example = "{ 'command': ['true'] }")]
+    [Field(10)]
+    public ExecSpec? Exec { get; init; } = Exec;
+
+    [JobField(0, Seen.ByAll, "The script, URL and arguments of a load tool",
+        Default = "required for load tools", Example = "{ 'url': '${TARGET}/' }")]
+    [Field(30, After = 21)]
+    public ToolSpec? Tool { get; init; }
+
+    [JobField(0, Seen.ByAll, "Limits for the workflow's processes", Example = "{ 'cpuPercent': 100 }")]
+    [Field(11)]
+    public ResourceBudget? Budget { get; init; } = Budget;
 
     /// <summary>What the users of a workflow of kind http do.</summary>
     public ScenarioSpec ToScenario() => Scenario ?? Http!.ToScenario();
 
     /// <summary>How many datacenters run it. So the numbers of users, and the rows that they draw, are unique
     /// in the job.</summary>
+    [Field(21, Min = 1, Max = JobLimits.DatacentersMax, Default = "1")]
     public int Datacenters { get; init; } = 1;
 
     /// <summary>Its shares of the values that other workflows use too. Only its worker gets them
     /// (<c>SharedValues</c>).</summary>
+    [Field(26, CountMax = 2 * JobLimits.VariablesMax)]
     public IReadOnlyList<ValueLane> Lanes { get; init; } = [];
-
-    /// <summary>Whether the job wants each retry to begin at the start of the load.</summary>
-    public bool RestartsOnRetry { get; init; }
 
     /// <summary>Whether one user goes once through its steps: it is a job's <c>before</c> or
     /// <c>after</c>.</summary>
+    [Field(40)]
     public bool IsOnce { get; init; }
 
     /// <summary>Whether it is a job's <c>after</c>. One such workflow may run beside the cores of a worker,
@@ -73,14 +152,11 @@ public sealed record WorkflowSpec(
 
     /// <summary>What the job's <c>before</c> has extracted for it. Only its worker gets this
     /// (<c>SharedValues</c>).</summary>
+    [Field(41, CountMax = JobLimits.VariablesMax)]
     public IReadOnlyList<GivenValue> Given { get; init; } = [];
 
     /// <summary>Whether a retry goes on where the last attempt stopped. Commands and tools cannot.</summary>
     public bool Resumes => Kind == WorkflowKind.Http && !RestartsOnRetry;
-
-    /// <summary>How many numbers of runs each worker leaves out, so that it sends other values than an
-    /// earlier job. For a retry, the manager adds those of the earlier attempts.</summary>
-    public long FirstRun { get; init; }
 
     /// <summary>Whether it sends values that follow from the number of a run and must never repeat.</summary>
     public bool HasUniqueValues => Scenario is { } scenario
@@ -92,16 +168,12 @@ public sealed record WorkflowSpec(
         .FirstOrDefault(data => data.Pick == RowPick.Unique && !Scenario.IsPerUser(data.Name))?.Name;
 
     /// <summary>Whether its result keeps samples of failed requests.</summary>
+    [Field(25, Name = "failureSamples", Default = "true")]
     public bool KeepsFailures { get; init; } = true;
 
     /// <summary>The files that its workload finds in its directory.</summary>
+    [Field(22, CountMax = FileLimits.FilesMax)]
     public IReadOnlyList<JobFileRef> Files { get; init; } = [];
-
-    /// <summary>Which part of a workflow that several workers share.</summary>
-    public WorkflowPart Part { get; init; } = WorkflowPart.Whole;
-
-    /// <summary>The load tool that makes its requests; null for other kinds.</summary>
-    public ToolSpec? Tool { get; init; }
 
     /// <summary>Whether it makes requests that the result counts.</summary>
     public bool MakesLoad => Kind != WorkflowKind.Exec || Exec?.Results is not null;
@@ -124,6 +196,26 @@ public sealed record WorkflowSpec(
     public long? PlannedRuns => Kind == WorkflowKind.Http && Rate is { } rate
         ? RunsBefore(Duration, rate) - RunsBefore(WarmUp ?? Duration.Zero, rate)
         : null;
+
+    private string WrittenKind =>
+        Tool is { } tool ? ToolRules.Of(tool.Tool).Name : Kind == WorkflowKind.Http ? "http" : "exec";
+
+    private int? WrittenPart => Part.Count > 1 ? Part.Count : null;
+
+    private Duration? WrittenDuration => Stages.Count == 0 ? Duration : null;
+
+    private int? WrittenVus => Stages.Count == 0 ? Vus : null;
+
+    private decimal? WrittenRate => Stages.Count == 0 ? Rate?.Number : null;
+
+    private object? WrittenScenario => Scenario is { } scenario ? new StepLists(scenario) : Http?.ToEntry();
+
+    /// <summary>With the values of its scenario, which a job file has elsewhere.</summary>
+    public ProtocolNeed ProtocolNeeded() => default(ProtocolNeed).With(IsOnce ? 5 : 0, Name).With(this)
+        .With(Scenario is { } scenario ? ScenarioValues.Of(scenario) : null);
+
+    private IEnumerable<string> WrittenDependsOn(JobSpec job) =>
+        DependsOn.Select(index => job.Workflows[index].Name).Distinct();
 
     private long RunsBefore(Duration time, RequestRate rate) =>
         Part.Of(Math.Min(DueBefore(time, rate), Iterations ?? long.MaxValue));
@@ -169,6 +261,15 @@ public sealed partial record HttpSpec(
             Timeout);
         return new ScenarioSpec([new StepSpec("", request)], [], [], Seed: 0);
     }
+
+    /// <summary>As the first release wrote it. A request with any later field is a scenario.</summary>
+    internal MapEntry ToEntry() => new("http", (MapEntry[])
+    [
+        new("method", Method), new("url", Url),
+        new("headers", Headers.Select(header => new MapEntry(header.Name, header.Value))),
+        .. Body is null ? [] : (MapEntry[])[new("body", Body)],
+        new("expect", Expect), new("timeout", Timeout),
+    ]);
 }
 
 [Encoded]
@@ -176,23 +277,30 @@ public sealed partial record HttpHeader(
     [Field(1, Max = JobLimits.HeaderLengthMax)] string Name,
     [Field(2, Max = JobLimits.HeaderLengthMax)] string Value);
 
-/// <param name="Results">File to which the command writes what it has measured; null if it measures
-/// nothing.</param>
-[Encoded]
+[Encoded, JobBlock("exec")]
 public sealed partial record ExecSpec(
+    [JobField(0, Seen.ByOwner, "The program and its arguments", CountMin = 1,
+        Required = "a list of the program and its arguments", Example = "['sh', '-c', 'exit 0']")]
     [Field(1, Presence.Required, CountMax = JobLimits.CommandPartsMax, Max = JobLimits.CommandPartLengthMax)]
     IReadOnlyList<string> Command,
+    [JobField(0, Seen.ByAll, "A file with [results](load-tools.md#your-own-command) that the command writes",
+        Default = "measures nothing", IsPlain = false, Example = "'results.json'")]
     [Field(2, Max = JobLimits.FileNameLengthMax)] string? Results = null);
 
 /// <summary>Resource limits for a workload's process tree.</summary>
-/// <param name="CpuPercent">100 is one core; null means the default, here and below.</param>
-/// <param name="RetryKilled">Whether to retry an attempt that its guard killed. Off by default, because the
-/// next attempt would probably be killed as well.</param>
-[Encoded]
+/// <param name="RetryKilled">Off by default, because the next attempt would probably be killed too.</param>
+[Encoded, JobBlock("budget")]
 public sealed partial record ResourceBudget(
+    [JobField(0, Seen.ByAll, "CPU limit; 100 is one core", Default = "800", Max = JobLimits.CpuPercentMax,
+        Example = "400")]
     [Field(1, Min = 1)] int? CpuPercent,
+    [JobField(0, Seen.ByAll, "Memory limit in bytes", Default = "17179869184 (16 GiB)",
+        Example = "2000000000")]
     [Field(2, Min = 1)] long? MemoryBytes,
+    [JobField(0, Seen.ByAll, "Limit of open files and sockets", Default = "10000",
+        Max = JobLimits.FileDescriptorsMax, Example = "5000")]
     [Field(3, Min = 1)] int? FileDescriptors,
+    [JobField(0, Seen.ByAll, "Whether a workflow is tried again after its guard killed it", Example = "true")]
     [Field(4, Presence.Optional)] bool RetryKilled = false)
 {
     /// <summary>Fills in the defaults.</summary>

@@ -76,7 +76,7 @@ public sealed class StepFingerprints
             case NodeEffect.StartWorkload start:
                 fingerprint.Add(start.MemoryLimit ?? -1);
                 AttemptKey.Write(_writer, start.Attempt);
-                JobFields.Write(_writer, start.Workflow);
+                WorkflowSpecFields.Write(_writer, start.Workflow);
                 break;
             case NodeEffect.Emit emit:
                 _writer.Text(2, emit.Event.GetType().Name);

@@ -10,14 +10,11 @@ namespace Hyperscale.Det.Nodes;
 [Fingerprinted]
 internal sealed partial class PeerReleases
 {
-    // The minor version of the protocol that knows WebSockets, and load tools that judge their own load.
-    private const int WebSockets = 1;
+    // The minor version of the protocol that knows load tools that judge their own load.
+    private const int JudgingTools = 1;
 
     // The one that knows entries about the archive.
     private const int Archive = 2;
-
-    // The one that knows all conditions, and the target of a job in its steps.
-    private const int Conditions = 3;
 
     // The one that adds late numbers to a cancelled job.
     private const int LateNumbers = 4;
@@ -25,11 +22,7 @@ internal sealed partial class PeerReleases
     // The one that resumes loads, takes handovers, and stops loads without a gate.
     private const int Resuming = 4;
 
-    // The one that knows setups, secrets, iterations, queries, streams, proxies and phases.
-    private const int Sessions = 5;
-
-    // The one that judges missing load, saves the numbers of running attempts, and knows firstRun
-    // and checks for null.
+    // The one that judges missing load, and saves the numbers of running attempts.
     private const int WholeLoads = 6;
 
     // The one that runs after steps beside the cores of a worker.
@@ -54,12 +47,7 @@ internal sealed partial class PeerReleases
     public IReadOnlyCollection<NodeId> TooOldFor(WorkflowSpec workflow, bool goesOn)
     {
         if (_minors.Count == 0) return [];
-        var needed = workflow.Scenario?.HasValueSyntax == true ? WholeLoads
-            : SessionSyntax.IsUsedBy(workflow) ? Sessions
-            : goesOn ? Resuming
-            : JobFields.HasNewerConditions(workflow) ? Conditions
-            : workflow.UsesWebSockets ? WebSockets
-            : 0;
+        var needed = Math.Max(WorkflowSpecFields.MinorOfWorkers(workflow), goesOn ? Resuming : 0);
         return [.. _minors.Where(told => told.Value < needed).Select(told => told.Key)];
     }
 
@@ -77,14 +65,13 @@ internal sealed partial class PeerReleases
     public bool JoinsLateNumbers(NodeId gate) => _minors.GetValueOrDefault(gate, LateNumbers) >= LateNumbers;
 
     /// <summary>Why the job has to wait for the end of the upgrade; null if it does not.</summary>
-    public string? WhyWait(JobSpec spec)
+    /// <param name="stopWithoutGate">The limit that the gates set for all jobs.</param>
+    public string? WhyWait(JobSpec spec, Duration? stopWithoutGate)
     {
-        var needed = ValueSyntax.IsUsedBy(spec) ? WholeLoads : SessionSyntax.IsUsedBy(spec) ? Sessions : 0;
-        if (OlderThan(needed) is { } older)
-            return $"{older} runs an older release, which does not know all fields of this job; "
-                + "upgrade it first";
-        return OlderThan(WebSockets) is { } node && spec.Workflows.Any(workflow => workflow.UsesWebSockets)
-            ? $"{node} runs an older release, which does not know WebSockets; upgrade it first"
+        if (OlderThan(ProtocolVersion.Current.Minor) is null) return null;
+        var need = (spec with { StopWithoutGate = spec.StopWithoutGate ?? stopWithoutGate }).ProtocolNeeded();
+        return OlderThan(need.Minor) is { } node
+            ? $"{node} runs an older release, which does not know this job's {need.Field}; upgrade it first"
             : null;
     }
 
@@ -104,26 +91,11 @@ internal sealed partial class PeerReleases
     public JobTerms ForAll(JobTerms terms) =>
         OlderThan(WholeLoads) is null ? terms : terms with { MaxMissingLoad = null };
 
-    /// <summary>Why a job has to wait because an older node would ignore one of its fields; null if it does
-    /// not.</summary>
-    /// <param name="stopWithoutGate">The limit that the gates set for all jobs.</param>
-    public string? WhyIgnored(JobSpec spec, Duration? stopWithoutGate)
-    {
-        var (field, minor) = spec.MaxMissingLoad is not null ? ("maxMissingLoad", WholeLoads)
-            : spec.Workflows.Any(workflow => workflow.FirstRun > 0) ? ("firstRun", WholeLoads)
-            : (spec.StopWithoutGate ?? stopWithoutGate) is not null ? ("stopWithoutGate", Resuming)
-            : spec.Workflows.Any(workflow => workflow.RestartsOnRetry) ? ("onRetry", Resuming)
-            : (null, 0);
-        return field is not null && OlderThan(minor) is { } node
-            ? $"{node} runs an older release, which does not know {field}; upgrade it first"
-            : null;
-    }
-
     /// <summary>The message as all nodes understand it. Older ones do not know that a load tool judged its
     /// load.</summary>
     public Message ForAll(Message message) =>
         message is Message.AttemptFinished { Outcome.IsJudged: true } finished
-        && OlderThan(WebSockets) is not null
+        && OlderThan(JudgingTools) is not null
             ? finished with { Outcome = finished.Outcome with { IsJudged = false } }
             : message;
 

@@ -18,7 +18,7 @@ public abstract partial record Message
         [Field(1)] AttemptKey Attempt,
         [Field(2)] long Fence,
         [Field(3)] BootId Boot,
-        [Field(4, Codec = typeof(JobFields))] WorkflowSpec Workflow) : Message;
+        [Field(4)] WorkflowSpec Workflow) : Message;
 
     public sealed record StopAttempt(
         [Field(1)] AttemptKey Attempt,

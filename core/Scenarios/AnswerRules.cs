@@ -1,15 +1,20 @@
 using System.Text.RegularExpressions;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios.Bodies;
 
 namespace Hyperscale.Det.Scenarios;
 
 /// <summary>Takes a value out of an answer for later steps: <c>${Variable}</c>.</summary>
-public sealed record ExtractSpec(string Variable, AnswerSource Source)
+[JobBlock("extract")]
+public sealed partial record ExtractSpec(string Variable, [JobField] AnswerSource Source)
 {
+    [JobField(5, Seen.ByOwner, "Which match it takes; `all` gives a JSON list",
+        Choices = "first last random all", Default = "first", Example = "'random'")]
     public MatchChoice Match { get; init; }
 
-    /// <summary>The value if nothing is found; null if the step fails then.</summary>
+    [JobField(5, Seen.ByOwner, "The value if nothing is found; `null` is an empty value", Is = Forms.Scalar,
+        Default = "the step fails", Example = "'none'")]
     public TextTemplate? Default { get; init; }
 
     internal IEnumerable<TextTemplate?> Texts => [Source.Query, Default];
@@ -32,12 +37,40 @@ public enum MatchChoice : byte
 }
 
 /// <summary>A part of an answer.</summary>
-public abstract record AnswerSource
+[JobBlock("Parts of an answer")]
+public abstract partial record AnswerSource
 {
     private AnswerSource() { }
 
-    /// <summary>In a stream, the type of the events that it looks at; null for all.</summary>
+    [JobField(0, Seen.ByOwner, "The value at this [JSON path](answers.md#json-paths)", Example = "'$.token'")]
+    private string? WrittenJson => this is Json or JsonQuery ? Written : null;
+
+    [JobField(5, Seen.ByOwner, "The text of the element for this [CSS selector](answers.md#css-selectors)",
+        Max = QueryText.LengthMax, Example = "'h1'")]
+    private TextTemplate? WrittenCss => (this as Css)?.Selector;
+
+    [JobField(0, Seen.ByOwner, "The value of this header", Is = Forms.Name, Example = "'ETag'")]
+    private string? WrittenHeader => (this as Header)?.Name;
+
+    [JobField(0, Seen.ByOwner, "The first group of this regular expression",
+        Rule = "no look-arounds, no back-references", Example = "'id=([0-9]+)'")]
+    private string? WrittenRegex => (this as Regex)?.Pattern;
+
+    [JobField(0, Seen.ByOwner, "The value of this [cookie](answers.md#cookies)", Is = Forms.Name,
+        Example = "'session'")]
+    private string? WrittenCookie => (this as Cookie)?.Name;
+
+    [JobField(5, Seen.ByOwner, "This attribute of the element, in place of its text", Is = Forms.Name,
+        Rule = "only with `css`", Example = "'href'")]
+    private string? WrittenAttribute => (this as Css)?.Attribute;
+
+    [JobField(5, Seen.ByOwner, "The data of events of this type. Beside another part, the events to look at",
+        Is = Forms.Name, Rule = "only with `stream`", Example = "'done'")]
     public string? Event { get; init; }
+
+    private string? WrittenEvent => this is EventData ? Written : Event;
+
+    private int SinceOfJson => this is JsonQuery ? 5 : 0;
 
     public bool IsInBody => this is not (Header or Cookie);
 
@@ -89,12 +122,58 @@ public abstract record AnswerSource
 /// <summary>A named condition on an answer.</summary>
 public sealed record CheckSpec(string Name, AnswerTest Test);
 
-public abstract record AnswerTest
+[JobBlock("check")]
+public abstract partial record AnswerTest
 {
+    /// <summary>The fields that say nothing about one message or event.</summary>
+    internal const string OnlyOfChecks = "status latency header cookie count match";
+
     private AnswerTest() { }
 
-    /// <summary>Whether it holds exactly when its condition does not.</summary>
+    [JobField(0, Seen.ByOwner, "The answer has this status, or one of this list",
+        Is = Forms.Whole | Forms.List, Min = 100, Max = 599, Example = "200")]
+    private IReadOnlyList<int>? WrittenStatus => (this as Status)?.Allowed;
+
+    [JobField(0, Seen.ByOwner, "The body, message or event contains this text", Example = "'Welcome'")]
+    private TextTemplate? WrittenText => (this as BodyText)?.Text;
+
+    [JobField(0, Seen.ByOwner, "The answer takes at most this long", Max = FieldLimits.DaySeconds,
+        Example = "'500ms'")]
+    private Duration? WrittenLatency => (this as Latency)?.Most;
+
+    [JobField]
+    private AnswerSource? WrittenSource => (this as Value)?.Source;
+
+    [JobField(0, Seen.ByOwner,
+        "What the part must be: a text, a number, true, false or [null](answers.md#null-lists-and-numbers)",
+        Is = Forms.Scalar, Example = "'paid'")]
+    private object? WrittenIs =>
+        this is Value { IsNull: true } ? new RawJson("null") : (this as Value)?.Is?.Written;
+
+    [JobField(0, Seen.ByOwner, "The part contains this text", Is = Forms.Scalar, Example = "'pai'")]
+    private TextTemplate? WrittenContains => (this as Value)?.Contains;
+
+    [JobField]
+    private NumberBounds? WrittenBounds => this is Value value ? new(value.Bounds) : null;
+
+    [JobField(5, Seen.ByOwner,
+        "How many matches, or elements of a list, fit: a number, or its [bounds](#bounds)",
+        Is = Forms.Scalar | Forms.Block, Of = typeof(NumberBounds), Example = "{ 'atLeast': 1 }")]
+    private object? WrittenCount => (this as Value)?.Count switch
+    {
+        null or [] => null,
+        [{ Relation: NumberRelation.Exactly } exact] => exact.Number.Written,
+        var bounds => new NumberBounds(bounds),
+    };
+
+    [JobField(5, Seen.ByOwner, "Which matches must fit", Choices = "any all first last",
+        Default = "mostly `any`", Rule = "not with `count`", Example = "'all'")]
+    private string? WrittenMatch => (this as Value)?.Match?.ToString().ToLowerInvariant();
+
+    [JobField(5, Seen.ByOwner, "Holds exactly when the condition does not", Name = "not", Example = "true")]
     public bool IsNegated { get; init; }
+
+    private int SinceOfIs => this is Value { IsNull: true } ? 6 : 0;
 
     public bool IsOnBody => this is BodyText or Value { Source.IsInBody: true };
 
@@ -135,14 +214,44 @@ public abstract record AnswerTest
 
 public sealed record NumberBound(NumberRelation Relation, TextTemplate Number);
 
+/// <summary>Its fields are in the order of <see cref="NumberRelation"/>.</summary>
+[JobBlock("Bounds")]
+internal sealed partial record NumberBounds(IReadOnlyList<NumberBound> Bounds)
+{
+    [JobField(5, Seen.ByOwner, "The number is above this one", Is = Forms.Scalar, Example = "5")]
+    private TextTemplate? Above => Of(NumberRelation.Above);
+
+    [JobField(5, Seen.ByOwner, "The number is at least this one", Is = Forms.Scalar, Example = "'${vu}'")]
+    private TextTemplate? AtLeast => Of(NumberRelation.AtLeast);
+
+    [JobField(5, Seen.ByOwner, "The number is below this one", Is = Forms.Scalar, Example = "5")]
+    private TextTemplate? Below => Of(NumberRelation.Below);
+
+    [JobField(5, Seen.ByOwner, "The number is at most this one", Is = Forms.Scalar, Example = "5")]
+    private TextTemplate? AtMost => Of(NumberRelation.AtMost);
+
+    private TextTemplate? Of(NumberRelation relation) =>
+        Bounds.FirstOrDefault(bound => bound.Relation == relation)?.Number;
+}
+
 public enum NumberRelation : byte { Above, AtLeast, Below, AtMost, Exactly }
 
 /// <summary>A step reads its answer as events, while they come. It ends when the server ends the answer, or
 /// at the first of the given ends.</summary>
-/// <param name="Events">After how many events it ends.</param>
-/// <param name="Until">The event that it ends with.</param>
-/// <param name="Duration">How long after the request's start it ends. It replaces the timeout.</param>
-public sealed record StreamSpec(StreamFormat Format, int? Events, AnswerTest? Until, Duration? Duration)
+[JobBlock("stream")]
+public sealed partial record StreamSpec(
+    [JobField(5, Seen.ByAll, "What an event is; `events` are server-sent events",
+        Choices = "events lines chunks", Default = "events", IsAlwaysWritten = true, Example = "'lines'")]
+    StreamFormat Format,
+    [JobField(5, Seen.ByAll, "Ends the step after so many events", Min = 1, Example = "10")]
+    int? Events,
+    [JobField(5, Seen.ByOwner, "Ends the step at an event: a text that it contains, true for any, or a "
+        + "condition as in [`check`](#check)", Is = Forms.Text | Forms.Flag | Forms.Block,
+        Except = AnswerTest.OnlyOfChecks, Rule = "not with `chunks`", Example = "'[DONE]'")]
+    AnswerTest? Until,
+    [JobField(5, Seen.ByAll, "Ends the step after this time, in place of its timeout",
+        Max = FieldLimits.DaySeconds, Example = "'30s'")]
+    Duration? Duration)
 {
     public const string ContentType = "text/event-stream";
 }

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Scenarios;
@@ -5,20 +6,32 @@ namespace Hyperscale.Det.Scenarios;
 /// <summary>What the virtual users of a workflow do: requests in order, and the values in them.</summary>
 /// <param name="Variables">Their values are drawn once for each run through the steps.</param>
 /// <param name="Seed">The same seed draws the same values, if it <see cref="RepeatsValues"/>.</param>
-public sealed record ScenarioSpec(
+[JobBlock("http")]
+public sealed partial record ScenarioSpec(
     IReadOnlyList<StepSpec> Steps,
     IReadOnlyList<VariableSpec> Variables,
     IReadOnlyList<DataSpec> Data,
     long Seed)
 {
-    public HttpVersion Version { get; init; } = HttpVersion.Http11;
+    // All else that steps share is written with each of them.
+    [JobField(Of = typeof(RequestSpec))]
+    private MapEntry? Headers =>
+        SharedHeaders.Count == 0 ? null : new("headers", TemplateField.Entries(SharedHeaders));
 
-    /// <summary>How many users share a connection of HTTP/2.</summary>
+    [JobField(0, Seen.ByAll, "The [version of HTTP](http2.md); with `auto` the server chooses",
+        Choices = "1.1 2 auto", Default = "1.1", Example = "'2'")]
+    public HttpVersion Version { get; init; }
+
+    [JobField(5, Seen.ByAll, "How many users share one connection of HTTP/2", Min = 1, Max = 1000,
+        Default = "1", Rule = "not with version `1.1`", Example = "10")]
     public int Streams { get; init; } = 1;
 
+    [JobField(0, Seen.ByAll, "Certificates for `https`", Default = "the system's",
+        Example = "{ 'unchecked': true }")]
     public TlsSpec? Tls { get; init; }
 
-    /// <summary>The URL of the HTTP proxy that all its requests go through; null for none.</summary>
+    [JobField(5, Seen.ByOwner, "An [HTTP proxy](proxy.md) for all requests", Is = Forms.Url,
+        Example = "'http://proxy.example:3128'")]
     public TextTemplate? Proxy { get; init; }
 
     /// <summary>Null if each user sends its setup steps only once.</summary>
@@ -27,9 +40,6 @@ public sealed record ScenarioSpec(
     /// <summary>The headers that its steps share, as the very objects that the steps have. It is empty unless
     /// that decides how long a value lasts (<see cref="SetupValues"/>).</summary>
     public IReadOnlyList<TemplateField> SharedHeaders { get; init; } = [];
-
-    /// <summary>Whether nodes of protocol 4.5 would read its text, and do something else.</summary>
-    public bool HasValueSyntax => SharedHeaders.Count > 0 || Steps.Any(AnswerSyntax.ComparesWithNull);
 
     public bool HasUuids => Variables.Any(variable => variable.Source is VariableSource.Uuid);
 
@@ -59,10 +69,20 @@ public sealed record ScenarioSpec(
             .Concat(Tls?.Files ?? [])
             .Distinct(StringComparer.Ordinal),
     ];
+
+    private static int SinceOfHeaders => 6;
+
+    private int SinceOfVersion => Version == HttpVersion.Auto ? 5 : 0;
 }
 
 /// <summary>When a user repeats its setup steps: after a time, or after an answer with a status.</summary>
-public sealed record SetupAgain(Duration? After, IReadOnlyList<int> Statuses);
+[JobBlock("setupAgain")]
+public sealed partial record SetupAgain(
+    [JobField(5, Seen.ByAll, "Repeats the setup when it is this old", Example = "'10m'")]
+    Duration? After,
+    [JobField(5, Seen.ByAll, "Repeats the setup after an answer with one of these statuses", Name = "status",
+        Min = 100, Max = 599, Example = "[401]")]
+    IReadOnlyList<int> Statuses);
 
 public enum HttpVersion : byte
 {
@@ -74,9 +94,19 @@ public enum HttpVersion : byte
 }
 
 /// <summary>How connections are secured. Files are PEM.</summary>
-/// <param name="Authority">Certificates that are trusted instead of the system's.</param>
-/// <param name="IsUnchecked">Whether any certificate of the server is accepted.</param>
-public sealed record TlsSpec(string? Authority, string? Certificate, string? Key, bool IsUnchecked)
+[JobBlock("tls")]
+public sealed partial record TlsSpec(
+    [JobField(0, Seen.ByAll, "The certificates to trust", Name = "ca", Is = Forms.File,
+        Default = "the system's", Example = "'ca.pem'")]
+    string? Authority,
+    [JobField(0, Seen.ByAll, "The client's certificate", Is = Forms.File, Rule = "needs `key`",
+        Example = "'client.pem'")]
+    string? Certificate,
+    [JobField(0, Seen.ByAll, "The client's private key", Is = Forms.File, Rule = "needs `certificate`",
+        Example = "'client.key'")]
+    string? Key,
+    [JobField(0, Seen.ByAll, "Accepts any certificate of the target", Name = "unchecked", Example = "true")]
+    bool IsUnchecked)
 {
     internal IEnumerable<string> Files => new[] { Authority, Certificate, Key }.OfType<string>();
 }

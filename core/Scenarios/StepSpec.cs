@@ -1,28 +1,51 @@
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Scenarios;
 
 /// <summary>One request of a scenario, and what follows from its answer.</summary>
-/// <param name="Name">Unique in the scenario.</param>
-public sealed record StepSpec(string Name, RequestSpec Request)
+[JobBlock("steps")]
+public sealed partial record StepSpec(
+    [JobField(0, Seen.ByAll, "The step's name, unique in the workflow", Is = Forms.Name,
+        Default = "method and path", IsPlain = false, Example = "'log in'")]
+    string Name,
+    RequestSpec Request)
 {
-    /// <summary>Null for a plain request.</summary>
-    public WebSocketSpec? WebSocket { get; init; }
-
-    /// <summary>Null unless it reads its answer as events.</summary>
-    public StreamSpec? Stream { get; init; }
-
-    public IReadOnlyList<ExtractSpec> Extracts { get; init; } = [];
-
-    public IReadOnlyList<CheckSpec> Checks { get; init; } = [];
-
-    public ThinkTime? Think { get; init; }
-
-    /// <summary>Null if the step always runs.</summary>
+    [JobField(0, Seen.ByOwner, "A [condition](#conditions). If it does not hold, the step is left out",
+        Name = "if", Example = "'${vu} == 1'")]
     public StepCondition? Condition { get; init; }
 
-    /// <summary>How often it runs in a row.</summary>
+    [JobField(1, Seen.ByAll, "Opens a WebSocket or uses it, in place of a request",
+        Example = "{ 'send': 'hello' }")]
+    public WebSocketSpec? WebSocket { get; init; }
+
+    [JobField]
+    private RequestSpec? WrittenRequest => WebSocket is null ? Request : null;
+
+    [JobField(5, Seen.ByAll, "Reads the answer as [events](answers.md#streams), while they come",
+        Is = Forms.Flag | Forms.Block, Rule = "not with `webSocket`", Example = "{ 'events': 10 }")]
+    public StreamSpec? Stream { get; init; }
+
+    [JobField(0, Seen.ByOwner, "Names and conditions on the answer. A failed check is an error",
+        Name = "check", Is = Forms.Map, Of = typeof(AnswerTest),
+        Example = "{ 'is fast': { 'latency': '500ms' } }")]
+    public IReadOnlyList<CheckSpec> Checks { get; init; } = [];
+
+    [JobField(0, Seen.ByOwner, "Names for later steps, and where their values are in the answer",
+        Name = "extract", Is = Forms.Map, Each = Forms.Text | Forms.Block,
+        Example = "{ 'token': '$.token' }")]
+    public IReadOnlyList<ExtractSpec> Extracts { get; init; } = [];
+
+    [JobField(0, Seen.ByAll, "Time to wait after the step, or the shortest and the longest time",
+        Is = Forms.Duration | Forms.List, Each = Forms.Duration, CountMin = 2, CountMax = 2,
+        Example = "['1s', '3s']")]
+    public ThinkTime? Think { get; init; }
+
+    [JobField(0, Seen.ByAll, "How often the step is done", Min = 1, Max = 1000, Default = "1", Example = "3")]
     public int Repeat { get; init; } = 1;
+
+    [JobField]
+    private static StepChoice? Choice => null;
 
     /// <summary>Whether a user sends it before its first run, apart from the load.</summary>
     public bool IsSetup { get; init; }
@@ -38,8 +61,16 @@ public sealed record StepSpec(string Name, RequestSpec Request)
         .. AnswerSyntax.TextsOf(this),
     ]).OfType<TextTemplate>();
 
+    private int SinceOfCondition => Condition?.IsPlain == false ? 3 : 0;
+
+    private IEnumerable<MapEntry> WrittenChecks => Checks.Select(one => new MapEntry(one.Name, one.Test));
+
+    private IEnumerable<MapEntry> WrittenExtracts => Extracts.Select(one => new MapEntry(one.Variable, one));
+
+    private Duration[]? WrittenThink => Think is var (from, to) ? [from, to] : null;
+
     /// <summary>The step without these objects among its headers. An equal header of its own stays.</summary>
-    public StepSpec Without(IEnumerable<TemplateField> headers) => this with
+    public StepSpec Without(IEnumerable<TemplateField> headers) => !headers.Any() ? this : this with
     {
         Request = Request with
         {
@@ -52,63 +83,5 @@ public sealed record StepSpec(string Name, RequestSpec Request)
 /// <param name="Weights">Of all lists of that choice.</param>
 public sealed record StepBranch(int Choice, int List, IReadOnlyList<int> Weights);
 
-/// <param name="Expect">Statuses that count as success; empty for 200 to 399.</param>
-public sealed record RequestSpec(
-    string Method,
-    TextTemplate Url,
-    IReadOnlyList<TemplateField> Headers,
-    RequestBody? Body,
-    IReadOnlyList<int> Expect,
-    Duration Timeout)
-{
-    public AuthSpec? Auth { get; init; }
-
-    /// <summary>How many redirects are followed.</summary>
-    public int Redirects { get; init; }
-}
-
-/// <summary>A named text, such as a header.</summary>
-public sealed record TemplateField(string Name, TextTemplate Value);
-
-/// <summary>User name and password, joined by a colon, or a token.</summary>
-public sealed record AuthSpec(bool IsBearer, TextTemplate Value);
-
 /// <summary>A pause after a step, evenly random between the two.</summary>
 public sealed record ThinkTime(Duration From, Duration To);
-
-/// <summary>The body of a request.</summary>
-public abstract record RequestBody
-{
-    private RequestBody() { }
-
-    internal virtual IEnumerable<string> Files => [];
-
-    internal IEnumerable<TextTemplate?> Texts => this switch
-    {
-        Text text => [text.Value],
-        Form form => form.Fields.Select(one => one.Value),
-        Multipart multipart => multipart.Parts.Select(part => part.Text),
-        _ => [],
-    };
-
-    /// <param name="IsObject">Whether the job file has it as JSON. Then it brings its content type.</param>
-    public sealed record Text(TextTemplate Value, bool IsObject) : RequestBody;
-
-    public sealed record File(string Name) : RequestBody
-    {
-        internal override IEnumerable<string> Files => [Name];
-    }
-
-    /// <summary><c>application/x-www-form-urlencoded</c>.</summary>
-    public sealed record Form(IReadOnlyList<TemplateField> Fields) : RequestBody;
-
-    /// <summary><c>multipart/form-data</c>.</summary>
-    public sealed record Multipart(IReadOnlyList<FormPart> Parts) : RequestBody
-    {
-        internal override IEnumerable<string> Files => Parts.Select(part => part.File).OfType<string>();
-    }
-}
-
-/// <summary>A part of a multipart form: a text or a file.</summary>
-/// <param name="ContentType">Null for none, or <c>application/octet-stream</c> for a file.</param>
-public sealed record FormPart(string Name, TextTemplate? Text, string? File, string? ContentType);

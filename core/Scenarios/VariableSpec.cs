@@ -1,3 +1,4 @@
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Scenarios;
@@ -6,7 +7,8 @@ namespace Hyperscale.Det.Scenarios;
 public sealed record VariableSpec(string Name, VariableSource Source);
 
 /// <summary>Where a variable has its value from.</summary>
-public abstract record VariableSource
+[JobBlock("variables")]
+public abstract partial record VariableSource
 {
     private VariableSource() { }
 
@@ -20,6 +22,51 @@ public abstract record VariableSource
         Secret secret => secret.Value,
         _ => null,
     };
+
+    [JobField(0, Seen.ByOwner, "Draws a whole number from the first to the second of these", CountMin = 2,
+        CountMax = 2, Min = long.MinValue / 2, Max = long.MaxValue / 2, Example = "[1, 100]")]
+    private IReadOnlyList<long> WrittenRandom => this is Random(var from, var to) ? [from, to] : [];
+
+    [JobField(0, Seen.ByOwner, "Draws one of these texts", Each = Forms.Scalar, CountMin = 1, CountMax = 1000,
+        Example = "['basic', 'premium']")]
+    private IReadOnlyList<string>? WrittenOneOf => (this as OneOf)?.Values;
+
+    [JobField(0, Seen.ByOwner, "Counts up from this number; each run of the job gets another one",
+        Max = int.MaxValue, Example = "1")]
+    private long? WrittenCounter => (this as Counter)?.First;
+
+    [JobField(0, Seen.ByOwner, "Draws a random UUID", Example = "true")]
+    private bool WrittenUuid => this is Uuid;
+
+    [JobField(5, Seen.ByOwner, "The time at which a run begins, in UTC: `unix`, `unixMs`, `iso`, `date`, "
+        + "`http` or a [pattern](variables.md#time-and-date)", Max = FieldLimits.NameLengthMax,
+        Example = "'iso'")]
+    private string? WrittenTime => (this as Time)?.Format.Written;
+
+    [JobField(5, Seen.ByOwner, "A duration that moves `time`, with a minus for the past", Is = Forms.Scalar,
+        Max = FieldLimits.NameLengthMax, Rule = "up to 100 years", Example = "'-1d'")]
+    private string? WrittenShift => this is not Time(_, var shift) || shift == Duration.Zero ? null
+        : shift < Duration.Zero ? $"-{Duration.Zero - shift}"
+        : shift.ToString();
+
+    // It is written right before the value: see JobSecrets.Mark.
+    [JobField(5, Seen.ByOwner,
+        "Whether the value is [never shown](variables.md#secrets), and erased when the job ends",
+        Example = "true")]
+    private bool WrittenSecret => this is Secret;
+
+    [JobField(5, Seen.ByOwner, "The value itself", Is = Forms.Scalar, Example = "'s3cret'")]
+    private string? WrittenValue => (this as Secret)?.Value;
+
+    [JobField(0, Seen.ByOwner, "The environment variable of the command `hyperscale` that has the value",
+        Is = Forms.Name, Rule = "the API refuses it")]
+    private static string? Env => null;
+
+    [JobField(0, Seen.ByOwner, "The value if the variable in `env` is empty or not set", Is = Forms.Scalar)]
+    private static string? Default => null;
+
+    [JobField(5, Seen.ByOwner, "Whether the job's `before` extracts it", IsInternal = true)]
+    private bool WrittenGiven => this is Given;
 
     public sealed record Constant(string Value) : VariableSource;
 
@@ -53,7 +100,15 @@ public abstract record VariableSource
 }
 
 /// <summary>A file with a row for each run: <c>${Name.column}</c>.</summary>
-public sealed record DataSpec(string Name, string File, RowPick Pick)
+[JobBlock("data")]
+public sealed partial record DataSpec(
+    string Name,
+    [JobField(0, Seen.ByAll, "The rows, as CSV or JSON Lines", Is = Forms.File,
+        Required = "the name of a CSV or JSON Lines file", Example = "'accounts.csv'")]
+    string File,
+    [JobField(0, Seen.ByAll, "Which row a run gets; `unique` uses each row at most once",
+        Choices = "inOrder random unique", Default = "inOrder", IsAlwaysWritten = true, Example = "'unique'")]
+    RowPick Pick)
 {
     /// <summary>Begins the reason why a load has ended early; the file's name follows.</summary>
     public const string NoRowLeftIn = "not sent: no row left in ";

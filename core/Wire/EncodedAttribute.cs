@@ -17,4 +17,8 @@ public sealed class EncodedAttribute : Attribute
     public EncodedAttribute(Type kinds) => Kinds = kinds;
 
     public Type? Kinds { get; }
+
+    /// <summary>The record, if its codec needs what its own folder may not use. The marked class gets
+    /// <c>WriteFields</c> and <c>ReadFields</c> for it.</summary>
+    public Type? Of { get; set; }
 }

@@ -25,6 +25,14 @@ public sealed class FieldAttribute(int number, Presence presence = Presence.Usua
     /// <summary>Whether the writer makes a value fit its bounds. A text or list keeps its start.</summary>
     public bool IsClipped { get; set; }
 
+    /// <summary>The value of an optional number or flag that is not written, as code. By default it is that
+    /// of the member's <c>[JobField]</c>, or zero.</summary>
+    public string? Default { get; set; }
+
+    /// <summary>Whether the value takes several fields. The codec's method <c>WriteX</c> writes them for the
+    /// member <c>X</c>, and its struct <c>OtherFields</c> reads them.</summary>
+    public bool IsByHand { get; set; }
+
     /// <summary>Whether a duration and its bounds are in milliseconds, not in nanoseconds.</summary>
     public bool InMilliseconds { get; set; }
 

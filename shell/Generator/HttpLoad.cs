@@ -45,7 +45,7 @@ internal sealed class HttpLoad : IDisposable
             : new TlsSettings(scenario.Tls, files.PathOf).Load());
         _origins = new Origins(
             host, tls, () => Array.ForEach(_loops ?? [], loop => loop.Queue.Wake()), standIn?.LookUp,
-            AllowedFor(order), proxy, firstTurn: order.Place.NumberOf(order.Place.Part));
+            AllowedFor(order), proxy, firstTurn: _load.Order.Place.NumberOf(_load.Order.Place.Part));
         _shown = new ShownRequests(scenario, onEach);
 
         var loops = host.LoopsFor(_load.Order.LoopsWanted);
@@ -68,15 +68,15 @@ internal sealed class HttpLoad : IDisposable
         Action<SeenRequest>? onEach = null,
         StandIn? standIn = null)
     {
-        (load, fault) = (null, null);
-        var scenario = standIn?.Scenario ?? ScenarioOf(order, out fault);
-        var proxy = scenario is null ? null : ProxyReader.Of(scenario, out fault);
-        if (order.Vus is null == order.RateMillis is null) fault = "exactly one of vus and rate must be set";
+        load = null;
+        var scenario = standIn?.Scenario ?? order.ToScenario();
+        var proxy = ProxyReader.Of(scenario, out fault);
+        if (order.Workflow is { Scenario: null, Http: { } plain }) fault = PlainRequest.FaultOf(plain);
         if (fault is not null) return false;
 
         try
         {
-            load = new HttpLoad(order, GivenValue.Fill(scenario!, order.Given), proxy, host, onEach, standIn);
+            load = new HttpLoad(order, scenario, proxy, host, onEach, standIn);
             return true;
         }
         catch (Exception e) when (e is InvalidDataException or CryptographicException)
@@ -85,11 +85,6 @@ internal sealed class HttpLoad : IDisposable
             return false;
         }
     }
-
-    /// <summary>Null, with what is wrong, if the order has none.</summary>
-    public static ScenarioSpec? ScenarioOf(HttpOrder order, out string? fault) => order.Scenario is { } text
-        ? ScenarioText.Read(Encoding.UTF8.GetBytes(text), out fault)
-        : PlainRequest.ScenarioOf(order, out fault);
 
     /// <summary>Starts the clock. From now on each of the <see cref="Loops"/> needs its turns.</summary>
     public void Begin(WorkloadLease? lease = null, RampHold? hold = null)

@@ -21,12 +21,9 @@ internal sealed class OnceRun(ScenarioSpec scenario)
         private set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>Null for an ordinary load, and for a scenario that the load will refuse.</summary>
+    /// <summary>Null for an ordinary load.</summary>
     public static OnceRun? Of(HttpOrder order) =>
-        order is { IsOnce: true, Scenario: { } text }
-        && ScenarioText.Read(Encoding.UTF8.GetBytes(text), out _) is { } scenario
-            ? new OnceRun(scenario)
-            : null;
+        order.Workflow is { IsOnce: true, Scenario: { } scenario } ? new OnceRun(scenario) : null;
 
     public void Take(SeenRequest seen)
     {

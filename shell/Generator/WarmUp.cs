@@ -17,9 +17,9 @@ namespace Hyperscale.Det.Shell.Generator;
 internal static class WarmUp
 {
     // Only a machine that is very busy takes so long; the load starts less warm there.
-    private const long LimitNanoseconds = 2_000_000_000;
-    private const long BriefNanoseconds = 1_000_000;
-    private const long RateMillis = 4_000_000;
+    private static readonly Duration Limit = Duration.FromSeconds(2);
+    private static readonly Duration Brief = Duration.FromMilliseconds(1);
+    private static readonly RequestRate Rate = RequestRate.PerSecond(4000);
 
     // The second run finds a connection and cookies.
     private const int Runs = 2;
@@ -29,11 +29,14 @@ internal static class WarmUp
     public static async Task RunAsync(HttpOrder job, Action<WorkloadReport>? onReport = null)
     {
         using var listener = new OwnListener(isGuarded: job.AllowedTargets is not null);
-        var passes = job.Scenario is { } text ? OfSteps(job, text, listener) : OfRequest(job, listener);
-        foreach (var (order, standIn) in passes)
+        var passes = job.Workflow.Scenario is null
+            ? OfRequest(job.Workflow, listener)
+            : OfSteps(job.Workflow, job.ToScenario(), listener);
+        foreach (var (pass, standIn) in passes)
         {
-            var once = order.IsOnce && standIn.Scenario is { } steps ? new OnceRun(steps) : null;
-            Action<SeenRequest>? onEach = order.IsOnce ? seen => once?.Take(seen) : null;
+            var order = job with { Workflow = pass, Datacenter = 0 };
+            var once = pass.IsOnce && standIn.Scenario is { } steps ? new OnceRun(steps) : null;
+            Action<SeenRequest>? onEach = pass.IsOnce ? seen => once?.Take(seen) : null;
             if (!HttpLoad.TryCreate(order, listener.Host, out var load, out var fault, onEach, standIn))
                 throw new InvalidOperationException(fault);
             using (load)
@@ -46,26 +49,19 @@ internal static class WarmUp
         }
     }
 
-    private static List<Pass> OfRequest(HttpOrder job, OwnListener listener)
+    private static List<Pass> OfRequest(WorkflowSpec job, OwnListener listener)
     {
-        var server = OwnSteps.ServerLike(job.Url);
+        var server = OwnSteps.ServerLike(job.Http!.Url);
         // The bytes of the job's request are made once, before the clock starts.
-        var order = job with
-        {
-            Url = server + OwnAnswer.Plain,
-            Headers = [],
-            Body = null,
-            Expect = job.Expect.Count == 0 ? [] : [200],
-        };
-        return PassesOf(order, null, OwnSteps.IsTls(server), listener);
+        var http = new HttpSpec(
+            job.Http.Method, server + OwnAnswer.Plain, [], null, job.Http.Expect is [] ? [] : [200], Limit);
+        return PassesOf(job with { Http = http }, null, OwnSteps.IsTls(server), listener);
     }
 
-    private static List<Pass> OfSteps(HttpOrder job, string text, OwnListener listener)
+    private static List<Pass> OfSteps(WorkflowSpec job, ScenarioSpec scenario, OwnListener listener)
     {
-        var scenario = ScenarioText.Read(Encoding.UTF8.GetBytes(text), out var fault)
-            ?? throw new InvalidOperationException(fault);
-        var steps = new OwnSteps(GivenValue.Fill(scenario, job.Given), new Duration(LimitNanoseconds));
-        var passes = PassesOf(job with { Given = [] }, steps.All(), steps.MayUseTls, listener);
+        var steps = new OwnSteps(scenario, Limit);
+        var passes = PassesOf(job, steps.All(), steps.MayUseTls, listener);
         var (order, standIn) = passes[0];
         // The server may choose the older version.
         if (scenario.Version == HttpVersion.Auto && steps.MayUseTls)
@@ -80,7 +76,8 @@ internal static class WarmUp
         return passes;
     }
 
-    private static List<Pass> PassesOf(HttpOrder job, ScenarioSpec? steps, bool isTls, OwnListener listener)
+    private static List<Pass> PassesOf(
+        WorkflowSpec job, ScenarioSpec? steps, bool isTls, OwnListener listener)
     {
         var tls = isTls ? OwnTls.Trusting(steps?.Tls?.IsUnchecked == true) : TlsSettings.Default;
         var (order, standIn) = (Counted(job), new StandIn(steps, tls, listener.LookUp));
@@ -92,29 +89,25 @@ internal static class WarmUp
         return passes;
     }
 
-    private static HttpOrder Counted(HttpOrder order) => order with
+    private static WorkflowSpec Counted(WorkflowSpec job) => new(
+        job.Name, job.Kind, job.Cores, Limit, Limit, job.Vus is null ? null : 1,
+        job.Rate is null ? null : Rate, [], job.Http, null, null)
     {
-        TimeoutNanoseconds = LimitNanoseconds,
-        DurationNanoseconds = LimitNanoseconds,
-        Vus = order.Vus is null ? null : 1,
-        RateMillis = order.RateMillis is null ? null : RateMillis,
-        RampNanoseconds = order.RampNanoseconds > 0 ? 1 : null,
+        Scenario = job.Scenario,
+        IsOnce = job.IsOnce,
+        KeepsFailures = job.KeepsFailures,
+        Ramp = job.Ramp is null ? null : new Duration(1),
         MaxVus = 1,
-        Stages = [],
-        WarmUpNanoseconds = 0,
         Iterations = Runs,
-        Place = RunPlace.Only,
-        Lanes = [],
-        FirstRun = 0,
     };
 
     // It ends by the time, with the job's kind of curve.
-    private static HttpOrder Timed(HttpOrder order) => Counted(order) with
+    private static WorkflowSpec Timed(WorkflowSpec job) => Counted(job) with
     {
-        DurationNanoseconds = BriefNanoseconds,
+        Duration = Brief,
         Iterations = null,
-        Stages = order.Stages.Count == 0 ? [] : [BriefNanoseconds, order.Vus is null ? RateMillis : 1],
+        Stages = job.Stages is [] ? [] : [new LoadStage(Brief, job.Vus is null ? Rate.Thousandths : 1)],
     };
 
-    private sealed record Pass(HttpOrder Order, StandIn StandIn);
+    private sealed record Pass(WorkflowSpec Order, StandIn StandIn);
 }

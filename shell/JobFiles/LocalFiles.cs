@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.Files;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.JobFile.Json;
@@ -80,7 +81,8 @@ internal sealed class LocalFiles(string folder)
             writer.WriteStartObject();
             foreach (var field in document.RootElement.EnumerateObject())
                 if (field.Name != "files") field.WriteTo(writer);
-            JobSpecWriter.WriteFiles(writer, described.Concat(Found.Select(local => local.Description)));
+            writer.WritePropertyName("files");
+            BlockWriter.Write(writer, described.Concat(Found.Select(local => local.Description)));
             writer.WriteEndObject();
         }
 

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Hyperscale.Det.JobFile.Json;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.Jobs;
 
 namespace Hyperscale.Det.Shell.JobFiles;
@@ -44,7 +44,7 @@ internal sealed partial class YamlJson
                 });
             default:
                 // The fields of an object that is sent as JSON are the user's own.
-                if (shape?.Types.HasFlag(JobFileTypes.Json) == true) shape = null;
+                if (shape?.Has(Forms.Json) == true) shape = null;
                 return WriteAll("{"u8, "}"u8, ((YamlNode.Map)node).Fields, field =>
                 {
                     GoTo(field.Line);
@@ -78,14 +78,14 @@ internal sealed partial class YamlJson
     private void Write(YamlNode.Scalar scalar, JobFileShape? shape)
     {
         var text = scalar.Text;
-        var types = shape?.Types ?? JobFileTypes.Scalar;
-        var isText = types.HasFlag(JobFileTypes.Text) && !types.HasFlag(JobFileTypes.Scalar);
+        var types = shape?.Forms ?? Forms.Scalar;
+        var isText = types.HasFlag(Forms.Text) && !types.HasFlag(Forms.Scalar);
         var isFlag = text is "true" or "True" or "TRUE" or "false" or "False" or "FALSE";
         if (!scalar.IsPlain) WriteText(text);
         else if (text is "" or "~" or "null" or "Null" or "NULL") _json.Write("null"u8);
-        else if (isText && !(isFlag && types.HasFlag(JobFileTypes.Flag))) WriteText(text);
+        else if (isText && !(isFlag && types.HasFlag(Forms.Flag))) WriteText(text);
         else if (isFlag) _json.Write(text[0] is 't' or 'T' ? "true"u8 : "false"u8);
-        else if (types.HasFlag(JobFileTypes.Flag) && YesOrNo(text) is { } flag)
+        else if (types.HasFlag(Forms.Flag) && YesOrNo(text) is { } flag)
             _json.Write(flag ? "true"u8 : "false"u8);
         else if (Number().IsMatch(text)) _json.Write(Encoding.UTF8.GetBytes(text));
         else WriteText(text);

@@ -84,7 +84,7 @@ public static class JobJson
     {
         var whole = ShownJob.Of(status.Spec);
         using var document = status.IsMasked
-            ? JsonDocument.Parse(MaskedSpec.Of(JsonNode.Parse(whole)!.AsObject()).ToJsonString())
+            ? JsonDocument.Parse(MaskedSpec.Of(JsonNode.Parse(whole)!).ToJsonString())
             : JsonDocument.Parse(whole);
         return document.RootElement.Clone();
     }

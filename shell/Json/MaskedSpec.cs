@@ -1,36 +1,31 @@
 using System.Text.Json.Nodes;
+using Hyperscale.Det.Declarations;
+using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Shell.Json;
 
 /// <summary>A job file as those get it who do not own the job: its load, its names, and where it
 /// goes.</summary>
-/// <remarks>A field is masked unless it is listed here, so a new one cannot give a secret away.</remarks>
 internal static class MaskedSpec
 {
-    public static JsonObject Of(JsonObject fields) =>
-        new(fields.Select(field => KeyValuePair.Create(field.Key, Of(field.Key, field.Value))));
+    public static JsonNode Of(JsonNode job) => Of(job, JobSpecReader.Shape);
 
-    private static JsonNode? Of(string name, JsonNode? value) => (name, value) switch
+    private static JsonNode Of(JsonNode? value, JobFileShape shape) => (shape.Declared.Seen, value) switch
     {
-        _ when IsShown(name) => value?.DeepClone(),
-        ("url", JsonValue url) => WithoutSecrets(url.GetValue<string>()),
-        ("workflows" or "steps" or "before" or "after" or "files", JsonArray items) =>
-            new JsonArray([.. items.Select(item => Of(item!.AsObject()))]),
-        ("http" or "webSocket" or "exec" or "tool", JsonObject block) => Of(block),
-        ("headers" or "form" or "auth" or "variables" or "check" or "extract", JsonObject named) =>
-            new JsonObject(named.Select(one => KeyValuePair.Create(one.Key, (JsonNode?)JobMask.Text))),
-        (not "body", JsonArray items) => items.Count == 0 ? [] : new JsonArray((JsonNode)JobMask.Text),
+        (Seen.ByAll, JsonObject fields) =>
+            Each(fields, name => Of(fields[name], shape.Field(name)!.Value)),
+        (Seen.ByAll, JsonArray items) => new JsonArray([.. items.Select(item => Of(item, shape.Each))]),
+        (Seen.ByAll, JsonValue plain) =>
+            shape.Has(Forms.Url) ? WithoutSecrets(plain.GetValue<string>()) : plain.DeepClone(),
+        (_, JsonObject named) when shape.Has(Forms.Map) => Each(named, _ => JobMask.Text),
+        (_, JsonArray items) when shape.Has(Forms.List) =>
+            items.Count == 0 ? [] : new JsonArray((JsonNode)JobMask.Text),
         _ => JobMask.Text,
     };
 
-    // Not the SHA-256 of a file: whoever knows it can use the file in a job of their own.
-    private static bool IsShown(string name) => name is "name" or "datacenters" or "retryBudget"
-        or "retryBudgetPerWorkflow" or "bestEffort" or "maxWait" or "slo" or "thresholds" or "data"
-        or "failureSamples" or "bytes" or "kind" or "cores" or "workers" or "duration" or "timeout" or "vus"
-        or "ramp" or "rate" or "stages" or "maxVus" or "warmUp" or "dependsOn" or "pause" or "budget"
-        or "method" or "expect" or "redirects" or "version" or "tls" or "think" or "repeat" or "bodyFile"
-        or "script" or "results" or "stopWithoutGate" or "onRetry" or "maxMissingLoad" or "firstRun";
+    private static JsonObject Each(JsonObject fields, Func<string, JsonNode?> valueOf) =>
+        new(fields.Select(field => KeyValuePair.Create(field.Key, valueOf(field.Key))));
 
     /// <summary>The URL without user, password and query.</summary>
     private static string WithoutSecrets(string url)

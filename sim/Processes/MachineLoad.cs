@@ -42,8 +42,7 @@ internal sealed class MachineLoad
         var order = HttpOrder.Of(
             workflow, attempt.Workflow, attempt.Slot.Slot, attempt.Slot.Epoch, attempt.Attempt,
             Rng.Draw(world.Plan.Seed, "entropy", $"{attempt}"));
-        var scenario = GivenValue.Fill(
-            HttpLoad.ScenarioOf(order, out var fault) ?? throw new InvalidDataException(fault), order.Given);
+        var scenario = order.ToScenario();
         _load = new SharedLoad(order.ToLoad(AssumedAnswers.In(scenario)), RowsOf);
         _machine = new LoadMachine(_load, loop: 0, loops: 1, new AnswerParts(), _effects);
         _uniqueNames = [.. UniqueNamesOf(scenario)];

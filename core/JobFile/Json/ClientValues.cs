@@ -3,6 +3,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.JobFile.Json;
 
@@ -145,7 +146,7 @@ public sealed class ClientValues(
     {
         // A field that the reader refuses stays, so that a misspelled "secret" makes nothing public.
         List<JsonProperty> kept = variable.Value.ValueKind == JsonValueKind.Object
-            ? [.. variable.Value.EnumerateObject().Where(field => !VariableReader.Known.Contains(field.Name))]
+            ? [.. variable.Value.EnumerateObject().Where(field => !VariableSource.Declared.Has(field.Name))]
             : [];
         if (!value.IsSecret && kept.Count == 0)
         {

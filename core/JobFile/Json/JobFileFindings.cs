@@ -13,7 +13,7 @@ internal sealed class JobFileFindings(
     private readonly int _before = faults.Count;
     private int _notes;
 
-    /// <summary>Whether a node has accepted the job before. Rules that came later do not refuse it.</summary>
+    /// <summary>Whether a node has accepted the job before. Then it is decoded, and not judged.</summary>
     public bool IsStored { get; init; }
 
     /// <summary>Checks JSON paths and CSS selectors; null to take them as they are.</summary>
@@ -35,7 +35,14 @@ internal sealed class JobFileFindings(
     /// <summary>Keeps where the job sends load.</summary>
     public void UseUrl(string url, string path) => urls?.Add(new JobUrlUse(url, path));
 
+    /// <summary>The job breaks a rule. No rule holds for a stored job, so go on to read the value.</summary>
     public void Fault(string path, string message)
+    {
+        if (!IsStored) Unreadable(path, message);
+    }
+
+    /// <summary>No release has ever accepted the value, so it is a fault in a stored job too.</summary>
+    public void Unreadable(string path, string message)
     {
         if (IsFull) return;
         var isLast = faults.Count - _before == JobLimits.FaultsMax - 1;

@@ -10,12 +10,8 @@ namespace Hyperscale.Det.JobFile.Json;
 internal sealed record JobValues(
     IReadOnlyList<VariableSpec> Variables, IReadOnlyList<DataSpec> Data, long? Seed)
 {
-    public static readonly ImmutableArray<string> Known = ["variables", "data", "seed"];
-
     /// <summary>Values that every run has: the numbers of its user and of the run.</summary>
     public static readonly ImmutableArray<string> BuiltIn = ["vu", "run"];
-
-    private static readonly ImmutableArray<string> Picks = ["inOrder", "random", "unique"];
 
     /// <summary>The names that texts have used so far.</summary>
     public SortedKeys<string> Used { get; } = [];
@@ -27,16 +23,14 @@ internal sealed record JobValues(
         var names = new SortedKeys<string>(BuiltIn) { "TARGET" };
         return new JobValues(
             job.Find("variables") is { } variables
-                ? [.. Named(
-                        variables, "an object of names and their values", names,
-                        at => VariableReader.Read(at, target))
+                ? [.. Named(variables, "names and their values", names, at => VariableReader.Read(at, target))
                     .Select(found => new VariableSpec(found.Name, found.Value))]
                 : [],
             job.Find("data") is { } data
-                ? [.. Named(data, "an object of names and their files", names, Rows)
+                ? [.. Named(data, "names and their files", names, Rows)
                     .Select(found => found.Value with { Name = found.Name })]
                 : [],
-            job.Find("seed")?.Whole(0, long.MaxValue));
+            job.Find("seed")?.Whole());
     }
 
     /// <summary>Whether the job defines the value that a placeholder names.</summary>
@@ -58,8 +52,6 @@ internal sealed record JobValues(
                 $"has no effect: no request of kind http uses a column, such as ${{{data.Name}.id}}");
     }
 
-    public static string NameOf(RowPick pick) => Picks[(int)pick];
-
     /// <summary>Whether the text can be a name in <c>${name}</c>.</summary>
     public static bool IsName(string name) =>
         name.Length is > 0 and <= JobLimits.NameLengthMax
@@ -69,11 +61,8 @@ internal sealed record JobValues(
         JsonValue block, string allowed, SortedKeys<string> names, Func<JsonValue, T?> read)
         where T : class
     {
-        if (block.AnyFields(allowed) is not { } fields) return [];
-        if (fields.InOrder.Count > JobLimits.VariablesMax)
-            block.Fault($"has {fields.InOrder.Count} names; at most {JobLimits.VariablesMax} are allowed");
         var found = new List<(string, T)>();
-        foreach (var (name, value) in fields.InOrder.Take(JobLimits.VariablesMax))
+        foreach (var (name, value) in block.Entries(allowed))
         {
             if (!IsName(name)) value.Fault("is not a name; use letters, digits, _ and -");
             else if (!names.Add(name)) value.Fault("has a name that is taken; use another one");
@@ -84,15 +73,9 @@ internal sealed record JobValues(
     }
 
     // After a fault its name is known all the same.
-    private static DataSpec Rows(JsonValue at)
-    {
-        if (!at.IsObject) return new DataSpec("", FileName(at) ?? "", RowPick.InOrder);
-        if (at.Fields(["file", "pick"]) is not { } fields) return new DataSpec("", "", RowPick.InOrder);
-        var file = fields.Require("file", "the name of a CSV or JSON Lines file") is { } named
-            ? FileName(named)
-            : null;
-        return new DataSpec("", file ?? "", (RowPick)(fields.Find("pick")?.Choice(Picks) ?? 0));
-    }
+    private static DataSpec Rows(JsonValue at) => at.IsObject
+        ? at.Fields()!.Plain(new DataSpec("", "", default))
+        : new DataSpec("", FileName(at) ?? "", RowPick.InOrder);
 
     /// <summary>The name of a file that the job brings, relative to the job file.</summary>
     public static string? FileName(JsonValue at)
@@ -105,9 +88,9 @@ internal sealed record JobValues(
     /// <summary>The name of a file that is or will be in the directory of a workload.</summary>
     public static string? PathBelow(JsonValue at)
     {
-        if (at.Trimmed(JobLimits.FileNameLengthMax) is not { } written) return null;
+        if (at.Trimmed() is not { } written) return null;
         var name = JobFileName.Of(written);
-        if (name is null) at.Refuse(JobFileName.Grammar);
+        if (name is null) at.Expect(JobFileName.Grammar);
         return name;
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.JobFile.Json;
@@ -26,7 +27,7 @@ internal sealed class JsonFields
 
             var own = PathOf(path, name);
             findings.Unfilled.ReadName(own, name);
-            var value = new JsonValue(property.Value, own, findings, shape?.Inner(name));
+            var value = new JsonValue(property.Value, own, findings, shape?.Field(name));
             if (_fields.TryAdd(name, value)) _inOrder.Add((name, value));
             else value.Fault("appears more than once; keep one");
         }
@@ -48,37 +49,56 @@ internal sealed class JsonFields
         FindNull(name)?.Note($"is null, so it counts as left out; {advice}");
 
     /// <summary>The field. Reports a fault if it is absent.</summary>
-    public JsonValue? Require(string name, string needed)
+    /// <param name="needed">For a field that only some jobs need.</param>
+    public JsonValue? Require(string name, string? needed = null)
     {
-        _shape?.Require(name);
-        var found = Find(name);
-        if (found is null) _findings.Fault(PathOf(_path, name), $"is missing; add {needed}");
-        return found;
+        if (Find(name) is { } found) return found;
+        needed ??= _shape?.Field(name)?.Declared.Required;
+        _findings.Fault(PathOf(_path, name), $"is missing; add {needed}");
+        return null;
+    }
+
+    /// <summary>The block with the values of all its plain fields.</summary>
+    public T Plain<T>(T block)
+        where T : IJobBlock<T>
+    {
+        foreach (var (index, field) in block.Fields.Own.Index())
+        {
+            if (!field.IsPlain) continue;
+            var at = field.Required is null ? Find(field.Name) : Require(field.Name);
+            block = block.WithValue(index, at?.Plain());
+        }
+
+        return block;
     }
 
     public void Fault(string message) => _findings.Fault(_path, message);
 
     public void Note(string message) => _findings.Note(_path, message);
 
-    public void RefuseUnknown(
-        IReadOnlyList<string> known, ReadOnlySpan<(string Home, IReadOnlyList<string> Names)> homes)
+    /// <summary>Reports the fields that are not declared. Nobody finds them afterwards.</summary>
+    public void RefuseUnknown(ReadOnlySpan<(string Home, DeclaredFields Fields)> homes)
     {
+        var shape = _shape!.Value;
         foreach (var (name, value) in _inOrder)
         {
-            if (_findings.IsFull) return;
-            if (known.Contains(name) || IsForEditors(name)) continue;
-            value.Fault(HomeOf(name, homes) is { } home
+            if (shape.Field(name) is { } own && (!own.Declared.IsInternal || _findings.IsStored)) continue;
+            _fields.Remove(name);
+            if (_findings.IsFull || IsForEditors(name)) continue;
+            var known = shape.Fields.Select(field => field.Name).ToList();
+            value.Unreadable(HomeOf(name, homes) is { } home
                 ? $"belongs to {home}; move it there"
                 : $"is an unknown field; use one of {FoundText.Listed(known)}"
                     + NearestName.Hint(name, known));
         }
+
+        _inOrder.RemoveAll(field => !_fields.ContainsKey(field.Name));
     }
 
-    private static string? HomeOf(
-        string name, ReadOnlySpan<(string Home, IReadOnlyList<string> Names)> homes)
+    private static string? HomeOf(string name, ReadOnlySpan<(string Home, DeclaredFields Fields)> homes)
     {
-        foreach (var (home, names) in homes)
-            if (names.Contains(name)) return home;
+        foreach (var (home, fields) in homes)
+            if (fields.Has(name)) return home;
         return null;
     }
 

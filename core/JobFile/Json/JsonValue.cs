@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios.Bodies;
@@ -11,7 +12,7 @@ namespace Hyperscale.Det.JobFile.Json;
 
 /// <summary>A value in the job file, with its path. Reports its faults.</summary>
 /// <remarks>After a fault, the reading methods return null. Each fault says what was found and what to use
-/// instead.</remarks>
+/// instead. Bounds, choices and known fields come from the declaration of its place.</remarks>
 internal readonly struct JsonValue(
     JsonElement element, string path, JobFileFindings findings, JobFileShape? shape = null)
 {
@@ -34,6 +35,13 @@ internal readonly struct JsonValue(
 
     public bool IsList => element.ValueKind == JsonValueKind.Array;
 
+    /// <summary>The declared limit of its number or its length.</summary>
+    public int Max => (int)Shape.Max;
+
+    public IReadOnlyList<string> Choices => Shape.Choices;
+
+    public JobFileShape Shape => shape!.Value;
+
     private string Found => element.ValueKind switch
     {
         JsonValueKind.Object => "an object",
@@ -55,17 +63,18 @@ internal readonly struct JsonValue(
     /// <summary>Notes what becomes of the placeholders in its text.</summary>
     public void UseText(string text, TextUse use) => findings.Unfilled.Read(path, text, use);
 
-    /// <summary>A fault that an earlier release accepted, so a stored job can have it.</summary>
-    public void FaultUnlessStored(string message)
-    {
-        if (!findings.IsStored) Fault(message);
-    }
-
     /// <summary>What is wrong with a JSON path or a CSS selector; null also if nobody can tell.</summary>
     public string? FaultOf(QueryLanguage language, string query) =>
         findings.IsFull ? null : findings.Queries?.FaultOf(language, query);
 
+    /// <inheritdoc cref="JobFileFindings.Fault"/>
     public void Fault(string message) => findings.Fault(path, message);
+
+    /// <inheritdoc cref="JobFileFindings.Unreadable"/>
+    public void Unreadable(string message) => findings.Unreadable(path, message);
+
+    /// <summary>Like <see cref="Refuse"/>, for a value that is <see cref="Unreadable"/>.</summary>
+    public void Expect(string allowed, string hint = "") => Unreadable($"is {Found}; use {allowed}{hint}");
 
     public void Note(string message) => findings.Note(path, message);
 
@@ -80,31 +89,29 @@ internal readonly struct JsonValue(
 
     public bool? Flag()
     {
-        shape?.Allow(JobFileTypes.Flag);
         if (element.ValueKind is JsonValueKind.True or JsonValueKind.False) return element.GetBoolean();
         if (IsText(out var text) && bool.TryParse(text, out var flag)) return flag;
-        Refuse("true or false");
+        Expect("true or false");
         return null;
     }
 
-    public long? Whole(long min, long max)
+    public long? Whole(long? least = null)
     {
-        shape?.Allow(JobFileTypes.Whole, min, max);
+        var (min, max) = (least ?? Shape.Declared.Min, Shape.Max);
         // Some writers write 1 as 1.0.
         if (TryNumber(out var number) && number == decimal.Truncate(number) && number >= min && number <= max)
             return (long)number;
-        Refuse($"a whole number from {min} to {max}");
+        Expect($"a whole number from {min} to {max}");
         return null;
     }
 
-    public int? Integer(int min, int max) => (int?)Whole(min, max);
+    public int? Integer(int? least = null) => (int?)Whole(least);
 
     public RequestRate? Rate() =>
         TryNumber(out var number) && number == 0 ? RefuseRate() : RateOrZero();
 
     public RequestRate? RateOrZero()
     {
-        shape?.Allow(JobFileTypes.Number, 0, JobLimits.RateMax);
         if (TryNumber(out var number) && number >= 0 && number <= JobLimits.RateMax
             && number * 1000 == decimal.Truncate(number * 1000))
             return new RequestRate((long)(number * 1000));
@@ -113,30 +120,29 @@ internal readonly struct JsonValue(
 
     private RequestRate? RefuseRate()
     {
-        Refuse($"a number from 0.001 to {JobLimits.RateMax} with at most three decimals", PointHint());
+        Expect($"a number from 0.001 to {JobLimits.RateMax} with at most three decimals", PointHint());
         return null;
     }
 
-    public Duration? DurationOrZero(Duration longest) =>
-        TryDuration(out var duration) && duration == Kernel.Duration.Zero ? duration : Duration(longest);
+    public Duration? DurationOrZero() =>
+        TryDuration(out var duration) && duration == Kernel.Duration.Zero ? duration : Duration();
 
-    public Duration? Duration(Duration longest)
+    public Duration? Duration(Duration? most = null)
     {
-        shape?.Allow(JobFileTypes.Duration);
+        var longest = most ?? Kernel.Duration.FromSeconds(Shape.Max);
         var shortest = Kernel.Duration.FromMilliseconds(1);
         if (TryDuration(out var duration) && duration >= shortest && duration <= longest) return duration;
-        Refuse($"{Kernel.Duration.Grammar}, from {shortest} to {Days(longest)}");
+        Expect($"{Kernel.Duration.Grammar}, from {shortest} to {Days(longest)}");
         return null;
     }
 
-    /// <summary>A text of at most <paramref name="lengthMax"/> characters.</summary>
-    public string? Text(int lengthMax)
+    public string? Text(int? most = null)
     {
-        shape?.Allow(JobFileTypes.Text, 0, lengthMax);
+        var lengthMax = most ?? Max;
         if (element.ValueKind != JsonValueKind.String || !TryText(out var text))
-            Refuse("a text");
+            Expect("a text");
         else if (text.Length > lengthMax)
-            Fault($"has {text.Length} characters; at most {lengthMax} are allowed");
+            Unreadable($"has {text.Length} characters; at most {lengthMax} are allowed");
         else
         {
             UseText(text, TextUse.Fixed);
@@ -147,22 +153,17 @@ internal readonly struct JsonValue(
     }
 
     /// <summary>A text, a number, or true or false, as a text.</summary>
-    public string? Scalar(int lengthMax)
+    public string? Scalar(int? most = null) => element.ValueKind switch
     {
-        shape?.Allow(JobFileTypes.Scalar);
-        return element.ValueKind switch
-        {
-            JsonValueKind.Number => element.GetRawText(),
-            JsonValueKind.True => "true",
-            JsonValueKind.False => "false",
-            _ => Text(lengthMax),
-        };
-    }
+        JsonValueKind.Number => element.GetRawText(),
+        JsonValueKind.True => "true",
+        JsonValueKind.False => "false",
+        _ => Text(most),
+    };
 
     /// <summary>An object or a list as JSON text without comments and blanks.</summary>
-    public string? Json(int lengthMax)
+    public string? Json()
     {
-        shape?.Allow(JobFileTypes.Json);
         var buffer = new ArrayBufferWriter<byte>();
         try
         {
@@ -172,74 +173,92 @@ internal readonly struct JsonValue(
         // A lone surrogate is valid JSON but not valid text.
         catch (InvalidOperationException)
         {
-            Fault("has a text that is invalid Unicode; correct it");
+            Unreadable("has a text that is invalid Unicode; correct it");
             return null;
         }
 
         var json = Encoding.UTF8.GetString(buffer.WrittenSpan);
-        if (json.Length <= lengthMax) return json;
-        Fault($"has {json.Length} characters; at most {lengthMax} are allowed");
+        if (json.Length <= Max) return json;
+        Unreadable($"has {json.Length} characters; at most {Max} are allowed");
         return null;
     }
 
     /// <summary>A text without surrounding blanks.</summary>
-    public string? Trimmed(int lengthMax) => Text(lengthMax)?.Trim();
+    public string? Trimmed(int? most = null) => Text(most)?.Trim();
 
     /// <summary>A valid name.</summary>
     public string? Name()
     {
         if (Trimmed(JobLimits.NameLengthMax) is not { } name) return null;
         if (name.Length > 0 && !name.Any(char.IsControl)) return name;
-        Refuse($"a name of 1 to {JobLimits.NameLengthMax} characters, without control characters");
+        Expect($"a name of 1 to {JobLimits.NameLengthMax} characters, without control characters");
         return null;
     }
 
-    /// <summary>The index of one of some words; letter case does not count.</summary>
-    public int? Choice(IReadOnlyList<string> words)
+    /// <summary>The index of one of its words; letter case does not count.</summary>
+    public int? Choice()
     {
-        shape?.AllowOnly(words);
-        if (Trimmed(JobLimits.NameLengthMax) is not { } word) return null;
+        var words = Choices;
+        if ((element.ValueKind == JsonValueKind.Number ? Scalar() : Trimmed()) is not { } word) return null;
         for (var i = 0; i < words.Count; i++)
             if (words[i].Equals(word, StringComparison.OrdinalIgnoreCase)) return i;
-        RefuseName(FoundText.Alternatives(words), word, words);
+        if (!findings.IsFull) Expect(FoundText.Alternatives(words), NearestName.Hint(word, words));
         return null;
     }
 
     /// <summary>The elements of a list, up to the maximum.</summary>
-    public IReadOnlyList<JsonValue> Items(string allowed, int countMin, int countMax)
+    public IReadOnlyList<JsonValue> Items(string allowed)
     {
-        shape?.Allow(JobFileTypes.List, countMin, countMax);
+        var (countMin, countMax) = (Shape.Declared.CountMin, Shape.Declared.CountMax);
         if (element.ValueKind != JsonValueKind.Array)
         {
-            Refuse($"a list of {allowed}");
+            Expect($"a list of {allowed}");
             return [];
         }
 
         var count = element.GetArrayLength();
         if (count < countMin || count > countMax)
-            Fault($"has {count} elements; {countMin} to {countMax} are allowed");
-        var (place, told, each) = (path, findings, shape?.Item());
+            Unreadable($"has {count} elements; {countMin} to {countMax} are allowed");
+        var (place, told, each) = (path, findings, Shape.Each);
         return [.. element.EnumerateArray().Take(countMax)
             .Select((item, at) => new JsonValue(item, $"{place}[{at}]", told, each))];
     }
 
     /// <summary>The fields of an object; reports unknown ones.</summary>
     /// <param name="homes">Where names belong that people write here by mistake.</param>
-    public JsonFields? Fields(
-        IReadOnlyList<string> known, params ReadOnlySpan<(string Home, IReadOnlyList<string> Names)> homes)
+    public JsonFields? Fields(params ReadOnlySpan<(string Home, DeclaredFields Fields)> homes)
     {
-        shape?.Open(known);
-        var fields = AnyFields(IsObject ? "" : $"an object with {FoundText.Listed(known)}");
-        fields?.RefuseUnknown(known, homes);
+        var fields = AnyFields(
+            IsObject ? "" : $"an object with {FoundText.Listed([.. Shape.Fields.Select(one => one.Name)])}");
+        fields?.RefuseUnknown(homes);
         return fields;
     }
+
+    /// <summary>The names and values of a map, up to the maximum.</summary>
+    /// <param name="counted">What a fault calls them.</param>
+    public IEnumerable<(string Name, JsonValue Value)> Entries(string allowed, string counted = "names")
+    {
+        var (all, most) = (AnyFields($"an object of {allowed}")?.InOrder ?? [], Shape.Declared.CountMax);
+        if (all.Count > most) Unreadable($"has {all.Count} {counted}; at most {most} are allowed");
+        return all.Take(most);
+    }
+
+    /// <summary>The value of a field that <see cref="JobFieldAttribute.IsPlain"/>.</summary>
+    public object? Plain() => Choices.Count > 0 ? Choice() : Shape.Forms switch
+    {
+        Forms.Flag => Flag(),
+        Forms.Whole => Whole(),
+        Forms.Duration => Duration(),
+        Forms.Name => Name(),
+        Forms.File => JobValues.FileName(this),
+        _ => Text(),
+    };
 
     /// <summary>The fields of an object that allows any name.</summary>
     public JsonFields? AnyFields(string allowed)
     {
-        shape?.Allow(JobFileTypes.Object);
         if (element.ValueKind == JsonValueKind.Object) return new JsonFields(element, path, findings, shape);
-        Refuse(allowed);
+        Expect(allowed);
         return null;
     }
 

@@ -7,7 +7,6 @@ namespace Hyperscale.Det.JobFile.Json;
 /// half a percent.</summary>
 internal static class PercentText
 {
-    private const int LengthMax = 16;
     private const decimal MillionthsOfPercent = JobLimits.MillionthsMax / 100m;
 
     /// <summary>In millionths; null after a fault.</summary>
@@ -20,7 +19,7 @@ internal static class PercentText
             return null;
         }
 
-        if (at.Trimmed(LengthMax) is not { } text) return null;
+        if (at.Trimmed() is not { } text) return null;
         const NumberStyles styles = NumberStyles.AllowDecimalPoint | NumberStyles.AllowTrailingWhite;
         if (text is [.. var digits, '%']
             && decimal.TryParse(digits, styles, CultureInfo.InvariantCulture, out var percent)
@@ -29,7 +28,4 @@ internal static class PercentText
         at.Refuse(allowed);
         return null;
     }
-
-    public static string Of(int millionths) =>
-        string.Create(CultureInfo.InvariantCulture, $"{millionths / MillionthsOfPercent:0.####}%");
 }

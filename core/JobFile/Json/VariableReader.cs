@@ -12,23 +12,21 @@ internal static class VariableReader
     public static readonly ImmutableArray<string> Sources =
         ["random", "oneOf", "counter", "uuid", "time", "value", "env"];
 
-    public static readonly ImmutableArray<string> Known = [.. Sources, "shift", "default", "secret"];
-
     // After a fault its name is known all the same, and nothing is known of its value.
     private static readonly VariableSource.Secret Unknown = new(null);
 
     public static VariableSource? Read(JsonValue at, TargetPlaceholder target)
     {
         if (!at.IsObject) return Constant(at, target) ?? (VariableSource)Unknown;
-        var fields = at.Fields(at.IsStored ? [.. Known, "given"] : Known)!;
-        if (at.IsStored && fields.Find("given") is not null) return new VariableSource.Given();
+        var fields = at.Fields()!;
+        if (fields.Find("given") is not null) return new VariableSource.Given();
         var isSecret = fields.Find("secret")?.Flag() ?? false;
         if (fields.Find("env") is null) fields.Find("default")?.Fault("needs env; add it, or use value");
         if (fields.Find("time") is null) fields.Find("shift")?.Fault("needs time; add it, or remove shift");
         var sources = Sources.Where(name => fields.Find(name) is not null).ToList();
         if (sources is [var name]) return Read(name, fields, isSecret, target);
         if (sources.Count > 1) at.Fault($"has {FoundText.Listed(sources)}; use one of them");
-        else if (isSecret) at.FaultUnlessStored("is a secret without a value; add the field value");
+        else if (isSecret) at.Fault("is a secret without a value; add the field value");
         else at.Fault($"has no value; add one of {FoundText.Listed(Sources)}");
         return Unknown;
     }
@@ -45,9 +43,9 @@ internal static class VariableReader
         {
             "random" => Range(value),
             "oneOf" => new VariableSource.OneOf(
-                [.. value.Items("texts", 1, JobLimits.ChoicesMax)
+                [.. value.Items("texts")
                     .Select(one => OneText(one, target) ?? "")]),
-            "counter" => value.Whole(0, int.MaxValue) is { } first ? new VariableSource.Counter(first) : null,
+            "counter" => value.Whole() is { } first ? new VariableSource.Counter(first) : null,
             "time" => Time(value, fields.Find("shift")),
             "env" => RefuseEnvironment(value, fields.Find("default")),
             _ => isSecret ? Secret(value) : Constant(value, target),
@@ -60,7 +58,7 @@ internal static class VariableReader
 
     private static VariableSource.Secret Secret(JsonValue at)
     {
-        var value = at.Scalar(JobLimits.VariableLengthMax);
+        var value = at.Scalar();
         // A password may have ${ in it, and no note may quote it.
         at.UseText("", TextUse.Filled);
         return new VariableSource.Secret(value);
@@ -69,7 +67,7 @@ internal static class VariableReader
     // The command has replaced these fields before anybody reads the job: see ClientValues.
     private static VariableSource.Secret RefuseEnvironment(JsonValue name, JsonValue? fallback)
     {
-        name.Text(JobLimits.NameLengthMax);
+        name.Text();
         if (fallback is { } given) Secret(given);
         name.Fault("asks for an environment variable, but a gate never reads its environment; submit the job "
             + "with the command hyperscale, or replace env and default with the field value");
@@ -79,7 +77,7 @@ internal static class VariableReader
     private static VariableSource.Time? Time(JsonValue at, JsonValue? shifted)
     {
         var shift = shifted is { } given ? Shift(given) : Duration.Zero;
-        if (at.Text(JobLimits.NameLengthMax) is not { } written) return null;
+        if (at.Text() is not { } written) return null;
         if (TimeFormat.TryParse(written) is { } format) return new VariableSource.Time(format, shift);
         at.Refuse(TimeFormat.Grammar);
         return null;
@@ -87,7 +85,7 @@ internal static class VariableReader
 
     private static Duration Shift(JsonValue at)
     {
-        if (at.Scalar(JobLimits.NameLengthMax)?.Trim() is not { } text) return Duration.Zero;
+        if (at.Scalar()?.Trim() is not { } text) return Duration.Zero;
         if (!Duration.TryParse(text is ['+' or '-', ..] ? text[1..] : text, out var length))
             at.Refuse("a duration of at most 100 years, with a minus for the past, such as 30m, 2w or -1d");
         return text is ['-', ..] ? Duration.Zero - length : length;
@@ -95,7 +93,7 @@ internal static class VariableReader
 
     private static string? OneText(JsonValue at, TargetPlaceholder target)
     {
-        if (at.Scalar(JobLimits.VariableLengthMax) is not { } written) return null;
+        if (at.Scalar() is not { } written) return null;
         var text = target.Fill(at, written, JobLimits.VariableLengthMax);
         if (text?.Contains("${", StringComparison.Ordinal) == true)
             at.Fault($"has a placeholder; values can only have {TargetPlaceholder.Written}");
@@ -104,8 +102,8 @@ internal static class VariableReader
 
     private static VariableSource.Random? Range(JsonValue at)
     {
-        var ends = at.Items("two whole numbers", 2, 2)
-            .Select(end => end.Whole(long.MinValue / 2, long.MaxValue / 2)).ToList();
+        var ends = at.Items("two whole numbers")
+            .Select(end => end.Whole()).ToList();
         if (ends is not [{ } from, { } to]) return null;
         if (from <= to) return new VariableSource.Random(from, to);
         at.Fault($"begins with {from}, which is more than {to}; write the smaller number first");

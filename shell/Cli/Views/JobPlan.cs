@@ -23,9 +23,7 @@ internal sealed record JobPlan(IReadOnlyList<WorkflowSpec> Workflows)
 
     /// <summary>As the job that a status carries.</summary>
     public static JobPlan Of(StatusJson status) =>
-        status.Spec is { } json
-        && Encoding.UTF8.GetBytes(status.IsMasked ? TimesOf(json) : json.GetRawText()) is var file
-        && ShownJob.Read(file) is { } spec
+        status.Spec is { } json && ShownJob.Read(Encoding.UTF8.GetBytes(json.GetRawText())) is { } spec
             ? Of(spec)
             : new JobPlan([]);
 
@@ -41,29 +39,6 @@ internal sealed record JobPlan(IReadOnlyList<WorkflowSpec> Workflows)
             .Select(pair => pair.First)
             .ToHashSet(ReferenceEqualityComparer.Instance);
         return LongestChain(workflow => ahead.Contains(workflow) ? workflow.Duration : Duration.Zero);
-    }
-
-    /// <summary>A job file with the same times. A masked one cannot be read as it is.</summary>
-    private static string TimesOf(JsonElement masked)
-    {
-        var workflows = new JsonArray();
-        foreach (var workflow in masked.GetProperty("workflows").EnumerateArray())
-        {
-            var times = new JsonObject
-            {
-                ["kind"] = "http",
-                ["cores"] = 1,
-                ["http"] = new JsonObject { ["url"] = "http://masked.invalid/" },
-            };
-            foreach (var field in workflow.EnumerateObject())
-                if (field.Name is "name" or "workers" or "duration" or "stages" or "dependsOn" or "pause"
-                    or "iterations")
-                    times[field.Name] = JsonNode.Parse(field.Value.GetRawText());
-            if (!times.ContainsKey("stages")) times["rate"] = 1000;
-            workflows.Add((JsonNode)times);
-        }
-
-        return new JsonObject { ["name"] = "masked", ["workflows"] = workflows }.ToJsonString();
     }
 
     private static Duration LongestChain(

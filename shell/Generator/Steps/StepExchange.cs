@@ -184,8 +184,7 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
         }
 
         var body = BodyCharset.ToUtf8(plain.Span, Capture.Headers, out var unknown);
-        // A rule that counts, negates or has a default would take a part of the body for all of it.
-        if (Capture.IsTooLong && AnswerSyntax.IsNew(_step.Step)) fault = RequestErrors.BodyTooLong;
+        if (Capture.IsTooLong && AnswerSyntax.NeedsWholeBody(_step.Step)) fault = RequestErrors.BodyTooLong;
         else if (Capture.IsTooLong) hint = RequestErrors.BodyTooLong;
         else if (_step.ReadsJson && JsonSearch.IsCut(body)) fault = RequestErrors.JsonCut;
         else if (unknown is not null) hint = $"unknown charset: {RequestErrors.Shown(unknown)}";

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 
@@ -192,7 +193,7 @@ internal sealed class CurlCommand
         if (FollowsRedirects())
         {
             step["redirects"] =
-                most is >= 0 and < JobLimits.RedirectsMax ? (int)most : JobLimits.RedirectsMax;
+                most is >= 0 and < FieldLimits.RedirectsMax ? (int)most : FieldLimits.RedirectsMax;
             if (_options.Has("location-trusted"))
                 _job.Note("left out --location-trusted; the job sends no credentials to another host");
             if (_options.Has("request") && (request.HasBody || request.Method is not ("GET" or "HEAD")))

@@ -19,6 +19,7 @@ internal static class ClusterFields
         // Most thresholds are about every workflow, and commands lack their numbers.
         if (dice.Has("command") && job["thresholds"] is null) workflows.Add(Command(dice, files));
         foreach (var workflow in workflows) AddToWorkflow(workflow!.AsObject(), dice, files);
+        ExampleFields.AddTo(job, dice);
         if (files.Count > 0)
             job["files"] = new JsonArray([.. files.Select(one => Listed(one.Key, one.Value))]);
         return new LoadJob(JobWriter.Text(job), files);

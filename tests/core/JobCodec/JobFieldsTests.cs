@@ -29,7 +29,7 @@ public sealed class JobFieldsTests
 
     [Fact]
     public void A_workflow_comes_back() =>
-        Check(JobGens.Workflow, JobFields.Write, JobFields.ReadWorkflowSpec);
+        Check(JobGens.Workflow, WorkflowSpecFields.Write, WorkflowSpecFields.Read);
 
     [Fact]
     public void Numbers_of_a_run_come_back() =>

@@ -1,4 +1,5 @@
 using System.Text;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.JobFile.Json;
@@ -49,7 +50,7 @@ public sealed class JobFilesTests
     public void Files_come_back_from_the_canonical_text_and_from_the_wire()
     {
         var job = Read($"{Users}, {Script}", out _);
-        var text = Encoding.UTF8.GetString(JobSpecWriter.Canonical(job));
+        var text = Encoding.UTF8.GetString(BlockWriter.ToJson(job));
         var writer = new FieldWriter();
         JobFields.Write(writer, job);
         var reader = new FieldReader(writer.Written);

@@ -13,6 +13,14 @@ public sealed class JobSpecFaultTests
     private const string Durations =
         "use a duration such as 250ms, 90s, 1m30s, 2h, 1d or 1w, or a plain number of seconds, from 1ms to ";
 
+    private const string OfJob = "name, datacenters, retryBudget, retryBudgetPerWorkflow, bestEffort, "
+        + "maxWait, stopWithoutGate, maxMissingLoad, slo, thresholds, variables, data, seed, failureSamples, "
+        + "files, before, workflows and after";
+
+    private const string OfWorkflow = "name, kind, cores, workers, duration, timeout, vus, ramp, rate, "
+        + "stages, iterations, maxVus, warmUp, dependsOn, pause, firstRun, onRetry, http, setup, setupAgain, "
+        + "steps, exec, tool and budget";
+
     private const string Rate = "use a number from 0.001 to 10000000 with at most three decimals";
 
     private const string Name = "use a name of 1 to 128 characters, without control characters";
@@ -55,7 +63,7 @@ public sealed class JobSpecFaultTests
     [InlineData("$.workflows[1].name", null, "is missing; add a name of its own")]
     [InlineData(
         "$.workflows[1].name", "'browse'", "is \"browse\", the name of $.workflows[0]; use another name")]
-    [InlineData("$.workflows[0].kind", null, "is missing; add " + Kinds)]
+    [InlineData("$.workflows[0].kind", null, "is missing; add http, exec, or a load tool such as k6")]
     [InlineData("$.workflows[0].kind", "'htpp'", "is \"htpp\"; use " + Kinds + "; did you mean http?")]
     [InlineData("$.workflows[0].kind", "'grpc'", "is \"grpc\"; use " + Kinds)]
     [InlineData("$.workflows[0].cores", "0", "is 0; use a whole number from 1 to 4096")]
@@ -173,19 +181,12 @@ public sealed class JobSpecFaultTests
     [InlineData("$.datacenters.preferred", "['', 'dc-a']", "$.datacenters.preferred[0]", "is \"\"; " + Name)]
     [InlineData("$.thresholds", "['p95Ms < 1', 7]", "$.thresholds[1]", "is 7; use a text")]
     [InlineData("$.nmae", "1", "$.nmae",
-        "is an unknown field; use one of name, datacenters, retryBudget, "
-        + "retryBudgetPerWorkflow, bestEffort, maxWait, slo, thresholds, workflows, files, failureSamples, "
-        + "stopWithoutGate, before, after, maxMissingLoad, variables, data and seed; did you mean name?")]
+        $"is an unknown field; use one of {OfJob}; did you mean name?")]
     [InlineData("$.workflows[1].dependson", "[]", "$.workflows[1].dependson",
-        "is an unknown field; use one of name, kind, cores, workers, duration, timeout, vus, ramp, rate, "
-        + "stages, maxVus, warmUp, dependsOn, pause, http, steps, exec, tool, budget, onRetry, iterations, "
-        + "firstRun, setup and setupAgain; did you mean dependsOn?")]
+        $"is an unknown field; use one of {OfWorkflow}; did you mean dependsOn?")]
     [InlineData("$.workflows[2].exec.a b", "1", "$.workflows[2].exec['a b']",
         "is an unknown field; use one of command and results")]
-    [InlineData("$.workflows[1]", "3", "$.workflows[1]",
-        "is 3; use an object with name, kind, cores, workers, duration, timeout, vus, ramp, rate, stages, "
-        + "maxVus, warmUp, dependsOn, pause, http, steps, exec, tool, budget, onRetry, iterations, "
-        + "firstRun, setup and setupAgain")]
+    [InlineData("$.workflows[1]", "3", "$.workflows[1]", $"is 3; use an object with {OfWorkflow}")]
     [InlineData("$.workflows[0].rate", "5", "$.workflows[0]",
         "has both vus and rate; use one of them: vus for users who wait for each answer, rate for "
         + "requests per second")]
@@ -212,9 +213,7 @@ public sealed class JobSpecFaultTests
         AssertFault(TestJob.With(path, value), place, message);
 
     [Theory]
-    [InlineData("[]", "is a list; use an object with name, datacenters, retryBudget, retryBudgetPerWorkflow, "
-        + "bestEffort, maxWait, slo, thresholds, workflows, files, failureSamples, stopWithoutGate, "
-        + "before, after, maxMissingLoad, variables, data and seed")]
+    [InlineData("[]", $"is a list; use an object with {OfJob}")]
     public void What_is_no_job_file_at_all_is_told(string json, string message) =>
         AssertFault(json, "$", message);
 

@@ -1,5 +1,6 @@
 using System.Text;
 using CsCheck;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.JobFile.Json;
@@ -91,8 +92,8 @@ public sealed class JobSpecFuzzTests
         if (spec is null) return;
         AssertTravels(spec);
         Assert.Equal(
-            JobSpecWriter.Canonical(spec),
-            JobSpecWriter.Canonical(JobSpecReader.Read(JsonText.Plain(json), TestJob.Target, faults)!));
+            BlockWriter.ToJson(spec),
+            BlockWriter.ToJson(JobSpecReader.Read(JsonText.Plain(json), TestJob.Target, faults)!));
     }
 
     /// <summary>A job that a gate takes from a file can be stored and sent.</summary>

@@ -1,5 +1,6 @@
 using System.Text;
 using CsCheck;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
@@ -13,7 +14,7 @@ public sealed class JobSpecWriterTests
     public void What_was_written_reads_back_as_the_same_job() =>
         ValidJobs.Any.Sample(job =>
         {
-            var back = TestJob.ReadValid(Encoding.UTF8.GetString(JobSpecWriter.Canonical(job)), target: null);
+            var back = TestJob.ReadValid(Encoding.UTF8.GetString(BlockWriter.ToJson(job)), target: null);
 
             Assert.Equal(Content.Of(job), Content.Of(back));
         });
@@ -22,12 +23,12 @@ public sealed class JobSpecWriterTests
     public void Jobs_are_equal_exactly_when_their_contents_are() =>
         Gen.Select(ValidJobs.Any, ValidJobs.Any).Sample((a, b) =>
         {
-            var written = JobSpecWriter.Canonical(a);
+            var written = BlockWriter.ToJson(a);
             var copy = TestJob.ReadValid(Encoding.UTF8.GetString(written), target: null);
 
-            Assert.Equal(written, JobSpecWriter.Canonical(copy));
+            Assert.Equal(written, BlockWriter.ToJson(copy));
             Assert.Equal(
-                Content.Of(a) == Content.Of(b), written.AsSpan().SequenceEqual(JobSpecWriter.Canonical(b)));
+                Content.Of(a) == Content.Of(b), written.AsSpan().SequenceEqual(BlockWriter.ToJson(b)));
         });
 
     [Fact]
@@ -57,7 +58,7 @@ public sealed class JobSpecWriterTests
 
         Assert.All(
             others,
-            other => Assert.NotEqual(JobSpecWriter.Canonical(job), JobSpecWriter.Canonical(other)));
+            other => Assert.NotEqual(BlockWriter.ToJson(job), BlockWriter.ToJson(other)));
     }
 
     [Fact]
@@ -76,6 +77,6 @@ public sealed class JobSpecWriterTests
 
         Assert.Equal(
             Canonical.Replace("\n", ""),
-            Encoding.UTF8.GetString(JobSpecWriter.Canonical(TestJob.ReadValid(Written))));
+            Encoding.UTF8.GetString(BlockWriter.ToJson(TestJob.ReadValid(Written))));
     }
 }

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using CsCheck;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
@@ -25,7 +26,7 @@ public sealed class JobSpellingTests
             {
                 var next = 0;
                 int Choice(int count) => choices[next++ % choices.Length] % count;
-                var file = JsonNode.Parse(JobSpecWriter.Canonical(job))!.AsObject();
+                var file = JsonNode.Parse(BlockWriter.ToJson(job))!.AsObject();
                 Respell(file, Choice);
                 var saved = Saved(Spaced(file, Choice), Encodings[encoding]);
 
@@ -48,8 +49,8 @@ public sealed class JobSpellingTests
     [InlineData("$.thresholds", "[' P95ms < 200', 'ErrorRate < 0.01']")]
     public void A_value_with_one_meaning_reads_alike(string path, string value) =>
         Assert.Equal(
-            JobSpecWriter.Canonical(TestJob.ReadValid(TestJob.Valid)),
-            JobSpecWriter.Canonical(TestJob.ReadValid(TestJob.With(path, value))));
+            BlockWriter.ToJson(TestJob.ReadValid(TestJob.Valid)),
+            BlockWriter.ToJson(TestJob.ReadValid(TestJob.With(path, value))));
 
     [Fact]
     public void The_case_of_a_method_that_is_not_well_known_is_its_own() =>
@@ -80,7 +81,7 @@ public sealed class JobSpellingTests
         var faults = new List<JobFault>();
         var read = JobSpecReader.Read(file, null, faults);
         Assert.Empty(faults);
-        Assert.Equal(JobSpecWriter.Canonical(job), JobSpecWriter.Canonical(read!));
+        Assert.Equal(BlockWriter.ToJson(job), BlockWriter.ToJson(read!));
     }
 
     private static void Respell(JsonObject file, Func<int, int> choice)

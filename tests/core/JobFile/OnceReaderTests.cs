@@ -1,4 +1,5 @@
 using System.Text;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 
@@ -31,11 +32,11 @@ public sealed class OnceReaderTests
     [Fact]
     public void A_written_job_has_the_same_steps()
     {
-        var written = JobSpecWriter.Canonical(Job());
+        var written = BlockWriter.ToJson(Job());
 
         var again = JobSpecReader.Read(written, null, [])!;
 
-        Assert.Equal(written, JobSpecWriter.Canonical(again));
+        Assert.Equal(written, BlockWriter.ToJson(again));
         Assert.Equal(["before", "w", "after"], again.AllWorkflows.Select(workflow => workflow.Name));
     }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
@@ -94,13 +95,36 @@ public sealed class ScenarioReaderTests
     [InlineData("http://${odd}/", false)]
     public void Values_can_stand_anywhere_in_a_URL(string url, bool isValid)
     {
-        var spec = ScenarioText.Read(Encoding.UTF8.GetBytes($$"""
-            { "variables": { "x": { "counter": 1 }, "odd": "a\"b", "base": "http://h/" },
-              "steps": [{ "url": "{{url}}" }] }
-            """), out _);
+        var job = $$"""
+            { "name": "j", "variables": { "x": { "counter": 1 }, "odd": "a\"b", "base": "http://h/" },
+              "workflows": [
+                { "name": "w", "kind": "http", "vus": 1, "duration": 1, "steps": [{ "url": "{{url}}" }] }] }
+            """;
 
-        Assert.Equal(isValid, spec is not null);
+        Assert.Equal(isValid, TestJob.Read(job, []) is not null);
     }
+
+    [Fact]
+    public void A_stored_scenario_that_breaks_rules_is_read_whole()
+    {
+        var step = """
+            {"name":"twice","method":"GET","url":"no url","auth":{"basic":"no colon"},"expect":[200,200],
+            "timeout":"1s","extract":{"vu":{"regex":"(?=a)"}}}
+            """.ReplaceLineEndings("");
+        var stored = Encoding.UTF8.GetBytes($$"""{"seed":1,"steps":[{{step}},{{step}}]}""");
+
+        Assert.Equal(stored, ScenarioText.Of(ScenarioText.Read(stored, out _)!));
+    }
+
+    [Theory]
+    [InlineData("'unknown': 1")]
+    [InlineData("'repeat': 1001")]
+    [InlineData("'bodyFile': '../key.pem'")]
+    [InlineData("'headers': { 'A': 'b\\r\\nC: d' }")]
+    public void What_no_release_has_accepted_is_no_stored_scenario(string field) => Assert.Null(
+        ScenarioText.Read(
+            Encoding.UTF8.GetBytes($"{{ 'steps': [{{ 'url': 'http://h/', {field} }}] }}".Replace('\'', '"')),
+            out _));
 
     [Fact]
     public void Workers_and_stages_make_parts_with_the_same_curve()
@@ -116,15 +140,15 @@ public sealed class ScenarioReaderTests
     public void A_job_comes_back_from_its_canonical_text_and_from_the_wire()
     {
         var job = Read(Shop);
-        var text = JobSpecWriter.Canonical(job);
+        var text = BlockWriter.ToJson(job);
         var writer = new FieldWriter();
         JobFields.Write(writer, job);
         var reader = new FieldReader(writer.Written);
 
-        Assert.Equal(text, JobSpecWriter.Canonical(Read(Encoding.UTF8.GetString(text))));
+        Assert.Equal(text, BlockWriter.ToJson(Read(Encoding.UTF8.GetString(text))));
         var received = JobFields.ReadJobSpec(ref reader);
         Assert.Null(reader.Fault);
-        Assert.Equal(text, JobSpecWriter.Canonical(received!));
+        Assert.Equal(text, BlockWriter.ToJson(received!));
     }
 
     [Theory]

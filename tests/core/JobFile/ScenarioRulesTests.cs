@@ -1,4 +1,5 @@
 using System.Text;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.JobFile.Json;
@@ -103,7 +104,7 @@ public sealed class ScenarioRulesTests
     public void Only_a_seed_in_the_file_repeats_uuids(string seed, bool repeats)
     {
         var spec = Read(UsesId, out _, Id + seed);
-        var written = JobSpecReader.Read(JobSpecWriter.Canonical(spec), null, [])!;
+        var written = JobSpecReader.Read(BlockWriter.ToJson(spec), null, [])!;
 
         Assert.All(
             [spec.Workflows[0], Decoded(Encoded(spec.Workflows[0])), written.Workflows[0]],
@@ -172,13 +173,13 @@ public sealed class ScenarioRulesTests
     private static byte[] Encoded(WorkflowSpec workflow)
     {
         var writer = new FieldWriter();
-        JobFields.Write(writer, workflow);
+        WorkflowSpecFields.Write(writer, workflow);
         return writer.ToArray();
     }
 
     private static WorkflowSpec Decoded(byte[] bytes)
     {
         var reader = new FieldReader(bytes);
-        return JobFields.ReadWorkflowSpec(ref reader)!;
+        return WorkflowSpecFields.Read(ref reader)!;
     }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
@@ -43,7 +44,7 @@ public sealed class SessionReaderTests
             'steps': [{{Choose}}, { 'choose': [{ 'weight': 7, 'steps': [] }, { 'weight': 3, {{Steps}} }] }]
             """);
 
-        var again = JobSpecReader.Read(JobSpecWriter.Canonical(job), null, [])!.Workflows[0];
+        var again = JobSpecReader.Read(BlockWriter.ToJson(job), null, [])!.Workflows[0];
 
         Assert.Equal((5, Duration.FromMinutes(1)), (again.Iterations, again.Scenario!.SetupAgain!.After));
         Assert.Equal([401], again.Scenario.SetupAgain.Statuses);

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Tests.Core.Jobs;
@@ -57,7 +58,7 @@ public sealed class ThresholdReaderTests
     public void A_written_threshold_reads_as_the_same(string threshold)
     {
         var spec = TestJob.ReadValid(With(threshold));
-        var again = TestJob.ReadValid(System.Text.Encoding.UTF8.GetString(JobSpecWriter.Canonical(spec)));
+        var again = TestJob.ReadValid(System.Text.Encoding.UTF8.GetString(BlockWriter.ToJson(spec)));
 
         Assert.Equal(spec.Thresholds, again.Thresholds);
     }

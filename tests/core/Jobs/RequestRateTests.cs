@@ -1,4 +1,5 @@
 using System.Text;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
@@ -26,7 +27,7 @@ public sealed class RequestRateTests
 
         Assert.Equal(new RequestRate(thousandths), job.Workflows[1].Rate);
         Assert.Contains(
-            $"\"rate\":{written},", Encoding.UTF8.GetString(JobSpecWriter.Canonical(job)));
+            $"\"rate\":{written},", Encoding.UTF8.GetString(BlockWriter.ToJson(job)));
     }
 
     [Fact]
@@ -50,7 +51,7 @@ public sealed class RequestRateTests
     private static (long? Whole, long? Thousandths) Stored(WorkflowSpec workflow)
     {
         var writer = new FieldWriter();
-        JobFields.Write(writer, workflow);
+        WorkflowSpecFields.Write(writer, workflow);
         var reader = new FieldReader(writer.Written);
         long? whole = null, thousandths = null;
         while (reader.Next(out var field))

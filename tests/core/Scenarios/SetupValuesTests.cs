@@ -69,8 +69,8 @@ public sealed class SetupValuesTests
         Assert.Equal(
             "this job needs a newer release on every node.csv",
             older!.RootElement.GetProperty("data").GetProperty("a").GetString());
-        Assert.False(Sharing("{ 'headers': { 'A': '${vu}' } }", "").HasValueSyntax);
-        Assert.False(Sharing("{ 'headers': { 'A': '${id}' } }", ", 'body': '${id}'").HasValueSyntax);
+        Assert.Empty(Sharing("{ 'headers': { 'A': '${vu}' } }", "").SharedHeaders);
+        Assert.Empty(Sharing("{ 'headers': { 'A': '${id}' } }", ", 'body': '${id}'").SharedHeaders);
     }
 
     // As a worker gets it.

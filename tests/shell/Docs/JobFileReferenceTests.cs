@@ -1,11 +1,15 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Hyperscale.Det.Declarations;
+using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.JobFile;
-using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.JobFiles;
 using Hyperscale.Det.Shell.Workloads;
+using Hyperscale.Det.Tests.Shell.Cli;
+using Hyperscale.Det.Tests.Shell.JobFiles;
 using Hyperscale.Det.Tests.Shell.Json;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 
@@ -14,50 +18,32 @@ public sealed class JobFileReferenceTests
 {
     private static readonly ReferencePage Page = new("docs/job-file.md");
 
-    // The objects of the job that has every field, by the table that describes them.
-    private static readonly ILookup<string, (JobFileShape Shape, string Path)> Objects =
-        ObjectsIn(EveryField.Shape(), JsonNode.Parse(EveryField.Job)!, "Job")
-            .ToLookup(found => found.Table, found => (found.Shape, found.Path));
-
-    public static TheoryData<string> Tables => [.. Objects.Select(known => known.Key)];
-
-    [Theory]
-    [MemberData(nameof(Tables))]
-    public void Every_field_that_the_reader_knows_is_in_its_table(string table)
+    [Fact]
+    public void The_tables_and_the_schema_are_those_of_the_declarations()
     {
-        var known = Objects[table].First().Shape.Known;
-        // A step has the fields of http, too.
-        if (table == "steps") known = [.. known.Except(Page.RowsBelow("http").Select(row => row.Name))];
+        IsWritten("job-file.md", FieldTables.In(Page.Text));
+        IsWritten("job-file.schema.json", JobSchema.Write());
 
-        Page.Names(table, known);
+        static void IsWritten(string name, string text)
+        {
+            var path = Path.Combine(Examples.Directory, "../docs", name);
+            if (Environment.GetEnvironmentVariable("UPDATE_MANUAL") == "1") File.WriteAllText(path, text);
+            Assert.True(File.ReadAllText(path) == text, $"Run this test with UPDATE_MANUAL=1 for {name}");
+        }
     }
 
     [Fact]
-    public void The_schema_has_texts_for_the_objects_that_have_tables() =>
-        Assert.Equal(
-            Objects.Select(known => PlaceOf(known.Key)).Order(StringComparer.Ordinal),
-            FieldTexts.ByPlace.Keys.Order(StringComparer.Ordinal));
+    public void Every_example_is_valid_and_comes_back_from_the_wire()
+    {
+        var places = PlacesIn(JobSpecReader.Shape, JsonNode.Parse(EveryField.Job))
+            .ToLookup(place => place.Field, place => place.Path, ReferenceEqualityComparer.Instance);
 
-    [Theory]
-    [MemberData(nameof(Tables))]
-    public void A_table_names_the_fields_that_the_schema_has_texts_for(string table) =>
-        Page.Names(table, FieldTexts.ByPlace[PlaceOf(table)].Keys);
-
-    [Theory]
-    [MemberData(nameof(Tables))]
-    public void A_default_in_the_schema_begins_like_that_in_the_table(string table) => Page.HasNo(
-        from row in Page.RowsBelow(table)
-        let parts = FieldTexts.Of(PlaceOf(table), row.Name)?.Split("Default: ") ?? []
-        where parts.Length == 2 && parts[1].Split(',')[0] != row.Cells[1].Split(',')[0].Trim('`')
-        select $"the schema says that the default of {row.Name} is {parts[1]}");
-
-    [Theory]
-    [MemberData(nameof(Tables))]
-    public void Every_example_in_a_table_is_valid(string table) => Page.HasNo(
-        from row in Page.RowsBelow(table)
-        where row.Cells[3].StartsWith('`')
-        where Objects[table].All(place => !IsValid(place.Path, row.Name, row.Cells[3].Trim('`')))
-        select $"the example of {row.Name} is not valid");
+        Page.HasNo(
+            from block in FieldTables.Blocks()
+            from field in block.Own
+            where field.Example is not null && !places[field].Any(path => IsKept(path, field))
+            select $"the example of {block.Table}.{field.Name} is refused or lost");
+    }
 
     [Fact]
     public void The_job_at_its_beginning_is_valid()
@@ -82,27 +68,34 @@ public sealed class JobFileReferenceTests
                 })
             .Select(variable => variable.Split('=')[0]));
 
-    private static string PlaceOf(string table) => table == "Job" ? "" : table;
-
-    // A table has the name of the field whose objects it describes.
-    private static IEnumerable<(string Table, JobFileShape Shape, string Path)> ObjectsIn(
-        JobFileShape shape, JsonNode? at, string table)
+    private static IEnumerable<(object Field, string Path)> PlacesIn(JobFileShape shape, JsonNode? at)
     {
-        if (at is JsonArray list && shape.Types.HasFlag(JobFileTypes.List))
-            return list.SelectMany(item =>
-                ObjectsIn(shape.Each!, item, shape.Each == shape.Step ? "steps" : table));
-        if (at is not JsonObject fields || !shape.Types.HasFlag(JobFileTypes.Object)) return [];
-        var inner = fields.SelectMany(field => ObjectsIn(
-            shape.Field(field.Key)!, field.Value, shape.Known.Count == 0 ? table : field.Key));
-        return shape.Known.Count == 0 ? inner : [(table, shape, at.GetPath()), .. inner];
+        if (at is JsonArray list && shape.Has(Forms.List))
+            return list.SelectMany(item => PlacesIn(shape.Each, item));
+        if (at is not JsonObject fields || shape.Has(Forms.Json)) return [];
+        return shape.Fields.Select(field => ((object)field, at.GetPath()))
+            .Concat(fields.SelectMany(field => PlacesIn(shape.Field(field.Key)!.Value, field.Value)));
     }
 
-    private static bool IsValid(string path, string field, string value)
+    private static bool IsKept(string path, JobFieldAttribute field)
     {
-        var job = JsonNode.Parse(EveryField.Job)!;
-        var place = Nodes(job).OfType<JsonObject>().Single(node => node.GetPath() == path);
-        place[field] = JsonNode.Parse(value);
-        return FaultsOf(Encoding.UTF8.GetBytes(job.ToJsonString())).Count == 0;
+        var with = Stored(JsonNode.Parse(field.Example!.Replace('\'', '"')));
+        // The command replaces the names of files, and nothing uses a new value.
+        return with is not null && (field.Example == field.Default || with != Stored(null)
+            || field.Name is "files" or "variables" or "data" || path.StartsWith("$.variables.", default)
+            || path.StartsWith("$.data.", default));
+
+        string? Stored(JsonNode? value)
+        {
+            var job = JsonNode.Parse(EveryField.Job)!;
+            Nodes(job).OfType<JsonObject>().Single(node => node.GetPath() == path)[field.Name] = value;
+            if (JobSpecReader.Read(Encoding.UTF8.GetBytes($"{job}"), "http://t", []) is not { } spec)
+                return null;
+            var writer = new FieldWriter();
+            JobFields.Write(writer, spec);
+            var reader = new FieldReader(writer.Written);
+            return Encoding.UTF8.GetString(BlockWriter.ToJson(JobFields.ReadJobSpec(ref reader)!));
+        }
     }
 
     private static IEnumerable<JsonNode> Nodes(JsonNode? at) => at switch

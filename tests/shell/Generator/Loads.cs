@@ -22,11 +22,11 @@ internal static class Loads
         });
     });
 
-    public static HttpOrder Order(string url, int milliseconds, int? vus = null, int? rate = null) => new(
-        "GET", url, [], null, [], 5_000_000_000, milliseconds * 1_000_000L, vus, null, rate * 1000L);
+    public static TestOrder Order(string url, int milliseconds, int? vus = null, int? rate = null) =>
+        new(url, milliseconds * 1_000_000L, vus, rate);
 
     /// <summary>Ends after a number of runs. In a short duration, a busy machine may send nothing.</summary>
-    public static HttpOrder Counted(string url, int runs, int? vus = null, int? rate = null) =>
+    public static TestOrder Counted(string url, int runs, int? vus = null, int? rate = null) =>
         Order(url, 25_000, vus, rate) with { Iterations = runs };
 
     public static Task WarmUpAsync() => Warm.Value;

@@ -1,5 +1,6 @@
 using System.Text;
 using Hyperscale.Det.Shell.Generator.Steps;
+using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Tests.Shell.Generator;
 
@@ -61,8 +62,7 @@ public sealed class RequestBytesTests
     public void Nothing_can_break_out_of_its_line(string method, string name, string value)
     {
         var order = Loads.Order("http://h/", 100, vus: 1) with { Method = method, Headers = [name, value] };
-        Assert.Null(PlainRequest.ScenarioOf(order, out var fault));
-        Assert.StartsWith("not a valid request", fault);
+        Assert.StartsWith("not a valid request", PlainRequest.FaultOf(((HttpOrder)order).Workflow.Http!));
     }
 
     private static string Request(
@@ -71,7 +71,7 @@ public sealed class RequestBytesTests
 
     private static FixedRequest Target(string url, string method, string? body, params string[] headers)
     {
-        var order = Loads.Order(url, 100, vus: 1) with { Method = method, Body = body, Headers = headers };
-        return StepRequests.Of(order.ToLoad(PlainRequest.ScenarioOf(order, out _)!), _ => [])[0].Fixed!;
+        HttpOrder order = Loads.Order(url, 100, 1) with { Method = method, Body = body, Headers = headers };
+        return StepRequests.Of(order.ToLoad(order.ToScenario()), _ => [])[0].Fixed!;
     }
 }

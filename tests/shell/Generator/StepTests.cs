@@ -51,7 +51,7 @@ public sealed class StepTests
                      from part in Enumerable.Range(0, 2)
                      select new RunPlace(datacenter, 2, part, 2);
 
-        var stats = target.Run(places.Select(place => Order(target, """
+        var stats = target.RunAll(places.Select(place => Order(target, """
             { "data": { "accounts": { "file": "accounts.csv", "pick": "unique" } },
               "steps": [{ "url": "${TARGET}/${accounts.id}?name=${accounts.Name}" }] }
             """, users: 4, runs: 1000) with { Place = place }));
@@ -317,7 +317,7 @@ public sealed class StepTests
             _ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromSeconds(2) });
         var order = Loads.Order(target.Url, 1000, rate: 100) with { MaxVus = 5 };
 
-        var stats = target.Run(
+        var stats = target.RunAll(
             Enumerable.Range(0, 3).Select(part => order with { Place = new RunPlace(0, 1, part, 3) }));
 
         Assert.Equal((5, 5, 95), (target.Connections, stats.Requests, stats.Dropped));
@@ -345,7 +345,7 @@ public sealed class StepTests
     private static RunStats Run(VirtualTarget target, string scenario, int runs = 2, int warmUp = 0) =>
         target.Run(Order(target, scenario, 1, runs) with { WarmUpNanoseconds = warmUp * 1_000_000L });
 
-    private static HttpOrder Order(VirtualTarget target, string scenario, int users, int runs) =>
+    private static TestOrder Order(VirtualTarget target, string scenario, int users, int runs) =>
         Loads.Counted(target.Url, runs, vus: users) with
         {
             Scenario = scenario.Replace("${TARGET}", target.Url, StringComparison.Ordinal),

@@ -91,9 +91,10 @@ public sealed class JobOwnerTests : IDisposable
     [Fact]
     public void A_password_in_a_url_is_masked()
     {
-        var masked = MaskedSpec.Of(new JsonObject { ["url"] = "${scheme}://me:pw@shop.test/a@b#c" });
+        var masked = MaskedSpec.Of(
+            JsonNode.Parse("""{ "after": [{ "url": "${scheme}://me:pw@shop.test/a@b#c" }] }""")!);
 
-        Assert.Equal("${scheme}://***@shop.test/a@b#***", (string?)masked["url"]);
+        Assert.Equal("${scheme}://***@shop.test/a@b#***", (string?)masked["after"]![0]!["url"]);
     }
 
     [Fact]

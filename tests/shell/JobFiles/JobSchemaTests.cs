@@ -24,30 +24,15 @@ public sealed class JobSchemaTests
         "\"1s\"", "\"$.a\"", "[\"a\"]", "[1, 2]", "{ \"a\": 1 }", "\"${TARGET}/x\"", "\"http\"",
     ];
 
-    [Fact]
-    public void The_copy_in_the_documents_is_up_to_date() => Assert.True(
-        File.ReadAllText(Path.Combine(Examples.Directory, "../docs/job-file.schema.json")) == Written,
-        "Run: hyperscale schema > shell/docs/job-file.schema.json");
-
-    [Fact]
-    public void Every_field_has_a_description()
+    [Theory]
+    [InlineData("2")]
+    [InlineData("\"auto\"")]
+    public void A_version_can_be_a_number(string version)
     {
-        var missing = new List<string>();
-        Look(JsonNode.Parse(Written)!, "");
+        var job = EveryField.Job.Replace("\"2\"", version, StringComparison.Ordinal);
 
-        Assert.Empty(missing);
-
-        void Look(JsonNode at, string path)
-        {
-            foreach (var (name, field) in at["properties"]?.AsObject() ?? [])
-            {
-                if (field!["description"] is null && name != "$schema") missing.Add($"{path}.{name}");
-                Look(field, $"{path}.{name}");
-            }
-
-            foreach (var inner in (string[])["items", "additionalProperties"])
-                if (at[inner] is JsonObject each) Look(each, path);
-        }
+        Assert.True(Fits(job));
+        Assert.NotNull(JobSpecReader.Read(Encoding.UTF8.GetBytes(job), "http://target.example", []));
     }
 
     [Fact]

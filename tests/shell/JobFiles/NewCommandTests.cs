@@ -1,4 +1,5 @@
 using System.Text;
+using Hyperscale.Det.Declarations;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli;
@@ -20,8 +21,8 @@ public sealed class NewCommandTests : IDisposable
         var yaml = JobText.Of("job.yaml", Encoding.UTF8.GetBytes(FirstJob.Yaml));
 
         Assert.Equal(
-            JobSpecWriter.Canonical(Read(Encoding.UTF8.GetBytes(FirstJob.Json))),
-            JobSpecWriter.Canonical(Read(yaml.Json)));
+            BlockWriter.ToJson(Read(Encoding.UTF8.GetBytes(FirstJob.Json))),
+            BlockWriter.ToJson(Read(yaml.Json)));
     }
 
     [Theory]

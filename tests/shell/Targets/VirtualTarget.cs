@@ -6,6 +6,7 @@ using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.Network;
 using Hyperscale.Det.Sim.Load.World;
+using Hyperscale.Det.Tests.Shell.Generator;
 
 namespace Hyperscale.Det.Tests.Shell.Targets;
 
@@ -74,6 +75,8 @@ internal sealed class VirtualTarget
     }
 
     public RunStats Run(HttpOrder order) => Run([order]);
+
+    public RunStats RunAll(IEnumerable<TestOrder> orders) => Run(orders.Select(order => (HttpOrder)order));
 
     private static Duration Of(TimeSpan time) => new(time.Ticks * TimeSpan.NanosecondsPerTick);
 

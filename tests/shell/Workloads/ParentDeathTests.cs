@@ -2,6 +2,7 @@ using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Target;
 using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Shell.Workloads;
+using Hyperscale.Det.Tests.Shell.Generator;
 using Microsoft.Win32.SafeHandles;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;
@@ -37,8 +38,7 @@ public sealed class ParentDeathTests
         var cancellation = TestContext.Current.CancellationToken;
         await using var target = await TargetServer.StartAsync(options, cancellation);
         var order = WorkloadControl.Encode(
-            new HttpOrder("GET", target.Url, [], null, [], 5_000_000_000, 60_000_000_000, 2, null, null),
-            WorkloadJson.Default.HttpOrder);
+            (HttpOrder)new TestOrder(target.Url, 60_000_000_000, 2, null), WorkloadJson.Default.HttpOrder);
         using var worker = new Worker(WorkloadProgram.LoadHttp, order);
         await Attempts.UntilAsync(() => target.Served > 2, "requests");
         if (endsPipes) worker.EndPipes();

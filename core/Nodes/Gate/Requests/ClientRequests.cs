@@ -70,8 +70,7 @@ internal sealed class ClientRequests(
     private string? WhyWait(ClientRequest.SubmitJob submit, int hops) =>
         submissions.IsTooBusyFor(submit, hops)
             ? Refusals.TooManySubmissions
-            : releases.WhyWait(submit.Spec)
-                ?? releases.WhyIgnored(submit.Spec, config.Capacity.JobStopWithoutGate);
+            : releases.WhyWait(submit.Spec, config.Capacity.JobStopWithoutGate);
 
     private void Repeat(Asked asked, Turn turn)
     {

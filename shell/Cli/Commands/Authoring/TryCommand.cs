@@ -123,23 +123,23 @@ internal static class TryCommand
         OnceRun? before = null)
     {
         var folder = Path.GetDirectoryName(Path.GetFullPath(order.File))!;
-        workflow = workflow with { Scenario = WithoutWaits(workflow.Scenario, order.Thinks) };
-        var once = WorkloadOrders.HttpOrderOf(workflow, index, datacenter: 0) with
+        workflow = workflow with
         {
+            Scenario = WithoutWaits(workflow.Scenario, order.Thinks),
             Vus = 1,
-            RateMillis = null,
-            RampNanoseconds = null,
+            Rate = null,
+            Ramp = null,
             Stages = [],
-            WarmUpNanoseconds = 0,
-            FilesDirectory = folder,
+            WarmUp = null,
         };
+        var once = WorkloadOrders.HttpOrderOf(workflow, index, 0) with { FilesDirectory = folder };
         var view = new TryView(workflow, folder, order.IsVerbose, context);
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
         if (!HttpLoad.TryCreate(once, new SystemHost(), out var load, out var fault, Show))
             throw new CliException(ExitCode.Usage, $"workflow '{workflow.Name}': {fault}");
         using (load)
         {
-            await WarmUp.RunAsync(once with { IsOnce = true });
+            await WarmUp.RunAsync(once with { Workflow = workflow with { IsOnce = true } });
             view.Begin();
             await load.RunAsync(stopping.Token);
             if (interrupted.IsCancellationRequested)

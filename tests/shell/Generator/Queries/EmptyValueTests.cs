@@ -123,5 +123,5 @@ public sealed class EmptyValueTests
     [InlineData("stream: { until: { json: $.a, is: null } }", true)]
     [InlineData("check: { a: { json: $.a, is: 'null' } }, extract: { b: { json: $.b, default: ~ } }", false)]
     public void Only_a_comparison_with_null_needs_newer_nodes(string rules, bool isNew) =>
-        Assert.Equal(isNew, ValueSyntax.IsUsedBy(OneStep.Read(rules, [])!));
+        Assert.Equal(isNew, OneStep.Read(rules, [])!.ProtocolNeeded().Has(6));
 }

@@ -1,10 +1,7 @@
-using System.Text;
-using Hyperscale.Det.JobFile.Json;
-
-namespace Hyperscale.Det.JobFile;
+namespace Hyperscale.Det.Tests.Shell.JobFiles;
 
 /// <summary>A job that has every field, each in all its forms.</summary>
-public static class EveryField
+internal static class EveryField
 {
     public const string Job = """
         {
@@ -166,17 +163,4 @@ public static class EveryField
           ]
         }
         """;
-
-    // The command replaces these fields, and the reader refuses them.
-    private const string ClientFields = """{ "variables": { "a": { "env": "A", "default": "b" } } }""";
-
-    /// <summary>The shape of a whole job file.</summary>
-    public static JobFileShape Shape()
-    {
-        var shape = new JobFileShape();
-        foreach (var job in (string[])[Job, ClientFields])
-            JobSpecReader.Read(
-                Encoding.UTF8.GetBytes(job), "http://target.example", new JobFileFindings([], []), shape);
-        return shape;
-    }
 }

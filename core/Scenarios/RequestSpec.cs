@@ -1,0 +1,123 @@
+using Hyperscale.Det.Declarations;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Scenarios;
+
+[JobBlock("Requests")]
+public sealed partial record RequestSpec(
+    [JobField(0, Seen.ByAll, "The method of HTTP", Max = FieldLimits.MethodLengthMax,
+        Default = "`GET`, or `POST` with a body, unless it is a plain request", Rule = "not `CONNECT`",
+        IsPlain = false, Example = "'POST'")]
+    string Method,
+    [JobField(0, Seen.ByAll, "Begins with `http` or `https`; `--target` replaces `${TARGET}`", Is = Forms.Url,
+        Default = "required for a request", Example = "'${TARGET}/items'")]
+    TextTemplate Url,
+    [JobField(0, Seen.ByOwner, "Names and values of the request's headers", Is = Forms.Map,
+        Max = FieldLimits.HeaderLengthMax, Example = "{ 'Accept': '*/*' }")]
+    IReadOnlyList<TemplateField> Headers,
+    [JobField(0, Seen.ByOwner, "The request's body. An object or a list is sent as JSON",
+        Is = Forms.Text | Forms.Json, Max = FieldLimits.BodyLengthMax, Example = "{ 'id': 7 }")]
+    RequestBody? Body,
+    IReadOnlyList<int> Expect,
+    Duration Timeout)
+{
+    [JobField(0, Seen.ByAll, "It is sent as the body", Is = Forms.File, Example = "'order.json'")]
+    private string? BodyFile => (Body as RequestBody.File)?.Name;
+
+    [JobField(0, Seen.ByOwner, "Names and values that are sent as a web form", Each = Forms.Scalar,
+        Example = "{ 'user': 'anna' }")]
+    private IEnumerable<MapEntry> Form => TemplateField.Entries((Body as RequestBody.Form)?.Fields ?? []);
+
+    [JobField(0, Seen.ByOwner, "The parts of a form with files", CountMin = 1,
+        Example = "[{ 'name': 'a', 'text': 'b' }]")]
+    private IReadOnlyList<FormPart>? Multipart => (Body as RequestBody.Multipart)?.Parts;
+
+    [JobField(0, Seen.ByAll, "A user and password, or a token", Example = "{ 'bearer': 'abc' }")]
+    public AuthSpec? Auth { get; init; }
+
+    [JobField(0, Seen.ByAll, "Statuses that count as success", Min = 100, Max = 599, Default = "200 to 399",
+        Example = "[200, 201]")]
+    public IReadOnlyList<int> Expect { get; init; } = Expect;
+
+    [JobField(0, Seen.ByAll, "Time limit of one request", Max = FieldLimits.DaySeconds,
+        Default = "`10s`, or the workflow's `timeout` if shorter", Example = "'2s'")]
+    public Duration Timeout { get; init; } = Timeout;
+
+    [JobField(0, Seen.ByAll, "How many [redirects](answers.md#redirects) are followed; one more is an error",
+        Max = FieldLimits.RedirectsMax, Default = "0", IsPlain = false, Example = "5")]
+    public int Redirects { get; init; }
+
+    private IEnumerable<MapEntry> WrittenHeaders => TemplateField.Entries(Headers);
+
+    private object? WrittenBody => (Body as RequestBody.Text)?.ToValue();
+}
+
+/// <summary>A named text, such as a header.</summary>
+public sealed record TemplateField(string Name, TextTemplate Value)
+{
+    internal static IEnumerable<MapEntry> Entries(IEnumerable<TemplateField> fields) =>
+        fields.Select(one => new MapEntry(one.Name, one.Value.Written));
+}
+
+[JobBlock("auth")]
+public sealed partial record AuthSpec(bool IsBearer, TextTemplate Value)
+{
+    [JobField(0, Seen.ByOwner, "User name and password, joined by a colon", Max = FieldLimits.HeaderLengthMax,
+        Example = "'anna:secret'")]
+    private TextTemplate? Basic => IsBearer ? null : Value;
+
+    [JobField(0, Seen.ByOwner, "A bearer token", Max = FieldLimits.HeaderLengthMax, Rule = "not with `basic`",
+        Example = "'abc'")]
+    private TextTemplate? Bearer => IsBearer ? Value : null;
+}
+
+/// <summary>The body of a request.</summary>
+public abstract record RequestBody
+{
+    private RequestBody() { }
+
+    internal virtual IEnumerable<string> Files => [];
+
+    internal IEnumerable<TextTemplate?> Texts => this switch
+    {
+        Text text => [text.Value],
+        Form form => form.Fields.Select(one => one.Value),
+        Multipart multipart => multipart.Parts.Select(part => part.Text),
+        _ => [],
+    };
+
+    /// <param name="IsObject">Whether the job file has it as JSON. Then it brings its content type.</param>
+    public sealed record Text(TextTemplate Value, bool IsObject) : RequestBody
+    {
+        internal object ToValue() => IsObject ? new RawJson(Value.Written) : Value.Written;
+    }
+
+    public sealed record File(string Name) : RequestBody
+    {
+        internal override IEnumerable<string> Files => [Name];
+    }
+
+    /// <summary><c>application/x-www-form-urlencoded</c>.</summary>
+    public sealed record Form(IReadOnlyList<TemplateField> Fields) : RequestBody;
+
+    /// <summary><c>multipart/form-data</c>.</summary>
+    public sealed record Multipart(IReadOnlyList<FormPart> Parts) : RequestBody
+    {
+        internal override IEnumerable<string> Files => Parts.Select(part => part.File).OfType<string>();
+    }
+}
+
+/// <summary>A part of a multipart form: a text or a file.</summary>
+[JobBlock("multipart")]
+public sealed partial record FormPart(
+    [JobField(0, Seen.ByOwner, "The name of the form's field", Is = Forms.Name,
+        Required = "the name of the part", Example = "'photo'")]
+    string Name,
+    [JobField(0, Seen.ByOwner, "The text of the part", Default = "required without `file`",
+        Example = "'Anna'")]
+    TextTemplate? Text,
+    [JobField(0, Seen.ByOwner, "It is sent as the part", Is = Forms.File, Example = "'photo.png'")]
+    string? File,
+    [JobField(0, Seen.ByOwner, "The part's media type", Name = "type", Is = Forms.Name,
+        Default = "`application/octet-stream` for a file", Example = "'image/png'")]
+    string? ContentType);

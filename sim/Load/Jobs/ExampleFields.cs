@@ -1,0 +1,29 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Hyperscale.Det.Declarations;
+using Hyperscale.Det.JobFile;
+
+namespace Hyperscale.Det.Sim.Load.Jobs;
+
+/// <summary>Gives a job some plain fields with the examples of their declarations. So a new field goes
+/// through clusters before any writer knows it.</summary>
+internal static class ExampleFields
+{
+    public static void AddTo(JsonObject job, Dice dice) => AddTo(job, JobSpecReader.Shape, dice);
+
+    private static void AddTo(JsonNode? at, JobFileShape shape, Dice dice)
+    {
+        if (at is JsonArray items && shape.Has(Forms.List))
+            foreach (var item in items) AddTo(item, shape.Each, dice);
+        if (at is not JsonObject block) return;
+        foreach (var (name, value) in block)
+            if (shape.Field(name) is { } inner) AddTo(value, inner, dice);
+        foreach (var field in shape.Fields.Where(one => one is { IsPlain: true, Is: not Forms.File }))
+        {
+            if (block.ContainsKey(field.Name) || !dice.Uses($"example of {field.Name}", 12)) continue;
+            block[field.Name] = dice.Json(field.Example!);
+            var text = Encoding.UTF8.GetBytes(block.Root.ToJsonString());
+            if (JobSpecReader.Read(text, JobWriter.Target, []) is null) block.Remove(field.Name);
+        }
+    }
+}
