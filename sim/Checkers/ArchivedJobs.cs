@@ -68,7 +68,7 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
             return;
         }
 
-        if (gate.Ledger.ArchiveBytes > Config.BytesMax)
+        if (gate.Ledger.Archive.Bytes > Config.BytesMax)
             foreach (var replica in gate.Replicas)
                 _overLimit.UnionWith(gate.Ledger.ArchiveOf(replica.Group)?.Files.SkipLast(1) ?? []);
         foreach (var replica in gate.Replicas) Follow(gate.Ledger, replica.Group);
@@ -156,7 +156,7 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
         Require(copies > gates.Count / 2,
             $"{job.Id} moves to {file.Name}, which {copies} of {gates.Count} gates have stored");
         Require(!_deleted.Contains(file), $"{job.Id} moves to {file.Name}, which a gate has deleted");
-        var read = new JobLedger(1).ReadArchived(job.Id, _contents[file].Span, out var fault);
+        var read = new JobLedger(1).Archive.Read(job.Id, _contents[file].Span, out var fault);
         // Gates of another build can change a job unseen.
         if (World.Plan.Build is not null && read?.ChangedOp > job.ChangedOp) return;
         Require(read?.ChangedOp == job.ChangedOp && read.ToSummary() == job.ToSummary()
@@ -190,16 +190,17 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
             yield break;
         }
 
-        if (ledger.Seal(group, Config!, World.Topology.LedgerGroups) is { } due
+        if (ledger.Archive.Seal(group, Config!, World.Topology.LedgerGroups) is { } due
             && due.Entry.Ops.All(op => ledger.TryGet(new JobId(group, op), out var job)
                 && job.Terms.NotesOn(job.Spec).Count == 0))
             yield return $"keeps ended jobs of group {group} in memory";
         var earliest = World.Hosts.Min(one => one.Clock.WallAt(World.Now));
-        var limits = ledger.ExpiryOf(group, Config!);
+        var limits = ledger.Archive.ExpiryOf(group, Config!);
         // Only the leader's files decide about size.
         if (!((GateNode)host.Node!).LedGroups.Contains(group))
             limits = limits with { BytesMax = long.MaxValue };
-        if (ledger.IsExpiryDue(group, limits, earliest)) yield return $"keeps expired jobs of group {group}";
+        if (ledger.Archive.IsExpiryDue(group, limits, earliest))
+            yield return $"keeps expired jobs of group {group}";
         foreach (var file in archive.Files.Where(file => !host.Files.IsWhole(file) && HasCopy(World, file)))
             yield return $"has no good copy of {file.Name}";
         foreach (var file in host.Files.Kept.Except(archive.Files))

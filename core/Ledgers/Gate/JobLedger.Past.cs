@@ -62,23 +62,25 @@ public static partial class JobCommandCodec
     }
 }
 
-public sealed partial class JobLedger
+/// <summary>Moves retries between an old job's budget and its slots.</summary>
+internal static class BudgetShares
 {
-    private JobVerdict OnBudgetShare(JobCommand.BudgetShare share, Position entry)
+    public static JobVerdict OnBudgetShare(JobCommand.BudgetShare share, GroupEntry entry)
     {
-        if (LocateRunning(share.Slot, entry, out var job, out var slot) is { } fault) return fault;
+        if (CountedRetries.LocateRunning(share.Slot, entry, out var job, out var slot) is { } fault)
+            return fault;
         if (share.Revision <= slot.ShareRevision) return JobVerdict.Duplicate;
         if (share.Revision != slot.ShareRevision + 1) return JobVerdict.Conflict;
         if (share.Amount < 1 || share.Amount > job.RetryReserve) return JobVerdict.Conflict;
 
-        Put(job.With(
+        entry.Group.Put(job.With(
             slot with { Share = slot.Share + share.Amount, ShareRevision = share.Revision }, entry.Op));
         return JobVerdict.Applied;
     }
 
     /// <summary>Returns what a slot did not use of its share. Counted retries stay, so that a repeated
     /// question gets the same answer; a slot of a new job has no others.</summary>
-    private static LedgerSlot WithoutUnusedShare(LedgerJob job, LedgerSlot slot, int retriesGranted)
+    public static LedgerSlot WithoutUnused(LedgerJob job, LedgerSlot slot, int retriesGranted)
     {
         var kept = Math.Max(retriesGranted, job.RetriesIn(slot.Slot));
         return slot with { Share = Math.Min(slot.Share, kept) };

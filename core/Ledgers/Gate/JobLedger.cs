@@ -5,6 +5,7 @@ using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Ledgers.Gate;
 
@@ -14,45 +15,66 @@ namespace Hyperscale.Det.Ledgers.Gate;
 /// entry that completes a job also ends it, so the order of the log decides races, and an ended job never
 /// changes its state. A key makes at most one job; the entry that creates the job decides whether the key is
 /// free.</remarks>
-/// <param name="endedPerGroupMax">How many ended jobs a group without an archive keeps; the oldest are
-/// dropped first. The limit is per group, because replicas of one group need not share the others.</param>
-/// <param name="endedBytesPerGroupMax">Size limit for a group's ended jobs; the newest is always
-/// kept.</param>
 [Fingerprinted]
-public sealed partial class JobLedger(
-    int endedPerGroupMax, long endedBytesPerGroupMax = JobLedger.EndedBytesPerGroupDefault)
+public sealed partial class JobLedger
 {
     /// <summary>64 MiB.</summary>
     public const long EndedBytesPerGroupDefault = 64 * 1024 * 1024;
 
-    private const string Unplaced = "waiting for datacenters";
+    private readonly SortedMap<int, LedgerGroup> _groups = [];
+    private readonly JobTotals _totals = new();
+    private readonly EndedLimits _limits;
+    private readonly JobAdmission _admission;
+    private readonly SlotTransitions _slots;
+    private readonly JobCompletion _completion;
+    private readonly JobHolds _holds;
+    private readonly GroupSnapshots _snapshots;
 
-    private readonly SortedMap<int, GroupState> _groups = [];
-
-    // How many workflows of open jobs use each file.
-    [NotInFingerprint("follows from _groups")]
-    private readonly SortedMap<FileId, int> _liveFiles = [];
-    private readonly SharedValues<JobTerms> _terms = new();
-    private readonly SharedValues<string> _texts = new();
+    /// <param name="endedPerGroupMax">How many ended jobs a group without an archive keeps; the oldest are
+    /// dropped first. The limit is per group, because replicas of a group need not share the others.</param>
+    /// <param name="endedBytesPerGroupMax">Size limit for a group's ended jobs; the newest is always
+    /// kept.</param>
+    public JobLedger(int endedPerGroupMax, long endedBytesPerGroupMax = EndedBytesPerGroupDefault)
+    {
+        var (terms, texts) = (new SharedValues<JobTerms>(), new SharedValues<string>());
+        var (codec, writer) = (new LedgerJobCodec(Specs, terms, texts), new FieldWriter());
+        _limits = new EndedLimits(endedPerGroupMax, endedBytesPerGroupMax);
+        _completion = new JobCompletion(Specs);
+        _admission = new JobAdmission(Specs, terms, texts, _completion);
+        _slots = new SlotTransitions(_completion);
+        _holds = new JobHolds(_completion);
+        _snapshots = new GroupSnapshots(codec, writer);
+        Archive = new JobArchive(_groups, _limits, codec, writer);
+    }
 
     /// <summary>For decoding the entries of this ledger.</summary>
     public SpecCache Specs { get; } = new();
 
-    [field: NotInFingerprint("follows from _groups")]
-    public int Count { get; private set; }
+    public JobArchive Archive { get; }
 
-    [field: NotInFingerprint("follows from _groups")]
-    public int LiveCount { get; private set; }
+    public int Count => _totals.Count;
+
+    public int LiveCount => _totals.LiveCount;
 
     /// <summary>Bytes of all open jobs: their specs and outcomes.</summary>
-    [field: NotInFingerprint("follows from _groups")]
-    public long LiveBytes { get; private set; }
+    public long LiveBytes => _totals.LiveBytes;
+
+    /// <summary>Bytes of the ended jobs in memory.</summary>
+    public long EndedBytes
+    {
+        get
+        {
+            var bytes = 0L;
+            foreach (var group in _groups.Values) bytes += group.EndedBytes;
+            return bytes;
+        }
+    }
 
     /// <summary>Open jobs, by id.</summary>
     public IEnumerable<LedgerJob> Live => All.Where(job => !job.IsEnded);
 
     /// <summary>The files of open jobs.</summary>
-    public IEnumerable<FileId> LiveFiles => _liveFiles.Keys;
+    public IEnumerable<FileId> LiveFiles => _totals.LiveFiles;
 
     /// <summary>All jobs in memory, by id.</summary>
     public IEnumerable<LedgerJob> All => _groups.Values.SelectMany(group => group.Jobs.Values);
@@ -73,243 +95,134 @@ public sealed partial class JobLedger(
     /// <summary>The newest applied op of the group; 0 before the first.</summary>
     public long AppliedOp(int group) => _groups.GetValueOrDefault(group)?.AppliedOp ?? 0;
 
+    /// <summary>The keys of a group, read-only.</summary>
+    public KeyIndex? KeysOf(int group) => _groups.GetValueOrDefault(group)?.Keys;
+
+    /// <summary>What the group knows of a key.</summary>
+    public KeyFinding Look(int group, IdempotencyKey key) => KeysOf(group)?.Look(key) ?? default;
+
+    /// <summary>The values that the job's datacenters get.</summary>
+    public IReadOnlyList<GivenValue> GivenTo(LedgerJob job) => RootOf(job).Once?.Given ?? [];
+
+    /// <summary>The job that a client has submitted: this one or its parent.</summary>
+    public LedgerJob RootOf(LedgerJob job) => job.Parent is { } id ? _groups[id.Group].Jobs[id] : job;
+
+    /// <summary>The job that runs this one's steps now; null if none does.</summary>
+    public LedgerJob? ChildOf(LedgerJob job) =>
+        job.Once?.Child is { } id ? _groups[id.Group].Jobs[id] : null;
+
+    /// <summary>Null before the group's first <see cref="JobCommand.JobsExpired"/>. Until then, the group
+    /// drops the ended jobs that exceed its limits.</summary>
+    public ArchiveIndex? ArchiveOf(int group) => _groups.GetValueOrDefault(group)?.Archive;
+
+    /// <summary>The file of an archived job; null for any other job.</summary>
+    public FileId? FileOf(JobId job) => ArchiveOf(job.Group)?.FileOf(job.Op);
+
+    /// <summary>The newest jobs of these groups, archived or not, newest first.</summary>
+    /// <param name="filter">Null for all jobs.</param>
+    public IReadOnlyList<JobSummary> Newest(IEnumerable<int> groups, int count, JobFilter? filter = null)
+    {
+        Invariant.Holds(count <= ArchiveIndex.ListedMax);
+        // Stamps never go back within a group, so its jobs are ordered by submission.
+        var heads = new SortedMap<(WallTime, JobId), IEnumerator<JobSummary>>();
+        foreach (var group in groups)
+        {
+            if (!_groups.TryGetValue(group, out var state)) continue;
+            var wanted = state.Jobs.Reverse().Select(job => job.Value).Where(job => job.Parent is null)
+                .Where(job => filter?.Matches(job.Spec.Name, job.ShownState, job.Owner) ?? true);
+            Advance(wanted.Select(job => job.ToSummary()).GetEnumerator());
+            if (state.Archive is { } archive) Advance(archive.NewestFirst.GetEnumerator());
+        }
+
+        var newest = new List<JobSummary>();
+        while (newest.Count < count && heads.Remove(heads.KeyMax, out var head))
+        {
+            if (filter?.Matches(head.Current) ?? true) newest.Add(head.Current);
+            Advance(head);
+        }
+
+        return newest;
+
+        void Advance(IEnumerator<JobSummary> jobs)
+        {
+            if (jobs.MoveNext()) heads.Add((jobs.Current.Submitted, jobs.Current.Id), jobs);
+        }
+    }
+
+    /// <summary>When the last job of these groups ended that is too old for <see cref="Newest"/>; null if
+    /// there is none.</summary>
+    public WallTime? UnlistedUntil(IEnumerable<int> groups) =>
+        groups.Select(group => ArchiveOf(group)?.UnlistedUntil).Max();
+
     /// <summary>Applies a committed entry of the group. An old op is a duplicate.</summary>
     /// <param name="op">The entry's op. Ops without a command are skipped.</param>
     public JobVerdict Apply(int group, long op, WallTime stamp, JobCommand command)
     {
         Invariant.Holds(group >= 0);
         Invariant.Holds(op >= 1);
-        if (!_groups.TryGetValue(group, out var state)) _groups.Add(group, state = new GroupState());
+        if (!_groups.TryGetValue(group, out var state)) _groups.Add(group, state = NewGroup(group));
         if (op <= state.AppliedOp) return JobVerdict.Duplicate;
         state.AppliedOp = op;
-        var entry = new Position(group, op, stamp);
+        var entry = new GroupEntry(state, op, stamp);
         return command switch
         {
-            JobCommand.JobCreated created => OnJobCreated(created, entry),
-            JobCommand.SlotAssigned assigned => OnSlotAssigned(assigned, entry),
-            JobCommand.SlotWaiting waiting => OnSlotWaiting(waiting, entry),
-            JobCommand.SlotMoved moved => OnSlotMoved(moved, entry),
-            JobCommand.SlotStarting starting => OnSlotStarting(starting, entry),
-            JobCommand.SlotReleased released => OnSlotReleased(released, entry),
-            JobCommand.SlotReported reported => OnSlotReported(reported, entry),
-            JobCommand.RetryCounted counted => OnRetryCounted(counted, entry),
-            JobCommand.BudgetShare share => OnBudgetShare(share, entry),
-            JobCommand.CancelRequested cancel => OnCancelRequested(cancel, entry),
-            JobCommand.DeadlineReached deadline => OnDeadlineReached(deadline, entry),
-            JobCommand.JobUnplaceable unplaceable => OnJobUnplaceable(unplaceable, entry),
-            JobCommand.JobHeld held => OnJobHeld(held, entry),
-            JobCommand.JobResumed resumed => OnJobResumed(resumed, entry),
-            JobCommand.OnceStarted started => OnOnceStarted(started, entry),
-            JobCommand.JobRefused refused => OnJobRefused(refused, entry),
-            JobCommand.JobWithdrawn withdrawn => OnJobWithdrawn(withdrawn, entry),
-            JobCommand.KeysExpired expired => OnKeysExpired(expired, entry),
-            JobCommand.JobsExpired limits => OnJobsExpired(limits, entry),
-            JobCommand.JobsArchived archived => OnJobsArchived(archived, entry),
+            JobCommand.JobCreated created => _admission.OnJobCreated(created, entry),
+            JobCommand.SlotAssigned assigned => SlotTransitions.OnSlotAssigned(assigned, entry),
+            JobCommand.SlotWaiting waiting => SlotTransitions.OnSlotWaiting(waiting, entry),
+            JobCommand.SlotMoved moved => SlotTransitions.OnSlotMoved(moved, entry),
+            JobCommand.SlotStarting starting => SlotTransitions.OnSlotStarting(starting, entry),
+            JobCommand.SlotReleased released => _slots.OnSlotReleased(released, entry),
+            JobCommand.SlotReported reported => _slots.OnSlotReported(reported, entry),
+            JobCommand.RetryCounted counted => CountedRetries.OnRetryCounted(counted, entry),
+            JobCommand.BudgetShare share => BudgetShares.OnBudgetShare(share, entry),
+            JobCommand.CancelRequested cancel => _completion.OnCancelRequested(cancel, entry),
+            JobCommand.DeadlineReached deadline => _completion.OnDeadlineReached(deadline, entry),
+            JobCommand.JobUnplaceable unplaceable => _completion.OnJobUnplaceable(unplaceable, entry),
+            JobCommand.JobHeld held => _holds.OnJobHeld(held, entry),
+            JobCommand.JobResumed resumed => JobHolds.OnJobResumed(resumed, entry),
+            JobCommand.OnceStarted started => _admission.OnOnceStarted(started, entry),
+            JobCommand.JobRefused refused => JobAdmission.OnJobRefused(refused, entry),
+            JobCommand.JobWithdrawn withdrawn => _admission.OnJobWithdrawn(withdrawn, entry),
+            JobCommand.KeysExpired expired => JobAdmission.OnKeysExpired(expired, entry),
+            JobCommand.JobsExpired limits => Archive.OnJobsExpired(limits, entry),
+            JobCommand.JobsArchived archived => JobArchive.OnJobsArchived(archived, entry),
             _ => throw new UnreachableException($"unhandled {command}"),
         };
     }
 
-    private JobVerdict OnJobCreated(JobCommand.JobCreated created, Position entry)
+    /// <summary>The encoded state of a group; empty before its first entry.</summary>
+    public byte[] Encode(int group) => Freeze(group)();
+
+    /// <inheritdoc cref="GroupSnapshots.Freeze"/>
+    public Func<byte[]> Freeze(int group) =>
+        _groups.TryGetValue(group, out var state) ? _snapshots.Freeze(state) : () => [];
+
+    /// <summary>Replaces a group with one from <see cref="Encode"/>. If the bytes are invalid, nothing
+    /// changes and the fault says why.</summary>
+    public bool TryRestore(int group, ReadOnlySpan<byte> bytes, out string fault)
     {
-        var count = created.Spec.Datacenters.Count;
-        if (count is < 1 or > JobLimits.DatacentersMax) return JobVerdict.Conflict;
-        if (!AreDistinct(created.Datacenters, count)) return JobVerdict.Conflict;
+        fault = "";
+        var state = NewGroup(group);
+        if (!bytes.IsEmpty && !_snapshots.TryRead(bytes, state, out fault)) return false;
 
-        var id = new JobId(entry.Group, entry.Op);
-        if (created.Reserved is { } reserved
-            && VerdictOf(_groups[entry.Group].Keys.Reserve(reserved, id, entry.Stamp)) is { } fault)
-            return fault;
-        var spec = created.Stored ?? Specs.Store(created.Spec);
-        var terms = _terms.Of(created.Terms);
-        var slots = new LedgerSlot[count];
-        for (var slot = 0; slot < count; slot++)
-        {
-            slots[slot] = LedgerSlot.Fresh(slot, entry.Stamp, created.EvenShare);
-            if (slot < created.Datacenters.Count && created.Spec.Before is null)
-                slots[slot] = slots[slot].For(_texts.Of(created.Datacenters[slot]), epoch: 1, entry.Stamp);
-        }
-
-        var once = LedgerOnce.Of(created.Spec);
-        Put(new LedgerJob(
-            id, spec, entry.Stamp, JobState.Accepted, once?.Before is null ? Unplaced : BeforeRuns, null,
-            null, entry.Op, spec.Bytes.Length + LedgerJob.BytesOf(once), slots, created.Reserved?.Key, terms)
-        { Since = entry.Stamp, Owner = created.Owner is { } owner ? _texts.Of(owner) : null, Once = once });
-        // Its before steps may run from now on, so the job can no longer be withdrawn.
-        if (once?.Before is not null && created.Reserved is { Key: var key })
-            _groups[entry.Group].Keys.Commit(new IdempotencyCommittedEvent(key, id), entry.Stamp);
-        return JobVerdict.Applied;
-    }
-
-    private static bool AreDistinct(IReadOnlyList<string> datacenters, int slots)
-    {
-        if (datacenters.Count > slots) return false;
-        for (var i = 0; i < datacenters.Count; i++)
-        {
-            if (datacenters[i].Length == 0) return false;
-            for (var other = 0; other < i; other++)
-                if (datacenters[i] == datacenters[other]) return false;
-        }
-
+        if (_groups.Remove(group, out var replaced))
+            foreach (var job in replaced.Jobs.Values) _totals.Replace(job, null);
+        if (bytes.IsEmpty) return true;
+        _groups.Add(group, state);
+        state.OnRestored();
+        Invariant.Holds(LiveCount + _groups.Values.Sum(other => other.Ended.Count) == Count);
         return true;
     }
 
-    private JobVerdict OnSlotAssigned(JobCommand.SlotAssigned assigned, Position entry)
+    /// <summary>Throws if the ledger is inconsistent.</summary>
+    public void CheckInvariants()
     {
-        var key = assigned.Slot;
-        if (Locate(key, entry, out var job, out var slot) is { } fault) return fault;
-        if (key.Epoch == slot.Epoch && slot.Stage == SlotStage.Unassigned) return JobVerdict.Stale;
-        if (key.Epoch == slot.Epoch)
-            return slot.Datacenter == assigned.Datacenter ? JobVerdict.Duplicate : JobVerdict.Conflict;
-        if (job.IsEnded) return JobVerdict.Late;
-        if (job.IsCancelling) return JobVerdict.Cancelling;
-        if (job.IsHeld || job.AwaitsBefore) return JobVerdict.Conflict;
-        // The slot must be free first, or two datacenters could run it.
-        if (key.Epoch != slot.Epoch + 1 || slot.Stage != SlotStage.Unassigned) return JobVerdict.Conflict;
-        if (key.Epoch > JobLimits.EpochMax || assigned.Datacenter.Length == 0) return JobVerdict.Conflict;
-        if (job.Slots.Any(other => other.Datacenter == assigned.Datacenter)) return JobVerdict.Conflict;
-
-        Put(job.With(slot.For(assigned.Datacenter, key.Epoch, entry.Stamp), entry.Op));
-        return JobVerdict.Applied;
+        Invariant.Holds(Count == _groups.Values.Sum(group => group.Jobs.Count));
+        Invariant.Holds(LiveBytes == Live.Sum(job => job.Bytes));
+        Invariant.Holds(LiveFiles.SequenceEqual(Live.SelectMany(job => job.Stored.Files).Distinct().Order()));
+        Invariant.Holds(LiveCount + _groups.Values.Sum(group => group.Ended.Count) == Count);
+        foreach (var group in _groups.Values) GroupInvariants.Check(group);
     }
 
-    private JobVerdict OnSlotStarting(JobCommand.SlotStarting starting, Position entry)
-    {
-        if (Locate(starting.Slot, entry, out var job, out var slot) is { } fault) return fault;
-        if (starting.Slot.Epoch > slot.Epoch) return JobVerdict.Conflict;
-        if (slot.Stage == SlotStage.Unassigned) return JobVerdict.Stale;
-        if (slot.Stage != SlotStage.Assigned) return JobVerdict.Duplicate;
-        if (job.IsEnded) return JobVerdict.Late;
-        if (job.IsCancelling) return JobVerdict.Cancelling;
-
-        if (job.Once is { HasBegun: false } once) job = job.With(once with { HasBegun = true }, entry.Op);
-        Put(job.With(slot.In(SlotStage.Starting, entry.Stamp), entry.Op)
-            .In(JobState.Running, "running", entry.Stamp));
-        // The datacenter holds the cores, so the client gets its answer now.
-        if (job.Key is { } key)
-            _groups[entry.Group].Keys.Commit(new IdempotencyCommittedEvent(key, job.Id), entry.Stamp);
-        return JobVerdict.Applied;
-    }
-
-    private JobVerdict OnSlotReleased(JobCommand.SlotReleased released, Position entry)
-    {
-        if (Locate(released.Slot, entry, out var job, out var slot) is { } fault) return fault;
-        if (released.Slot.Epoch > slot.Epoch) return JobVerdict.Conflict;
-        if (slot.Stage == SlotStage.Unassigned) return JobVerdict.Duplicate;
-        if (!slot.IsOpen) return JobVerdict.Conflict;
-        if (job.IsEnded) return CloseLate(job, slot, entry);
-
-        var refusal = new SlotRefusal(slot.Datacenter, JobLimits.Clip(released.Reason));
-        var freed = slot.In(SlotStage.Unassigned, entry.Stamp) with
-        {
-            Datacenter = "",
-            Refusals = [.. slot.Refusals.Where(old => old.Datacenter != slot.Datacenter), refusal],
-        };
-        Settle(job.With(freed, entry.Op), entry, isDeadlineReached: false);
-        return JobVerdict.Applied;
-    }
-
-    private JobVerdict OnSlotReported(JobCommand.SlotReported reported, Position entry)
-    {
-        if (Locate(reported.Slot, entry, out var job, out var slot) is { } fault) return fault;
-        if (reported.Slot.Epoch > slot.Epoch) return JobVerdict.Conflict;
-        if (slot.Stage == SlotStage.Unassigned) return JobVerdict.Stale;
-        if (!slot.IsOpen) return JobVerdict.Duplicate;
-        slot = WithoutUnusedShare(job, slot, reported.Outcome.RetriesGranted);
-        if (job.IsEnded && (IsMergedLate(job, reported.Outcome) || JoinsCancelled(job, reported)))
-            return MergeLate(job, slot, reported.Outcome, entry);
-        if (job.IsEnded)
-        {
-            _groups[entry.Group].LateOutcomes++;
-            return CloseLate(job, slot, entry);
-        }
-
-        // A datacenter that was never told to start can only give the slot up.
-        if (slot.Stage == SlotStage.Assigned && !job.IsCancelling) return JobVerdict.Conflict;
-
-        Settle(WithOutcome(job, slot, reported.Outcome, entry), entry, isDeadlineReached: false);
-        return JobVerdict.Applied;
-    }
-
-    private JobVerdict OnCancelRequested(JobCommand.CancelRequested cancel, Position entry)
-    {
-        if (!TryGet(cancel.Job, entry, out var job)) return JobVerdict.UnknownJob;
-        if (job.CancelledAt is not null) return JobVerdict.Duplicate;
-        if (job.IsEnded || job.Once?.Verdict is not null) return JobVerdict.Late;
-
-        Settle(
-            job.In(JobState.Cancelling, job.Reason, entry.Stamp) with
-            {
-                CancelledAt = entry.Stamp,
-                IsHeld = false,
-                Crossed = cancel.Crossed,
-                ChangedOp = entry.Op,
-            },
-            entry, isDeadlineReached: false);
-        if (job.Once?.Child is { } child) OnCancelRequested(new JobCommand.CancelRequested(child), entry);
-        return JobVerdict.Applied;
-    }
-
-    private JobVerdict OnDeadlineReached(JobCommand.DeadlineReached deadline, Position entry)
-    {
-        if (!TryGet(deadline.Job, entry, out var job)) return JobVerdict.UnknownJob;
-        if (job.IsEnded) return JobVerdict.Late;
-        // A child has its own deadline.
-        if (job.Once?.Child is not null) return JobVerdict.Conflict;
-
-        Settle(job with { ChangedOp = entry.Op }, entry, isDeadlineReached: true);
-        Invariant.Holds(!TryGet(job.Id, out var after) || after.IsEnded || after.AwaitsAfter);
-        return JobVerdict.Applied;
-    }
-
-    private JobVerdict OnJobUnplaceable(JobCommand.JobUnplaceable unplaceable, Position entry)
-    {
-        if (!TryGet(unplaceable.Job, entry, out var job)) return JobVerdict.UnknownJob;
-        if (job.IsEnded) return JobVerdict.Late;
-        if (job.IsCancelling) return JobVerdict.Cancelling;
-        if (job.Slots.Any(slot => slot.Stage > SlotStage.Assigned)) return JobVerdict.Conflict;
-        if (job.Once?.Child is not null) return JobVerdict.Conflict;
-
-        EndLoad(job, JobState.Failed, JobLimits.Clip(unplaceable.Reason), entry);
-        return JobVerdict.Applied;
-    }
-
-    /// <summary>Finds the slot of a key; returns a verdict if the key is invalid or outdated. An entry is
-    /// judged here and not by its proposer, because others may be committed before it.</summary>
-    private JobVerdict? Locate(SlotKey key, Position entry, out LedgerJob job, out LedgerSlot slot)
-    {
-        slot = null!;
-        if (!TryGet(key.Job, entry, out job!)) return JobVerdict.UnknownJob;
-        if (job.Slot(key.Slot) is not { } found) return JobVerdict.UnknownSlot;
-        slot = found;
-        return key.Epoch < slot.Epoch ? JobVerdict.Stale : null;
-    }
-
-    // An entry can only change jobs of its own group, because the group's replicas may not have the others.
-    private bool TryGet(JobId id, Position entry, [NotNullWhen(true)] out LedgerJob? job)
-    {
-        job = null;
-        return id.Group == entry.Group && TryGet(id, out job);
-    }
-
-    private readonly record struct Position(int Group, long Op, WallTime Stamp);
-
-    private sealed class GroupState
-    {
-        public long AppliedOp { get; set; }
-
-        public long LateOutcomes { get; set; }
-
-        /// <summary>All jobs of the group, in the order of their ids.</summary>
-        public SortedMap<JobId, LedgerJob> Jobs { get; } = [];
-
-        /// <summary>Ended jobs, in the order of their ends.</summary>
-        public Queue<JobId> Ended { get; } = new();
-
-        [field: NotInFingerprint("follows from Ended")]
-        public long EndedBytes { get; set; }
-
-        public KeyIndex Keys { get; set; } = new();
-
-        public ArchiveIndex? Archive { get; set; }
-    }
+    private LedgerGroup NewGroup(int number) => new(number, _limits, _totals);
 }

@@ -25,7 +25,7 @@ internal sealed class JobEnds(
     public void TellExpiry(LogEntry entry, JobCommand.JobsExpired limits, Turn turn)
     {
         if (!(replicas.Leads(entry.Group) || IsFirstToApply(entry))) return;
-        var (byAge, bySize) = jobs.CountExpiring(entry.Group, limits, entry.Stamp);
+        var (byAge, bySize) = jobs.Archive.CountExpiring(entry.Group, limits, entry.Stamp);
         if (byAge > 0) turn.Tell(new TelemetryEvent.JobsExpiredByAge(entry.Group, byAge, limits.Retention));
         if (bySize > 0) turn.Tell(new TelemetryEvent.JobsExpiredBySize(entry.Group, bySize));
     }
@@ -48,8 +48,8 @@ internal sealed class JobEnds(
         if (before?.Parent is not null && after is null && command is not JobCommand.SlotReported)
             LearnFromEnd(before, isTimeout: command is JobCommand.DeadlineReached, turn.Now);
 
-        if (JobLedger.IsTooLarge(after) && !JobLedger.IsTooLarge(before))
-            turn.Tell(new TelemetryEvent.ResultTooLarge(after!.Id, after.Bytes, JobLedger.ArchivedBytesMax));
+        if (JobArchive.IsTooLarge(after) && !JobArchive.IsTooLarge(before))
+            turn.Tell(new TelemetryEvent.ResultTooLarge(after!.Id, after.Bytes, JobArchive.JobBytesMax));
 
         // A datacenter that confirms a cancellation is not late.
         if (command is JobCommand.SlotReported { Outcome.State: not SlotState.Cancelled } late

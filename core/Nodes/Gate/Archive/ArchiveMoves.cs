@@ -42,7 +42,8 @@ internal sealed partial class ArchiveMoves(
     public void FollowSize(Instant now)
     {
         if (config is null || replicas.Led.Count == 0) return;
-        foreach (var group in jobs.CutsFor(config.BytesMax).Keys.Where(replicas.Leads)) Follow(group, now);
+        foreach (var group in jobs.Archive.CutsFor(config.BytesMax).Keys.Where(replicas.Leads))
+            Follow(group, now);
     }
 
     public void OnKept(FileId file, NodeId gate, Turn turn)
@@ -85,14 +86,15 @@ internal sealed partial class ArchiveMoves(
     {
         _lookAt.Set(group, turn.Now + RetryAfter);
         if (_proposed.Contains(group)) return;
-        var expiry = jobs.ExpiryOf(group, limits);
-        if (jobs.IsExpiryDue(group, expiry, replicas.Clock.At(turn.Now)))
+        var expiry = jobs.Archive.ExpiryOf(group, limits);
+        if (jobs.Archive.IsExpiryDue(group, expiry, replicas.Clock.At(turn.Now)))
         {
             if (IsUnderstood(group)) Propose(group, expiry, turn);
             return;
         }
 
-        var next = _drafts.GetValueOrDefault(group)?.Jobs ?? jobs.Seal(group, limits, topology.LedgerGroups);
+        var next = _drafts.GetValueOrDefault(group)?.Jobs
+            ?? jobs.Archive.Seal(group, limits, topology.LedgerGroups);
         if (next is null)
         {
             _lookAt.Set(group, limits.Retention > Duration.Zero ? turn.Now + ExpireEvery : Instant.Never);

@@ -65,7 +65,7 @@ internal sealed partial class ArchiveUpkeep(Topology topology, JobLedger jobs, A
 
         var lacking = listed.Where(file => !files.IsGood(file)).ToList();
         _missing[group] = lacking.Count;
-        turn.Tell(new TelemetryEvent.ArchiveMeasured(jobs.ArchiveBytes, _missing.Values.Sum()));
+        turn.Tell(new TelemetryEvent.ArchiveMeasured(jobs.Archive.Bytes, _missing.Values.Sum()));
         if (lacking.Count == 0)
         {
             if (_incomplete.Remove(group) && _incomplete.Count == 0)

@@ -129,7 +129,7 @@ internal sealed partial class GateArchive
         foreach (var (asked, id, answer) in TakeReaders(file))
         {
             var fault = "no gate sent a good copy; start all gates, or restore the file from a backup";
-            if (content is not null && _jobs.ReadArchived(id, content, out fault) is { } job)
+            if (content is not null && _jobs.Archive.Read(id, content, out fault) is { } job)
                 answer(asked, job, turn);
             else
                 turn.TurnAway(

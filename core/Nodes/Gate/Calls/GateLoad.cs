@@ -27,7 +27,7 @@ internal sealed class GateLoad(
             return $"{LiveJobs} jobs are open; at most {config.LiveJobsMax} are allowed";
         if (jobs.LiveBytes >= config.LiveBytesMax)
             return $"open jobs take {jobs.LiveBytes} bytes; at most {config.LiveBytesMax} are allowed";
-        if (jobs.IsArchiveBehind(group)
+        if (jobs.Archive.IsBehind(group)
             && (jobs.Count - jobs.LiveCount > config.LiveJobsMax || jobs.EndedBytes > EndedBytesMax))
             return "too many ended jobs wait to be written to files; check the disks and logs of the gates";
         return replicas.WhyFull(group);

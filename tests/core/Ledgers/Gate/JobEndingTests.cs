@@ -56,7 +56,7 @@ public sealed class JobEndingTests
             bench.Restore();
             Assert.Equal(told, Listed(bench));
             var each = ArchiveConfig.Default with { JobsInMemory = 0, JobsPerFile = 1 };
-            if (bench.Ledger.Seal(0, each, 1) is { } file) bench.When(file.Entry);
+            if (bench.Ledger.Archive.Seal(0, each, 1) is { } file) bench.When(file.Entry);
             bench.Restore();
             Assert.Equal(told, Listed(bench));
         },

@@ -30,7 +30,8 @@ public sealed class JobLedgerArchiveTests
             {
                 var (group, command) = move.Meaning(bench.Ledger);
                 bench.When(command, group);
-                if (bench.Ledger.Seal(0, Each with { JobsPerFile = perFile }, 1) is not { } file) continue;
+                if (bench.Ledger.Archive.Seal(0, Each with { JobsPerFile = perFile }, 1) is not { } file)
+                    continue;
                 var jobs = file.Entry.Ops.Select(op => bench.Job(new JobId(0, op))).ToList();
                 var list = bench.Ledger.Newest([0, 1], 1000);
 
@@ -41,7 +42,7 @@ public sealed class JobLedgerArchiveTests
                 Assert.All(jobs, job => Assert.Equal(file.Entry.File, bench.Ledger.FileOf(job.Id)));
                 Assert.All(jobs, job => Assert.Equal(
                     Content.Of(job),
-                    Content.Of(bench.Ledger.ReadArchived(job.Id, file.Content.Span, out _))));
+                    Content.Of(bench.Ledger.Archive.Read(job.Id, file.Content.Span, out _))));
             }
         });
 
@@ -51,14 +52,14 @@ public sealed class JobLedgerArchiveTests
         JobId[] jobs = [End(), End(), End()];
 
         Assert.Equal(jobs, Ledger.All.Select(job => job.Id));
-        Assert.True(Ledger.IsArchiveBehind(0));
+        Assert.True(Ledger.Archive.IsBehind(0));
     }
 
     [Fact]
     public void A_job_whose_datacenter_may_still_report_stays_in_memory_within_the_limits()
     {
         var late = EndUnreported();
-        Assert.Null(Ledger.Seal(0, Each, 1));
+        Assert.Null(Ledger.Archive.Seal(0, Each, 1));
 
         End();
         End();
@@ -117,12 +118,12 @@ public sealed class JobLedgerArchiveTests
             Apply(group, JobLedgerBench.Created(Specs.Job()));
             jobs.Add(new JobId(group, op));
             Apply(group, new JobCommand.CancelRequested(jobs[^1]));
-            Apply(group, ledger.Seal(group, Each, 3)!.Entry);
+            Apply(group, ledger.Archive.Seal(group, Each, 3)!.Entry);
         }
 
         var excess = tooMany * jobs.Min(job => ledger.FileOf(job)!.Value.Bytes);
-        var config = Each with { BytesMax = ledger.ArchiveBytes - excess };
-        foreach (var group in groups) Apply(group, ledger.ExpiryOf(group, config));
+        var config = Each with { BytesMax = ledger.Archive.Bytes - excess };
+        foreach (var group in groups) Apply(group, ledger.Archive.ExpiryOf(group, config));
 
         Assert.Equal(jobs.Skip(1).Take(tooMany), jobs.Where(job => ledger.FileOf(job) is null));
     }
@@ -151,7 +152,7 @@ public sealed class JobLedgerArchiveTests
             var all = ledger.All.Select(job => job.Id).ToList();
             foreach (var id in all.OrderBy(id => id.Op + (long)(id.Hash % (ulong)delay)))
                 Apply(new JobCommand.CancelRequested(id));
-            while (ledger.Seal(0, Each with { JobsPerFile = 100 }, 1) is { } file) Apply(file.Entry);
+            while (ledger.Archive.Seal(0, Each with { JobsPerFile = 100 }, 1) is { } file) Apply(file.Entry);
 
             for (var files = 30; files > 1; files--)
             {
@@ -176,7 +177,7 @@ public sealed class JobLedgerArchiveTests
             Apply(JobLedgerBench.Created(Specs.Job(name: i % 300 == 0 ? "rare" : "usual")));
             if (i % 300 == 0) rare.Insert(0, new JobId(0, op));
             if (i < 1200) Apply(new JobCommand.CancelRequested(new JobId(0, op)));
-            if (ledger.Seal(0, Each with { JobsPerFile = 100 }, 1) is { } file) Apply(file.Entry);
+            if (ledger.Archive.Seal(0, Each with { JobsPerFile = 100 }, 1) is { } file) Apply(file.Entry);
         }
 
         var found = ledger.Newest([0], 9, new JobFilter("rare"));
@@ -202,7 +203,7 @@ public sealed class JobLedgerArchiveTests
             {
                 byte[] Damaged(byte[] all) => [.. all.Select((b, i) => i == at % all.Length ? value : b)];
                 var ledger = new JobLedger(1);
-                var read = ledger.ReadArchived(job, Damaged(file.Content.ToArray()), out var fault);
+                var read = ledger.Archive.Read(job, Damaged(file.Content.ToArray()), out var fault);
                 Assert.Equal(read is null, fault.Length > 0);
                 var isRestored = ledger.TryRestore(0, Damaged(state), out fault);
                 Assert.Equal(isRestored, fault.Length == 0);
@@ -232,7 +233,7 @@ public sealed class JobLedgerArchiveTests
         Assert.Equal(Content.Of(Specs.Job()), Content.Of(_bench.Job(first).Spec));
     }
 
-    private SealedJobs Seal() => Ledger.Seal(0, Each, 1)!;
+    private SealedJobs Seal() => Ledger.Archive.Seal(0, Each, 1)!;
 
     private JobId End()
     {

@@ -3,10 +3,10 @@ using Hyperscale.Det.Reliability;
 
 namespace Hyperscale.Det.Ledgers.Gate;
 
-/// <content>Counts the retries of a job over all its datacenters.</content>
-public sealed partial class JobLedger
+/// <summary>Counts the retries of a job over all its datacenters.</summary>
+internal static class CountedRetries
 {
-    private JobVerdict OnRetryCounted(JobCommand.RetryCounted counted, Position entry)
+    public static JobVerdict OnRetryCounted(JobCommand.RetryCounted counted, GroupEntry entry)
     {
         var next = counted.Attempt;
         if (LocateRunning(next.Slot, entry, out var job, out var slot) is { } fault) return fault;
@@ -15,7 +15,7 @@ public sealed partial class JobLedger
         if (decision == RetryDecision.Granted) return JobVerdict.Duplicate;
         if (decision is not null) return JobVerdict.Conflict;
 
-        Put(job.With(slot with { Share = slot.Share + 1 }, entry.Op) with
+        entry.Group.Put(job.With(slot with { Share = slot.Share + 1 }, entry.Op) with
         {
             Retries =
             [
@@ -27,9 +27,10 @@ public sealed partial class JobLedger
     }
 
     /// <summary>Finds a running slot; returns a verdict for any other.</summary>
-    private JobVerdict? LocateRunning(SlotKey key, Position entry, out LedgerJob job, out LedgerSlot slot)
+    public static JobVerdict? LocateRunning(
+        SlotKey key, GroupEntry entry, out LedgerJob job, out LedgerSlot slot)
     {
-        if (Locate(key, entry, out job, out slot) is { } fault) return fault;
+        if (entry.Group.Locate(key, out job, out slot) is { } fault) return fault;
         if (key.Epoch > slot.Epoch) return JobVerdict.Conflict;
         if (job.IsEnded) return JobVerdict.Late;
         if (job.IsCancelling) return JobVerdict.Cancelling;

@@ -8,135 +8,11 @@ using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Ledgers.Gate;
 
-/// <content>Encodes and restores a ledger group.</content>
-public sealed partial class JobLedger
+/// <summary>Writes and reads a job, for snapshots and archive files.</summary>
+internal sealed class LedgerJobCodec(
+    SpecCache specs, SharedValues<JobTerms> terms, SharedValues<string> texts)
 {
-    private const int StateMax = int.MaxValue;
-
-    [NotInFingerprint("only saves allocations")]
-    private readonly FieldWriter _writer = new();
-
-    /// <summary>The encoded state of a group; empty before its first entry.</summary>
-    public byte[] Encode(int group) => Freeze(group)();
-
-    /// <summary>Keeps a group as it is now, to be encoded later. That is quick: jobs and keys never change,
-    /// so only references are copied.</summary>
-    public Func<byte[]> Freeze(int group)
-    {
-        if (!_groups.TryGetValue(group, out var state)) return () => [];
-        var (op, late, ended) = (state.AppliedOp, state.LateOutcomes, state.Ended.ToArray());
-        var (jobs, keys) = (CopyOf(state.Jobs), state.Keys.Freeze());
-        var archive = state.Archive?.Freeze();
-        return () =>
-        {
-            // The log before a snapshot is deleted, so one that TryRestore refuses would lose the group.
-            Invariant.Holds(jobs.Count(job => job.IsEnded) == ended.Length);
-            Invariant.Holds(jobs.All(job => job.Id.Group == group && job.ChangedOp <= op));
-            var writer = _writer;
-            writer.Clear();
-            writer.Number(1, group);
-            writer.Number(2, op);
-            writer.Number(3, late);
-            foreach (var id in ended) writer.Number(4, id.Op);
-            foreach (var job in jobs) writer.Nested(5, job, WriteJob);
-            writer.Nested(6, keys, static (inner, write) => write(inner));
-            if (archive is not null) writer.Nested(7, archive, static (inner, write) => write(inner));
-            return writer.ToArray();
-        };
-    }
-
-    /// <summary>Replaces a group with one from <see cref="Encode"/>. If the bytes are invalid, nothing
-    /// changes and the fault says why.</summary>
-    public bool TryRestore(int group, ReadOnlySpan<byte> bytes, out string fault)
-    {
-        fault = "";
-        GroupState? state = null;
-        if (!bytes.IsEmpty)
-        {
-            var reader = new FieldReader(bytes);
-            state = ReadGroup(ref reader, group);
-            fault = reader.Fault ?? "";
-            if (state is null) return false;
-        }
-
-        Drop(group);
-        if (state is null) return true;
-        _groups.Add(group, state);
-        foreach (var job in state.Jobs.Values) CountLive(null, job);
-        Count += state.Jobs.Count;
-        // The limits may be lower than when the snapshot was taken.
-        Trim(state);
-        Invariant.Holds(LiveCount + _groups.Values.Sum(other => other.Ended.Count) == Count);
-        return true;
-    }
-
-    private static LedgerJob[] CopyOf(SortedMap<JobId, LedgerJob> jobs)
-    {
-        var copy = new LedgerJob[jobs.Count];
-        // Stores through a span do not load each job to check its type.
-        var places = copy.AsSpan();
-        var next = 0;
-        foreach (var job in jobs.Values) places[next++] = job;
-        return copy;
-    }
-
-    private void Drop(int group)
-    {
-        if (!_groups.Remove(group, out var state)) return;
-        foreach (var job in state.Jobs.Values) CountLive(job, null);
-        Count -= state.Jobs.Count;
-    }
-
-    private GroupState? ReadGroup(ref FieldReader reader, int group)
-    {
-        var state = new GroupState();
-        while (reader.Next(out var field))
-        {
-            switch (field)
-            {
-                case 1: reader.Integer("group", group, group); break;
-                case 2: state.AppliedOp = reader.Number("appliedOp", 1); break;
-                case 3: state.LateOutcomes = reader.Number("lateOutcomes", 0); break;
-                case 4: state.Ended.Enqueue(new JobId(group, reader.Number("ended", 1))); break;
-                case 5:
-                    if (reader.Nested("job", ReadJob) is { } job && !state.Jobs.TryAdd(job.Id, job))
-                        reader.Fail($"{job.Id} is there twice");
-                    break;
-                case 6: state.Keys = reader.Nested("keys", KeyIndex.Read) ?? state.Keys; break;
-                case 7: state.Archive = reader.Nested("archive", ArchiveIndex.Read); break;
-                default: break;
-            }
-        }
-
-        reader.Require(1, "group");
-        reader.Require(2, "appliedOp");
-        if (reader.Fault is not null) return null;
-        reader.Require(IsConsistent(group, state), "a job that the group speaks of");
-        if (reader.Fault is not null) return null;
-        state.EndedBytes = state.Ended.Sum(id => state.Jobs[id].Bytes);
-        return state;
-    }
-
-    /// <summary>Whether the group's jobs and keys match each other.</summary>
-    private static bool IsConsistent(int group, GroupState state) =>
-        state.Ended.All(id => state.Jobs.TryGetValue(id, out var job) && job.IsEnded)
-        && state.Ended.Distinct().Count() == state.Ended.Count
-        && IsInOrder(state)
-        && state.Jobs.Values.All(job => IsLinked(job, state))
-        && state.Jobs.Values.Count(job => job.IsEnded) == state.Ended.Count
-        && state.Jobs.Values.All(job => job.Id.Group == group && job.ChangedOp <= state.AppliedOp)
-        && state.Keys.Entries.All(entry => entry is { Ended: not null } || IsLive(entry, state))
-        && state.Jobs.Values.All(job => job.IsEnded || job.Key is not { } key
-            || state.Keys.Look(key).Entry?.Job == job.Id);
-
-    private static bool IsInOrder(GroupState state) =>
-        state.Jobs.Values.Zip(state.Jobs.Values.Skip(1)).All(pair =>
-            pair.First.Id < pair.Second.Id && pair.First.Submitted <= pair.Second.Submitted);
-
-    private static bool IsLive(IdempotencyEntry entry, GroupState state) =>
-        state.Jobs.TryGetValue(entry.Job!.Value, out var job) && !job.IsEnded && job.Key == entry.Key;
-
-    private static void WriteJob(FieldWriter writer, LedgerJob job)
+    public static void Write(FieldWriter writer, LedgerJob job)
     {
         writer.Nested(1, job.Id, JobIdFields.Write);
         writer.Bytes(2, job.Stored.Bytes);
@@ -161,7 +37,7 @@ public sealed partial class JobLedger
         if (job.Parent is { } parent) writer.Nested(21, parent, JobIdFields.Write);
     }
 
-    private LedgerJob? ReadJob(ref FieldReader reader)
+    public LedgerJob? Read(ref FieldReader reader)
     {
         var job = new JobParts();
         while (reader.Next(out var field)) ReadField(ref reader, field, job);
@@ -175,9 +51,9 @@ public sealed partial class JobLedger
         if (reader.Fault is not null) return null;
         var bytes = spec!.Bytes.Length + slots.Sum(BytesOfOutcome) + LedgerJob.BytesOf(job.Once);
         return new LedgerJob(
-            job.Id, spec, job.Submitted, job.State, _texts.Of(job.Reason), job.Cancelled, job.Ended,
+            job.Id, spec, job.Submitted, job.State, texts.Of(job.Reason), job.Cancelled, job.Ended,
             job.ChangedOp, bytes, slots.ToArray(), job.Key,
-            _terms.Of(job.Terms ?? JobCommandCodec.TermsOfOld(spec.Spec)))
+            terms.Of(job.Terms ?? JobCommandCodec.TermsOfOld(spec.Spec)))
         {
             Completion = job.Completion,
             Since = job.Since ?? job.Submitted,
@@ -197,7 +73,7 @@ public sealed partial class JobLedger
         switch (field)
         {
             case 1: job.Id = reader.Nested("id", JobIdFields.Read); break;
-            case 2: job.Spec = Specs.Read(ref reader); break;
+            case 2: job.Spec = specs.Read(ref reader); break;
             case 3: job.Submitted = new WallTime(reader.Number("submitted")); break;
             case 4: job.State = reader.Choice("state", JobState.Cancelled); break;
             case 5: job.Reason = reader.Text("reason", JobLimits.ReasonLengthMax); break;
@@ -211,7 +87,7 @@ public sealed partial class JobLedger
             case 13: job.Since = new WallTime(reader.Number("since")); break;
             case 14: job.Retries.Add(reader.Nested("retries", AttemptKey.Read)); break;
             case 15: job.Crossed = reader.Text("crossed", JobLimits.ReasonLengthMax); break;
-            case 16: job.Owner = _texts.Of(reader.Text("owner", JobLimits.NameLengthMax)); break;
+            case 16: job.Owner = texts.Of(reader.Text("owner", JobLimits.NameLengthMax)); break;
             case 17: job.IsRestored = reader.Flag("isRestored"); break;
             case 18: job.IsHeld = reader.Flag("isHeld"); break;
             case 19: job.Resumed = new WallTime(reader.Number("resumed")); break;
@@ -255,7 +131,7 @@ public sealed partial class JobLedger
                 case 3: stage = reader.Choice("stage", SlotStage.Closed); break;
                 case 4: datacenter = reader.Text("datacenter", JobLimits.NameLengthMax); break;
                 case 5: outcome = reader.Nested("outcome", SlotOutcome.Read); break;
-                case 6: reader.Element("refusals", refusals, StateMax, SlotRefusal.Read); break;
+                case 6: reader.Element("refusals", refusals, int.MaxValue, SlotRefusal.Read); break;
                 case 7: share = reader.Integer("share", 0, JobLimits.RetryBudgetMax); break;
                 case 8: shareRevision = reader.Number("shareRevision", 0); break;
                 case 9: since = new WallTime(reader.Number("since")); break;
@@ -269,7 +145,7 @@ public sealed partial class JobLedger
         if (reader.Fault is not null) return null;
         var digest = outcome is null ? 0 : JobFields.Measure(outcome, JobFields.Write).Digest;
         SlotRefusal[] refused = refusals.Count == 0 ? [] : [.. refusals];
-        return new LedgerSlot(number, epoch, stage, _texts.Of(datacenter), outcome, digest, refused)
+        return new LedgerSlot(number, epoch, stage, texts.Of(datacenter), outcome, digest, refused)
         {
             Share = share,
             ShareRevision = shareRevision,

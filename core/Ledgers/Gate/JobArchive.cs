@@ -1,6 +1,5 @@
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Results;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Ledgers.Gate;
@@ -8,80 +7,36 @@ namespace Hyperscale.Det.Ledgers.Gate;
 /// <summary>A new archive file, and the entry that moves its jobs out of memory.</summary>
 public sealed record SealedJobs(JobCommand.JobsArchived Entry, ReadOnlyMemory<byte> Content);
 
-/// <content>Moves ended jobs to archive files, and forgets old ones.</content>
-public sealed partial class JobLedger
+/// <summary>Moves ended jobs to archive files, and forgets old ones.</summary>
+[NotInFingerprint("each group has its own index")]
+public sealed class JobArchive
 {
     /// <summary>30 MiB. A larger job may not fit into a file.</summary>
-    public const long ArchivedBytesMax = FileLimits.BytesMax - (2 * 1024 * 1024);
+    public const long JobBytesMax = FileLimits.BytesMax - (2 * 1024 * 1024);
 
-    /// <summary>Bytes of the ended jobs in memory.</summary>
-    public long EndedBytes
-    {
-        get
-        {
-            var bytes = 0L;
-            foreach (var group in _groups.Values) bytes += group.EndedBytes;
-            return bytes;
-        }
-    }
+    private readonly SortedMap<int, LedgerGroup> _groups;
+    private readonly EndedLimits _limits;
+    private readonly LedgerJobCodec _codec;
+    private readonly FieldWriter _writer;
+
+    internal JobArchive(
+        SortedMap<int, LedgerGroup> groups, EndedLimits limits, LedgerJobCodec codec, FieldWriter writer) =>
+        (_groups, _limits, _codec, _writer) = (groups, limits, codec, writer);
 
     /// <summary>Bytes of the archive files of all groups.</summary>
-    public long ArchiveBytes => _groups.Values.Sum(group => group.Archive?.Bytes ?? 0);
+    public long Bytes => _groups.Values.Sum(group => group.Archive?.Bytes ?? 0);
 
     /// <summary>Whether the job has ended and fits into no file.</summary>
-    public static bool IsTooLarge(LedgerJob? job) => job is { IsEnded: true, Bytes: > ArchivedBytesMax };
-
-    /// <summary>Null before the group's first <see cref="JobCommand.JobsExpired"/>. Until then, the group
-    /// drops the ended jobs that exceed its limits.</summary>
-    public ArchiveIndex? ArchiveOf(int group) => _groups.GetValueOrDefault(group)?.Archive;
-
-    /// <summary>The file of an archived job; null for any other job.</summary>
-    public FileId? FileOf(JobId job) => ArchiveOf(job.Group)?.FileOf(job.Op);
+    public static bool IsTooLarge(LedgerJob? job) => job is { IsEnded: true, Bytes: > JobBytesMax };
 
     /// <summary>Whether the group has more ended jobs in memory than its limits allow.</summary>
-    public bool IsArchiveBehind(int group) => _groups.TryGetValue(group, out var state) && IsOverfull(state);
-
-    /// <summary>The newest jobs of these groups, archived or not, newest first.</summary>
-    /// <param name="filter">Null for all jobs.</param>
-    public IReadOnlyList<JobSummary> Newest(IEnumerable<int> groups, int count, JobFilter? filter = null)
-    {
-        Invariant.Holds(count <= ArchiveIndex.ListedMax);
-        // Stamps never go back within a group, so its jobs are ordered by submission.
-        var heads = new SortedMap<(WallTime, JobId), IEnumerator<JobSummary>>();
-        foreach (var group in groups)
-        {
-            if (!_groups.TryGetValue(group, out var state)) continue;
-            var wanted = state.Jobs.Reverse().Select(job => job.Value).Where(job => job.Parent is null)
-                .Where(job => filter?.Matches(job.Spec.Name, job.ShownState, job.Owner) ?? true);
-            Advance(wanted.Select(job => job.ToSummary()).GetEnumerator());
-            if (state.Archive is { } archive) Advance(archive.NewestFirst.GetEnumerator());
-        }
-
-        var newest = new List<JobSummary>();
-        while (newest.Count < count && heads.Remove(heads.KeyMax, out var head))
-        {
-            if (filter?.Matches(head.Current) ?? true) newest.Add(head.Current);
-            Advance(head);
-        }
-
-        return newest;
-
-        void Advance(IEnumerator<JobSummary> jobs)
-        {
-            if (jobs.MoveNext()) heads.Add((jobs.Current.Submitted, jobs.Current.Id), jobs);
-        }
-    }
-
-    /// <summary>When the last job of these groups ended that is too old for <see cref="Newest"/>; null if
-    /// there is none.</summary>
-    public WallTime? UnlistedUntil(IEnumerable<int> groups) =>
-        groups.Select(group => ArchiveOf(group)?.UnlistedUntil).Max();
+    public bool IsBehind(int group) => _groups.TryGetValue(group, out var state) && state.IsOverfull;
 
     /// <summary>The groups that must delete files so that all files together fit, and how many bytes each of
     /// them may keep. The oldest files go first, but a group keeps its newest.</summary>
     public SortedMap<int, long> CutsFor(long bytesMax)
     {
-        var (kept, excess) = (new SortedMap<int, long>(), ArchiveBytes - bytesMax);
+        var (kept, excess) = (new SortedMap<int, long>(), Bytes - bytesMax);
         if (excess <= 0) return kept;
         var heads = new SortedMap<(WallTime Ended, int Group), int>();
         foreach (var group in _groups.Keys) Offer(group, 0);
@@ -89,7 +44,7 @@ public sealed partial class JobLedger
         {
             var (oldest, at) = heads.First();
             heads.Remove(oldest);
-            var archive = ArchiveOf(oldest.Group)!;
+            var archive = _groups[oldest.Group].Archive!;
             var freed = archive.OldestFirst[at].Id.Bytes;
             kept.TryAdd(oldest.Group, archive.Bytes);
             kept[oldest.Group] -= freed;
@@ -101,7 +56,7 @@ public sealed partial class JobLedger
 
         void Offer(int group, int at)
         {
-            if (ArchiveOf(group)?.OldestFirst is { } files && at < files.Count - 1)
+            if (_groups[group].Archive?.OldestFirst is { } files && at < files.Count - 1)
                 heads.Add((files[at].Ended, group), at);
         }
     }
@@ -146,15 +101,15 @@ public sealed partial class JobLedger
         {
             if (left <= kept && bytesLeft <= bytesKept) break;
             var job = state.Jobs[id];
-            var mayStay = !IsOverfull(left, bytesLeft);
+            var mayStay = !_limits.AreExceededBy(left, bytesLeft);
             (left, bytesLeft) = (left - 1, bytesLeft - job.Bytes);
-            if (job.Bytes > ArchivedBytesMax || (mayStay && IsInUse(job, state))) continue;
+            if (job.Bytes > JobBytesMax || (mayStay && IsInUse(job, state))) continue;
             chosen.Add(id.Op, job);
             bytes += job.Bytes;
             if (chosen.Count < config.JobsPerFile && bytes < ArchiveConfig.BytesPerFile) continue;
 
             _writer.Clear();
-            foreach (var one in chosen.Values) _writer.Nested(1, one, WriteJob);
+            foreach (var one in chosen.Values) _writer.Nested(1, one, LedgerJobCodec.Write);
             var file = FileId.OfArchive(group, state.AppliedOp, _writer.Written);
             return new SealedJobs(new JobCommand.JobsArchived(file, [.. chosen.Keys]), _writer.ToArray());
         }
@@ -163,7 +118,7 @@ public sealed partial class JobLedger
     }
 
     /// <summary>Reads one job from the content of its file. Null, with the fault, if that fails.</summary>
-    public LedgerJob? ReadArchived(JobId id, ReadOnlySpan<byte> content, out string fault)
+    public LedgerJob? Read(JobId id, ReadOnlySpan<byte> content, out string fault)
     {
         var reader = new FieldReader(content);
         LedgerJob? job = null;
@@ -173,7 +128,7 @@ public sealed partial class JobLedger
             var inner = reader.Enter("job");
             // The id is the first field of a job.
             var ahead = inner;
-            if (ahead.Next(out _) && ahead.Nested("id", JobIdFields.Read) == id) job = ReadJob(ref inner);
+            if (ahead.Next(out _) && ahead.Nested("id", JobIdFields.Read) == id) job = _codec.Read(ref inner);
             reader.Leave(inner, "job");
         }
 
@@ -181,22 +136,16 @@ public sealed partial class JobLedger
         return job;
     }
 
-    /// <summary>Whether a datacenter may still report, or a repeated submission would get notes.</summary>
-    private static bool IsInUse(LedgerJob job, GroupState state) =>
-        job.Slots.Any(slot => slot.IsOpen)
-        || (job.Key is { } key && state.Keys.Look(key).Entry is not null
-            && job.Terms.NotesOn(job.Spec).Count > 0);
-
-    private JobVerdict OnJobsArchived(JobCommand.JobsArchived archived, Position entry)
+    internal static JobVerdict OnJobsArchived(JobCommand.JobsArchived archived, GroupEntry entry)
     {
-        var (state, file) = (_groups[entry.Group], archived.File);
+        var (state, file) = (entry.Group, archived.File);
         if (state.Archive is not { } archive) return JobVerdict.Conflict;
-        if (file.Group != entry.Group || file.SealedOp >= entry.Op) return JobVerdict.Conflict;
+        if (file.Group != state.Number || file.SealedOp >= entry.Op) return JobVerdict.Conflict;
         if (file.SealedOp < archive.ChangedOp) return JobVerdict.Stale;
         var jobs = new List<LedgerJob>();
         foreach (var op in archived.Ops)
         {
-            if (!TryGet(new JobId(entry.Group, op), out var job)) return JobVerdict.UnknownJob;
+            if (!state.TryGet(new JobId(state.Number, op), out var job)) return JobVerdict.UnknownJob;
             // The file lacks a result that came after it was made.
             if (job.ChangedOp > file.SealedOp) return JobVerdict.Stale;
             if (!job.IsEnded) return JobVerdict.Conflict;
@@ -206,35 +155,24 @@ public sealed partial class JobLedger
         var added = ArchiveFile.Of(file, jobs);
         archive.Add(added);
         archive.ChangedOp = entry.Op;
-        RemoveEnded(state, id => added.Has(id.Op));
+        state.RemoveEnded(job => added.Has(job.Id.Op));
         return JobVerdict.Applied;
     }
 
-    private JobVerdict OnJobsExpired(JobCommand.JobsExpired limits, Position entry)
+    internal JobVerdict OnJobsExpired(JobCommand.JobsExpired limits, GroupEntry entry)
     {
-        if (!IsExpiryDue(entry.Group, limits, entry.Stamp)) return JobVerdict.Duplicate;
-        var state = _groups[entry.Group];
+        if (!IsExpiryDue(entry.Group.Number, limits, entry.Stamp)) return JobVerdict.Duplicate;
+        var state = entry.Group;
         state.Archive ??= new ArchiveIndex();
         state.Archive.RemoveOldest(state.Archive.CountExpired(limits, entry.Stamp));
         state.Archive.ChangedOp = entry.Op;
-        RemoveEnded(state, id => limits.Covers(state.Jobs[id].Ended!.Value, entry.Stamp));
+        state.RemoveEnded(job => limits.Covers(job.Ended!.Value, entry.Stamp));
         return JobVerdict.Applied;
     }
 
-    /// <summary>A job that fits into no file is kept only until the next one ends.</summary>
-    private void DropTooLarge(GroupState state)
-    {
-        if (state.Archive is not null && state.EndedBytes > ArchivedBytesMax)
-            RemoveEnded(state, id => state.Jobs[id].Bytes > ArchivedBytesMax);
-    }
-
-    private void RemoveEnded(GroupState state, Func<JobId, bool> isRemoved)
-    {
-        for (var left = state.Ended.Count; left > 0; left--)
-        {
-            var id = state.Ended.Dequeue();
-            if (isRemoved(id)) Remove(state, id);
-            else state.Ended.Enqueue(id);
-        }
-    }
+    /// <summary>Whether a datacenter may still report, or a repeated submission would get notes.</summary>
+    private static bool IsInUse(LedgerJob job, LedgerGroup state) =>
+        job.Slots.Any(slot => slot.IsOpen)
+        || (job.Key is { } key && state.Keys.Look(key).Entry is not null
+            && job.Terms.NotesOn(job.Spec).Count > 0);
 }
