@@ -3,50 +3,31 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Resources;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Worker;
 
 /// <summary>Runs the attempts that the datacenter's managers start, while they renew its lease.</summary>
 /// <remarks>A worker starts each attempt at most once, runs nothing without a lease, and keeps every outcome
-/// until a manager has it. The lease counts from when the answered heartbeat was sent, on the worker's own
-/// clock, so it ends before the manager gives the worker up.</remarks>
+/// until a manager has it.</remarks>
 [Fingerprinted]
 public sealed partial class WorkerNode : INode, IServingNode
 {
-    /// <summary>How many sent heartbeats are remembered. Answers to older ones do not renew the
-    /// lease.</summary>
-    private const int HeartbeatsMax = 1024;
-
-    /// <summary>With more unanswered heartbeats, the manager is behind.</summary>
-    private const int UnansweredMax = 2;
-
-    private const int RememberedAttemptsMax = 65_536;
-
     private readonly WorkerConfig _config;
-
-    // Limit for running and finished attempts, because each heartbeat lists them all.
-    private readonly int _knownMax;
     private readonly DatacenterTopology _datacenter;
-    private readonly WorkerMemory _memory = new(RememberedAttemptsMax);
-    private readonly SortedMap<long, Instant> _heartbeats = [];
+    private readonly WorkerLease _lease;
+    private readonly RunningAttempts _running;
+    private readonly FinishedAttempts _finished;
+    private readonly WorkerBudget _budget;
+    private readonly NodeFiles _files;
     private readonly NodeDrain _drain = new();
-
-    // The manager that last answered a heartbeat. It gets the outcomes.
-    private NodeId _manager;
-    private BootId _boot;
-    private long _sequence;
-
-    // The highest fence seen. An earlier primary can no longer give commands.
-    private long _fence;
-    private Instant _heartbeatAt = Instant.Never;
-    private Instant _leaseUntil = new(long.MinValue);
-    private bool _hasLease;
     private bool _isStopping;
 
-    // Only valid during a step.
-    [NotInFingerprint("only used within a step")]
-    private Instant _now;
-    private Outbox<NodeEffect> _outbox = new();
+    // The last reported reason for being over budget.
+    private string? _toldOver;
+
+    [NotInFingerprint("only CheckInvariants reads it")]
+    private Instant _steppedAt;
 
     public WorkerNode(NodeId id, string datacenter, Topology topology, WorkerConfig config)
     {
@@ -55,186 +36,223 @@ public sealed partial class WorkerNode : INode, IServingNode
         Invariant.Holds(config.ResendInterval > Duration.Zero && config.HeartbeatInterval > Duration.Zero);
         Id = id;
         _config = config;
-        _knownMax = Math.Min(config.FinishedMax, ProtocolLimits.InventoryMax);
         _budget = new WorkerBudget(config.Cores, config.Resources);
         _datacenter = topology.Datacenter(datacenter)!;
-        _manager = _datacenter.Managers[0];
-        _files = new NodeFiles(config.Files, _datacenter.Managers, () => NeededFiles, OnFileSettled);
+        _lease = new WorkerLease(_datacenter.Managers[0], config);
+        _finished = new FinishedAttempts(id, config, _lease);
+        _running = new RunningAttempts(id, config, _lease, _finished);
+        _files = new NodeFiles(
+            config.Files, _datacenter.Managers, () => _running.NeededFiles, _running.OnFileSettled);
     }
 
     public NodeId Id { get; }
 
     /// <summary>Attempts whose workload runs or is being stopped.</summary>
-    public IReadOnlyCollection<AttemptKey> Running => _running.Keys;
+    public IReadOnlyCollection<AttemptKey> Running => _running.Attempts;
 
     /// <summary>Attempts whose outcome is kept until a manager has it.</summary>
-    public IReadOnlyCollection<AttemptKey> Finished => _finished.Keys;
+    public IReadOnlyCollection<AttemptKey> Finished => _finished.Attempts;
+
+    /// <summary>Cores of workloads that run or are being stopped.</summary>
+    public int CoresUsed => _running.CoresUsed;
 
     /// <summary>Until when workloads may run. In the past if there is no lease.</summary>
-    public Instant LeaseUntil => _leaseUntil;
+    public Instant LeaseUntil => _lease.Until;
+
+    /// <summary>Why the worker takes no work; null when it does.</summary>
+    public string? OverBudget => _budget.OverBudget;
 
     /// <inheritdoc/>
-    public Instant NextDeadline
-    {
-        get
-        {
-            var next = Instant.Sooner(_heartbeatAt, _hasLease ? _leaseUntil : Instant.Never);
-            next = Instant.Sooner(next, _stopAt.NextDeadline);
-            next = Instant.Sooner(next, _reportAt.NextDeadline);
-            next = Instant.Sooner(next, _files.NextDeadline);
-            next = Instant.Sooner(next, _drain.NextDeadline);
-            return Instant.Sooner(next, _progressAt.NextDeadline);
-        }
-    }
+    public Instant NextDeadline => Instant.Sooner(
+        Instant.Sooner(_running.NextDeadline, _finished.NextDeadline),
+        Instant.Sooner(_lease.NextDeadline, Instant.Sooner(_files.NextDeadline, _drain.NextDeadline)));
+
+    // Limit for running and finished attempts, because each heartbeat lists them all.
+    private int KnownMax => Math.Min(_config.FinishedMax, ProtocolLimits.InventoryMax);
 
     /// <inheritdoc/>
     public string? WhyNotReady(Instant now) =>
-        _leaseUntil > now ? null : $"{Id} has no lease: no manager that leads {_datacenter.Name} answers it";
+        _lease.Until > now ? null : $"{Id} has no lease: no manager that leads {_datacenter.Name} answers it";
 
     /// <inheritdoc/>
     public NodeVerdict Step(NodeInput input, Instant now, Outbox<NodeEffect> outbox)
     {
-        (_now, _outbox) = (now, outbox);
+        _steppedAt = now;
+        var turn = new Turn(now, outbox);
         var verdict = input switch
         {
-            NodeInput.Started started => OnStarted(started),
-            NodeInput.Received received => OnReceived(received.From, received.Message),
-            NodeInput.Tick => OnTick(),
-            NodeInput.WorkloadReported reported => OnWorkloadReported(reported),
-            NodeInput.WorkloadExited exited => OnWorkloadExited(exited),
-            NodeInput.ResourcesSampled sampled => OnResourcesSampled(sampled),
-            NodeInput.FileUsed used => _files.OnUsed(used, Turn),
-            NodeInput.PeerLost lost => OnPeerLost(lost.Peer),
-            NodeInput.StopAsked asked => OnStopAsked(asked),
-            NodeInput.Shutdown => OnShutdown(),
+            NodeInput.Started started => OnStarted(started, turn),
+            NodeInput.Received received => OnReceived(received.From, received.Message, turn),
+            NodeInput.Tick => OnTick(turn),
+            NodeInput.WorkloadReported reported => _running.OnReported(reported, turn),
+            NodeInput.WorkloadExited exited => _running.OnExited(exited, turn),
+            NodeInput.ResourcesSampled sampled => OnResourcesSampled(sampled, turn),
+            NodeInput.FileUsed used => _files.OnUsed(used, turn),
+            NodeInput.PeerLost lost => _finished.OnPeerLost(lost.Peer, turn),
+            NodeInput.StopAsked asked => OnStopAsked(asked, turn),
+            NodeInput.Shutdown => OnShutdown(turn),
             NodeInput.ClientRequested asked when LoadStop.IsAsked(asked.Request) =>
-                OnLoadStop(asked.RequestId),
-            NodeInput.ClientRequested requested => OnClientRequested(requested.RequestId),
+                OnLoadStop(asked.RequestId, turn),
+            NodeInput.ClientRequested requested => OnClientRequested(requested.RequestId, turn),
             NodeInput.SendFailed => NodeVerdict.Accepted,
             NodeInput.Durable or NodeInput.SnapshotDurable or NodeInput.DiskSpaceChanged =>
                 NodeVerdict.Misdirected,
             _ => throw new UnreachableException($"unhandled {input}"),
         };
-        if (_hasLease && _leaseUntil <= _now) OnLeaseExpired();
-        if (_drain.Settle(RestOfWork, Turn)) Heartbeat();
+        if (_lease.TryExpire(now)) _running.OnLeaseExpired(turn);
+        if (_drain.Settle(RestOfWork, turn)) Heartbeat(turn);
         return verdict;
     }
 
     /// <inheritdoc/>
     public void CheckInvariants()
     {
-        Invariant.Holds(CoresUsed <= _config.Cores + SpareCores);
-        Invariant.Holds(CoresUsed == _running.Values.Sum(w => w.Spec.Cores));
-        Invariant.Holds(_running.Count + _finished.Count <= _knownMax);
-        Invariant.Holds(_heartbeats.Count <= HeartbeatsMax);
-        // Without a lease, every workload is stopping.
-        Invariant.Holds(_hasLease || _running.Values.All(w => w.Cause is not null));
-        Invariant.Holds(!_hasLease || _leaseUntil > _now);
-        foreach (var attempt in _running.Keys)
-        {
-            Invariant.Holds(!_finished.ContainsKey(attempt));
-            Invariant.Holds(!_memory.Knows(attempt));
-            Invariant.Holds(_stopAt.TryGet(attempt, out _));
-        }
-
-        foreach (var attempt in _finished.Keys)
-        {
-            Invariant.Holds(!_memory.Knows(attempt));
-            Invariant.Holds(_reportAt.TryGet(attempt, out _));
-        }
-
-        _memory.CheckInvariants();
+        Invariant.Holds(_running.Count + _finished.Count <= KnownMax);
+        _lease.CheckInvariants(_steppedAt);
+        _running.CheckInvariants();
+        _finished.CheckInvariants();
         _drain.CheckInvariants();
-        CheckGuards();
-        CheckFiles();
+        _budget.CheckInvariants();
+        _files.CheckInvariants();
     }
 
-    private NodeVerdict OnStarted(NodeInput.Started started)
+    private NodeVerdict OnStarted(NodeInput.Started started, Turn turn)
     {
-        _boot = started.Boot;
-        // Each boot starts at its own, higher heartbeat number. So late answers to an earlier boot renew
-        // nothing, and the manager can tell the boots apart.
-        var salt = Rng.Draw(started.Seed, "heartbeat", Id.Name, started.Boot.Value) >> 48;
-        _sequence = (Math.Clamp(started.Wall.UnixMilliseconds, 0, 1L << 45) << 16) | (long)salt;
-        Heartbeat();
-        _files.Start(started, Turn);
+        _lease.Start(Id, started);
+        Heartbeat(turn);
+        _files.Start(started, turn);
         return NodeVerdict.Accepted;
     }
 
-    private NodeVerdict OnReceived(NodeId from, Message message)
+    private NodeVerdict OnReceived(NodeId from, Message message, Turn turn)
     {
-        if (!_datacenter.Managers.Contains(from)) return Ignore(from, message, NodeVerdict.Misdirected);
+        if (!_datacenter.Managers.Contains(from)) return turn.Ignore(from, message, NodeVerdict.Misdirected);
         var verdict = message switch
         {
-            Message.HeartbeatAnswered answered => OnHeartbeatAnswered(from, answered),
-            Message.StartAttempt start => OnStartAttempt(from, start),
-            Message.StopAttempt stop => OnStopAttempt(stop),
-            Message.AttemptResultCommitted committed => OnAttemptResultCommitted(committed),
-            Message.OfFile told => _files.Receive(from, told, Turn),
+            Message.HeartbeatAnswered answered => OnHeartbeatAnswered(from, answered, turn),
+            Message.StartAttempt start => OnStartAttempt(from, start, turn),
+            Message.StopAttempt stop => OnStopAttempt(stop, turn),
+            Message.AttemptResultCommitted committed => OnResultCommitted(committed.Attempt),
+            Message.OfFile told => _files.Receive(from, told, turn),
             Message.ClientCall { Request: ClientRequest.GetCluster { Drain: { } order } } => OnOrder(order),
             _ => NodeVerdict.Misdirected,
         };
         return verdict is NodeVerdict.Accepted or NodeVerdict.Duplicate || message is Message.OfFile
             ? verdict
-            : Ignore(from, message, verdict);
+            : turn.Ignore(from, message, verdict);
     }
 
-    private NodeVerdict OnTick()
+    private NodeVerdict OnTick(Turn turn)
     {
-        if (_heartbeatAt <= _now)
+        if (_lease.HeartbeatAt <= turn.Now)
         {
-            StopAbandoned();
-            Heartbeat();
+            _running.StopAbandoned(_datacenter.Name, turn);
+            Heartbeat(turn);
         }
 
-        while (_stopAt.TryPop(_now, out var attempt)) OnStopDue(attempt);
-        while (TryTakeReport(_reportAt, out var attempt)) SendOutcome(attempt);
-        while (TryTakeReport(_progressAt, out var attempt)) SendProgress(attempt);
-        _files.Tick(Turn);
+        _running.StopOverdue(turn);
+        _finished.Tick(turn);
+        _running.SendDueProgress(turn);
+        _files.Tick(turn);
         return NodeVerdict.Accepted;
     }
 
-    /// <summary>Takes a report that is due, unless the manager is behind with its answers. More reports would
-    /// then queue up before the heartbeats, until all workers lose their leases.</summary>
-    private bool TryTakeReport(DeadlineQueue<AttemptKey> due, out AttemptKey attempt)
+    private NodeVerdict OnHeartbeatAnswered(NodeId from, Message.HeartbeatAnswered answered, Turn turn)
     {
-        while (due.TryPop(_now, out attempt))
+        if (_lease.IsStale(answered)) return NodeVerdict.Stale;
+        _running.TakeTerms(answered.Terms, turn.Now);
+        return _lease.Renew(from, answered, turn);
+    }
+
+    private NodeVerdict OnStartAttempt(NodeId from, Message.StartAttempt start, Turn turn)
+    {
+        var attempt = start.Attempt;
+        if (_running.Find(attempt) is not null)
         {
-            if (_heartbeats.Count <= UnansweredMax) return true;
-            due.Set(attempt, _now + _config.ResendInterval);
+            turn.Send(from, new Message.AttemptAccepted(attempt));
+            return NodeVerdict.Duplicate;
         }
 
-        return false;
-    }
+        if (_finished.Has(attempt))
+        {
+            _finished.SendOutcome(attempt, turn);
+            return NodeVerdict.Duplicate;
+        }
 
-    private NodeVerdict OnHeartbeatAnswered(NodeId from, Message.HeartbeatAnswered answered)
-    {
-        if (answered.Fence < _fence) return NodeVerdict.Stale;
-        if (!_heartbeats.TryGetValue(answered.Sequence, out var sentAt)) return NodeVerdict.Stale;
-        _fence = answered.Fence;
-        while (_heartbeats.Count > 0 && _heartbeats.First().Key <= answered.Sequence)
-            _heartbeats.Remove(_heartbeats.First().Key);
-        _manager = from;
-        _mayHandOver = answered.TakesHandovers;
-        TakeTerms(answered.Terms);
-        if (sentAt + answered.LeaseTerm <= _leaseUntil) return NodeVerdict.Duplicate;
-        _leaseUntil = sentAt + answered.LeaseTerm;
-        // The lease expired before the answer came. It ends at the end of this step.
-        if (_leaseUntil <= _now) return NodeVerdict.Stale;
-        _hasLease = true;
-        _outbox.Emit(new NodeEffect.RenewLease(_leaseUntil));
+        // A late copy: the manager already has the outcome.
+        if (_finished.IsCommitted(attempt)) return NodeVerdict.Stale;
+        if (TryHandBack(start, turn)) return NodeVerdict.Refused;
+        if (RefusalOf(start, turn.Now) is { } reason)
+        {
+            turn.Send(from, new Message.AttemptRefused(attempt, reason));
+            return NodeVerdict.Refused;
+        }
+
+        _lease.Fence = start.Fence;
+        Invariant.Holds(start.Boot == _lease.Boot && _lease.Until > turn.Now);
+        _running.Start(attempt, start.Workflow, _files, from, turn);
+        turn.Send(from, new Message.AttemptAccepted(attempt));
         return NodeVerdict.Accepted;
     }
 
-    private NodeVerdict OnPeerLost(NodeId peer)
+    /// <summary>Gives back a start that crossed the news that this worker drains. A refusal would make the
+    /// manager wait for a whole lease, and cost a retry.</summary>
+    private bool TryHandBack(Message.StartAttempt start, Turn turn)
     {
-        if (peer != _manager) return NodeVerdict.Accepted;
-        // Retry earlier than usual, but not at once: an unreachable peer would be lost again with every try.
-        var soon = _now + (_config.ResendInterval / 4);
-        foreach (var attempt in _finished.Keys)
-            if (_reportAt.TryGet(attempt, out var at) && at > soon) _reportAt.Set(attempt, soon);
+        if (!_lease.MayHandOver || !_drain.IsDraining || start.Boot != _lease.Boot) return false;
+        if (_running.Count + _finished.Count >= KnownMax) return false;
+        var outcome = new AttemptOutcome(
+            AttemptState.Lost, Workload.HandoverReason, null, RunStats.None, default)
+        {
+            IsUntouched = true,
+            IsHandedOver = true,
+        };
+        _finished.Add(new Message.AttemptFinished(start.Attempt, outcome), turn);
+        return true;
+    }
+
+    /// <summary>Why an attempt cannot be started; null when it can.</summary>
+    private string? RefusalOf(Message.StartAttempt start, Instant now)
+    {
+        var (boot, fence) = (_lease.Boot, _lease.Fence);
+        if (start.Boot != boot) return $"{Id} restarted: the start is for boot {start.Boot}, not {boot}";
+        if (start.Fence < fence) return $"{Id} obeys a newer manager: fence {fence}, not {start.Fence}";
+        if (_isStopping) return $"{Id} is shutting down";
+        if (_drain.IsDraining) return $"{Id} drains";
+        if (!_lease.IsHeld || _lease.Until <= now) return $"{Id} has no lease";
+        if (_budget.OverBudget is { } over) return $"{Id} takes no work: {over}";
+        if (_running.Count + _finished.Count >= KnownMax)
+            return $"{Id} has {_running.Count} running attempts and {_finished.Count} unsaved ones; at most "
+                + $"{KnownMax} are allowed";
+        var free = _config.Cores + (start.Workflow.IsAfter ? 1 : _running.SpareCores) - CoresUsed;
+        return start.Workflow.Cores > free
+            ? $"{Id} has {free} of {_config.Cores} cores free; the workflow needs {start.Workflow.Cores}"
+            : null;
+    }
+
+    private NodeVerdict OnStopAttempt(Message.StopAttempt stop, Turn turn)
+    {
+        var attempt = stop.Attempt;
+        if (_finished.Has(attempt) || _finished.IsCommitted(attempt)) return NodeVerdict.Duplicate;
+        if (stop.Fence < _lease.Fence) return NodeVerdict.Stale;
+        _lease.Fence = stop.Fence;
+        if (_running.Find(attempt) is { } workload)
+        {
+            return workload.Stop(StopCause.Cancelled, stop.Reason, turn)
+                ? NodeVerdict.Accepted
+                : NodeVerdict.Duplicate;
+        }
+
+        if (_running.Count + _finished.Count >= KnownMax) return NodeVerdict.Overloaded;
+        // If the start arrives later, this outcome keeps the attempt from running.
+        var outcome = new AttemptOutcome(AttemptState.Cancelled, stop.Reason, null, RunStats.None, default);
+        _finished.Add(new Message.AttemptFinished(attempt, outcome), turn);
         return NodeVerdict.Accepted;
     }
+
+    // The manager may give up an attempt that still runs. The next heartbeat shows it, and it is stopped.
+    private NodeVerdict OnResultCommitted(AttemptKey attempt) =>
+        _running.Find(attempt) is null ? _finished.OnCommitted(attempt) : NodeVerdict.Stale;
 
     private NodeVerdict OnOrder(DrainOrder order)
     {
@@ -242,77 +260,89 @@ public sealed partial class WorkerNode : INode, IServingNode
         return _drain.Order(order.IsDraining) ? NodeVerdict.Accepted : NodeVerdict.Duplicate;
     }
 
-    private NodeVerdict OnStopAsked(NodeInput.StopAsked asked)
+    private NodeVerdict OnResourcesSampled(NodeInput.ResourcesSampled sampled, Turn turn)
     {
-        HandOverAll(_now + asked.Within);
-        return _drain.AskToStop(_now + asked.Within) ? NodeVerdict.Accepted : NodeVerdict.Duplicate;
+        if (!_config.Resources.IsEnabled) return NodeVerdict.Misdirected;
+        _running.OnSampled(sampled, _budget.MemoryTotalBytes, turn);
+        // If the machine could not be read, the worker's budget stays as it was.
+        if (sampled.Node is not { } node) return NodeVerdict.Accepted;
+        if (!_budget.Observe(node, WorkloadsUse())) return NodeVerdict.Stale;
+        turn.Tell(new TelemetryEvent.ResourcesReported(
+            ReportNow()!, _running.Workloads.Sum(workload => workload.Guard?.Metrics.ProcessCount ?? 0),
+            sampled.Enforcer));
+        if ((_budget.OverBudget is null) == (_toldOver is null)) return NodeVerdict.Accepted;
+        _toldOver = _budget.OverBudget;
+        turn.Tell(new TelemetryEvent.WorkerOverBudget(_toldOver));
+        // Tell managers at once, so that they place no more work here.
+        if (_toldOver is not null) Heartbeat(turn);
+        return NodeVerdict.Accepted;
+    }
+
+    private NodeVerdict OnStopAsked(NodeInput.StopAsked asked, Turn turn)
+    {
+        _running.HandOverAll(turn.Now + asked.Within, turn);
+        return _drain.AskToStop(turn.Now + asked.Within) ? NodeVerdict.Accepted : NodeVerdict.Duplicate;
+    }
+
+    private NodeVerdict OnShutdown(Turn turn)
+    {
+        _isStopping = true;
+        _running.StopAll(StopCause.Shutdown, "", turn);
+        return NodeVerdict.Accepted;
+    }
+
+    /// <summary>The worker drains too, or else waiting jobs would get its cores at once.</summary>
+    private NodeVerdict OnLoadStop(long requestId, Turn turn)
+    {
+        _drain.Order(isDraining: true);
+        _running.StopAll(StopCause.Cancelled, LoadStop.ReasonOn(Id), turn);
+        turn.Outbox.Emit(LoadStop.Answer(requestId, Id, DrainRest.Of(_running.Count, "workflow").Reason));
+        return NodeVerdict.Accepted;
+    }
+
+    private NodeVerdict OnClientRequested(long requestId, Turn turn)
+    {
+        var answer = new ClientResponse.Unavailable(
+            $"{Id} is a worker; send requests to a gate", _config.HeartbeatInterval);
+        turn.Outbox.Emit(new NodeEffect.Reply(requestId, answer, Barrier.None));
+        return NodeVerdict.Misdirected;
     }
 
     // A result that no manager has yet would be lost with this process.
     private DrainRest RestOfWork() => DrainRest.Of(_running.Count + _finished.Count, "workflow");
 
-    private NodeVerdict OnShutdown()
+    private void Heartbeat(Turn turn)
     {
-        _isStopping = true;
-        foreach (var (attempt, workload) in _running) Stop(attempt, workload, StopCause.Shutdown, "");
-        return NodeVerdict.Accepted;
-    }
-
-    private NodeVerdict OnClientRequested(long requestId)
-    {
-        var answer = new ClientResponse.Unavailable(
-            $"{Id} is a worker; send requests to a gate", _config.HeartbeatInterval);
-        _outbox.Emit(new NodeEffect.Reply(requestId, answer, Barrier.None));
-        return NodeVerdict.Misdirected;
-    }
-
-    private void OnLeaseExpired()
-    {
-        _hasLease = false;
-        var stopped = 0;
-        foreach (var (attempt, workload) in _running)
-        {
-            if (Stop(attempt, workload, StopCause.LeaseExpired, "")) stopped++;
-            else Hasten(attempt, workload);
-        }
-
-        Emit(new TelemetryEvent.LeaseExpired(Id, stopped));
-    }
-
-    private void Heartbeat()
-    {
-        _heartbeatAt = _now + _config.HeartbeatInterval;
-        _heartbeats.Add(++_sequence, _now);
-        if (_heartbeats.Count > HeartbeatsMax) _heartbeats.Remove(_heartbeats.First().Key);
-        var inventory = _running.Select(running => InventoryOf(running.Key, running.Value))
-            .Concat(_finished.Keys.Select(attempt => new AttemptInventory(attempt, IsFinished: true)))
+        var sequence = _lease.NextHeartbeat(turn.Now);
+        var inventory = _running.Workloads.Select(workload => InventoryOf(workload, turn.Now))
+            .Concat(_finished.Attempts.Select(attempt => new AttemptInventory(attempt, IsFinished: true)))
             .ToList();
-        var message = new Message.WorkerHeartbeat(_boot, _sequence, _config.Cores, inventory)
+        var message = new Message.WorkerHeartbeat(_lease.Boot, sequence, _config.Cores, inventory)
         {
             Resources = ReportNow(),
             Draining = _drain.Told,
             Release = _config.Release,
-            Fence = _fence,
+            Fence = _lease.Fence,
             Minor = ProtocolVersion.Current.Minor,
         };
-        foreach (var manager in _datacenter.Managers) Send(manager, message);
+        foreach (var manager in _datacenter.Managers) turn.Send(manager, message);
     }
 
-    private AttemptInventory InventoryOf(AttemptKey attempt, Workload workload) =>
-        new(attempt, IsFinished: false)
+    private static AttemptInventory InventoryOf(Workload workload, Instant now) =>
+        new(workload.Attempt, IsFinished: false)
         {
-            Age = workload.Spec.HasUniqueValues ? _now - (workload.StartedAt ?? _now) : null,
+            Age = workload.Spec.HasUniqueValues ? now - (workload.StartedAt ?? now) : null,
         };
 
-    private NodeVerdict Ignore(NodeId from, Message message, NodeVerdict verdict)
-    {
-        Emit(new TelemetryEvent.Ignored(from, message.GetType().Name, verdict.ToString()));
-        return verdict;
-    }
+    /// <summary>What managers are told; null before the first measurement.</summary>
+    private WorkerResourceReport? ReportNow() => _budget.IsKnown
+        ? new(_config.Cores, _budget.Usage, _budget.MemoryTotalBytes, _budget.OverBudget)
+        : null;
 
-    // A worker stores nothing on disk, so its messages need not wait.
-    private void Send(NodeId to, Message message) =>
-        _outbox.Emit(new NodeEffect.Send(to, message, Barrier.None));
+    private ResourceUsage WorkloadsUse() => _running.Workloads
+        .Select(workload => workload.Guard is { } guard ? UsageOf(guard.Metrics) : default)
+        .Aggregate(default(ResourceUsage), (sum, usage) => sum.Plus(usage));
 
-    private void Emit(TelemetryEvent telemetry) => _outbox.Emit(new NodeEffect.Emit(telemetry));
+    private static ResourceUsage UsageOf(in ResourceMetrics metrics) => new(
+        metrics.CpuPercent, metrics.CpuUncertainty, metrics.MemoryBytes, metrics.MemoryUncertainty);
 }

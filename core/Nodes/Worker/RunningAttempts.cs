@@ -1,0 +1,213 @@
+using Hyperscale.Det.Files;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Resources;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Slo;
+
+namespace Hyperscale.Det.Nodes.Worker;
+
+/// <summary>The attempts that hold cores. Each runs once its files are on disk, and reports its progress
+/// until it exits.</summary>
+[Fingerprinted]
+internal sealed partial class RunningAttempts(
+    NodeId worker, WorkerConfig config, WorkerLease lease, FinishedAttempts finished)
+{
+    /// <summary>How long an attempt waits for its files.</summary>
+    private static readonly Duration FilesTerm = Duration.FromMinutes(5);
+
+    /// <summary>The manager gets this long to stop a slot that is without a gate, before the worker
+    /// does.</summary>
+    private static readonly Duration TermGrace = Duration.FromSeconds(1);
+
+    /// <summary>What a workload needs beyond its duration to start, to end and to report.</summary>
+    private static readonly Duration EndMargin = Duration.FromSeconds(2);
+
+    private readonly SortedMap<AttemptKey, Workload> _workloads = [];
+    private readonly DeadlineQueue<AttemptKey> _stopAt = new();
+    private readonly DeadlineQueue<AttemptKey> _progressAt = new();
+
+    // How the host throttles workloads.
+    private string _enforcer = "";
+
+    public int Count => _workloads.Count;
+
+    public IReadOnlyCollection<AttemptKey> Attempts => _workloads.Keys;
+
+    public IEnumerable<Workload> Workloads => _workloads.Values;
+
+    /// <summary>Cores of workloads that run or are being stopped.</summary>
+    [field: NotInFingerprint("follows from _workloads")]
+    public int CoresUsed { get; private set; }
+
+    public int SpareCores => Workloads.Any(workload => workload.Spec.IsAfter) ? 1 : 0;
+
+    public IEnumerable<FileId> NeededFiles =>
+        Workloads.SelectMany(workload => workload.Spec.Files).Select(file => file.Id).Distinct();
+
+    public Instant NextDeadline => Instant.Sooner(_stopAt.NextDeadline, _progressAt.NextDeadline);
+
+    public Workload? Find(AttemptKey attempt) => _workloads.GetValueOrDefault(attempt);
+
+    /// <summary>Starts a workload, or fetches its files first.</summary>
+    /// <param name="manager">Who is asked for them first.</param>
+    public void Start(AttemptKey attempt, WorkflowSpec workflow, NodeFiles files, NodeId manager, Turn turn)
+    {
+        var missing = new SortedKeys<FileId>(
+            workflow.Files.Select(file => file.Id).Where(file => !files.Has(file, turn.Now)));
+        var workload = new Workload(attempt, workflow, config, _stopAt, turn.Now) { MissingFiles = missing };
+        _workloads.Add(attempt, workload);
+        CoresUsed += workflow.Cores;
+        Invariant.Holds(CoresUsed <= config.Cores + SpareCores);
+        if (missing.Count == 0)
+        {
+            Run(workload, turn);
+            return;
+        }
+
+        _stopAt.Set(attempt, turn.Now + FilesTerm);
+        // A file that cannot come is settled at once.
+        foreach (var file in missing.ToList()) files.Want(file, turn, manager);
+    }
+
+    public void OnFileSettled(FileEffect.Settle settled, Turn turn)
+    {
+        foreach (var workload in _workloads.Values)
+        {
+            if (!workload.MissingFiles.Contains(settled.File)) continue;
+            if (settled.Fault is { } fault)
+            {
+                var name = workload.Spec.Files.First(file => file.Id == settled.File).Name;
+                workload.Stop(StopCause.NoFiles, $"the file {name} did not arrive: {fault}", turn);
+                continue;
+            }
+
+            workload.MissingFiles.Remove(settled.File);
+            if (workload is { MissingFiles.Count: 0, Cause: null }) Run(workload, turn);
+        }
+    }
+
+    public NodeVerdict OnReported(NodeInput.WorkloadReported reported, Turn turn)
+    {
+        if (Find(reported.Attempt) is not { } workload) return NodeVerdict.Unknown;
+        TakeNumbers(workload, reported.Stats, reported.Recent, turn);
+        if (!_progressAt.TryGet(reported.Attempt, out _))
+            _progressAt.Set(reported.Attempt, Instant.Later(turn.Now, workload.Reports.NextAt));
+        return NodeVerdict.Accepted;
+    }
+
+    public NodeVerdict OnExited(NodeInput.WorkloadExited exited, Turn turn)
+    {
+        if (!_workloads.Remove(exited.Attempt, out var workload)) return NodeVerdict.Unknown;
+        CoresUsed -= workload.Spec.Cores;
+        _progressAt.Remove(exited.Attempt);
+        TakeNumbers(workload, exited.Stats, exited.Recent, turn);
+        finished.Add(workload.Reports.Last(workload.OnExited(exited, _enforcer, turn), turn.Now), turn);
+        return NodeVerdict.Accepted;
+    }
+
+    public void OnSampled(NodeInput.ResourcesSampled sampled, long memoryTotalBytes, Turn turn)
+    {
+        _enforcer = sampled.Enforcer;
+        // A workload may have ended since the measurement.
+        foreach (var (attempt, reading) in sampled.Workloads)
+            Find(attempt)?.OnSampled(new GuardInput.Sampled(reading, memoryTotalBytes), turn);
+    }
+
+    public void OnLeaseExpired(Turn turn)
+    {
+        var stopped = 0;
+        foreach (var workload in _workloads.Values)
+        {
+            if (workload.Stop(StopCause.LeaseExpired, "", turn)) stopped++;
+            else workload.Hasten(turn);
+        }
+
+        turn.Tell(new TelemetryEvent.LeaseExpired(worker, stopped));
+    }
+
+    public void StopAll(StopCause cause, string reason, Turn turn)
+    {
+        foreach (var workload in _workloads.Values) workload.Stop(cause, reason, turn);
+    }
+
+    /// <summary>Hands over each load that another worker can resume, unless it ends in time here.</summary>
+    public void HandOverAll(Instant stopsAt, Turn turn)
+    {
+        if (!lease.MayHandOver) return;
+        foreach (var workload in _workloads.Values)
+        {
+            var endsAt = (workload.StartedAt ?? turn.Now) + workload.Spec.Duration + EndMargin;
+            if (workload.Spec.Resumes && endsAt > stopsAt) workload.Stop(StopCause.HandedOver, "", turn);
+        }
+    }
+
+    public void TakeTerms(IReadOnlyList<SlotTerm> terms, Instant now)
+    {
+        foreach (var term in terms)
+            foreach (var workload in _workloads.Values)
+                if (workload.Attempt.Slot == term.Slot) workload.AbandonedAt = now + term.Left + TermGrace;
+    }
+
+    public void StopAbandoned(string datacenter, Turn turn)
+    {
+        foreach (var workload in _workloads.Values)
+            if (workload.AbandonedAt <= turn.Now)
+                workload.Stop(StopCause.Cancelled, SlotTerm.ReasonOf(datacenter), turn);
+    }
+
+    public void StopOverdue(Turn turn)
+    {
+        while (_stopAt.TryPop(turn.Now, out var attempt))
+        {
+            var workload = _workloads[attempt];
+            if (workload.StartedAt is null) EndWithoutFiles(workload, turn);
+            else workload.OnStopDue(turn);
+        }
+    }
+
+    public void SendDueProgress(Turn turn)
+    {
+        while (lease.TryTakeReport(_progressAt, turn.Now, out var due)) SendProgress(_workloads[due], turn);
+    }
+
+    public void CheckInvariants()
+    {
+        Invariant.Holds(CoresUsed <= config.Cores + SpareCores);
+        Invariant.Holds(CoresUsed == Workloads.Sum(workload => workload.Spec.Cores));
+        foreach (var (attempt, workload) in _workloads)
+        {
+            // Without a lease, every workload is stopping.
+            Invariant.Holds(lease.IsHeld || workload.Cause is not null);
+            Invariant.Holds(!finished.Has(attempt));
+            Invariant.Holds(!finished.IsCommitted(attempt));
+            workload.CheckInvariants();
+        }
+    }
+
+    private void Run(Workload workload, Turn turn)
+    {
+        Invariant.Holds(lease.IsHeld);
+        turn.Tell(new TelemetryEvent.AttemptStarted(workload.Attempt, worker));
+        workload.Run(turn);
+    }
+
+    private void EndWithoutFiles(Workload workload, Turn turn)
+    {
+        var late = workload.Spec.Files.FirstOrDefault(file => workload.MissingFiles.Contains(file.Id));
+        workload.Stop(StopCause.NoFiles, $"the file {late?.Name} did not arrive within {FilesTerm}", turn);
+        OnExited(new NodeInput.WorkloadExited(workload.Attempt, null, RunStats.None, default, null), turn);
+    }
+
+    private void TakeNumbers(Workload workload, RunStats stats, LatencyDigest recent, Turn turn)
+    {
+        workload.Reported = stats;
+        if (recent.Count == 0 || !config.Slo.IsEnabled) return;
+        if (workload.Reports.OwesBucket(turn.Now)) SendProgress(workload, turn);
+        workload.Reports.Add(recent, turn.Now);
+    }
+
+    private void SendProgress(Workload workload, Turn turn) =>
+        turn.Send(lease.Manager, workload.Reports.Next(workload.Stats, turn.Now));
+}

@@ -1,0 +1,235 @@
+using System.Diagnostics;
+using Hyperscale.Det.Files;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Resources;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Nodes.Worker;
+
+/// <summary>Why a workload is stopped; the first reason counts.</summary>
+internal enum StopCause : byte { Cancelled, LeaseExpired, Hung, Shutdown, Guarded, NoFiles, HandedOver }
+
+/// <summary>Starts, guards and stops the processes of one attempt, and says how they ended.</summary>
+/// <param name="stopAt">When a workload counts as hung, or, if it is stopping, when to kill it.</param>
+[Fingerprinted]
+internal sealed partial class Workload(
+    AttemptKey attempt, WorkflowSpec spec, WorkerConfig config, DeadlineQueue<AttemptKey> stopAt, Instant now)
+{
+    public const string HandoverReason = "its worker stops and handed it over";
+
+    private readonly Outbox<GuardEffect> _fromGuard = new();
+    private readonly WorkerConfig _config = config;
+    private string _stopReason = "";
+
+    public AttemptKey Attempt { get; } = attempt;
+
+    public WorkflowSpec Spec { get; } = spec;
+
+    /// <summary>Null if guards are turned off.</summary>
+    public ResourceGuard? Guard { get; } = config.Resources.IsEnabled
+        ? new ResourceGuard(ResourceBudget.LimitsOf(spec.Budget), config.Resources, now,
+            generatesLoad: spec.Kind == WorkflowKind.Http)
+        : null;
+
+    public ProgressReports Reports { get; } = new(attempt, spec.Part.Count, config.Slo);
+
+    public required SortedKeys<FileId> MissingFiles { get; init; }
+
+    /// <summary>Null while it waits for its files.</summary>
+    public Instant? StartedAt { get; private set; }
+
+    public StopCause? Cause { get; private set; }
+
+    /// <summary>When it has been without a gate for as long as its job allows.</summary>
+    public Instant AbandonedAt { get; set; } = Instant.Never;
+
+    public RunStats Reported { get; set; } = RunStats.None;
+
+    /// <summary>What it has reported, with its measured resource use.</summary>
+    public RunStats Stats => Guard is { } guard
+        ? Reported with { CpuMilliseconds = guard.CpuMilliseconds, PeakMemoryBytes = guard.PeakMemoryBytes }
+        : Reported;
+
+    public void Run(Turn turn)
+    {
+        Invariant.Holds(this is { StartedAt: null, Cause: null });
+        StartedAt = turn.Now;
+        stopAt.Set(Attempt, turn.Now + Spec.Duration + Spec.Timeout);
+        var limits = ResourceBudget.LimitsOf(Spec.Budget);
+        turn.Outbox.Emit(new NodeEffect.StartWorkload(
+            Attempt, Spec, Guard is null ? null : _config.Resources.MemoryLimitOf(limits)));
+    }
+
+    /// <summary>Stops it; false if it is already stopping.</summary>
+    public bool Stop(StopCause cause, string reason, Turn turn)
+    {
+        if (Cause is not null) return false;
+        Cause = cause;
+        _stopReason = reason;
+        if (StartedAt is null)
+        {
+            // Nothing runs yet.
+            stopAt.Set(Attempt, turn.Now);
+            return true;
+        }
+
+        // A paused process does not react to the signal.
+        if (Guard is { Throttled: not null }) Throttle(null, turn);
+        stopAt.Set(Attempt, turn.Now + _config.StopGrace);
+        turn.Outbox.Emit(new NodeEffect.StopWorkload(Attempt, WorkloadSignal.Terminate));
+        return true;
+    }
+
+    /// <summary>Cuts the workload's lease short to the guard's kill time, because another worker may get the
+    /// same work after that.</summary>
+    public void Hasten(Turn turn)
+    {
+        if (Cause != StopCause.Guarded) return;
+        Show(new GuardInput.Hasten(turn.Now + _config.StopGrace), turn);
+        stopAt.Set(Attempt, Guard!.NextDeadline);
+    }
+
+    public void OnStopDue(Turn turn)
+    {
+        if (Cause is null)
+        {
+            Stop(StopCause.Hung, "", turn);
+            return;
+        }
+
+        if (Cause == StopCause.Guarded)
+        {
+            Show(new GuardInput.Tick(), turn);
+            stopAt.Set(Attempt, Guard!.NextDeadline);
+            return;
+        }
+
+        // Try again later, in case the process tree survives the kill.
+        stopAt.Set(Attempt, turn.Now + Duration.Longer(_config.StopGrace, Duration.FromMilliseconds(1)));
+        turn.Outbox.Emit(new NodeEffect.StopWorkload(Attempt, WorkloadSignal.Kill));
+    }
+
+    public void OnSampled(GuardInput.Sampled sampled, Turn turn)
+    {
+        if (Cause is null or StopCause.Guarded) Show(sampled, turn);
+    }
+
+    /// <param name="enforcer">How the host throttles workloads.</param>
+    public AttemptOutcome OnExited(NodeInput.WorkloadExited exited, string enforcer, Turn turn)
+    {
+        // The lease may have been renewed since, but the manager may already have moved the work.
+        if (exited.IsOutOfLease) Cause ??= StopCause.LeaseExpired;
+        if (Guard is not null) ShowEnd(exited.End, turn);
+        var kill = Cause == StopCause.Guarded ? Guard!.Evidence! with { Enforcer = enforcer } : null;
+        if (kill is not null) turn.Tell(new TelemetryEvent.ResourceKilled(Attempt, Spec.Name, kill));
+        stopAt.Remove(Attempt);
+        return OutcomeOf(exited, kill);
+    }
+
+    public void CheckInvariants()
+    {
+        Invariant.Holds(stopAt.TryGet(Attempt, out _));
+        Invariant.Holds(StartedAt is not null || MissingFiles.Count > 0 || Cause is not null);
+        Guard?.CheckInvariants();
+        // A workload that its guard kills is stopping, for this reason unless an earlier one exists.
+        Invariant.Holds(Guard?.Evidence is null || Cause == StopCause.Guarded);
+    }
+
+    private void Show(GuardInput input, Turn turn)
+    {
+        _fromGuard.Clear();
+        Guard!.Step(input, turn.Now, _fromGuard);
+        foreach (var effect in _fromGuard) Route(effect, turn);
+    }
+
+    private void ShowEnd(TreeEnd? end, Turn turn)
+    {
+        // It was already stopping for another reason.
+        if (Cause is not (null or StopCause.Guarded) && end is { } known)
+            end = known with { KilledAtLimit = 0 };
+        Show(new GuardInput.Exited(end), turn);
+        if (Guard!.Evidence is not null) Cause ??= StopCause.Guarded;
+    }
+
+    private void Route(GuardEffect effect, Turn turn)
+    {
+        switch (effect)
+        {
+            case GuardEffect.ChangeLevel change:
+                turn.Tell(new TelemetryEvent.GuardLevelChanged(
+                    Attempt, change.Dimension, change.From, change.To, Guard!.Metrics));
+                break;
+            case GuardEffect.Throttle throttle:
+                Throttle(throttle.Order, turn);
+                break;
+            case GuardEffect.Resume:
+                Throttle(null, turn);
+                break;
+            case GuardEffect.HoldRamp hold:
+                turn.Tell(new TelemetryEvent.RampHeld(Attempt, hold.IsHeld));
+                turn.Outbox.Emit(new NodeEffect.HoldRamp(Attempt, hold.IsHeld));
+                break;
+            case GuardEffect.Terminate:
+                Stop(StopCause.Guarded, "", turn);
+                stopAt.Set(Attempt, Guard!.NextDeadline);
+                break;
+            case GuardEffect.Kill:
+                turn.Outbox.Emit(new NodeEffect.StopWorkload(Attempt, WorkloadSignal.Kill));
+                break;
+            default:
+                throw new UnreachableException($"unrouted {effect}");
+        }
+    }
+
+    private void Throttle(ThrottleOrder? order, Turn turn)
+    {
+        turn.Tell(new TelemetryEvent.WorkloadThrottled(Attempt, order));
+        turn.Outbox.Emit(new NodeEffect.ThrottleWorkload(Attempt, order));
+    }
+
+    private AttemptOutcome OutcomeOf(NodeInput.WorkloadExited exited, ResourceKill? kill)
+    {
+        var judgement = ToolRules.JudgementOf(Spec.Tool?.Tool, exited.ExitCode);
+        var (state, reason) = Cause switch
+        {
+            // Operators must deal with processes that are left over.
+            StopCause.Cancelled => (AttemptState.Cancelled, WithFault(_stopReason, exited.Fault)),
+            StopCause.LeaseExpired => (AttemptState.Lost, WithFault("lease expired", exited.Fault)),
+            StopCause.Shutdown => (AttemptState.Lost, WithFault("worker shut down", exited.Fault)),
+            StopCause.HandedOver => (AttemptState.Lost, WithFault(HandoverReason, exited.Fault)),
+            StopCause.Guarded => (AttemptState.KilledByGuard, WithFault(kill!.Message, exited.Fault)),
+            StopCause.Hung => (AttemptState.Failed, WithFault(
+                $"hung: stopped after its duration of {Spec.Duration} and timeout of {Spec.Timeout}",
+                exited.Fault)),
+            StopCause.NoFiles => (AttemptState.Failed, _stopReason),
+            null when exited.Fault is { } fault => (AttemptState.Failed, fault),
+            null when exited.ExitCode == 0 => (AttemptState.Completed, "exit code 0"),
+            null when exited.ExitCode is { } code => (
+                AttemptState.Failed, $"exit code {code}" + (judgement is null ? "" : $": {judgement}")),
+            null => (AttemptState.Failed, "ended without an exit code"),
+            _ => throw new UnreachableException($"unhandled {Cause}"),
+        };
+        var isFinal = state == AttemptState.Failed && HasMadeLoad(exited);
+        if (isFinal && judgement is null) reason += "; its load is not repeated";
+        var output = exited.Output;
+        if (output.Length > JobLimits.OutputBytesMax) output = output[^JobLimits.OutputBytesMax..];
+        return new AttemptOutcome(state, JobLimits.Clip(reason), exited.ExitCode, Stats, output)
+        {
+            Kill = kill,
+            IsUntouched = StartedAt is null,
+            IsJudged = isFinal,
+            IsHandedOver = Cause == StopCause.HandedOver,
+        };
+    }
+
+    // A tool that stops too slowly has had all of its duration.
+    private bool HasMadeLoad(NodeInput.WorkloadExited exited) =>
+        Cause == StopCause.Hung
+            ? ToolRules.IsMeasuredByCommand(Spec)
+            : Cause is null && exited.ExitCode is { } code
+                && ToolRules.HasMadeLoad(Spec, code, exited.Stats.Ran, exited.Stats.Requests);
+
+    private static string WithFault(string reason, string? fault) =>
+        fault is null ? reason : $"{reason}; {fault}";
+}
