@@ -1,6 +1,5 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Reports;
@@ -29,15 +28,9 @@ internal static class ThresholdScope
                 .Where(check => threshold.Check is null || check.Name == threshold.Check),
         ];
         if (threshold.Step is null) return stats.WithoutParts() with { Checks = checks };
-        var step = stats.Steps.FirstOrDefault(step => step.Name == threshold.Step)
-            ?? new StepStats("", 0, 0, 0, LatencyHistogram.Empty, LatencyHistogram.Empty);
-        return new RunStats(step.Requests, step.Errors, 0, step.BytesReceived, step.Succeeded, [])
-        {
-            Failed = step.Failed,
-            Traffic = step.Traffic,
-            Ran = stats.Ran,
-            Checks = checks,
-        };
+        var rest = RunStats.None with { Ran = stats.Ran, Checks = checks };
+        var step = stats.Steps.FirstOrDefault(step => step.Name == threshold.Step);
+        return step is null ? rest : RequestCounts.Plus(rest, step);
     }
 
     // Datacenters make load at the same time. In each, workflows that depend on others come after them. There

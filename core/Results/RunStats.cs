@@ -26,13 +26,14 @@ public sealed partial record RunStats(
     // Field 5 must not be used again.
     [Field(8, Presence.Optional)] LatencyHistogram Succeeded,
     [Field(6, CountMax = JobLimits.ErrorKindsMax, After = 13)] IReadOnlyList<ErrorCount> ErrorKinds)
+    : RequestCounts
 {
     public static readonly RunStats None = new(0, 0, 0, 0, LatencyHistogram.Empty, []);
 
     /// <summary>Latencies of answers with another status, and how long requests waited that timed out or
     /// broke off. Requests that got no connection have no latency.</summary>
     [Field(9)]
-    public LatencyHistogram Failed { get; init; } = LatencyHistogram.Empty;
+    public override LatencyHistogram Failed { get; init; } = LatencyHistogram.Empty;
 
     /// <summary>How late the load generator was in starting requests and reading answers.</summary>
     [Field(10)]
@@ -82,7 +83,7 @@ public sealed partial record RunStats(
 
     /// <summary>Null if it was not measured, as by load tools and before data format 8.</summary>
     [Field(21)]
-    public TrafficStats? Traffic { get; init; }
+    public override TrafficStats? Traffic { get; init; }
 
     /// <summary>The steps that are not load, by role.</summary>
     [Field(22, CountMax = ApartStats.CountMax)]
@@ -96,10 +97,8 @@ public sealed partial record RunStats(
     [Field(7, Name = "latency")]
     public LatencyDigest Digest { get; init; } = LatencyDigest.Empty;
 
-    /// <summary>Latencies of all answers and timeouts.</summary>
-    public LatencyHistogram Latency => Digest.Count == 0
-        ? Succeeded.Merge(Failed)
-        : Succeeded.Merge(Failed).Merge(LatencyHistogram.Of(Digest));
+    public override LatencyHistogram Latency =>
+        Digest.Count == 0 ? base.Latency : base.Latency.Merge(LatencyHistogram.Of(Digest));
 
     /// <summary>How many requests have a latency.</summary>
     public long Timed => Succeeded.Count + Failed.Count + Digest.Count;
@@ -107,7 +106,7 @@ public sealed partial record RunStats(
     /// <summary>The sum of many parts. Everything is exact, in any order, except for the peak.</summary>
     public static RunStats Sum(IEnumerable<RunStats> parts) => parts.Aggregate(None, (sum, part) =>
     {
-        var both = sum.With(part);
+        var both = Plus(sum, part).With(part);
         Invariant.Holds(both.Timed == sum.Timed + part.Timed);
         Invariant.Holds(both.Lag.Count == sum.Lag.Count + part.Lag.Count);
         return both;
@@ -132,13 +131,8 @@ public sealed partial record RunStats(
         };
 
     /// <summary>The same with wider latency buckets, and with no latencies in the timeline.</summary>
-    public RunStats Coarser(int times) => WithShortTimeline().WithSteps(step => step.Coarser(times)) with
-    {
-        Succeeded = Succeeded.Coarser(times),
-        Failed = Failed.Coarser(times),
-        Lag = Lag.Coarser(times),
-        Traffic = Traffic?.Coarser(times),
-    };
+    public RunStats Coarser(int times) => Coarser(this with { Lag = Lag.Coarser(times) }, times)
+        .WithShortTimeline().WithSteps(step => Coarser(step, times));
 
     /// <summary>With wider buckets for the phases of steps, which can be most of its size.</summary>
     public RunStats WithCoarserStepPhases(int times) => WithSteps(step => step.WithCoarserPhases(times));
@@ -174,16 +168,13 @@ public sealed partial record RunStats(
         Apart = [.. Apart.Select(apart => apart with { Steps = [.. apart.Steps.Select(change)] })],
     };
 
-    // Data format 1 does not say which latencies were timeouts, so all count as successes.
-    private RunStats With(RunStats other) => new(
-        Requests + other.Requests,
-        Errors + other.Errors,
-        Dropped + other.Dropped,
-        BytesReceived + Math.Min(other.BytesReceived, long.MaxValue - BytesReceived),
-        Succeeded.Merge(other.Succeeded).Merge(LatencyHistogram.Of(other.Digest)),
-        MergeKinds(ErrorKinds, other.ErrorKinds))
+    // Adds all but the request counts.
+    private RunStats With(RunStats other) => this with
     {
-        Failed = Failed.Merge(other.Failed),
+        Dropped = Dropped + other.Dropped,
+        // Data format 1 does not say which latencies were timeouts, so all count as successes.
+        Succeeded = Succeeded.Merge(LatencyHistogram.Of(other.Digest)),
+        ErrorKinds = MergeKinds(ErrorKinds, other.ErrorKinds),
         Lag = Lag.Merge(other.Lag),
         Ran = Ran + other.Ran,
         CpuMilliseconds =
@@ -196,7 +187,6 @@ public sealed partial record RunStats(
         Timeline = Timeline.Merge(other.Timeline),
         Notes = other.Notes.Count == 0 ? Notes : NoteCount.Merge(Notes, other.Notes),
         Failures = FailureSample.Merge(Failures, other.Failures),
-        Traffic = TrafficStats.Merge(Traffic, other.Traffic),
         Apart = ApartStats.Merge(Apart, other.Apart),
         Unsent = UnsentLoad.Merge(Unsent, other.Unsent),
     };

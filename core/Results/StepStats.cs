@@ -14,27 +14,17 @@ public sealed partial record StepStats(
     [Field(3, Max = JobLimits.CountMax)] long Errors,
     [Field(4, Max = JobLimits.BytesReceivedMax)] long BytesReceived,
     [Field(5, Presence.Optional)] LatencyHistogram Succeeded,
-    [Field(6, Presence.Optional)] LatencyHistogram Failed)
+    [Field(6, Presence.Optional)] LatencyHistogram Failed) : RequestCounts
 {
     /// <summary>Null if it was not measured.</summary>
     [Field(7)]
-    public TrafficStats? Traffic { get; init; }
-
-    /// <summary>Latencies of all answers and timeouts.</summary>
-    public LatencyHistogram Latency => Succeeded.Merge(Failed);
+    public override TrafficStats? Traffic { get; init; }
 
     /// <summary>Adds the numbers of steps with the same name. The steps keep their order.</summary>
     /// <remarks>Those beyond <see cref="JobLimits.StepsMax"/> are summed as <c>other</c>.</remarks>
     public static IReadOnlyList<StepStats> Merge(IReadOnlyList<StepStats> a, IReadOnlyList<StepStats> b) =>
         NamedSums.Of(
-            a, b, step => step.Name, (sum, step) => sum.Plus(step), JobLimits.StepsMax,
-            step => step with { Name = NamedSums.Other });
-
-    internal StepStats Coarser(int times) => WithCoarserPhases(times) with
-    {
-        Succeeded = Succeeded.Coarser(times),
-        Failed = Failed.Coarser(times),
-    };
+            a, b, step => step.Name, Plus, JobLimits.StepsMax, step => step with { Name = NamedSums.Other });
 
     internal StepStats WithCoarserPhases(int times) => this with { Traffic = Traffic?.Coarser(times) };
 
@@ -43,17 +33,6 @@ public sealed partial record StepStats(
         if (Errors > Requests || (Int128)Succeeded.Count + Failed.Count > Requests)
             reader.Fail($"there are more errors or latencies than the {Requests} requests");
     }
-
-    private StepStats Plus(StepStats other) => new(
-        Name,
-        Requests + other.Requests,
-        Errors + other.Errors,
-        BytesReceived + Math.Min(other.BytesReceived, long.MaxValue - BytesReceived),
-        Succeeded.Merge(other.Succeeded),
-        Failed.Merge(other.Failed))
-    {
-        Traffic = TrafficStats.Merge(Traffic, other.Traffic),
-    };
 }
 
 /// <summary>How often a check of a step passed and failed.</summary>

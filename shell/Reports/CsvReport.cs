@@ -68,16 +68,17 @@ internal static class CsvReport
     private static object?[] Numbers(NumbersJson numbers) => numbers.IsUnknown ? [] :
     [
         numbers.Requests, numbers.Errors, numbers.Dropped, numbers.BytesReceived, numbers.P50Ms,
-        numbers.P95Ms, numbers.P99Ms, numbers.MaxMs, numbers.BytesSent, numbers.Connections,
-        Statuses(numbers.Statuses), .. Phases(numbers.Phases), numbers.Resent,
+        numbers.P95Ms, numbers.P99Ms, numbers.MaxMs, .. Traffic(numbers),
     ];
 
     private static object?[] Numbers(StepJson step) =>
     [
         step.Requests, step.Errors, null, step.BytesReceived, step.Latency?.P50Ms, step.Latency?.P95Ms,
-        step.Latency?.P99Ms, step.Latency?.MaxMs, step.BytesSent, step.Connections, Statuses(step.Statuses),
-        .. Phases(step.Phases), step.Resent,
+        step.Latency?.P99Ms, step.Latency?.MaxMs, .. Traffic(step),
     ];
+
+    private static object?[] Traffic(TrafficJson of) =>
+        [of.BytesSent, of.Connections, Statuses(of.Statuses), .. Phases(of.Phases), of.Resent];
 
     private static string Statuses(IReadOnlyList<StatusCountJson>? statuses) => string.Join(
         ' ', (statuses ?? []).Select(one => $"{(one.Status is { } code ? $"{code}" : "other")}={one.Count}"));

@@ -57,6 +57,7 @@ internal static class CoreAllowList
         "System.Runtime.Intrinsics.Arm.Crc32+Arm64",
         "System.Text.Unicode.Utf8", "System.Text.Json.Serialization.JsonIgnoreAttribute",
         "System.Text.Json.Serialization.JsonIgnoreCondition",
+        "System.Text.Json.Serialization.JsonPropertyOrderAttribute",
         // Every delegate type declares a way to run it elsewhere, which no runtime has any more.
         "System.AsyncCallback", "System.IAsyncResult",
     ];

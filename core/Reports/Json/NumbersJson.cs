@@ -22,7 +22,7 @@ public sealed record NumbersJson(
     decimal? P95Ms,
     decimal? P99Ms,
     decimal? MaxMs,
-    IReadOnlyList<ErrorKindJson> ErrorKinds)
+    IReadOnlyList<ErrorKindJson> ErrorKinds) : TrafficJson
 {
     /// <summary>Whether nothing was reported, although load may have run. Then the counts mean nothing.
     /// Absent if not.</summary>
@@ -51,24 +51,6 @@ public sealed record NumbersJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LatencyJson? Lag { get; init; }
 
-    /// <summary>This and the following are absent for load tools and results of older releases.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public PhasesJson? Phases { get; init; }
-
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<StatusCountJson>? Statuses { get; init; }
-
-    /// <summary>New ones.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public long? Connections { get; init; }
-
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public long? BytesSent { get; init; }
-
-    /// <summary>Requests that were sent a second time, because the server had not taken them.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public long? Resent { get; init; }
-
     public static NumbersJson Of(ReportRow row) => Of(row.Stats) with { IsUnknown = row.IsUnknown };
 
     public static NumbersJson Of(RunStats stats)
@@ -95,13 +77,39 @@ public sealed record NumbersJson(
             Succeeded = isApart ? LatencyJson.Of(stats.Succeeded) : null,
             Failed = isApart ? LatencyJson.Of(stats.Failed) : null,
             Lag = LatencyJson.Of(stats.Lag),
-            Phases = PhasesJson.Of(stats.Traffic),
-            Statuses = StatusCountJson.Of(stats.Traffic),
-            Connections = stats.Traffic?.Connections,
-            BytesSent = stats.Traffic?.BytesSent,
-            Resent = stats.Traffic?.Resent,
-        };
+        }.With<NumbersJson>(stats.Traffic);
     }
+}
+
+/// <summary>The traffic of a step or of many. JSON has these fields after those of the derived record. They
+/// are absent for load tools and results of older releases.</summary>
+public abstract record TrafficJson
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PhasesJson? Phases { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<StatusCountJson>? Statuses { get; init; }
+
+    /// <summary>New ones.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Connections { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? BytesSent { get; init; }
+
+    /// <summary>Requests that were sent a second time, because the server had not taken them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Resent { get; init; }
+
+    private protected T With<T>(TrafficStats? traffic) where T : TrafficJson => (T)this with
+    {
+        Phases = PhasesJson.Of(traffic),
+        Statuses = StatusCountJson.Of(traffic),
+        Connections = traffic?.Connections,
+        BytesSent = traffic?.BytesSent,
+        Resent = traffic?.Resent,
+    };
 }
 
 /// <summary>Latencies in milliseconds.</summary>

@@ -8,39 +8,16 @@ namespace Hyperscale.Det.Reports.Json;
 /// <summary>The merged numbers of one step of a workflow.</summary>
 /// <param name="Latency">Of all answers and timeouts; null when there are none.</param>
 public sealed record StepJson(
-    string Name, long Requests, long Errors, long BytesReceived, LatencyJson? Latency)
+    string Name, long Requests, long Errors, long BytesReceived, LatencyJson? Latency) : TrafficJson
 {
-    /// <summary>This and the following are absent for load tools and results of older releases.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public PhasesJson? Phases { get; init; }
-
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<StatusCountJson>? Statuses { get; init; }
-
-    /// <summary>New ones.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public long? Connections { get; init; }
-
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public long? BytesSent { get; init; }
-
-    /// <summary>Requests that were sent a second time, because the server had not taken them.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public long? Resent { get; init; }
-
     /// <inheritdoc cref="PercentileJson.EachOf"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonPropertyOrder(1)]
     public IReadOnlyList<decimal>? Distribution { get; init; }
 
     public static StepJson Of(StepStats step) =>
-        new(step.Name, step.Requests, step.Errors, step.BytesReceived, LatencyJson.Of(step.Latency))
-        {
-            Phases = PhasesJson.Of(step.Traffic),
-            Statuses = StatusCountJson.Of(step.Traffic),
-            Connections = step.Traffic?.Connections,
-            BytesSent = step.Traffic?.BytesSent,
-            Resent = step.Traffic?.Resent,
-        };
+        new StepJson(step.Name, step.Requests, step.Errors, step.BytesReceived, LatencyJson.Of(step.Latency))
+            .With<StepJson>(step.Traffic);
 }
 
 /// <summary>The requests of a workflow that ended in one of its stages.</summary>
