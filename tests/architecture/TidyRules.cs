@@ -10,7 +10,7 @@ internal static partial class TidyRules
 {
     private const int LineColumnsMax = 110;
     private const int MethodLinesMax = 50;
-    private const int FileLinesMax = 400;
+    private const int TypeLinesMax = 400;
 
     /// <summary>The rules a C# file breaks, each with path and line.</summary>
     public static IReadOnlyList<string> Check(string path, string text)
@@ -29,6 +29,28 @@ internal static partial class TidyRules
         ];
     }
 
+    /// <summary>Types that are too large, and ceilings that are no longer needed. The size of a type is the
+    /// sum of its partial declarations, with the types inside them.</summary>
+    /// <param name="ceilings">The lines that larger types may have, by full name.</param>
+    public static IEnumerable<string> TypeSizes(
+        IEnumerable<string> texts, IReadOnlyDictionary<string, int> ceilings)
+    {
+        var sizes = texts
+            .SelectMany(text => CSharpSyntaxTree.ParseText(text).GetRoot()
+                .DescendantNodes(node => node is not BaseTypeDeclarationSyntax))
+            .OfType<BaseTypeDeclarationSyntax>()
+            .AggregateBy(FullNameOf, 0, (sum, part) => sum + LinesOf(part))
+            .ToDictionary();
+        foreach (var (name, lines) in sizes)
+        {
+            var most = ceilings.GetValueOrDefault(name, TypeLinesMax);
+            if (lines > most) yield return $"{name} has {lines} lines; at most {most} are allowed. Split it";
+        }
+
+        foreach (var name in ceilings.Keys.Where(name => sizes.GetValueOrDefault(name) <= TypeLinesMax))
+            yield return $"{name} no longer needs a ceiling. Remove its entry";
+    }
+
     /// <summary>Marks of unfinished work, in any kind of file.</summary>
     public static IEnumerable<string> OpenEnds(string path, string text) =>
         OpenEnd().Matches(text).Select(match => $"{path}: {match.Value}");
@@ -43,7 +65,6 @@ internal static partial class TidyRules
     private static IEnumerable<string> Lines(string path, string text)
     {
         var lines = text.TrimEnd('\n').Split('\n');
-        if (lines.Length > FileLinesMax) yield return $"{path}: {lines.Length} lines";
         for (var i = 0; i < lines.Length; i++)
             if (lines[i].Length > LineColumnsMax) yield return $"{path}:{i + 1}: {lines[i].Length} columns";
     }
@@ -56,6 +77,11 @@ internal static partial class TidyRules
         if (spaces?.Contains(name) == true)
             yield return $"{path}:{LineOf(type)}: {name} is also a namespace";
     }
+
+    private static string FullNameOf(BaseTypeDeclarationSyntax type) =>
+        (type.Parent is BaseNamespaceDeclarationSyntax space ? $"{space.Name}." : "")
+        + type.Identifier.Text
+        + (type is TypeDeclarationSyntax { Arity: > 0 } generic ? $"`{generic.Arity}" : "");
 
     private static bool IsMethod(SyntaxNode node) =>
         node is BaseMethodDeclarationSyntax or AccessorDeclarationSyntax or LocalFunctionStatementSyntax

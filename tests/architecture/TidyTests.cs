@@ -3,6 +3,37 @@ namespace Hyperscale.Det.Tests.Architecture;
 /// <summary>The whole source tree keeps to the sizes and names of the house.</summary>
 public sealed class TidyTests
 {
+    /// <summary>Types with more than 400 lines. They may only shrink: add no entry, and raise none.</summary>
+    private static readonly Dictionary<string, int> Ceilings = new()
+    {
+        ["Hyperscale.Det.Capacity.DatacenterCapacityAggregator"] = 494,
+        ["Hyperscale.Det.JobCodec.JobFields"] = 605,
+        ["Hyperscale.Det.JobFile.StepReader"] = 620,
+        ["Hyperscale.Det.Ledgers.Manager.DispatchLedger"] = 1057,
+        ["Hyperscale.Det.Loads.LoadUser"] = 516,
+        ["Hyperscale.Det.Membership.Swim"] = 511,
+        ["Hyperscale.Det.Nodes.Gate.Datacenters.DatacenterRouting"] = 490,
+        ["Hyperscale.Det.Nodes.Manager.ManagerNode"] = 416,
+        ["Hyperscale.Det.Protocol.Message"] = 468,
+        ["Hyperscale.Det.Replication.LedgerReplicas"] = 596,
+        ["Hyperscale.Det.Replication.VsrReplica"] = 1454,
+        ["Hyperscale.Det.Routing.GateJobRouter"] = 414,
+        ["Hyperscale.Det.Slo.TDigest"] = 501,
+        ["Hyperscale.Det.Shell.Generator.Http2.Http2Session"] = 494,
+        ["Hyperscale.Det.Shell.Generator.Loop.Link"] = 465,
+        ["Hyperscale.Det.Shell.Generator.Loop.SocketConnection"] = 502,
+        ["Hyperscale.Det.Sim.Engine.SimHost"] = 839,
+        ["Hyperscale.Det.Sim.Network.SimNetwork"] = 620,
+        ["Hyperscale.Det.Sim.Plans.Profile"] = 407,
+        ["Hyperscale.Det.Tests.Core.Jobs.JobGens"] = 426,
+        ["Hyperscale.Det.Tests.Core.Replication.ReplicaPeersTests"] = 429,
+        ["Hyperscale.Det.Tests.Core.Resources.ResourceGuardTests"] = 405,
+    };
+
+    [Fact]
+    public void No_type_is_too_large() =>
+        Rule.IsKept(TidyRules.TypeSizes(Repository.Files(".cs").Select(file => file.Text), Ceilings));
+
     [Fact]
     public void Every_source_file_is_tidy() =>
         Rule.IsKept(Repository.Files(".cs").SelectMany(file => TidyRules.Check(file.Path, file.Text)));
@@ -50,8 +81,33 @@ public sealed class TidyTests
             "51 lines in one method", Only(ClassWithMethodOf(51)), StringComparison.Ordinal);
 
     [Fact]
-    public void A_file_of_401_lines_is_refused() =>
-        Assert.Contains("401 lines", Only(Repeat(401)), StringComparison.Ordinal);
+    public void The_parts_of_a_type_may_have_400_lines_together()
+    {
+        Assert.Empty(Sizes([], Part("C", 200), Part("C", 200)));
+        Assert.StartsWith("C has 401", Sizes([], Part("C", 200), Part("C", 201)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_nested_type_counts_for_the_type_around_it() => Assert.StartsWith(
+        "C has 401", Sizes([], $"class C {{\n{Part("D", 399)}}}"), StringComparison.Ordinal);
+
+    [Fact]
+    public void Different_types_are_not_summed() => Assert.Empty(
+        Sizes([], Part("C", 400) + Part("D", 400), Part("C<T>", 400), $"namespace A;\n{Part("C", 400)}"));
+
+    [Fact]
+    public void A_large_type_may_not_grow_past_its_ceiling()
+    {
+        Assert.Empty(Sizes(new() { ["C"] = 500 }, Part("C", 500)));
+        Assert.Contains(
+            "at most 500", Sizes(new() { ["C"] = 500 }, Part("C", 501)), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("C")]
+    [InlineData("Gone")]
+    public void The_ceiling_of_a_small_or_missing_type_is_refused(string name) => Assert.StartsWith(
+        $"{name} no longer needs", Sizes(new() { [name] = 500 }, Part("C", 400)), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("TO", "DO")]
@@ -81,6 +137,12 @@ public sealed class TidyTests
         Assert.Empty(TidyRules.Check("a.cs", $"namespace A.Jobs;\n\n{ClassWithMethodOf(50)}"));
 
     private static string Only(string text) => Assert.Single(TidyRules.Check("a.cs", text));
+
+    private static string Sizes(Dictionary<string, int> ceilings, params string[] files) =>
+        string.Join('\n', TidyRules.TypeSizes(files, ceilings));
+
+    private static string Part(string name, int lines) =>
+        $"partial class {name} {{{new string('\n', lines - 1)}}}\n";
 
     private static string ClassWithMethodOf(int lines) =>
         $"class C\n{{\n    void M()\n    {{\n{Repeat(lines - 3)}    }}\n}}\n";
