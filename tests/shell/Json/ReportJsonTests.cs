@@ -113,6 +113,23 @@ public sealed class ReportJsonTests
     }
 
     [Fact]
+    public void Traffic_comes_after_the_other_numbers_and_before_the_distribution()
+    {
+        const string Traffic = "\"connections\":2,\"bytesSent\":3,\"resent\":4";
+        var (traffic, none) = (new TrafficStats(9, 2, 3, [], []) { Resent = 4 }, LatencyHistogram.Empty);
+        var step = StepJson.Of(new StepStats("login", 9, 0, 0, none, none) { Traffic = traffic });
+        var numbers = NumbersJson.Of(RunStats.None with { Traffic = traffic });
+
+        Assert.EndsWith(
+            Traffic + ",\"distribution\":[1]}",
+            JsonSerializer.Serialize(step with { Distribution = [1] }, ApiJson.Compact.StepJson),
+            StringComparison.Ordinal);
+        Assert.EndsWith(
+            Traffic + "}", JsonSerializer.Serialize(numbers, ApiJson.Compact.NumbersJson),
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_report_shows_steps_checks_and_what_happened_when()
     {
         var latency = LatencyHistogram.From([(2500, 1)]);
