@@ -23,6 +23,9 @@ public readonly record struct JobFileShape(JobFieldAttribute Declared, Forms For
         : Has(Forms.Url) ? FieldLimits.UrlLengthMax
         : FieldLimits.TextLengthMax;
 
+    /// <summary>Whether it is a number or a duration, which constant variables can give.</summary>
+    public bool TakesVariables => (Forms & (Forms.Whole | Forms.Number | Forms.Duration)) != 0;
+
     /// <summary>A whole document with these fields.</summary>
     public static JobFileShape Of(DeclaredFields fields) => new(new() { Inner = () => fields }, Forms.Block);
 

@@ -25,15 +25,18 @@ public static partial class WorkflowSpecFields
         if (workflow.Rate is { IsWhole: true } rate) writer.Number(7, rate.Thousandths / 1000);
     }
 
-    // The scenario goes into the oldest field whose readers all understand the workflow: 14, 23 or 29.
+    // The scenario goes into the oldest field whose readers all understand the workflow: 14, 23, 29 or 33.
     private static void WriteScenario(FieldWriter writer, WorkflowSpec workflow)
     {
         // Field 7 holds whole rates only, and the others come just before the scenario.
         if (workflow.Rate is { IsWhole: false } rate) writer.Number(13, rate.Thousandths);
         var (scenario, need) = (workflow.Scenario, workflow.ProtocolNeeded());
-        if (scenario is null && !need.Has(5)) return;
+        if (scenario is null && !need.Has(5) && need.Minor < 8) return;
         var text = scenario is null ? [] : ScenarioText.Of(scenario);
-        var field = need.Has(5) ? 29 : need.Has(3) || ScenarioText.NamesTarget(text) ? 23 : 14;
+        var field = need.Minor >= 8 ? 33
+            : need.Has(5) ? 29
+            : need.Has(3) || ScenarioText.NamesTarget(text) ? 23
+            : 14;
         if (field != 14) writer.Bytes(14, ScenarioText.ForOlderNodes);
         writer.Bytes(field, text);
         // Any other seed says so by itself.
@@ -89,7 +92,7 @@ public static partial class WorkflowSpecFields
             {
                 case 7: _rate = RequestRate.PerSecond(reader.Integer("rate", 1, JobLimits.RateMax)); break;
                 case 13: _rate = new(reader.Number("rate", 1, RequestRate.ThousandthsMax)); break;
-                case 14 or 23 or 29: ReadScenario(ref reader, field); break;
+                case 14 or 23 or 29 or 33: ReadScenario(ref reader, field); break;
                 case 19: _part = reader.Integer("part", 0, JobLimits.WorkflowsMax - 1); break;
                 case 20: _parts = reader.Integer("parts", 1, JobLimits.WorkflowsMax); break;
                 case 24: _hasSeed = reader.Flag("hasSeed"); break;
@@ -112,7 +115,7 @@ public static partial class WorkflowSpecFields
             var text = reader.Bytes("scenario", ScenarioText.BytesMax);
             if (field < _scenarioField) return;
             (_scenario, _scenarioField) = (null, field);
-            if (field == 29 && text.IsEmpty) return;
+            if (field >= 29 && text.IsEmpty) return;
             _scenario = ScenarioText.Read(text, out var fault);
             if (_scenario is null) reader.Fail($"scenario: {fault}");
         }

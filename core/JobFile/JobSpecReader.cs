@@ -69,6 +69,7 @@ public static class JobSpecReader
     private static JobSpec Job(
         JsonFields fields, TargetPlaceholder target, ThresholdReader thresholds, out JobValues values)
     {
+        fields.Offer(values = JobValues.Read(fields, target));
         var datacenters = fields.Find("datacenters") is { } choice
             ? Datacenters(choice)
             : new DatacenterChoice(JobDefaults.Datacenters, [], []);
@@ -77,7 +78,6 @@ public static class JobSpecReader
         if (job.StopWithoutGate < shortest)
             fields.Find("stopWithoutGate")?.Refuse(
                 $"at least {shortest}, so that one lost message stops no job");
-        values = JobValues.Read(fields, target);
         var keepsFailures = fields.Find("failureSamples")?.Flag() ?? true;
         var before = OnceReader.Read(fields, "before", values, target, keepsFailures);
         values = OnceReader.WithGiven(values, before, fields);
@@ -94,6 +94,7 @@ public static class JobSpecReader
                 : [],
             MaxMissingLoad = fields.Find("maxMissingLoad") is { } missing ? PercentText.Read(missing) : null,
         };
+        if (fields.Find("scale") is { } scale) job = LoadScale.Read(scale, job);
         var after = OnceReader.Read(fields, "after", values, target, keepsFailures);
         return job with
         {

@@ -84,6 +84,7 @@ internal static class OnceReader
         // A WebSocket waits for its handshake, and then for a message.
         var waits = 1 + step.Request.Redirects + (step.WebSocket is null ? 0 : 1);
         var once = (step.Request.Timeout * waits) + (step.Think?.To ?? Duration.Zero);
-        return new Duration((long)Int128.Min((Int128)once.Nanoseconds * step.Repeat, Longest.Nanoseconds));
+        var times = step.Loops.Take(2).Aggregate((Int128)step.Repeat, (all, loop) => all * loop.MaxRounds);
+        return new Duration((long)Int128.Min(once.Nanoseconds * times, Longest.Nanoseconds));
     }
 }

@@ -1,8 +1,7 @@
-using System.Text;
-using System.Text.RegularExpressions;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Formulas;
 
 namespace Hyperscale.Det.JobFile;
 
@@ -62,8 +61,8 @@ public static class ProxyReader
         var (host, port) = UrlSyntax.HostOf($"{Scheme}{address}");
         if (end < 0) return new HttpProxy(host, port, null);
         var login = url[Scheme.Length..end];
-        return new HttpProxy(
-            host, port, Decoded(login.Contains(':', StringComparison.Ordinal) ? login : $"{login}:"));
+        if (!login.Contains(':', StringComparison.Ordinal)) login += ":";
+        return new HttpProxy(host, port, Encodings.UrlDecode(login));
     }
 
     // The part with the last @; 0 without one.
@@ -76,7 +75,4 @@ public static class ProxyReader
 
     private static VariableSource? SourceOf(string name, IReadOnlyList<VariableSpec> known) =>
         known.FirstOrDefault(variable => variable.Name == name)?.Source;
-
-    private static string Decoded(string text) => Regex.Replace(text, "(%[0-9A-Fa-f]{2})+", run =>
-        Encoding.UTF8.GetString(Convert.FromHexString(string.Concat(run.Value.Split('%')))));
 }

@@ -19,7 +19,9 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         ["headers", "auth", "expect", "timeout", "redirects"];
 
     private static readonly ImmutableArray<string> StandIns = ["x", "1", "/x"];
-    private static readonly ImmutableArray<string> Bodies = ["body", "bodyFile", "form", "multipart"];
+
+    private static readonly ImmutableArray<string> Bodies =
+        ["body", "bodyFile", "bodyTemplate", "form", "multipart"];
 
     private static readonly ImmutableArray<string> WellKnownMethods =
         ["GET", "POST", "PUT", "DELETE", "HEAD", "OPTIONS", "PATCH", "TRACE", "QUERY"];
@@ -88,10 +90,11 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         foreach (var (name, value) in fields.InOrder)
             if (RequestSpec.Declared.Has(name) && !Shared.Contains(name))
                 value.Fault("belongs to a single step; move it there");
-        return fields.Plain(new RequestSpec(
+        texts.Postpones = true;
+        var shared = fields.Plain(new RequestSpec(
             JobDefaults.Method,
             TextTemplate.Literal(""),
-            fields.Find("headers") is { } headers ? Headers(headers) : [],
+            fields.Find("headers") is { } own ? [.. Headers(own).OrderBy(h => !texts.Knows(h.Value))] : [],
             null,
             fields.Find("expect") is { } expect ? Statuses(expect) : [],
             timeout)
@@ -99,6 +102,8 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
             Auth = fields.Find("auth") is { } auth ? Auth(auth) : null,
             Redirects = fields.Find("redirects")?.Integer() ?? 0,
         });
+        texts.Postpones = false;
+        return shared;
     }
 
     private RequestSpec Read(JsonFields fields, RequestSpec? shared, string methodOfBody)
@@ -145,7 +150,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
     }
 
     // A request's own headers and credentials replace the shared ones.
-    private static List<TemplateField> Merged(RequestSpec? shared, List<TemplateField> own, JsonFields fields)
+    private List<TemplateField> Merged(RequestSpec? shared, List<TemplateField> own, JsonFields fields)
     {
         var names = own.Select(header => header.Name).ToList();
         if (fields.Find("auth") is { } auth)
@@ -155,7 +160,8 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
             names.Add("Authorization");
         }
 
-        return [.. (shared?.Headers ?? []).Where(h => !names.Exists(name => IsSame(name, h.Name))), .. own];
+        var known = (shared?.Headers ?? []).Where(header => texts.Knows(header.Value));
+        return [.. known.Where(h => !names.Exists(name => IsSame(name, h.Name))), .. own];
     }
 
     // Only its own type makes a form readable, so a type that all steps share gives way.
@@ -263,6 +269,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
     {
         if (fields.Find("auth") is { } auth) return Auth(auth);
         if (shared?.Auth is null || headers.Any(header => IsSame(header.Name, "Authorization"))) return null;
+        if (!texts.Knows(shared.Auth.Value)) return null;
         fields.NoteNull("auth", "the step sends the auth of http, so move that to the steps that need it");
         return shared.Auth;
     }
@@ -291,15 +298,31 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         if (found.Count == 0) return null;
         if (found.Count > 1) fields.Fault($"has {FoundText.Listed(found)}; use one of them");
         var at = fields.Find(found[0])!.Value;
-        return found[0] switch
+        RequestBody? body = found[0] switch
         {
             "body" => TextBody(at),
             "bodyFile" => JobValues.FileName(at) is { } file ? new RequestBody.File(file) : null,
+            "bodyTemplate" => Template(at),
             "form" => Form(at),
             _ => new RequestBody.Multipart([.. at
                 .Items("parts with a name and a text or a file")
                 .Select(Part).OfType<FormPart>()]),
         };
+        texts.RefuseBody(at, body?.Texts.SelectMany(text => text?.Names ?? []) ?? []);
+        return body;
+    }
+
+    // See ClientFields.
+    private RequestBody.Text? Template(JsonValue at)
+    {
+        const int most = JobLimits.BodyLengthMax;
+        if (at.IsObject && at.AnyFields("")!.Find("text") is { } own)
+            return own.Text(most) is { } file && texts.Of(own, file, most) is { } text
+                ? new(text, IsObject: false)
+                : null;
+        at.Expect($"a file in UTF-8 of at most {most} characters, in the folder of the job file or below "
+            + "it. Only the command hyperscale reads it; for the API, use body");
+        return null;
     }
 
     /// <summary>A text, or an object or a list that is sent as JSON.</summary>
@@ -308,7 +331,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         if (at.IsObject || at.IsList)
         {
             if (at.Json() is not { } json) return null;
-            var written = texts.Of(at, json);
+            var written = texts.Of(at, json, isJson: true);
             return written is null ? null : new RequestBody.Text(written, IsObject: true);
         }
 
@@ -337,7 +360,8 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
     private RequestBody.Form Form(JsonValue at) => new(
     [
         .. from field in at.Entries("names and texts", "fields")
-           let text = texts.Scalar(field.Value)
+           from value in field.Value.IsList ? field.Value.Items("texts") : [field.Value]
+           let text = texts.Scalar(value)
            where text is not null
            select new TemplateField(field.Name, text),
     ]);

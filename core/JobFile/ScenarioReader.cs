@@ -33,18 +33,23 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
     public ScenarioSpec? Read(
         JsonValue? http, JsonValue? steps, Duration timeout, JsonFields? workflow = null)
     {
-        var texts = new TemplateReader(values, target, isTemplated: steps is not null || !values.IsEmpty);
-        var requests = new RequestReader(texts, timeout);
         var block = http?.Fields();
         if (http is not null && block is null) return null;
+        var isTemplated = (steps ?? block?.Find("bodyTemplate")) is not null || !values.IsEmpty;
+        var texts = new TemplateReader(values, target, isTemplated);
+        var requests = new RequestReader(texts, timeout);
         List<StepSpec> read;
         RequestSpec? shared = null;
         if (steps is { } list)
         {
             shared = block is null ? null : requests.ReadShared(block);
-            var reader = new StepReader(texts, requests, shared);
+            var reader = new StepListReader(new StepReader(texts, requests, shared), texts);
+            // A header with an extracted value is stored with the steps that send it.
+            if (shared is not null)
+                shared = shared with { Headers = [.. shared.Headers.Where(one => texts.Knows(one.Value))] };
             read = workflow?.Find("setup") is { } setup ? reader.ReadSetup(setup) : [];
             read.AddRange(reader.ReadAll(list));
+            texts.CheckPostponed(read);
         }
         else
         {
@@ -57,14 +62,36 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
         var spec = new ScenarioSpec(read, texts.UsedVariables, texts.UsedData, seed)
         {
             SetupAgain = workflow is null ? null : Again(workflow),
-            Tls = block?.Find("tls") is { } tls ? Tls(tls) : null,
             Proxy = proxy,
         };
-        spec = block?.Plain(spec) ?? spec;
-        if (spec.Version == HttpVersion.Http11)
-            block?.Find("streams")?.Fault("needs version 2 or auto, because HTTP/1.1 has no streams");
+        if (block is not null) spec = WithConnections(block.Plain(spec), block);
         spec = spec with { RepeatsValues = values.Seed is not null && spec.IsRandom };
         return shared is not null && block?.Find("headers") is { } at ? Sharing(spec, shared, at) : spec;
+    }
+
+    private static ScenarioSpec WithConnections(ScenarioSpec spec, JsonFields block)
+    {
+        if (spec.Version == HttpVersion.Http11)
+            block.Find("streams")?.Fault("needs version 2 or auto, because HTTP/1.1 has no streams");
+        if (spec is { Streams: > 1, ConnectionPerRun: true })
+            block.Find("connectionPerRun")?.Fault("does not go with shared connections; remove streams");
+        return spec with
+        {
+            Tls = block.Find("tls") is { } tls ? Tls(tls) : null,
+            SourceAddresses = [.. block.Find("sourceAddresses")?.Items("IP addresses").Select(Address) ?? []],
+        };
+    }
+
+    private static string Address(JsonValue at)
+    {
+        if (at.Name() is not { } text) return "";
+        var isAddress = text.Contains(':', StringComparison.Ordinal)
+            ? text.All(c => char.IsAsciiHexDigit(c) || c == ':')
+                && UrlSyntax.FaultOf($"http://[{text}]") is null
+            : text.Split('.') is { Length: 4 } parts
+                && parts.All(part => byte.TryParse(part, out var number) && $"{number}" == part);
+        if (!isAddress) at.Refuse("an IP address of a worker, such as 192.0.2.1");
+        return text;
     }
 
     private static ScenarioSpec Sharing(ScenarioSpec scenario, RequestSpec shared, JsonValue headers)

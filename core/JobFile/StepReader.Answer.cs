@@ -25,6 +25,7 @@ internal sealed partial class StepReader
         {
             if (!JobValues.IsName(name) || JobValues.BuiltIn.Contains(name))
                 at.Fault("is not a name for a variable; use letters, digits, _ and -");
+            else if (texts.IsComputed(name)) at.Fault("is a computed variable; use another name");
             names.Add(name);
             return Extract(name, at);
         });
@@ -56,12 +57,14 @@ internal sealed partial class StepReader
     private static List<T> Named<T>(JsonValue block, string allowed, Func<string, JsonValue, T?> read)
         where T : class => [.. block.Entries(allowed).Select(one => read(one.Name, one.Value)).OfType<T>()];
 
-    // Beside another source, event only says which events that one looks at.
+    // Beside another source, event only says which events that one looks at. Beside a header, regex
+    // takes a part of it.
     private static List<(string Name, JsonValue Value)> KindsIn(
         JsonFields fields, ImmutableArray<string> known)
     {
         var kinds = fields.InOrder.Where(field => known.Contains(field.Name)).ToList();
         if (kinds.Count > 1) kinds.RemoveAll(field => field.Name == "event");
+        if (fields.Find("header") is not null) kinds.RemoveAll(field => field.Name == "regex");
         return kinds;
     }
 
@@ -104,7 +107,8 @@ internal sealed partial class StepReader
         if (kind is "status" or "text" or "latency")
         {
             foreach (var (name, value) in fields.InOrder)
-                if (name != kind && name != "not") value.Fault($"does not belong to {kind}; remove it");
+                if (name != kind && name is not ("not" or "soft"))
+                    value.Fault($"does not belong to {kind}; remove it");
         }
 
         switch (kind)

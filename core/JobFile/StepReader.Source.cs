@@ -21,7 +21,10 @@ internal sealed partial class StepReader
             "css" => Query(at, QueryLanguage.Css) is { } selector
                 ? new AnswerSource.Css(selector, attribute?.Name())
                 : null,
-            "header" => at.Name() is { } header ? new AnswerSource.Header(header) : null,
+            "xpath" => Query(at, QueryLanguage.XPath) is { } path ? new AnswerSource.XPath(path) : null,
+            "header" => at.Name() is { } header
+                ? new AnswerSource.Header(header, fields.Find("regex") is { } part ? Pattern(part) : null)
+                : null,
             "cookie" => at.Name() is { } cookie ? new AnswerSource.Cookie(cookie) : null,
             "event" => new AnswerSource.EventData(),
             _ => Pattern(at) is { } pattern ? new AnswerSource.Regex(pattern) : null,
@@ -46,9 +49,11 @@ internal sealed partial class StepReader
         if (at.Text() is not { } text) return null;
         if (JsonPath.TryParse(text) is { } path)
         {
-            if (text.Contains('\\', StringComparison.Ordinal))
-                at.Note("takes each backslash as a part of the name; for escapes, put a blank after '['");
-            return new AnswerSource.Json(path);
+            if (at.IsStored || !NeedsFullGrammar(path.Written)) return new AnswerSource.Json(path);
+            // With this blank, no release takes the stored path for a simple one.
+            return Query(at, QueryLanguage.JsonPath, $"$ {path.Written[1..]}") is { } full
+                ? new AnswerSource.JsonQuery(full)
+                : null;
         }
 
         if (text.TrimStart().StartsWith('$') && !text.TrimStart().StartsWith("${", StringComparison.Ordinal))
@@ -57,9 +62,16 @@ internal sealed partial class StepReader
         return null;
     }
 
-    private TextTemplate? Query(JsonValue at, QueryLanguage language)
+    // A backslash that is no escape of RFC 9535 stays a part of its name.
+    private bool NeedsFullGrammar(string path) =>
+        UnfilledTexts.NamesIn(path).Any(name => texts.Has(name) || texts.IsComputed(name))
+        || path.Any(char.IsControl)
+        || (Regex.Replace(path, """\\([bfnrt/\\'"]|u[0-9A-Fa-f]{4})""", "") is var rest && rest != path
+            && !rest.Contains('\\', StringComparison.Ordinal) && rest.AsSpan().ContainsAny("'\""));
+
+    private TextTemplate? Query(JsonValue at, QueryLanguage language, string? written = null)
     {
-        if (at.Trimmed(QueryText.LengthMax) is not { } text) return null;
+        if ((written ?? at.Trimmed(QueryText.LengthMax)) is not { } text) return null;
         if (texts.Of(at, text, QueryText.LengthMax) is not { } query) return null;
         var known = new SlotText(
         [
@@ -73,14 +85,16 @@ internal sealed partial class StepReader
         // Nobody knows yet whether a placeholder will be a number or a word.
         else if (at.FaultOf(language, query.Fill(_ => "1")) is { } fault
             && (!query.HasNames || at.FaultOf(language, query.Fill(_ => "a")) is not null))
-            at.Refuse(language == QueryLanguage.Css ? "a CSS selector" : "a JSON path", $" ({fault})");
+            at.Refuse(((string[])["a JSON path", "a CSS selector", "an XPath"])[(int)language],
+                $" ({fault})");
         return query;
     }
 
-    private static string? Pattern(JsonValue at)
+    private string? Pattern(JsonValue at)
     {
         if (at.Text() is not { } pattern) return null;
         if (at.IsStored) return pattern;
+        pattern = texts.Pattern(at, pattern);
         try
         {
             _ = new Regex(pattern, AnswerSource.Regex.Options);

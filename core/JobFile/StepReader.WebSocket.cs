@@ -21,7 +21,8 @@ internal sealed partial class StepReader
     // Parts of an answer that a message does not have.
     private static readonly ImmutableArray<string> OfAnswers = ["status", "header", "cookie"];
 
-    private bool _hasWebSocket;
+    /// <summary>Whether an earlier step has opened one.</summary>
+    public bool HasWebSocket { get; set; }
 
     private StepSpec WebSocketStep(JsonFields step, JsonValue at)
     {
@@ -44,11 +45,11 @@ internal sealed partial class StepReader
             opens,
             fields.Find("send") is { } sends ? Sends(sends) : [],
             fields.Find("await") is { } awaited ? Awaited(awaited) : null);
-        if (!opens && !_hasWebSocket)
+        if (!opens && !HasWebSocket)
             at.Fault("opens no WebSocket, and neither does an earlier step; add its url");
         else if (!opens && webSocket is { Sends.Count: 0, Awaits: null } && fields.Find("await") is null)
             at.Fault("does nothing; add url, send or await");
-        _hasWebSocket = true;
+        HasWebSocket = true;
         return new StepSpec(Name(step, StepNames.OfWebSocket(handshake)), handshake)
         {
             WebSocket = fields.Plain(webSocket),

@@ -11,7 +11,7 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
 {
     private readonly SortedKeys<string> _names = [];
 
-    private StepSpec Read(JsonFields fields)
+    public StepSpec Read(JsonFields fields)
     {
         var step = fields.Find("webSocket") is { } webSocket
             ? WebSocketStep(fields, webSocket)
@@ -23,6 +23,7 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
             Extracts = fields.Find("extract") is { } extracts ? Extracts(extracts) : [],
             Think = fields.Find("think") is { } think ? Think(think) : null,
         };
+        texts.RefuseBody(fields.Find("webSocket"), step.WebSocket is null ? [] : step.Placeholders);
         return step.WebSocket is null ? step : Awaiting(step);
     }
 
@@ -46,9 +47,10 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
         return unique;
     }
 
-    private StepCondition? Condition(JsonValue at)
+    public StepCondition? Condition(JsonValue at)
     {
         if (texts.Text(at) is not { } text) return null;
+        texts.RefuseBody(at, text.Names);
         var condition = StepCondition.TryParse(text.Written, out var fault);
         if (condition is null)
         {
@@ -60,7 +62,7 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
 
         foreach (var side in condition.Doubtful)
             at.Note($"takes {FoundText.Quoted(side)} as one text; put it in quotes if that is meant. "
-                + "Both sides of 'and' and 'or' need a placeholder, and only % calculates");
+                + "Both sides of 'and' and 'or' need a placeholder, and ${a + 1} calculates");
         if (IsOnlyForFirstRun(condition))
             at.Note("holds in a user's first run only, but each run begins as a new visitor: later runs "
                 + "have neither the cookies nor the values of this step. To log in once, move the step to "
@@ -74,7 +76,7 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
 
     private static ThinkTime? Think(JsonValue at)
     {
-        if (at.IsText(out var text) && text.Contains('-', StringComparison.Ordinal))
+        if (at.IsText(out var text) && text.Contains('-', StringComparison.Ordinal) && text[0] != '$')
         {
             at.Refuse("""a duration, or a list of the shortest and the longest one, such as ["1s", "3s"]""");
             return null;

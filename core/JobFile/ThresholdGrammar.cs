@@ -77,7 +77,7 @@ public static class ThresholdGrammar
             + "p99.9Ms";
         var dot = name.IndexOf('.', StringComparison.Ordinal);
         var first = dot < 0 ? name : name[..dot];
-        foreach (var known in PhaseNames.All)
+        foreach (var known in PhaseNames.Timed)
             if (PhaseNames.Of(known).Equals(first, StringComparison.OrdinalIgnoreCase)) phase = known;
         if (phase is { } found)
         {
@@ -87,7 +87,7 @@ public static class ThresholdGrammar
         }
 
         if (dot <= 0 || !first.All(char.IsAsciiLetter)) return true;
-        allowed = $"one of {FoundText.Listed([.. PhaseNames.All.Select(PhaseNames.Of)])} before the dot";
+        allowed = $"one of {FoundText.Listed([.. PhaseNames.Timed.Select(PhaseNames.Of)])} before the dot";
         return false;
     }
 

@@ -61,6 +61,11 @@ internal sealed class ThresholdReader
             condition.Fault("needs an http workflow, and there is none");
         else if (phase is Phase.FirstEvent or Phase.BetweenEvents && steps.All(known => known.Stream is null))
             condition.Fault("needs a step with stream, and there is none");
+        else if (phase == Phase.WithRedirects && steps.All(known => known.Request.Redirects == 0))
+            condition.Fault("needs a step with redirects, and there is none");
+        else if (phase == Phase.Run && step is not null) condition.Fault("is about whole runs; remove step");
+        else if (phase == Phase.Run && named.Find(w => w.MakesLoad && w.Scenario is null) is { } plain)
+            condition.Fault($"is also about workflow '{plain.Name}', which has no steps; use its latency");
     }
 
     private static void CheckSteps(

@@ -28,6 +28,7 @@ internal static class WorkflowLoad
         if (load.WarmUp >= load.Duration)
             fields.Find("warmUp")?.Fault($"is not shorter than the workflow, which takes {load.Duration}");
         if (load.Vus is not null) fields.Find("maxVus")?.Fault("is only for rates; remove it");
+        else fields.Find("pace")?.Fault("is only for vus, because a rate says when runs begin; remove it");
         return load;
     }
 
@@ -39,6 +40,8 @@ internal static class WorkflowLoad
         if (count < load.Vus)
             at.Fault($"is less than the {load.Vus} virtual users, who share the iterations; raise it");
         var seconds = load.Rate is { Thousandths: > 0 and var rate } ? ((count * 1000) + rate - 1) / rate : 0;
+        if (load is { Pace: { } pace, Vus: > 0 and var users })
+            seconds = (long)Math.Ceiling(Math.Floor((decimal)count / users) * pace.Milliseconds / 1000);
         var needed = Duration.FromSeconds(Math.Min(seconds, JobLimits.DurationSecondsMax));
         var duration = (fields.Find("duration") ?? fields.Find("stages")) is not null
             ? load.Duration

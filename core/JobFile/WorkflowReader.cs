@@ -120,7 +120,7 @@ internal sealed class WorkflowReader(
 
     private static void RefuseFieldsOfHttp(JsonFields fields)
     {
-        foreach (var name in (string[])["stages", "warmUp", "iterations", "steps"])
+        foreach (var name in (string[])["stages", "warmUp", "iterations", "pace", "steps"])
             fields.Find(name)?.Fault("is only for kind http; remove it or change the kind");
         fields.Find("onRetry")?.Fault(
             "is only for kind http, because commands and tools always start again; remove it");

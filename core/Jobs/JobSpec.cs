@@ -58,6 +58,11 @@ public sealed partial record JobSpec(
     [Field(7, CountMax = JobLimits.ThresholdsMax)]
     public IReadOnlyList<Threshold> Thresholds { get; init; } = Thresholds;
 
+    // The reader applies it to the workflows.
+    [JobField(0, Seen.ByAll, "Runs [this share](variables.md#another-load) of every `vus`, `rate`, stage "
+        + "and `iterations`. `--scale` sets it", Max = 16, Default = "100%", Example = "'10%'")]
+    private static string? Scale => null;
+
     [JobField]
     private ScenarioValues Values =>
         ScenarioValues.OfJob([.. AllWorkflows.Select(one => one.Scenario).OfType<ScenarioSpec>()]);
@@ -107,7 +112,13 @@ public sealed partial record JobSpec(
     private IEnumerable<object> WrittenThresholds =>
         Thresholds.Select(one => BlockWriter.CountOf(one) == 1 ? one.Text : (object)one);
 
-    private int SinceOfThresholds => Thresholds.Any(one => one.Phase is not null) ? 5 : 0;
+    private int SinceOfThresholds => Thresholds.Any(one => one.Phase >= Phase.Run) ? 8
+        : Thresholds.Any(one => one.Phase is not null) ? 5
+        : 0;
+
+    private int SinceOfBefore => Before?.ProtocolNeeded().Minor ?? 0;
+
+    private int SinceOfAfter => After?.ProtocolNeeded().Minor ?? 0;
 
     private IEnumerable<IJobBlock>? WrittenBefore => StepLists.Written(Before?.Scenario!.Steps);
 

@@ -23,16 +23,28 @@ public enum Phase : byte
     /// <summary>From the start of the request to the first event of a streamed answer.</summary>
     FirstEvent,
     BetweenEvents,
+
+    /// <summary>From the beginning of a run to the end of its last request.</summary>
+    Run,
+
+    /// <summary>The latencies of a step's request and of its redirects together.</summary>
+    WithRedirects,
 }
 
 /// <summary>What job files and results call the phases.</summary>
 public static class PhaseNames
 {
+    /// <summary>Those of one request.</summary>
     public static readonly ImmutableArray<Phase> All =
     [
         Phase.Lookup, Phase.Connecting, Phase.Tls, Phase.Waiting, Phase.Receiving, Phase.FirstEvent,
         Phase.BetweenEvents,
     ];
+
+    /// <summary>Those that span several requests.</summary>
+    public static readonly ImmutableArray<Phase> Spans = [Phase.Run, Phase.WithRedirects];
+
+    public static readonly ImmutableArray<Phase> Timed = [.. All, .. Spans];
 
     public static string Of(Phase phase) => phase switch
     {
@@ -43,5 +55,7 @@ public static class PhaseNames
         Phase.Receiving => "receiving",
         Phase.FirstEvent => "firstEvent",
         Phase.BetweenEvents => "betweenEvents",
+        Phase.Run => "run",
+        Phase.WithRedirects => "withRedirects",
     };
 }

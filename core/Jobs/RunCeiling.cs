@@ -32,7 +32,10 @@ public static class RunCeiling
     }
 
     // A run that fails still waits for the think times of the steps that it missed.
-    private static Duration ShortestRunOf(WorkflowSpec workflow) => (workflow.Scenario?.Steps ?? [])
-        .Where(step => step is { Condition: null, Branch: null, IsSetup: false })
+    private static Duration ShortestRunOf(WorkflowSpec workflow) =>
+        Duration.Longer(workflow.Pace ?? Duration.Zero, ThinkingOf(workflow));
+
+    private static Duration ThinkingOf(WorkflowSpec workflow) => (workflow.Scenario?.Steps ?? [])
+        .Where(step => step is { IsOptional: false, Branch: null, IsSetup: false })
         .Aggregate(Duration.Zero, (sum, step) => sum + (step.Think?.From ?? Duration.Zero));
 }

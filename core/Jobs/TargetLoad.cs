@@ -80,10 +80,13 @@ public sealed record TargetLoad(RequestRate Rate, long Vus, string Text)
     }
 
     /// <summary>What a load is counted in: requests, runs through some steps, or virtual users.</summary>
-    private readonly record struct Unit(bool IsUsers, int Steps) : IComparable<Unit>
+    private readonly record struct Unit(bool IsUsers, int Steps, bool HasLoops = false) : IComparable<Unit>
     {
-        public static Unit Of(WorkflowSpec workflow) =>
-            workflow.Rate is null ? new Unit(true, 0) : new Unit(false, StepsOf(workflow.Scenario));
+        public static Unit Of(WorkflowSpec workflow) => workflow.Rate is null
+            ? new Unit(true, 0)
+            : new(false, StepsOf(workflow.Scenario), workflow.Scenario?.Steps.Any(IsLooped) == true);
+
+        private static bool IsLooped(StepSpec step) => step is { IsSetup: false, Loops.Count: > 0 };
 
         // Of each choice, the longest list counts.
         private static int StepsOf(ScenarioSpec? scenario) =>
@@ -105,11 +108,13 @@ public sealed record TargetLoad(RequestRate Rate, long Vus, string Text)
         {
             var end = level == (IsUsers ? 1 : 1000) ? "" : "s";
             if (IsUsers) return $"{Number(level)} virtual user{end}";
+            if (HasLoops) return $"{Number(level)} run{end}/s with loops";
             return Steps == 1
                 ? $"{Number(level)} request{end}/s"
                 : $"{Number(level)} run{end}/s of {Steps} steps";
         }
 
-        public int CompareTo(Unit other) => (IsUsers, Steps).CompareTo((other.IsUsers, other.Steps));
+        public int CompareTo(Unit other) =>
+            (IsUsers, Steps, HasLoops).CompareTo((other.IsUsers, other.Steps, other.HasLoops));
     }
 }

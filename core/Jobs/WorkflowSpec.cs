@@ -80,6 +80,11 @@ public sealed partial record WorkflowSpec(
     [Field(16, Min = 1, Max = JobLimits.VusMax)]
     public int? MaxVus { get; init; }
 
+    [JobField(8, Seen.ByAll, "A user begins a run every so long, or as soon as a longer run has ended",
+        Rule = "only with `vus`", Example = "'2s'")]
+    [Field(32, Max = JobLimits.NanosecondsMax)]
+    public Duration? Pace { get; init; }
+
     [JobField(0, Seen.ByAll, "Time at the beginning that does not count in the result",
         Rule = "shorter than the workflow", Example = "'5s'")]
     [Field(17, Max = JobLimits.NanosecondsMax)]
@@ -187,9 +192,7 @@ public sealed partial record WorkflowSpec(
     /// <summary>Planned requests of a workflow with a rate, without those of the warm-up. Null for other
     /// workflows, and if a run through the steps can make more or fewer than one.</summary>
     public long? PlannedRequests =>
-        Scenario is null or { Steps: [{ Repeat: 1, Condition: null, Branch: null, Request.Redirects: 0 }] }
-            ? PlannedRuns
-            : null;
+        Scenario is null or { Steps: [{ IsOneRequest: true }] } ? PlannedRuns : null;
 
     /// <summary>Planned runs through the steps of a workflow with a rate: the first starts at once, the last
     /// before the duration ends. Those of the warm-up do not count. Null for other workflows.</summary>

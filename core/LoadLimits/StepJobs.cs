@@ -147,7 +147,7 @@ public sealed class StepJobs
         var name = _spec.Name + suffix;
         writer.WriteString("name", name.Length <= JobLimits.NameLengthMax ? name : _spec.Name);
         foreach (var field in job.EnumerateObject())
-            if (field.Name is not ("name" or "thresholds" or "workflows" or "maxMissingLoad"))
+            if (field.Name is not ("name" or "thresholds" or "workflows" or "maxMissingLoad" or "scale"))
                 field.WriteTo(writer);
         writer.WriteStartArray("thresholds");
         for (var i = 0; i < _spec.Thresholds.Count; i++)
@@ -222,8 +222,8 @@ public sealed class StepJobs
             : Duration.Longer(workflow.WarmUp ?? Duration.Zero, thinking + usual);
     }
 
-    private static Duration ThinkingOf(WorkflowSpec workflow) =>
-        RunLength.Of(workflow, step => step.Stream?.Duration ?? Duration.Zero);
+    private static Duration ThinkingOf(WorkflowSpec workflow) => Duration.Longer(
+        workflow.Pace ?? default, RunLength.Of(workflow, step => step.Stream?.Duration ?? Duration.Zero));
 
     // Each worker of a workflow needs a user.
     private long VusOf(WorkflowSpec workflow, long level) =>

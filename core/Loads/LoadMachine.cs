@@ -124,6 +124,9 @@ public sealed class LoadMachine
     /// <summary>The host was so late in something that only depended on itself.</summary>
     public void OnLag(Duration lag) => Meter.Lag(lag);
 
+    /// <summary>The host has a note for the result.</summary>
+    public void OnNote(string note) => Meter.Tell(note);
+
     /// <summary>Cuts the load off. The host then stops each request under way.</summary>
     public void Stop(Instant now)
     {

@@ -31,6 +31,9 @@ public sealed record LoadOrder(ScenarioProgram Program, Duration Duration)
     /// <summary>Most users at once with a rate.</summary>
     public int? MaxVus { get; init; }
 
+    /// <summary>The least time from the beginning of a user's run to that of its next one.</summary>
+    public Duration? Pace { get; init; }
+
     /// <summary>What begins so early does not count.</summary>
     public Duration WarmUp { get; init; }
 
@@ -52,6 +55,11 @@ public sealed record LoadOrder(ScenarioProgram Program, Duration Duration)
     public long LoopsWanted =>
         (RateMillis is { } rate ? rate / RateMillisOfOneLoop : Vus!.Value / UsersOfOneLoop) / Place.Parts;
 
+    /// <summary>When the oldest connection that a request may use was opened.</summary>
+    internal Instant ConnectedSince(Instant runBegan, Instant now) => new(Math.Max(
+        Program.Scenario.ConnectionPerRun ? runBegan.Nanoseconds : 0,
+        now.Nanoseconds - Program.Scenario.MaxConnectionAge?.Nanoseconds ?? 0));
+
     /// <summary>The share of a workflow at a place, which need not be the workflow's own part.</summary>
     public static LoadOrder Of(WorkflowSpec workflow, ScenarioProgram program, RunPlace place) =>
         new(program, workflow.Duration)
@@ -62,6 +70,7 @@ public sealed record LoadOrder(ScenarioProgram Program, Duration Duration)
             RateMillis = workflow.Rate?.Thousandths,
             Curve = workflow.Stages.Count == 0 ? null : new LoadCurve(workflow.Stages),
             MaxVus = workflow.MaxVus,
+            Pace = workflow.Pace,
             WarmUp = workflow.WarmUp ?? Duration.Zero,
             Iterations =
                 workflow.Iterations is { } runs ? new LoopShare(place.Part, place.Parts).Of(runs) : null,

@@ -38,6 +38,7 @@ public sealed partial class LoadUser
     {
         // A login page can answer differently to the cookies of an old session.
         (_meter, _isNewVisitor, _run.Now) = (_load.Meter, true, _load.Wall);
+        _timer.Begin(null, _load.Now);
         Session!.OnSetupBegan(_load.Now);
         var number = RunNumber.OfSetup(_numberInJob, _runs);
         if (_run.BeginSetup(number, _load.Load.RowOf))

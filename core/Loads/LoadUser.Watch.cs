@@ -52,6 +52,7 @@ public sealed partial class LoadUser
         {
             Values = [.. program.Constants, .. program.Named(Values)],
             Extracted = [.. program.Extracted(Values)],
+            FromSecrets = [.. program.FromSecrets.Select(slot => Values[slot])],
         };
     }
 

@@ -54,7 +54,7 @@ public sealed partial class LoadUser
     {
         _load.OnInput(at);
         var verdict = Judge(AnswerView.OfMessage(default, _handshake ?? Duration.Zero), at);
-        if (_handshake is { } latency) Count(verdict, latency, 0, at);
+        if (_handshake is not null || verdict.Error is not null) Count(verdict, _handshake ?? default, 0, at);
         else _meter.Unanswered(Step, bytes: 0, at);
         Think(at);
     }

@@ -20,6 +20,7 @@ public sealed partial class LoadUser
 
     // Takes the request under way.
     private LoadMeter _meter;
+    private RunTimer _timer;
     private long _runs;
 
     // Runs in a row that had no step to send, the current one included.
@@ -54,12 +55,19 @@ public sealed partial class LoadUser
 
     private ILoadPlan Plan => _load.Plan;
 
+    /// <summary>Its next request must not use a connection that was opened before this.</summary>
+    public Instant ConnectedSince(Instant now) => _load.Load.Order.ConnectedSince(_timer.Began, now);
+
+    /// <inheritdoc cref="ScenarioRun.TakeBody"/>
+    public string? OnBodyWritten(byte[] body) => _run.TakeBody(body);
+
     /// <summary>Where the time of a request went. This comes just before the input that ends it.</summary>
     /// <param name="isOpen">Whether the user still has a connection.</param>
     public void OnTimed(RequestTiming timing, bool isOpen)
     {
         IsOpen = isOpen;
         _meter.TrafficOf(Step).Take(timing);
+        _timer.Add(timing);
     }
 
     /// <summary>An event of a streamed answer has come.</summary>
@@ -99,9 +107,8 @@ public sealed partial class LoadUser
         if (_run.Current.Step.Stream is not null && !timing.HasEvents)
             OnEvent(timing, timing.From + answer.Latency.Nanoseconds);
 
-        var verdict = _run.Take(view);
+        var verdict = _run.Take(view, isSound: faults.ErrorWith(null) is null);
         var error = faults.ErrorWith(verdict.Error);
-        if (error is not null) _run.Fail();
         if (IsWatched(error)) ShowAnswer(error, answer, _run.Explain(view, verdict));
         Count(verdict with { Error = error }, answer.Latency, answer.Bytes, answer.At);
         Think(answer.At);
@@ -167,6 +174,7 @@ public sealed partial class LoadUser
         _isListening = false;
         if (wasSent) _meter.Unanswered(Step, timing.BodyBytes, _load.Now);
         else if (!IsInSetup) _meter.Drop(1, _load.Now);
+        _timer.EndRun(isWhole: false);
         Abandon();
         Plan.Free(this);
     }
@@ -179,6 +187,7 @@ public sealed partial class LoadUser
         var number = new RunNumber(_numberInJob, _runs++, _load.NextRun());
         _emptyRuns++;
         _run.Now = _load.Wall;
+        _timer.Begin(_load.Load.Order.IsPlain ? null : meter, _load.Now);
         // The plan has just allowed the run, so its first step does not ask again.
         if (_run.Begin(number, _load.Load.RowOf)) GoOn();
         else Plan.Dismiss(this, _load.Load.NoRowFor(number, isPerUser: false));
@@ -195,7 +204,9 @@ public sealed partial class LoadUser
     /// <summary>The load has ended before the run.</summary>
     internal void Abandon()
     {
-        if (_run.Cut() && !IsInSetup) _load.Meter.Tell(CutNote);
+        var isCut = _run.Cut();
+        _timer.EndRun(isWhole: !isCut);
+        if (isCut && !IsInSetup) _load.Meter.Tell(CutNote);
     }
 
     private void GoOn()
@@ -208,6 +219,12 @@ public sealed partial class LoadUser
         }
 
         (_emptyRuns, _hasTalked) = (0, false);
+        if (_run.Fault is { } fault)
+        {
+            OnUnsendable(fault, _load.Now);
+            return;
+        }
+
         if (_run.Current.Step.WebSocket is { } socket)
         {
             if (!socket.Opens)
@@ -231,6 +248,7 @@ public sealed partial class LoadUser
             return;
         }
 
+        _timer.EndRun(isWhole: true);
         Session?.OnRunEnded();
         if ((_run.MissedThinking ?? RunPace.AfterEmptyRuns(_emptyRuns)) is { } pause)
             Plan.Delay(this, pause, _run.HasMissedSteps);
@@ -257,6 +275,7 @@ public sealed partial class LoadUser
 
     private void Think(Instant from)
     {
+        _timer.EndStep(_run.Current.Step.Request.Redirects > 0 ? _meter.TrafficOf(Step) : null, from);
         // After a failed setup, the session says how long the user waits.
         var think = IsInSetup && _run.MissedThinking is not null ? Duration.Zero : _run.Think();
         // Whatever sends waits for a tick, also without a pause: the host first reads all that has come.

@@ -12,6 +12,8 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
     // A load that ends early looks at so many places in the rest of its ramp or stages.
     private const int PlacesOfRest = 1000;
 
+    private const string SlowNote = "a run took longer than the pace, so the user's next run began late";
+
     private static readonly Duration RefusedPause = Duration.FromSeconds(1);
 
     // How often it looks whether a ramp wants other users. A long load need not look so often.
@@ -30,6 +32,9 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
 
     // By number: when the user's run began; null between runs.
     private readonly List<Instant?> _began = [];
+
+    // By number: when the workflow's pace allows the user's next run.
+    private readonly List<Instant> _due = [];
 
     // A user counts once, however long it is refused.
     private readonly SortedKeys<int> _everRefused = [];
@@ -121,10 +126,13 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
 
     private void Begin(LoadUser user, Instant now)
     {
+        var pace = load.Load.Order.Pace;
         if (BeganOf(user) is { } began) _pace.Succeeded(now - began);
+        if (now - BeganOf(user) > pace) load.MeterAt(now).Tell(SlowNote);
         _began[user.Number] = null;
         if (user.Number >= _wanted) _resting.Add(user, user.Number);
         else if (user.NotBefore > now) _delayed.Add(user, user.NotBefore.Nanoseconds);
+        else if (_due[user.Number] > now) _delayed.Add(user, _due[user.Number].Nanoseconds);
         else if (user.NeedsSetup && _budget?.IsUsedUp != true)
         {
             Times.Idle(user.Number, user.IsTroubled ? IdleCause.NoSession : IdleCause.InSetup, now);
@@ -134,7 +142,7 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
         else
         {
             Times.Resume(user.Number, now);
-            _began[user.Number] = now;
+            (_began[user.Number], _due[user.Number]) = (now, now + pace ?? Instant.Zero);
             user.Begin(load.MeterAt(now));
         }
     }
@@ -157,6 +165,7 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
         while (Started < wanted)
         {
             _began.Add(null);
+            _due.Add(Instant.Zero);
             _ready.Enqueue(load.AddUser());
         }
 

@@ -33,6 +33,9 @@ internal static class PreviewNotes
         var assumed = scenario.Steps.Where(step => AssumedAnswers.DependsOnAnswers(scenario, step));
         if (assumed.Select(step => step.Name).ToList() is [_, ..] names)
             yield return $"the 'if' of {UnusedSteps.Named(names)} depends on the target; it is taken to hold";
+        var looped = scenario.Steps.Where(step => step.Loops.Any(l => AssumedAnswers.IsAssumed(scenario, l)));
+        if (looped.Select(step => step.Name).ToList() is [_, ..] rounds)
+            yield return $"the loop of {UnusedSteps.Named(rounds)} depends on the target; it gets one round";
         if (scenario.Steps.Where(IsTooSlow).Select(step => step.Name).ToList() is [_, ..] slow)
             yield return $"{UnusedSteps.Named(slow)} would fail a check of the latency and end the run; "
                 + "it is taken to pass";
@@ -41,7 +44,7 @@ internal static class PreviewNotes
             yield return $"the 'if' of {UnusedSteps.Named(chosen)} names ${{vu}}, so a sample can be far off";
 
         bool IsTooSlow(StepSpec step) => step.Checks.Any(check =>
-            check.Test is AnswerTest.Latency test && latency <= test.Most == test.IsNegated);
+            check.Test is AnswerTest.Latency { IsSoft: false } test && latency <= test.Most == test.IsNegated);
 
         long Scaled(long count) => (long)Math.Round(count * run.Series.MeanWeight);
     }

@@ -121,9 +121,10 @@ public static class LostThreshold
     private static RunStats WithPhase(RunStats now, Phase phase, long rest, long microseconds)
     {
         var requests = rest + Math.Max(0, now.Requests - (now.Traffic?.Requests ?? 0));
-        var count = phase == Phase.BetweenEvents ? Unknown : requests;
+        var count = phase >= Phase.BetweenEvents ? Unknown : requests;
         var lengths = LatencyHistogram.From([(microseconds, count)]);
         var best = new TrafficStats(requests, 0, 0, [new PhaseStats(phase, lengths)], []);
+        if (phase >= Phase.Run) best = best with { Phases = [], Spans = best.Phases };
         return now with { Requests = now.Requests + rest, Traffic = TrafficStats.Merge(now.Traffic, best) };
     }
 

@@ -34,7 +34,7 @@ internal sealed class StepCounts
     /// was begun has to run, and so has one list at least, unless a list can be without a request.</summary>
     public List<string> NeverRan() =>
     [
-        .. All.Where(step => step is { Requests: 0, Spec.Condition: null }
+        .. All.Where(step => step is { Requests: 0, Spec.IsOptional: false }
                 && (step.Spec.Branch is not { } branch || WasChosen(branch) || WasNeverReached(branch)))
             .Select(step => step.Spec.Name),
     ];
@@ -56,7 +56,8 @@ internal sealed class StepCounts
         (list.Choice, list.List) == (other?.Choice, other?.List);
 
     private static bool Follows(StepSpec later, StepSpec step) =>
-        later.Condition is null && (later.Branch is not { } branch || IsSame(branch, step.Branch));
+        later is { IsOptional: false, Always: false }
+        && (later.Branch is not { } branch || IsSame(branch, step.Branch));
 
     private bool WasNeverReached(StepBranch branch)
     {
@@ -64,7 +65,7 @@ internal sealed class StepCounts
         return branch.Weights[branch.List] > 0
             && steps.TrueForAll(step => step.Requests == 0)
             && branch.Weights.Index().All(list => list.Item == 0 || steps.Exists(step =>
-                step.Spec.Branch!.List == list.Index && step.Spec.Condition is null));
+                step.Spec.Branch!.List == list.Index && !step.Spec.IsOptional));
     }
 }
 

@@ -55,6 +55,9 @@ public sealed record SeenRequest(int Step, string? Error)
     /// <summary>Those of its values that are parts of earlier answers.</summary>
     public IReadOnlyList<(AnswerSource Source, string Value)> Extracted { get; init; } = [];
 
+    /// <summary>What its user has computed from secrets.</summary>
+    public IReadOnlyList<string> FromSecrets { get; init; } = [];
+
     /// <summary>What a result keeps of a request that failed.</summary>
     public FailureSample ToSample(string step, Duration after)
     {

@@ -30,9 +30,13 @@ public sealed partial record TrafficStats(
     [Field(6, Max = JobLimits.CountMax)]
     public long Resent { get; init; }
 
+    /// <summary>Times over several requests. Older nodes would refuse them among the phases.</summary>
+    [Field(7, CountMax = PhasesMax)]
+    public IReadOnlyList<PhaseStats> Spans { get; init; } = [];
+
     /// <summary>Empty if it was not measured.</summary>
-    public LatencyHistogram Of(Phase phase) =>
-        Phases.FirstOrDefault(one => one.Phase == phase)?.Lengths ?? LatencyHistogram.Empty;
+    public LatencyHistogram Of(Phase phase) => (phase < Phase.Run ? Phases : Spans)
+        .FirstOrDefault(one => one.Phase == phase)?.Lengths ?? LatencyHistogram.Empty;
 
     /// <summary>Exact, in any order; null if both are.</summary>
     public static TrafficStats? Merge(TrafficStats? a, TrafficStats? b) => a is null || b is null
@@ -41,22 +45,29 @@ public sealed partial record TrafficStats(
             a.Requests + b.Requests,
             a.Connections + b.Connections,
             a.BytesSent + Math.Min(b.BytesSent, long.MaxValue - a.BytesSent),
-            [
-                .. PhaseNames.All.Select(phase => new PhaseStats(phase, a.Of(phase).Merge(b.Of(phase))))
-                    .Where(one => one.Lengths.Count > 0),
-            ],
+            Merged(PhaseNames.All, a, b),
             StatusCount.Sum(a.Statuses.Concat(b.Statuses)))
         {
             Resent = a.Resent + b.Resent,
+            Spans = Merged(PhaseNames.Spans, a, b),
         };
 
     internal TrafficStats Coarser(int times) =>
-        this with { Phases = [.. Phases.Select(one => one with { Lengths = one.Lengths.Coarser(times) })] };
+        this with { Phases = Coarser(Phases, times), Spans = Coarser(Spans, times) };
+
+    private static List<PhaseStats> Coarser(IEnumerable<PhaseStats> phases, int times) =>
+        [.. phases.Select(one => one with { Lengths = one.Lengths.Coarser(times) })];
+
+    private static List<PhaseStats> Merged(IEnumerable<Phase> phases, TrafficStats a, TrafficStats b) =>
+    [
+        .. phases.Select(phase => new PhaseStats(phase, a.Of(phase).Merge(b.Of(phase))))
+            .Where(one => one.Lengths.Count > 0),
+    ];
 
     private void AfterRead(ref FieldReader reader)
     {
         // Sums over a whole job must fit 64 bits.
-        if (Phases.Any(one => one.Lengths.Count > JobLimits.CountMax)
+        if (Phases.Concat(Spans).Any(one => one.Lengths.Count > JobLimits.CountMax)
             || Statuses.Sum(one => one.Count) > JobLimits.CountMax)
             reader.Fail("phases or statuses have too large counts");
     }

@@ -18,6 +18,7 @@ public sealed class AnswerParts(IAnswerQueries? queries = null)
     // By the number of the event; a whole body has number 0.
     private readonly List<(IParsedBody? Body, string? Fault)> _json = [];
     private readonly List<(IParsedBody? Body, string? Fault)> _html = [];
+    private readonly List<(IParsedBody? Body, string? Fault)> _xml = [];
     private string? _text;
 
     /// <summary>Why the last search could not look everywhere; null if it could.</summary>
@@ -27,7 +28,7 @@ public sealed class AnswerParts(IAnswerQueries? queries = null)
     public AnswerParts ReadyFor(IEnumerable<StepSpec> steps)
     {
         foreach (var source in steps.SelectMany(AnswerSyntax.SourcesOf))
-            if (source is AnswerSource.Regex regex) _ = FirstMatch(regex.Pattern, "<a b=\"1\">"u8);
+            if (source.WrittenRegex is { } pattern) _ = FirstMatch(pattern, "<a b=\"1\">"u8);
         Forget();
         return this;
     }
@@ -37,6 +38,7 @@ public sealed class AnswerParts(IAnswerQueries? queries = null)
     {
         _json.Clear();
         _html.Clear();
+        _xml.Clear();
         _text = null;
     }
 
@@ -65,13 +67,10 @@ public sealed class AnswerParts(IAnswerQueries? queries = null)
             case AnswerSource.Json json:
                 if (JsonSearch.FindValue(body, json.Path) is { } value) found.Add(value);
                 break;
-            case AnswerSource.JsonQuery:
-                var document = Parsed(QueryLanguage.JsonPath, body, type, number);
-                Fault = document?.Find(query!, null, found, countMax) ?? Fault;
-                break;
-            case AnswerSource.Css css:
-                var page = Parsed(QueryLanguage.Css, body, type, number);
-                Fault = page?.Find(query!, css.Attribute, found, countMax) ?? Fault;
+            case AnswerSource.JsonQuery or AnswerSource.Css or AnswerSource.XPath:
+                var parsed = Parsed(source.Language, body, type, number);
+                Fault = parsed?.Find(query!, (source as AnswerSource.Css)?.Attribute, found, countMax)
+                    ?? Fault;
                 break;
             case AnswerSource.Regex regex:
                 var text = (number == 0 ? _text : null) ?? Encoding.UTF8.GetString(body);
@@ -84,6 +83,19 @@ public sealed class AnswerParts(IAnswerQueries? queries = null)
             default:
                 throw new System.Diagnostics.UnreachableException($"unhandled {source}");
         }
+    }
+
+    /// <param name="pattern">Null for the whole texts.</param>
+    internal List<FoundValue> MatchesIn(List<string> texts, string? pattern)
+    {
+        var found = new List<FoundValue>();
+        foreach (var text in texts)
+        {
+            if (pattern is null) found.Add(new FoundValue(text));
+            else AddMatches(RegexOf(pattern), text, found, MatchesMax);
+        }
+
+        return found;
     }
 
     private static void AddMatches(Regex regex, string text, List<FoundValue> found, int countMax)
@@ -109,7 +121,7 @@ public sealed class AnswerParts(IAnswerQueries? queries = null)
     private IParsedBody? Parsed(QueryLanguage language, ReadOnlySpan<byte> body, string? type, int number)
     {
         Invariant.Holds(queries is not null);
-        var known = language == QueryLanguage.Css ? _html : _json;
+        var known = language == QueryLanguage.Css ? _html : language == QueryLanguage.XPath ? _xml : _json;
         while (known.Count <= number) known.Add(default);
         if (known[number] is (null, null))
             known[number] = (queries!.Parse(language, body, type, out var fault), fault);

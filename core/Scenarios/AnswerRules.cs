@@ -49,12 +49,16 @@ public abstract partial record AnswerSource
         Max = QueryText.LengthMax, Example = "'h1'")]
     private TextTemplate? WrittenCss => (this as Css)?.Selector;
 
+    [JobField(8, Seen.ByOwner, "The text at this [XPath](answers.md#xpath) of an XML body",
+        Max = QueryText.LengthMax, Example = "'//Order/@id'")]
+    private TextTemplate? WrittenXpath => (this as XPath)?.Path;
+
     [JobField(0, Seen.ByOwner, "The value of this header", Is = Forms.Name, Example = "'ETag'")]
     private string? WrittenHeader => (this as Header)?.Name;
 
-    [JobField(0, Seen.ByOwner, "The first group of this regular expression",
+    [JobField(0, Seen.ByOwner, "The first group of this regular expression, in the body or in `header`",
         Rule = "no look-arounds, no back-references", Example = "'id=([0-9]+)'")]
-    private string? WrittenRegex => (this as Regex)?.Pattern;
+    internal string? WrittenRegex => (this as Regex)?.Pattern ?? (this as Header)?.Pattern;
 
     [JobField(0, Seen.ByOwner, "The value of this [cookie](answers.md#cookies)", Is = Forms.Name,
         Example = "'session'")]
@@ -70,6 +74,8 @@ public abstract partial record AnswerSource
 
     private string? WrittenEvent => this is EventData ? Written : Event;
 
+    private int SinceOfRegex => this is Header ? 8 : 0;
+
     private int SinceOfJson => this is JsonQuery ? 5 : 0;
 
     public bool IsInBody => this is not (Header or Cookie);
@@ -80,6 +86,7 @@ public abstract partial record AnswerSource
         Json json => json.Path.Written,
         JsonQuery query => query.Path.Written,
         Css css => css.Selector.Written,
+        XPath xml => xml.Path.Written,
         Header header => header.Name,
         Regex regex => regex.Pattern,
         Cookie cookie => cookie.Name,
@@ -88,7 +95,10 @@ public abstract partial record AnswerSource
     };
 
     /// <summary>What <see cref="IAnswerQueries"/> evaluates; null if core finds the part itself.</summary>
-    internal TextTemplate? Query => (this as JsonQuery)?.Path ?? (this as Css)?.Selector;
+    internal TextTemplate? Query => (this as JsonQuery)?.Path ?? WrittenCss ?? WrittenXpath;
+
+    internal QueryLanguage Language =>
+        this is Css ? QueryLanguage.Css : this is XPath ? QueryLanguage.XPath : QueryLanguage.JsonPath;
 
     /// <summary>One value of a JSON body.</summary>
     public sealed record Json(JsonPath Path) : AnswerSource;
@@ -100,7 +110,10 @@ public abstract partial record AnswerSource
     /// <param name="Attribute">Null for the element's text.</param>
     public sealed record Css(TextTemplate Selector, string? Attribute) : AnswerSource;
 
-    public sealed record Header(string Name) : AnswerSource;
+    public sealed record XPath(TextTemplate Path) : AnswerSource;
+
+    /// <param name="Pattern">Finds a part of its value; null for all of it.</param>
+    public sealed record Header(string Name, string? Pattern = null) : AnswerSource;
 
     /// <summary>The first group of a match in the body, or the whole match without a group.</summary>
     public sealed record Regex(string Pattern) : AnswerSource
@@ -126,7 +139,7 @@ public sealed record CheckSpec(string Name, AnswerTest Test);
 public abstract partial record AnswerTest
 {
     /// <summary>The fields that say nothing about one message or event.</summary>
-    internal const string OnlyOfChecks = "status latency header cookie count match";
+    internal const string OnlyOfChecks = "status latency header cookie count match soft";
 
     private AnswerTest() { }
 
@@ -172,6 +185,11 @@ public abstract partial record AnswerTest
 
     [JobField(5, Seen.ByOwner, "Holds exactly when the condition does not", Name = "not", Example = "true")]
     public bool IsNegated { get; init; }
+
+    [JobField(8, Seen.ByOwner, "If it fails, that [counts and is no "
+        + "error](flow.md#a-check-that-lets-the-run-go-on), and the run goes on", Name = "soft",
+        Example = "true")]
+    public bool IsSoft { get; init; }
 
     private int SinceOfIs => this is Value { IsNull: true } ? 6 : 0;
 

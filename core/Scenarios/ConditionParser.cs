@@ -124,7 +124,7 @@ internal sealed class ConditionParser
         {
             if (!IsValue(side.Text))
                 return Refuse($"compares numbers, and \"{Shown(side.Text.Written)}\" is neither a number "
-                    + "nor one placeholder; only % calculates");
+                    + "nor one placeholder; calculate within one, as in ${a + 1}");
             if (side.Divisor is { HasNames: false } divisor && ConditionSide.NumberOf(divisor.Written) == 0)
                 return Refuse("divides by 0");
         }

@@ -20,7 +20,7 @@ internal readonly record struct ConditionText(string Written, string Mask)
         for (var at = 0; (at = written.IndexOf("${", at, StringComparison.Ordinal)) >= 0; at++)
         {
             var isEscaped = at > 0 && written[at - 1] == '$';
-            var end = isEscaped ? at : written.IndexOf('}', at);
+            var end = isEscaped ? at : TextTemplate.EndOf(written, at);
             if (end < 0) break;
             if (!isEscaped) mask.AsSpan(at, end + 1 - at).Fill(Name);
             at = end;

@@ -19,6 +19,8 @@ internal sealed class PreparedCheck
 
     public string Name { get; }
 
+    public bool IsSoft => _test.IsSoft;
+
     /// <summary>Whether it names the status as a good one.</summary>
     public bool Wants(int status) =>
         _test is AnswerTest.Status { IsNegated: false } good && good.Allowed.Contains(status);

@@ -25,7 +25,7 @@ internal sealed class PreparedExtract(ExtractSpec extract, ScenarioProgram progr
             return _source.First(answer, parts, values)?.Text ?? _default?.Fill(values);
         var found = Matches(answer, parts, values);
         return found.Count == 0 ? _default?.Fill(values)
-            : extract.Match == MatchChoice.All ? ListOf(found)
+            : extract.Match == MatchChoice.All ? JsonValues.ListOf(found)
             : IsRandom ? rng!.Pick(found).Text
             : found[^1].Text;
     }
@@ -39,12 +39,6 @@ internal sealed class PreparedExtract(ExtractSpec extract, ScenarioProgram progr
             ? new RuleOutcome(name, Holds: false, _source.Wanted(), PreparedSource.Nothing(answer, parts))
             : new RuleOutcome(name, Holds: true, Actual: values[Slot]);
     }
-
-    private static string ListOf(List<FoundValue> found) => $"[{string.Join(',', found.Select(JsonOf))}]";
-
-    private static string JsonOf(FoundValue value) => value.IsJson
-        ? value.Text
-        : $"\"{JsonEncodedText.Encode(value.Text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
 
     private List<FoundValue> Matches(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values) =>
         _source.All(

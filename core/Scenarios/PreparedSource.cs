@@ -18,8 +18,7 @@ internal sealed class PreparedSource
         if (_query.Value.Fixed is not null) _fixedQuery = QueryText.Fill(_query.Value, Language, []);
     }
 
-    private QueryLanguage Language =>
-        _source is AnswerSource.Css ? QueryLanguage.Css : QueryLanguage.JsonPath;
+    private QueryLanguage Language => _source.Language;
 
     /// <summary>Null if there is none. A null of JSON is no match.</summary>
     public FoundValue? First(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values)
@@ -28,6 +27,8 @@ internal sealed class PreparedSource
         // A login that sets no cookie must fail its check, even if an earlier page has set one of that name.
         if (_source is AnswerSource.Cookie cookie)
             return FoundValue.Of(answer.Cookie(cookie.Name, isOfStep: _isOfCheck));
+        if (_source is AnswerSource.Header { Pattern: not null })
+            return All(answer, parts, values) is [var part, ..] ? part : null;
         if (LacksEvents(answer)) return null;
         if (!_source.IsInBody || (_query is null && !answer.IsOfStream)) return parts.Find(_source, answer);
         // Only a JSON query can find nulls before its first value.
@@ -41,7 +42,7 @@ internal sealed class PreparedSource
     {
         parts.Fault = null;
         if (_source is AnswerSource.Header header)
-            return [.. answer.Headers(header.Name).Select(value => new FoundValue(value))];
+            return parts.MatchesIn(answer.Headers(header.Name), header.Pattern);
         if (_source is AnswerSource.Cookie)
             return First(answer, parts, values) is { } value ? [value] : [];
         return LacksEvents(answer) ? [] : Find(answer, parts, values, AnswerParts.MatchesMax, keepsNulls);
@@ -50,9 +51,10 @@ internal sealed class PreparedSource
     /// <summary>What it looks for, in words for people.</summary>
     public string Wanted() => _source switch
     {
-        AnswerSource.Json or AnswerSource.JsonQuery => $"a value at {_source.Written}",
+        AnswerSource.Json or AnswerSource.JsonQuery or AnswerSource.XPath => $"a value at {_source.Written}",
         AnswerSource.Css { Attribute: null } => $"an element {_source.Written}",
         AnswerSource.Css css => $"an element {css.Written} with the attribute {css.Attribute}",
+        AnswerSource.Header(var name, { } pattern) => $"a match of {pattern} in a header {name}",
         AnswerSource.Header header => $"a header {header.Name}",
         AnswerSource.Cookie cookie => $"a cookie {cookie.Name}",
         AnswerSource.Regex regex => $"a match of {regex.Pattern}",
@@ -79,7 +81,8 @@ internal sealed class PreparedSource
         var query = _query is { } text ? _fixedQuery ?? QueryText.Fill(text, Language, values) : null;
         if (_query is not null && query is null)
         {
-            parts.Fault = "a placeholder outside of quotes has a value that is neither a word nor a number";
+            parts.Fault = "a placeholder outside of quotes has a value that is neither a word nor a number"
+                + (_source is AnswerSource.XPath ? ", or one within quotes has such a quote" : "");
             return found;
         }
 

@@ -45,6 +45,12 @@ internal static class QueryText
                     else quote = QuoteAfter(text[i], quote);
                 }
             }
+            // XPath has no escapes.
+            else if (quote != '\0' && language == QueryLanguage.XPath)
+            {
+                if (text.Contains(quote, StringComparison.Ordinal)) return null;
+                filled.Append(text);
+            }
             else if (quote != '\0') AddQuoted(filled, text, quote, language);
             else if (IsWord(text)) filled.Append(text);
             else return null;

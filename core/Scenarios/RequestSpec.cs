@@ -24,8 +24,14 @@ public sealed partial record RequestSpec(
     [JobField(0, Seen.ByAll, "It is sent as the body", Is = Forms.File, Example = "'order.json'")]
     private string? BodyFile => (Body as RequestBody.File)?.Name;
 
-    [JobField(0, Seen.ByOwner, "Names and values that are sent as a web form", Each = Forms.Scalar,
-        Example = "{ 'user': 'anna' }")]
+    // It is stored as a body.
+    [JobField(0, Seen.ByOwner, "Its text is the body, with its placeholders filled in", Is = Forms.File,
+        Rule = "as large as `body`; the API refuses it")]
+    private static string? BodyTemplate => null;
+
+    [JobField(0, Seen.ByOwner,
+        "Names and values that are sent as a web form. A list sends its name for each value",
+        Each = Forms.Scalar | Forms.List, Example = "{ 'user': 'anna', 'rights': ['read', 'write'] }")]
     private IEnumerable<MapEntry> Form => TemplateField.Entries((Body as RequestBody.Form)?.Fields ?? []);
 
     [JobField(0, Seen.ByOwner, "The parts of a form with files", CountMin = 1,
@@ -49,6 +55,8 @@ public sealed partial record RequestSpec(
 
     private IEnumerable<MapEntry> WrittenHeaders => TemplateField.Entries(Headers);
 
+    private int SinceOfForm => Form.Any(one => one.Value is not string) ? 8 : 0;
+
     private object? WrittenBody => (Body as RequestBody.Text)?.ToValue();
 }
 
@@ -56,7 +64,8 @@ public sealed partial record RequestSpec(
 public sealed record TemplateField(string Name, TextTemplate Value)
 {
     internal static IEnumerable<MapEntry> Entries(IEnumerable<TemplateField> fields) =>
-        fields.Select(one => new MapEntry(one.Name, one.Value.Written));
+        fields.GroupBy(one => one.Name, one => one.Value.Written)
+            .Select(same => new MapEntry(same.Key, same.Count() == 1 ? same.First() : same));
 }
 
 [JobBlock("auth")]

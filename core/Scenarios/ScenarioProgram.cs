@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios.Formulas;
 
 namespace Hyperscale.Det.Scenarios;
 
@@ -8,6 +9,7 @@ public sealed class ScenarioProgram
 {
     private readonly SortedMap<string, int> _slots = [];
     private readonly SortedMap<string, string> _constants = [];
+    private readonly List<(string Name, Formula? Formula)> _bySlot = [];
     private readonly IReadOnlyList<ValueLane> _lanes;
 
     /// <param name="lanes">Its shares of values that other workflows use too.</param>
@@ -15,20 +17,26 @@ public sealed class ScenarioProgram
     public ScenarioProgram(ScenarioSpec scenario, IReadOnlyList<ValueLane>? lanes = null, ulong salt = 0)
     {
         (Scenario, _lanes, Seed) = (scenario, lanes ?? [], (ulong)scenario.Seed ^ salt);
+        Scope = new ValueScope(scenario);
         // What a step extracts replaces the variable of that name.
         var extracted = scenario.Steps.SelectMany(step => step.Extracts)
             .Select(extract => extract.Variable).ToList();
         foreach (var variable in scenario.Variables)
             if (variable.Source.Fixed is { } value && !extracted.Contains(variable.Name))
                 _constants.Add(variable.Name, value);
-        Drawn = [.. scenario.Variables.Where(variable => !_constants.ContainsKey(variable.Name)).Select(
-            one => (SlotOf(one.Name), one, LaneOf(one.Name), scenario.IsPerUser(one.Name)))];
+        Drawn = [.. scenario.Variables
+            .Where(one => !_constants.ContainsKey(one.Name) && one.Source is not VariableSource.Computed)
+            .Select(one => (SlotOf(one.Name), one, LaneOf(one.Name), scenario.IsPerUser(one.Name)))];
         Steps = [.. scenario.Steps.Select(step => new ProgramStep(step, this))];
         User = _slots.TryGetValue("vu", out var user) ? user : null;
         Run = _slots.TryGetValue("run", out var run) ? run : null;
         Tables = [.. scenario.Data.Select(TableOf)];
         SetupCount = scenario.Steps.Count(step => step.IsSetup);
-        OfRun = [.. _slots.Where(slot => !scenario.IsPerUser(slot.Key.Split('.')[0])).Select(s => s.Value)];
+        OfRun = [.. _slots.Where(slot => Scope.FormulaOf(slot.Key) is null
+            && !scenario.IsPerUser(slot.Key.Split('.')[0])).Select(slot => slot.Value)];
+        FromSecrets = [.. _slots.Where(slot => IsFromSecret(slot.Key)).Select(slot => slot.Value)];
+        HasLoops = scenario.Steps.Any(step => step.Loops.Count > 0);
+        CleansUp = scenario.Steps.Any(step => step.Always);
         Choices = [.. scenario.Steps.Select(step => step.Branch).OfType<StepBranch>()
             .DistinctBy(branch => branch.Choice).Select(branch => branch.Weights)];
     }
@@ -48,6 +56,16 @@ public sealed class ScenarioProgram
 
     /// <summary>How many values a run has.</summary>
     public int ValueCount => _slots.Count;
+
+    internal ValueScope Scope { get; }
+
+    internal bool HasLoops { get; }
+
+    /// <summary>Whether a step is also sent after a failure.</summary>
+    internal bool CleansUp { get; }
+
+    /// <summary>The values that are computed from a secret.</summary>
+    internal ImmutableArray<int> FromSecrets { get; }
 
     /// <summary>The number of <c>${vu}</c>; null if no text names it.</summary>
     internal int? User { get; }
@@ -76,8 +94,8 @@ public sealed class ScenarioProgram
     public IEnumerable<(string Name, string Value)> Constants =>
         _constants.Select(constant => (constant.Key, constant.Value));
 
-    internal string ValueOf(string name, IReadOnlyList<string> values) =>
-        _constants.TryGetValue(name, out var value) ? value : values[_slots[name]];
+    /// <summary>What a value is called, and how it is computed, if it is.</summary>
+    internal (string Name, Formula? Formula) At(int slot) => _bySlot[slot];
 
     /// <summary>Whether a run has the value only after a step has extracted it.</summary>
     internal bool IsOnlyExtracted(string name) =>
@@ -91,6 +109,22 @@ public sealed class ScenarioProgram
             part.IsName ? Prepare(part.Text) : new SlotPart(part.Text, -1, IsValue: false)),
     ]);
 
+    /// <summary>In an object, a text that is one call of <c>json</c> loses its quotes.</summary>
+    internal SlotText Prepare(RequestBody.Text body)
+    {
+        var parts = Prepare(body.Value).Parts.ToArray();
+        for (var i = 1; body.IsObject && i < parts.Length - 1; i++)
+        {
+            if (parts[i].Slot < 0 || (At(parts[i].Slot).Formula as Formula.Call)?.Function != Function.Json
+                || parts[i - 1] is not { IsValue: false, Text: [.., ':' or '[' or ',', '"'] before }
+                || parts[i + 1] is not { IsValue: false, Text: ['"', not ':', ..] after }) continue;
+            parts[i - 1] = parts[i - 1] with { Text = before[..^1] };
+            parts[i + 1] = parts[i + 1] with { Text = after[1..] };
+        }
+
+        return new([.. parts]);
+    }
+
     internal SlotPart Prepare(string name) => _constants.TryGetValue(name, out var value)
         ? new SlotPart(value, -1, IsValue: true)
         : new SlotPart(null, SlotOf(name), IsValue: true);
@@ -99,7 +133,18 @@ public sealed class ScenarioProgram
     {
         if (_slots.TryGetValue(name, out var slot)) return slot;
         _slots.Add(name, _slots.Count);
+        _bySlot.Add((name, Scope.FormulaOf(name)));
         return _slots.Count - 1;
+    }
+
+    private bool IsFromSecret(string name)
+    {
+        if (Scope.FormulaOf(name) is null) return false;
+        var names = Scope.Behind([name]);
+        if (names.Contains(Formula.Body))
+            names.AddRange(Scope.Behind(Scenario.Steps.SelectMany(step => step.Request.Body?.Texts ?? [])
+                .SelectMany(text => text?.Names ?? [])));
+        return names.Exists(one => Scope.SourceOf(one) is VariableSource.Secret);
     }
 
     private ValueLane? LaneOf(string name) => _lanes.FirstOrDefault(lane => lane.Name == name);
@@ -123,18 +168,24 @@ public sealed class ProgramStep
     internal ProgramStep(StepSpec step, ScenarioProgram program)
     {
         Step = step;
-        // Columns that only the condition names are read too.
-        foreach (var name in step.Condition?.Names ?? []) program.Prepare(name);
-        DependsOnAnswers = step.Condition?.Names.Any(name =>
-            program.Scenario.Steps.Any(other => other.Extracts.Any(e => e.Variable == name))) == true;
+        var (scope, steps) = (program.Scope, program.Scenario.Steps);
+        // Columns that only a condition or a formula names are read too.
+        foreach (var name in scope.Behind(step.Placeholders)) program.Prepare(name);
+        Loops = [.. step.Loops.Select(loop => new ProgramLoop(loop, program))];
+        DependsOnAnswers = Loops.Length > 0 || scope.Behind(step.Condition?.Names ?? [])
+            .Exists(name => steps.Any(other => other.Extracts.Any(one => one.Variable == name)));
+        var used = step.Texts.SelectMany(text => text.Names).Distinct().ToList();
+        var computed = used.Where(name => name == Formula.Body || scope.FormulaOf(name) is not null)
+            .ToLookup(name => scope.Behind([name]).Contains(Formula.Body), program.SlotOf);
+        (Computed, FromBody) = ([.. computed[false]], [.. computed[true]]);
         Checks = [.. step.Checks.Select(check => new PreparedCheck(check, program))];
         Extracts = [.. step.Extracts.Select(extract => new PreparedExtract(extract, program))];
         Request = PreparedRequest.Of(step.Request, program);
-        Messages = [.. (step.WebSocket?.Sends ?? []).Select(text => program.Prepare(text.Value))];
+        Messages = [.. (step.WebSocket?.Sends ?? []).Select(program.Prepare)];
         Awaited = (step.WebSocket?.Awaits ?? step.Stream?.Until) is { } test
             ? new PreparedCheck(new CheckSpec("await", test), program)
             : null;
-        Needs = [.. step.Texts.SelectMany(text => text.Names).Distinct().Where(program.IsOnlyExtracted)
+        Needs = [.. scope.Behind(used).Where(program.IsOnlyExtracted)
             .Select(name => (program.SlotOf(name), $"step '{step.Name}' used ${{{name}}} empty, because "
                 + "that run had skipped the step that extracts it"))];
         NeedsBody = AnswerSyntax.NeedsBody(step);
@@ -152,7 +203,16 @@ public sealed class ProgramStep
 
     /// <summary>Whether an answer with a status of 200 to 299 can fail it.</summary>
     public bool HasRules =>
-        Checks.Length + Extracts.Length + Step.Request.Expect.Count > 0 || Step.Stream is not null;
+        Checks.Length + Extracts.Length + Loops.Length + Step.Request.Expect.Count > 0
+        || Step.Stream is not null;
+
+    /// <summary>The values that need the body of its request, as the host has written it.</summary>
+    public ImmutableArray<int> FromBody { get; }
+
+    /// <summary>The other values that it computes.</summary>
+    internal ImmutableArray<int> Computed { get; }
+
+    internal ImmutableArray<ProgramLoop> Loops { get; }
 
     /// <summary>Whether its condition looks at a value that a step extracts.</summary>
     internal bool DependsOnAnswers { get; }
@@ -166,6 +226,27 @@ public sealed class ProgramStep
     internal ImmutableArray<PreparedCheck> Checks { get; }
 
     internal ImmutableArray<PreparedExtract> Extracts { get; }
+}
+
+/// <summary>A loop over the steps from <see cref="Start"/> to the one before <see cref="End"/>.</summary>
+internal sealed class ProgramLoop
+{
+    public ProgramLoop(StepLoop loop, ScenarioProgram program)
+    {
+        var steps = program.Scenario.Steps.Index()
+            .Where(step => step.Item.Loops.Any(one => one.Number == loop.Number)).ToList();
+        (Spec, Start, End) = (loop, steps[0].Index, steps[^1].Index + 1);
+        Item = loop.Item is { } name ? program.SlotOf(name) : -1;
+    }
+
+    public StepLoop Spec { get; }
+
+    public int Start { get; }
+
+    public int End { get; }
+
+    /// <summary>The number of the value that holds its item.</summary>
+    public int Item { get; }
 }
 
 /// <summary>A data file, and which of its columns has which number.</summary>
@@ -189,7 +270,7 @@ public sealed record PreparedRequest(
         program.Prepare(request.Url),
         [.. request.Headers.Select(header => (header.Name, program.Prepare(header.Value)))],
         request.Auth is { } auth ? program.Prepare(auth.Value) : null,
-        request.Body is RequestBody.Text text ? program.Prepare(text.Value) : null,
+        request.Body is RequestBody.Text text ? program.Prepare(text) : null,
         request.Body switch
         {
             RequestBody.Form form => [.. form.Fields.Select(f => (f.Name, program.Prepare(f.Value)))],

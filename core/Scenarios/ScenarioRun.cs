@@ -7,26 +7,34 @@ namespace Hyperscale.Det.Scenarios;
 /// <summary>One user's way through the steps: which comes next, and the values on the way.</summary>
 /// <remarks>Each run begins as a new visitor, but with the values of the user's setup. It ends after its last
 /// step, or when a step fails.</remarks>
-/// <param name="note">Hears what the user should know about a run.</param>
-public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Action<string>? note = null)
+public sealed class ScenarioRun
 {
-    private static readonly Duration PauseMax = Duration.FromMinutes(30 * 24 * 60);
-
     // By status, which has three digits. So a target that fails costs no memory either.
     private static readonly ImmutableArray<string> StatusErrors =
         [.. Enumerable.Range(0, 1000).Select(status => $"status {Text(status)}")];
 
-    private readonly string[] _values = new string[program.ValueCount];
-    private readonly bool[] _isExtracted = new bool[program.ValueCount];
-    private readonly int[] _chosen = new int[program.Choices.Length];
-    private Func<string, string>? _valueOf;
+    private readonly ScenarioProgram _program;
+    private readonly AnswerParts _parts;
+    private readonly Action<string>? _note;
+    private readonly RunValues _known;
+    private readonly StepCursor _cursor;
+    private readonly string[] _values;
     private Rng? _rng;
     private RunNumber _number;
     private ulong _setups;
-    private int _next;
 
-    // Repetitions of the current step that are still to come.
-    private int _left;
+    // Whether a step follows; null unless the cursor has looked for it already.
+    private bool? _hasNext;
+
+    /// <param name="note">Hears what the user should know about a run.</param>
+    public ScenarioRun(ScenarioProgram program, AnswerParts parts, Action<string>? note = null)
+    {
+        (_program, _parts, _note, _known) = (program, parts, note, new RunValues(program));
+        (_cursor, _values) = (new StepCursor(program, _known, note), _known.Texts);
+    }
+
+    /// <summary>Why the current step cannot be sent; null if it can.</summary>
+    public string? Fault { get; private set; }
 
     /// <summary>By number; valid until the next run.</summary>
     public IReadOnlyList<string> Values => _values;
@@ -34,7 +42,7 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
     /// <summary>For variables with a time. Set it before a run begins, if the program needs it.</summary>
     public WallTime Now { get; set; }
 
-    public ProgramStep Current => program.Steps[Index];
+    public ProgramStep Current => _program.Steps[Index];
 
     /// <summary>The number of the current step, or of the last one after the end.</summary>
     public int Index { get; private set; }
@@ -50,7 +58,7 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
     public bool IsInSetup { get; private set; }
 
     /// <summary>Whether no step follows the current one, not even one that may be skipped.</summary>
-    public bool IsAtEnd => _left == 0 && _next >= StepsEnd;
+    public bool IsAtEnd => !_hasNext ?? _cursor.IsAtEnd;
 
     /// <summary>Begins a run. Rows of data files are drawn by <paramref name="rows"/>: table and run to the
     /// row's columns in the order of <see cref="ProgramTable.Columns"/>.</summary>
@@ -67,39 +75,46 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
     /// <summary>Goes to the next step that is to be sent; false at the end of the run.</summary>
     public bool MoveNext()
     {
-        if (!Advance()) return false;
+        if (!Advance() && _cursor.Fault is null) return false;
+        Index = _cursor.Index;
+        Fault = _cursor.Fault ?? _known.Compute(Current.Computed);
         foreach (var (slot, missing) in Current.Needs)
-            if (!_isExtracted[slot]) note?.Invoke(missing);
+            if (!_known.IsExtracted[slot]) _note?.Invoke(missing);
         return true;
     }
+
+    /// <summary>Computes what follows from the body of the current request; returns why it cannot.</summary>
+    public string? TakeBody(byte[] body) => _known.Compute(Current.FromBody, body);
 
     /// <summary>Ends the run from outside; true if it had a further step to send.</summary>
     public bool Cut()
     {
         var hadStep = Advance();
-        (_next, _left) = (program.Steps.Length, 0);
+        _cursor.Stop();
         return hadStep;
     }
 
     private bool Enter(RunNumber number, Func<int, RunNumber, IReadOnlyList<string>?> rows, bool isSetup)
     {
-        (_number, _rng, _next, _left) = (number, null, isSetup ? 0 : program.SetupCount, 0);
+        (_number, _rng, _hasNext) = (number, null, null);
+        if (isSetup) _cursor.Begin(0, _program.SetupCount);
+        else _cursor.Begin(_program.SetupCount, _program.Steps.Length);
         (IsInSetup, MissedThinking, HasMissedSteps) = (isSetup, null, false);
         Forget();
-        if (program.User is { } user) _values[user] = Text(number.User + 1);
-        if (program.Run is { } run) _values[run] = Text(number.OfUser + 1);
+        if (_program.User is { } user) _values[user] = Text(number.User + 1);
+        if (_program.Run is { } run) _values[run] = Text(number.OfUser + 1);
         if (isSetup) _setups++;
-        var ofUser = isSetup ? Rng.Stream(program.Seed, "setup", n: (ulong)number.OfAll) : null;
+        var ofUser = isSetup ? Rng.Stream(_program.Seed, "setup", n: (ulong)number.OfAll) : null;
         // Shared headers need values in the setup too, and those last for the setup only.
-        var drawsAll = isSetup && program.Scenario.SharedHeaders.Count > 0;
+        var drawsAll = isSetup && _program.Scenario.SharedHeaders.Count > 0;
         // A time is that of the run, also if the setup names it.
-        foreach (var (slot, variable, lane, isPerUser) in program.Drawn)
+        foreach (var (slot, variable, lane, isPerUser) in _program.Drawn)
             if (isPerUser == isSetup || drawsAll || variable.Source is VariableSource.Time)
                 _values[slot] = Draw(variable, lane, isPerUser ? ofUser : null);
-        for (var i = 0; i < _chosen.Length; i++) _chosen[i] = Choose(program.Choices[i]);
-        for (var i = 0; i < program.Tables.Length; i++)
+        for (var i = 0; i < _cursor.Chosen.Length; i++) _cursor.Chosen[i] = Choose(_program.Choices[i]);
+        for (var i = 0; i < _program.Tables.Length; i++)
         {
-            var table = program.Tables[i];
+            var table = _program.Tables[i];
             if (table.IsPerUser == isSetup)
             {
                 if (rows(i, number) is not { } row) return false;
@@ -123,13 +138,14 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
 
     private void Forget()
     {
-        if (program.SetupCount > 0 && !IsInSetup)
+        if (_program.SetupCount > 0 && !IsInSetup)
         {
-            foreach (var slot in program.OfRun) (_values[slot], _isExtracted[slot]) = ("", false);
+            foreach (var slot in _program.OfRun) (_values[slot], _known.IsExtracted[slot]) = ("", false);
             return;
         }
 
-        for (var slot = 0; slot < _values.Length; slot++) (_values[slot], _isExtracted[slot]) = ("", false);
+        for (var slot = 0; slot < _values.Length; slot++)
+            (_values[slot], _known.IsExtracted[slot]) = ("", false);
     }
 
     private int Choose(IReadOnlyList<int> weights)
@@ -141,59 +157,48 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
 
     private bool Advance()
     {
-        while (_left > 0 || _next < StepsEnd)
-        {
-            if (_left > 0)
-            {
-                _left--;
-            }
-            else
-            {
-                Index = _next++;
-                _left = Current.Step.Repeat - 1;
-            }
-
-            var holds = Holds(Current);
-            if (holds == true) return true;
-            if (holds is null)
-                note?.Invoke($"step '{Current.Step.Name}' was skipped, because its 'if' needs a number and "
-                    + "got another value");
-            _left = 0;
-        }
-
-        return false;
+        (var hasNext, _hasNext) = (_hasNext, null);
+        return hasNext ?? _cursor.Advance();
     }
 
     /// <summary>Whether the current step waits for this message or event.</summary>
     public bool IsAwaited(in AnswerView message)
     {
-        parts.Forget();
-        return Current.Awaited?.Holds(message, parts, _values) == true;
+        _parts.Forget();
+        return Current.Awaited?.Holds(message, _parts, _values) == true;
     }
 
     /// <summary>Judges the answer to the current step, and takes values out of it.</summary>
-    public StepVerdict Take(in AnswerView answer)
+    /// <param name="isSound">False if the step fails whatever its rules say.</param>
+    public StepVerdict Take(in AnswerView answer, bool isSound = true)
     {
-        parts.Forget();
+        _parts.Forget();
         var step = Current;
         var (failed, error) = (0UL, (string?)null);
         for (var i = 0; i < step.Checks.Length; i++)
         {
-            if (step.Checks[i].Holds(answer, parts, _values)) continue;
+            if (step.Checks[i].Holds(answer, _parts, _values)) continue;
             failed |= 1UL << i;
-            error ??= $"check failed: {step.Checks[i].Name}";
+            if (step.Checks[i].IsSoft)
+                _note?.Invoke($"soft check '{step.Checks[i].Name}' of step '{step.Step.Name}' failed");
+            else error ??= $"check failed: {step.Checks[i].Name}";
         }
 
         error = ErrorOf(answer.Status) ?? error;
-        if (error is not null) return End(new StepVerdict(error, failed));
         foreach (var extract in step.Extracts)
         {
-            if (extract.Find(answer, parts, _values, extract.IsRandom ? Random : null) is not { } value)
-                return End(new StepVerdict($"nothing found for {extract.Extract.Variable}", failed));
-            (_values[extract.Slot], _isExtracted[extract.Slot]) = (value, true);
+            // A step that fails may have made something, and a later step needs its id to clean up.
+            if (error is not null && !(_program.CleansUp && _program.OfRun.Contains(extract.Slot))) continue;
+            if (extract.Find(answer, _parts, _values, extract.IsRandom ? Random : null) is { } value)
+                (_values[extract.Slot], _known.IsExtracted[extract.Slot]) = (value, true);
+            else error ??= $"nothing found for {extract.Extract.Variable}";
         }
 
-        return new StepVerdict(null, failed);
+        // A loop that fails is an error of the request before it, so that thresholds see it.
+        if (error is null && isSound && _program.HasLoops)
+            (_hasNext, error) = (_cursor.Advance(), _cursor.Fault);
+        if (error is not null || !isSound) Fail();
+        return new StepVerdict(error, failed);
     }
 
     /// <summary>The error of an answer to the current step with this status; null if it is expected.
@@ -217,7 +222,7 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
         for (var i = 0; i < step.Checks.Length; i++)
         {
             var holds = (verdict.FailedChecks & (1UL << i)) == 0;
-            var (expected, actual) = holds ? ("", "") : step.Checks[i].Explain(answer, parts, _values);
+            var (expected, actual) = holds ? ("", "") : step.Checks[i].Explain(answer, _parts, _values);
             rules.Add(new RuleOutcome($"check {step.Checks[i].Name}", holds, expected, actual)
             {
                 Source = (step.Step.Checks[i].Test as AnswerTest.Value)?.Source,
@@ -225,14 +230,16 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
         }
 
         foreach (var extract in step.Extracts)
-            if (rules.TrueForAll(rule => rule.Holds)) rules.Add(extract.Explain(answer, parts, _values));
+            if (verdict.Error is null || rules.TrueForAll(rule => rule.Holds))
+                rules.Add(extract.Explain(answer, _parts, _values));
         return rules;
     }
 
-    /// <summary>The current step got no answer: the run is over.</summary>
+    /// <summary>The current step has failed: only steps that clean up are left.</summary>
     public void Fail()
     {
-        if (MissedThinking is null) End(default);
+        (var missed, _hasNext) = (_cursor.Fail(), null);
+        if (MissedThinking is null) (MissedThinking, HasMissedSteps) = missed;
     }
 
     /// <summary>How long the user thinks after the current step.</summary>
@@ -246,40 +253,8 @@ public sealed class ScenarioRun(ScenarioProgram program, AnswerParts parts, Acti
 
     // A user that repeats its setup keeps its values, but chooses and thinks anew.
     private Rng Random => _rng ??= IsInSetup
-        ? Rng.Stream(Rng.Draw(program.Seed, "user", n: (ulong)_number.User), "setup", n: _setups)
-        : Rng.Stream(program.Seed, "scenario", n: (ulong)_number.OfAll);
-
-    private int StepsEnd => IsInSetup ? program.SetupCount : program.Steps.Length;
-
-    private StepVerdict End(StepVerdict verdict)
-    {
-        var missed = Thinking(Current, _left);
-        HasMissedSteps = _left > 0;
-        foreach (var step in program.Steps.AsSpan()[Math.Min(_next, StepsEnd)..StepsEnd])
-        {
-            if (!IsChosen(step)) continue;
-            missed = Duration.Shorter(missed + Thinking(step, step.Step.Repeat), PauseMax);
-            HasMissedSteps = true;
-        }
-
-        (_next, _left, MissedThinking) = (program.Steps.Length, 0, missed);
-        return verdict;
-    }
-
-    private bool IsChosen(ProgramStep step) =>
-        step.Step.Branch is not { } branch || _chosen[branch.Choice] == branch.List;
-
-    private bool? Holds(ProgramStep step) => step.Step.Condition is { } condition && IsChosen(step)
-        ? condition.Holds(_valueOf ??= name => program.ValueOf(name, _values))
-        : IsChosen(step);
-
-    // Nobody knows what the answers would have been, so a step that depends on them counts once.
-    private Duration Thinking(ProgramStep step, int times)
-    {
-        if (step.Step.Think is not { } think) return Duration.Zero;
-        times = step.DependsOnAnswers ? Math.Min(times, 1) : Holds(step) == true ? times : 0;
-        return (think.From + think.To) / 2 * times;
-    }
+        ? Rng.Stream(Rng.Draw(_program.Seed, "user", n: (ulong)_number.User), "setup", n: _setups)
+        : Rng.Stream(_program.Seed, "scenario", n: (ulong)_number.OfAll);
 
     /// <param name="ofUser">Null for a value of this run or setup only.</param>
     private string Draw(VariableSpec variable, ValueLane? lane, Rng? ofUser) => variable.Source switch

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Declarations;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios.Formulas;
 
 namespace Hyperscale.Det.Scenarios;
 
@@ -33,6 +34,23 @@ public sealed partial record ScenarioSpec(
     [JobField(5, Seen.ByOwner, "An [HTTP proxy](proxy.md) for all requests", Is = Forms.Url,
         Example = "'http://proxy.example:3128'")]
     public TextTemplate? Proxy { get; init; }
+
+    [JobField(8, Seen.ByAll, "Each run [opens new connections](connections.md#new-connections)",
+        Rule = "not with `streams`", Example = "true")]
+    public bool ConnectionPerRun { get; init; }
+
+    [JobField(8, Seen.ByAll, "A connection that is older gets no further request", Example = "'30s'")]
+    public Duration? MaxConnectionAge { get; init; }
+
+    [JobField(8, Seen.ByOwner,
+        "IP addresses of the workers, from which [connections come in turn](connections.md#source-addresses)",
+        Each = Forms.Name, CountMin = 1, CountMax = 256, Default = "the system chooses",
+        Example = "['192.0.2.1', '192.0.2.2']")]
+    public IReadOnlyList<string> SourceAddresses { get; init; } = [];
+
+    /// <summary>Takes the place of a value that cannot be computed, for steps that get made-up answers. With
+    /// null, the step fails.</summary>
+    public string? StandInValue { get; init; }
 
     /// <summary>Null if each user sends its setup steps only once.</summary>
     public SetupAgain? SetupAgain { get; init; }
@@ -73,6 +91,11 @@ public sealed partial record ScenarioSpec(
     private static int SinceOfHeaders => 6;
 
     private int SinceOfVersion => Version == HttpVersion.Auto ? 5 : 0;
+
+    /// <summary>The minor version of the protocol that knows its placeholders.</summary>
+    internal int SinceOfTexts() => new ValueScope(this) is var scope
+        && Steps.SelectMany(step => step.Placeholders)
+            .Any(text => text == Formula.Body || scope.FormulaOf(text) is not null) ? 8 : 0;
 }
 
 /// <summary>When a user repeats its setup steps: after a time, or after an answer with a status.</summary>

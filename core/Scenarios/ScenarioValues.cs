@@ -17,7 +17,12 @@ public sealed partial record ScenarioValues(
 {
     // Workflows that use the same variable have the same definition of it.
     private IEnumerable<MapEntry> WrittenVariables => Variables.DistinctBy(one => one.Name).Select(one =>
-        new MapEntry(one.Name, one.Source is VariableSource.Constant(var text) ? text : one.Source));
+        new MapEntry(one.Name, one.Source switch
+        {
+            VariableSource.Constant(var text) => text,
+            VariableSource.Computed(var text) => text.Written,
+            var other => (object)other,
+        }));
 
     private IEnumerable<MapEntry> WrittenData =>
         Data.DistinctBy(one => one.Name).Select(one => new MapEntry(one.Name, one));

@@ -18,7 +18,7 @@ public static class SetupValues
             steps = steps.Select(step => step.Without(shared));
         }
 
-        return steps.SelectMany(NamesIn)
+        return new ValueScope(scenario).Behind(steps.SelectMany(NamesIn))
             .Any(used => used == name || used.StartsWith($"{name}.", StringComparison.Ordinal));
     }
 
@@ -30,7 +30,6 @@ public static class SetupValues
         .Where(variable => variable.Source.IsDrawn)
         .Select(variable => variable.Name).Concat(scenario.Data.Select(data => data.Name));
 
-    private static IEnumerable<string> NamesIn(StepSpec step) => step.Texts.SelectMany(text => text.Names)
-        .Concat(step.Condition?.Names ?? [])
-        .Concat(step.Extracts.Select(extract => extract.Variable));
+    private static IEnumerable<string> NamesIn(StepSpec step) =>
+        step.Placeholders.Concat(step.Extracts.Select(extract => extract.Variable));
 }

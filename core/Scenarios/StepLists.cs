@@ -22,18 +22,32 @@ public sealed partial record StepLists(ScenarioSpec Scenario)
         Example = "[{ 'url': '${TARGET}/' }]")]
     private List<IJobBlock> Steps => Written(step => !step.IsSetup);
 
+    private int SinceOfSteps => Scenario.SinceOfTexts();
+
     /// <summary>The items of a list of steps.</summary>
-    internal static List<IJobBlock> Written(IReadOnlyList<StepSpec>? steps)
+    internal static List<IJobBlock> Written(IReadOnlyList<StepSpec>? steps) =>
+    [
+        .. Runs(steps ?? [], step => step.Branch?.Choice).SelectMany(run =>
+            run[0].Branch is { } branch ? [StepChoice.Of(branch, run)] : InLoops(run, 0)),
+    ];
+
+    internal static IEnumerable<IJobBlock> InLoops(IEnumerable<StepSpec> steps, int depth) =>
+        Runs(steps, step => step.Loops.ElementAtOrDefault(depth)?.Number).SelectMany(run =>
+            run[0].Loops.Count > depth
+                ? [new LoopedSteps(run[0].Loops[depth], InLoops(run, depth + 1))]
+                : (IEnumerable<IJobBlock>)run);
+
+    // Neighbours with the same key.
+    private static List<List<StepSpec>> Runs(IEnumerable<StepSpec> steps, Func<StepSpec, int?> keyOf)
     {
-        var items = new List<IJobBlock>();
-        for (var i = 0; i < steps?.Count; i++)
+        var runs = new List<List<StepSpec>>();
+        foreach (var step in steps)
         {
-            if (steps[i].Branch is not { } branch) items.Add(steps[i]);
-            else if (i == 0 || steps[i - 1].Branch?.Choice != branch.Choice)
-                items.Add(StepChoice.Of(branch, steps));
+            if (runs is [] || keyOf(runs[^1][0]) != keyOf(step)) runs.Add([]);
+            runs[^1].Add(step);
         }
 
-        return items;
+        return runs;
     }
 
     private List<IJobBlock> Written(Func<StepSpec, bool> belongs) =>
@@ -43,13 +57,13 @@ public sealed partial record StepLists(ScenarioSpec Scenario)
 [JobBlock]
 internal sealed partial record StepChoice(
     [JobField(5, Seen.ByAll, "[Lists of steps](#choose), in place of all other fields; each run takes one",
-        CountMin = 1, CountMax = 32, Rule = "not within `choose`",
+        CountMin = 1, CountMax = 32, Rule = "not within `choose` or a loop",
         Example = "[{ 'weight': 1, 'steps': [{ 'url': '${TARGET}/' }] }]")]
     IEnumerable<ChosenList> Choose)
 {
     public static StepChoice Of(StepBranch branch, IReadOnlyList<StepSpec> steps) =>
         new(branch.Weights.Select((weight, list) => new ChosenList(
-            weight, steps.Where(step => step.Branch?.Choice == branch.Choice && step.Branch.List == list))));
+            weight, StepLists.InLoops(steps.Where(step => step.Branch!.List == list), 0))));
 }
 
 [JobBlock("choose")]
@@ -58,5 +72,5 @@ internal sealed partial record ChosenList(
         Required = "a whole number such as 70", IsPlain = false, Example = "70")]
     int Weight,
     [JobField(5, Seen.ByAll, "The steps of a run that takes this list", Required = "a list",
-        IsAlwaysWritten = true, Example = "[{ 'url': '${TARGET}/b' }]")]
-    IEnumerable<StepSpec> Steps);
+        IsAlwaysWritten = true, Example = "[{ 'url': '${TARGET}/b' }]", Of = typeof(StepSpec))]
+    IEnumerable<IJobBlock> Steps);

@@ -44,6 +44,14 @@ public sealed partial record StepSpec(
     [JobField(0, Seen.ByAll, "How often the step is done", Min = 1, Max = 1000, Default = "1", Example = "3")]
     public int Repeat { get; init; } = 1;
 
+    [JobField(8, Seen.ByAll,
+        "The step is also sent [after an earlier one has failed](flow.md#clean-up-after-a-failure)",
+        Rule = "not in `setup`", Example = "true")]
+    public bool Always { get; init; }
+
+    [JobField]
+    private static LoopedSteps? Loop => null;
+
     [JobField]
     private static StepChoice? Choice => null;
 
@@ -52,6 +60,20 @@ public sealed partial record StepSpec(
 
     /// <summary>Null unless it is in a list that a run takes by chance.</summary>
     public StepBranch? Branch { get; init; }
+
+    /// <summary>The loops that it is in, the outer one first.</summary>
+    public IReadOnlyList<StepLoop> Loops { get; init; } = [];
+
+    /// <summary>Whether a run that comes to it may send nothing for it.</summary>
+    public bool IsOptional => Condition is not null || Loops.Any(loop => loop.ForEach is not null);
+
+    /// <summary>Whether every run that comes to it sends exactly one request for it.</summary>
+    public bool IsOneRequest =>
+        this is { Repeat: 1, Condition: null, Branch: null, Loops: [], Request.Redirects: 0 };
+
+    /// <summary>Those of its texts, its condition and its loops.</summary>
+    public IEnumerable<string> Placeholders => Texts.SelectMany(text => text.Names)
+        .Concat(Condition?.Names ?? []).Concat(Loops.SelectMany(loop => loop.Placeholders));
 
     /// <summary>The texts that it sends, and those that it compares an answer with.</summary>
     public IEnumerable<TextTemplate> Texts => ((IEnumerable<TextTemplate?>)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Hyperscale.Det.Scenarios.Formulas;
 
 namespace Hyperscale.Det.Scenarios;
 
@@ -28,7 +29,8 @@ public sealed class TextTemplate
         text == "" ? [] : [new TemplatePart(text, IsName: false)]);
 
     /// <summary>Null, with the rest of a sentence about the text, if a placeholder is malformed.</summary>
-    public static TextTemplate? TryParse(string written, out string fault)
+    /// <param name="isJson">Whether its placeholders stand in texts of JSON, and so have its escapes.</param>
+    public static TextTemplate? TryParse(string written, out string fault, bool isJson = false)
     {
         fault = "";
         var parts = ImmutableArray.CreateBuilder<TemplatePart>();
@@ -44,11 +46,14 @@ public sealed class TextTemplate
             }
 
             text += written[at..start];
-            var end = written.IndexOf('}', start);
+            var end = EndOf(written, start);
             var name = end < 0 ? "" : written[(start + Start.Length)..end].Trim();
-            if (!IsName(name))
+            if (isJson && name.Contains('\\', StringComparison.Ordinal))
+                name = ValueParts.ItemsOf($"[\"{name}\"]") is [var plain] ? plain.Text : "";
+            if (name == "")
             {
                 fault = "has a ${ that begins no placeholder such as ${name}; write $${ for the text itself";
+                if (written.AsSpan(start).Contains('(')) fault += ". In a function, write names without ${}";
                 return null;
             }
 
@@ -66,9 +71,25 @@ public sealed class TextTemplate
     public string Fill(Func<string, string> valueOf) =>
         string.Concat(Parts.Select(part => part.IsName ? valueOf(part.Text) : part.Text));
 
-    // Columns of data files may have any name.
-    private static bool IsName(string name) => name.Length > 0 && !name.Any(c => c is '{' or '$' or '\n');
+    /// <summary>Where the placeholder that begins there has its closing brace; -1 if it has none.</summary>
+    internal static int EndOf(string written, int start)
+    {
+        var (quote, mayQuote, isInFirstWord) = ('\0', true, true);
+        for (var at = start + Start.Length; at < written.Length; at++)
+        {
+            var c = written[at];
+            // The name of a column can have an apostrophe.
+            if (isInFirstWord && c == '.') mayQuote = false;
+            isInFirstWord &= Formula.IsOfName(c) || c == ' ';
+            if (mayQuote && c == '\\') at++;
+            else if (quote != '\0') quote = c == quote ? '\0' : quote;
+            else if (mayQuote && c is '\'' or '"') quote = c;
+            else if (c is '{' or '$' or '}') return c == '}' ? at : -1;
+        }
+
+        return -1;
+    }
 }
 
-/// <summary>A text as it is, or the name of a value.</summary>
+/// <summary>A text as it is, or what stands in a placeholder: a name or a formula.</summary>
 public readonly record struct TemplatePart(string Text, bool IsName);

@@ -70,6 +70,9 @@ public abstract partial record VariableSource
 
     public sealed record Constant(string Value) : VariableSource;
 
+    /// <summary>A text with placeholders. It is filled in for each step that uses it.</summary>
+    public sealed record Computed(TextTemplate Text) : VariableSource;
+
     /// <summary>A text that only the target may see.</summary>
     /// <param name="Value">Null once it is erased.</param>
     public sealed record Secret(string? Value) : VariableSource

@@ -91,7 +91,7 @@ internal static class DataFileCheck
                 if (found is null) continue;
                 notes.Add(new JobNote(
                     "$",
-                    $"sends {name} as it is, with ${{{found}}} as plain text; use body for placeholders"));
+                    $"sends {name} as it is, with ${{{found}}} as plain text; use bodyTemplate to fill it"));
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {

@@ -19,11 +19,13 @@ internal static partial class JobSchema
     // As long as a text may be a duration, the reader says what is wrong with it.
     private const string DurationPattern = "^\\s*[0-9.][0-9.a-zA-Z ]*$";
 
+    private const string Placeholder = @"\$\{";
+
     private static readonly (Forms Form, string Types)[] TypesByForm =
     [
-        (Forms.Flag, "boolean"), (Forms.Whole, "integer"), (Forms.Number, "number"), (Forms.Text, "string"),
-        (Forms.Duration, "string number"), (Forms.Scalar, "number boolean"), (Forms.Block, "object"),
-        (Forms.Map, "object"), (Forms.Json, "object array"), (Forms.List, "array"),
+        (Forms.Flag, "boolean"), (Forms.Whole, "integer string"), (Forms.Number, "number string"),
+        (Forms.Text, "string"), (Forms.Duration, "string number"), (Forms.Scalar, "number boolean"),
+        (Forms.Block, "object"), (Forms.Map, "object"), (Forms.Json, "object array"), (Forms.List, "array"),
     ];
 
     public static string Write()
@@ -57,7 +59,8 @@ internal static partial class JobSchema
         var types = TypesByForm.Where(one => shape.Has(one.Form)).SelectMany(one => one.Types.Split(' '))
             .Concat(isOptional ? ["null"] : []).Distinct().ToList();
         schema["type"] = types is [var only] ? only : new JsonArray([.. types]);
-        if (shape.Has(Forms.Duration)) schema["pattern"] = DurationPattern;
+        if (shape.TakesVariables)
+            schema["pattern"] = shape.Has(Forms.Duration) ? $"{DurationPattern}|{Placeholder}" : Placeholder;
         // The ends of the number types are no limits that a user meets.
         var isNumber = shape.Has(Forms.Whole) || shape.Has(Forms.Number);
         if (isNumber && field.Min > int.MinValue) schema["minimum"] = field.Min;

@@ -20,12 +20,12 @@ internal sealed class LocalJob
     private readonly ReadOnlyMemory<byte> _filled;
     private readonly List<JobFault> _unfilled = [];
 
-    private LocalJob(string file, byte[] saved, IReadOnlyList<(string Name, string Value)> variables)
+    private LocalJob(string file, byte[] saved, IReadOnlyList<(string, string)> variables, string? scale)
     {
         _file = file;
         _text = JobText.Of(file, saved);
         var values = new ClientValues(variables, Environment.GetEnvironmentVariable);
-        _filled = values.Fill(_text.Json, _unfilled);
+        _filled = new ClientFields(scale, Beside).Fill(values.Fill(_text.Json, _unfilled));
         // The workloads of 'run' inherit our environment, and a command can print it.
         foreach (var name in values.SecretSources) Environment.SetEnvironmentVariable(name, null);
         Bytes = JsonText.Plain(_filled);
@@ -51,7 +51,8 @@ internal sealed class LocalJob
     /// once.</summary>
     /// <param name="variables">Of <c>--var</c>.</param>
     /// <exception cref="CliException">The file cannot be read.</exception>
-    public static LocalJob Open(string file, IReadOnlyList<(string Name, string Value)>? variables = null)
+    public static LocalJob Open(
+        string file, IReadOnlyList<(string Name, string Value)>? variables = null, string? scale = null)
     {
         if (Directory.Exists(file))
             throw new CliException(ExitCode.Usage, $"{file}: is a folder; name the job file in it");
@@ -62,7 +63,7 @@ internal sealed class LocalJob
                 throw new CliException(
                     ExitCode.Usage,
                     $"{file}: is too large: {length} bytes; at most {JobLimits.SpecBytesMax} are allowed");
-            return new LocalJob(file, File.ReadAllBytes(file), variables ?? []);
+            return new LocalJob(file, File.ReadAllBytes(file), variables ?? [], scale);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -104,6 +105,12 @@ internal sealed class LocalJob
     /// <summary>Reads the job and collects all errors and notes. A missing target is not an error.</summary>
     public JobSpec? Check(string? target, List<JobFault> faults, List<JobNote> notes) =>
         Parse(target ?? (NeedsTarget ? StandIn : null), faults, notes);
+
+    private byte[]? Beside(string name) =>
+        new FileInfo(Path.Combine(Path.GetDirectoryName(Path.GetFullPath(_file))!, name))
+            is { Exists: true, Length: <= JobLimits.SpecBytesMax } found
+            ? File.ReadAllBytes(found.FullName)
+            : null;
 
     private JobSpec? Parse(string? target, List<JobFault> faults, List<JobNote> notes)
     {

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using YamlDotNet.Core;
 
 namespace Hyperscale.Det.Shell.JobFiles;
@@ -6,10 +7,11 @@ namespace Hyperscale.Det.Shell.JobFiles;
 internal sealed class YamlFaultException(Mark at, string message) : YamlException(at, at, message);
 
 /// <summary>Explains why a text is not valid YAML, and what to write instead.</summary>
-internal static class YamlSyntax
+internal static partial class YamlSyntax
 {
     public static string FaultOf(string text, YamlException e)
     {
+        if (OddBlankIn(text) is { } blank) return blank;
         if (e is YamlFaultException) return At(e.Start, e.Message);
         var lines = text.Split('\n');
         var first = (int)e.Start.Line;
@@ -25,6 +27,18 @@ internal static class YamlSyntax
         var column = (int)e.Start.Column - 1;
         return At(e.Start, Told(e.Message, found, column < found.Length ? found[column] : ' '));
     }
+
+    // It looks like a blank, and the parser stumbles only at a later line.
+    private static string? OddBlankIn(string text)
+    {
+        if (OddBlank().Match(text) is not { Success: true } found) return null;
+        return At(
+            new Mark(0, text.AsSpan(0, found.Index).Count('\n') + 1, found.Length),
+            $"here is a no-break space or the like (U+{(int)found.Value[^1]:X4}); type a plain blank");
+    }
+
+    [GeneratedRegex(@"^(?>[ -]*)([\w$.-]+:)?[\p{Zs}-[ ]]", RegexOptions.Multiline)]
+    private static partial Regex OddBlank();
 
     /// <summary>A fault somewhere after the last value that could be read.</summary>
     public static string FaultAfter(Mark place) =>

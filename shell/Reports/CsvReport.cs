@@ -16,9 +16,7 @@ internal static class CsvReport
     [
         "part", "workflow", "datacenter", "worker", "step", "requests", "errors", "dropped", "bytes_received",
         "p50_ms", "p95_ms", "p99_ms", "max_ms", "bytes_sent", "connections", "statuses",
-        .. PhaseNames.All.Select(phase => JsonNamingPolicy.SnakeCaseLower.ConvertName(PhaseNames.Of(phase)))
-            .SelectMany(phase => (string[])[$"{phase}_avg_ms", $"{phase}_p50_ms", $"{phase}_p95_ms"]),
-        "resent",
+        .. PhaseNames.All.SelectMany(ColumnsOf), "resent", .. PhaseNames.Spans.SelectMany(ColumnsOf),
     ];
 
     public static string Write(StatusJson status)
@@ -59,6 +57,9 @@ internal static class CsvReport
         return text.ToString();
     }
 
+    private static IEnumerable<string> ColumnsOf(Phase phase) => ((string[])["avg", "p50", "p95"])
+        .Select(figure => $"{JsonNamingPolicy.SnakeCaseLower.ConvertName(PhaseNames.Of(phase))}_{figure}_ms");
+
     private static void Line(CsvWriter csv, IReadOnlyList<object?> cells)
     {
         for (var i = 0; i < Columns.Length; i++) csv.WriteField(i < cells.Count ? cells[i] : null);
@@ -78,12 +79,15 @@ internal static class CsvReport
     ];
 
     private static object?[] Traffic(TrafficJson of) =>
-        [of.BytesSent, of.Connections, Statuses(of.Statuses), .. Phases(of.Phases), of.Resent];
+    [
+        of.BytesSent, of.Connections, Statuses(of.Statuses), .. Phases(of.Phases, PhaseNames.All), of.Resent,
+        .. Phases(of.Phases, PhaseNames.Spans),
+    ];
 
     private static string Statuses(IReadOnlyList<StatusCountJson>? statuses) => string.Join(
         ' ', (statuses ?? []).Select(one => $"{(one.Status is { } code ? $"{code}" : "other")}={one.Count}"));
 
-    private static IEnumerable<object?> Phases(PhasesJson? phases) => PhaseNames.All
+    private static IEnumerable<object?> Phases(PhasesJson? phases, IEnumerable<Phase> which) => which
         .Select(phase => phases?.Find(phase))
         .SelectMany(phase => (object?[])[phase?.AvgMs, phase?.P50Ms, phase?.P95Ms]);
 }

@@ -49,7 +49,8 @@ internal static class WrittenJobs
         if (Known.TryGetValue(job, out var known) && known.Item1 == target) return known.Item2;
         var faults = new List<JobFault>();
         var spec = JobSpecReader.Read(
-            Encoding.UTF8.GetBytes(job.Text), $"http://{target}", faults, [], [], null, new AnswerQueries())
+            JobWriter.AsSent(job.Text, job.Files), $"http://{target}", faults, [], [], null,
+            new AnswerQueries())
             ?? throw new InvalidDataException($"the job is refused: {faults[0].Path}: {faults[0].Message}");
         Known.AddOrUpdate(job, Tuple.Create(target, spec));
         return spec;

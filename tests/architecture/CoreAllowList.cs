@@ -82,6 +82,7 @@ internal static class CoreAllowList
         "System.Math.Sign", "System.Math.Sqrt", "System.Math.Truncate",
         // A digest is a function of its bytes.
         "System.Security.Cryptography.SHA256", "System.Security.Cryptography.SHA256.HashData",
+        "System.Security.Cryptography.HMACSHA256", "System.Security.Cryptography.HMACSHA256.HashData",
         // The compiler's iterators ask which thread made them, to hand out themselves as first enumerator.
         "System.Environment", "System.Environment.get_CurrentManagedThreadId",
     ];

@@ -19,6 +19,9 @@ internal sealed class JobFileFindings(
     /// <summary>Checks JSON paths and CSS selectors; null to take them as they are.</summary>
     public IAnswerQueries? Queries { get; init; }
 
+    /// <summary>The job's values, once they are read.</summary>
+    public JobValues? Values { get; set; }
+
     public UnfilledTexts Unfilled { get; } = new();
 
     public bool HasFaults => faults.Count > _before;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Formulas;
 
 namespace Hyperscale.Det.JobFile.Json;
 
@@ -21,7 +22,7 @@ internal sealed record JobValues(
     public static JobValues Read(JsonFields job, TargetPlaceholder target)
     {
         var names = new SortedKeys<string>(BuiltIn) { "TARGET" };
-        return new JobValues(
+        var values = new JobValues(
             job.Find("variables") is { } variables
                 ? [.. Named(variables, "names and their values", names, at => VariableReader.Read(at, target))
                     .Select(found => new VariableSpec(found.Name, found.Value))]
@@ -31,6 +32,27 @@ internal sealed record JobValues(
                     .Select(found => found.Value with { Name = found.Name })]
                 : [],
             job.Find("seed")?.Whole());
+        var scope = values.Scope();
+        foreach (var (name, _) in values.Variables)
+        {
+            if (scope.Behind(scope.FormulaOf(name)?.Names ?? []).Contains(name))
+                job.Find("variables")?.AnyFields("")?.Find(name)?.Fault("uses itself; use other values only");
+        }
+
+        return values;
+    }
+
+    public ValueScope Scope() => new(Variables, Data);
+
+    /// <summary>The text with its placeholders filled in; null unless all follow from constants.</summary>
+    public string? Fixed(string written)
+    {
+        if (TextTemplate.TryParse(written, out _) is not { } text) return null;
+        var scope = Scope();
+        foreach (var name in scope.Behind(text.Names)) Used.Add(name);
+        return text.Names.All(name => scope.ConstantOf(name) is { Fault: null })
+            ? text.Fill(name => scope.ConstantOf(name)!.Value.Text)
+            : null;
     }
 
     /// <summary>Whether the job defines the value that a placeholder names.</summary>
@@ -53,9 +75,7 @@ internal sealed record JobValues(
     }
 
     /// <summary>Whether the text can be a name in <c>${name}</c>.</summary>
-    public static bool IsName(string name) =>
-        name.Length is > 0 and <= JobLimits.NameLengthMax
-        && name.All(c => char.IsLetterOrDigit(c) || c is '_' or '-');
+    public static bool IsName(string name) => name.Length <= JobLimits.NameLengthMax && Formula.IsName(name);
 
     private static List<(string Name, T Value)> Named<T>(
         JsonValue block, string allowed, SortedKeys<string> names, Func<JsonValue, T?> read)

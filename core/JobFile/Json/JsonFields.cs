@@ -72,6 +72,9 @@ internal sealed class JsonFields
         return block;
     }
 
+    /// <summary>Numbers and durations that are read from now on can use these.</summary>
+    public void Offer(JobValues values) => _findings.Values = values;
+
     public void Fault(string message) => _findings.Fault(_path, message);
 
     public void Note(string message) => _findings.Note(_path, message);

@@ -46,7 +46,7 @@ internal readonly struct JsonValue(
     {
         JsonValueKind.Object => "an object",
         JsonValueKind.Array => "a list",
-        JsonValueKind.String => TryText(out var text) ? FoundText.Quoted(text) : "invalid Unicode",
+        JsonValueKind.String => TryText(out var text) ? Shown(text) : "invalid Unicode",
         JsonValueKind.Number => FoundText.Shown(element.GetRawText()),
         JsonValueKind.True => "true",
         JsonValueKind.False => "false",
@@ -266,7 +266,7 @@ internal readonly struct JsonValue(
     {
         duration = default;
         if (element.ValueKind == JsonValueKind.String)
-            return TryText(out var text) && Kernel.Duration.TryParse(Compact(text), out duration);
+            return IsFilled(out var text) && Kernel.Duration.TryParse(Compact(text), out duration);
         if (element.ValueKind != JsonValueKind.Number) return false;
         if (!element.TryGetDecimal(out var seconds)) return false;
         if (seconds < 0 || seconds > long.MaxValue / 1_000_000_000) return false;
@@ -279,8 +279,21 @@ internal readonly struct JsonValue(
     {
         number = 0;
         if (element.ValueKind == JsonValueKind.Number) return element.TryGetDecimal(out number);
-        return IsText(out var text) && IsNumber(text, out number);
+        return IsFilled(out var text) && IsNumber(text, out number);
     }
+
+    // Numbers and durations take variables.
+    private bool IsFilled(out string text)
+    {
+        if (!IsText(out text)) return false;
+        if (text.Contains("${", StringComparison.Ordinal)) text = findings.Values?.Fixed(text) ?? text;
+        return true;
+    }
+
+    private string Shown(string text) => FoundText.Quoted(text)
+        + (shape?.TakesVariables != true || !text.Contains("${", StringComparison.Ordinal) ? ""
+            : findings.Values?.Fixed(text) is { } filled ? $", which gives {FoundText.Quoted(filled)}"
+            : ", which does not follow from the job's constant variables");
 
     private string PointHint() =>
         IsText(out var text)

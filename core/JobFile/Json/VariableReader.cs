@@ -17,7 +17,7 @@ internal static class VariableReader
 
     public static VariableSource? Read(JsonValue at, TargetPlaceholder target)
     {
-        if (!at.IsObject) return Constant(at, target) ?? (VariableSource)Unknown;
+        if (!at.IsObject) return Constant(at, target) ?? Unknown;
         var fields = at.Fields()!;
         if (fields.Find("given") is not null) return new VariableSource.Given();
         var isSecret = fields.Find("secret")?.Flag() ?? false;
@@ -53,8 +53,16 @@ internal static class VariableReader
         return source ?? Unknown;
     }
 
-    private static VariableSource.Constant? Constant(JsonValue at, TargetPlaceholder target) =>
-        OneText(at, target) is { } text ? new VariableSource.Constant(text) : null;
+    private static VariableSource? Constant(JsonValue at, TargetPlaceholder target)
+    {
+        if (at.Scalar() is not { } written) return null;
+        if (target.Fill(at, written, at.Max, TextUse.Filled) is not { } text) return null;
+        if (!text.Contains("${", StringComparison.Ordinal)) return new VariableSource.Constant(text);
+        if (TextTemplate.TryParse(text, out var fault) is { } parts)
+            return new VariableSource.Computed(parts);
+        at.Unreadable(fault);
+        return null;
+    }
 
     private static VariableSource.Secret Secret(JsonValue at)
     {
@@ -96,7 +104,7 @@ internal static class VariableReader
         if (at.Scalar() is not { } written) return null;
         var text = target.Fill(at, written, JobLimits.VariableLengthMax);
         if (text?.Contains("${", StringComparison.Ordinal) == true)
-            at.Fault($"has a placeholder; values can only have {TargetPlaceholder.Written}");
+            at.Fault($"has a placeholder; the texts of oneOf can only have {TargetPlaceholder.Written}");
         return text;
     }
 

@@ -32,6 +32,9 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
 
     public RequestWatch? Watch => watch;
 
+    /// <summary>Takes the times of whole runs, which belong to no step.</summary>
+    public TrafficMeter Runs { get; } = new();
+
     /// <summary>Hears which users make no load.</summary>
     public UserTimes UserTimes { get; private set; } = new(Instant.Never);
 
@@ -140,7 +143,10 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
         };
         (var recent, _recent) = (_recent, new TDigest());
         return new MeterCopy(
-            counts, [.. _steps.Select(step => step.Copy())], Listed(_setupKinds), _lag.Copy(), recent);
+            counts, [.. _steps.Select(step => step.Copy())], Listed(_setupKinds), _lag.Copy(), recent)
+        {
+            Runs = Runs.Copy(),
+        };
     }
 
     // Names of the user's can be in the kinds, so there can be many and long ones.

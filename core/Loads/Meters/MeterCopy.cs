@@ -21,6 +21,8 @@ public sealed class MeterCopy
     /// <summary>The latencies since the copy before.</summary>
     public TDigest Recent { get; }
 
+    internal TrafficMeter? Runs { get; init; }
+
     /// <summary>The numbers of the load are the sums of its steps.</summary>
     public RunStats ToStats()
     {
@@ -37,7 +39,7 @@ public sealed class MeterCopy
             Lag = _lag.ToHistogram(),
             Steps = steps,
             Checks = ChecksOf(load),
-            Traffic = steps.Select(step => step.Traffic).Aggregate((TrafficStats?)null, TrafficStats.Merge),
+            Traffic = steps.Select(step => step.Traffic).Aggregate(Runs?.ToStats(0), TrafficStats.Merge),
             Apart = setup.Count == 0
                 ? []
                 : [new(StepRole.Setup, StatsOf(setup), ChecksOf(setup), _setupKinds)],

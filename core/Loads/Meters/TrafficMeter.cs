@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Loads.Meters;
 internal sealed class TrafficMeter
 {
     // A recorder is large, and most steps have only some of the phases.
-    private HistogramRecorder?[] _phases = new HistogramRecorder?[TrafficStats.PhasesMax];
+    private HistogramRecorder?[] _phases = new HistogramRecorder?[PhaseNames.Timed.Length];
     private SortedMap<int, long> _statuses = [];
     private long _connections;
     private long _bytes;
@@ -45,12 +45,16 @@ internal sealed class TrafficMeter
         requests,
         _connections,
         _bytes,
-        [
-            .. PhaseNames.All.Where(phase => _phases[(int)phase] is not null)
-                .Select(phase => new PhaseStats(phase, _phases[(int)phase]!.ToHistogram())),
-        ],
+        StatsOf(PhaseNames.All),
         StatusCount.Sum(_statuses.Select(status => new StatusCount(status.Key, status.Value))))
     {
         Resent = _resent,
+        Spans = StatsOf(PhaseNames.Spans),
     };
+
+    private List<PhaseStats> StatsOf(IEnumerable<Phase> phases) =>
+    [
+        .. phases.Where(phase => _phases[(int)phase] is not null)
+            .Select(phase => new PhaseStats(phase, _phases[(int)phase]!.ToHistogram())),
+    ];
 }

@@ -29,6 +29,12 @@ public sealed record PhasesJson
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PhaseJson? BetweenEvents { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PhaseJson? Run { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PhaseJson? WithRedirects { get; init; }
+
     /// <summary>Null if nothing was measured.</summary>
     public static PhasesJson? Of(TrafficStats? traffic) => traffic is null ? null : new PhasesJson
     {
@@ -39,6 +45,8 @@ public sealed record PhasesJson
         Receiving = PhaseJson.Of(traffic.Of(Phase.Receiving)),
         FirstEvent = PhaseJson.Of(traffic.Of(Phase.FirstEvent)),
         BetweenEvents = PhaseJson.Of(traffic.Of(Phase.BetweenEvents)),
+        Run = PhaseJson.Of(traffic.Of(Phase.Run)),
+        WithRedirects = PhaseJson.Of(traffic.Of(Phase.WithRedirects)),
     };
 
     public PhaseJson? Find(Phase phase) => phase switch
@@ -50,6 +58,8 @@ public sealed record PhasesJson
         Phase.Receiving => Receiving,
         Phase.FirstEvent => FirstEvent,
         Phase.BetweenEvents => BetweenEvents,
+        Phase.Run => Run,
+        Phase.WithRedirects => WithRedirects,
     };
 }
 

@@ -1,6 +1,6 @@
 namespace Hyperscale.Det.Scenarios.Bodies;
 
-/// <summary>JSON paths by RFC 9535 and CSS selectors. Libraries do the work, and core has none.</summary>
+/// <summary>JSON paths by RFC 9535, CSS selectors and XPath. Libraries outside core do the work.</summary>
 /// <remarks>Each result depends on the arguments only.</remarks>
 public interface IAnswerQueries
 {
@@ -12,7 +12,7 @@ public interface IAnswerQueries
     IParsedBody? Parse(QueryLanguage language, ReadOnlySpan<byte> body, string? type, out string? fault);
 }
 
-public enum QueryLanguage : byte { JsonPath, Css }
+public enum QueryLanguage : byte { JsonPath, Css, XPath }
 
 /// <summary>A body that many queries can look at.</summary>
 public interface IParsedBody

@@ -16,6 +16,8 @@ public sealed class JsonPath
 
     public ImmutableArray<JsonPathPart> Parts { get; }
 
+    internal static JsonPath To(JsonPathPart part) => new("", [part]);
+
     public static JsonPath? TryParse(string written)
     {
         var rest = written.AsSpan().Trim();

@@ -1,10 +1,12 @@
 using System.Globalization;
+using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 
 namespace Hyperscale.Det.Scenarios.Bodies;
 
 /// <summary>What a text means if it is written as JSON.</summary>
-internal static class JsonValues
+public static class JsonValues
 {
     /// <summary>Whether both are the same text, or the same number, list or object in two spellings.
     /// </summary>
@@ -17,6 +19,35 @@ internal static class JsonValues
         || text.Equals("false", StringComparison.OrdinalIgnoreCase)
         || NumberOf(text) == 0
         || (text is ['[', .., ']'] or ['{', .., '}'] && text.AsSpan(1, text.Length - 2).IsWhiteSpace());
+
+    /// <summary>As it stands between quotes.</summary>
+    public static string Escaped(string text) =>
+        JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping).ToString();
+
+    /// <summary>In place of a whole value of JSON.</summary>
+    public static string AsJson(string value) =>
+        value == "" ? "null" : IsJson(value) ? value : $"\"{Escaped(value)}\"";
+
+    public static string ListOf(IEnumerable<FoundValue> items) =>
+        $"[{string.Join(',', items.Select(one => one.IsJson ? one.Text : $"\"{Escaped(one.Text)}\""))}]";
+
+    public static bool IsJson(string value)
+    {
+        // An exception for each word would be slow.
+        if (value.AsSpan().Trim() is not ("true" or "false" or "null" or ['{', .., '}'] or ['[', .., ']']
+            or ['"', .., '"'] or ['-' or (>= '0' and <= '9'), ..])) return false;
+        if (value is ['-' or (>= '0' and <= '9'), ..] && !double.TryParse(
+            value, NumberStyles.Float, CultureInfo.InvariantCulture, out _)) return false;
+        var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(value), new() { MaxDepth = int.MaxValue });
+        try
+        {
+            return reader.Read() && reader.TrySkip() && !reader.Read();
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
 
     // A code such as 007 or +49 is no number.
     private static decimal? NumberOf(string text) =>

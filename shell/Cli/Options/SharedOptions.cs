@@ -56,6 +56,12 @@ internal static class SharedOptions
         },
     };
 
+    public static Option<string?> Scale() => new("--scale")
+    {
+        HelpName = "PERCENT",
+        Description = "Run the same shape with a share of the load, such as 10%",
+    };
+
     public static Option<IdempotencyKey?> Key() => new("--idempotency-key")
     {
         HelpName = "KEY",

@@ -10,7 +10,8 @@ internal static class PhaseSheet
     /// <summary>Null where nothing was measured.</summary>
     public static Sheet? Of(ReportJson report)
     {
-        var phases = PhaseNames.All.Where(phase => report.Totals.Phases?.Find(phase) is not null).ToList();
+        var phases = PhaseNames.All.Add(Phase.WithRedirects)
+            .Where(phase => report.Totals.Phases?.Find(phase) is not null).ToList();
         if (phases.Count == 0) return null;
         var rows = new List<(string Name, PhasesJson? Phases)>();
         var hasMany = report.Workflows.Count > 1;
@@ -30,6 +31,14 @@ internal static class PhaseSheet
             rows.Where(row => row.Phases is not null).Select(IReadOnlyList<string> (row) =>
                 [row.Name, .. phases.Select(phase => Figures.Milliseconds(row.Phases!.Find(phase)?.P95Ms))]));
     }
+
+    /// <summary>How long whole runs took, where they have several requests.</summary>
+    public static IEnumerable<string> Runs(ReportJson report) =>
+        from part in report.Workflows
+        let runs = part.Numbers.Phases?.Run
+        where runs?.Count < part.Numbers.Requests
+        select $"whole runs of {Figures.Clean(part.Name)}: {Figures.Count(runs.Count)}; "
+            + $"p50 {Figures.Milliseconds(runs.P50Ms)} ms, p95 {Figures.Milliseconds(runs.P95Ms)} ms";
 
     /// <summary>Statuses, connections and bytes; none where they were not counted.</summary>
     public static IEnumerable<string> Lines(NumbersJson numbers)

@@ -28,7 +28,8 @@ internal static class ResultView
         if (StepSheets.Checks(report) is { } checks) Screen.Draw(checks, context);
         if (UseSheet.Of(report) is { } use) Screen.Draw(use, context);
         foreach (var threshold in report.Thresholds) DrawThreshold(threshold, context);
-        foreach (var line in PhaseSheet.Lines(report.Totals)) context.Out.WriteLine(line);
+        foreach (var line in PhaseSheet.Runs(report).Concat(PhaseSheet.Lines(report.Totals)))
+            context.Out.WriteLine(line);
         var (errors, dropped) = (report.Totals.Errors, report.Totals.Dropped);
         var kinds = report.Totals.ErrorKinds.ToLookup(
             kind => kind.Kind.StartsWith(RequestErrors.NotSent, StringComparison.Ordinal));

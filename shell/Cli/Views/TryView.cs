@@ -79,7 +79,9 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
     private static string NameOf(StepSpec step) => $"{(step.IsSetup ? "setup " : "")}step '{step.Name}'";
 
     private static string WhySkipped(StepSpec step) =>
-        step.Branch is null ? $"if {step.Condition?.Written}"
+        step.Loops.Any(loop => loop.ForEach is not null)
+            ? "forEach had no item" + (step.Condition is null ? "" : $" with: if {step.Condition.Written}")
+        : step.Branch is null ? $"if {step.Condition?.Written}"
         : step.Condition is null ? "this run chose another list"
         : $"this run chose another list, or because of: if {step.Condition.Written}";
 

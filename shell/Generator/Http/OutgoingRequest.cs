@@ -24,6 +24,9 @@ internal sealed record OutgoingRequest
     /// <summary>For all of it: the connection, TLS and the answer.</summary>
     public long TimeoutNanoseconds { get; set; }
 
+    /// <summary>It must not use a connection that was opened before this instant.</summary>
+    public long ConnectedSince { get; set; }
+
     /// <summary>Takes the answer; null if only its status and length matter.</summary>
     public AnswerCapture? Capture { get; init; }
 

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Loads.Meters;
+using Hyperscale.Det.Shell.Generator.Http;
 using Hyperscale.Det.Shell.Generator.Http2;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform.Ports;
@@ -57,10 +58,10 @@ internal sealed class Http2Channel(LoadLoop loop, Http2Group group) : ILinkOwner
         else Write();
     }
 
-    /// <summary>Takes no more requests if the server's name has lost this address.</summary>
-    public void FollowName()
+    /// <summary>Takes no more requests if it is too old, or the server's name has lost its address.</summary>
+    public void RetireUnlessItSuits(OutgoingRequest request)
     {
-        if (_session is { IsRetired: false } && !_link!.IsCurrent()) Retire();
+        if (_session is { IsRetired: false } && !_link!.Suits(request)) Retire();
     }
 
     /// <summary>Takes no more requests, and closes when those that are written have ended.</summary>

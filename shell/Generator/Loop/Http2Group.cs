@@ -64,7 +64,7 @@ internal sealed class Http2Group(
         var closed = (Http2Channel?)null;
         foreach (var channel in _channels)
         {
-            channel.FollowName();
+            channel.RetireUnlessItSuits(request.Stream.Request);
             if (channel.IsClosed) closed ??= channel;
             if (!channel.HasRoom) continue;
             channel.Add(request, isNew);

@@ -1,5 +1,6 @@
 using System.Net;
 using Hyperscale.Det.Loads.Meters;
+using Hyperscale.Det.Shell.Generator.Http;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform.Ports;
 
@@ -128,11 +129,11 @@ internal sealed partial class Link : IDisposable
         Connect();
     }
 
-    /// <summary>Whether the name still has the address that it is connected to, and load may still go
-    /// there.</summary>
-    public bool IsCurrent()
+    /// <summary>Whether it is new enough for the request, the name still has the address that it is connected
+    /// to, and load may still go there.</summary>
+    public bool Suits(OutgoingRequest request)
     {
-        if (IsServerForbidden) return false;
+        if (IsServerForbidden || Times.Resolved < request.ConnectedSince) return false;
         var addresses = _known.Current;
         if (addresses == _addresses || addresses is not { IsEmpty: false }) return true;
         if (!addresses.Has(_endpoint!)) return false;
@@ -183,7 +184,7 @@ internal sealed partial class Link : IDisposable
             _tried.Add(_endpoint);
             _stage = Stage.Connecting;
             _socket = _loop.Sockets.Open(_endpoint.AddressFamily);
-            var error = _socket < 0 ? _socket : _loop.Sockets.Connect(_socket, _endpoint.Serialize());
+            var error = _socket < 0 ? _socket : _loop.Sources.Connect(_socket, _endpoint);
             if (error is 0 or SocketResults.InProgress)
             {
                 _key = _loop.Watch(this, _socket, _watched = DescriptorEvents.Writable);

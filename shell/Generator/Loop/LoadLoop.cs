@@ -65,6 +65,7 @@ internal sealed class LoadLoop : IDisposable
         var parts = new AnswerParts(AnswerQueries.ReadyFor(scenario.Steps)).ReadyFor(scenario.Steps);
         _machine = new LoadMachine(load, index, loops, parts, _effects, new Duration(Sockets.TimerSlack));
         (Http2Options, ShowsAll) = (Http2Options.Of(scenario), load.Order.IsOnce);
+        Sources = new SourceAddresses(Sockets, scenario.SourceAddresses, index, _machine.OnNote);
         _needsWall = scenario.Variables.Any(variable => variable.Source is VariableSource.Time);
         (_probe, Queue) = (new LagProbe(Host), Sockets.NewQueue());
     }
@@ -77,6 +78,8 @@ internal sealed class LoadLoop : IDisposable
     public ILoadHost Host { get; }
 
     public ISockets Sockets { get; }
+
+    public SourceAddresses Sources { get; }
 
     /// <summary>Reads the monotonic clock.</summary>
     public long Now => Host.Nanoseconds;

@@ -23,7 +23,7 @@ internal sealed class ShownRequests(ScenarioSpec scenario, Action<SeenRequest>? 
     /// <param name="after">Since the load began.</param>
     public void Take(SeenRequest seen, Duration after)
     {
-        onEach?.Invoke(_secrets.Of(seen, int.MaxValue));
+        onEach?.Invoke(MaskOf(seen).Of(seen, int.MaxValue));
         if (seen.Error is not null) _unmasked.Enqueue((seen, after));
     }
 
@@ -32,11 +32,14 @@ internal sealed class ShownRequests(ScenarioSpec scenario, Action<SeenRequest>? 
     {
         while (_unmasked.TryDequeue(out var next))
         {
-            var sample = _secrets.Of(next.Seen, SentBytesMax)
+            var sample = MaskOf(next.Seen).Of(next.Seen, SentBytesMax)
                 .ToSample(scenario.Steps[next.Seen.Step].Name, next.After);
             _samples = FailureSample.Merge(_samples, [sample]);
         }
 
         return _samples;
     }
+
+    private SecretMask MaskOf(SeenRequest seen) =>
+        seen.FromSecrets is [] ? _secrets : new([.. JobSecrets.In(scenario), .. seen.FromSecrets]);
 }

@@ -171,7 +171,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     // Not when the server has closed it or soon will, has sent something that nobody asked for, or has moved.
     private bool IsUsable(long now) =>
-        _link.IsOpen && (_answeredAt == 0 || now - _answeredAt < _idleMax) && _link.IsCurrent()
+        _link.IsOpen && (_answeredAt == 0 || now - _answeredAt < _idleMax) && _link.Suits(_request)
         && (IsTrusted(now) || IsQuiet());
 
     // A server that closes a new connection is not well, and that must show.

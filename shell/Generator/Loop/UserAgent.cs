@@ -102,7 +102,9 @@ internal sealed partial class UserAgent(LoadLoop loop, LoadUser user) : IStreamL
         }
 
         // To write the request took time, which is no latency.
-        connection.Send(request, loop.Now);
+        var now = loop.Now;
+        request.ConnectedSince = user.ConnectedSince(new Instant(now)).Nanoseconds;
+        connection.Send(request, now);
     }
 
     private LoadConnection? ConnectionTo(Origin origin)

@@ -11,6 +11,7 @@ internal sealed class AnswerQueries : IAnswerQueries
 {
     private IQueryLanguage? _json;
     private IQueryLanguage? _css;
+    private IQueryLanguage? _xml;
 
     private static ReadOnlySpan<byte> Document => """{ "a": [{ "b": 1, "c": "d" }] }"""u8;
 
@@ -31,6 +32,7 @@ internal sealed class AnswerQueries : IAnswerQueries
         {
             if (source is AnswerSource.JsonQuery query)
                 queries.Rehearse(QueryLanguage.JsonPath, Document, "$..[?@.b > 0]", query.Path);
+            if (source is AnswerSource.XPath xml) queries.Rehearse(QueryLanguage.XPath, Xml, "//d", xml.Path);
             if (source is not AnswerSource.Css css) continue;
             queries.Rehearse(QueryLanguage.Css, Page, "form [name=a], p", css.Selector);
             queries.Rehearse(QueryLanguage.Css, Xml, "a|b [c], d", css.Selector);
@@ -52,7 +54,9 @@ internal sealed class AnswerQueries : IAnswerQueries
     }
 
     private IQueryLanguage Of(QueryLanguage language) =>
-        language == QueryLanguage.Css ? _css ??= NewCss() : _json ??= NewJson();
+        language == QueryLanguage.Css ? _css ??= NewCss()
+        : language == QueryLanguage.XPath ? _xml ??= new XPathQueries()
+        : _json ??= NewJson();
 
     // To compile a method loads what it names, also in a branch that is never taken.
     [MethodImpl(MethodImplOptions.NoInlining)]

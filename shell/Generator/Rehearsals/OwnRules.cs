@@ -46,12 +46,12 @@ internal static class OwnRules
     {
         var own = source switch
         {
-            AnswerSource.Json => new AnswerSource.Json(JsonPath.TryParse("$.a[0].c")!),
+            AnswerSource.Json or AnswerSource.XPath => new AnswerSource.Json(JsonPath.TryParse("$.a[0].c")!),
             AnswerSource.JsonQuery => new AnswerSource.JsonQuery(TextTemplate.Literal("$.a[*]['b','c']")),
             AnswerSource.Css css =>
                 new AnswerSource.Css(TextTemplate.Literal("p"), css.Attribute is null ? null : "a"),
             AnswerSource.Regex => new AnswerSource.Regex("""b":(\d+),"""),
-            AnswerSource.Header => new AnswerSource.Header("a"),
+            AnswerSource.Header header => new AnswerSource.Header("a", header.Pattern is null ? null : ".+"),
             AnswerSource.Cookie => new AnswerSource.Cookie("a"),
             _ => source,
         };

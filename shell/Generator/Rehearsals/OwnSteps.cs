@@ -13,6 +13,7 @@ internal sealed class OwnSteps(ScenarioSpec job, Duration timeout)
     private const char Unknown = '\0';
 
     private static readonly TextTemplate OwnHost = TextTemplate.Literal(OwnListener.Name);
+    private static readonly TextTemplate OneItem = TextTemplate.Literal("[1]");
     private static readonly RequestBody.Text Text = new(TextTemplate.Literal("1"), false);
 
     /// <summary>Whether a step needs TLS, or may need it after a redirect.</summary>
@@ -62,7 +63,8 @@ internal sealed class OwnSteps(ScenarioSpec job, Duration timeout)
         _ => body,
     };
 
-    private ScenarioSpec With(IReadOnlyList<StepSpec> steps) => job with { Steps = steps, Data = [] };
+    private ScenarioSpec With(IReadOnlyList<StepSpec> steps) =>
+        job with { Steps = steps, Data = [], SourceAddresses = [], StandInValue = "1" };
 
     private List<StepSpec> Steps()
     {
@@ -105,7 +107,7 @@ internal sealed class OwnSteps(ScenarioSpec job, Duration timeout)
     }
 
     private StepSpec Variant(StepSpec step, string path) =>
-        Like(step, path) with { Name = path, IsSetup = false, Condition = null, Branch = null };
+        Like(step, path) with { Name = path, IsSetup = false, Condition = null, Branch = null, Loops = [] };
 
     private StepSpec Like(StepSpec step, string path)
     {
@@ -126,6 +128,7 @@ internal sealed class OwnSteps(ScenarioSpec job, Duration timeout)
             },
             Think = step.Think is null ? null : new ThinkTime(new Duration(1), new Duration(2)),
             Repeat = Math.Min(step.Repeat, 2),
+            Loops = [.. step.Loops.Select(loop => loop with { ForEach = OneItem, Until = null })],
         });
     }
 

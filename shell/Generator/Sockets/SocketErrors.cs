@@ -27,6 +27,7 @@ internal static class SocketErrors
         SocketResults.TooManyFilesInSystem =>
             $"{RequestErrors.NotSent}too many open files on this machine",
         SocketResults.NoPortFree => $"{RequestErrors.NotSent}no local port free",
+        SocketResults.ForeignAddress => $"{RequestErrors.NotSent}no source address fits worker and target",
         _ => null,
     };
 

@@ -49,7 +49,8 @@ internal sealed class DataTable
         return index >= 0
             ? index
             : throw new InvalidDataException(
-                $"{_file} has no column '{column}'; its columns are {string.Join(", ", _columns)}");
+                $"{_file} has no column '{column}'; its columns are {string.Join(", ", _columns)}"
+                + (column.AsSpan().ContainsAny("+-*/%[.") ? "; to compute, write ${(data.column + 1)}" : ""));
     }
 
     /// <summary>Its rows with only the columns that a scenario uses.</summary>
@@ -82,8 +83,13 @@ internal sealed class DataTable
         var settings = new CsvConfiguration(CultureInfo.InvariantCulture)
         {
             Delimiter = separator,
-            BadDataFound = bad => throw new InvalidDataException(
-                $"{file}, line {bad.Context.Parser!.RawRow}: a quote is not closed or not doubled"),
+            // A quote in a value that does not begin with one is a part of it.
+            BadDataFound = bad =>
+            {
+                if (bad.Field.TrimStart().StartsWith('"'))
+                    throw new InvalidDataException(
+                        $"{file}, line {bad.Context.Parser!.RawRow}: a quote is not closed or not doubled");
+            },
         };
         using var reader = new CsvReader(new StringReader(text), settings);
         if (!reader.Read() || !reader.ReadHeader()) throw new InvalidDataException($"{file} is empty");

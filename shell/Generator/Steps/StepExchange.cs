@@ -61,6 +61,8 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
     public bool TryBegin(StepRequest step, out string fault)
     {
         (_step, _redirects, fault) = (step, step.Spec.Redirects, "");
+        if (step.SignsBody) fault = user.OnBodyWritten(step.BodyWith(user.Values)) ?? "";
+        if (fault != "") return false;
         // Only cookies expire, so without any the clock is not read.
         _cookies.BeginStep(_cookies.IsEmpty ? default : host.Wall);
         if (step.Fixed is { } known && _cookies.IsEmpty)

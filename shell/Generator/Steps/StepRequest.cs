@@ -30,6 +30,7 @@ internal sealed class StepRequest
     {
         var texts = step.Request;
         (Step, Spec, NeedsBody) = (step.Step, step.Step.Request, step.NeedsBody);
+        SignsBody = !step.FromBody.IsEmpty;
         ReadsJson = AnswerSyntax.SourcesOf(Step)
             .Any(one => one is AnswerSource.Json or AnswerSource.JsonQuery);
         _method = Encoding.ASCII.GetBytes($"{Spec.Method} ");
@@ -66,6 +67,9 @@ internal sealed class StepRequest
 
     /// <summary>Whether a check or an extract reads the body as JSON.</summary>
     public bool ReadsJson { get; }
+
+    /// <summary>Whether a value is computed from the body of its request.</summary>
+    public bool SignsBody { get; }
 
     /// <summary>Null for a plain request.</summary>
     public WebSocketSpec? WebSocket { get; }
@@ -105,6 +109,14 @@ internal sealed class StepRequest
         if (!TryAddCookies(buffer, _cookie, cookies, site, values, out fault)) return false;
         AddBody(request, values);
         return true;
+    }
+
+    /// <summary>The body as it is sent with these values.</summary>
+    public byte[] BodyWith(IReadOnlyList<string> values)
+    {
+        _content.Clear();
+        foreach (var piece in _body) piece.WriteTo(_content.Own, values);
+        return _content.Own.Written.ToArray();
     }
 
     /// <summary>Writes the request that a redirect asks for (RFC 9110, 15.4).</summary>

@@ -9,7 +9,8 @@ internal static class StepRequests
     public static StepRequest[] Of(LoadOrder order, Func<string, byte[]> fileOf)
     {
         var (steps, scenario) = (order.Program.Steps, order.Program.Scenario);
-        var hasPauses = scenario.Steps.Any(step => step.IsSetup || step.Think is not null);
+        var hasPauses =
+            order.Pace is not null || scenario.Steps.Any(step => step.IsSetup || step.Think is not null);
         // Cookies outlast a run only after a setup, and a proxy tells in a header if it keeps the connection.
         var last = order.Program.SetupCount == 0 && scenario.Proxy is null ? steps[^1] : null;
         return
@@ -18,7 +19,7 @@ internal static class StepRequests
             {
                 NeedsOnlyStatus = step == last && step.Step is
                 {
-                    Repeat: 1, Checks.Count: 0, Extracts.Count: 0, Stream: null, WebSocket: null,
+                    Repeat: 1, Loops: [], Checks.Count: 0, Extracts.Count: 0, Stream: null, WebSocket: null,
                 },
             }),
         ];

@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Xml;
+using Hyperscale.Det.Scenarios.Bodies;
 
 namespace Hyperscale.Det.Shell.Generator.Steps;
 
@@ -19,16 +20,11 @@ internal static class ValueEscapes
     public static string InUrl(string value) =>
         value.AsSpan().ContainsAnyExcept(Unreserved) ? Uri.EscapeDataString(value) : value;
 
-    public static string InJsonText(string value) =>
-        JsonEncodedText.Encode(value, JavaScriptEncoder.UnsafeRelaxedJsonEscaping).ToString();
-
-    /// <summary>In place of a whole value of JSON.</summary>
-    public static string AsJson(string value) =>
-        value == "" ? "null" : IsJson(value) ? value : $"\"{InJsonText(value)}\"";
-
     /// <summary>In a list of JSON, where a value can be several elements.</summary>
     public static string AsJsonElements(string value) =>
-        value.Contains(',', StringComparison.Ordinal) && IsJson($"[{value}]") ? value : AsJson(value);
+        value.Contains(',', StringComparison.Ordinal) && JsonValues.IsJson($"[{value}]")
+            ? value
+            : JsonValues.AsJson(value);
 
     /// <summary>Between tags, where a value that is made of elements stays so.</summary>
     public static string InElement(string value) => AreElements(value) ? value : InXmlText(value);
@@ -61,24 +57,6 @@ internal static class ValueEscapes
 
     // A value that a server has set must go back as it is, and it cannot have a semicolon.
     public static string InCookie(string value) => value.Replace(";", "%3B", StringComparison.Ordinal);
-
-    private static bool IsJson(string value)
-    {
-        // An exception for each word would be slow.
-        if (value.AsSpan().Trim() is not ("true" or "false" or "null" or ['{', .., '}'] or ['[', .., ']']
-            or ['"', .., '"'] or ['-' or (>= '0' and <= '9'), ..])) return false;
-        if (value is ['-' or (>= '0' and <= '9'), ..] && !double.TryParse(
-            value, NumberStyles.Float, CultureInfo.InvariantCulture, out _)) return false;
-        var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(value), new() { MaxDepth = int.MaxValue });
-        try
-        {
-            return reader.Read() && reader.TrySkip() && !reader.Read();
-        }
-        catch (JsonException)
-        {
-            return false;
-        }
-    }
 
     private static bool AreElements(string value)
     {

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Bodies;
 using Hyperscale.Det.Scenarios.Http;
 using static Hyperscale.Det.Shell.Generator.Steps.ValueEscapes;
 using Escape = System.Func<string, string>;
@@ -193,7 +194,7 @@ internal sealed partial class ValuePlaces
         {
             switch (token.Value[0])
             {
-                case '"': Scan(Unquoted(token.Value), TextPlace.Inner, Then(InJsonText, outer)); break;
+                case '"': Scan(Unquoted(token.Value), TextPlace.Inner, Then(JsonValues.Escaped, outer)); break;
                 case '[' or '{': open.Push(token.Value[0]); break;
                 case ']' or '}': open.TryPop(out _); break;
                 default:
@@ -210,7 +211,7 @@ internal sealed partial class ValuePlaces
     {
         if (json.AsSpan(0, at).TrimEnd() is not [.., var before]) return null;
         if (json.AsSpan(at + 1).TrimStart() is not [(',' or ']' or '}') and var after, ..]) return null;
-        if (before == ':') return AsJson;
+        if (before == ':') return JsonValues.AsJson;
         if (!isInList || before is not ('[' or ',')) return null;
         return (before, after) is ('[', ']') ? value => value == "" ? "" : AsJsonElements(value)
             : AsJsonElements;
@@ -222,7 +223,7 @@ internal sealed partial class ValuePlaces
         {
             if (token.Groups["block"].Success) Add(token.Value, Then(InGraphQlBlock, outer));
             else if (token.Value[0] != '"') Add(token.Value, outer);
-            else Scan(Unquoted(token.Value), TextPlace.Inner, Then(InJsonText, outer));
+            else Scan(Unquoted(token.Value), TextPlace.Inner, Then(JsonValues.Escaped, outer));
         }
     }
 

@@ -69,6 +69,16 @@ function streamsSection(report) {
     table('By step', ['step', 'time', '#count', '#average ms', ...latencyColumns], rows)];
 }
 
+function runsSection(report) {
+  const rows = [
+    ...report.workflows.filter(({ numbers }) => numbers.phases?.run?.count < numbers.requests)
+      .map(({ name, numbers }) => timingRow([name, 'whole run'], numbers.phases.run)),
+    ...stepsOf(report).filter(({ numbers }) => numbers.phases?.withRedirects)
+      .map(({ name, numbers }) => timingRow([name, 'step with its redirects'], numbers.phases.withRedirects))];
+  return rows.length === 0 ? [] : [el('h2', {}, 'Whole runs and redirects'),
+    table('Times over several requests', ['workflow or step', 'time', '#count', '#average ms', ...latencyColumns], rows)];
+}
+
 function trafficSection(report) {
   const isCounted = ({ numbers }) => numbers.statuses !== undefined || numbers.connections !== undefined;
   const steps = stepsOf(report).filter(isCounted);

@@ -20,7 +20,7 @@ class ReportView {
     this.#plots.show(report, status.isTerminal);
     this.#showNotes(report.notes);
     this.#tables.replaceChildren(...baselineSection(report), ...ReportView.#cells(report), ...ReportView.#steps(report),
-      ...ReportView.#errors(report.totals), ...phasesSection(report), ...streamsSection(report),
+      ...ReportView.#errors(report.totals), ...phasesSection(report), ...runsSection(report), ...streamsSection(report),
       ...trafficSection(report), ...apartSection(status));
     this.#samples.show(report.failures);
     this.#rest.replaceChildren(...ReportView.#failures(status), ...ReportView.#generator(report),

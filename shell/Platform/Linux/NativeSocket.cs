@@ -46,6 +46,18 @@ internal sealed partial class NativeSocket : ISockets
         return socket;
     }
 
+    public unsafe int Bind(int socket, SocketAddress address)
+    {
+        // IP_BIND_ADDRESS_NO_PORT: the port is chosen with the server, so that each server has all ports.
+        var on = 1;
+        _ = SetOption(socket, 0, 24, &on, sizeof(int));
+        fixed (byte* start = address.Buffer.Span)
+        {
+            var error = Bind(socket, start, address.Size) == 0 ? 0 : -Marshal.GetLastPInvokeError();
+            return error == SocketResults.NoPortFree ? SocketResults.ForeignAddress : error;
+        }
+    }
+
     public unsafe int Connect(int socket, SocketAddress address)
     {
         fixed (byte* start = address.Buffer.Span)
@@ -88,6 +100,9 @@ internal sealed partial class NativeSocket : ISockets
 
     [LibraryImport("libc", EntryPoint = "socket", SetLastError = true)]
     private static partial int OpenSocket(int domain, int type, int protocol);
+
+    [LibraryImport("libc", EntryPoint = "bind", SetLastError = true)]
+    private static unsafe partial int Bind(int socket, byte* address, int length);
 
     [LibraryImport("libc", EntryPoint = "connect", SetLastError = true)]
     private static unsafe partial int Connect(int socket, byte* address, int length);

@@ -45,6 +45,21 @@ internal sealed class PortableSocket : Watchable
     }
 
     /// <summary>To be asked when it is first writable.</summary>
+    public int Bind(EndPoint address)
+    {
+        try
+        {
+            _socket.Bind(address);
+            return 0;
+        }
+        catch (SocketException e)
+        {
+            return e.SocketErrorCode == SocketError.AddressNotAvailable
+                ? SocketResults.ForeignAddress
+                : ResultOf(e.SocketErrorCode);
+        }
+    }
+
     public int ConnectError => ResultOf(_write.SocketError);
 
     /// <inheritdoc cref="ConnectError"/>

@@ -34,6 +34,8 @@ internal sealed class PortableSockets : ISockets
         }
     }
 
+    public int Bind(int socket, SocketAddress address) => Find(socket).Bind(AnyAddress.Create(address));
+
     public int Connect(int socket, SocketAddress address) =>
         Find(socket).Connect((IPEndPoint)AnyAddress.Create(address));
 

@@ -23,6 +23,9 @@ internal interface ISockets
     /// <summary>A new socket's descriptor.</summary>
     int Open(AddressFamily family);
 
+    /// <summary>Sets the address that the socket will connect from; 0 if that worked.</summary>
+    int Bind(int socket, SocketAddress address);
+
     /// <summary>Begins a connection; 0 when it is made already.</summary>
     int Connect(int socket, SocketAddress address);
 

@@ -13,6 +13,10 @@ internal static class SocketResults
     public const int TooManyFiles = -24;
     public const int TooManyFilesInSystem = -23;
     public const int NoPortFree = -99;
+
+    /// <summary>The machine has no such address. Systems have one error for this and for a lack of ports.
+    /// </summary>
+    public const int ForeignAddress = -1099;
     public const int TimedOut = -110;
     public const int Refused = -111;
     public const int Reset = -104;

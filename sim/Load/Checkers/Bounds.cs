@@ -89,6 +89,9 @@ internal sealed class Bounds : ILoadChecker
             [.., { Stream: 0, IsComplete: true, IsWhole: true, ClosesConnection: false } last]
         || connection is { EndedByServer: not null } or { IsRetired: true } or { Says408: true }
         || connection.KeepAlive is not null
+        || generator.Workflow.Scenario?.ConnectionPerRun == true
+        || connection.Closed!.At - connection.Began.At >= generator.Workflow.Scenario?.MaxConnectionAge
+            - generator.LongestStall - GeneratorTraffic.Slack
         || last.Logged!.Request.Header("Upgrade") is not null
         || !generator.AddressesOf(connection.Host)[^1].Addresses.Contains(connection.Address);
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Load.Checkers.Traffic;
 using Hyperscale.Det.Sim.Load.Interpreter;
 using Hyperscale.Det.Sim.Load.Log;
 
@@ -18,11 +19,22 @@ internal sealed class RequestsChecker : ILoadChecker
         var found = Interpretation.Of(outcome);
         Judged += found.Judged;
         return found.Disagreements.Where(one => !one.IsAboutValue).Select(one => one.Text)
-            .Concat(Pace.Hurries(found))
+            .Concat(Pace.Hurries(found)).Concat(Pace.Misses(found)).Concat(Misread(outcome, found.Job))
+            .Concat(GeneratorTraffic.Of(outcome).SelectMany(one => ConnectionRules.Of(one, found.Job)))
             .Concat(found.Job.Workflows.Where(workflow => !found.Unjudged.Contains(workflow.Name))
-                .SelectMany(workflow => Miscounts(outcome, found, workflow)))
+                .SelectMany(workflow =>
+                    Miscounts(outcome, found, workflow).Concat(WholeTimes.Of(outcome, found, workflow))))
             .FirstOrDefault();
     }
+
+    // The other rules take the planned load from the job as the product has read it.
+    private static IEnumerable<string> Misread(LoadOutcome outcome, JobScript job) =>
+        from spec in outcome.Spec.Workflows
+        let script = job.Workflows.Single(one => one.Name == spec.Name)
+        let read = (spec.Vus ?? spec.Rate!.Value.Number, spec.Iterations, spec.Duration)
+        let meant = (script.Peak, (long?)script.Json["iterations"], script.Length ?? spec.Duration)
+        where read != meant
+        select $"workflow '{spec.Name}' has the load {read}, but its file says {meant}";
 
     private static IEnumerable<string> Miscounts(
         LoadOutcome outcome, Interpretation found, WorkflowScript workflow)

@@ -127,6 +127,8 @@ internal sealed class Shape : ILoadChecker
     {
         if (generator.ErrorKinds.Any() || generator.Workflow.UsesWebSockets || generator.Life.WasHeld)
             yield break;
+        // The rule requests judges the pauses of a pace.
+        if (generator.Workflow.Pace is not null) yield break;
         // A user whose new session is refused waits before it logs in again, also if its step expects that.
         var refusals = generator.Workflow.Scenario?.SetupAgain?.Statuses ?? [];
         if (generator.Requests.Exists(request => refusals.Contains(request.Status))) yield break;

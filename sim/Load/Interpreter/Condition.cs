@@ -79,6 +79,6 @@ internal sealed partial class Condition
     private string? Take(params string[] words) =>
         _words.TryPeek(out var next) && words.Contains(next) ? _words.Dequeue() : null;
 
-    [GeneratedRegex(@"[()]|!(?!=)|[^\s()]+")]
+    [GeneratedRegex(@"\$\{[^}]*\}|[()]|!(?!=)|[^\s()]+")]
     private static partial Regex Word();
 }

@@ -20,7 +20,8 @@ internal sealed class ExpectedBody(JsonObject request, JobScript job, UserValues
         else if (request["form"] is JsonObject form)
         {
             Demand(type == Meaning.Form, "the Content-Type", Meaning.Form, type);
-            var fields = form.Select(field => (field.Key, field.Value!.ToString()));
+            var fields = form.SelectMany(field => ((field.Value as JsonArray)?.ToArray() ?? [field.Value])
+                .Select(value => (field.Key, value!.ToString())));
             Demand(_meaning.IsSameForm(fields, text), "the form", form.ToJsonString(), text);
         }
         else

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Hyperscale.Det.Sim.Load.Jobs;
 using Hyperscale.Det.Sim.Load.Log;
 
 namespace Hyperscale.Det.Sim.Load.Interpreter;
@@ -47,6 +48,9 @@ internal sealed class ExpectedRequest
             if ((level["auth"] ?? level["headers"]?["Authorization"]) is not null) _auth = level["auth"];
         }
 
+        // A shared header waits for its value.
+        if (values.LacksExtracted(_headers.GetValueOrDefault(FlowWriter.Session, "")))
+            _headers.Remove(FlowWriter.Session);
         if (_headers.Remove("Cookie", out var cookies)) _ownCookies.AddRange(cookies.Split("; "));
         if (_request["subprotocol"] is { } protocol) _headers["Sec-WebSocket-Protocol"] = (string)protocol!;
         if (step["stream"] is { } stream && EventStream.FormatOf(stream) == "events")
@@ -75,6 +79,10 @@ internal sealed class ExpectedRequest
     public void Compare(LoggedRequest logged, CookieJar jar, Window written)
     {
         var got = logged.Request;
+        if (!_isRedirected) _values.Body = got.Body;
+        // The log lacks the end of such a body.
+        if (logged.IsAnsweredEarly && got.Header(RequestWriter.Signature) is { } signature)
+            _headers[RequestWriter.Signature] = signature;
         Demand(got.Method == _method, "the method", _method, got.Method);
         Demand(got.Host == _host, "the host", _host, got.Host);
         Demand(

@@ -50,6 +50,9 @@ internal sealed class Interpretation
 
     public List<WalkedRun> Runs { get; } = [];
 
+    /// <summary>The steps of runs that may follow redirects.</summary>
+    public List<Timed> Redirected { get; } = [];
+
     /// <summary>The workflows whose counts are unknown.</summary>
     public HashSet<string> Unjudged { get; } = [];
 

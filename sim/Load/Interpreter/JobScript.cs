@@ -17,6 +17,7 @@ internal sealed partial class JobScript
     {
         Json = JsonNode.Parse(job.Text.Replace("${TARGET}", JobWriter.Target, StringComparison.Ordinal))!;
         Files = job.Files;
+        WrittenOut.Apply(Json, Files);
         foreach (var (name, variable) in Json["variables"]?.AsObject() ?? [])
         {
             if ((variable is JsonObject ? variable["value"] : variable) is { } value)

@@ -80,7 +80,8 @@ internal sealed partial class Meaning(UserValues values)
     ];
 
     private static JsonElement? Parsed(string template) => Texts.Json(QuotedOrBare().Replace(
-        template, found => found.Value[0] == '"' ? found.Value : $"\"{Bare}{found.Value}\""));
+        TypedText().Replace(template, "$${$1}"),
+        found => found.Value[0] == '"' ? found.Value : $"\"{Bare}{found.Value}\""));
 
     private bool IsSame(JsonElement wanted, JsonElement got)
     {
@@ -137,8 +138,11 @@ internal sealed partial class Meaning(UserValues values)
     [GeneratedRegex("""^"(?:[^"\\]|\\.)*["]""")]
     private static partial Regex Quoted();
 
-    [GeneratedRegex("""["](?:[^"\\]|\\.)*"|\$\{[\w.]+\}""")]
+    [GeneratedRegex("""["](?:[^"\\]|\\.)*"|\$\{[\w.()]+\}""")]
     private static partial Regex QuotedOrBare();
+
+    [GeneratedRegex("""["]\$\{json\(([\w.()]+)\)\}["]""")]
+    private static partial Regex TypedText();
 
     [GeneratedRegex(@"\\(.)")]
     private static partial Regex QuotedPair();

@@ -33,6 +33,23 @@ internal static class Pace
         }
     }
 
+    /// <summary>The runs that began before or after the time that their workflow's pace gives.</summary>
+    public static IEnumerable<string> Misses(Interpretation found)
+    {
+        foreach (var (run, next) in WalkedRun.Successive(found.Runs))
+        {
+            var (json, timing) = (run.User.Workflow.Json, run.User.Timing);
+            if (JobScript.DurationOf(json["pace"]) is not { } pace || !found.IsLossless) continue;
+            var vague = Timing.Grain + timing.Stalled(run.Begin.From - Timing.Grain, run.Begin.To);
+            var due = timing.Noticed(Instant.Later(run.Begin.To + pace, run.Free));
+            var mayBeLate = run.Flow != Flow.Passed || json["stages"] is not null
+                || WorkflowScript.Flat(run.User.Workflow.Steps).Any(step => step["webSocket"] is not null);
+            if (next.Begin.To - run.Begin.From + vague < pace || (!mayBeLate && next.Begin.From > due))
+                yield return $"workflow '{json["name"]}' has a pace of {pace}, but the run at {run.Begin.To} "
+                    + $"is followed by one at {next.Begin.To}";
+        }
+    }
+
     /// <summary>Whether the load may have ended for the user before its next step.</summary>
     public static bool MayBeCutOff(UserLog user)
     {

@@ -19,6 +19,15 @@ internal sealed class RequestWalk(UserLog user, UserValues values, Verdicts verd
 
     public Flow Walk(JsonObject step)
     {
+        var begin = user.Next is { } next ? user.Begin(next) : default;
+        var flow = WalkHops(step);
+        if (flow < Flow.Missing && !user.IsInSetup && (int?)user.Workflow.Field(step, "redirects") > 0)
+            found.Redirected.Add(new Timed(user, begin, user.Ready));
+        return flow;
+    }
+
+    private Flow WalkHops(JsonObject step)
+    {
         var expected = new ExpectedRequest(step, user.Workflow, values);
         var cookies = new Dictionary<string, string>();
         var redirects = (int?)user.Workflow.Field(step, "redirects") ?? 0;

@@ -82,7 +82,7 @@ internal sealed class Rules(UserValues values)
         }
 
         if ((string?)check["match"] != "all" && !WantsNull(check)) matches.RemoveAll(match => match.IsNull);
-        var isFirstOnly = check["regex"] is not null && !received.IsStream;
+        var isFirstOnly = check["regex"] is not null && check["header"] is null && !received.IsStream;
         return matches.Count > 0 && ((string?)check["match"] ?? (isFirstOnly ? "first" : "any")) switch
         {
             "first" => Fits(check, matches[0]),
@@ -115,7 +115,8 @@ internal sealed class Rules(UserValues values)
     private IEnumerable<Found> Matches(JsonObject rule, Received received)
     {
         if (rule["header"] is { } header)
-            return Texts.Headers(received.Head!, (string)header!).Select(value => new Found(value));
+            return Texts.Headers(received.Head!, (string)header!)
+                .SelectMany(value => Matches(rule, value, false));
         if (rule["cookie"] is { } name)
             return received.Cookies.TryGetValue((string)name!, out var value) ? [new Found(value)] : [];
         var type = (string?)rule["event"];
@@ -136,6 +137,8 @@ internal sealed class Rules(UserValues values)
         if (rule["css"] is { } selector)
             return Selector.Select(values.Fill((string)selector!), (string?)rule["attribute"], text, isXml)
                 .Select(value => new Found(value));
+        if (rule["xpath"] is { } xpath)
+            return Selector.OfXPath(values.Fill((string)xpath!), text).Select(value => new Found(value));
         if (rule["regex"] is { } pattern)
             return Regex.Matches(text, (string)pattern!)
                 .Select(match => new Found(match.Groups[Math.Min(1, match.Groups.Count - 1)].Value));

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 
@@ -18,6 +19,15 @@ internal static partial class Selector
                 : isXml && !element.HasElements ? element.Value.Trim()
                 : Blanks().Replace(element.Value, " ").Trim())
             .OfType<string>();
+    }
+
+    /// <summary>An XPath of names and attributes, as the selector that says the same.</summary>
+    public static IEnumerable<string> OfXPath(string path, string text)
+    {
+        var parts = path.Split("/@");
+        var selector = new StringBuilder(parts[0].TrimStart('/'))
+            .Replace("//", " ").Replace("/", " > ").Replace(":", "|").Replace("@", "").Replace("'", "");
+        return Select(selector.ToString(), parts.ElementAtOrDefault(1), text, isXml: true);
     }
 
     private static bool Fits(XElement element, string[] parts) =>

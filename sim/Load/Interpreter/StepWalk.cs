@@ -24,18 +24,53 @@ internal sealed class StepWalk(
     {
         foreach (var (index, step) in steps.Index())
         {
-            var flow = step["choose"] is JsonArray lists ? Choose(lists) : Step(step);
+            var flow = step["choose"] is JsonArray lists ? Choose(lists) : Loop(step);
             if (flow == Flow.Passed) continue;
-            foreach (var later in steps.Skip(index + 1).Where(later => later["if"] is null))
+            foreach (var later in steps.Skip(index + 1).Where(IsSure))
             {
                 SkippedThink += WorkflowScript.ThinkOf(later).Least;
                 HasSkipped |= later["choose"] is null;
             }
 
-            return flow;
+            return steps[^1]["always"] is null || step == steps[^1] ? flow : CleanUp(steps[^1], flow);
         }
 
         return Flow.Passed;
+    }
+
+    private static bool IsSure(JsonObject step) => (step["if"] ?? step["forEach"] ?? step["always"]) is null;
+
+    private Flow CleanUp(JsonObject step, Flow before)
+    {
+        if (before == Flow.Doubtful || values.LacksExtracted((string)step["url"]!)) return before;
+        if (before == Flow.Missing)
+        {
+            // The request that is missing may have failed on its way.
+            if (found.IsLossless || user.NextStep != WorkflowScript.NameOf(step)) return before;
+            user.Ready = user.Ready with { To = user.Next!.Sent };
+        }
+
+        return Step(step) is (Flow.Missing or Flow.Doubtful) and var flow ? flow : before;
+    }
+
+    private Flow Loop(JsonObject step)
+    {
+        if ((step["forEach"] ?? step["until"]) is null) return Step(step);
+        var most = (int?)step["maxRounds"] ?? 100;
+        var items = step["forEach"] is { } list
+            ? Texts.Json(values.Fill(list.ToString()))?.EnumerateArray().ToList() ?? []
+            : null;
+        for (var round = 0; round < most && !(items?.Count > most); round++)
+        {
+            if (items is []) return Flow.Passed;
+            if (items is not null) values.Extracted[(string?)step["as"] ?? "item"] = [$"{items[round]}"];
+            var flow = step["steps"] is { } steps ? Walk(WorkflowScript.Listed(steps)) : Step(step);
+            if (flow != Flow.Passed || round + 1 == items?.Count) return flow;
+            if (items is null && Condition.Holds((string?)step["until"], values) == true) return flow;
+        }
+
+        HasSkipped = false;
+        return verdicts.FailLast();
     }
 
     private Flow Step(JsonObject step)

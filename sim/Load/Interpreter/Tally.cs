@@ -26,10 +26,10 @@ internal sealed class Tally
         public long Most { get; private set; }
 
         /// <param name="counts">Null if it may count or not, as at the end of a warm-up.</param>
-        public void Add(bool? counts)
+        public void Add(bool? counts, int times = 1)
         {
-            if (counts == true) Least++;
-            if (counts != false) Most++;
+            if (counts == true) Least += times;
+            if (counts != false) Most += times;
         }
     }
 }

@@ -14,15 +14,24 @@ internal sealed partial class UserValues(JobScript job, IReadOnlyDictionary<stri
     /// <summary>An extract with <c>match: random</c> has several values, until a request shows one.</summary>
     public Dictionary<string, List<string>> Extracted { get; } = [];
 
-    [GeneratedRegex(@"\$\$\{|\$\{([\w.]+)\}")]
+    /// <summary>Of the request that is being compared.</summary>
+    public byte[] Body { get; set; } = [];
+
+    [GeneratedRegex(@"\$\$\{|\$\{([^{}]+)\}")]
     public static partial Regex Placeholder();
 
     /// <summary>Null if the log has not shown it.</summary>
     public string? Find(string name)
     {
         if (Extracted.TryGetValue(name, out var values)) return values is [var only] ? only : null;
-        if (job.Constants.TryGetValue(name, out var value) || given.TryGetValue(name, out value))
-            return value;
+        if (name.AsSpan().ContainsAny("( "))
+            return Computing.Name().Matches(name).All(one => Find(one.Value) is not null)
+                ? new Computing(one => Find(one)!, Body).Text(name)
+                : null;
+        if (job.Constants.TryGetValue(name, out var value)) return Fill(value);
+        if (given.TryGetValue(name, out value)) return value;
+        if (name.Split('.') is [var item, var member] && Extracted.ContainsKey(item))
+            return Texts.Json(Find(item)!)!.Value.GetProperty(member).ToString();
         if (name.Split('.') is [var file, var column])
             return Drawn.TryGetValue(file, out var id)
                 ? job.Sources[file].Rows.Find(row => row["id"] == id)?[column]
@@ -42,6 +51,10 @@ internal sealed partial class UserValues(JobScript job, IReadOnlyDictionary<stri
                 ?? throw new DisagreementException($"no header shows a possible value of {found.Value}");
             return write is null ? value : write(value);
         });
+
+    /// <summary>Whether the template names a value of a step that the run does not have.</summary>
+    public bool LacksExtracted(string template) => NamesIn(template)
+        .Any(name => name.StartsWith(FlowWriter.Made, default) && !Extracted.ContainsKey(name));
 
     /// <summary>Whether a value in the template needs an escape anywhere.</summary>
     public bool HasAwkward(string template) => NamesIn(template)

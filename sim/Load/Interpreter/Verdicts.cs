@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Hyperscale.Det.Sim.Load.Jobs;
 
 namespace Hyperscale.Det.Sim.Load.Interpreter;
 
@@ -19,6 +20,7 @@ internal enum Flow : byte
 internal sealed class Verdicts(UserLog user, UserValues values, Interpretation found)
 {
     private readonly Rules _rules = new(values);
+    private (Tally Tally, bool? Counts) _last;
 
     /// <summary>The names that steps of a setup have extracted.</summary>
     public HashSet<string> OfSession { get; } = [];
@@ -47,16 +49,28 @@ internal sealed class Verdicts(UserLog user, UserValues values, Interpretation f
         var extracts = (step["extract"]?.AsObject() ?? [])
             .Select(one => (one.Key, Values: received is null ? [] : _rules.Extract(one.Value!, received)))
             .ToList();
-        var passes = received is not null && isExpected && checks.TrueForAll(check => check.Passes == true)
+        var passes = received is not null && isExpected
+            && checks.TrueForAll(one => one.Passes == true || step["check"]![one.Name]!["soft"] is not null)
             && extracts.TrueForAll(extract => extract.Values.Count > 0);
-        var (tally, counts) = (TallyOf(step), Counts(begin, end));
+        var (tally, counts) = _last = (TallyOf(step), Counts(begin, end));
         (passes ? tally.Successes : tally.Errors).Add(counts);
         foreach (var (name, hasPassed) in checks) tally.Of(name, hasPassed == true).Add(counts);
         user.Ready = end with { To = user.Timing.Noticed(end.To) };
+        // A step that cleans up gets what the failed step has found.
+        foreach (var (name, matches) in extracts.Where(one => one.Values.Count > 0))
+            if (name == FlowWriter.Made) values.Extracted[name] = matches;
         if (!passes) return Flow.Failed;
         foreach (var (name, matches) in extracts) values.Extracted[name] = matches;
         if (user.IsInSetup) OfSession.UnionWith(extracts.Select(extract => extract.Key));
         return Flow.Passed;
+    }
+
+    /// <summary>A loop has failed, which is an error of the request before.</summary>
+    public Flow FailLast()
+    {
+        _last.Tally.Successes.Add(_last.Counts, -1);
+        _last.Tally.Errors.Add(_last.Counts);
+        return Flow.Failed;
     }
 
     private Tally TallyOf(JsonObject step) => found.TallyOf(user.Workflow, WorkflowScript.NameOf(step));

@@ -23,7 +23,8 @@ internal sealed class WorkflowScript
         IsHttp2 = (string?)http["version"] == "2";
         IsPlain = !HasSteps && job.Json["variables"] is null && job.Json["data"] is null
             && http.All(field => PlainFields.Contains(field.Key)) && http["body"] is null or JsonValue;
-        KeepsAlive = Setup.Count > 0 || Flat(Steps).Any(step => step["think"] is not null);
+        KeepsAlive = Setup.Count > 0 || json["pace"] is not null
+            || Flat(Steps).Any(step => step["think"] is not null);
         var lasting = $"{json["setup"]}{Shared["auth"]}{Shared["headers"]?["Authorization"]}";
         Lasting =
         [
@@ -72,6 +73,10 @@ internal sealed class WorkflowScript
 
     public bool HasRate => (Json["rate"] ?? Json["stages"]?[0]!["rate"]) is not null;
 
+    /// <summary>Its highest <c>vus</c> or <c>rate</c>.</summary>
+    public decimal Peak =>
+        Listed(Json["stages"]).Append(Json).Max(one => (decimal?)(one["vus"] ?? one["rate"]) ?? 0);
+
     /// <summary>The least time that its load lasts, unless its iterations end it.</summary>
     public Duration LengthMin => Length ?? Duration.FromMinutes(10);
 
@@ -87,9 +92,11 @@ internal sealed class WorkflowScript
     public static List<JsonObject> Listed(JsonNode? steps) =>
         [.. (steps?.AsArray() ?? []).Cast<JsonObject>()];
 
-    /// <summary>The steps, with those of all lists in place of a <c>choose</c>.</summary>
+    /// <summary>The steps, with those of all lists in place of a <c>choose</c> or a loop.</summary>
     public static IEnumerable<JsonObject> Flat(IEnumerable<JsonObject> steps) => steps.SelectMany(step =>
-        step["choose"] is JsonArray lists ? lists.SelectMany(list => Listed(list!["steps"])) : [step]);
+        step["choose"] is JsonArray lists ? lists.SelectMany(list => Listed(list!["steps"]))
+        : step["steps"] is { } looped ? Flat(Listed(looped))
+        : [step]);
 
     public static (Duration Least, Duration Most) ThinkOf(JsonObject step) => step["think"] is JsonArray range
         ? (JobScript.DurationOf(range[0])!.Value, JobScript.DurationOf(range[1])!.Value)

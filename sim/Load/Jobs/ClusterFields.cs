@@ -17,7 +17,8 @@ internal static class ClusterFields
         if (dice.Has("retryBudgetPerWorkflow")) job["retryBudgetPerWorkflow"] = dice.Between(0, 3);
         var workflows = job["workflows"]!.AsArray();
         // Most thresholds are about every workflow, and commands lack their numbers.
-        if (dice.Has("command") && job["thresholds"] is null) workflows.Add(Command(dice, files));
+        if (dice.Has("command") && (job["thresholds"] ?? job["scale"]) is null)
+            workflows.Add(Command(dice, files));
         foreach (var workflow in workflows) AddToWorkflow(workflow!.AsObject(), dice, files);
         ExampleFields.AddTo(job, dice);
         if (files.Count > 0)

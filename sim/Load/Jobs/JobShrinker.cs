@@ -28,7 +28,7 @@ internal static class JobShrinker
         var halves = Enumerable.Range(0, count).Select(index => Changed(root, index, Halve));
         return
             from text in removals.Concat(halves).OfType<string>()
-            where JobSpecReader.Read(Encoding.UTF8.GetBytes(text), JobWriter.Target, []) is not null
+            where JobSpecReader.Read(JobWriter.AsSent(text, job.Files), JobWriter.Target, []) is not null
             let files = job.Files.Where(file => text.Contains(file.Key, StringComparison.Ordinal))
             select new LoadJob(text, files.ToDictionary());
     }

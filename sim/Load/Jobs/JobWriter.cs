@@ -1,7 +1,9 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Sim.Load.Log;
+using static System.Text.Encoding;
 
 namespace Hyperscale.Det.Sim.Load.Jobs;
 
@@ -48,8 +50,14 @@ internal static class JobWriter
         if (dice.Has("maxMissingLoad", 5)) job["maxMissingLoad"] = dice.Pick("0%", "20%", "50%", "100%");
         if (dice.Has("failureSamples", 10)) job["failureSamples"] = dice.OneIn(2);
         Witnesses.Renew(job);
+        Indirections.AddTo(job, dice, files);
         return new LoadJob(Text(job), files);
     }
+
+    /// <summary>The job as the command sends it.</summary>
+    public static ReadOnlyMemory<byte> AsSent(string job, IReadOnlyDictionary<string, string> files) =>
+        new ClientFields(null, name => files.TryGetValue(name, out var text) ? UTF8.GetBytes(text) : null)
+            .Fill(UTF8.GetBytes(job));
 
     public static string Text(JsonNode job) => job.ToJsonString(Readable);
 

@@ -28,6 +28,8 @@ internal sealed class LoadWriter(Dice dice)
         if (field == "rate" && dice.Uses("maxVus")) workflow["maxVus"] = workers * dice.Pick(1, 2, 5, 50);
         if (workflow["iterations"] is null && dice.Uses("warmUp", 4))
             workflow["warmUp"] = dice.Duration(milliseconds / dice.Between(2, 5));
+        if (workflow["vus"] is not null && dice.Uses("pace", 4))
+            workflow["pace"] = dice.Duration(dice.Pick(200, 700, 1500));
         if (dice.Uses("hung", 8)) workflow["timeout"] = dice.Pick("40s", "1m");
         if (dice.Uses("firstRun", 8)) workflow["firstRun"] = dice.Pick(1, 7, 5000);
     }

@@ -31,7 +31,7 @@ internal sealed record PageRules(
             "{'json':'$.items[*].tag','is':'new','count':{'atLeast':1}}", "{'text':'Grüße'}",
             "{'json':'$.items[?@.price < 10].id','atLeast':1,'match':'first'}",
             "{'json':'$.greeting','contains':'üß'}", "{'header':'Vary','is':'Cookie'}",
-            "{'regex':'page=([0-9])','below':7}",
+            "{'regex':'page=([0-9])','below':7}", "{'header':'Content-Type','regex':'/([a-z]+)','is':'json'}",
         ],
         [
             (ValueShape.Text, "'$.title'"), (ValueShape.Number, "'$.total'"),
@@ -44,6 +44,7 @@ internal sealed record PageRules(
             (ValueShape.OneLine, "{'json':'$.items[-1].name','default':'none'}"),
             (ValueShape.Number, "{'json':'$.items[?@.id == #N].price','default':0}"),
             (ValueShape.OneLine, "{'header':'etag'}"), (ValueShape.OneLine, "{'header':'Vary'}"),
+            (ValueShape.OneLine, "{'header':'Content-Type','regex':'([a-z]+)/'}"),
         ]);
 
     public static readonly PageRules Html = new(
@@ -66,12 +67,15 @@ internal sealed record PageRules(
             "{'css':'Source','is':'Grüße'}", "{'css':'Empty','is':''}", "{'css':'Token','contains':'>&b'}",
             "{'css':'Result > Order','count':{'atLeast':1}}", "{'css':'Empty Link','not':true}",
             "{'css':'Order','attribute':'state','is':'open','match':'first'}",
+            "{'xpath':'//soap:Body/Result/Source','is':'Grüße'}", "{'xpath':'//Order','count':{'atMost':2}}",
         ],
         [
             (ValueShape.OneLine, "{'css':'soap|Body Result > Token'}"), (ValueShape.Link, "{'css':'Link'}"),
             (ValueShape.OneLine, "{'css':'Body Source'}"), (ValueShape.OneLine, "{'css':'Empty'}"),
             (ValueShape.Number, "{'css':'Order[state=open]','attribute':'orderId','default':0}"),
             (ValueShape.OneLine, "{'css':'Order','match':'last','default':'none'}"),
+            (ValueShape.Number, "{'xpath':'//Order[@state=`open`]/@orderId','default':0}"),
+            (ValueShape.OneLine, "{'xpath':'//Result//Token'}"),
         ]);
 
     public static readonly PageRules Cookies = new(
@@ -111,7 +115,7 @@ internal sealed record PageRules(
     [
         "true", "'[DONE]'", "{'text':'nearly'}", "{'event':'done'}", "{'event':'token','json':'$.n','is':2}",
         "{'json':'$.n','above':1,'below':9}", "{'json':'$.n','atLeast':3,'atMost':3}",
-        "{'regex':'used.:[0-7]'}",
+        "{'regex':'used.:[0-7]'}", "{'xpath':'//p/@id'}",
         "{'css':'#done','attribute':'class','contains':'no'}", "{'json':'$.n','not':true}",
     ];
 

@@ -5,6 +5,9 @@ namespace Hyperscale.Det.Sim.Load.Jobs;
 /// <summary>Writes what a request carries: values in its URL, headers, a login, and a body.</summary>
 internal sealed class RequestWriter(Dice dice, IDictionary<string, string> files)
 {
+    /// <summary>A header that follows from the body.</summary>
+    public const string Signature = "X-Signature";
+
     public static JsonObject HeadersOf(JsonObject request) =>
         (request["headers"] ??= new JsonObject()).AsObject();
 
@@ -51,6 +54,8 @@ internal sealed class RequestWriter(Dice dice, IDictionary<string, string> files
         else if (kind == 2) request["multipart"] = Parts(scope);
         else if (kind == 3) request["bodyFile"] = File();
         else AddText(request, scope);
+        if (scope.Values.Count > 0 && dice.Uses("signature", 4))
+            HeadersOf(request)[Signature] = "${hmacSha256('key', body())}";
         if (dice.OneIn(2)) request["method"] = dice.Pick("POST", "POST", "PUT", "patch", "DELETE");
     }
 
@@ -103,6 +108,9 @@ internal sealed class RequestWriter(Dice dice, IDictionary<string, string> files
         {
             ["query"] = Inner(scope),
             ["list"] = new JsonArray(true, 1.5m, new JsonObject { ["deep"] = $"<{scope.Any()}" }),
+            ["typed"] = scope.Values.Count > 0 && dice.Has("typed", 2)
+                ? $"${{json({(scope.Find(ValueShape.Json) ?? scope.Any())[2..^1]})}}"
+                : null,
             ["price"] = scope.Values.Count > 0 ? "$${price}" : "none",
         };
 
@@ -110,7 +118,7 @@ internal sealed class RequestWriter(Dice dice, IDictionary<string, string> files
     {
         ["user"] = scope.Any(),
         ["a b&c"] = Inner(scope),
-        ["count"] = 3,
+        ["count"] = dice.Has("form lists") ? new JsonArray(3, scope.Any()) : 3,
     };
 
     private JsonArray Parts(Scope scope)

@@ -9,7 +9,15 @@ internal sealed class Scope(Dice dice, IEnumerable<NamedValue> values)
 
     /// <summary>The manual leaves open how JSON is written, so only <see cref="Find"/> gives such a value.
     /// </summary>
-    public string Any() => Pick(value => value.Shape != ValueShape.Json, "text");
+    public string Any()
+    {
+        var value = Pick(value => value.Shape != ValueShape.Json, "text");
+        if (value is not ['$', '{', .. var name, '}'] || !dice.Uses("formulas", 4)) return value;
+        var formula = dice.Pick(
+            "base64(#)", "base64url(sha256(#))", "hex(#)", "urlEncode(#)", "upper(#)",
+            "fromBase64(base64url(#))", "fromHex(hex(#))", "urlDecode(urlEncode(#))");
+        return $"${{{formula.Replace("#", name, StringComparison.Ordinal)}}}";
+    }
 
     /// <summary>A value that a header can carry.</summary>
     public string OneLine() => Pick(value => value.Shape is not (ValueShape.Text or ValueShape.Json), "line");

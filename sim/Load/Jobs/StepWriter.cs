@@ -83,7 +83,7 @@ internal sealed class StepWriter(Dice dice, RequestWriter requests, string workf
         ["headers"] = new JsonObject { [LoadJob.StepHeader] = $"{workflow}/s{_steps}" },
     };
 
-    private JsonObject Step(Scope scope)
+    public JsonObject Step(Scope scope)
     {
         var step = Named();
         if (dice.Uses("if")) step["if"] = Condition(scope);
@@ -171,6 +171,7 @@ internal sealed class StepWriter(Dice dice, RequestWriter requests, string workf
         {
             var from = rules != PageRules.Message && dice.OneIn(4) ? PageRules.Any : rules;
             checks[$"c{++_rules}"] = Rule(dice.Pick(from.Checks), scope);
+            if (dice.Uses("soft", 4)) checks[$"c{_rules}"]!["soft"] = true;
         }
 
         if (checks.Count > 0) step["check"] = checks;
@@ -247,7 +248,8 @@ internal sealed class StepWriter(Dice dice, RequestWriter requests, string workf
         if (dice.OneIn(6))
         {
             socket["send"] = "page";
-            socket["await"] = dice.Json("{'css':'#done'}", "{'css':'p','attribute':'class','is':'note'}");
+            socket["await"] = dice.Json(
+                "{'css':'#done'}", "{'xpath':'//p'}", "{'css':'p','attribute':'class','is':'note'}");
             return;
         }
 

@@ -35,6 +35,8 @@ internal static class ThresholdWriter
             if (dice.OneIn(2)) threshold["check"] = checks.First().Key;
         }
 
+        if (step is null && workflow["steps"] is not null && dice.Uses("run time"))
+            threshold["condition"] = "run.p95Ms < 3000";
         if (dice.Uses("abort", 4)) threshold["abort"] = true;
         return threshold;
     }

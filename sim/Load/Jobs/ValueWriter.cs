@@ -16,6 +16,7 @@ internal sealed class ValueWriter(Dice dice, IDictionary<string, string> files)
         if (dice.Has("no values", 4)) return;
         AddConstants();
         AddDrawn();
+        if (dice.Has("computed", 4)) AddComputed();
         if (dice.Has("rows")) AddData("rows", dice.Pick(null, "inOrder", "random"), dice.Between(1, 8));
         if (dice.Has("accounts", 4) || dice.Has(LoadWriter.Turns, LoadWriter.TurnsJobs))
             AddData("accounts", dice.Pick("unique", "unique", null), dice.Pick(6, 24, 300));
@@ -39,6 +40,14 @@ internal sealed class ValueWriter(Dice dice, IDictionary<string, string> files)
         if (!dice.Has("secret")) return;
         var secret = $"hush{dice.Between(10_000_000, 99_999_999)}{dice.Pick(AwkwardTexts.OneLine)}";
         Add("phrase", ValueShape.OneLine, new JsonObject { ["value"] = secret, ["secret"] = true });
+    }
+
+    private void AddComputed()
+    {
+        Add("sum", ValueShape.Number, dice.Pick("${vu + run * 3 - 4}", "${10 - (vu + run) % 4 - -1}"));
+        var key = _variables.ContainsKey("phrase") ? "phrase" : "'key'";
+        Add("mark", ValueShape.OneLine, $"${{sum}}:${{base64(hmacSha256({key}, sum))}}");
+        Add("tail", ValueShape.OneLine, "${slice(concat('00000000', mark), -12)}");
     }
 
     private void AddDrawn()

@@ -33,7 +33,8 @@ internal static class Witnesses
                 if (name.StartsWith(JobHeaders.Value, StringComparison.Ordinal)) headers.Remove(name);
         foreach (var (request, user) in uses)
         {
-            var text = user.ToJsonString();
+            // A function has its argument in brackets.
+            var text = user.ToJsonString().Replace("(", "${", StringComparison.Ordinal).Replace(')', '}');
             foreach (var (name, beginning, placeholder) in drawn)
                 if (text.Contains(beginning, StringComparison.Ordinal))
                     RequestWriter.HeadersOf(request)[JobHeaders.Value + name] = placeholder;
@@ -50,9 +51,9 @@ internal static class Witnesses
         {
             // A message has no headers, so the handshake speaks for it.
             if (step["webSocket"]?["url"] is not null) handshake = step["webSocket"]!.AsObject();
-            if (step["choose"] is null)
+            if ((step["choose"] ?? step["steps"]) is null)
                 yield return (step["webSocket"] is null ? step : handshake ?? [], step);
-            foreach (var use in Objects(step["choose"]).SelectMany(list => Uses(list["steps"])))
+            foreach (var use in Objects(step["choose"]).Append(step).SelectMany(list => Uses(list["steps"])))
                 yield return use;
         }
     }

@@ -64,10 +64,18 @@ internal sealed class WorkflowWriter(Dice dice, RequestWriter requests, JsonObje
         else if (dice.Uses("login")) steps.Add(_steps.Login(scope));
         var more = _steps.List(scope, dice.Between(1, 4), canChoose: true);
         foreach (var step in more) steps.Add(step!.DeepClone());
+        var flow = new FlowWriter(dice, _steps);
+        flow.AddLoops(steps, scope);
         if (NeedsPause && dice.Has("dead end", 6)) steps.Add(_steps.DeadEnd());
         workflow["steps"] = steps;
-        if (!NeedsPause) return;
-        var sure = steps.LastOrDefault(step => step!["if"] is null && step["choose"] is null)?.AsObject();
+        if (NeedsPause) AddPause(steps);
+        flow.AddCleanUp(steps);
+    }
+
+    private void AddPause(JsonArray steps)
+    {
+        var sure = steps.LastOrDefault(step =>
+            (step!["if"] ?? step["choose"] ?? step["forEach"] ?? step["until"]) is null)?.AsObject();
         if (sure is null) steps.Add(sure = _steps.Visit("/cached/home"));
         _steps.AddThink(sure);
     }
@@ -84,9 +92,15 @@ internal sealed class WorkflowWriter(Dice dice, RequestWriter requests, JsonObje
         else if (dice.OneIn(2))
             workflow["setupAgain"] = dice.Json(
                 "{'status':[401]}", "{'after':'700ms'}", "{'after':1.5,'status':[401,302,500]}");
+        if (dice.Uses("shared session", 4))
+        {
+            login["extract"]![$"{FlowWriter.Made}Session"] = "$.token";
+            RequestWriter.HeadersOf(_http)[FlowWriter.Session] = $"${{{FlowWriter.Made}Session}}";
+        }
+
         if (!dice.Uses("renew")) return;
         var renew = _steps.Visit("/renew");
-        renew["extract"] = new JsonObject { [login["extract"]!.AsObject().Single().Key] = "$.token" };
+        renew["extract"] = new JsonObject { [login["extract"]!.AsObject().First().Key] = "$.token" };
         steps.Add(renew);
     }
 
@@ -116,6 +130,10 @@ internal sealed class WorkflowWriter(Dice dice, RequestWriter requests, JsonObje
             if (version != "1.1" && dice.OneIn(2)) _http["streams"] = dice.Pick(1, 2, 10);
         }
 
+        if (_http["streams"] is null && dice.Uses("connectionPerRun", 8)) _http["connectionPerRun"] = true;
+        if (dice.Uses("maxConnectionAge", 8)) _http["maxConnectionAge"] = dice.Duration(dice.Pick(300, 1000));
+        if (dice.Uses("sourceAddresses", 8))
+            _http["sourceAddresses"] = new JsonArray([.. WireConnection.OwnSources, "192.0.2.9"]);
         if (!dice.Uses("proxy", 6)) return;
         var password = scope.Values.Find(value => value.Name == "phrase")?.Placeholder ?? "open";
         _http["proxy"] = $"http://{(dice.OneIn(2) ? $"anna:{password}@" : "")}{LoadJob.Proxy}";

@@ -8,6 +8,12 @@ internal sealed class WireConnection(int number, int generator, string host, str
     /// <summary>So much of the wait for a lost segment can go unnoticed by the generator.</summary>
     public static readonly Duration Unnoticed = Duration.FromMilliseconds(1);
 
+    /// <summary>The addresses that each generator's machine has.</summary>
+    public static readonly IReadOnlyList<string> OwnSources = ["192.0.2.1", "192.0.2.2"];
+
+    /// <summary>Null if the generator has left the choice to the system.</summary>
+    public string? Source { get; init; }
+
     public int Number => number;
 
     public int Generator => generator;

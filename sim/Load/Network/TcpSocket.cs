@@ -25,6 +25,8 @@ internal sealed class TcpSocket(Internet internet, KernelCounts counts) : Watcha
 
     public WireConnection? Follows { get; init; }
 
+    public string? Source { get; set; }
+
     /// <summary>Null until <see cref="Connect"/>.</summary>
     public WireConnection Wire { get; private set; } = null!;
 
@@ -55,6 +57,7 @@ internal sealed class TcpSocket(Internet internet, KernelCounts counts) : Watcha
         Wire = new WireConnection(number, generator, server?.Host ?? "", address, now)
         {
             Follows = Follows,
+            Source = Source,
             RoundTrip = internet.Plan.RoundTrip + (internet.Plan.Jitter * 2),
         };
         internet.Log.Connections.Add(Wire);

@@ -50,6 +50,14 @@ internal sealed class VirtualSockets : ISockets
         return Add(_ => new TcpSocket(_internet, _counts) { Follows = _closedBefore });
     }
 
+    public int Bind(int socket, SocketAddress address)
+    {
+        var source = ((IPEndPoint)new IPEndPoint(0, 0).Create(address)).Address.ToString();
+        if (!WireConnection.OwnSources.Contains(source)) return SocketResults.ForeignAddress;
+        Use(socket).Source = source;
+        return 0;
+    }
+
     public int Connect(int socket, SocketAddress address)
     {
         var own = Use(socket);

@@ -14,12 +14,12 @@ public sealed class JobSpecFaultTests
         "use a duration such as 250ms, 90s, 1m30s, 2h, 1d or 1w, or a plain number of seconds, from 1ms to ";
 
     private const string OfJob = "name, datacenters, retryBudget, retryBudgetPerWorkflow, bestEffort, "
-        + "maxWait, stopWithoutGate, maxMissingLoad, slo, thresholds, variables, data, seed, failureSamples, "
-        + "files, before, workflows and after";
+        + "maxWait, stopWithoutGate, maxMissingLoad, slo, thresholds, scale, variables, data, seed, "
+        + "failureSamples, files, before, workflows and after";
 
     private const string OfWorkflow = "name, kind, cores, workers, duration, timeout, vus, ramp, rate, "
-        + "stages, iterations, maxVus, warmUp, dependsOn, pause, firstRun, onRetry, http, setup, setupAgain, "
-        + "steps, exec, tool and budget";
+        + "stages, iterations, maxVus, pace, warmUp, dependsOn, pause, firstRun, onRetry, http, setup, "
+        + "setupAgain, steps, exec, tool and budget";
 
     private const string Rate = "use a number from 0.001 to 10000000 with at most three decimals";
 

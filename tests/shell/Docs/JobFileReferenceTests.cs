@@ -45,10 +45,14 @@ public sealed class JobFileReferenceTests
             select $"the example of {block.Table}.{field.Name} is refused or lost");
     }
 
-    [Fact]
-    public void The_job_at_its_beginning_is_valid()
+    [Theory]
+    [InlineData("job-file")]
+    [InlineData("formulas")]
+    [InlineData("flow")]
+    public void The_job_at_its_beginning_is_valid(string page)
     {
-        var lines = Page.Text.Split('\n').SkipWhile(line => !line.StartsWith("    name:", default))
+        var lines = new ReferencePage($"docs/{page}.md").Text.Split('\n')
+            .SkipWhile(line => !line.StartsWith("    name:", default))
             .TakeWhile(line => line != "").Select(line => line[4..]);
         var job = JobText.Of("job.yaml", Encoding.UTF8.GetBytes(string.Join('\n', lines)));
 

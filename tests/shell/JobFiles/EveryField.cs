@@ -104,6 +104,7 @@ internal static class EveryField
                   "think": "1s", "if": "${vu}", "repeat": 2
                 },
                 { "url": "${TARGET}/a", "body": [1], "think": ["1s", "2s"] },
+                { "forEach": [1], "steps": [{ "url": "${TARGET}/m", "extract": { "x": { "xpath": "a" } } }] },
                 { "url": "${TARGET}/e", "stream": true },
                 {
                   "url": "${TARGET}/f", "stream": { "format": "lines", "events": 9, "duration": "1s" },

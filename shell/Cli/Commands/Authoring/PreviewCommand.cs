@@ -17,7 +17,7 @@ internal static class PreviewCommand
     {
         var file = SharedOptions.JobFile();
         var target = SharedOptions.Target();
-        var variables = SharedOptions.Variables();
+        var (variables, scale) = (SharedOptions.Variables(), SharedOptions.Scale());
         var latency = OptionParsers.Time(
             "--latency", TimeSpan.FromSeconds(JobLimits.RequestTimeoutSecondsMax),
             "How long the target takes for each answer",
@@ -35,11 +35,12 @@ internal static class PreviewCommand
               hyperscale preview job.yaml --latency 800ms
             """)
         {
-            file, latency, target, variables, json,
+            file, latency, target, variables, scale, json,
         };
         command.SetAction(parsed =>
         {
-            var job = LocalJob.Open(parsed.GetRequiredValue(file), parsed.GetValue(variables));
+            var job = LocalJob.Open(
+                parsed.GetRequiredValue(file), parsed.GetValue(variables), parsed.GetValue(scale));
             var spec = job.CheckOrThrow(parsed.GetValue(target));
             var setting = new PreviewSetting(parsed.GetValue(latency), new LocalTables(job.Files).RowsOf);
             return (int)Run(spec, setting, parsed.GetValue(json), context);

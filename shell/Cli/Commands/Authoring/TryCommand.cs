@@ -156,17 +156,20 @@ internal static class TryCommand
             before?.Take(seen);
             view.Show(before?.Masked(seen) ?? seen);
             // The run is over, and nobody wants to see the user think.
-            if (seen.Error is not null) stopping.Cancel();
+            if (seen.Error is not null && workflow.Scenario?.Steps.Any(step => step.Always) != true)
+                stopping.Cancel();
         }
     }
 
-    // Nothing follows the pause after the last step.
+    // Nothing follows the pause after the last step. Polling needs its pauses.
     private static ScenarioSpec? WithoutWaits(ScenarioSpec? scenario, bool thinks)
     {
         if (scenario is null) return null;
         var last = scenario.Steps.Count - 1;
         var steps = scenario.Steps.Select((step, index) =>
-            thinks && (index < last || step.Repeat > 1) ? step : step with { Think = null });
+            (thinks && (index < last || step.Repeat > 1)) || step.Loops.Any(loop => loop.Until is not null)
+                ? step
+                : step with { Think = null });
         return scenario with { Steps = [.. steps] };
     }
 

@@ -19,7 +19,7 @@ internal static class ValidateCommand
     {
         var file = SharedOptions.JobFile();
         var target = SharedOptions.Target();
-        var variables = SharedOptions.Variables();
+        var (variables, scale) = (SharedOptions.Variables(), SharedOptions.Scale());
         var json = SharedOptions.Json("Print the findings as JSON");
         var gates = OptionParsers.Urls(
             "--gate", "Also ask the running cluster with this gate which targets it allows");
@@ -33,11 +33,12 @@ internal static class ValidateCommand
               hyperscale validate job.yaml --gate http://127.0.0.1:8400
             """)
         {
-            file, target, variables, json, gates,
+            file, target, variables, scale, json, gates,
         };
         command.SetAction(async (parsed, cancellation) =>
         {
-            var job = LocalJob.Open(parsed.GetRequiredValue(file), parsed.GetValue(variables));
+            var job = LocalJob.Open(
+                parsed.GetRequiredValue(file), parsed.GetValue(variables), parsed.GetValue(scale));
             var allowed = parsed.GetValue(gates) is { Length: > 0 }
                 ? await AllowedAsync(parsed.Client(gates, context), cancellation)
                 : null;

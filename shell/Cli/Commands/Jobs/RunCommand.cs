@@ -16,7 +16,7 @@ internal static class RunCommand
     {
         var file = SharedOptions.JobFile();
         var target = SharedOptions.Target();
-        var variables = SharedOptions.Variables();
+        var (variables, scale) = (SharedOptions.Variables(), SharedOptions.Scale());
         var key = SharedOptions.Key();
         var outDirectory = OutDirectory();
         var reports = SharedOptions.Reports();
@@ -41,13 +41,14 @@ internal static class RunCommand
               hyperscale run job.yaml --json | jq .totals.p95Ms
             """)
         {
-            file, target, variables, key, outDirectory, reports, json,
+            file, target, variables, scale, key, outDirectory, reports, json,
         };
         baseline.AddTo(command);
         cluster.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(
             new Order(
-                LocalJob.Open(parsed.GetRequiredValue(file), parsed.GetValue(variables)),
+                LocalJob.Open(
+                    parsed.GetRequiredValue(file), parsed.GetValue(variables), parsed.GetValue(scale)),
                 parsed.GetValue(target),
                 parsed.GetValue(key),
                 [Path.Combine(parsed.GetRequiredValue(outDirectory), ReportFile.Name),

@@ -20,7 +20,7 @@ internal static class SubmitCommand
         var file = SharedOptions.JobFile();
         var gates = SharedOptions.Gates();
         var target = SharedOptions.Target();
-        var variables = SharedOptions.Variables();
+        var (variables, scale) = (SharedOptions.Variables(), SharedOptions.Scale());
         var key = SharedOptions.Key();
         var wait = new Option<bool>("--wait") { Description = "Wait for the job and show its result" };
         var reports = SharedOptions.Reports();
@@ -38,14 +38,15 @@ internal static class SubmitCommand
               id=$(hyperscale submit job.yaml --json | jq -r .id)
             """)
         {
-            file, gates, target, variables, key, wait, reports, json,
+            file, gates, target, variables, scale, key, wait, reports, json,
         };
         baseline.AddTo(command);
         NeedWait(command, wait, reports, baseline.Run);
         command.SetAction(async (parsed, _) =>
         {
             var order = new Order(
-                LocalJob.Open(parsed.GetRequiredValue(file), parsed.GetValue(variables)),
+                LocalJob.Open(
+                    parsed.GetRequiredValue(file), parsed.GetValue(variables), parsed.GetValue(scale)),
                 parsed.GetValue(target),
                 parsed.GetValue(key),
                 parsed.GetValue(json));

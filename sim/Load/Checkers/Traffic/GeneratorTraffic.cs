@@ -66,7 +66,7 @@ internal sealed class GeneratorTraffic
     public StepTraffic? Opener => Steps.Find(step => !step.IsSetup) is
     {
         IsOnWire: true,
-        Spec: null or { Repeat: 1, Condition: null, Branch: null, Request.Redirects: 0 },
+        Spec: null or { IsOneRequest: true },
     } first ? first : null;
 
     /// <summary>How many requests can have failed before a socket got a byte of them: while they waited for a

@@ -21,6 +21,9 @@ public sealed class JsonPathSuiteTests(ITestOutputHelper output)
 
         output.WriteLine($"{differing.Count} of {cases.Count} cases differ; the RFC refuses the paths of "
             + $"{differing.Count(one => one!["invalid_selector"] is not null)}");
+        Assert.Equal(
+            "",
+            string.Join(' ', differing.Where(one => one!["document"] is not null).Select(o => o!["name"])));
         Assert.DoesNotContain(differing, one => JsonPath.TryParse((string)one!["selector"]!) is null);
     }
 

@@ -1,0 +1,37 @@
+using Hyperscale.Det.JobFile.Json;
+using Hyperscale.Det.Jobs;
+
+namespace Hyperscale.Det.JobFile;
+
+/// <summary>Makes the load of a job smaller, and keeps its shape. It rounds up.</summary>
+internal static class LoadScale
+{
+    public static JobSpec Read(JsonValue at, JobSpec job)
+    {
+        if (PercentText.Read(at) is not { } share || share == JobLimits.MillionthsMax) return job;
+        if (share == 0) at.Refuse("more than 0%");
+        if (job.Workflows.FirstOrDefault(one => one is { MakesLoad: true, Vus: null, Rate: null }) is { } own)
+            at.Fault($"cannot make workflow '{own.Name}' smaller, because it has neither vus nor rate");
+        foreach (var threshold in job.Thresholds)
+            if (threshold.Metric is ThresholdMetric.Requests or ThresholdMetric.Rate)
+                at.Note($"does not change the threshold {threshold.Text}");
+        return job with { Workflows = [.. job.Workflows.Select(workflow => Scaled(workflow, share))] };
+    }
+
+    private static WorkflowSpec Scaled(WorkflowSpec workflow, int millionths)
+    {
+        // Each worker needs a user.
+        var least = workflow.Vus is null ? 1 : workflow.Part.Count;
+        return workflow with
+        {
+            Vus = workflow.Vus is { } vus ? (int)Of(vus) : null,
+            Rate = workflow.Rate is { } rate ? new RequestRate(Of(rate.Thousandths)) : null,
+            Stages = [.. workflow.Stages.Select(stage => stage with { Level = Of(stage.Level) })],
+            Iterations = workflow.Iterations is { } runs ? Of(runs) : null,
+        };
+
+        long Of(long level) => Math.Max(
+            Math.Min(level, least),
+            (long)Math.Ceiling((decimal)level * millionths / JobLimits.MillionthsMax));
+    }
+}

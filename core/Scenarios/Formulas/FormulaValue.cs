@@ -1,0 +1,28 @@
+using System.Globalization;
+using System.Text;
+
+namespace Hyperscale.Det.Scenarios.Formulas;
+
+/// <summary>A text. Numbers, lists and objects are texts in JSON.</summary>
+/// <param name="Raw">The bytes that the text stands for, as those of a digest; null for its own.</param>
+/// <param name="Fault">Why there is no value. It quotes none, because a value can be a secret.</param>
+internal readonly record struct FormulaValue(string Text, byte[]? Raw = null, string? Fault = null)
+{
+    public byte[] Bytes => Raw ?? Encoding.UTF8.GetBytes(Text);
+
+    public decimal? Number =>
+        decimal.TryParse(Text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : null;
+
+    public int? Whole => Number is { } n && n == decimal.Truncate(n) && Math.Abs(n) < 1 << 30 ? (int)n : null;
+
+    public static implicit operator FormulaValue(string text) => new(text);
+
+    public static FormulaValue Of(decimal number) =>
+        number.ToString("0.############################", CultureInfo.InvariantCulture);
+
+    public static FormulaValue Of(byte[] bytes) => new(Encoding.UTF8.GetString(bytes), bytes);
+
+    public static FormulaValue Failed(string fault) => new("", Fault: fault);
+}

@@ -1,0 +1,70 @@
+using System.Collections.Immutable;
+using Hyperscale.Det.Scenarios.Formulas;
+
+namespace Hyperscale.Det.Scenarios;
+
+/// <summary>The values of one user by their numbers. It computes those that follow from others.</summary>
+internal sealed class RunValues(ScenarioProgram program)
+{
+    // Within one question, each formula is computed once, however many others use it.
+    private FormulaValue?[]? _computed;
+    private Func<string, string>? _textOf;
+    private string? _fault;
+
+    public string[] Texts { get; } = [.. Enumerable.Repeat("", program.ValueCount)];
+
+    public bool[] IsExtracted { get; } = new bool[program.ValueCount];
+
+    /// <summary>Puts these values into <see cref="Texts"/>.</summary>
+    /// <returns>Why one of them cannot be computed; null if all can.</returns>
+    public string? Compute(ImmutableArray<int> slots, byte[]? body = null)
+    {
+        if (slots.IsEmpty) return null;
+        if (body is not null) Computed()[program.SlotOf(Formula.Body)] = FormulaValue.Of(body);
+        foreach (var slot in slots) Texts[slot] = TextOf(program.At(slot).Name);
+        return TakeFault();
+    }
+
+    /// <summary>Null if it needs a number and a value is none, or cannot be computed.</summary>
+    public bool? Holds(StepCondition condition)
+    {
+        var holds = condition.Holds(_textOf ??= TextOf);
+        return TakeFault() is null ? holds : null;
+    }
+
+    public string Fill(TextTemplate text, out string? fault)
+    {
+        var filled = text.Fill(_textOf ??= TextOf);
+        fault = TakeFault();
+        return filled;
+    }
+
+    private FormulaValue?[] Computed() => _computed ??= new FormulaValue?[Texts.Length];
+
+    private string? TakeFault()
+    {
+        _computed.AsSpan().Clear();
+        (var fault, _fault) = (_fault, null);
+        return fault;
+    }
+
+    private string TextOf(string name)
+    {
+        var value = ValueOf(name);
+        if (value.Fault is null) return value.Text;
+        if (program.Scenario.StandInValue is null) _fault ??= value.Fault;
+        return program.Scenario.StandInValue ?? "";
+    }
+
+    private FormulaValue ValueOf(string name)
+    {
+        var (constant, slot, _) = program.Prepare(name);
+        if (constant is not null) return constant;
+        if (_computed?[slot] is { } known) return known;
+        if (program.At(slot).Formula is not { } formula) return Texts[slot];
+        Computed()[slot] = FormulaValue.Failed("a variable uses itself");
+        var value = formula.ValueOf(ValueOf);
+        (Computed()[slot], Texts[slot]) = (value, value.Text);
+        return value;
+    }
+}

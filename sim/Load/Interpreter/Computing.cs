@@ -1,0 +1,59 @@
+using System.Buffers.Text;
+using System.Data;
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace Hyperscale.Det.Sim.Load.Interpreter;
+
+/// <summary>Computes a placeholder with the runtime's own encoders and arithmetic.</summary>
+internal sealed partial class Computing(Func<string, string> valueOf, byte[] body)
+{
+    /// <summary>The names in a formula, without those of its functions.</summary>
+    [GeneratedRegex(@"(?<!['\w])[a-z](?>[\w.]*)(?!\()")]
+    public static partial Regex Name();
+
+    public string Text(string formula)
+    {
+        if (formula is ['\'', .. var text, '\'']) return text;
+        if (Name().Match(formula).Length == formula.Length) return valueOf(formula);
+        var (function, a) = CallOf(formula);
+        return function switch
+        {
+            "base64" => Convert.ToBase64String(Bytes(a[0])),
+            "base64url" => Base64Url.EncodeToString(Bytes(a[0])),
+            "hex" => Convert.ToHexStringLower(Bytes(a[0])),
+            "sha256" or "hmacSha256" => Convert.ToHexStringLower(Bytes(formula)),
+            "fromBase64" or "fromHex" or "urlDecode" => Text(CallOf(a[0]).Arguments[0]),
+            "urlEncode" => Uri.EscapeDataString(Text(a[0])),
+            "upper" => Text(a[0]).ToUpperInvariant(),
+            "concat" => string.Concat(a.Select(Text)),
+            "slice" => Text(a[0])[^(int)-Texts.Number(a[1])!..],
+            _ => Calculated(Name().Replace(formula, name => $"({valueOf(name.Value)})")),
+        };
+    }
+
+    private static string Calculated(string sum)
+    {
+        using var table = new DataTable();
+        return Convert.ToString(table.Compute(sum, ""), CultureInfo.InvariantCulture)!;
+    }
+
+    private static (string Function, string[] Arguments) CallOf(string formula) =>
+        formula.Split('(', 2) is [var function, [.. var inner, ')']]
+            ? (function, Comma().Split(inner))
+            : ("", []);
+
+    private byte[] Bytes(string formula) => CallOf(formula) switch
+    {
+        ("body", _) => body,
+        ("sha256", var a) => SHA256.HashData(Bytes(a[0])),
+        ("hmacSha256", var a) => HMACSHA256.HashData(Bytes(a[0]), Bytes(a[1])),
+        _ => Encoding.UTF8.GetBytes(Text(formula)),
+    };
+
+    // One with no open bracket before it.
+    [GeneratedRegex(@"(?<=^[^()]*(?:\([^()]*\)[^()]*)*), ")]
+    private static partial Regex Comma();
+}
