@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Hyperscale.Det.Declarations;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;

@@ -12,6 +12,7 @@ internal static class LoadScale
         if (share == 0) at.Refuse("more than 0%");
         if (job.Workflows.FirstOrDefault(one => one is { MakesLoad: true, Vus: null, Rate: null }) is { } own)
             at.Fault($"cannot make workflow '{own.Name}' smaller, because it has neither vus nor rate");
+        if (!job.Workflows.Any(one => one.MakesLoad)) at.Fault("finds no workflow with vus or a rate");
         foreach (var threshold in job.Thresholds)
             if (threshold.Metric is ThresholdMetric.Requests or ThresholdMetric.Rate)
                 at.Note($"does not change the threshold {threshold.Text}");

@@ -1,5 +1,4 @@
 using Hyperscale.Det.JobFile.Json;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Scenarios.Formulas;
 

@@ -18,7 +18,7 @@ internal sealed class StepListReader(StepReader reader, TemplateReader texts)
     /// <summary>The steps of each user's setup. They are read before the others.</summary>
     public List<StepSpec> ReadSetup(JsonValue list)
     {
-        var steps = ReadAll(list).ConvertAll(step => step with { IsSetup = true });
+        var steps = ReadAll(list).Select(step => step with { IsSetup = true }).ToList();
         if (steps.Exists(step => step.Always)) list.Fault("has a step with always; move that to steps");
         // A WebSocket closes at the end of the setup, as it does at the end of a run.
         reader.HasWebSocket = false;
@@ -75,7 +75,7 @@ internal sealed class StepListReader(StepReader reader, TemplateReader texts)
         var steps = inner is null ? [reader.Read(fields)] : Read(inner, depth + 1, isChosen: false);
         if (loop.Item is { } over) texts.Forget(over);
         else loop = loop with { Until = reader.Condition(at) };
-        return steps.ConvertAll(step => step with { Loops = [loop, .. step.Loops] });
+        return [.. steps.Select(step => step with { Loops = [loop, .. step.Loops] })];
     }
 
     private TextTemplate List(JsonValue at)
@@ -94,7 +94,7 @@ internal sealed class StepListReader(StepReader reader, TemplateReader texts)
             if (name != "choose") value.Fault("does not belong to choose; move it to the steps in its lists");
         var lists = choose.Items("""lists such as { "weight": 70, "steps": [...] }""")
             .Select(list => list.Fields()).OfType<JsonFields>().ToList();
-        var weights = lists.ConvertAll(list => list.Require("weight")?.Integer() ?? 1);
+        var weights = lists.Select(list => list.Require("weight")?.Integer() ?? 1).ToList();
         var steps = new List<StepSpec>();
         var (hadWebSocket, isEmpty) = (reader.HasWebSocket, lists.Count > 0);
         var hasWebSocket = hadWebSocket;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Scenarios.Bodies;
 

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Hyperscale.Det.JobFile.Json;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Scenarios.Bodies;
 

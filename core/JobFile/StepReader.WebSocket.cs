@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Hyperscale.Det.JobFile.Json;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.JobFile;

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using Hyperscale.Det.JobFile.Json;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
 
@@ -23,6 +21,9 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
             Extracts = fields.Find("extract") is { } extracts ? Extracts(extracts) : [],
             Think = fields.Find("think") is { } think ? Think(think) : null,
         };
+        if (step.Request.Expect is []
+            && step.Checks.Any(one => one.Test is AnswerTest.Status { IsSoft: true }))
+            fields.Find("check")?.Note("is soft, but a status from 400 still ends the run; put it in expect");
         texts.RefuseBody(fields.Find("webSocket"), step.WebSocket is null ? [] : step.Placeholders);
         return step.WebSocket is null ? step : Awaiting(step);
     }

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
@@ -19,7 +18,8 @@ internal sealed class WorkflowReader(
         var items = list.Items("workflows");
         // Read all names first, because a workflow may depend on a later one.
         var fields = items.Select(item => item.Fields(
-            ("http", ScenarioSpec.Declared), ("exec", ExecSpec.Declared), ("tool", ToolSpec.Declared))).ToList();
+            ("http", ScenarioSpec.Declared), ("exec", ExecSpec.Declared), ("tool", ToolSpec.Declared)))
+            .ToList();
         foreach (var workflow in fields) _names.Add(workflow is null ? null : Name(workflow));
         var workflows = new List<WorkflowSpec>();
         for (var i = 0; i < fields.Count; i++)

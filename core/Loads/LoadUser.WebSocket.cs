@@ -1,6 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Runs;
 
 namespace Hyperscale.Det.Loads;
 
@@ -124,7 +125,7 @@ public sealed partial class LoadUser
         // An extract can replace a value that the messages were made of.
         IReadOnlyList<string>? sent = _meter.Watch?.WantsAll == true ? [.. Values] : null;
         var verdict = _run.Take(message);
-        if (IsWatched(verdict.Error)) ShowMessage(verdict, message, sent, at);
+        if (IsWatched(verdict.Error)) Show(Seen.WithMessage(verdict, message, _meter.Watch!), at, sent: sent);
         return verdict;
     }
 }

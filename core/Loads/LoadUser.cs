@@ -2,6 +2,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Runs;
 
 namespace Hyperscale.Det.Loads;
 
@@ -260,7 +261,7 @@ public sealed partial class LoadUser
         // No check holds without an answer.
         _meter.Check(Step, ulong.MaxValue);
         if (_run.Current.Step.Stream is not null && timing.HadConnection) OnEvent(timing, timing.End);
-        if (IsWatched(error)) Show(Seen(error), at);
+        if (IsWatched(error)) Show(Seen.Unanswered(error), at);
         _isListening = false;
         _run.Fail();
         Think(at);

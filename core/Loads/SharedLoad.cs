@@ -2,6 +2,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Runs;
 
 namespace Hyperscale.Det.Loads;
 

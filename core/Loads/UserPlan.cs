@@ -1,6 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Runs;
 
 namespace Hyperscale.Det.Loads;
 

@@ -44,7 +44,8 @@ internal static class PreviewNotes
             yield return $"the 'if' of {UnusedSteps.Named(chosen)} names ${{vu}}, so a sample can be far off";
 
         bool IsTooSlow(StepSpec step) => step.Checks.Any(check =>
-            check.Test is AnswerTest.Latency { IsSoft: false } test && latency <= test.Most == test.IsNegated);
+            check.Test is AnswerTest.Latency { IsSoft: false } test
+            && latency <= test.Most == test.IsNegated);
 
         long Scaled(long count) => (long)Math.Round(count * run.Series.MeanWeight);
     }

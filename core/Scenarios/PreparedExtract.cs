@@ -1,7 +1,6 @@
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios.Bodies;
+using Hyperscale.Det.Scenarios.Formulas;
 
 namespace Hyperscale.Det.Scenarios;
 
@@ -17,17 +16,18 @@ internal sealed class PreparedExtract(ExtractSpec extract, ScenarioProgram progr
 
     public bool IsRandom => extract.Match == MatchChoice.Random;
 
+    private bool IsOfJson => extract.Source is AnswerSource.Json or AnswerSource.JsonQuery;
+
     /// <summary>Null if nothing is found and it has no default.</summary>
     /// <param name="rng">Needed if it <see cref="IsRandom"/>.</param>
-    public string? Find(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values, Rng? rng)
+    public FormulaValue? Find(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values, Rng? rng)
     {
-        if (extract.Match == MatchChoice.First)
-            return _source.First(answer, parts, values)?.Text ?? _default?.Fill(values);
-        var found = Matches(answer, parts, values);
-        return found.Count == 0 ? _default?.Fill(values)
-            : extract.Match == MatchChoice.All ? JsonValues.ListOf(found)
-            : IsRandom ? rng!.Pick(found).Text
-            : found[^1].Text;
+        var found = extract.Match == MatchChoice.First
+            ? _source.First(answer, parts, values)
+            : Pick(Matches(answer, parts, values), rng);
+        if (found is { } one) return new FormulaValue(one.Text) { IsString = IsOfJson && !one.IsJson };
+        if (_default is null) return null;
+        return _default.Value.Fill(values);
     }
 
     /// <summary>What it made of the answer, after its value was put into <paramref name="values"/>.
@@ -39,6 +39,12 @@ internal sealed class PreparedExtract(ExtractSpec extract, ScenarioProgram progr
             ? new RuleOutcome(name, Holds: false, _source.Wanted(), PreparedSource.Nothing(answer, parts))
             : new RuleOutcome(name, Holds: true, Actual: values[Slot]);
     }
+
+    private FoundValue? Pick(List<FoundValue> found, Rng? rng) =>
+        found.Count == 0 ? null
+        : extract.Match == MatchChoice.All ? new FoundValue(JsonValues.ListOf(found), IsJson: true)
+        : IsRandom ? rng!.Pick(found)
+        : found[^1];
 
     private List<FoundValue> Matches(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values) =>
         _source.All(

@@ -34,7 +34,8 @@ public sealed class ScenarioProgram
         SetupCount = scenario.Steps.Count(step => step.IsSetup);
         OfRun = [.. _slots.Where(slot => Scope.FormulaOf(slot.Key) is null
             && !scenario.IsPerUser(slot.Key.Split('.')[0])).Select(slot => slot.Value)];
-        FromSecrets = [.. _slots.Where(slot => IsFromSecret(slot.Key)).Select(slot => slot.Value)];
+        FromSecrets = [.. _slots.Where(slot => slot.Key != Formula.Body && IsFromSecret(slot.Key))
+            .Select(slot => slot.Value)];
         HasLoops = scenario.Steps.Any(step => step.Loops.Count > 0);
         CleansUp = scenario.Steps.Any(step => step.Always);
         Choices = [.. scenario.Steps.Select(step => step.Branch).OfType<StepBranch>()
@@ -139,12 +140,15 @@ public sealed class ScenarioProgram
 
     private bool IsFromSecret(string name)
     {
-        if (Scope.FormulaOf(name) is null) return false;
-        var names = Scope.Behind([name]);
-        if (names.Contains(Formula.Body))
-            names.AddRange(Scope.Behind(Scenario.Steps.SelectMany(step => step.Request.Body?.Texts ?? [])
-                .SelectMany(text => text?.Names ?? [])));
-        return names.Exists(one => Scope.SourceOf(one) is VariableSource.Secret);
+        var names = Scope.Behind([name], SourcesOf);
+        return names.Skip(1).Any(one => Scope.SourceOf(one) is VariableSource.Secret);
+
+        // A body is made of its texts, and an item comes from its list.
+        IEnumerable<string> SourcesOf(string value) => Scenario.Steps
+            .SelectMany(step => value == Formula.Body
+                ? step.Request.Body?.Texts ?? []
+                : step.Loops.Where(loop => loop.Item == value).Select(loop => loop.ForEach))
+            .SelectMany(text => text?.Names ?? []);
     }
 
     private ValueLane? LaneOf(string name) => _lanes.FirstOrDefault(lane => lane.Name == name);
@@ -236,10 +240,13 @@ internal sealed class ProgramLoop
         var steps = program.Scenario.Steps.Index()
             .Where(step => step.Item.Loops.Any(one => one.Number == loop.Number)).ToList();
         (Spec, Start, End) = (loop, steps[0].Index, steps[^1].Index + 1);
+        OnlyCleansUp = steps.TrueForAll(step => step.Item.Always);
         Item = loop.Item is { } name ? program.SlotOf(name) : -1;
     }
 
     public StepLoop Spec { get; }
+
+    public bool OnlyCleansUp { get; }
 
     public int Start { get; }
 

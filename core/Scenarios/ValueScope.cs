@@ -24,11 +24,14 @@ internal sealed class ValueScope(IReadOnlyList<VariableSpec> variables, IReadOnl
     public string? FaultOf(string placeholder) => Parsed(placeholder).Fault;
 
     /// <summary>The placeholders and all that they are computed from, each once.</summary>
-    public List<string> Behind(IEnumerable<string> placeholders)
+    /// <param name="sources">What a value that is no formula comes from.</param>
+    public List<string> Behind(
+        IEnumerable<string> placeholders, Func<string, IEnumerable<string>>? sources = null)
     {
         var seen = new SortedKeys<string>();
         var all = placeholders.Where(seen.Add).ToList();
-        for (var i = 0; i < all.Count; i++) all.AddRange(FormulaOf(all[i])?.Names.Where(seen.Add) ?? []);
+        for (var i = 0; i < all.Count; i++)
+            all.AddRange((FormulaOf(all[i])?.Names ?? sources?.Invoke(all[i]) ?? []).Where(seen.Add));
         return all;
     }
 

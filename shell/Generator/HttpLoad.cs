@@ -1,8 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
-using System.Text;
 using Hyperscale.Det.JobFile;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Loads;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;

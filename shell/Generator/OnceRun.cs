@@ -1,5 +1,3 @@
-using System.Text;
-using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;

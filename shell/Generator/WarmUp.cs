@@ -1,8 +1,5 @@
-using System.Text;
-using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Loads;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Generator.Rehearsals;

@@ -3,7 +3,6 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Hyperscale.Det.Declarations;
 using Hyperscale.Det.Files;
-using Hyperscale.Det.JobFile;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Platform;

@@ -100,13 +100,21 @@ internal sealed class YamlReader
         while (Next<ParsingEvent>() is not MappingEnd)
         {
             if (_events.Current is not Scalar name) throw Fault(_events.Current!, "a name is needed here");
-            Next<ParsingEvent>();
+            RefuseOddBlank(name);
+            if (Next<ParsingEvent>() is Scalar below && below.Start.Line > name.End.Line)
+                RefuseOddBlank(below);
             var value = Node(depth + 1);
             isMerging |= IsMerge(name);
             fields.Add(new YamlField(name.Value, value, (int)name.Start.Line));
         }
 
         return isMerging ? Merged(fields) : fields;
+    }
+
+    private static void RefuseOddBlank(Scalar text)
+    {
+        if (text.Style == ScalarStyle.Plain && YamlSyntax.OddBlankInField(text.Value) is { } fault)
+            throw Fault(text, fault);
     }
 
     private static bool IsMerge(Scalar name) => name is { Value: "<<", Style: ScalarStyle.Plain };

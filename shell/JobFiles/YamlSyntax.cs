@@ -32,10 +32,18 @@ internal static partial class YamlSyntax
     private static string? OddBlankIn(string text)
     {
         if (OddBlank().Match(text) is not { Success: true } found) return null;
-        return At(
-            new Mark(0, text.AsSpan(0, found.Index).Count('\n') + 1, found.Length),
-            $"here is a no-break space or the like (U+{(int)found.Value[^1]:X4}); type a plain blank");
+        return At(new Mark(0, text.AsSpan(0, found.Index).Count('\n') + 1, found.Length), NoBlank(found));
     }
+
+    /// <summary>The fault of a text without quotes that only looks like a name and its value.</summary>
+    public static string? OddBlankInField(string plain) =>
+        OddField().Match(plain) is { Success: true } found ? NoBlank(found) : null;
+
+    private static string NoBlank(Match found) =>
+        $"here is a no-break space or the like (U+{(int)found.Value[^1]:X4}); type a plain blank";
+
+    [GeneratedRegex(@"^[\w$.-]+(:[\p{Zs}-[ ]]|[\p{Zs}-[ ]]$)")]
+    private static partial Regex OddField();
 
     [GeneratedRegex(@"^(?>[ -]*)([\w$.-]+:)?[\p{Zs}-[ ]]", RegexOptions.Multiline)]
     private static partial Regex OddBlank();

@@ -1,11 +1,9 @@
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Loads;
 using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Previews;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Shell.Generator;
 using Hyperscale.Det.Shell.Generator.Steps;
 using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Sim.Engine;

@@ -7,10 +7,9 @@ public sealed class TidyTests
     private static readonly Dictionary<string, int> Ceilings = new()
     {
         ["Hyperscale.Det.Capacity.DatacenterCapacityAggregator"] = 494,
-        ["Hyperscale.Det.JobCodec.JobFields"] = 605,
         ["Hyperscale.Det.JobFile.StepReader"] = 620,
         ["Hyperscale.Det.Ledgers.Manager.DispatchLedger"] = 1057,
-        ["Hyperscale.Det.Loads.LoadUser"] = 516,
+        ["Hyperscale.Det.Loads.LoadUser"] = 506,
         ["Hyperscale.Det.Membership.Swim"] = 511,
         ["Hyperscale.Det.Nodes.Gate.Datacenters.DatacenterRouting"] = 490,
         ["Hyperscale.Det.Nodes.Manager.ManagerNode"] = 416,

@@ -293,7 +293,7 @@ internal readonly struct JsonValue(
     private string Shown(string text) => FoundText.Quoted(text)
         + (shape?.TakesVariables != true || !text.Contains("${", StringComparison.Ordinal) ? ""
             : findings.Values?.Fixed(text) is { } filled ? $", which gives {FoundText.Quoted(filled)}"
-            : ", which does not follow from the job's constant variables");
+            : ", which cannot be computed from the job's constant variables");
 
     private string PointHint() =>
         IsText(out var text)

@@ -35,6 +35,9 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     /// <summary>Takes the times of whole runs, which belong to no step.</summary>
     public TrafficMeter Runs { get; } = new();
 
+    /// <summary>In nanoseconds; null until a run has come to its end.</summary>
+    internal long? LongestRun { get; set; }
+
     /// <summary>Hears which users make no load.</summary>
     public UserTimes UserTimes { get; private set; } = new(Instant.Never);
 

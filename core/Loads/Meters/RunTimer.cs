@@ -4,7 +4,8 @@ using Hyperscale.Det.Kernel;
 namespace Hyperscale.Det.Loads.Meters;
 
 /// <summary>Times what spans several requests of one user: a run, and a step with its redirects.</summary>
-/// <remarks>Both count also if they fail, and neither does if the end of the load cuts it off.</remarks>
+/// <remarks>Both count also if they fail. What the end of the load cuts off would make them look short, so it
+/// does not count, except for a run that is longer already than all whole ones.</remarks>
 internal struct RunTimer
 {
     // Takes the run under way; null if that does not count.
@@ -31,8 +32,13 @@ internal struct RunTimer
     /// <summary>Only the first call for a run counts.</summary>
     public void EndRun(bool isWhole)
     {
-        if (isWhole && _lastEnd is { } end)
-            _meter?.Runs.Record(Phase.Run, Math.Max(0, (end - Began).Nanoseconds));
+        if (_meter is not null && _lastEnd is { } end)
+        {
+            var length = Math.Max(0, (end - Began).Nanoseconds);
+            if (isWhole) _meter.LongestRun = Math.Max(_meter.LongestRun ?? 0, length);
+            if (isWhole || length > _meter.LongestRun) _meter.Runs.Record(Phase.Run, length);
+        }
+
         _meter = null;
     }
 }

@@ -50,7 +50,7 @@ internal sealed class FormulaParser(string text, Func<string, bool> isData)
             var key = text[_at++] == '.' ? new Formula.Literal(Name()) : Closed(Sum(), ']');
             value = (value, key) is (Formula.Named(var data), Formula.Literal(var column)) && isData(data)
                 ? new Formula.Named($"{data}.{column}")
-                : new Formula.Call(Function.Part, [value, key]);
+                : new Formula.Call(Function.PartAt((key as Formula.Literal)?.Text), [value, key]);
             Count();
         }
 

@@ -14,14 +14,13 @@ internal sealed record Function(
     /// <summary>Values can use each other, so each variable could double a length.</summary>
     private const int LengthMax = 1024 * 1024;
 
-    public static readonly Function Part = new(
-        "a part", "value, key", a => ValueParts.Find(a[0].Text, a[1]), "a list or an object that has it");
-
     public static readonly Function Concat = new(
         "concat", "text, ...",
         a => a.Sum(one => (long)one.Text.Length) > LengthMax ? null : Joined(a), "at most 1 MiB");
 
-    public static readonly Function Json = new("json", "value", a => JsonValues.AsJson(a[0].Text));
+    public static readonly Function Json = new(
+        "json", "value",
+        a => a[0].IsString ? $"\"{JsonValues.Escaped(a[0].Text)}\"" : JsonValues.AsJson(a[0].Text));
 
     private static readonly ImmutableArray<Function> All =
     [
@@ -37,7 +36,7 @@ internal sealed record Function(
         new("upper", "text", a => a[0].Text.ToUpperInvariant()),
         new("lower", "text", a => a[0].Text.ToLowerInvariant()),
         Concat,
-        new("length", "value", a => FormulaValue.Of(ValueParts.LengthOf(a[0].Text))),
+        new("length", "value", a => FormulaValue.Of(ValueParts.LengthOf(a[0]))),
         new("slice", "value, from, to?", ValueParts.Slice, "whole numbers"),
         new("split", "text, separator", a => ValueParts.Split(a[0].Text, a[1].Text)),
         new("round", "number, decimals?", Round, "a number, and 0 to 20 decimals"),
@@ -46,6 +45,23 @@ internal sealed record Function(
     ];
 
     public static IEnumerable<string> Names => All.Select(one => one.Name);
+
+    private bool TakesBytes =>
+        Name is "base64" or "base64url" or "hex" or "sha256" or "hmacSha256" or "concat" or "length"
+            or "slice";
+
+    /// <param name="written">Null for a key that is computed.</param>
+    public static Function PartAt(string? written)
+    {
+        var name = written is null ? "a part" : $"the part '{written}'";
+        var missing = FormulaValue.Failed($"{name} is missing") with { IsMissing = true };
+        return new(
+            name, "value, key",
+            a => a[0].Text.AsSpan().TrimStart() is ['[' or '{', ..] or []
+                ? ValueParts.Find(a[0].Text, a[1]) ?? missing
+                : (FormulaValue?)null,
+            "a list or an object");
+    }
 
     public static Function? Find(string name) =>
         All.FirstOrDefault(one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
@@ -58,18 +74,16 @@ internal sealed record Function(
 
     public FormulaValue Of(FormulaValue[] arguments) => Compute(arguments) switch
     {
+        _ when !TakesBytes && arguments.Any(one => one.IsBinary) => FormulaValue.NoText,
         null => FormulaValue.Failed($"{Name} needs {Needs}"),
         { Text.Length: > LengthMax } => FormulaValue.Failed($"{Name} gives more than 1 MiB"),
         { } value => value,
     };
 
     // Canonical requests have digests in hexadecimal digits. A body that is no text keeps its bytes.
-    private static FormulaValue? Joined(FormulaValue[] all) => all.Any(IsBinary)
-        ? FormulaValue.Of([.. all.SelectMany(one => (IsBinary(one) ? one : one.Text).Bytes)])
+    private static FormulaValue? Joined(FormulaValue[] all) => all.Any(one => one.IsBytes)
+        ? FormulaValue.Of([.. all.SelectMany(one => (one.IsBytes ? one : one.Text).Bytes)])
         : string.Concat(all.Select(one => one.Text));
-
-    private static bool IsBinary(FormulaValue value) =>
-        value.Raw is not null && value.Text.Contains('\uFFFD', StringComparison.Ordinal);
 
     private static FormulaValue Digest(byte[] bytes) => new(Convert.ToHexStringLower(bytes), bytes);
 

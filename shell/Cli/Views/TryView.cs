@@ -5,6 +5,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Loads.Meters;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Runs;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Terminal;
 

@@ -2,8 +2,8 @@ using System.Buffers;
 using System.Text;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Loads;
-using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Scenarios.Http;
+using Hyperscale.Det.Scenarios.Runs;
 
 namespace Hyperscale.Det.Shell.Generator.Http;
 

@@ -50,7 +50,7 @@ internal sealed class DataTable
             ? index
             : throw new InvalidDataException(
                 $"{_file} has no column '{column}'; its columns are {string.Join(", ", _columns)}"
-                + (column.AsSpan().ContainsAny("+-*/%[.") ? "; to compute, write ${(data.column + 1)}" : ""));
+                + (column.Any("+-*/%[.".Contains) ? "; to compute, write ${(data.column + 1)}" : ""));
     }
 
     /// <summary>Its rows with only the columns that a scenario uses.</summary>

@@ -1,9 +1,5 @@
 using System.Buffers;
-using System.Globalization;
 using System.Security;
-using System.Text;
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using System.Xml;
 using Hyperscale.Det.Scenarios.Bodies;
 

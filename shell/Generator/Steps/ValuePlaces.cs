@@ -194,7 +194,9 @@ internal sealed partial class ValuePlaces
         {
             switch (token.Value[0])
             {
-                case '"': Scan(Unquoted(token.Value), TextPlace.Inner, Then(JsonValues.Escaped, outer)); break;
+                case '"':
+                    Scan(Unquoted(token.Value), TextPlace.Inner, Then(JsonValues.Escaped, outer));
+                    break;
                 case '[' or '{': open.Push(token.Value[0]); break;
                 case ']' or '}': open.TryPop(out _); break;
                 default:

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json.Nodes;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Sim.Load.Log;

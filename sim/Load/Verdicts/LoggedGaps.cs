@@ -31,7 +31,8 @@ internal sealed class LoggedGaps(JobSpec job, LoggedWorkflow workflow)
     private static bool IsSameList(StepSpec one, StepSpec other) =>
         (one.Branch?.Choice, one.Branch?.List) == (other.Branch?.Choice, other.Branch?.List);
 
-    private static bool HasLine(StepSpec step) => step is { IsOptional: false, Always: false, WebSocket: null };
+    private static bool HasLine(StepSpec step) =>
+        step is { IsOptional: false, Always: false, WebSocket: null };
 
     private IEnumerable<(decimal, string)> StepsThatNeverRan()
     {

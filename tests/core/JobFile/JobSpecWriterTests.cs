@@ -1,7 +1,6 @@
 using System.Text;
 using CsCheck;
 using Hyperscale.Det.Declarations;
-using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Tests.Core.Jobs;

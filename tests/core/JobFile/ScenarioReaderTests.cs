@@ -158,7 +158,7 @@ public sealed class ScenarioReaderTests
     [InlineData("${accounts.user name}", "${accounts}", "$.workflows[0].steps[0].form.user", "name a column")]
     [InlineData("$.token", "token", "$.workflows[0].steps[0].extract.token", "use a JSON path")]
     [InlineData("./accounts.csv", "../accounts.csv", "$.data.accounts.file", "in the folder of the job file")]
-    [InlineData("\"acme\"", "\"${vu}\"", "$.variables.tenant", "values can only have ${TARGET}")]
+    [InlineData("\"acme\"", "\"${tenant}\"", "$.variables.tenant", "itself")]
     [InlineData("\"ok\": { \"status\": 200 }", "\"status\": 200",
         "$.workflows[0].steps[0].check.status", "belongs to a check with a name")]
     [InlineData("[\"1s\", \"2s\"]", "\"1s-2s\"", "$.workflows[0].steps[0].think", "a list of the shortest")]

@@ -20,7 +20,8 @@ public sealed class ScenarioRulesTests
     [InlineData(""" "http": { "url": "http://h/", "body": { "a": "${vu}" } } """, "body: keeps ${vu}")]
     [InlineData(""" "steps": [{ "url": "http://h/", "form": { "${vu}": "a" } }] """, "${vu} in its name")]
     [InlineData(""" "steps": [{ "url": "http://h/", "name": "a ${vu}" }] """, "name: keeps ${vu}")]
-    [InlineData(""" "steps": [{ "url": "http://h/", "extract": { "a": "$.${vu}" } }] """, "a: keeps ${vu}")]
+    [InlineData(""" "steps": [{ "url": "http://h/", "check": { "a": { "status": 200, "soft": true } } }] """,
+        "still ends the run")]
     [InlineData(""" "steps": [{ "url": "http://h/", "if": "${vu} == 1 or 2" }] """, "takes \"1 or 2\" as")]
     [InlineData(""" "steps": [{ "url": "http://h/", "if": "${vu}+1 == 2" }] """, "takes \"${vu}+1\" as")]
     [InlineData(""" "steps": [{ "url": "http://h/", "if": "${run} < 2" }] """, "first run only")]

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Declarations;
-using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Tests.Core.Jobs;
 

@@ -78,6 +78,14 @@ public sealed class MissingLoadTests
         string job, JobConclusion conclusion) =>
         Assert.Equal(conclusion, Report(job, TwoSteps, Steps(("a", 100, 80), ("b", 20, 0))).Conclusion);
 
+    [Fact]
+    public void Polling_that_outlasts_the_load_is_inconclusive()
+    {
+        const string Load = "'vus': 1, 'steps': [{ 'name': 'a', 'url': 'http://h/', 'until': '${vu} == 7' }]";
+
+        Assert.Equal(JobConclusion.Inconclusive, Report(Latency, Load, Steps(("a", 3, 0))).Conclusion);
+    }
+
     [Theory]
     [InlineData("{ 'name': 'b', 'url': 'http://h/' }", "step 'b' of workflow 'w' never ran")]
     [InlineData("{ 'name': 'b', 'url': 'http://h/', 'if': '${vu} == 7' }", null)]

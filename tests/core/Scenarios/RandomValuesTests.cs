@@ -3,6 +3,7 @@ using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Runs;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Tests.Core.Scenarios;

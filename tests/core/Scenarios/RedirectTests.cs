@@ -1,5 +1,5 @@
 using System.Text;
-using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Runs;
 
 namespace Hyperscale.Det.Tests.Core.Scenarios;
 

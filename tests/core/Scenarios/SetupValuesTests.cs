@@ -3,6 +3,7 @@ using Hyperscale.Det.JobFile;
 using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Runs;
 
 namespace Hyperscale.Det.Tests.Core.Scenarios;
 

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Scenarios.Bodies;
+using Hyperscale.Det.Scenarios.Runs;
 
 namespace Hyperscale.Det.Tests.Core.Scenarios;
 

@@ -38,6 +38,19 @@ public sealed class TryTests : IDisposable
         Assert.Equal("failed: 1 step failed", lines[^1]);
     }
 
+    [Fact]
+    public async Task A_body_template_beside_the_job_is_filled_in()
+    {
+        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder, "order.xml"), "<n>${vu + 1}${concat('&', run)}</n>",
+            TestContext.Current.CancellationToken);
+
+        await TryAsync(target, """steps: [{ url: "${TARGET}/", bodyTemplate: order.xml }]""");
+
+        Assert.EndsWith("<n>2&amp;1</n>", Assert.Single(target.Requests).Text, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("""http: { url: "${TARGET}/a" }""", 1)]
     [InlineData("""steps: [{ url: "${TARGET}/a", think: 1h }, { url: "${TARGET}/b", repeat: 2 }]""", 3)]

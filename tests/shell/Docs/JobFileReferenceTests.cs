@@ -41,7 +41,9 @@ public sealed class JobFileReferenceTests
         Page.HasNo(
             from block in FieldTables.Blocks()
             from field in block.Own
-            where field.Example is not null && !places[field].Any(path => IsKept(path, field))
+            // A job with a command that has no users cannot be scaled.
+            where field.Example is not null && field.Name != "scale"
+            where !places[field].Any(path => IsKept(path, field))
             select $"the example of {block.Table}.{field.Name} is refused or lost");
     }
 

@@ -2,7 +2,6 @@ using System.IO.Compression;
 using System.Text;
 using Hyperscale.Det.Loads;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Tests.Shell.Generator.Http;
 using Hyperscale.Det.Tests.Shell.Targets;
 

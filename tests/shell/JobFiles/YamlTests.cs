@@ -83,6 +83,9 @@ public sealed class YamlTests
     [InlineData(
         "a: 1\nb:\u00a02\nc: 3",
         "line 2, column 3: here is a no-break space or the like (U+00A0); type a plain blank")]
+    [InlineData(
+        "a: { b:\u00a02 }",
+        "line 1, column 6: here is a no-break space or the like (U+00A0); type a plain blank")]
     [InlineData("a: @b", "line 1, column 4: a text that begins with @ needs quotes")]
     [InlineData(
         "a: b: c",

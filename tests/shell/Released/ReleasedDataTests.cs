@@ -168,6 +168,21 @@ public sealed class ReleasedDataTests : IDisposable
         Assert.Equal(61, JobReport.Of(saved).Totals.Requests);
     }
 
+    [Fact]
+    public async Task Data_of_format_10_opens_with_a_loop_and_the_times_of_its_runs()
+    {
+        await using var cluster = await OpenAsync(
+            "data-format-10.tgz", TestCluster.Small with { Gates = 1, Datacenters = 1 });
+
+        var jobs = Assert.IsType<ClientResponse.Jobs>(
+            await cluster.AskAsync(new ClientRequest.ListJobs(10, false))).List;
+        var status = await cluster.EndOf(Assert.Single(jobs).Id);
+
+        Assert.Equal("item", Assert.Single(status.Spec.Workflows[0].Scenario!.Steps[0].Loops).Item);
+        var report = JobReport.Of(status);
+        Assert.Equal((9, JobConclusion.Passed), (report.Totals.Requests, report.Conclusion));
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private async Task<TestCluster> OpenAsync(string archive, EmbeddedClusterOptions? options = null)

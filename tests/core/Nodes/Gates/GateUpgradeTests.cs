@@ -20,7 +20,8 @@ public sealed class GateUpgradeTests
     {
         Hear(minor: 0, version: 1);
         Assert.Equal(
-            "east/manager-1 runs an older release, which does not know this job's webSocket; upgrade it first",
+            "east/manager-1 runs an older release, which does not know this job's webSocket; "
+                + "upgrade it first",
             Assert.IsType<ClientResponse.Unavailable>(Submit(WithWebSocket())).Reason);
         Assert.IsType<ClientResponse.Accepted>(Submit(Specs.Job()));
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Loads.Meters;
-using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Runs;
 using Hyperscale.Det.Shell.Generator.Sockets;
 using Hyperscale.Det.Shell.Generator.Steps;
 using Hyperscale.Det.Tests.Shell.Targets;

@@ -2,6 +2,7 @@ using System.Text;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Scenarios.Bodies;
+using Hyperscale.Det.Scenarios.Runs;
 using Hyperscale.Det.Shell.Generator.Queries;
 
 namespace Hyperscale.Det.Tests.Shell.Generator.Queries;

@@ -3,6 +3,7 @@ using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Scenarios.Bodies;
+using Hyperscale.Det.Scenarios.Runs;
 using Hyperscale.Det.Shell.Generator.Queries;
 using Hyperscale.Det.Shell.JobFiles;
 

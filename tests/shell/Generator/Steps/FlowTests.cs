@@ -17,6 +17,10 @@ public sealed class FlowTests
 
     [Theory]
     [InlineData("{ forEach: '${ids}', url: '@/i${item}', if: '${item} != 1' }", "ibad i3", "")]
+    [InlineData("{ forEach: '${ids}', url: '@/${item}', always: true }", "1 bad 3", "status 500 1")]
+    [InlineData(
+        "{ until: '${word * 2} > 3', maxRounds: 1, url: @/a }", "a",
+        "until did not hold after round 1: '*' needs two numbers 1")]
     [InlineData("{ forEach: [], url: @/a }, { url: @/b }", "b", "")]
     [InlineData("{ forEach: '${word}', url: @/a }, { url: @/b }", "", "forEach got no list 1")]
     [InlineData(
@@ -45,6 +49,17 @@ public sealed class FlowTests
 
         Assert.Equal(paths, string.Join(' ', _target.Requests.Skip(1).Select(PathOf)));
         Assert.Equal((errors, errors == "" ? 0 : 1), (Loads.Errors(stats), stats.Errors));
+    }
+
+    [Fact]
+    public void A_run_that_hangs_until_the_end_counts_with_its_time_so_far()
+    {
+        var stats = new YamlJob("{ until: '${run} == 1', url: @/a }", Load: "vus: 1, duration: 2s")
+            .RunOn(_target);
+
+        var runs = stats.Traffic!.Of(Phase.Run)!;
+        Assert.Equal(2, runs.Count);
+        Assert.InRange(runs.Mean.Milliseconds, 950, 1100);
     }
 
     [Theory]

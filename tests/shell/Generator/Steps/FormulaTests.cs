@@ -32,6 +32,7 @@ public sealed class FormulaTests
     [InlineData("slice(split('a.b.c', '.'), 1, 9)", """["b","c"]""")]
     [InlineData("upper(urlDecode('a+b%2f}'))", "A B/}")]
     [InlineData("hex(concat('\\n', \"'\", fromBase64('-_8')))", "0a27fbff")]
+    [InlineData("concat(hex(slice(fromHex('ff80fe'), 0, 2)), length(fromHex('c3b6')))", "ff802")]
     // RFC 7636, appendix B.
     [InlineData(
         "base64url(sha256('dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk'))",
@@ -75,13 +76,43 @@ public sealed class FormulaTests
             iter: 1000);
     }
 
-    [Fact]
-    public void A_value_that_cannot_be_computed_sends_nothing_and_says_why()
+    [Theory]
+    [InlineData("1 / (run - 1)", "division by 0")]
+    [InlineData("list[run + 1].id", "the part 'id' is missing")]
+    [InlineData("fromHex('ff80')", "a value has bytes that are no text; use base64 or hex")]
+    [InlineData("upper(fromHex(concat('f', run)))", "a value has bytes that are no text; use base64 or hex")]
+    public void A_value_that_cannot_be_computed_sends_nothing_and_says_why(string formula, string reason)
     {
-        var stats = Sending("1 / (run - 1)").RunOn(_target);
+        var stats = Sending(formula).RunOn(_target);
 
         Assert.Empty(_target.Requests);
-        Assert.Equal("not sent: POST /: division by 0 1", Loads.Errors(stats));
+        Assert.Equal($"not sent: POST /: {reason} 1", Loads.Errors(stats));
+    }
+
+    [Fact]
+    public void A_value_from_json_keeps_its_type_and_a_missing_part_is_null_in_a_condition()
+    {
+        var target = new VirtualTarget(_ => ScriptedAnswer.Status(200, """{"a":"42","n":42,"l":["true"]}"""));
+
+        new YamlJob("""
+            { url: @/, extract: { r: $, a: $.a, n: $.n } },
+            { url: @/b, forEach: "${r.l}", if: "${r.none} == null",
+              body: ["${json(a)}", "${json(n)}", "${json(r.a)}", "${json(item)}", "${json(a + 0)}"] }
+            """).RunOn(target);
+
+        Assert.EndsWith("""["42",42,"42","true",42]""", target.Requests[1].Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_item_of_a_secret_list_is_in_no_sample()
+    {
+        var stats = new YamlJob(
+            """{ url: "@/echo/${item}/${upper(item)}", forEach: "${split(k, ',')}" }""",
+            "variables: { k: { value: 'hush-one,hush-two', secret: true } }").RunOn(_target);
+
+        Assert.DoesNotContain(
+            "hush", JsonSerializer.Serialize(Assert.Single(stats.Failures)),
+            StringComparison.OrdinalIgnoreCase);
     }
 
     [Fact]
@@ -152,7 +183,7 @@ public sealed class FormulaTests
 
         Assert.Equal((2, Duration.FromMinutes(7)), (load.Vus, load.Duration));
         Assert.StartsWith(
-            "is \"${run}\", which does not follow from the job's constant variables",
+            "is \"${run}\", which cannot be computed from the job's constant variables",
             (job with { Load = "vus: 1, duration: '${run}'" }).Fault());
     }
 

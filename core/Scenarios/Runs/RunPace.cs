@@ -1,6 +1,6 @@
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Scenarios;
+namespace Hyperscale.Det.Scenarios.Runs;
 
 /// <summary>How long a virtual user waits before its next run, so that a run that does less takes no less
 /// time.</summary>

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Scenarios;
+namespace Hyperscale.Det.Scenarios.Runs;
 
 /// <summary>One user's way through the steps: which comes next, and the values on the way.</summary>
 /// <remarks>Each run begins as a new visitor, but with the values of the user's setup. It ends after its last
@@ -140,12 +140,13 @@ public sealed class ScenarioRun
     {
         if (_program.SetupCount > 0 && !IsInSetup)
         {
-            foreach (var slot in _program.OfRun) (_values[slot], _known.IsExtracted[slot]) = ("", false);
+            foreach (var slot in _program.OfRun) _known.Put(slot, "");
             return;
         }
 
+        // What was computed from a secret is still masked if a later run gets it back.
         for (var slot = 0; slot < _values.Length; slot++)
-            (_values[slot], _known.IsExtracted[slot]) = ("", false);
+            if (_program.At(slot).Formula is null) _known.Put(slot, "");
     }
 
     private int Choose(IReadOnlyList<int> weights)
@@ -190,7 +191,7 @@ public sealed class ScenarioRun
             // A step that fails may have made something, and a later step needs its id to clean up.
             if (error is not null && !(_program.CleansUp && _program.OfRun.Contains(extract.Slot))) continue;
             if (extract.Find(answer, _parts, _values, extract.IsRandom ? Random : null) is { } value)
-                (_values[extract.Slot], _known.IsExtracted[extract.Slot]) = (value, true);
+                _known.Put(extract.Slot, value, isExtracted: true);
             else error ??= $"nothing found for {extract.Extract.Variable}";
         }
 

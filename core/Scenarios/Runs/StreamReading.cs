@@ -2,7 +2,7 @@ using System.Text;
 using Hyperscale.Det.Scenarios.Bodies;
 using Hyperscale.Det.Scenarios.Http;
 
-namespace Hyperscale.Det.Scenarios;
+namespace Hyperscale.Det.Scenarios.Runs;
 
 /// <summary>Follows one streamed answer: counts its events, and decides when it ends and whether it ended
 /// well.</summary>

@@ -2,11 +2,11 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios.Bodies;
 using Hyperscale.Det.Scenarios.Formulas;
 
-namespace Hyperscale.Det.Scenarios;
+namespace Hyperscale.Det.Scenarios.Runs;
 
 /// <summary>Finds the next step of a run: by its choices, conditions, repeats and loops.</summary>
 /// <remarks>After a failure only steps with <c>always</c> are left, and no loop that was under way has
-/// another round.</remarks>
+/// another round, unless it only cleans up the items of a list.</remarks>
 internal sealed class StepCursor(ScenarioProgram program, RunValues values, Action<string>? note)
 {
     private static readonly Duration PauseMax = Duration.FromMinutes(30 * 24 * 60);
@@ -17,6 +17,9 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Acti
     private int _end;
     private long _sent;
     private bool _hasFailed;
+
+    // Why the last condition could not be computed.
+    private string? _unknown;
 
     // Repetitions of the current step that are still to come.
     private int _left;
@@ -54,8 +57,9 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Acti
             }
 
             if (holds is null)
-                note?.Invoke($"step '{step.Step.Name}' was skipped, because its 'if' needs a number and "
-                    + "got another value");
+                note?.Invoke($"step '{step.Step.Name}' was skipped, because its 'if' " + (_unknown is null
+                    ? "needs a number and got another value"
+                    : $"cannot be computed: {_unknown}"));
             _left = 0;
         }
 
@@ -74,7 +78,8 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Acti
         }
 
         (_hasFailed, _left) = (true, 0);
-        for (var round = _round; round is not null; round = round.Outer) round.IsLast = true;
+        for (var round = _round; round is not null; round = round.Outer)
+            round.IsLast = round.Items is null || !round.Loop.OnlyCleansUp;
         if (!program.CleansUp) Stop();
         return (missed, hasSteps);
     }
@@ -120,7 +125,7 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Acti
 
     private void BeginRound(Round round)
     {
-        if (round.Items is { } items) values.Texts[round.Loop.Item] = ValueParts.TextOf(items[round.Count]);
+        if (round.Items is { } items) values.Put(round.Loop.Item, ValueParts.Of(items[round.Count]));
         (_next, round.SentBefore) = (round.Loop.Start, _sent);
         round.Count++;
     }
@@ -130,7 +135,7 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Acti
         var loop = round.Loop.Spec;
         // After a round without a request, nothing would ever change.
         var isDone = round.IsLast || round.Count == round.Items?.Count
-            || (loop.Until is { } until && (_sent == round.SentBefore || values.Holds(until) == true));
+            || (loop.Until is { } until && (_sent == round.SentBefore || Holds(until) == true));
         if (!isDone && round.Count < loop.MaxRounds)
         {
             BeginRound(round);
@@ -138,6 +143,7 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Acti
         }
 
         if (!isDone) Fault = $"until did not hold after round {loop.MaxRounds}";
+        if (!isDone && _unknown is not null) Fault += $": {_unknown}";
         _round = round.Outer;
     }
 
@@ -145,7 +151,9 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Acti
         step.Step.Branch is not { } branch || Chosen[branch.Choice] == branch.List;
 
     private bool? Holds(ProgramStep step) =>
-        step.Step.Condition is { } condition && IsChosen(step) ? values.Holds(condition) : IsChosen(step);
+        step.Step.Condition is { } condition && IsChosen(step) ? Holds(condition) : IsChosen(step);
+
+    private bool? Holds(StepCondition condition) => values.Holds(condition, out _unknown);
 
     // Nobody knows what the answers would have been, so a step that depends on them counts once.
     private Duration Thinking(ProgramStep step, int times)

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Scenarios;
+namespace Hyperscale.Det.Scenarios.Runs;
 
 /// <summary>Which row of a data file a run gets.</summary>
 public static class RowDraw

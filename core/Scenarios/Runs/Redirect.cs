@@ -1,7 +1,7 @@
 using System.Text;
 using Hyperscale.Det.Scenarios.Http;
 
-namespace Hyperscale.Det.Scenarios;
+namespace Hyperscale.Det.Scenarios.Runs;
 
 /// <summary>Where a Location header leads, as a browser reads it (WHATWG URL, RFC 9110, 15.4).</summary>
 /// <param name="Server">Scheme and authority, such as <c>https://shop.test:8443</c>; null for the server that

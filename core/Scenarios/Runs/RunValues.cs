@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Hyperscale.Det.Scenarios.Formulas;
 
-namespace Hyperscale.Det.Scenarios;
+namespace Hyperscale.Det.Scenarios.Runs;
 
 /// <summary>The values of one user by their numbers. It computes those that follow from others.</summary>
 internal sealed class RunValues(ScenarioProgram program)
@@ -9,11 +9,18 @@ internal sealed class RunValues(ScenarioProgram program)
     // Within one question, each formula is computed once, however many others use it.
     private FormulaValue?[]? _computed;
     private Func<string, string>? _textOf;
+    private Func<string, string>? _textOrEmpty;
     private string? _fault;
 
     public string[] Texts { get; } = [.. Enumerable.Repeat("", program.ValueCount)];
 
     public bool[] IsExtracted { get; } = new bool[program.ValueCount];
+
+    /// <inheritdoc cref="FormulaValue.IsString"/>
+    public bool[] IsString { get; } = new bool[program.ValueCount];
+
+    public void Put(int slot, FormulaValue value, bool isExtracted = false) =>
+        (Texts[slot], IsString[slot], IsExtracted[slot]) = (value.Text, value.IsString, isExtracted);
 
     /// <summary>Puts these values into <see cref="Texts"/>.</summary>
     /// <returns>Why one of them cannot be computed; null if all can.</returns>
@@ -26,10 +33,11 @@ internal sealed class RunValues(ScenarioProgram program)
     }
 
     /// <summary>Null if it needs a number and a value is none, or cannot be computed.</summary>
-    public bool? Holds(StepCondition condition)
+    public bool? Holds(StepCondition condition, out string? fault)
     {
-        var holds = condition.Holds(_textOf ??= TextOf);
-        return TakeFault() is null ? holds : null;
+        var holds = condition.Holds(_textOrEmpty ??= name => ValueOf(name).IsMissing ? "" : TextOf(name));
+        fault = TakeFault();
+        return fault is null ? holds : null;
     }
 
     public string Fill(TextTemplate text, out string? fault)
@@ -51,6 +59,7 @@ internal sealed class RunValues(ScenarioProgram program)
     private string TextOf(string name)
     {
         var value = ValueOf(name);
+        if (value.IsBinary) value = FormulaValue.NoText;
         if (value.Fault is null) return value.Text;
         if (program.Scenario.StandInValue is null) _fault ??= value.Fault;
         return program.Scenario.StandInValue ?? "";
@@ -61,7 +70,8 @@ internal sealed class RunValues(ScenarioProgram program)
         var (constant, slot, _) = program.Prepare(name);
         if (constant is not null) return constant;
         if (_computed?[slot] is { } known) return known;
-        if (program.At(slot).Formula is not { } formula) return Texts[slot];
+        if (program.At(slot).Formula is not { } formula)
+            return new(Texts[slot]) { IsString = IsString[slot] };
         Computed()[slot] = FormulaValue.Failed("a variable uses itself");
         var value = formula.ValueOf(ValueOf);
         (Computed()[slot], Texts[slot]) = (value, value.Text);
