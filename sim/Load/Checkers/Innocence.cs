@@ -1,3 +1,4 @@
+using System.Net;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Load.Checkers.Traffic;
 using Hyperscale.Det.Sim.Load.Log;
@@ -70,8 +71,13 @@ internal sealed class Innocence : ILoadChecker
     private static long UnreachedMax(GeneratorTraffic generator) => generator.Connections
         .Where(one => one.Established is null).GroupBy(one => one.Host)
         .Where(failed => generator.Kernel.Shortages > 0 || generator.AddressesOf(failed.Key)
-            .Exists(found => !found.Addresses.Except(failed.Select(one => one.Address)).Any()))
+            .Exists(found => !found.Addresses.Except(failed.Select(one => one.Address))
+                .Any(address => HasSourceFor(generator, address))))
         .Sum(failed => failed.Count() * generator.Streams);
+
+    private static bool HasSourceFor(GeneratorTraffic generator, string address) =>
+        generator.Workflow.Scenario?.SourceAddresses is not [_, ..] sources
+        || sources.Any(one => IPAddress.Parse(one).AddressFamily == IPAddress.Parse(address).AddressFamily);
 
     private static bool WasSlow(GeneratorTraffic generator, StepTraffic step, WireRequest request)
     {

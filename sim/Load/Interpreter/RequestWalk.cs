@@ -111,5 +111,5 @@ internal sealed class RequestWalk(UserLog user, UserValues values, Verdicts verd
             ? Rules.Names(statuses, status)
             : (status is >= 200 and < 400 && location is null)
                 || (step["check"]?.AsObject() ?? [])
-                    .Any(check => Rules.Names(check.Value!["status"], status));
+                    .Any(check => check.Value!["not"] is null && Rules.Names(check.Value["status"], status));
 }

@@ -38,10 +38,10 @@ public sealed class JobFileReferenceTests
         var places = PlacesIn(JobSpecReader.Shape, JsonNode.Parse(EveryField.Job))
             .ToLookup(place => place.Field, place => place.Path, ReferenceEqualityComparer.Instance);
 
+        // The job has a load tool without users, and so cannot be scaled.
         Page.HasNo(
             from block in FieldTables.Blocks()
             from field in block.Own
-            // A job with a command that has no users cannot be scaled.
             where field.Example is not null && field.Name != "scale"
             where !places[field].Any(path => IsKept(path, field))
             select $"the example of {block.Table}.{field.Name} is refused or lost");
