@@ -11,7 +11,7 @@ internal readonly struct SeenRequests(ScenarioProgram program, ScenarioRun run)
 {
     public SeenRequest Unanswered(string? error)
     {
-        var values = run.Values;
+        var values = run.Judged;
         return new SeenRequest(run.Index, error)
         {
             Values = [.. program.Constants, .. program.Named(values)],

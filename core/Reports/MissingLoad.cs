@@ -177,11 +177,12 @@ public sealed record MissingLoad(
             yield return $"workflow '{workflow.Name}' made no request";
         if (steps?.NeverRan() is [_, ..] names)
             yield return $"{UnusedSteps.Named(names)} of workflow '{workflow.Name}' never ran";
-        // The duration has ended before maxRounds could fail it.
+        // The duration can end before maxRounds fails a run.
         var polled = workflow.Scenario?.Steps.FirstOrDefault(step =>
             !step.IsSetup && step.Loops.Any(loop => loop.Until is not null));
-        if (polled is not null && !runs.Exists(run => run.Stats.Traffic?.Of(Phase.Run) is { Count: > 0 }))
-            yield return $"no run of workflow '{workflow.Name}' came to its end; step '{polled.Name}' polls";
+        var ended = runs.Sum(run => run.Stats.Traffic?.Of(Phase.Run)?.Count ?? 0);
+        if (polled is not null && ended <= runs.Sum(run => run.Stats.Errors))
+            yield return $"step '{polled.Name}' polls, and no run of workflow '{workflow.Name}' succeeded";
     }
 
     private static bool IsOnDrops(Threshold limit) =>

@@ -14,6 +14,9 @@ internal sealed record JobValues(
     /// <summary>Values that every run has: the numbers of its user and of the run.</summary>
     public static readonly ImmutableArray<string> BuiltIn = ["vu", "run"];
 
+    // The names that were filled in while the job was read.
+    private readonly SortedKeys<string> _filled = [];
+
     /// <summary>The names that texts have used so far.</summary>
     public SortedKeys<string> Used { get; } = [];
 
@@ -49,7 +52,7 @@ internal sealed record JobValues(
     {
         if (TextTemplate.TryParse(written, out _) is not { } text) return null;
         var scope = Scope();
-        foreach (var name in scope.Behind(text.Names)) Used.Add(name);
+        foreach (var name in scope.Behind(text.Names).Where(_filled.Add)) Used.Add(name);
         return text.Names.All(name => scope.ConstantOf(name) is { Fault: null })
             ? text.Fill(name => scope.ConstantOf(name)!.Value.Text)
             : null;
@@ -68,6 +71,11 @@ internal sealed record JobValues(
             findings.Note(
                 JsonFields.PathOf("$.variables", variable.Name),
                 $"has no effect: no request of kind http uses ${{{variable.Name}}}");
+        var extracted = scenarios.SelectMany(scenario => scenario.Steps).SelectMany(step => step.Extracts);
+        foreach (var name in extracted.Select(one => one.Variable).Distinct().Where(_filled.Contains))
+            findings.Note(
+                JsonFields.PathOf("$.variables", name),
+                "is extracted too, but numbers and durations always use the value from here");
         foreach (var data in Data.Except(scenarios.SelectMany(scenario => scenario.Data)))
             findings.Note(
                 JsonFields.PathOf("$.data", data.Name),

@@ -28,7 +28,8 @@ internal abstract record Formula
         if (this is not Call call) return this is Named(var name) ? named(name) : ((Literal)this).Text;
         var arguments = new FormulaValue[call.Arguments.Length];
         for (var i = 0; i < arguments.Length; i++)
-            if ((arguments[i] = call.Arguments[i].ValueOf(named)).Fault is not null) return arguments[i];
+            if ((arguments[i] = call.Arguments[i].ValueOf(named)).Fault is not null)
+                return call.Function.IsPart ? arguments[i] : arguments[i] with { IsMissing = false };
         return call.Function.Of(arguments);
     }
 

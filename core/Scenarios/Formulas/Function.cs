@@ -9,7 +9,8 @@ namespace Hyperscale.Det.Scenarios.Formulas;
 /// <param name="Parameters">As users read them. One with a question mark may be left out.</param>
 /// <param name="Compute">Gives null for arguments that are not what it <paramref name="Needs"/>.</param>
 internal sealed record Function(
-    string Name, string Parameters, Func<FormulaValue[], FormulaValue?> Compute, string Needs = "")
+    string Name, string Parameters, Func<FormulaValue[], FormulaValue?> Compute, string Needs = "",
+    bool IsPart = false)
 {
     /// <summary>Values can use each other, so each variable could double a length.</summary>
     private const int LengthMax = 1024 * 1024;
@@ -60,7 +61,7 @@ internal sealed record Function(
             a => a[0].Text.AsSpan().TrimStart() is ['[' or '{', ..] or []
                 ? ValueParts.Find(a[0].Text, a[1]) ?? missing
                 : (FormulaValue?)null,
-            "a list or an object");
+            "a list or an object", IsPart: true);
     }
 
     public static Function? Find(string name) =>

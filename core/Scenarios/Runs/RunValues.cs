@@ -33,9 +33,12 @@ internal sealed class RunValues(ScenarioProgram program)
     }
 
     /// <summary>Null if it needs a number and a value is none, or cannot be computed.</summary>
-    public bool? Holds(StepCondition condition, out string? fault)
+    /// <param name="isStrict">False to take a missing part as null.</param>
+    public bool? Holds(StepCondition condition, bool isStrict, out string? fault)
     {
-        var holds = condition.Holds(_textOrEmpty ??= name => ValueOf(name).IsMissing ? "" : TextOf(name));
+        var holds = condition.Holds(isStrict
+            ? _textOf ??= TextOf
+            : _textOrEmpty ??= name => ValueOf(name).IsMissing ? "" : TextOf(name));
         fault = TakeFault();
         return fault is null ? holds : null;
     }

@@ -25,6 +25,7 @@ public sealed class ScenarioRun
 
     // Whether a step follows; null unless the cursor has looked for it already.
     private bool? _hasNext;
+    private string[]? _judged;
 
     /// <param name="note">Hears what the user should know about a run.</param>
     public ScenarioRun(ScenarioProgram program, AnswerParts parts, Action<string>? note = null)
@@ -38,6 +39,9 @@ public sealed class ScenarioRun
 
     /// <summary>By number; valid until the next run.</summary>
     public IReadOnlyList<string> Values => _values;
+
+    /// <summary>As the current step left them. The search for the next one may have changed them.</summary>
+    internal IReadOnlyList<string> Judged => _judged ?? _values;
 
     /// <summary>For variables with a time. Set it before a run begins, if the program needs it.</summary>
     public WallTime Now { get; set; }
@@ -76,7 +80,7 @@ public sealed class ScenarioRun
     public bool MoveNext()
     {
         if (!Advance() && _cursor.Fault is null) return false;
-        Index = _cursor.Index;
+        (Index, _judged) = (_cursor.Index, null);
         Fault = _cursor.Fault ?? _known.Compute(Current.Computed);
         foreach (var (slot, missing) in Current.Needs)
             if (!_known.IsExtracted[slot]) _note?.Invoke(missing);
@@ -197,7 +201,11 @@ public sealed class ScenarioRun
 
         // A loop that fails is an error of the request before it, so that thresholds see it.
         if (error is null && isSound && _program.HasLoops)
+        {
+            _judged = [.. _values];
             (_hasNext, error) = (_cursor.Advance(), _cursor.Fault);
+        }
+
         if (error is not null || !isSound) Fail();
         return new StepVerdict(error, failed);
     }
@@ -223,7 +231,7 @@ public sealed class ScenarioRun
         for (var i = 0; i < step.Checks.Length; i++)
         {
             var holds = (verdict.FailedChecks & (1UL << i)) == 0;
-            var (expected, actual) = holds ? ("", "") : step.Checks[i].Explain(answer, _parts, _values);
+            var (expected, actual) = holds ? ("", "") : step.Checks[i].Explain(answer, _parts, Judged);
             rules.Add(new RuleOutcome($"check {step.Checks[i].Name}", holds, expected, actual)
             {
                 Source = (step.Step.Checks[i].Test as AnswerTest.Value)?.Source,
@@ -232,7 +240,7 @@ public sealed class ScenarioRun
 
         foreach (var extract in step.Extracts)
             if (verdict.Error is null || rules.TrueForAll(rule => rule.Holds))
-                rules.Add(extract.Explain(answer, _parts, _values));
+                rules.Add(extract.Explain(answer, _parts, Judged));
         return rules;
     }
 

@@ -50,7 +50,11 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Acti
             _left--;
             var step = program.Steps[Index];
             var holds = _hasFailed && !CleansUp(step) ? false : Holds(step);
-            if (holds == true)
+            if (holds == true && _hasFailed && HasGapInUrl(step))
+            {
+                note?.Invoke($"step '{step.Step.Name}' did not clean up, because its URL had an empty value");
+            }
+            else if (holds == true)
             {
                 _sent++;
                 return true;
@@ -87,6 +91,10 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Acti
     // With an empty id, a DELETE could hit a whole collection.
     private bool CleansUp(ProgramStep step) =>
         step.Step.Always && step.Needs.All(need => values.IsExtracted[need.Slot]);
+
+    private bool HasGapInUrl(ProgramStep step) =>
+        values.Compute(step.Computed) is null && step.Request.Url.Parts.Any(part =>
+            part.Slot >= 0 && values.Texts[part.Slot] == "" && !step.FromBody.Contains(part.Slot));
 
     private bool PassLoops()
     {
@@ -135,7 +143,8 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Acti
         var loop = round.Loop.Spec;
         // After a round without a request, nothing would ever change.
         var isDone = round.IsLast || round.Count == round.Items?.Count
-            || (loop.Until is { } until && (_sent == round.SentBefore || Holds(until) == true));
+            || (loop.Until is { } until
+                && (_sent == round.SentBefore || Holds(until, isStrict: true) == true));
         if (!isDone && round.Count < loop.MaxRounds)
         {
             BeginRound(round);
@@ -153,7 +162,8 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Acti
     private bool? Holds(ProgramStep step) =>
         step.Step.Condition is { } condition && IsChosen(step) ? Holds(condition) : IsChosen(step);
 
-    private bool? Holds(StepCondition condition) => values.Holds(condition, out _unknown);
+    private bool? Holds(StepCondition condition, bool isStrict = false) =>
+        values.Holds(condition, isStrict, out _unknown);
 
     // Nobody knows what the answers would have been, so a step that depends on them counts once.
     private Duration Thinking(ProgramStep step, int times)

@@ -39,6 +39,21 @@ public sealed class TryTests : IDisposable
     }
 
     [Fact]
+    public async Task Each_round_is_shown_with_its_own_values()
+    {
+        using var target = new ScriptedTarget(_ => ScriptedAnswer.Status(200, """{"a":1}"""));
+
+        var (_, lines) = await TryAsync(target, """
+            steps:
+              - forEach: [7, 8]
+                url: ${TARGET}/
+                check: { c: { json: $.a, is: "${item}", soft: true } }
+            """);
+
+        Assert.Contains(lines, line => line.Contains("\"7\"", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_body_template_beside_the_job_is_filled_in()
     {
         using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);

@@ -21,6 +21,10 @@ public sealed class FlowTests
     [InlineData(
         "{ until: '${word * 2} > 3', maxRounds: 1, url: @/a }", "a",
         "until did not hold after round 1: '*' needs two numbers 1")]
+    [InlineData(
+        "{ until: '${ids[7]} != x', maxRounds: 1, url: @/a }", "a",
+        "until did not hold after round 1: the part '7' is missing 1")]
+    [InlineData("{ url: @/bad }, { url: '@/x${slice(word, 1)}', always: true }", "bad", "status 500 1")]
     [InlineData("{ forEach: [], url: @/a }, { url: @/b }", "b", "")]
     [InlineData("{ forEach: '${word}', url: @/a }, { url: @/b }", "", "forEach got no list 1")]
     [InlineData(
