@@ -1,0 +1,10 @@
+<soap:Envelope xmlns:soap="http://schemas.xmlsoap.org/soap/envelope/" xmlns:shop="urn:shop">
+  <soap:Header>
+    <Security xmlns="http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss-wssecurity-secext-1.0.xsd">
+      <UsernameToken><Username>anna</Username><Password>${password}</Password></UsernameToken>
+    </Security>
+  </soap:Header>
+  <soap:Body>
+    <shop:PlaceOrder><customer>${customer}</customer><count>${count}</count></shop:PlaceOrder>
+  </soap:Body>
+</soap:Envelope>
