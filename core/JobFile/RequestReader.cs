@@ -192,6 +192,8 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         var isOpen = url.Parts is [{ IsName: true } first, ..] && texts.ConstantOf(first.Text) is null;
         // Before the path, a value can be a name, a port or the path itself.
         Func<string, string?> faultOf = isWebSocket ? UrlSyntax.WebSocketFaultOf : UrlSyntax.FaultOf;
+        if (url.Parts.Skip(1).Any(one => one.IsName && one.Text.StartsWith("urlEncode(", default)))
+            at.Note("encodes a value twice, because a URL encodes its values itself; remove urlEncode");
         var faults = StandIns.Select(standIn => faultOf(Sample(url, standIn))).ToList();
         if (!isOpen && !faults.Contains(null) && faults[0] is { } fault)
         {
@@ -351,11 +353,16 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
                     Regex.IsMatch(sample, @"^(\s*\{|[^\s=]+=\S*$)", RegexOptions.NonBacktracking))
             : request.Body is RequestBody.File file && file.Name.Split('.')[^1] is "json" or "xml";
         if (type is null && needsType) fields.Note("sends its body without a Content-Type; add that header");
-        if (type is null || text is null || (!text.HasNames && Ascii.IsValid(text.Written))) return;
-        if (type.Written.ToLowerInvariant().Split("charset=") is [_, var rest]
-            && Charsets.Find(rest.Split(';')[0].Trim('"', ' ')) is not (null or UTF8Encoding))
+        if (text is null || (!text.HasNames && Ascii.IsValid(text.Written))) return;
+        if (IsOtherCharset(type?.Written ?? "", "charset *= *"))
             fields.Note("sends its body in UTF-8, but Content-Type names another charset; correct it");
+        if (IsOtherCharset(text.Written, @"^\s*<\?xml[^>]*encoding *= *"))
+            fields.Note("sends its body in UTF-8, but the XML names another encoding; correct it");
     }
+
+    private static bool IsOtherCharset(string text, string before) =>
+        Regex.Match(text.ToLowerInvariant(), before + "[\"']?([a-z0-9_-]+)") is { Success: true } found
+        && Charsets.Find(found.Groups[1].Value) is not (null or UTF8Encoding);
 
     private RequestBody.Form Form(JsonValue at) => new(
     [

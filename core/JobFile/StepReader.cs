@@ -83,7 +83,7 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
             return null;
         }
 
-        if (!at.IsList) return at.Duration() is { } time ? new ThinkTime(time, time) : null;
+        if (!at.IsList) return at.DurationOrZero() is { Nanoseconds: > 0 } time ? new(time, time) : null;
         var ends = at.Items("two durations, the shorter one first")
             .Select(end => end.Duration()).ToList();
         if (ends is not [{ } from, { } to]) return null;

@@ -139,6 +139,7 @@ public sealed class LoadMachine
     public void End(Instant now)
     {
         Invariant.Holds(IsOver);
+        Now = Instant.Later(Now, now);
         while (_thinking.Count > 0) _thinking.Take().Abandon();
         _endedAt = now;
     }

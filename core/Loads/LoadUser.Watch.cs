@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Loads;
 public sealed partial class LoadUser
 {
     /// <summary>Whether an answer to its step can be shown although its status is 200 to 299.</summary>
-    public bool MayShowSuccess => _meter.Watch is { } watch && (watch.WantsAll || _run.Current.HasRules);
+    public bool MayShowSuccess => _meter.Watch is { } watch && (watch.WantsAll || _run.HasRules);
 
     private SeenRequests Seen => new(_load.Load.Program, _run);
 

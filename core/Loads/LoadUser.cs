@@ -35,7 +35,7 @@ public sealed partial class LoadUser
     {
         (_load, Number, _numberInJob, _meter) = (load, number, numberInJob, load.Meter);
         var program = load.Load.Program;
-        _run = new ScenarioRun(program, load.Parts, note => _meter.Tell(note));
+        _run = new ScenarioRun(program, load.Parts, () => _meter);
         if (program.SetupCount > 0) Session = new UserSession(program.Scenario.SetupAgain, numberInJob);
     }
 
@@ -175,7 +175,7 @@ public sealed partial class LoadUser
         _isListening = false;
         if (wasSent) _meter.Unanswered(Step, timing.BodyBytes, _load.Now);
         else if (!IsInSetup) _meter.Drop(1, _load.Now);
-        _timer.EndRun(isWhole: false);
+        _timer.EndRun(cutAt: _load.Now);
         Abandon();
         Plan.Free(this);
     }
@@ -206,7 +206,7 @@ public sealed partial class LoadUser
     internal void Abandon()
     {
         var isCut = _run.Cut();
-        _timer.EndRun(isWhole: !isCut);
+        _timer.EndRun(cutAt: isCut ? _load.Now : null);
         if (isCut && !IsInSetup) _load.Meter.Tell(CutNote);
     }
 
@@ -249,7 +249,7 @@ public sealed partial class LoadUser
             return;
         }
 
-        _timer.EndRun(isWhole: true);
+        _timer.EndRun(cutAt: null);
         Session?.OnRunEnded();
         if ((_run.MissedThinking ?? RunPace.AfterEmptyRuns(_emptyRuns)) is { } pause)
             Plan.Delay(this, pause, _run.HasMissedSteps);

@@ -177,12 +177,12 @@ public sealed record MissingLoad(
             yield return $"workflow '{workflow.Name}' made no request";
         if (steps?.NeverRan() is [_, ..] names)
             yield return $"{UnusedSteps.Named(names)} of workflow '{workflow.Name}' never ran";
+        // These stand in for the count of a release that has none.
+        var good = runs.Sum(run => (run.Stats.Traffic?.Of(Phase.Run).Count ?? 0) - run.Stats.Errors);
         // The duration can end before maxRounds fails a run.
-        var polled = workflow.Scenario?.Steps.FirstOrDefault(step =>
-            !step.IsSetup && step.Loops.Any(loop => loop.Until is not null));
-        var ended = runs.Sum(run => run.Stats.Traffic?.Of(Phase.Run)?.Count ?? 0);
-        if (polled is not null && ended <= runs.Sum(run => run.Stats.Errors))
-            yield return $"step '{polled.Name}' polls, and no run of workflow '{workflow.Name}' succeeded";
+        var polls = steps?.All.FindAll(step => step is { Spec.Poll: not null, Requests: > 0 });
+        if (polls?.Find(step => (step.Held ?? good) <= 0) is { } polled)
+            yield return $"the until of step '{polled.Spec.Name}' in workflow '{workflow.Name}' never held";
     }
 
     private static bool IsOnDrops(Threshold limit) =>

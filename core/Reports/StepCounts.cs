@@ -24,7 +24,8 @@ internal sealed class StepCounts
             .. scenario.Steps.Where(step => !step.IsSetup).Select(step => new StepCount(
                 step,
                 counted[step.Name].Sum(one => one.Requests),
-                counted[step.Name].Sum(one => one.Errors))),
+                counted[step.Name].Sum(one => one.Errors),
+                counted[step.Name].Aggregate((long?)0, (sum, one) => sum + one.Held))),
         ]);
         var isWhole = counted.Count > 0 && steps.Requests >= runs.Sum(run => run.Stats.Requests);
         return isWhole ? steps : null;
@@ -69,4 +70,5 @@ internal sealed class StepCounts
     }
 }
 
-internal sealed record StepCount(StepSpec Spec, long Requests, long Errors);
+/// <param name="Held">As in <see cref="Results.StepStats.Held"/>.</param>
+internal sealed record StepCount(StepSpec Spec, long Requests, long Errors, long? Held);

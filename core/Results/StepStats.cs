@@ -20,11 +20,17 @@ public sealed partial record StepStats(
     [Field(7)]
     public override TrafficStats? Traffic { get; init; }
 
+    /// <summary>How often the outermost <c>until</c> around the step has held. Null without one, and if a
+    /// release did not count it.</summary>
+    [Field(8, Max = JobLimits.CountMax)]
+    public long? Held { get; init; }
+
     /// <summary>Adds the numbers of steps with the same name. The steps keep their order.</summary>
     /// <remarks>Those beyond <see cref="JobLimits.StepsMax"/> are summed as <c>other</c>.</remarks>
     public static IReadOnlyList<StepStats> Merge(IReadOnlyList<StepStats> a, IReadOnlyList<StepStats> b) =>
         NamedSums.Of(
-            a, b, step => step.Name, Plus, JobLimits.StepsMax, step => step with { Name = NamedSums.Other });
+            a, b, step => step.Name, (sum, step) => Plus(sum, step) with { Held = sum.Held + step.Held },
+            JobLimits.StepsMax, step => step with { Name = NamedSums.Other });
 
     internal StepStats WithCoarserPhases(int times) => this with { Traffic = Traffic?.Coarser(times) };
 

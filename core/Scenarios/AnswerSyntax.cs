@@ -21,9 +21,6 @@ public static class AnswerSyntax
         step.Extracts.Select(extract => extract.Source)
             .Concat(TestsOf(step).OfType<AnswerTest.Value>().Select(value => value.Source));
 
-    internal static IEnumerable<TextTemplate?> TextsOf(StepSpec step) =>
-        TestsOf(step).SelectMany(test => test.Texts).Concat(step.Extracts.SelectMany(one => one.Texts));
-
     private static IEnumerable<AnswerTest> TestsOf(StepSpec step) => step.Checks.Select(check => check.Test)
         .Append(step.WebSocket?.Awaits).Append(step.Stream?.Until).OfType<AnswerTest>();
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using static Hyperscale.Det.Scenarios.Bodies.AnswerWords;
 
@@ -12,12 +13,14 @@ internal sealed class PreparedCheck
 
     public PreparedCheck(CheckSpec check, ScenarioProgram program)
     {
-        (Name, _test) = (check.Name, check.Test);
+        (Name, _test, Computed) = (check.Name, check.Test, program.ComputedIn(check.Test.Texts));
         if (check.Test is AnswerTest.BodyText body) _text = program.Prepare(body.Text);
         if (check.Test is AnswerTest.Value value) _value = new PreparedValueCheck(value, program);
     }
 
     public string Name { get; }
+
+    public ImmutableArray<int> Computed { get; }
 
     public bool IsSoft => _test.IsSoft;
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios.Bodies;
 using Hyperscale.Det.Scenarios.Formulas;
@@ -11,6 +12,8 @@ internal sealed class PreparedExtract(ExtractSpec extract, ScenarioProgram progr
     private readonly SlotText? _default = extract.Default is null ? null : program.Prepare(extract.Default);
 
     public int Slot { get; } = program.SlotOf(extract.Variable);
+
+    public ImmutableArray<int> Computed { get; } = program.ComputedIn(extract.Texts);
 
     public ExtractSpec Extract => extract;
 

@@ -83,10 +83,15 @@ internal sealed class PreparedValueCheck(AnswerTest.Value test, ScenarioProgram 
 
     private bool Fits(FoundValue found, IReadOnlyList<string> values) =>
         ((!Compares && !SeesNulls) || found.IsNull == test.IsNull)
+        && (Compares || !IsFalseOfXPath(found))
         && (_is is null || Is(found, _is.Value.Fill(values)))
         && (_contains is null || found.Text.Contains(_contains.Value.Fill(values), StringComparison.Ordinal))
         && (_bounds is null
             || (ConditionSide.NumberOf(found.Text) is { } number && _bounds.Allow(number, values)));
+
+    // Otherwise a check of count(//x) alone would always hold.
+    private bool IsFalseOfXPath(FoundValue found) =>
+        test.Source is AnswerSource.XPath && found is { IsJson: true, Text: "0" or "false" };
 
     private static bool Is(FoundValue found, string wanted) =>
         found.IsJson ? JsonValues.AreEqual(found.Text, wanted) : found.Text == wanted;

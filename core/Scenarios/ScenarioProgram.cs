@@ -37,6 +37,7 @@ public sealed class ScenarioProgram
         FromSecrets = [.. _slots.Where(slot => slot.Key != Formula.Body && IsFromSecret(slot.Key))
             .Select(slot => slot.Value)];
         HasLoops = scenario.Steps.Any(step => step.Loops.Count > 0);
+        LooksAhead = HasLoops || Steps.Any(step => step.ComputesFromAnswers);
         CleansUp = scenario.Steps.Any(step => step.Always);
         Choices = [.. scenario.Steps.Select(step => step.Branch).OfType<StepBranch>()
             .DistinctBy(branch => branch.Choice).Select(branch => branch.Weights)];
@@ -61,6 +62,9 @@ public sealed class ScenarioProgram
     internal ValueScope Scope { get; }
 
     internal bool HasLoops { get; }
+
+    /// <summary>Whether an answer can be wrong because of the steps that follow it.</summary>
+    internal bool LooksAhead { get; }
 
     /// <summary>Whether a step is also sent after a failure.</summary>
     internal bool CleansUp { get; }
@@ -98,10 +102,19 @@ public sealed class ScenarioProgram
     /// <summary>What a value is called, and how it is computed, if it is.</summary>
     internal (string Name, Formula? Formula) At(int slot) => _bySlot[slot];
 
+    internal bool IsExtracted(string name) =>
+        Scenario.Steps.Any(step => step.Extracts.Any(extract => extract.Variable == name));
+
     /// <summary>Whether a run has the value only after a step has extracted it.</summary>
     internal bool IsOnlyExtracted(string name) =>
-        Scenario.Steps.Any(step => step.Extracts.Any(extract => extract.Variable == name))
-        && Scenario.Variables.All(variable => variable.Name != name);
+        IsExtracted(name) && Scenario.Variables.All(variable => variable.Name != name);
+
+    /// <summary>The numbers of the values in these texts that are computed.</summary>
+    internal ImmutableArray<int> ComputedIn(IEnumerable<TextTemplate?> texts) =>
+    [
+        .. texts.SelectMany(text => text?.Names ?? []).Distinct()
+            .Where(name => name == Formula.Body || Scope.FormulaOf(name) is not null).Select(SlotOf),
+    ];
 
     /// <summary>The template with constants filled in and a number for each other name.</summary>
     internal SlotText Prepare(TextTemplate template) => new(
@@ -172,16 +185,16 @@ public sealed class ProgramStep
     internal ProgramStep(StepSpec step, ScenarioProgram program)
     {
         Step = step;
-        var (scope, steps) = (program.Scope, program.Scenario.Steps);
+        var scope = program.Scope;
         // Columns that only a condition or a formula names are read too.
         foreach (var name in scope.Behind(step.Placeholders)) program.Prepare(name);
         Loops = [.. step.Loops.Select(loop => new ProgramLoop(loop, program))];
-        DependsOnAnswers = Loops.Length > 0 || scope.Behind(step.Condition?.Names ?? [])
-            .Exists(name => steps.Any(other => other.Extracts.Any(one => one.Variable == name)));
-        var used = step.Texts.SelectMany(text => text.Names).Distinct().ToList();
-        var computed = used.Where(name => name == Formula.Body || scope.FormulaOf(name) is not null)
-            .ToLookup(name => scope.Behind([name]).Contains(Formula.Body), program.SlotOf);
-        (Computed, FromBody) = ([.. computed[false]], [.. computed[true]]);
+        DependsOnAnswers =
+            Loops.Length > 0 || scope.Behind(step.Condition?.Names ?? []).Exists(program.IsExtracted);
+        Sent = ComputedSlots.Of(step.SentTexts, program);
+        Judging = ComputedSlots.Of(step.RuleTexts, program);
+        ComputesFromAnswers = scope.Behind(Sent.AtOnce.Select(slot => program.At(slot).Name))
+            .Exists(name => program.IsExtracted(name) || step.Loops.Any(loop => loop.Item == name));
         Checks = [.. step.Checks.Select(check => new PreparedCheck(check, program))];
         Extracts = [.. step.Extracts.Select(extract => new PreparedExtract(extract, program))];
         Request = PreparedRequest.Of(step.Request, program);
@@ -189,10 +202,13 @@ public sealed class ProgramStep
         Awaited = (step.WebSocket?.Awaits ?? step.Stream?.Until) is { } test
             ? new PreparedCheck(new CheckSpec("await", test), program)
             : null;
-        Needs = [.. scope.Behind(used).Where(program.IsOnlyExtracted)
-            .Select(name => (program.SlotOf(name), $"step '{step.Name}' used ${{{name}}} empty, because "
-                + "that run had skipped the step that extracts it"))];
+        var sent = scope.Behind(step.SentTexts.SelectMany(text => text.Names));
+        Needs = [.. scope.Behind(step.Texts.SelectMany(text => text.Names)).Where(program.IsOnlyExtracted)
+            .Select(name => (program.SlotOf(name), sent.Contains(name),
+                $"step '{step.Name}' used ${{{name}}} empty, because that run had skipped the step that "
+                    + "extracts it"))];
         NeedsBody = AnswerSyntax.NeedsBody(step);
+        Segments = [.. SegmentsIn(Request.Url.Parts).Except(Sent.FromBody)];
     }
 
     public StepSpec Step { get; }
@@ -205,16 +221,21 @@ public sealed class ProgramStep
     /// <summary>Whether anything in the answer's body matters.</summary>
     public bool NeedsBody { get; }
 
-    /// <summary>Whether an answer with a status of 200 to 299 can fail it.</summary>
-    public bool HasRules =>
-        Checks.Length + Extracts.Length + Loops.Length + Step.Request.Expect.Count > 0
-        || Step.Stream is not null;
+    /// <summary>Whether its own rules can refuse an answer with a status of 200 to 299.</summary>
+    internal bool HasRules =>
+        Checks.Length + Extracts.Length + Step.Request.Expect.Count > 0 || Step.Stream is not null;
 
-    /// <summary>The values that need the body of its request, as the host has written it.</summary>
-    public ImmutableArray<int> FromBody { get; }
+    /// <summary>Whether a value needs the body of its request, as the host has written it.</summary>
+    public bool SignsBody => Sent.FromBody.Length + Judging.FromBody.Length > 0;
 
-    /// <summary>The other values that it computes.</summary>
-    internal ImmutableArray<int> Computed { get; }
+    /// <summary>What it computes for its request.</summary>
+    internal ComputedSlots Sent { get; }
+
+    /// <summary>What it computes for its checks and extracts.</summary>
+    internal ComputedSlots Judging { get; }
+
+    /// <summary>Whether an answer or the item of a list can make its request impossible.</summary>
+    internal bool ComputesFromAnswers { get; }
 
     internal ImmutableArray<ProgramLoop> Loops { get; }
 
@@ -222,7 +243,10 @@ public sealed class ProgramStep
     internal bool DependsOnAnswers { get; }
 
     /// <summary>The extracted values that it uses, each with the note for when it is missing.</summary>
-    internal ImmutableArray<(int Slot, string Note)> Needs { get; }
+    internal ImmutableArray<(int Slot, bool IsSent, string Note)> Needs { get; }
+
+    /// <summary>The values that each make a whole segment of its URL's path.</summary>
+    internal ImmutableArray<int> Segments { get; }
 
     /// <summary>Which message of a WebSocket, or which event, the step waits for.</summary>
     internal PreparedCheck? Awaited { get; }
@@ -230,6 +254,24 @@ public sealed class ProgramStep
     internal ImmutableArray<PreparedCheck> Checks { get; }
 
     internal ImmutableArray<PreparedExtract> Extracts { get; }
+
+    private static IEnumerable<int> SegmentsIn(ImmutableArray<SlotPart> url) => url.Index()
+        .TakeWhile(part => part.Item.IsValue || !part.Item.Text!.Contains('?', StringComparison.Ordinal))
+        .Where(part => part is { Index: > 0, Item.Slot: >= 0 } && url[part.Index - 1].Text is [.., '/']
+            && (part.Index == url.Length - 1 || url[part.Index + 1].Text is ['/' or '?', ..]))
+        .Select(part => part.Item.Slot);
+}
+
+/// <summary>The numbers of computed values: those that need the body of the request, and the others.
+/// </summary>
+internal sealed record ComputedSlots(ImmutableArray<int> AtOnce, ImmutableArray<int> FromBody)
+{
+    public static ComputedSlots Of(IEnumerable<TextTemplate> texts, ScenarioProgram program)
+    {
+        var slots = program.ComputedIn(texts)
+            .ToLookup(slot => program.Scope.Behind([program.At(slot).Name]).Contains(Formula.Body));
+        return new([.. slots[false]], [.. slots[true]]);
+    }
 }
 
 /// <summary>A loop over the steps from <see cref="Start"/> to the one before <see cref="End"/>.</summary>
@@ -237,10 +279,13 @@ internal sealed class ProgramLoop
 {
     public ProgramLoop(StepLoop loop, ScenarioProgram program)
     {
-        var steps = program.Scenario.Steps.Index()
-            .Where(step => step.Item.Loops.Any(one => one.Number == loop.Number)).ToList();
+        var all = program.Scenario.Steps.Index()
+            .ToLookup(step => step.Item.Loops.Any(one => one.Number == loop.Number));
+        var steps = all[true].ToList();
         (Spec, Start, End) = (loop, steps[0].Index, steps[^1].Index + 1);
         OnlyCleansUp = steps.TrueForAll(step => step.Item.Always);
+        IsOutermostPoll = steps[0].Item.Poll?.Number == loop.Number;
+        Own = [.. ExtractedBy(steps).Except(ExtractedBy(all[false])).Select(program.SlotOf)];
         Item = loop.Item is { } name ? program.SlotOf(name) : -1;
     }
 
@@ -248,12 +293,20 @@ internal sealed class ProgramLoop
 
     public bool OnlyCleansUp { get; }
 
+    public bool IsOutermostPoll { get; }
+
+    /// <summary>The values that only its steps extract.</summary>
+    public ImmutableArray<int> Own { get; }
+
     public int Start { get; }
 
     public int End { get; }
 
     /// <summary>The number of the value that holds its item.</summary>
     public int Item { get; }
+
+    private static IEnumerable<string> ExtractedBy(IEnumerable<(int Index, StepSpec Step)> steps) =>
+        steps.SelectMany(one => one.Step.Extracts).Select(extract => extract.Variable);
 }
 
 /// <summary>A data file, and which of its columns has which number.</summary>

@@ -64,6 +64,9 @@ public sealed partial record StepSpec(
     /// <summary>The loops that it is in, the outer one first.</summary>
     public IReadOnlyList<StepLoop> Loops { get; init; } = [];
 
+    /// <summary>The outermost loop with <c>until</c> that it is in; null if there is none.</summary>
+    public StepLoop? Poll => Loops.FirstOrDefault(loop => loop.Until is not null);
+
     /// <summary>Whether a run that comes to it may send nothing for it.</summary>
     public bool IsOptional => Condition is not null || Loops.Any(loop => loop.ForEach is not null);
 
@@ -76,12 +79,18 @@ public sealed partial record StepSpec(
         .Concat(Condition?.Names ?? []).Concat(Loops.SelectMany(loop => loop.Placeholders));
 
     /// <summary>The texts that it sends, and those that it compares an answer with.</summary>
-    public IEnumerable<TextTemplate> Texts => ((IEnumerable<TextTemplate?>)
+    public IEnumerable<TextTemplate> Texts => SentTexts.Concat(RuleTexts);
+
+    /// <summary>Those of its request, and of what it waits for.</summary>
+    internal IEnumerable<TextTemplate> SentTexts => ((IEnumerable<TextTemplate?>)
     [
         Request.Url, Request.Auth?.Value, .. Request.Headers.Select(header => header.Value),
         .. Request.Body?.Texts ?? [], .. (WebSocket?.Sends ?? []).Select(message => message.Value),
-        .. AnswerSyntax.TextsOf(this),
+        .. (WebSocket?.Awaits ?? Stream?.Until)?.Texts ?? [],
     ]).OfType<TextTemplate>();
+
+    internal IEnumerable<TextTemplate> RuleTexts => Checks.SelectMany(check => check.Test.Texts)
+        .Concat(Extracts.SelectMany(extract => extract.Texts)).OfType<TextTemplate>();
 
     private int SinceOfCondition => Condition?.IsPlain == false ? 3 : 0;
 

@@ -13,6 +13,7 @@ internal sealed class LocalJob
 
     private readonly List<JobUrlUse> _urls = [];
     private readonly string _file;
+    private readonly bool _isScaled;
     private readonly JobText _text;
     private readonly LocalFiles _local;
 
@@ -22,7 +23,7 @@ internal sealed class LocalJob
 
     private LocalJob(string file, byte[] saved, IReadOnlyList<(string, string)> variables, string? scale)
     {
-        _file = file;
+        (_file, _isScaled) = (file, scale is not null);
         _text = JobText.Of(file, saved);
         var values = new ClientValues(variables, Environment.GetEnvironmentVariable);
         _filled = new ClientFields(scale, Beside).Fill(values.Fill(_text.Json, _unfilled));
@@ -98,8 +99,9 @@ internal sealed class LocalJob
     }
 
     /// <summary>A message with the file, the JSON path and the line it is about.</summary>
-    public string Told(string path, string message) =>
-        $"{_file}: {path}: {message}"
+    public string Told(string path, string message) => _isScaled && path == "$.scale"
+        ? $"--scale {message}"
+        : $"{_file}: {path}: {message}"
             + (JsonLines.LineOf(_text.Json, path) is { } line ? $" (line {line})" : "");
 
     /// <summary>Reads the job and collects all errors and notes. A missing target is not an error.</summary>

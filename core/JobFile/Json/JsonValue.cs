@@ -292,8 +292,11 @@ internal readonly struct JsonValue(
 
     private string Shown(string text) => FoundText.Quoted(text)
         + (shape?.TakesVariables != true || !text.Contains("${", StringComparison.Ordinal) ? ""
-            : findings.Values?.Fixed(text) is { } filled ? $", which gives {FoundText.Quoted(filled)}"
-            : ", which cannot be computed from the job's constant variables");
+            : findings.Values?.Fixed(text) is not { } filled
+                ? ", which cannot be computed from the job's constant variables"
+            : $", which gives {FoundText.Quoted(filled)}{(HasFraction(filled) ? " (see round())" : "")}");
+
+    private static bool HasFraction(string text) => IsNumber(text, out var number) && number % 1 != 0;
 
     private string PointHint() =>
         IsText(out var text)

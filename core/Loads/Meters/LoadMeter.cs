@@ -3,6 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Scenarios.Runs;
 using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Loads.Meters;
@@ -12,7 +13,7 @@ namespace Hyperscale.Det.Loads.Meters;
 /// that timed out or broke off has what was waited. One that was refused a connection, or cut off, has none.
 /// The steps of a setup count only for themselves.</remarks>
 /// <param name="watch">Null if nobody looks at single requests.</param>
-internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? watch = null)
+internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? watch = null) : IRunMeter
 {
     // Finer than this, nobody asks how late the generator was: it keeps results small.
     private const int LagBits = 3;
@@ -115,7 +116,8 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     /// <summary>Names a reason among the kinds of errors, which is none.</summary>
     public void Note(string reason) => CountKind(_errorKinds, reason, 1);
 
-    /// <summary>Counts something for the notes of the result.</summary>
+    public void UntilHeld(int index) => _steps[index].Held++;
+
     public void Tell(string note) => _notes[note] = _notes.GetValueOrDefault(note) + 1;
 
     /// <summary>From now on there are so many users.</summary>

@@ -30,11 +30,12 @@ internal struct RunTimer
     }
 
     /// <summary>Only the first call for a run counts.</summary>
-    public void EndRun(bool isWhole)
+    /// <param name="cutAt">Null for a whole run.</param>
+    public void EndRun(Instant? cutAt)
     {
-        if (_meter is not null && _lastEnd is { } end)
+        if (_meter is not null && (cutAt ?? _lastEnd) is { } end)
         {
-            var length = Math.Max(0, (end - Began).Nanoseconds);
+            var (length, isWhole) = (Math.Max(0, (end - Began).Nanoseconds), cutAt is null);
             if (isWhole) _meter.LongestRun = Math.Max(_meter.LongestRun ?? 0, length);
             if (isWhole || length > _meter.LongestRun) _meter.Runs.Record(Phase.Run, length);
         }

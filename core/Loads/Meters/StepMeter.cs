@@ -22,6 +22,9 @@ internal sealed class StepMeter(
 
     public bool IsSetup => step.IsSetup;
 
+    /// <inheritdoc cref="StepStats.Held"/>
+    public long? Held { get; set; } = step.Poll is null ? null : 0;
+
     public TrafficMeter Traffic => traffic;
 
     public void Answer(Duration latency, long bytes)
@@ -55,12 +58,14 @@ internal sealed class StepMeter(
         _requests = _requests,
         _errors = _errors,
         _bytes = _bytes,
+        Held = Held,
     };
 
     public StepStats ToStats() =>
         new(step.Name, _requests, _errors, _bytes, succeeded.ToHistogram(), failed.ToHistogram())
         {
             Traffic = Traffic.ToStats(_requests),
+            Held = Held,
         };
 
     public IEnumerable<CheckCount> ToChecks() => step.Checks.Select((check, i) =>

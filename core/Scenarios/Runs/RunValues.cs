@@ -12,15 +12,24 @@ internal sealed class RunValues(ScenarioProgram program)
     private Func<string, string>? _textOrEmpty;
     private string? _fault;
 
+    // Why the values of the current step's rules cannot be computed; null until one has failed.
+    private string?[]? _faults;
+
     public string[] Texts { get; } = [.. Enumerable.Repeat("", program.ValueCount)];
 
-    public bool[] IsExtracted { get; } = new bool[program.ValueCount];
+    /// <summary>How many values steps have extracted for this user.</summary>
+    public long Extractions { get; private set; }
+
+    /// <summary>The <see cref="Extractions"/> that each value has made; 0 if no step has extracted it.
+    /// </summary>
+    public long[] ExtractedAt { get; } = new long[program.ValueCount];
 
     /// <inheritdoc cref="FormulaValue.IsString"/>
     public bool[] IsString { get; } = new bool[program.ValueCount];
 
     public void Put(int slot, FormulaValue value, bool isExtracted = false) =>
-        (Texts[slot], IsString[slot], IsExtracted[slot]) = (value.Text, value.IsString, isExtracted);
+        (Texts[slot], IsString[slot], ExtractedAt[slot]) =
+            (value.Text, value.IsString, isExtracted ? ++Extractions : 0);
 
     /// <summary>Puts these values into <see cref="Texts"/>.</summary>
     /// <returns>Why one of them cannot be computed; null if all can.</returns>
@@ -31,6 +40,18 @@ internal sealed class RunValues(ScenarioProgram program)
         foreach (var slot in slots) Texts[slot] = TextOf(program.At(slot).Name);
         return TakeFault();
     }
+
+    /// <summary>The same for values of rules. Their faults stay for <see cref="FaultIn"/>.</summary>
+    public void ComputeEach(ImmutableArray<int> slots, byte[]? body = null)
+    {
+        foreach (var slot in slots)
+            if (Compute([slot], body) is var fault && (fault is not null || _faults is not null))
+                (_faults ??= new string?[Texts.Length])[slot] = fault;
+    }
+
+    /// <summary>Why a rule with these computed values cannot be used; null if it can.</summary>
+    public string? FaultIn(ImmutableArray<int> slots) =>
+        _faults is { } faults ? FirstOf(faults, slots) : null;
 
     /// <summary>Null if it needs a number and a value is none, or cannot be computed.</summary>
     /// <param name="isStrict">False to take a missing part as null.</param>
@@ -49,6 +70,9 @@ internal sealed class RunValues(ScenarioProgram program)
         fault = TakeFault();
         return filled;
     }
+
+    private static string? FirstOf(string?[] faults, ImmutableArray<int> slots) =>
+        slots.Select(slot => faults[slot]).FirstOrDefault(fault => fault is not null);
 
     private FormulaValue?[] Computed() => _computed ??= new FormulaValue?[Texts.Length];
 

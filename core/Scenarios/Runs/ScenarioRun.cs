@@ -9,13 +9,15 @@ namespace Hyperscale.Det.Scenarios.Runs;
 /// step, or when a step fails.</remarks>
 public sealed class ScenarioRun
 {
+    private const string Computable = "a value that can be computed";
+
     // By status, which has three digits. So a target that fails costs no memory either.
     private static readonly ImmutableArray<string> StatusErrors =
         [.. Enumerable.Range(0, 1000).Select(status => $"status {Text(status)}")];
 
     private readonly ScenarioProgram _program;
     private readonly AnswerParts _parts;
-    private readonly Action<string>? _note;
+    private readonly Func<IRunMeter>? _meter;
     private readonly RunValues _known;
     private readonly StepCursor _cursor;
     private readonly string[] _values;
@@ -27,11 +29,14 @@ public sealed class ScenarioRun
     private bool? _hasNext;
     private string[]? _judged;
 
-    /// <param name="note">Hears what the user should know about a run.</param>
-    public ScenarioRun(ScenarioProgram program, AnswerParts parts, Action<string>? note = null)
+    // Why the step that the cursor has found cannot be sent.
+    private string? _nextFault;
+
+    /// <param name="meter">Gives the one that counts just now.</param>
+    public ScenarioRun(ScenarioProgram program, AnswerParts parts, Func<IRunMeter>? meter = null)
     {
-        (_program, _parts, _note, _known) = (program, parts, note, new RunValues(program));
-        (_cursor, _values) = (new StepCursor(program, _known, note), _known.Texts);
+        (_program, _parts, _meter, _known) = (program, parts, meter, new RunValues(program));
+        (_cursor, _values) = (new StepCursor(program, _known, meter), _known.Texts);
     }
 
     /// <summary>Why the current step cannot be sent; null if it can.</summary>
@@ -58,6 +63,9 @@ public sealed class ScenarioRun
     /// <summary>Whether the run has failed before its last step, or before the last repeat of it.</summary>
     public bool HasMissedSteps { get; private set; }
 
+    /// <summary>Whether an answer with a status of 200 to 299 can fail the current step.</summary>
+    public bool HasRules => Current.HasRules || _program.LooksAhead;
+
     /// <summary>Whether the steps are those of the user's setup.</summary>
     public bool IsInSetup { get; private set; }
 
@@ -80,20 +88,24 @@ public sealed class ScenarioRun
     public bool MoveNext()
     {
         if (!Advance() && _cursor.Fault is null) return false;
-        (Index, _judged) = (_cursor.Index, null);
-        Fault = _cursor.Fault ?? _known.Compute(Current.Computed);
-        foreach (var (slot, missing) in Current.Needs)
-            if (!_known.IsExtracted[slot]) _note?.Invoke(missing);
+        (Index, _judged, Fault) = (_cursor.Index, null, _cursor.Fault ?? _nextFault);
+        _known.ComputeEach(Current.Judging.AtOnce);
+        if (Fault is null) NoteEmptyValues();
         return true;
     }
 
     /// <summary>Computes what follows from the body of the current request; returns why it cannot.</summary>
-    public string? TakeBody(byte[] body) => _known.Compute(Current.FromBody, body);
+    public string? TakeBody(byte[] body)
+    {
+        _known.ComputeEach(Current.Judging.FromBody, body);
+        return _known.Compute(Current.Sent.FromBody, body);
+    }
 
     /// <summary>Ends the run from outside; true if it had a further step to send.</summary>
     public bool Cut()
     {
-        var hadStep = Advance();
+        // Without the answer, an until could hold by mistake.
+        var hadStep = (_hasNext is null && _cursor.IsPolling) || Advance();
         _cursor.Stop();
         return hadStep;
     }
@@ -163,7 +175,36 @@ public sealed class ScenarioRun
     private bool Advance()
     {
         (var hasNext, _hasNext) = (_hasNext, null);
-        return hasNext ?? _cursor.Advance();
+        if (hasNext is { } known) return known;
+        if (!_cursor.Advance()) return false;
+        _nextFault = _known.Compute(_program.Steps[_cursor.Index].Sent.AtOnce);
+        return true;
+    }
+
+    private void NoteEmptyValues()
+    {
+        var isNoted = false;
+        foreach (var (slot, _, missing) in Current.Needs)
+        {
+            if (_known.ExtractedAt[slot] > 0) continue;
+            _meter?.Invoke().Tell(missing);
+            isNoted = true;
+        }
+
+        foreach (var slot in Current.Segments)
+            if (!isNoted && _values[slot] == "")
+                _meter?.Invoke().Tell($"step '{Current.Step.Name}' had an empty value in its URL's path");
+    }
+
+    // What an answer makes impossible is an error of its request, so that thresholds see it.
+    private string? LookAhead()
+    {
+        _judged = [.. _values];
+        _hasNext = Advance();
+        var next = _program.Steps[_cursor.Index];
+        if (_hasNext == false || _nextFault is null || !next.ComputesFromAnswers) return _cursor.Fault;
+        _cursor.TakeBack();
+        return $"cannot send '{next.Step.Name}': {_nextFault}";
     }
 
     /// <summary>Whether the current step waits for this message or event.</summary>
@@ -182,11 +223,13 @@ public sealed class ScenarioRun
         var (failed, error) = (0UL, (string?)null);
         for (var i = 0; i < step.Checks.Length; i++)
         {
-            if (step.Checks[i].Holds(answer, _parts, _values)) continue;
+            var check = step.Checks[i];
+            var fault = _known.FaultIn(check.Computed);
+            if (fault is null && check.Holds(answer, _parts, _values)) continue;
             failed |= 1UL << i;
-            if (step.Checks[i].IsSoft)
-                _note?.Invoke($"soft check '{step.Checks[i].Name}' of step '{step.Step.Name}' failed");
-            else error ??= $"check failed: {step.Checks[i].Name}";
+            if (!check.IsSoft) error ??= $"check failed: {check.Name}{Because(fault)}";
+            else _meter?.Invoke().Tell(
+                $"soft check '{check.Name}' of step '{step.Step.Name}' failed{Because(fault)}");
         }
 
         error = ErrorOf(answer.Status) ?? error;
@@ -194,18 +237,14 @@ public sealed class ScenarioRun
         {
             // A step that fails may have made something, and a later step needs its id to clean up.
             if (error is not null && !(_program.CleansUp && _program.OfRun.Contains(extract.Slot))) continue;
-            if (extract.Find(answer, _parts, _values, extract.IsRandom ? Random : null) is { } value)
+            var fault = _known.FaultIn(extract.Computed);
+            if (fault is null
+                && extract.Find(answer, _parts, _values, extract.IsRandom ? Random : null) is { } value)
                 _known.Put(extract.Slot, value, isExtracted: true);
-            else error ??= $"nothing found for {extract.Extract.Variable}";
+            else error ??= $"nothing found for {extract.Extract.Variable}{Because(fault)}";
         }
 
-        // A loop that fails is an error of the request before it, so that thresholds see it.
-        if (error is null && isSound && _program.HasLoops)
-        {
-            _judged = [.. _values];
-            (_hasNext, error) = (_cursor.Advance(), _cursor.Fault);
-        }
-
+        if (error is null && isSound && _program.LooksAhead) error = LookAhead();
         if (error is not null || !isSound) Fail();
         return new StepVerdict(error, failed);
     }
@@ -230,9 +269,11 @@ public sealed class ScenarioRun
             rules.Add(RuleOutcome.OfWrongStatus(step.Step.Request.Expect, answer.Status));
         for (var i = 0; i < step.Checks.Length; i++)
         {
-            var holds = (verdict.FailedChecks & (1UL << i)) == 0;
-            var (expected, actual) = holds ? ("", "") : step.Checks[i].Explain(answer, _parts, Judged);
-            rules.Add(new RuleOutcome($"check {step.Checks[i].Name}", holds, expected, actual)
+            var (check, holds) = (step.Checks[i], (verdict.FailedChecks & (1UL << i)) == 0);
+            var (expected, actual) = holds ? ("", "")
+                : _known.FaultIn(check.Computed) is { } fault ? (Computable, fault)
+                : check.Explain(answer, _parts, Judged);
+            rules.Add(new RuleOutcome($"check {check.Name}", holds, expected, actual)
             {
                 Source = (step.Step.Checks[i].Test as AnswerTest.Value)?.Source,
             });
@@ -240,7 +281,9 @@ public sealed class ScenarioRun
 
         foreach (var extract in step.Extracts)
             if (verdict.Error is null || rules.TrueForAll(rule => rule.Holds))
-                rules.Add(extract.Explain(answer, _parts, Judged));
+                rules.Add(_known.FaultIn(extract.Computed) is { } fault
+                    ? new RuleOutcome($"extract {extract.Extract.Variable}", Holds: false, Computable, fault)
+                    : extract.Explain(answer, _parts, Judged));
         return rules;
     }
 
@@ -257,6 +300,8 @@ public sealed class ScenarioRun
         if (Current.Step.Think is not { } think) return Duration.Zero;
         return think.From == think.To ? think.From : Random.Between(think.From, think.To);
     }
+
+    private static string Because(string? fault) => fault is null ? "" : $": {fault}";
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 

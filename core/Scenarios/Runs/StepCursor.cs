@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Scenarios.Runs;
 /// <summary>Finds the next step of a run: by its choices, conditions, repeats and loops.</summary>
 /// <remarks>After a failure only steps with <c>always</c> are left, and no loop that was under way has
 /// another round, unless it only cleans up the items of a list.</remarks>
-internal sealed class StepCursor(ScenarioProgram program, RunValues values, Action<string>? note)
+internal sealed class StepCursor(ScenarioProgram program, RunValues values, Func<IRunMeter>? meter)
 {
     private static readonly Duration PauseMax = Duration.FromMinutes(30 * 24 * 60);
 
@@ -35,6 +35,9 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Acti
     /// <summary>Whether no step follows, not even one that may be skipped.</summary>
     public bool IsAtEnd => _left == 0 && _next >= _end && _round is null;
 
+    /// <summary>Whether an <c>until</c> still waits for an answer of this round.</summary>
+    public bool IsPolling => _round?.Polls == true;
+
     public void Begin(int first, int end) =>
         (_next, _end, _left, _round, _hasFailed) = (first, end, 0, null, false);
 
@@ -52,7 +55,8 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Acti
             var holds = _hasFailed && !CleansUp(step) ? false : Holds(step);
             if (holds == true && _hasFailed && HasGapInUrl(step))
             {
-                note?.Invoke($"step '{step.Step.Name}' did not clean up, because its URL had an empty value");
+                meter?.Invoke().Tell(
+                    $"step '{step.Step.Name}' did not clean up, because its URL had an empty value");
             }
             else if (holds == true)
             {
@@ -61,14 +65,17 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Acti
             }
 
             if (holds is null)
-                note?.Invoke($"step '{step.Step.Name}' was skipped, because its 'if' " + (_unknown is null
-                    ? "needs a number and got another value"
-                    : $"cannot be computed: {_unknown}"));
+                meter?.Invoke().Tell($"step '{step.Step.Name}' was skipped, because its 'if' "
+                    + (_unknown is null ? "needs a number and got another value"
+                        : $"cannot be computed: {_unknown}"));
             _left = 0;
         }
 
         return false;
     }
+
+    /// <summary>The step that it has just found is not sent after all.</summary>
+    public void TakeBack() => _left++;
 
     /// <returns>The think times of the steps that the run misses, and whether there are any.</returns>
     public (Duration Thinking, bool HasSteps) Fail()
@@ -88,13 +95,22 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Acti
         return (missed, hasSteps);
     }
 
-    // With an empty id, a DELETE could hit a whole collection.
     private bool CleansUp(ProgramStep step) =>
-        step.Step.Always && step.Needs.All(need => values.IsExtracted[need.Slot]);
+        step.Step.Always && step.Needs.All(need => !need.IsSent || IsFresh(need.Slot, step));
 
+    // What an earlier round has made is cleaned up already.
+    private bool IsFresh(int slot, ProgramStep step)
+    {
+        for (var round = _round; round is not null; round = round.Outer)
+            if (round.Loop.Own.Contains(slot) && step.Step.Loops.Contains(round.Loop.Spec))
+                return values.ExtractedAt[slot] > round.ExtractedBefore;
+        return values.ExtractedAt[slot] > 0;
+    }
+
+    // With an empty id, a DELETE could hit a whole collection.
     private bool HasGapInUrl(ProgramStep step) =>
-        values.Compute(step.Computed) is null && step.Request.Url.Parts.Any(part =>
-            part.Slot >= 0 && values.Texts[part.Slot] == "" && !step.FromBody.Contains(part.Slot));
+        values.Compute(step.Sent.AtOnce) is null && step.Request.Url.Parts.Any(part =>
+            part.Slot >= 0 && values.Texts[part.Slot] == "" && !step.Sent.FromBody.Contains(part.Slot));
 
     private bool PassLoops()
     {
@@ -134,26 +150,36 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Acti
     private void BeginRound(Round round)
     {
         if (round.Items is { } items) values.Put(round.Loop.Item, ValueParts.Of(items[round.Count]));
-        (_next, round.SentBefore) = (round.Loop.Start, _sent);
+        (_next, round.SentBefore, round.ExtractedBefore) = (round.Loop.Start, _sent, values.Extractions);
         round.Count++;
     }
 
     private void EndRound(Round round)
     {
-        var loop = round.Loop.Spec;
-        // After a round without a request, nothing would ever change.
-        var isDone = round.IsLast || round.Count == round.Items?.Count
-            || (loop.Until is { } until
-                && (_sent == round.SentBefore || Holds(until, isStrict: true) == true));
-        if (!isDone && round.Count < loop.MaxRounds)
-        {
+        if (!round.IsLast && (round.Items is { } items ? round.Count < items.Count : PollsAgain(round)))
             BeginRound(round);
-            return;
+        else _round = round.Outer;
+    }
+
+    private bool PollsAgain(Round round)
+    {
+        var loop = round.Loop;
+        // After a round without a request, nothing would ever change.
+        if (_sent == round.SentBefore)
+        {
+            if (round.Count > 1) Fault = "until did not hold, and 'if' left out the steps of the next round";
+            return false;
         }
 
-        if (!isDone) Fault = $"until did not hold after round {loop.MaxRounds}";
-        if (!isDone && _unknown is not null) Fault += $": {_unknown}";
-        _round = round.Outer;
+        if (Holds(loop.Spec.Until!, isStrict: true) == true)
+        {
+            for (var i = loop.Start; i < loop.End && loop.IsOutermostPoll; i++) meter?.Invoke().UntilHeld(i);
+            return false;
+        }
+
+        if (round.Count < loop.Spec.MaxRounds) return true;
+        Fault = $"until did not hold after round {round.Count}{(_unknown is null ? "" : $": {_unknown}")}";
+        return false;
     }
 
     private bool IsChosen(ProgramStep step) =>
@@ -178,9 +204,13 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Acti
     {
         public int Depth => 1 + (Outer?.Depth ?? 0);
 
+        public bool Polls => (Items is null && !IsLast) || Outer?.Polls == true;
+
         public int Count { get; set; }
 
         public long SentBefore { get; set; }
+
+        public long ExtractedBefore { get; set; }
 
         public bool IsLast { get; set; }
     }

@@ -1,13 +1,15 @@
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
 using System.Xml;
 using System.Xml.XPath;
 using Hyperscale.Det.Scenarios.Bodies;
 
 namespace Hyperscale.Det.Shell.Generator.Queries;
 
-/// <summary>XPath 1.0 on XML. Names have the prefixes of the document. No DTD is read.</summary>
-internal sealed class XPathQueries : IQueryLanguage
+/// <summary>XPath 1.0 on XML. Names have the prefixes of the document, and one that it lacks stands
+/// for any. No DTD is read.</summary>
+internal sealed partial class XPathQueries : IQueryLanguage
 {
     private readonly ParsedQueries<XPathExpression> _paths = new(PathOf);
 
@@ -25,7 +27,7 @@ internal sealed class XPathQueries : IQueryLanguage
         };
         try
         {
-            return new Document(new XPathDocument(reader).CreateNavigator(), _paths);
+            return new Document(new XPathDocument(reader).CreateNavigator(), reader.Used, _paths);
         }
         catch (XmlException e)
         {
@@ -46,11 +48,25 @@ internal sealed class XPathQueries : IQueryLanguage
         }
     }
 
+    [GeneratedRegex("""'[^']*'|"[^"]*"|(\w[\w.-]*):(\w[\w.-]*)""")]
+    private static partial Regex QuotedOrPrefixed();
+
     // A prefix is its own namespace, in the document and in the path. So a job declares none.
     private sealed class PrefixReader(string text) : XmlTextReader(new StringReader(text))
     {
+        public HashSet<string> Used { get; } = [];
+
         public override string NamespaceURI =>
             Prefix == "xmlns" || Name == "xmlns" ? base.NamespaceURI : Prefix;
+
+        public override string Prefix
+        {
+            get
+            {
+                Used.Add(base.Prefix);
+                return base.Prefix;
+            }
+        }
     }
 
     private sealed class Prefixes : IXmlNamespaceResolver
@@ -63,10 +79,16 @@ internal sealed class XPathQueries : IQueryLanguage
             new Dictionary<string, string>();
     }
 
-    private sealed class Document(XPathNavigator root, ParsedQueries<XPathExpression> paths) : IParsedBody
+    private sealed class Document(
+        XPathNavigator root, HashSet<string> prefixes, ParsedQueries<XPathExpression> paths) : IParsedBody
     {
         public string? Find(string query, string? attribute, List<FoundValue> found, int countMax)
         {
+            // Otherwise a check that forbids soap:Fault would hold for a server that writes s:Fault.
+            query = QuotedOrPrefixed().Replace(query, name =>
+                !name.Groups[1].Success || prefixes.Contains(name.Groups[1].Value)
+                    ? name.Value
+                    : $"*[local-name()='{name.Groups[2].Value}']");
             if (paths[query].Parsed is not { } path) return "the XPath with its values is not valid";
             try
             {
@@ -79,7 +101,6 @@ internal sealed class XPathQueries : IQueryLanguage
             }
         }
 
-        // False is no match, or a check that only asks for one would always pass.
         private static IEnumerable<FoundValue> MatchesOf(object result) => result switch
         {
             XPathNodeIterator nodes =>
@@ -87,7 +108,7 @@ internal sealed class XPathQueries : IQueryLanguage
             double number when double.IsFinite(number) =>
                 [new(number.ToString(CultureInfo.InvariantCulture), IsJson: true)],
             string text when text != "" => [new(text)],
-            true => [new("true", IsJson: true)],
+            bool holds => [new(holds ? "true" : "false", IsJson: true)],
             _ => [],
         };
     }

@@ -30,7 +30,7 @@ internal sealed class StepRequest
     {
         var texts = step.Request;
         (Step, Spec, NeedsBody) = (step.Step, step.Step.Request, step.NeedsBody);
-        SignsBody = !step.FromBody.IsEmpty;
+        SignsBody = step.SignsBody;
         ReadsJson = AnswerSyntax.SourcesOf(Step)
             .Any(one => one is AnswerSource.Json or AnswerSource.JsonQuery);
         _method = Encoding.ASCII.GetBytes($"{Spec.Method} ");

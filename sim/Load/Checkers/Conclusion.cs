@@ -1,6 +1,8 @@
 using Hyperscale.Det.Baselines;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Load.Interpreter;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.Verdicts;
 
@@ -37,6 +39,16 @@ internal sealed class Conclusion : ILoadChecker
             : null;
     }
 
+    private static IEnumerable<(decimal Share, string Cause)> PollsInVain(
+        LoadOutcome outcome, WorkflowSpec workflow) =>
+        from step in workflow.Scenario?.Steps ?? []
+        where !step.IsSetup && step.Loops.Any(loop => loop.Until is not null)
+        let found = Interpretation.Of(outcome)
+        where found.Unsteady.Count == 0 && !found.Unjudged.Contains(workflow.Name)
+        let tally = found.TallyOf(found.Job.Workflows.Single(one => one.Name == workflow.Name), step.Name)
+        where tally.Successes.Least > 0
+        select (tally.Held.Most == 0 ? 1m : 0m, $"the until of step '{step.Name}' never held");
+
     private string? FlatteredThreshold(LoadOutcome outcome, List<LoggedWorkflow> workflows)
     {
         foreach (var threshold in outcome.Spec.Thresholds)
@@ -60,7 +72,8 @@ internal sealed class Conclusion : ILoadChecker
         var tolerance = outcome.Spec.MaxMissingLoad / 1e6m ?? UsualTolerance;
         foreach (var workflow in workflows)
         {
-            foreach (var (share, cause) in new LoggedGaps(outcome.Spec, workflow).All())
+            foreach (var (share, cause) in new LoggedGaps(outcome.Spec, workflow).All()
+                .Concat(PollsInVain(outcome, workflow.Spec)))
             {
                 Judged++;
                 if (share > tolerance)

@@ -61,6 +61,8 @@ internal sealed class RequestsChecker : ILoadChecker
                 ("requests without an error", requests - errors, tally.Successes, !isStopped),
                 ("errors", errors, tally.Errors, outcome.IsLossless),
             ];
+            if (row is { Held: not null } || tally.Held.Least > 0)
+                counts.Add(("polls that held", row?.Held ?? 0, tally.Held, found.Unsteady.Count == 0));
             foreach (var (check, _) in step["check"] as JsonObject ?? [])
             {
                 var counted = (isApart ? apart?.Checks : stats.Checks)?

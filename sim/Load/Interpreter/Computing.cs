@@ -1,23 +1,25 @@
 using System.Buffers.Text;
 using System.Data;
 using System.Globalization;
+using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
 namespace Hyperscale.Det.Sim.Load.Interpreter;
 
 /// <summary>Computes a placeholder with the runtime's own encoders and arithmetic.</summary>
-internal sealed partial class Computing(Func<string, string> valueOf, byte[] body)
+internal sealed partial class Computing(UserValues values)
 {
     /// <summary>The names in a formula, without those of its functions.</summary>
-    [GeneratedRegex(@"(?<!['\w])[a-z](?>[\w.]*)(?!\()")]
+    [GeneratedRegex(@"(?<!['\w])[a-z](?>[\w.\[\]]*)(?!\()")]
     public static partial Regex Name();
 
     public string Text(string formula)
     {
         if (formula is ['\'', .. var text, '\'']) return text;
-        if (Name().Match(formula).Length == formula.Length) return valueOf(formula);
+        if (Name().Match(formula).Length == formula.Length) return values.Find(formula)!;
         var (function, a) = CallOf(formula);
         return function switch
         {
@@ -25,12 +27,14 @@ internal sealed partial class Computing(Func<string, string> valueOf, byte[] bod
             "base64url" => Base64Url.EncodeToString(Bytes(a[0])),
             "hex" => Convert.ToHexStringLower(Bytes(a[0])),
             "sha256" or "hmacSha256" => Convert.ToHexStringLower(Bytes(formula)),
-            "fromBase64" or "fromHex" or "urlDecode" => Text(CallOf(a[0]).Arguments[0]),
+            "fromBase64" or "fromHex" => Encoding.UTF8.GetString(Bytes(formula)),
+            "urlDecode" => WebUtility.UrlDecode(Text(a[0])),
+            "json" => values.IsString(a[0]) ? JsonValue.Create(Text(a[0])).ToJsonString() : Text(a[0]),
             "urlEncode" => Uri.EscapeDataString(Text(a[0])),
             "upper" => Text(a[0]).ToUpperInvariant(),
             "concat" => string.Concat(a.Select(Text)),
             "slice" => Text(a[0])[^(int)-Texts.Number(a[1])!..],
-            _ => Calculated(Name().Replace(formula, name => $"({valueOf(name.Value)})")),
+            _ => Calculated(Name().Replace(formula, name => $"({values.Find(name.Value)})")),
         };
     }
 
@@ -47,7 +51,10 @@ internal sealed partial class Computing(Func<string, string> valueOf, byte[] bod
 
     private byte[] Bytes(string formula) => CallOf(formula) switch
     {
-        ("body", _) => body,
+        ("body", _) => values.Body,
+        ("fromHex", var a) => Convert.FromHexString(Text(a[0])),
+        ("fromBase64", var a) => Base64Url.DecodeFromChars(Text(a[0])),
+        ("concat", var a) => [.. a.SelectMany(Bytes)],
         ("sha256", var a) => SHA256.HashData(Bytes(a[0])),
         ("hmacSha256", var a) => HMACSHA256.HashData(Bytes(a[0]), Bytes(a[1])),
         _ => Encoding.UTF8.GetBytes(Text(formula)),

@@ -80,7 +80,7 @@ internal sealed partial class Meaning(UserValues values)
     ];
 
     private static JsonElement? Parsed(string template) => Texts.Json(QuotedOrBare().Replace(
-        TypedText().Replace(template, "$${$1}"),
+        TypedText().Replace(template, "$1"),
         found => found.Value[0] == '"' ? found.Value : $"\"{Bare}{found.Value}\""));
 
     private bool IsSame(JsonElement wanted, JsonElement got)
@@ -90,7 +90,7 @@ internal sealed partial class Meaning(UserValues values)
         {
             var value = values.Fill(placeholder);
             return Texts.Json(value == "" ? "null" : value) is { } json
-                ? JsonElement.DeepEquals(json, got)
+                ? value == got.GetRawText() || JsonElement.DeepEquals(json, got)
                 : got.ValueKind == JsonValueKind.String && got.GetString() == value;
         }
 
@@ -138,10 +138,10 @@ internal sealed partial class Meaning(UserValues values)
     [GeneratedRegex("""^"(?:[^"\\]|\\.)*["]""")]
     private static partial Regex Quoted();
 
-    [GeneratedRegex("""["](?:[^"\\]|\\.)*"|\$\{[\w.()]+\}""")]
+    [GeneratedRegex("""["](?:[^"\\]|\\.)*"|\$\{[\w.()\[\]]+\}""")]
     private static partial Regex QuotedOrBare();
 
-    [GeneratedRegex("""["]\$\{json\(([\w.()]+)\)\}["]""")]
+    [GeneratedRegex("""["](\$\{json\([\w.()\[\]]+\)\})["]""")]
     private static partial Regex TypedText();
 
     [GeneratedRegex(@"\\(.)")]

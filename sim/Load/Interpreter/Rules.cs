@@ -39,6 +39,7 @@ internal sealed class Rules(UserValues values)
     /// <summary>For all checks but those of a latency.</summary>
     public bool Passes(JsonObject check, Received received)
     {
+        if (values.LacksPart(check.ToJsonString())) return false;
         if (!((bool?)check["not"] ?? false)) return Holds(check, received);
         // "Is not null" asks for a value.
         return !Holds(check, received) && (!WantsNull(check) || Matches(check, received).Any());
@@ -51,7 +52,7 @@ internal sealed class Rules(UserValues values)
     /// <summary>The values that it can take; none if the step fails.</summary>
     public List<string> Extract(JsonNode extract, Received received)
     {
-        var rule = extract as JsonObject ?? new JsonObject { ["json"] = (string)extract! };
+        var rule = RuleOf(extract);
         var all = Matches(rule, received).ToList();
         if (all.Count == 0 && rule["cookie"] is { } name && received.Kept((string)name!) is { } kept)
             return [kept];
@@ -62,6 +63,13 @@ internal sealed class Rules(UserValues values)
         if (found.Count == 0) return rule.ContainsKey("default") ? [rule["default"]?.ToString() ?? ""] : [];
         return match switch { "random" => [.. found.Distinct()], "last" => [found[^1]], _ => [found[0]] };
     }
+
+    public bool ExtractsString(JsonNode extract, Received received) =>
+        RuleOf(extract) is var rule && (string?)rule["match"] != "all"
+        && Matches(rule, received).Any(match => match.Json?.ValueKind == JsonValueKind.String);
+
+    private static JsonObject RuleOf(JsonNode extract) =>
+        extract as JsonObject ?? new JsonObject { ["json"] = (string)extract! };
 
     private static bool WantsNull(JsonObject check) => check.ContainsKey("is") && check["is"] is null;
 

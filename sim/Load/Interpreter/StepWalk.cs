@@ -3,11 +3,13 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Sim.Load.Interpreter;
 
-/// <summary>Follows one user through a list of steps: conditions, choices, repeats and think times.</summary>
+/// <summary>Follows one user through a list of steps: conditions, choices, loops and think times.</summary>
 internal sealed class StepWalk(
     UserLog user, UserValues values, Verdicts verdicts, RequestWalk requests, SocketWalk sockets,
     Interpretation found)
 {
+    private bool _hasFailed;
+
     /// <summary>The step that has ended the list early.</summary>
     public string Stopper { get; private set; } = "";
 
@@ -20,7 +22,16 @@ internal sealed class StepWalk(
     /// <summary>Whether a failure has surely skipped a request.</summary>
     public bool HasSkipped { get; private set; }
 
-    public Flow Walk(List<JsonObject> steps)
+    /// <summary>Follows a whole run or setup.</summary>
+    public Flow WalkAll(List<JsonObject> steps)
+    {
+        _hasFailed = false;
+        return Walk(steps);
+    }
+
+    private static bool IsSure(JsonObject step) => (step["if"] ?? step["forEach"] ?? step["always"]) is null;
+
+    private Flow Walk(List<JsonObject> steps)
     {
         foreach (var (index, step) in steps.Index())
         {
@@ -32,17 +43,17 @@ internal sealed class StepWalk(
                 HasSkipped |= later["choose"] is null;
             }
 
-            return steps[^1]["always"] is null || step == steps[^1] ? flow : CleanUp(steps[^1], flow);
+            _hasFailed = true;
+            return steps.Skip(index + 1).Where(later => later["always"] is not null).Aggregate(flow, CleanUp);
         }
 
         return Flow.Passed;
     }
 
-    private static bool IsSure(JsonObject step) => (step["if"] ?? step["forEach"] ?? step["always"]) is null;
-
-    private Flow CleanUp(JsonObject step, Flow before)
+    private Flow CleanUp(Flow before, JsonObject step)
     {
-        if (before == Flow.Doubtful || values.LacksExtracted((string)step["url"]!)) return before;
+        if (before == Flow.Doubtful || values.LacksExtracted($"{step["url"]}{step["forEach"]}"))
+            return before;
         if (before == Flow.Missing)
         {
             // The request that is missing may have failed on its way.
@@ -50,26 +61,65 @@ internal sealed class StepWalk(
             user.Ready = user.Ready with { To = user.Next!.Sent };
         }
 
-        return Step(step) is (Flow.Missing or Flow.Doubtful) and var flow ? flow : before;
+        return Loop(step) is (Flow.Missing or Flow.Doubtful) and var flow ? flow : before;
     }
 
     private Flow Loop(JsonObject step)
     {
         if ((step["forEach"] ?? step["until"]) is null) return Step(step);
         var most = (int?)step["maxRounds"] ?? 100;
-        var items = step["forEach"] is { } list
-            ? Texts.Json(values.Fill(list.ToString()))?.EnumerateArray().ToList() ?? []
-            : null;
-        for (var round = 0; round < most && !(items?.Count > most); round++)
+        return step["forEach"] is { } list ? EachItem(step, $"{list}", most) : Poll(step, most);
+    }
+
+    private Flow EachItem(JsonObject loop, string list, int most)
+    {
+        var items = Texts.Json(values.Fill(list))?.EnumerateArray().ToList() ?? [];
+        var (result, cleansUp) = (Flow.Passed, loop["always"] is not null);
+        if (items.Count > most) return FailLast(hasSkipped: false);
+        // It goes on after a lost request, and the log does not tell which item that had.
+        if (cleansUp && !found.IsLossless && items.Count > 0) return verdicts.Doubt(loop);
+        foreach (var item in items)
         {
-            if (items is []) return Flow.Passed;
-            if (items is not null) values.Extracted[(string?)step["as"] ?? "item"] = [$"{items[round]}"];
-            var flow = step["steps"] is { } steps ? Walk(WorkflowScript.Listed(steps)) : Step(step);
-            if (flow != Flow.Passed || round + 1 == items?.Count) return flow;
-            if (items is null && Condition.Holds((string?)step["until"], values) == true) return flow;
+            values.Extracted[(string?)loop["as"] ?? "item"] = [$"{item}"];
+            var flow = Round(loop);
+            if (flow == Flow.Failed && cleansUp) (result, _hasFailed) = (flow, true);
+            else if (flow != Flow.Passed) return flow;
         }
 
-        HasSkipped = false;
+        return result;
+    }
+
+    private Flow Poll(JsonObject loop, int most)
+    {
+        var until = (string)loop["until"]!;
+        for (var round = 0; round < most; round++)
+        {
+            var next = user.Next;
+            if (Round(loop) is not Flow.Passed and var flow) return flow;
+            if (ReferenceEquals(next, user.Next))
+                return round == 0 ? Flow.Passed : FailLast(hasSkipped: false);
+            if (values.LacksPart(until) || Condition.Holds(until, values) != true) continue;
+            verdicts.CountHeld(WorkflowScript.Flat([loop]));
+            return Flow.Passed;
+        }
+
+        return FailLast(hasSkipped: false);
+    }
+
+    private Flow Round(JsonObject loop)
+    {
+        if (loop["steps"] is not { } inner) return Step(loop);
+        var steps = WorkflowScript.Listed(inner);
+        var own = steps.SelectMany(step => step["extract"]?.AsObject() ?? []).Select(one => one.Key).ToList();
+        values.OfEarlierRound.UnionWith(own);
+        var flow = Walk(steps);
+        values.OfEarlierRound.ExceptWith(own);
+        return flow;
+    }
+
+    private Flow FailLast(bool hasSkipped)
+    {
+        HasSkipped = hasSkipped;
         return verdicts.FailLast();
     }
 
@@ -79,6 +129,8 @@ internal sealed class StepWalk(
         var isNext = user.NextStep == name;
         if (isNext) values.Settle(user.Next!.Request);
         if (!(Condition.Holds((string?)step["if"], values) ?? isNext)) return Flow.Passed;
+        if (_hasFailed && values.HasEmpty($"{step["url"]}")) return Flow.Passed;
+        if (values.LacksPart($"{step["url"]}")) return FailLast(hasSkipped: true);
         if (isNext && Pace.IsOver(user))
             throw new DisagreementException($"step '{name}' was sent after the end of the duration");
         var rounds = (int?)step["repeat"] ?? 1;

@@ -7,6 +7,9 @@ internal sealed class Tally
 
     public Count Errors { get; } = new();
 
+    /// <summary>How often the <c>until</c> around it has held.</summary>
+    public Count Held { get; } = new();
+
     public Dictionary<(string Check, bool HasPassed), Count> Checks { get; } = [];
 
     /// <summary>How many of its requests the interpreter could not judge. Each count may be that much

@@ -97,6 +97,6 @@ internal static partial class Texts
     [GeneratedRegex(@"^-?(0|[1-9][0-9]{0,20})(\.[0-9]+)?\z")]
     private static partial Regex JsonNumber();
 
-    [GeneratedRegex("""^\s*([{\["]|(true|false|null|-?(0|[1-9][0-9]*)(\.[0-9]+)?)\s*$)""")]
+    [GeneratedRegex("""^\s*([{\["]|(true|false|null|-?(0|[1-9][0-9]*)(\.[0-9]+)?(e[0-9]+)?)\s*$)""")]
     private static partial Regex JsonBeginning();
 }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.RegularExpressions;
 using Hyperscale.Det.Sim.Load.Jobs;
 using Hyperscale.Det.Sim.Load.Log;
@@ -14,6 +15,12 @@ internal sealed partial class UserValues(JobScript job, IReadOnlyDictionary<stri
     /// <summary>An extract with <c>match: random</c> has several values, until a request shows one.</summary>
     public Dictionary<string, List<string>> Extracted { get; } = [];
 
+    /// <summary>The extracted values that were strings of JSON.</summary>
+    public HashSet<string> Strings { get; } = [];
+
+    /// <summary>The extracted values that an earlier round of the loop under way has left.</summary>
+    public HashSet<string> OfEarlierRound { get; } = [];
+
     /// <summary>Of the request that is being compared.</summary>
     public byte[] Body { get; set; } = [];
 
@@ -26,12 +33,14 @@ internal sealed partial class UserValues(JobScript job, IReadOnlyDictionary<stri
         if (Extracted.TryGetValue(name, out var values)) return values is [var only] ? only : null;
         if (name.AsSpan().ContainsAny("( "))
             return Computing.Name().Matches(name).All(one => Find(one.Value) is not null)
-                ? new Computing(one => Find(one)!, Body).Text(name)
+                ? new Computing(this).Text(name)
                 : null;
         if (job.Constants.TryGetValue(name, out var value)) return Fill(value);
         if (given.TryGetValue(name, out value)) return value;
-        if (name.Split('.') is [var item, var member] && Extracted.ContainsKey(item))
-            return Texts.Json(Find(item)!)!.Value.GetProperty(member).ToString();
+        if (PartsAt(name) is { } parts)
+            return parts is not [var part] ? ""
+                : part.ValueKind is JsonValueKind.String or JsonValueKind.Null ? part.GetString() ?? ""
+                : part.GetRawText();
         if (name.Split('.') is [var file, var column])
             return Drawn.TryGetValue(file, out var id)
                 ? job.Sources[file].Rows.Find(row => row["id"] == id)?[column]
@@ -39,6 +48,12 @@ internal sealed partial class UserValues(JobScript job, IReadOnlyDictionary<stri
         // What no step has extracted is empty.
         return Drawn.GetValueOrDefault(name) ?? (job.Sources.ContainsKey(name) || name == "run" ? null : "");
     }
+
+    public bool IsString(string name) =>
+        Strings.Contains(name) || PartsAt(name) is [{ ValueKind: JsonValueKind.String }];
+
+    /// <summary>Whether the template names a part that its list or object does not have.</summary>
+    public bool LacksPart(string template) => NamesIn(template).Any(name => PartsAt(name) is []);
 
     public bool Knows(string template) => NamesIn(template).All(name => Find(name) is not null);
 
@@ -52,9 +67,13 @@ internal sealed partial class UserValues(JobScript job, IReadOnlyDictionary<stri
             return write is null ? value : write(value);
         });
 
-    /// <summary>Whether the template names a value of a step that the run does not have.</summary>
-    public bool LacksExtracted(string template) => NamesIn(template)
-        .Any(name => name.StartsWith(FlowWriter.Made, default) && !Extracted.ContainsKey(name));
+    /// <summary>Whether the template names a value of a step that the run or the round does not have.
+    /// </summary>
+    public bool LacksExtracted(string template) => NamesIn(template).Any(name =>
+        name.StartsWith(FlowWriter.Made, default)
+        && (!Extracted.ContainsKey(name) || OfEarlierRound.Contains(name)));
+
+    public bool HasEmpty(string template) => NamesIn(template).Any(name => Find(name) == "");
 
     /// <summary>Whether a value in the template needs an escape anywhere.</summary>
     public bool HasAwkward(string template) => NamesIn(template)
@@ -68,6 +87,12 @@ internal sealed partial class UserValues(JobScript job, IReadOnlyDictionary<stri
                 && values.Contains(shown))
                 values.RemoveAll(value => value != shown);
     }
+
+    /// <summary>Null unless the name is that of a part of an extracted value.</summary>
+    private List<JsonElement>? PartsAt(string name) =>
+        name.AsSpan().IndexOfAny(".[") is > 0 and var at && Extracted.ContainsKey(name[..at])
+            ? [.. JsonPath.Select(name[at..], Texts.Json(Find(name[..at])!)!.Value)]
+            : null;
 
     private static IEnumerable<string> NamesIn(string template) => Placeholder().Matches(template)
         .Where(found => found.Groups[1].Success).Select(found => found.Groups[1].Value);

@@ -73,7 +73,7 @@ internal sealed class UserWalk
         // A request that reached no server may have begun it.
         var began = _found.IsLossless ? _user.Begin(first) : new Window(_user.Ready.From, first.Sent);
         began = began with { From = began.From - Timing.Grain };
-        var flow = _steps.Walk(_workflow.Setup);
+        var flow = _steps.WalkAll(_workflow.Setup);
         if (flow == Flow.Missing) DemandCutOff();
         if (ReferenceEquals(first, _user.Next) && flow != Flow.Doubtful)
             throw new DisagreementException($"a setup begins with step '{UserLog.StepOf(first)}'");
@@ -132,12 +132,13 @@ internal sealed class UserWalk
         Forget(name => !_verdicts.OfSession.Contains(name));
         if (_workflow.Setup.Count == 0) _requests.Jar.Clear();
         DrawnValues.Learn(_user, Values, _found);
-        return _steps.Walk(_workflow.Steps);
+        return _steps.WalkAll(_workflow.Steps);
     }
 
     private void Forget(Func<string, bool> isOver)
     {
         foreach (var name in Values.Extracted.Keys.Where(isOver).ToList()) Values.Extracted.Remove(name);
+        Values.Strings.RemoveWhere(name => isOver(name));
     }
 
     private void DemandSession(long run)

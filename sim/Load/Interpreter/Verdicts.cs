@@ -58,14 +58,26 @@ internal sealed class Verdicts(UserLog user, UserValues values, Interpretation f
         user.Ready = end with { To = user.Timing.Noticed(end.To) };
         // A step that cleans up gets what the failed step has found.
         foreach (var (name, matches) in extracts.Where(one => one.Values.Count > 0))
-            if (name == FlowWriter.Made) values.Extracted[name] = matches;
+        {
+            if (!passes && (user.IsInSetup || !name.StartsWith(FlowWriter.Made, default))) continue;
+            values.Extracted[name] = matches;
+            values.OfEarlierRound.Remove(name);
+            if (_rules.ExtractsString(step["extract"]![name]!, received!)) values.Strings.Add(name);
+            else values.Strings.Remove(name);
+        }
+
         if (!passes) return Flow.Failed;
-        foreach (var (name, matches) in extracts) values.Extracted[name] = matches;
         if (user.IsInSetup) OfSession.UnionWith(extracts.Select(extract => extract.Key));
         return Flow.Passed;
     }
 
-    /// <summary>A loop has failed, which is an error of the request before.</summary>
+    /// <summary>The <c>until</c> around these steps has held.</summary>
+    public void CountHeld(IEnumerable<JsonObject> steps)
+    {
+        foreach (var step in steps) TallyOf(step).Held.Add(_last.Counts);
+    }
+
+    /// <summary>A loop or a formula has failed, which is an error of the request before.</summary>
     public Flow FailLast()
     {
         _last.Tally.Successes.Add(_last.Counts, -1);

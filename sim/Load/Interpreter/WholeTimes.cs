@@ -42,7 +42,8 @@ internal sealed record Timed(UserLog User, Window Begin, Window End)
 {
     public double Least => (End.From - Begin.To - Vague).Nanoseconds;
 
-    public double Most => (End.To - Begin.From + Vague).Nanoseconds;
+    public double Most =>
+        End.To == Instant.Never ? double.PositiveInfinity : (End.To - Begin.From + Vague).Nanoseconds;
 
     private Duration Vague =>
         (Timing.Grain * 3) + User.Timing.Stalled(Begin.From - Timing.Grain, End.To + Timing.Grain);

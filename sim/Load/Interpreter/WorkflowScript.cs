@@ -94,7 +94,7 @@ internal sealed class WorkflowScript
 
     /// <summary>The steps, with those of all lists in place of a <c>choose</c> or a loop.</summary>
     public static IEnumerable<JsonObject> Flat(IEnumerable<JsonObject> steps) => steps.SelectMany(step =>
-        step["choose"] is JsonArray lists ? lists.SelectMany(list => Listed(list!["steps"]))
+        step["choose"] is JsonArray lists ? lists.SelectMany(list => Flat(Listed(list!["steps"])))
         : step["steps"] is { } looped ? Flat(Listed(looped))
         : [step]);
 

@@ -48,6 +48,7 @@ internal sealed class ValueWriter(Dice dice, IDictionary<string, string> files)
         var key = _variables.ContainsKey("phrase") ? "phrase" : "'key'";
         Add("mark", ValueShape.OneLine, $"${{sum}}:${{base64(hmacSha256({key}, sum))}}");
         Add("tail", ValueShape.OneLine, "${slice(concat('00000000', mark), -12)}");
+        Add("raw", ValueShape.OneLine, "x${hex(concat(fromHex(8081), sum))}");
     }
 
     private void AddDrawn()

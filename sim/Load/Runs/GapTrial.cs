@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Sim.Load.Runs;
 /// <param name="Damage">Null if the job itself is the cause.</param>
 internal sealed record GapTrial(ulong Seed, LoadJob Job, Damage? Damage) : ILoadCase
 {
-    public static GapTrial Draw(ulong seed, Rng rng) => rng.Below(4) switch
+    public static GapTrial Draw(ulong seed, Rng rng) => rng.Below(5) switch
     {
         0 => new(
             seed, TrialJobs.WithLogins(rng),
@@ -20,7 +20,8 @@ internal sealed record GapTrial(ulong Seed, LoadJob Job, Damage? Damage) : ILoad
         2 => new(
             seed, TrialJobs.BesideLargeWorkflow(rng),
             new Damage(TrialSite.Pages[0], 30, Harm.SlowAndWrong, Duration.Zero)),
-        _ => new(seed, TrialJobs.WithListThatNeverEnds(rng), null),
+        3 => new(seed, TrialJobs.WithListThatNeverEnds(rng), null),
+        _ => new(seed, TrialJobs.WithPollThatNeverEnds(rng), null),
     };
 
     public IEnumerable<string> Troubles() => Damage is null ? [] : [$"{Damage}"];

@@ -26,6 +26,7 @@ internal sealed class Documents(Rng rng)
         {
             ["error"] = rng.Chance(1, 6) ? "out of stock" : null,
             ["greeting"] = "Grüße",
+            ["code"] = "42",
             ["title"] = rng.Pick(AwkwardTexts.All),
             ["items"] = new JsonArray([.. items]),
             ["total"] = JsonNode.Parse(rng.Pick(["0", "3", "10", "10.0", "42"])),

@@ -54,16 +54,16 @@ internal static class TrialJobs
     }
 
     /// <summary>The first step of a chosen list thinks until the load is over.</summary>
-    public static LoadJob WithListThatNeverEnds(Rng rng)
+    public static LoadJob WithListThatNeverEnds(Rng rng) =>
+        WithList(rng, [NewStep(TrialSite.Pages[1], thinkMs: 3000), NewStep(TrialSite.Item, 0)]);
+
+    /// <summary>A chosen list polls until the load is over. The runs that take the other list succeed.
+    /// </summary>
+    public static LoadJob WithPollThatNeverEnds(Rng rng)
     {
-        var workflow = NewWorkflow(rng, hasSetup: false, thinkMs: 0, [TrialSite.Pages[0]]);
-        (workflow["duration"], workflow["rate"]) = ("2s", 10);
-        var list = new JsonArray(NewStep(TrialSite.Pages[1], thinkMs: 3000), NewStep(TrialSite.Item, 0));
-        var lists = new JsonArray(
-            new JsonObject { ["weight"] = 1, ["steps"] = list },
-            new JsonObject { ["weight"] = 1, ["steps"] = new JsonArray() });
-        workflow["steps"]!.AsArray().Add(new JsonObject { ["choose"] = lists });
-        return Write(NewJob(rng, workflow, ["p95Ms < 250"]));
+        var poll = NewStep(TrialSite.Pages[1], thinkMs: 500);
+        poll["until"] = "${vu} == 0";
+        return WithList(rng, [poll]);
     }
 
     /// <summary>Only its last step costs the target anything, and only for an item that is new.</summary>
@@ -99,6 +99,17 @@ internal static class TrialJobs
         var job = NewJob(rng, workflow, []);
         job.Remove("datacenters");
         return Write(job);
+    }
+
+    private static LoadJob WithList(Rng rng, JsonArray list)
+    {
+        var workflow = NewWorkflow(rng, hasSetup: false, thinkMs: 0, [TrialSite.Pages[0]]);
+        (workflow["duration"], workflow["rate"]) = ("2s", 10);
+        var lists = new JsonArray(
+            new JsonObject { ["weight"] = 1, ["steps"] = list },
+            new JsonObject { ["weight"] = 1, ["steps"] = new JsonArray() });
+        workflow["steps"]!.AsArray().Add(new JsonObject { ["choose"] = lists });
+        return Write(NewJob(rng, workflow, ["p95Ms < 250"]));
     }
 
     private static LoadJob Write(JsonObject job) =>

@@ -78,12 +78,18 @@ public sealed class MissingLoadTests
         string job, JobConclusion conclusion) =>
         Assert.Equal(conclusion, Report(job, TwoSteps, Steps(("a", 100, 80), ("b", 20, 0))).Conclusion);
 
-    [Fact]
-    public void Polling_that_outlasts_the_load_is_inconclusive()
+    [Theory]
+    [InlineData(0, JobConclusion.Inconclusive)]
+    [InlineData(1, JobConclusion.Passed)]
+    [InlineData(null, JobConclusion.Inconclusive)]
+    public void Polling_proves_something_only_if_it_has_succeeded_once(int? held, JobConclusion conclusion)
     {
         const string Load = "'vus': 1, 'steps': [{ 'name': 'a', 'url': 'http://h/', 'until': '${vu} == 7' }]";
+        var stats = Steps(("a", 3, 0));
 
-        Assert.Equal(JobConclusion.Inconclusive, Report(Latency, Load, Steps(("a", 3, 0))).Conclusion);
+        var report = Report(Latency, Load, stats with { Steps = [stats.Steps[0] with { Held = held }] });
+
+        Assert.Equal(conclusion, report.Conclusion);
     }
 
     [Theory]

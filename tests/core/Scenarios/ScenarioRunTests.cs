@@ -110,12 +110,12 @@ public sealed class ScenarioRunTests
     [Fact]
     public void A_skipped_extract_and_a_missing_number_are_noted()
     {
-        var notes = new List<string>();
+        var notes = new Notes();
         var run = Begin("""
             { "steps": [{ "name": "a", "url": "http://h/", "extract": { "n": "$.n" }, "if": "${vu} == 2" },
                         { "name": "b", "url": "http://h/${n}" },
                         { "name": "c", "url": "http://h/", "if": "${n} > 1" }] }
-            """, note: notes.Add);
+            """, notes: notes);
 
         Assert.Equal(["b"], Names(run));
         Assert.Equal(
@@ -178,11 +178,11 @@ public sealed class ScenarioRunTests
         return run.Current.Request.Url.Fill(run.Values);
     }
 
-    private static ScenarioRun Begin(string scenario, long number = 0, Action<string>? note = null)
+    private static ScenarioRun Begin(string scenario, long number = 0, Notes? notes = null)
     {
         var spec = ScenarioText.Read(Encoding.UTF8.GetBytes(scenario), out var fault);
         Assert.True(spec is not null, fault);
-        var run = new ScenarioRun(new ScenarioProgram(spec), new AnswerParts(), note);
+        var run = new ScenarioRun(new ScenarioProgram(spec), new AnswerParts(), () => notes ?? []);
         Assert.True(run.Begin(new RunNumber(0, 0, number), (_, _) => []));
         return run;
     }
@@ -201,4 +201,11 @@ public sealed class ScenarioRunTests
 
     private static StepVerdict Take(ScenarioRun run, int status, string body) =>
         run.Take(new AnswerView(status, default, Encoding.UTF8.GetBytes(body), Duration.Zero));
+
+    private sealed class Notes : List<string>, IRunMeter
+    {
+        public void Tell(string note) => Add(note);
+
+        public void UntilHeld(int index) { }
+    }
 }

@@ -39,7 +39,7 @@ workflows:
           grant_type: authorization_code
           client_id: shop
           redirect_uri: ${TARGET}/callback
-          code: ${code}
+          code: ${urlDecode(code)}
           code_verifier: ${verifier}
         extract: { token: $.access_token }
       - name: userinfo

@@ -38,6 +38,25 @@ public sealed class JobFileTests : IDisposable
             await RunAsync("validate", _file));
     }
 
+    [Theory]
+    [InlineData("--scale", "10%", "load: 0.6 requests/s")]
+    [InlineData("--var", "all=30", "load: 10 requests/s")]
+    [InlineData("--scale", "0.1", "--scale is \"0.1\"; use a percentage")]
+    [InlineData("--var", "all=1", "which gives \"0.3333333333333333333333333333\" (see round())")]
+    [InlineData("--var", "all=3", "is extracted too, but numbers and durations always use the value")]
+    public async Task An_option_changes_the_load(string option, string value, string told)
+    {
+        Save("""
+            { "name": "j", "variables": { "all": 18 }, "workflows": [
+              { "name": "w", "kind": "http", "duration": "2s", "rate": "${all / 3}",
+                "steps": [{ "url": "http://127.0.0.1:9/", "extract": { "all": "$.all" } }] }] }
+            """);
+
+        var result = await RunAsync("validate", _file, option, value);
+
+        Assert.Contains(told, result.Out + result.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Validate_has_the_load_in_its_json()
     {

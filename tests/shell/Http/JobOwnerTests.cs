@@ -98,6 +98,16 @@ public sealed class JobOwnerTests : IDisposable
     }
 
     [Fact]
+    public void Everybody_sees_the_numbers_of_a_load()
+    {
+        const string Job = """
+            {"workflows":[{"iterations":5,"pace":"1s","http":{"streams":2},"setupAgain":{"after":"1m"}}]}
+            """;
+
+        Assert.Equal(Job, MaskedSpec.Of(JsonNode.Parse(Job)!).ToJsonString());
+    }
+
+    [Fact]
     public async Task A_job_is_submitted_in_the_name_of_its_token()
     {
         await using var api = await StartAsync("submit", Job(null));

@@ -49,10 +49,42 @@ public sealed class FlowTests
     [InlineData("{ url: @/a, check: { c: { text: none, soft: true } } }, { url: @/b }", "a b", "")]
     public void A_run_goes_through_its_loops_and_cleans_up(string steps, string paths, string errors)
     {
-        var stats = new YamlJob(List + steps).RunOn(_target);
+        var stats = new YamlJob(List + steps, "variables: { n: '' }").RunOn(_target);
 
         Assert.Equal(paths, string.Join(' ', _target.Requests.Skip(1).Select(PathOf)));
         Assert.Equal((errors, errors == "" ? 0 : 1), (Loads.Errors(stats), stats.Errors));
+    }
+
+    [Theory]
+    [InlineData(
+        "{ until: '${n} == x', if: '${n} != w', url: @/a, extract: { n: $.word } }, { url: @/b }", "a",
+        "until did not hold, and 'if' left out the steps of the next round 1")]
+    [InlineData("{ until: '${word} == x', if: '${word} != w', url: @/a }, { url: @/b }", "b", "")]
+    [InlineData(
+        "{ name: b, url: '@/${ids[7]}' }, { url: @/c, always: true }", "c",
+        "cannot send 'b': the part '7' is missing 1")]
+    [InlineData(
+        "{ url: @/a, check: { c: { text: '${ids[7]}', not: true } } }, { url: @/b }", "a",
+        "check failed: c: the part '7' is missing 1")]
+    [InlineData("{ url: @/a, check: { c: { text: '${ids[7]}', soft: true } } }, { url: @/b }", "a b", "")]
+    [InlineData(
+        "{ forEach: [0, 7], steps: [{ url: @/a, extract: { id: '$.ids[${item}]' } }, "
+            + "{ url: '@/x${id}', always: true }] }, { url: '@/y${id}', always: true }",
+        "a x1 a y1", "nothing found for id 1")]
+    [InlineData(
+        "{ url: @/bad, extract: { a: $.none } }, { url: @/b, always: true, check: { c: { text: '${a}' } } }",
+        "bad b", "status 500 1")]
+    public void A_value_that_is_missing_or_stale_fails_the_run(string steps, string paths, string errors) =>
+        A_run_goes_through_its_loops_and_cleans_up(steps, paths, errors);
+
+    [Fact]
+    public void The_steps_of_the_outer_polling_count_how_often_it_held()
+    {
+        var stats = new YamlJob(
+            "{ url: @/a }, { until: '${run} != 2', maxRounds: 1, steps: [{ until: '${vu}', url: @/b }] }",
+            Load: "vus: 1, iterations: 3").RunOn(_target);
+
+        Assert.Equal([null, 2], stats.Steps.Select(step => step.Held));
     }
 
     [Fact]
@@ -64,6 +96,41 @@ public sealed class FlowTests
         var runs = stats.Traffic!.Of(Phase.Run)!;
         Assert.Equal(2, runs.Count);
         Assert.InRange(runs.Mean.Milliseconds, 950, 1100);
+    }
+
+    [Fact]
+    public void A_run_that_thinks_until_the_end_counts_with_its_time_so_far()
+    {
+        var stats = new YamlJob(
+            "{ url: @/a, think: 5s, if: '${vu} == 1' }, { url: @/b, think: 1s }",
+            Load: "vus: 2, duration: 2s").RunOn(_target);
+
+        Assert.InRange(stats.Traffic!.Of(Phase.Run).Max.Milliseconds, 1990, 2020);
+    }
+
+    [Theory]
+    [InlineData("@/i/${item.id}", true)]
+    [InlineData("@/${item.id}/i", true)]
+    [InlineData("@/i${item.id}?a=/${item.id}", false)]
+    public void An_empty_segment_of_a_path_is_noted(string url, bool isNoted)
+    {
+        var stats = new YamlJob($$"""{ name: a, forEach: [{ id: null }], url: '{{url}}', think: 0 }""")
+            .RunOn(_target);
+
+        Assert.Equal(
+            isNoted ? ["step 'a' had an empty value in its URL's path (once)"] : [],
+            stats.Notes.Select(note => note.Sentence));
+    }
+
+    [Theory]
+    [InlineData("{ url: '@/?a=${urlEncode(vu)}' }", "encodes a value twice")]
+    [InlineData("""{ url: @/, body: '<?xml version="1.0" encoding="latin1"?><a>é</a>' }""", "encoding")]
+    public void A_request_that_a_target_would_misread_is_noted(string steps, string note)
+    {
+        var notes = new List<JobNote>();
+        new YamlJob(steps).Read([], notes);
+
+        Assert.Contains(note, Assert.Single(notes).Message, StringComparison.Ordinal);
     }
 
     [Theory]

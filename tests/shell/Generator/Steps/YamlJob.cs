@@ -26,8 +26,8 @@ internal sealed record YamlJob(string Steps, string Job = "", string Load = "vus
         }
     }
 
-    public JobSpec? Read(List<JobFault> faults) =>
-        JobSpecReader.Read(Json, null, faults, [], [], null, new AnswerQueries());
+    public JobSpec? Read(List<JobFault> faults, List<JobNote>? notes = null) =>
+        JobSpecReader.Read(Json, null, faults, notes ?? [], [], null, new AnswerQueries());
 
     /// <summary>The message of its only fault.</summary>
     public string Fault()
