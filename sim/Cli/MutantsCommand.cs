@@ -17,7 +17,7 @@ internal sealed class MutantsCommand
         AllowMultipleArgumentsPerToken = true,
     };
 
-    private readonly Option<long> _seeds = SimCommands.Option("--seeds", 500L, "Most seeds for each.");
+    private readonly Option<long> _seeds = SimCommands.Option("--seeds", 2000L, "Most seeds for each.");
     private readonly Option<ulong> _from = SimCommands.Option("--from", 1UL, "The first seed.");
 
     private readonly Option<FileInfo?> _tests = new("--tests")

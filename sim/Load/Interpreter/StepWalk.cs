@@ -52,7 +52,7 @@ internal sealed class StepWalk(
 
     private Flow CleanUp(Flow before, JsonObject step)
     {
-        if (before == Flow.Doubtful || values.LacksExtracted($"{step["url"]}{step["forEach"]}"))
+        if (before == Flow.Doubtful || values.LacksExtracted($"{step["url"]}{step["body"]}{step["forEach"]}"))
             return before;
         if (before == Flow.Missing)
         {

@@ -30,10 +30,11 @@ internal sealed class FlowWriter(Dice dice, StepWriter steps)
         make["check"] = dice.Json("{'no error':{'json':'$.error','is':null}}");
         make["extract"] = new JsonObject { [Made] = "$.items[0].id" };
         (remove["method"], remove["always"]) = ("DELETE", true);
-        switch (dice.Between(0, 5))
+        switch (dice.Between(0, 6))
         {
-            case 0:
+            case 0 or 5:
                 remove["url"] = "${TARGET}/echo";
+                if (dice.OneIn(2)) remove["body"] = $"id ${{{Made}}}";
                 break;
             case 1:
                 make["extract"]![Made] = dice.Json("{'json':'$.items[0].tag','default':null}");

@@ -154,7 +154,7 @@ internal sealed class StepWriter(Dice dice, RequestWriter requests, string workf
         var stream = new JsonObject();
         if (format is not null) stream["format"] = format;
         if (format is null or "events" && dice.OneIn(2)) stream["until"] = dice.Json(PageRules.Untils);
-        if (format != "chunks" && dice.OneIn(4)) stream["events"] = dice.Between(1, 5);
+        if (format != "chunks" && dice.OneIn(2)) stream["events"] = dice.Pick(1, 1, 1, 2, 3, 5);
         if (dice.OneIn(5)) stream["duration"] = dice.Duration(dice.Pick(60, 5000));
         step["url"] = "${TARGET}" + (format is null or "events" ? "/events" : "/lines");
         step["stream"] = stream.Count == 0 ? true : stream;
