@@ -18,6 +18,7 @@ public static partial class JobFields
     [
         stats => stats,
         stats => stats.WithCoarserStepPhases(LatencyStep),
+        stats => stats.WithCoarserStepPhases(LatencyStep).WithoutStepTimelines(),
         stats => stats.WithCoarserStepPhases(LatencyStep).WithFailuresUpTo(FailureSample.OfKindMax)
             .WithShortTimeline(),
         stats => stats.WithFailuresUpTo(1).Coarser(LatencyStep),

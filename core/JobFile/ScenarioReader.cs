@@ -63,10 +63,19 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
         {
             SetupAgain = workflow is null ? null : Again(workflow),
             Proxy = proxy,
+            Trace = block?.Find("trace") is { } share ? TraceOf(share, read) : 0,
         };
         if (block is not null) spec = WithConnections(block.Plain(spec), block);
         spec = spec with { RepeatsValues = values.Seed is not null && spec.IsRandom };
         return shared is not null && block?.Find("headers") is { } at ? Sharing(spec, shared, at) : spec;
+    }
+
+    private static int TraceOf(JsonValue at, List<StepSpec> steps)
+    {
+        if (steps.SelectMany(step => step.Request.Headers)
+            .Any(one => one.Name.Equals(ScenarioSpec.TraceHeader, StringComparison.OrdinalIgnoreCase)))
+            at.Fault($"sends {ScenarioSpec.TraceHeader} itself; remove that header");
+        return PercentText.Read(at) ?? 0;
     }
 
     private static ScenarioSpec WithConnections(ScenarioSpec spec, JsonFields block)

@@ -103,7 +103,7 @@ public sealed class LoadMachine
 
     /// <summary>Lets one user go on and begins one run, if they are due. So the host can send each request
     /// before it tells the time again.</summary>
-    /// <param name="wall">Only for variables with a time.</param>
+    /// <param name="wall">Only if the scenario needs the time.</param>
     public TickVerdict Tick(Instant now, WallTime wall)
     {
         (Now, Wall) = (Instant.Later(Now, now), wall);
@@ -147,7 +147,8 @@ public sealed class LoadMachine
     /// <summary>What it has counted so far. The latencies that this tells as recent are not recent any more.
     /// </summary>
     public LoadNumbers Numbers(Instant now) => new(
-        Meter.Copy(now), Duration.Longer(Duration.Zero, now - CountsFrom),
+        Meter.Copy(now, _endedAt is null ? BusyUsers : null),
+        Duration.Longer(Duration.Zero, now - CountsFrom),
         _lastRun < 0 ? 0 : (_lastRun / Load.Order.Place.Parts) + 1, HasSetupFailed,
         _isCutOff || _endedAt is null ? null : _endedAt >= _end);
 

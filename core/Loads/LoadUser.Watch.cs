@@ -16,7 +16,7 @@ public sealed partial class LoadUser
     /// <summary>Whether it will show an answer with this status, if its step judges nothing else.</summary>
     public bool WillShow(int status) => IsWatched(_run.ErrorOf(status));
 
-    private bool IsWatched(string? error) => _meter.Watch?.Wants(Step, error) == true;
+    private bool IsWatched(string? error) => _meter.Watch?.Wants(Step, error, Trace is not null) == true;
 
     /// <param name="rules">Empty for a redirect and a handshake.</param>
     private void ShowAnswer(string? error, Answer answer, IReadOnlyList<RuleOutcome> rules)
@@ -27,7 +27,7 @@ public sealed partial class LoadUser
     private void Show(
         SeenRequest seen, Instant at, bool wasWritten = true, IReadOnlyList<string>? sent = null)
     {
-        _meter.Watch!.Count(seen);
+        _meter.Watch!.Count(seen, Trace is not null);
         var shown = new ShownRequest(
             seen, Duration.Longer(Duration.Zero, at - _load.CountsFrom),
             wasWritten && _run.Current.Step.WebSocket is not { Opens: false })

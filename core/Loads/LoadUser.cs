@@ -13,8 +13,6 @@ public sealed partial class LoadUser
     // A step that can never be sent must not keep a processor busy.
     private static readonly Duration UnsentPause = Duration.FromMilliseconds(100);
 
-    internal const string CutNote = "the load ended in the middle of a run, whose later steps were not sent";
-
     private readonly LoadMachine _load;
     private readonly long _numberInJob;
     private readonly ScenarioRun _run;
@@ -42,8 +40,9 @@ public sealed partial class LoadUser
     /// <summary>Among the users of its machine, from 0.</summary>
     public int Number { get; }
 
-    /// <summary>The index of its current step.</summary>
     public int Step => _run.Index;
+
+    public RunTrace? Trace => _run.Trace;
 
     /// <summary>What the texts of that step are filled with.</summary>
     public IReadOnlyList<string> Values => _run.Values;
@@ -59,7 +58,6 @@ public sealed partial class LoadUser
     /// <summary>Its next request must not use a connection that was opened before this.</summary>
     public Instant ConnectedSince(Instant now) => _load.Load.Order.ConnectedSince(_timer.Began, now);
 
-    /// <inheritdoc cref="ScenarioRun.TakeBody"/>
     public string? OnBodyWritten(byte[] body) => _run.TakeBody(body);
 
     /// <summary>Where the time of a request went. This comes just before the input that ends it.</summary>
@@ -67,7 +65,7 @@ public sealed partial class LoadUser
     public void OnTimed(RequestTiming timing, bool isOpen)
     {
         IsOpen = isOpen;
-        _meter.TrafficOf(Step).Take(timing);
+        _meter.Time(Step, timing, Trace);
         _timer.Add(timing);
     }
 
@@ -95,7 +93,7 @@ public sealed partial class LoadUser
             return;
         }
 
-        if (!IsInSetup) _load.Meter.Tell(CutNote);
+        if (!IsInSetup) _load.Meter.Tell(NoteCount.CutRun);
         Plan.Free(this);
     }
 
@@ -207,7 +205,7 @@ public sealed partial class LoadUser
     {
         var isCut = _run.Cut();
         _timer.EndRun(cutAt: isCut ? _load.Now : null);
-        if (isCut && !IsInSetup) _load.Meter.Tell(CutNote);
+        if (isCut && !IsInSetup) _load.Meter.Tell(NoteCount.CutRun);
     }
 
     private void GoOn()

@@ -258,6 +258,7 @@ internal sealed class RatePlan : ILoadPlan
     {
         _free.OnRun(user);
         user.Begin(meter);
+        if (!_isUsedUp) meter.Run(_load.Now);
     }
 
     private void Close()

@@ -74,12 +74,13 @@ public sealed partial class Timeline
     }
 
     /// <summary>Adds what happened in both.</summary>
-    public Timeline Merge(Timeline other)
+    /// <param name="intervalsMax">Fewer intervals make it smaller.</param>
+    public Timeline Merge(Timeline other, int intervalsMax = IntervalsMax)
     {
         if (other.Intervals.IsEmpty) return this;
         if (Intervals.IsEmpty) return other;
         var seconds = Math.Max(Seconds, other.Seconds);
-        while (LastAt(seconds, this, other) - FirstAt(seconds, this, other) >= IntervalsMax) seconds *= 2;
+        while (LastAt(seconds, this, other) - FirstAt(seconds, this, other) >= intervalsMax) seconds *= 2;
         var first = FirstAt(seconds, this, other);
         var sums = new TimelineInterval[LastAt(seconds, this, other) - first + 1];
         Array.Fill(sums, TimelineInterval.None);
@@ -150,10 +151,16 @@ public sealed record TimelineInterval(
 {
     public static readonly TimelineInterval None = new(0, 0, 0, 0, LatencyHistogram.Empty);
 
+    /// <summary>Runs of a rate that began in this interval.</summary>
+    public long Runs { get; init; }
+
     internal TimelineInterval Plus(TimelineInterval other) => new(
         Requests + other.Requests,
         Errors + other.Errors,
         Dropped + other.Dropped,
         UserMilliseconds + other.UserMilliseconds,
-        Latency.Merge(other.Latency));
+        Latency.Merge(other.Latency))
+    {
+        Runs = Runs + other.Runs,
+    };
 }

@@ -39,6 +39,7 @@ public static class TimelineFields
         if (reader.Fault is not null) return null;
         var isWithin = IsWithin(intervals, interval => interval.Requests)
             && IsWithin(intervals, interval => interval.Dropped)
+            && IsWithin(intervals, interval => interval.Runs)
             && IsWithin(intervals, interval => interval.UserMilliseconds);
         if (isWithin && Timeline.TryCreate(seconds, first, [.. intervals], out var timeline))
         {
@@ -91,11 +92,12 @@ public static class TimelineFields
         if (interval.Dropped > 0) writer.Number(3, interval.Dropped);
         if (interval.UserMilliseconds > 0) writer.Number(4, interval.UserMilliseconds);
         if (interval.Latency.Count > 0) writer.Nested(5, interval.Latency, LatencyHistogramFields.Write);
+        if (interval.Runs > 0) writer.Number(6, interval.Runs);
     }
 
     private static TimelineInterval? ReadInterval(ref FieldReader reader)
     {
-        long requests = 0, errors = 0, dropped = 0, users = 0;
+        long requests = 0, errors = 0, dropped = 0, users = 0, runs = 0;
         var latency = LatencyHistogram.Empty;
         while (reader.Next(out var field))
         {
@@ -106,12 +108,13 @@ public static class TimelineFields
                 case 3: dropped = reader.Number("dropped", 0, CountMax); break;
                 case 4: users = reader.Number("userMilliseconds", 0, CountMax); break;
                 case 5: latency = reader.Nested("latency", LatencyHistogramFields.Read) ?? latency; break;
+                case 6: runs = reader.Number("runs", 0, CountMax); break;
                 default: break;
             }
         }
 
         if (errors > requests || latency.Count > requests)
             reader.Fail($"there are more errors or latencies than the {requests} requests");
-        return reader.Fault is null ? new TimelineInterval(requests, errors, dropped, users, latency) : null;
+        return reader.Fault is null ? new(requests, errors, dropped, users, latency) { Runs = runs } : null;
     }
 }

@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Measurement;
 /// <remarks>Times are nanoseconds since <paramref name="began"/>. What is told late counts in the current
 /// second.</remarks>
 /// <param name="began">When the load began.</param>
-public sealed class TimelineRecorder(WallTime began)
+public sealed class TimelineRecorder(WallTime began, int intervalsMax = Timeline.IntervalsMax)
 {
     /// <summary>So many latency buckets become one. Quantiles are then within 6%.</summary>
     private const int LatencyStep = 16;
@@ -20,6 +20,7 @@ public sealed class TimelineRecorder(WallTime began)
     private long _requests;
     private long _errors;
     private long _dropped;
+    private long _runs;
     private long _min = long.MaxValue;
     private long _max;
 
@@ -58,6 +59,13 @@ public sealed class TimelineRecorder(WallTime began)
         _dropped += requests;
     }
 
+    /// <summary>Runs of a rate have begun.</summary>
+    public void Run(long at, long runs = 1)
+    {
+        MoveTo(at);
+        _runs += runs;
+    }
+
     /// <summary>From now on there are so many users.</summary>
     public void Users(long at, long users)
     {
@@ -71,7 +79,7 @@ public sealed class TimelineRecorder(WallTime began)
     {
         MoveTo(at);
         CountUsersUntil(at);
-        return _past.Merge(Current());
+        return _past.Merge(Current(), intervalsMax);
     }
 
     private void MoveTo(long at)
@@ -79,8 +87,8 @@ public sealed class TimelineRecorder(WallTime began)
         while (at >= _secondEnds)
         {
             CountUsersUntil(_secondEnds);
-            _past = _past.Merge(Current());
-            (_requests, _errors, _dropped, _userNanoseconds) = (0, 0, 0, 0);
+            _past = _past.Merge(Current(), intervalsMax);
+            (_requests, _errors, _dropped, _runs, _userNanoseconds) = (0, 0, 0, 0, 0);
             (_min, _max) = (long.MaxValue, 0);
             Array.Clear(_latencies);
             _errorKinds.Clear();
@@ -98,8 +106,9 @@ public sealed class TimelineRecorder(WallTime began)
 
     private Timeline Current()
     {
-        var second = Timeline.Of(_second, new TimelineInterval(
-            _requests, _errors, _dropped, (long)(_userNanoseconds / 1_000_000), Latency()));
+        var users = (long)(_userNanoseconds / 1_000_000);
+        var second = Timeline.Of(
+            _second, new TimelineInterval(_requests, _errors, _dropped, users, Latency()) { Runs = _runs });
         return _errorKinds.Count == 0
             ? second
             : second.WithErrorKinds([.. _errorKinds.Select(k => new TimelineErrors(k.Key, [k.Value]))])!;

@@ -28,5 +28,9 @@ public static class ProgressPace
     /// <param name="parts">How many workers share the workflow.</param>
     public static RunStats Thinned(RunStats stats, int parts) => parts <= PartsWithAllLatenciesMax
         ? stats
-        : stats with { Timeline = stats.Timeline.WithLatenciesEvery(WideLatencyStep) };
+        : stats with
+        {
+            Timeline = stats.Timeline.WithLatenciesEvery(WideLatencyStep),
+            Steps = [.. stats.Steps.Select(one => one with { Timeline = one.Timeline.WithoutLatencies() })],
+        };
 }

@@ -73,5 +73,5 @@ internal static class PreviewNotes
     }
 
     private static bool HasWholeRun(RunStats stats) =>
-        stats.Runs > stats.Notes.Where(note => note.Text == LoadUser.CutNote).Sum(note => note.Count);
+        stats.Runs > stats.Notes.Where(note => note.Text == NoteCount.CutRun).Sum(note => note.Count);
 }

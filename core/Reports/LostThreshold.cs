@@ -81,9 +81,9 @@ public static class LostThreshold
             return isFirst ? Math.Max(0, planned - stats.Requests - stats.Dropped) : planned;
         if (!isFirst || stats.Ran < EstimateAfter) return Unknown;
         var warmUp = workflow.WarmUp ?? Duration.Zero;
-        var before = LoadUntil(workflow, warmUp + stats.Ran);
-        var done = before - LoadUntil(workflow, warmUp);
-        var rest = LoadUntil(workflow, workflow.Duration) - before;
+        var before = PlannedLoad.Until(workflow, warmUp + stats.Ran);
+        var done = before - PlannedLoad.Until(workflow, warmUp);
+        var rest = PlannedLoad.Until(workflow, workflow.Duration) - before;
         return done == 0 ? Unknown : Share(stats.Requests, rest, done);
     }
 
@@ -140,26 +140,6 @@ public static class LostThreshold
         var more = known == 0 || rest == Unknown ? Unknown : Share(rest, known, now.Requests);
         var added = new CheckCount("", "", arePassed ? more : 0, arePassed ? 0 : more);
         return now with { Checks = [.. now.Checks, added] };
-    }
-
-    /// <summary>The load up to a time: its level, added up over the time.</summary>
-    private static Int128 LoadUntil(WorkflowSpec workflow, Duration time)
-    {
-        List<LoadStage> stages = workflow.Stages.Count > 0
-            ? [.. workflow.Stages]
-            : [new(workflow.Ramp ?? Duration.Zero, 1), new(workflow.Duration, 1)];
-        var (left, level, doubled) = (time.Milliseconds, 0L, Int128.Zero);
-        foreach (var stage in stages)
-        {
-            var length = stage.Duration.Milliseconds;
-            var passed = Math.Min(length, left);
-            if (passed > 0)
-                doubled += ((Int128)2 * level * passed)
-                    + ((Int128)(stage.Level - level) * passed * passed / length);
-            (left, level) = (left - passed, stage.Level);
-        }
-
-        return doubled;
     }
 
     // Rounded up, in favour of the threshold.

@@ -34,11 +34,7 @@ internal static class ReportNotes
         if (status.IsTerminal)
             notes.AddRange(runs.Where(run => run.Counts).GroupBy(run => run.Index - run.Part.Index)
                 .SelectMany(same => UnusedSteps.NotesOn(status.Spec.Workflows[same.Key], [.. same])));
-        notes.AddRange(
-            from run in runs.Where(run => run.Counts)
-            group run.Stats.Notes by run.Workflow into told
-            from note in told.Aggregate(NoteCount.Merge)
-            select $"workflow '{told.Key}': {note.Sentence}");
+        notes.AddRange(OfWorkloads(runs));
         notes.AddRange(
             from run in runs.Where(run => run.Counts)
             let judging = thresholds.Where(one => (one.Threshold.Workflow ?? run.Workflow) == run.Workflow)
@@ -60,6 +56,17 @@ internal static class ReportNotes
             .Select(workflow => Source(workflow.Name, ToolRules.Of(workflow.Tool!.Tool))));
         return notes;
     }
+
+    private static IEnumerable<string> OfWorkloads(IEnumerable<WorkflowRun> runs) =>
+        from run in runs.Where(run => run.Counts)
+        group run.Stats by run.Workflow into told
+        from note in told.Select(stats => stats.Notes).Aggregate(NoteCount.Merge)
+        where note.Text != NoteCount.CutRun || AreMany(note.Count, told)
+        select $"workflow '{told.Key}': {note.Sentence}";
+
+    // The end of a load always cuts some runs. With more than a tenth, later steps get clearly less load.
+    private static bool AreMany(long cutRuns, IEnumerable<RunStats> parts) =>
+        cutRuns > parts.Sum(part => part.Traffic?.Of(Phase.Run).Count ?? 0) / 10;
 
     private static bool IsWithoutConnection(ThresholdVerdict verdict) => verdict.MeasuredMillionths is null
         && verdict.Threshold.Phase is Phase.Lookup or Phase.Connecting or Phase.Tls;

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Results;
@@ -51,8 +52,15 @@ public sealed partial record FailureSample(
     [Field(10, Max = LineLengthMax)]
     public string? Actual { get; init; }
 
-    /// <summary>The earliest samples of both, sorted by step, kind and time. The order of merges does not
-    /// matter.</summary>
+    /// <summary>Of its header <c>traceparent</c>; null without one.</summary>
+    public string? TraceId =>
+        $"\n{RequestHeaders}".Split($"\n{ScenarioSpec.TraceHeader}: 00-") is [_, var rest]
+            && rest.Length > TracedRequest.IdLength
+            ? rest[..TracedRequest.IdLength]
+            : null;
+
+    /// <summary>The earliest samples of both, sorted by step, kind and time. Traced ones come first in their
+    /// kind. The order of merges does not matter.</summary>
     public static IReadOnlyList<FailureSample> Merge(
         IReadOnlyList<FailureSample> a, IReadOnlyList<FailureSample> b) =>
         a.Count + b.Count == 0 ? a : Earliest([.. a, .. b], CountMax);
@@ -62,6 +70,7 @@ public sealed partial record FailureSample(
     {
         var sorted = samples.OrderBy(sample => sample.Step, StringComparer.Ordinal)
             .ThenBy(sample => sample.Kind, StringComparer.Ordinal)
+            .ThenBy(sample => sample.TraceId is null ? 1 : 0)
             .ThenBy(sample => sample.After.Nanoseconds)
             .ThenBy(sample => sample.Digest()).ToList();
         var ranks = new int[sorted.Count];

@@ -36,7 +36,7 @@ internal static class PooledParts
         foreach (var workflow in parts.GroupBy(part => FirstPartOf(spec, read(part).Index)))
         {
             Invariant.Holds(spec.Workflows[workflow.Key].Part.Index == 0);
-            var first = workflow.Select(part => read(part).Stats).Aggregate(WithPartsOf);
+            var first = workflow.Select(part => read(part).Stats).Aggregate((a, b) => a.WithPartsOf(b));
             if (!IsWithinLimits(first)) return parts;
             foreach (var (i, part) in workflow.Index())
                 pooled.Add(change(part, i == 0 ? first : read(part).Stats.WithoutParts()));
@@ -54,18 +54,10 @@ internal static class PooledParts
     private static bool IsWithinLimits(RunStats stats) =>
         stats.Steps.All(step => step.BytesReceived <= JobLimits.BytesReceivedMax)
         && stats.Steps.Sum(step => step.Requests) + stats.Checks.Sum(check => check.Passed + check.Failed)
-        + stats.Timeline.Intervals.Sum(one => one.Requests + one.Dropped + one.UserMilliseconds)
+        + stats.Timeline.Intervals.Sum(one => one.Requests + one.Dropped + one.UserMilliseconds + one.Runs)
+        + stats.Steps.Sum(step => step.Timeline.Intervals.Sum(one => one.Requests))
+        + stats.Metrics.Sum(metric => metric.Values.Count)
         <= JobLimits.CountMax;
 
     private static int FirstPartOf(JobSpec spec, int index) => index - spec.Workflows[index].Part.Index;
-
-    private static RunStats WithPartsOf(RunStats sum, RunStats other) => sum with
-    {
-        Steps = StepStats.Merge(sum.Steps, other.Steps),
-        Checks = CheckCount.Merge(sum.Checks, other.Checks),
-        Timeline = sum.Timeline.Merge(other.Timeline),
-        Notes = NoteCount.Merge(sum.Notes, other.Notes),
-        Failures = FailureSample.Merge(sum.Failures, other.Failures),
-        Apart = ApartStats.Merge(sum.Apart, other.Apart),
-    };
 }

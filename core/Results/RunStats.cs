@@ -93,6 +93,23 @@ public sealed partial record RunStats(
     [Field(23)]
     public UnsentLoad? Unsent { get; init; }
 
+    /// <summary>The own counters and trends of a script.</summary>
+    [Field(24, CountMax = ScriptMetric.CountMax)]
+    public IReadOnlyList<ScriptMetric> Metrics { get; init; } = [];
+
+    /// <summary>The slowest requests that were traced.</summary>
+    [Field(25, CountMax = TracedRequest.CountMax)]
+    public IReadOnlyList<TracedRequest> Slowest { get; init; } = [];
+
+    /// <summary>How many users it has just now; null if it does not say.</summary>
+    [Field(26, Max = JobLimits.CountMax)]
+    public long? Users { get; init; }
+
+    /// <summary>When its <see cref="Timeline"/> began to count; null if it does not say. A sum has the
+    /// earliest part.</summary>
+    [Field(27, Max = JobLimits.WallTimeMax)]
+    public WallTime? Began { get; init; }
+
     /// <summary>Latencies from data format 1; empty in newer data.</summary>
     [Field(7, Name = "latency")]
     public LatencyDigest Digest { get; init; } = LatencyDigest.Empty;
@@ -131,8 +148,12 @@ public sealed partial record RunStats(
         };
 
     /// <summary>The same with wider latency buckets, and with no latencies in the timeline.</summary>
-    public RunStats Coarser(int times) => Coarser(this with { Lag = Lag.Coarser(times) }, times)
-        .WithShortTimeline().WithSteps(step => Coarser(step, times));
+    public RunStats Coarser(int times) => Coarser(this, times).WithShortTimeline()
+        .WithSteps(step => Coarser(step, times)) with
+    {
+        Lag = Lag.Coarser(times),
+        Metrics = [.. Metrics.Select(one => one with { Values = one.Values.Coarser(times) })],
+    };
 
     /// <summary>With wider buckets for the phases of steps, which can be most of its size.</summary>
     public RunStats WithCoarserStepPhases(int times) => WithSteps(step => step.WithCoarserPhases(times));
@@ -145,7 +166,10 @@ public sealed partial record RunStats(
             : step with { Traffic = null });
 
     /// <summary>Without latencies in the timeline, which are most of its size.</summary>
-    public RunStats WithShortTimeline() => this with { Timeline = Timeline.WithoutLatencies() };
+    public RunStats WithShortTimeline() =>
+        WithoutStepTimelines() with { Timeline = Timeline.WithoutLatencies() };
+
+    public RunStats WithoutStepTimelines() => WithSteps(step => step with { Timeline = Timeline.Empty });
 
     /// <summary>Only what concerns all steps and the whole time.</summary>
     public RunStats WithoutParts() => this with
@@ -156,6 +180,21 @@ public sealed partial record RunStats(
         Notes = [],
         Failures = [],
         Apart = [],
+        Metrics = [],
+        Slowest = [],
+    };
+
+    /// <summary>Adds what <see cref="WithoutParts"/> leaves out.</summary>
+    internal RunStats WithPartsOf(RunStats other) => this with
+    {
+        Steps = StepStats.Merge(Steps, other.Steps),
+        Checks = CheckCount.Merge(Checks, other.Checks),
+        Timeline = Timeline.Merge(other.Timeline),
+        Notes = other.Notes.Count == 0 ? Notes : NoteCount.Merge(Notes, other.Notes),
+        Failures = FailureSample.Merge(Failures, other.Failures),
+        Apart = ApartStats.Merge(Apart, other.Apart),
+        Metrics = ScriptMetric.Merge(Metrics, other.Metrics),
+        Slowest = other.Slowest.Count == 0 ? Slowest : TracedRequest.Slowest([.. Slowest, .. other.Slowest]),
     };
 
     /// <summary>With at most so many samples of failures.</summary>
@@ -169,7 +208,7 @@ public sealed partial record RunStats(
     };
 
     // Adds all but the request counts.
-    private RunStats With(RunStats other) => this with
+    private RunStats With(RunStats other) => WithPartsOf(other) with
     {
         Dropped = Dropped + other.Dropped,
         // Data format 1 does not say which latencies were timeouts, so all count as successes.
@@ -182,13 +221,9 @@ public sealed partial record RunStats(
         PeakMemoryBytes = PeakMemoryBytes > other.PeakMemoryBytes
             ? PeakMemoryBytes
             : other.PeakMemoryBytes ?? PeakMemoryBytes,
-        Steps = StepStats.Merge(Steps, other.Steps),
-        Checks = CheckCount.Merge(Checks, other.Checks),
-        Timeline = Timeline.Merge(other.Timeline),
-        Notes = other.Notes.Count == 0 ? Notes : NoteCount.Merge(Notes, other.Notes),
-        Failures = FailureSample.Merge(Failures, other.Failures),
-        Apart = ApartStats.Merge(Apart, other.Apart),
         Unsent = UnsentLoad.Merge(Unsent, other.Unsent),
+        Users = (Users + other.Users) ?? Users ?? other.Users,
+        Began = Began < other.Began ? Began : other.Began ?? Began,
     };
 
     // Beyond the limit, the first kinds by name stay and the rest is summed. So the result does not depend on

@@ -16,6 +16,10 @@ public sealed partial record StepStats(
     [Field(5, Presence.Optional)] LatencyHistogram Succeeded,
     [Field(6, Presence.Optional)] LatencyHistogram Failed) : RequestCounts
 {
+    /// <summary>A workflow can have many steps, so their timelines have fewer intervals than its own.
+    /// </summary>
+    public const int IntervalsMax = 60;
+
     /// <summary>Null if it was not measured.</summary>
     [Field(7)]
     public override TrafficStats? Traffic { get; init; }
@@ -25,14 +29,20 @@ public sealed partial record StepStats(
     [Field(8, Max = JobLimits.CountMax)]
     public long? Held { get; init; }
 
+    /// <summary>Empty for the only step of a workflow, and if it was not recorded.</summary>
+    [Field(9)]
+    public Timeline Timeline { get; init; } = Timeline.Empty;
+
     /// <summary>Adds the numbers of steps with the same name. The steps keep their order.</summary>
     /// <remarks>Those beyond <see cref="JobLimits.StepsMax"/> are summed as <c>other</c>.</remarks>
     public static IReadOnlyList<StepStats> Merge(IReadOnlyList<StepStats> a, IReadOnlyList<StepStats> b) =>
         NamedSums.Of(
-            a, b, step => step.Name, (sum, step) => Plus(sum, step) with { Held = sum.Held + step.Held },
-            JobLimits.StepsMax, step => step with { Name = NamedSums.Other });
+            a, b, step => step.Name, Sum, JobLimits.StepsMax, step => step with { Name = NamedSums.Other });
 
     internal StepStats WithCoarserPhases(int times) => this with { Traffic = Traffic?.Coarser(times) };
+
+    private static StepStats Sum(StepStats a, StepStats b) =>
+        Plus(a, b) with { Held = a.Held + b.Held, Timeline = a.Timeline.Merge(b.Timeline, IntervalsMax) };
 
     private void AfterRead(ref FieldReader reader)
     {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Hyperscale.Det.Declarations;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Scenarios.Formulas;
@@ -14,6 +15,8 @@ public sealed partial record ScenarioSpec(
     IReadOnlyList<DataSpec> Data,
     long Seed)
 {
+    public const string TraceHeader = "traceparent";
+
     // All else that steps share is written with each of them.
     [JobField(Of = typeof(RequestSpec))]
     private MapEntry? Headers =>
@@ -47,6 +50,17 @@ public sealed partial record ScenarioSpec(
         Each = Forms.Name, CountMin = 1, CountMax = 256, Default = "the system chooses",
         Example = "['192.0.2.1', '192.0.2.2']")]
     public IReadOnlyList<string> SourceAddresses { get; init; } = [];
+
+    [JobField(9, Seen.ByAll, "This share of the runs [sends `traceparent`](dashboards.md#traces)", Max = 16,
+        Default = "0%", Example = "'1%'")]
+    private string? WrittenTrace =>
+        Trace == 0 ? null : string.Create(CultureInfo.InvariantCulture, $"{Trace / 10_000m:0.####}%");
+
+    /// <summary>The share of runs that are traced, in millionths.</summary>
+    public int Trace { get; init; }
+
+    /// <summary>Whether its runs need the time of day.</summary>
+    public bool NeedsTime => Trace > 0 || Variables.Any(variable => variable.Source is VariableSource.Time);
 
     /// <summary>Takes the place of a value that cannot be computed, for steps that get made-up answers. With
     /// null, the step fails.</summary>

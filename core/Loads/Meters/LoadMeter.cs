@@ -23,8 +23,11 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     private readonly SortedMap<string, long> _errorKinds = [];
     private readonly SortedMap<string, long> _setupKinds = [];
     private readonly SortedMap<string, long> _notes = [];
+    private IReadOnlyList<TracedRequest> _slowest = [];
     private TimelineRecorder? _timeline;
     private Instant _began;
+    private WallTime? _wall;
+    private int _users;
 
     // For the health of the datacenter (AD-42): of successes and timeouts, as other errors can be fast.
     private TDigest _recent = new();
@@ -46,13 +49,19 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     public Duration TimerSlack { get; init; }
 
     /// <summary>It counts from an instant on, which can be to come.</summary>
-    public void Begin(WallTime? wall, Instant at) =>
-        (_timeline, UserTimes, _began) = (wall is { } known ? new(known) : null, new UserTimes(at), at);
+    public void Begin(WallTime? wall, Instant at)
+    {
+        (UserTimes, _began, _wall) = (new UserTimes(at), at, wall);
+        if (wall is not { } known) return;
+        _timeline = new(known);
+        if (_steps.Where(step => !step.IsSetup).ToList() is not [_, _, ..] several) return;
+        foreach (var step in several) step.Recorder = new(known, StepStats.IntervalsMax);
+    }
 
     /// <summary>A request that was answered in full, as expected.</summary>
     public void Answer(int step, Duration latency, long bytes, Instant at)
     {
-        _steps[step].Answer(latency, bytes);
+        _steps[step].Answer(latency, bytes, Since(at));
         if (_steps[step].IsSetup) return;
         TakeRecent(latency);
         _timeline?.Request(Since(at), isError: false, latency.Nanoseconds);
@@ -61,7 +70,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     /// <summary>A request that was not answered as expected, or not in full.</summary>
     public void Fail(int step, string error, Duration? latency, long bytes, Instant at)
     {
-        _steps[step].Fail(latency, bytes);
+        _steps[step].Fail(latency, bytes, Since(at));
         var kind = CountKind(KindsOf(step), error, 1);
         if (!_steps[step].IsSetup) _timeline?.Fail(Since(at), kind, latency?.Nanoseconds);
     }
@@ -77,7 +86,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     /// off, or wanted none.</summary>
     public void Unanswered(int step, long bytes, Instant at)
     {
-        _steps[step].Unanswered(bytes);
+        _steps[step].Unanswered(bytes, Since(at));
         if (!_steps[step].IsSetup) _timeline?.Request(Since(at), isError: false, latency: null);
     }
 
@@ -86,6 +95,20 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     public void Check(int step, ulong failed) => _steps[step].Check(failed);
 
     public TrafficMeter TrafficOf(int step) => _steps[step].Traffic;
+
+    /// <summary>Where the time of a request went.</summary>
+    public void Time(int step, RequestTiming timing, RunTrace? trace)
+    {
+        TrafficOf(step).Take(timing);
+        if (trace is null || !timing.HadConnection) return;
+        var latency = new Duration(timing.Elapsed);
+        if (_slowest.Count == TracedRequest.CountMax && latency <= _slowest[^1].Latency) return;
+        var after = new Duration(Math.Max(0, Since(new Instant(timing.From))));
+        _slowest = TracedRequest.Slowest([.. _slowest, new(steps[step].Name, latency, after, trace.Id)]);
+    }
+
+    /// <summary>A run of a rate begins.</summary>
+    public void Run(Instant now) => _timeline?.Run(Since(now));
 
     /// <summary>Runs of a rate that never begin, because the load ends before they are due.</summary>
     public void Leave(long runs) => _runsLeft += runs;
@@ -123,6 +146,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     /// <summary>From now on there are so many users.</summary>
     public void Users(int count, Instant now)
     {
+        _users = count;
         _timeline?.Users(Since(now), count);
         UserTimes.Want(count, now);
     }
@@ -136,7 +160,8 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     }
 
     /// <summary>The load waits for the copies only, not for what is made of them.</summary>
-    public MeterCopy Copy(Instant now)
+    /// <param name="busyUsers">Null once the load has ended.</param>
+    public MeterCopy Copy(Instant now, int? busyUsers)
     {
         var counts = RunStats.None with
         {
@@ -144,11 +169,15 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
             ErrorKinds = Listed(_errorKinds),
             Timeline = _timeline?.ToTimeline(Since(now)) ?? Timeline.Empty,
             Unsent = UserTimes.At(now) with { Runs = _runsLeft },
+            Slowest = _slowest,
+            Users = busyUsers is { } busy ? Math.Max(busy, _users) : 0,
+            Began = _wall,
             Notes = [.. _notes.Select(note => new NoteCount(note.Key, note.Value))],
         };
         (var recent, _recent) = (_recent, new TDigest());
         return new MeterCopy(
-            counts, [.. _steps.Select(step => step.Copy())], Listed(_setupKinds), _lag.Copy(), recent)
+            counts, [.. _steps.Select(step => step.Copy(Since(now)))], Listed(_setupKinds), _lag.Copy(),
+            recent)
         {
             Runs = Runs.Copy(),
         };

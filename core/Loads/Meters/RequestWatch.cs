@@ -7,8 +7,9 @@ namespace Hyperscale.Det.Loads.Meters;
 /// request.</summary>
 public sealed class RequestWatch(bool wantsAll)
 {
+    // Traced requests count apart, because they are rare and come first in the result.
     private readonly SortedMap<int, SortedMap<string, int>> _shown = [];
-    private int _kinds;
+    private readonly int[] _kinds = new int[2];
 
     /// <summary>Whether it wants requests that succeed too.</summary>
     public bool WantsAll => wantsAll;
@@ -19,18 +20,22 @@ public sealed class RequestWatch(bool wantsAll)
         wantsAll ? 1024 * 1024 : 2 * FailureSample.TextLengthMax;
 
     /// <param name="error">Null for a request that succeeded.</param>
-    public bool Wants(int step, string? error)
+    public bool Wants(int step, string? error, bool isTraced)
     {
         if (wantsAll || error is null) return wantsAll;
-        var count = _shown.GetValueOrDefault(step)?.GetValueOrDefault(error) ?? 0;
-        return count > 0 ? count < FailureSample.OfKindMax : _kinds < FailureSample.CountMax;
+        var key = KeyOf(step, isTraced);
+        var count = _shown.GetValueOrDefault(key)?.GetValueOrDefault(error) ?? 0;
+        return count > 0 ? count < FailureSample.OfKindMax : _kinds[key % 2] < FailureSample.CountMax;
     }
 
-    public void Count(SeenRequest seen)
+    public void Count(SeenRequest seen, bool isTraced)
     {
         if (seen.Error is not { } error) return;
-        if (!_shown.TryGetValue(seen.Step, out var ofStep)) _shown.Add(seen.Step, ofStep = []);
-        if (ofStep.TryAdd(error, 0)) _kinds++;
+        var key = KeyOf(seen.Step, isTraced);
+        if (!_shown.TryGetValue(key, out var ofStep)) _shown.Add(key, ofStep = []);
+        if (ofStep.TryAdd(error, 0)) _kinds[key % 2]++;
         ofStep[error]++;
     }
+
+    private static int KeyOf(int step, bool isTraced) => (2 * step) + (isTraced ? 1 : 0);
 }

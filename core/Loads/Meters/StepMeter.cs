@@ -15,6 +15,9 @@ internal sealed class StepMeter(
     private long _errors;
     private long _bytes;
 
+    // Only a copy has it.
+    private Timeline _timeline = Timeline.Empty;
+
     public StepMeter(StepSpec step)
         : this(step, new(), new(), new())
     {
@@ -27,21 +30,24 @@ internal sealed class StepMeter(
 
     public TrafficMeter Traffic => traffic;
 
-    public void Answer(Duration latency, long bytes)
+    /// <summary>Null if it has no timeline of its own.</summary>
+    public TimelineRecorder? Recorder { get; set; }
+
+    /// <param name="at">Nanoseconds since the load began, as in the other methods.</param>
+    public void Answer(Duration latency, long bytes, long at)
     {
-        _requests++;
-        _bytes += bytes;
+        Count(bytes, at, isError: false, latency);
         succeeded.Record(latency.Nanoseconds);
     }
 
-    public void Fail(Duration? latency, long bytes)
+    public void Fail(Duration? latency, long bytes, long at)
     {
-        Unanswered(bytes);
+        Count(bytes, at, isError: true, latency);
         _errors++;
         if (latency is { } known) failed.Record(known.Nanoseconds);
     }
 
-    public void Unanswered(long bytes) => (_requests, _bytes) = (_requests + 1, _bytes + bytes);
+    public void Unanswered(long bytes, long at) => Count(bytes, at, isError: false, latency: null);
 
     public void Check(ulong failures)
     {
@@ -51,13 +57,14 @@ internal sealed class StepMeter(
     }
 
     /// <summary>The same numbers, which others can read while this one goes on.</summary>
-    public StepMeter Copy() => new(step, succeeded.Copy(), failed.Copy(), Traffic.Copy())
+    public StepMeter Copy(long at) => new(step, succeeded.Copy(), failed.Copy(), Traffic.Copy())
     {
         _failedChecks = [.. _failedChecks],
         _checked = _checked,
         _requests = _requests,
         _errors = _errors,
         _bytes = _bytes,
+        _timeline = Recorder?.ToTimeline(at) ?? Timeline.Empty,
         Held = Held,
     };
 
@@ -66,8 +73,15 @@ internal sealed class StepMeter(
         {
             Traffic = Traffic.ToStats(_requests),
             Held = Held,
+            Timeline = _timeline,
         };
 
     public IEnumerable<CheckCount> ToChecks() => step.Checks.Select((check, i) =>
         new CheckCount(step.Name, check.Name, _checked - _failedChecks[i], _failedChecks[i]));
+
+    private void Count(long bytes, long at, bool isError, Duration? latency)
+    {
+        (_requests, _bytes) = (_requests + 1, _bytes + bytes);
+        Recorder?.Request(at, isError, latency?.Nanoseconds);
+    }
 }

@@ -39,7 +39,7 @@ internal sealed class ProgressReports(
         var wait = WaitOf(slot, index);
         // All workflows keep the latencies of the same intervals. Else some sums would lack the widest one.
         var parts = slot.Spec.Workflows.Max(one => one.Part.Count);
-        var stats = ProgressPace.Thinned(RunStats.Sum([workflow.Done, running]), parts);
+        var stats = ProgressPace.Thinned(RunStats.Sum([workflow.Done with { Users = null }, running]), parts);
         return new WorkflowProgress(index, PhaseOf(slot, index), workflow.Worker.Name, stats)
         {
             Attempt = workflow.Attempts,

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Reports.Json;
@@ -22,6 +23,10 @@ public sealed record FailureJson(
     string? Expected,
     string? Actual)
 {
+    /// <summary>Absent unless the request was traced.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TraceId { get; init; }
+
     /// <summary>Null if there are none.</summary>
     public static IReadOnlyList<FailureJson>? Of(IReadOnlyList<WorkflowFailure> failures) =>
         failures.Count == 0 ? null : [.. failures.Select(failure => Of(failure.Workflow, failure.Sample))];
@@ -37,5 +42,8 @@ public sealed record FailureJson(
         sample.Headers.Split('\n', StringSplitOptions.RemoveEmptyEntries),
         sample.Body,
         sample.Expected,
-        sample.Actual);
+        sample.Actual)
+    {
+        TraceId = sample.TraceId,
+    };
 }

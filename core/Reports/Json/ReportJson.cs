@@ -65,6 +65,16 @@ public sealed record ReportJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<FailureJson>? Failures { get; init; }
 
+    /// <summary>The slowest requests that were traced; absent when there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<TracedRequestJson>? Slowest { get; init; }
+
+    /// <summary>The servers that the job file names for its load, such as <c>https://shop.test</c>.</summary>
+    public IReadOnlyList<string> Targets { get; init; } = [];
+
+    /// <summary>The time that its workflows take by the job file. Iterations can end them sooner.</summary>
+    public decimal PlannedSeconds { get; init; }
+
     /// <summary>The steps that are not load; absent when there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ApartJson>? Apart { get; init; }
@@ -124,6 +134,10 @@ public sealed record ReportJson(
         Repeats = [.. report.Runs.Where(run => run.Attempts > 1).Select(RepeatJson.Of)],
         Killed = KilledIn(report),
         Failures = FailureJson.Of(report.Failures),
+        Slowest = TracedRequestJson.In(report),
+        Targets = JobTargets.Of(status),
+        PlannedSeconds = JobShape.EndsOf(status.Spec.Workflows, workflow => workflow.Duration)
+            .Aggregate(Duration.Zero, Duration.Longer).Milliseconds / 1000m,
         Apart = ApartJson.In(report),
         Load = LoadJson.Of(status.Spec),
         Percentiles = PercentileJson.Of(report.Totals.Stats.Latency),
@@ -141,15 +155,18 @@ public sealed record ReportJson(
 
     private static PartJson WorkflowOf(ReportRow row, JobStatus status, JobReport report)
     {
+        var workflow = status.Spec.Workflows.First(one => one.Name == row.Workflow);
         var part = new PartJson(row.Workflow!, NumbersJson.Of(row))
         {
+            Timeline = report.Workflows.Count > 1 ? TimelineJson.Of(row.Stats.Timeline) : null,
+            SentLoad = SentLoadJson.Of(status, workflow, row, report),
+            Metrics = ScriptMetricJson.In(row.Stats),
             Steps = row.Stats.Steps.Count == 0 ? null : [.. row.Stats.Steps.Select(StepJson.Of)],
             Checks = row.Stats.Checks.Count == 0 ? null : [.. row.Stats.Checks.Select(CheckJson.Of)],
         };
         // Only comparisons and later jobs need the rest, and a running job is asked for often.
         if (!status.IsTerminal) return part;
         var runs = report.Runs.Where(run => run.Workflow == row.Workflow).ToList();
-        var workflow = status.Spec.Workflows.First(one => one.Name == row.Workflow);
         List<StageJson> stages = runs.Exists(run => run.Attempts > 1)
             ? []
             : [.. StageStats.Of(workflow, row.Stats.Timeline).Select(StageJson.Of)];
@@ -292,9 +309,18 @@ public sealed record PartJson(string Name, NumbersJson Numbers)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? NextRun { get; init; }
 
-    /// <summary>What happened when in a datacenter; absent elsewhere, and when it was not recorded.</summary>
+    /// <summary>What happened when in a datacenter, or in one of several workflows; absent elsewhere, and
+    /// when it was not recorded.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TimelineJson? Timeline { get; init; }
+
+    /// <summary>Of a workflow; absent with <c>iterations</c>, and when it was not recorded.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SentLoadJson? SentLoad { get; init; }
+
+    /// <summary>The own counters and trends of a workflow's script; absent when it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ScriptMetricJson>? Metrics { get; init; }
 }
 
 /// <summary>The merged numbers of one workflow in one datacenter.</summary>

@@ -15,9 +15,16 @@ public sealed record StepJson(
     [JsonPropertyOrder(1)]
     public IReadOnlyList<decimal>? Distribution { get; init; }
 
+    /// <summary>Absent for the only step of a workflow, and in a very large result.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonPropertyOrder(2)]
+    public TimelineJson? Timeline { get; init; }
+
     public static StepJson Of(StepStats step) =>
         new StepJson(step.Name, step.Requests, step.Errors, step.BytesReceived, LatencyJson.Of(step.Latency))
-            .With<StepJson>(step.Traffic);
+        {
+            Timeline = TimelineJson.Of(step.Timeline),
+        }.With<StepJson>(step.Traffic);
 }
 
 /// <summary>The requests of a workflow that ended in one of its stages.</summary>

@@ -51,6 +51,9 @@ public sealed class ScenarioRun
     /// <summary>For variables with a time. Set it before a run begins, if the program needs it.</summary>
     public WallTime Now { get; set; }
 
+    /// <summary>Null unless the run is traced. A setup never is.</summary>
+    public RunTrace? Trace { get; private set; }
+
     public ProgramStep Current => _program.Steps[Index];
 
     /// <summary>The number of the current step, or of the last one after the end.</summary>
@@ -116,6 +119,7 @@ public sealed class ScenarioRun
         if (isSetup) _cursor.Begin(0, _program.SetupCount);
         else _cursor.Begin(_program.SetupCount, _program.Steps.Length);
         (IsInSetup, MissedThinking, HasMissedSteps) = (isSetup, null, false);
+        Trace = isSetup ? null : RunTrace.Of(_program, number.OfAll, Now);
         Forget();
         if (_program.User is { } user) _values[user] = Text(number.User + 1);
         if (_program.Run is { } run) _values[run] = Text(number.OfUser + 1);

@@ -66,7 +66,7 @@ internal sealed class LoadLoop : IDisposable
         _machine = new LoadMachine(load, index, loops, parts, _effects, new Duration(Sockets.TimerSlack));
         (Http2Options, ShowsAll) = (Http2Options.Of(scenario), load.Order.IsOnce);
         Sources = new SourceAddresses(Sockets, scenario.SourceAddresses, index, _machine.OnNote);
-        _needsWall = scenario.Variables.Any(variable => variable.Source is VariableSource.Time);
+        _needsWall = scenario.NeedsTime;
         (_probe, Queue) = (new LagProbe(Host), Sockets.NewQueue());
     }
 

@@ -66,7 +66,7 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
         if (fault != "") return false;
         // Only cookies expire, so without any the clock is not read.
         _cookies.BeginStep(_cookies.IsEmpty ? default : host.Wall);
-        if (step.Fixed is { } known && _cookies.IsEmpty)
+        if (step.Fixed is { } known && _cookies.IsEmpty && user.Trace is null)
         {
             Begin(known.To, known.Target);
             Use(known.Bytes);
@@ -76,7 +76,8 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
         var (buffer, target) = EmptyBuffers();
         if (step.Url.WriteTo(target, user.Values, out fault) is not { } to) return false;
         Begin(to, target.Written);
-        if (!step.TryWrite(buffer, to, _target.Span, _cookies, user.Values, out fault)) return false;
+        if (!step.TryWrite(buffer, to, _target.Span, _cookies, user.Values, out fault, user.Trace))
+            return false;
         if (step.WebSocket is not null) (_key ??= new WebSocketKey()).AddTo(buffer.Own, host);
         Use(buffer.Written);
         return true;
@@ -116,7 +117,7 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
         var (buffer, target) = EmptyBuffers();
         target.Add(_next.Target);
         (_redirects, _hop, _target) = (_redirects - 1, _next.Hop, target.Written);
-        _step.WriteRedirect(buffer, _hop, _target.Span, _cookies, user.Values);
+        _step.WriteRedirect(buffer, _hop, _target.Span, _cookies, user.Values, user.Trace);
         Use(buffer.Written);
     }
 

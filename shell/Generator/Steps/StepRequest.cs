@@ -1,6 +1,7 @@
 using System.Text;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Scenarios.Http;
+using Hyperscale.Det.Scenarios.Runs;
 using Hyperscale.Det.Shell.Generator.Http;
 
 namespace Hyperscale.Det.Shell.Generator.Steps;
@@ -95,12 +96,13 @@ internal sealed class StepRequest
     /// <param name="target">Path and query.</param>
     public bool TryWrite(
         RequestBuffer request, Destination to, ReadOnlySpan<byte> target, CookieJar cookies,
-        IReadOnlyList<string> values, out string fault)
+        IReadOnlyList<string> values, out string fault, RunTrace? trace = null)
     {
         request.Clear();
         var buffer = request.Own;
         buffer.Add(_method);
         AddTarget(buffer, to, target, withHost: !_hasHost);
+        AddTrace(buffer, trace);
         buffer.Add(_fixedHeaders);
         foreach (var (name, value) in _headers)
             if (value.Fixed is null && !TryAddHeader(buffer, name, value, values, out fault)) return false;
@@ -122,12 +124,13 @@ internal sealed class StepRequest
     /// <summary>Writes the request that a redirect asks for (RFC 9110, 15.4).</summary>
     public void WriteRedirect(
         RequestBuffer request, Hop hop, ReadOnlySpan<byte> target, CookieJar cookies,
-        IReadOnlyList<string> values)
+        IReadOnlyList<string> values, RunTrace? trace)
     {
         request.Clear();
         var buffer = request.Own;
         buffer.Add(hop.KeepsMethod || Spec.Method == "HEAD" ? _method : "GET "u8);
         AddTarget(buffer, hop.To, target, withHost: !_hasHost || !hop.IsOwnServer);
+        AddTrace(buffer, trace);
         // The step's own request had the same values, so none of them can fail.
         foreach (var (name, value) in _headers)
             if (GoesAlong(name, hop)) _ = TryAddHeader(buffer, name, value, values, out _);
@@ -136,6 +139,11 @@ internal sealed class StepRequest
         _ = TryAddCookies(buffer, hop.IsOwnServer ? _cookie : null, cookies, site, values, out _);
         if (hop.KeepsMethod) AddBody(request, values);
         else buffer.Add("\r\n"u8);
+    }
+
+    private static void AddTrace(ByteBuffer buffer, RunTrace? trace)
+    {
+        if (trace is not null) buffer.Add($"{ScenarioSpec.TraceHeader}: {trace.NextParent()}\r\n");
     }
 
     private List<(string Name, SlotText Value)> HeadersOf(

@@ -107,6 +107,13 @@ internal sealed class Counts : ILoadChecker
         yield return Equal(timeline, "requests", seconds.Sum(one => one.Requests), stats.Requests);
         yield return Equal(timeline, "errors", seconds.Sum(one => one.Errors), stats.Errors);
         yield return Equal(timeline, "dropped requests", seconds.Sum(one => one.Dropped), stats.Dropped);
+        foreach (var step in stats.Steps is [_, _, ..] ? stats.Steps : [])
+        {
+            var (of, own) = ($"{timeline} for step '{step.Name}'", step.Timeline.Intervals);
+            yield return Equal(of, "requests", own.Sum(one => one.Requests), step.Requests);
+            yield return Equal(of, "errors", own.Sum(one => one.Errors), step.Errors);
+        }
+
         var byKind = stats.Timeline.ErrorKinds.Sum(kind => kind.Counts.Sum());
         yield return Equal(timeline, "errors by kind", byKind, stats.Errors);
         if (generator is not { Workflow.WarmUp: null, Life.IsStopped: false, Kernel.Shortages: 0 })
@@ -149,6 +156,10 @@ internal sealed class Counts : ILoadChecker
         // A run that was due in the warm-up counts if it begins after it, once its user has logged in.
         if (workflow.WarmUp is not null && (stats.Dropped > 0 || generator.Steps[0].IsSetup)) yield break;
         yield return Within(generator, "runs that began", begun, 0, most);
+        if (workflow.Rate is not null)
+            yield return Within(
+                $"the timeline of {generator}", "runs", stats.Timeline.Intervals.Sum(one => one.Runs), begun,
+                begun + stats.Dropped + (generator.Life.IsStopped || workflow.WarmUp is not null ? most : 0));
         if (generator.Life.IsStopped) yield break;
         yield return Within(
             generator, "runs that began, were dropped or were left", begun + stats.Dropped + left, least,

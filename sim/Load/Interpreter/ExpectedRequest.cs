@@ -113,7 +113,8 @@ internal sealed class ExpectedRequest
         foreach (var header in headers)
             Demand(
                 _headers.ContainsKey(header.Key) || Free.Contains(header.Key)
-                    || header.Key.ToUpperInvariant() is "COOKIE" or "AUTHORIZATION" or "CONTENT-TYPE",
+                    || header.Key.ToUpperInvariant() is "COOKIE" or "AUTHORIZATION" or "CONTENT-TYPE"
+                        or "TRACEPARENT",
                 $"the header {header.Key}", null, header.First());
         var login = _host != _ownHost ? ""
             : _auth?["basic"] is { } basic

@@ -131,6 +131,7 @@ internal sealed class WorkflowWriter(Dice dice, RequestWriter requests, JsonObje
         }
 
         if (_http["streams"] is null && dice.Uses("connectionPerRun", 8)) _http["connectionPerRun"] = true;
+        if (dice.Uses("trace", 6)) _http["trace"] = dice.Pick("100%", "50%", "10%");
         if (dice.Uses("maxConnectionAge", 8)) _http["maxConnectionAge"] = dice.Duration(dice.Pick(300, 1000));
         if (dice.Uses("sourceAddresses", 8))
             _http["sourceAddresses"] = new JsonArray([.. WireConnection.OwnSources, "192.0.2.9"]);

@@ -17,7 +17,7 @@ internal static class LoadCheckers
     public static IReadOnlyList<ILoadChecker> Create() =>
     [
         new RequestsChecker(),
-        new ValuesChecker(),
+        new ValuesChecker(), new Traces(),
         new Counts(),
         new Times(),
         new Innocence(),

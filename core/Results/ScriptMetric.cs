@@ -1,0 +1,35 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Wire;
+
+namespace Hyperscale.Det.Results;
+
+/// <summary>The values that a script of a load tool has added to one of its own counters or trends.</summary>
+/// <param name="Thousandths">Their sum.</param>
+/// <param name="Values">A value of 1 is a millisecond here.</param>
+[Encoded]
+public sealed partial record ScriptMetric(
+    [Field(1, Max = JobLimits.NameLengthMax)] string Name,
+    [Field(2, Min = -ScriptMetric.SumMax, Max = ScriptMetric.SumMax)] long Thousandths,
+    [Field(3, Presence.Optional)] LatencyHistogram Values)
+{
+    /// <summary>Of one workflow.</summary>
+    public const int CountMax = 64;
+
+    public const long SumMax = long.MaxValue / 2;
+
+    /// <summary>Adds the metrics with the same name. They keep their order.</summary>
+    /// <remarks>Those beyond <see cref="CountMax"/> are summed as <c>other</c>.</remarks>
+    public static IReadOnlyList<ScriptMetric> Merge(
+        IReadOnlyList<ScriptMetric> a, IReadOnlyList<ScriptMetric> b) =>
+        NamedSums.Of(a, b, one => one.Name, Sum, CountMax, one => one with { Name = NamedSums.Other });
+
+    private static ScriptMetric Sum(ScriptMetric a, ScriptMetric b) =>
+        new(a.Name, Math.Clamp(a.Thousandths + b.Thousandths, -SumMax, SumMax), a.Values.Merge(b.Values));
+
+    // Sums over a whole job must fit 64 bits.
+    private void AfterRead(ref FieldReader reader)
+    {
+        if (Values.Count > JobLimits.CountMax) reader.Fail("a metric has too many values");
+    }
+}
