@@ -50,7 +50,7 @@ internal sealed class LiveProgress(JobPlan plan, CliContext context) : IProgress
         var state = Figures.Word(status.State);
         var head = new Paragraph($"{status.Id} {Figures.Clean(status.Name)} ")
             .Append(state, Tint.Of(state))
-            .Append($"  {Bar(status)} {JobClock.Text(status, plan, context.Time)}{Left(status)}");
+            .Append($"  {Bar(status)} {ClockText.Of(status, plan, context.Time)}{Left(status)}");
         var parts = new List<IRenderable> { head, ProgressSheet.Of(status, _rates).ToTable() };
         var reasons = ProgressSheet.Reasons(status);
         if (status.Reason.Length > 0 && status.Reason != state) reasons = reasons.Prepend(status.Reason);

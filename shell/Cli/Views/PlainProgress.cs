@@ -65,7 +65,7 @@ internal sealed class PlainProgress(JobPlan plan, CliContext context) : IProgres
         var all = status.Slots.SelectMany(slot => slot.Workflows.Select((workflow, i) => (
             workflow.Numbers, workflow.Phase, Rate: _rates.Of(slot.Slot, i) ?? 0))).ToList();
         if (all.Any(w => w.Numbers.IsUnknown) && all.All(w => w.Numbers.Requests == 0))
-            return $"{JobClock.Text(status, plan, context.Time)}: numbers {NumbersText.Unknown}";
+            return $"{ClockText.Of(status, plan, context.Time)}: numbers {NumbersText.Unknown}";
         var running = all.Where(w => w.Phase == WorkflowPhase.Running).ToList();
         var rate = status.Slots.Any(slot => slot.SilentSeconds is not null)
             ? $"rate {NumbersText.Unknown}"
@@ -73,7 +73,7 @@ internal sealed class PlainProgress(JobPlan plan, CliContext context) : IProgres
         var requests = Figures.Count(all.Sum(w => w.Numbers.Requests));
         var errors = Figures.Count(all.Sum(w => w.Numbers.Errors));
         var p95 = Figures.Milliseconds(running.Max(w => w.Numbers.P95Ms));
-        return $"{JobClock.Text(status, plan, context.Time)}: {requests} requests, "
+        return $"{ClockText.Of(status, plan, context.Time)}: {requests} requests, "
             + $"{rate}, {errors} errors, highest p95 {p95} ms";
     }
 

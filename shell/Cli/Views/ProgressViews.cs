@@ -1,3 +1,4 @@
+using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;

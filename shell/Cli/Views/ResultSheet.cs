@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Reports.Json;
+using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;

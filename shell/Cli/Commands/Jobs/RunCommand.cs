@@ -5,6 +5,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.JobFiles;
+using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Reports;
 using Hyperscale.Det.Shell.Terminal;
 

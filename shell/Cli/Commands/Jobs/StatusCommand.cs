@@ -70,7 +70,7 @@ internal static class StatusCommand
         }
 
         ResultView.DrawEnd(status, context);
-        var elapsed = JobClock.Text(status, plan, context.Time);
+        var elapsed = ClockText.Of(status, plan, context.Time);
         context.Out.WriteLine(status.State == JobState.Accepted ? elapsed : $"elapsed: {elapsed}");
         Screen.Draw(ProgressSheet.Of(status, null), context);
         foreach (var reason in ProgressSheet.Reasons(status)) context.Out.WriteLine(Figures.Clean(reason));

@@ -264,10 +264,10 @@ public sealed class PlainViewTests : IDisposable
         var began = new WallTime(JobPictures.Submitted.AddSeconds(60).ToUnixTimeMilliseconds());
         var running = JobPictures.Running(100) with { Since = began };
 
-        Assert.Equal("5s of 15s", JobClock.Text(running, JobPictures.Plan, time));
+        Assert.Equal("5s of 15s", ClockText.Of(running, JobPictures.Plan, time));
         Assert.Equal(
             "waiting for 65s",
-            JobClock.Text(running with { State = JobState.Accepted }, JobPictures.Plan, time));
+            ClockText.Of(running with { State = JobState.Accepted }, JobPictures.Plan, time));
     }
 
     [Fact]

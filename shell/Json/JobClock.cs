@@ -1,25 +1,13 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Terminal;
 
-namespace Hyperscale.Det.Shell.Cli.Views;
+namespace Hyperscale.Det.Shell.Json;
 
 /// <summary>How far a job is by the clock of this machine. Time that it waited for its start does not
 /// count, and neither does time that it lost by retries.</summary>
 internal static class JobClock
 {
-    /// <summary>For a job that has not begun: how long it waits.</summary>
-    public static string Text(StatusJson status, JobPlan plan, TimeProvider time)
-    {
-        var elapsed = Figures.Seconds(Elapsed(status, plan, time));
-        if (status.State == JobState.Accepted) return $"waiting for {elapsed}";
-        return plan.Whole > Duration.Zero && status.State == JobState.Running
-            ? $"{elapsed} of {(plan.MayEndSooner ? "at most " : "")}{Figures.Seconds(plan.Whole)}"
-            : elapsed;
-    }
-
     /// <summary>How much of a job of that length is done, from 0 to 1.</summary>
     public static double Share(StatusJson status, JobPlan plan, TimeProvider time) =>
         status.State == JobState.Accepted
@@ -38,7 +26,8 @@ internal static class JobClock
             .Select(slot => plan.LeftIn(slot)).Aggregate(byClock, Duration.Longer);
     }
 
-    private static Duration Elapsed(StatusJson status, JobPlan plan, TimeProvider time)
+    /// <summary>For a job that has not begun: how long it waits.</summary>
+    public static Duration Elapsed(StatusJson status, JobPlan plan, TimeProvider time)
     {
         var from = status.State == JobState.Running ? status.Since ?? status.Submitted : status.Submitted;
         var now = new WallTime(time.GetUtcNow().ToUnixTimeMilliseconds());

@@ -3,9 +3,8 @@ using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Json;
 
-namespace Hyperscale.Det.Shell.Cli.Views;
+namespace Hyperscale.Det.Shell.Json;
 
 /// <summary>How long a job is meant to run.</summary>
 /// <param name="Workflows">In the order of the job file; empty where nothing is known of the job.</param>
