@@ -17,7 +17,7 @@ public sealed partial record NoteCount(
 
     public const int LengthMax = 512;
 
-    internal const string CutRun = "the load ended in the middle of a run, whose later steps were not sent";
+    public const string CutRun = "the load ended in the middle of a run, whose later steps were not sent";
 
     // Sorts after every other text, so that it is always the one that takes the surplus.
     private const string Surplus = "\uFFFF";

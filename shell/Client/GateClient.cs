@@ -92,6 +92,11 @@ internal sealed partial class GateClient : IDisposable
             () => new HttpRequestMessage(HttpMethod.Get, $"v1/jobs/{job}"),
             ApiJson.Compact.StatusJson, cancellation, isPatient);
 
+    public Task<SeriesJson> SeriesAsync(JobId job, CancellationToken cancellation) =>
+        AskAsync(
+            () => new HttpRequestMessage(HttpMethod.Get, $"v1/jobs/{job}/series"),
+            ApiJson.Compact.SeriesJson, cancellation);
+
     /// <summary>What a job waits for, and why.</summary>
     public Task<ExplanationJson> ExplainAsync(JobId job, CancellationToken cancellation) =>
         AskAsync(

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Reports;
 
 namespace Hyperscale.Det.Shell.Hosting;
 
@@ -14,6 +15,7 @@ public sealed class NodeCondition(INode node)
 
     private volatile string? _whyNotReady;
     private volatile int _waitingJobs;
+    private volatile ShownLoads _loads = ShownLoads.None;
     private Instant _countAt = Instant.Zero;
 
     /// <inheritdoc cref="IServingNode.WhyNotReady"/>
@@ -22,11 +24,14 @@ public sealed class NodeCondition(INode node)
     /// <inheritdoc cref="GateNode.WaitingJobs"/>
     public int WaitingJobs => _waitingJobs;
 
+    /// <inheritdoc cref="GateNode.LoadsAt"/>
+    public ShownLoads Loads() => _loads;
+
     /// <summary>Is called on the node's thread after each step.</summary>
     public void Observe(Instant now)
     {
         _whyNotReady = (node as IServingNode)?.WhyNotReady(now);
         if (node is not GateNode gate || now < _countAt) return;
-        (_waitingJobs, _countAt) = (gate.WaitingJobs, now + CountInterval);
+        (_waitingJobs, _loads, _countAt) = (gate.WaitingJobs, gate.LoadsAt(now), now + CountInterval);
     }
 }

@@ -19,6 +19,7 @@ public sealed class RunningNode : IAsyncDisposable
     private readonly PeerTransport _transport;
     private readonly ChannelMailbox<NodeInput> _mailbox;
     private readonly ILogger _logger;
+    private readonly LoadMetrics _loads;
 
     private RunningNode(
         NodePlan plan, NodeServices services, ChannelMailbox<NodeInput> mailbox, PeerTransport transport)
@@ -30,17 +31,19 @@ public sealed class RunningNode : IAsyncDisposable
         Condition = plan.Condition;
         Certificates = plan.Certificates;
         INodeLog? log = null;
+        var telemetry = new NodeTelemetry(services.Metrics.Meter, services.Logger);
+        telemetry.Begin(plan.Node.Id, plan.Role);
         _host = NodeHost.Start(new NodeHostParts(
             plan.Node, mailbox, transport, observer => log = plan.OpenLog(observer), plan.Workloads,
-            new NodeTelemetry(services.Metrics.Meter, services.Logger),
-            plan.Observe,
-            services.Time, services.Host, services.Logger)
+            telemetry, plan.Observe, services.Time, services.Host, services.Logger)
         {
             SampleInterval = plan.SampleInterval,
             Files = plan.Files,
         });
         transport.Start(_host.Boot, (log as DiskLog)?.Origin);
         ShellLog.NodeStarted(_logger, Id, _host.Boot, ListenAddress?.ToString() ?? "no address");
+        _loads = services.Metrics.Loads;
+        if (Cluster is not null && Condition is not null) _loads.Add(Condition.Loads, _logger);
         Completion = EndAsync();
         _ = FailWithTransportAsync();
     }
@@ -164,6 +167,7 @@ public sealed class RunningNode : IAsyncDisposable
         }
         finally
         {
+            if (Condition is not null) _loads.Remove(Condition.Loads);
             await _transport.StopAsync();
             _mailbox.Dispose();
             ShellLog.NodeStopped(_logger, Id);

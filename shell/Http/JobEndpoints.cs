@@ -37,6 +37,8 @@ internal sealed class JobEndpoints(
             + "?owner= filter them", ["limit", "name", "state", "owner"], ListAsync),
         new("GET", "/v1/jobs/{id}", "a job's status and, after its end, its report", [], GetAsync),
         new("GET", "/v1/jobs/{id}/explain", "what a job waits for, and its retry budget", [], ExplainAsync),
+        new("GET", "/v1/jobs/{id}/series", "a job's counters and histograms, as dashboards get them", [],
+            SeriesAsync),
         new("GET", "/v1/jobs/{id}/events", "follow a job until it ends, with server-sent events; "
             + "?report=true adds the merged numbers so far", ["report"], FollowAsync)
         {
@@ -184,6 +186,16 @@ internal sealed class JobEndpoints(
         var answer = await ReaderOf(context).AskAsync(new ClientRequest.ExplainJob(id));
         if (answer is ClientResponse.Explained { Job: var job })
             await _json.WriteAsync(context, ExplanationJson.Of(job), ApiJson.Compact.ExplanationJson);
+        else
+            await Problems.WriteAsync(context, answer, Problems.Unanswered);
+    }
+
+    private async Task SeriesAsync(HttpContext context)
+    {
+        if (await IdOf(context) is not { } id) return;
+        var answer = await ReaderOf(context).AskAsync(new ClientRequest.GetJob(id));
+        if (answer is ClientResponse.Status { Job: var job })
+            await _json.WriteAsync(context, SeriesJson.Of(job), ApiJson.Compact.SeriesJson);
         else
             await Problems.WriteAsync(context, answer, Problems.Unanswered);
     }

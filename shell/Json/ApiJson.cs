@@ -23,6 +23,7 @@ namespace Hyperscale.Det.Shell.Json;
 [JsonSerializable(typeof(ProblemJson))]
 [JsonSerializable(typeof(ReportJson))]
 [JsonSerializable(typeof(RoutingJson))]
+[JsonSerializable(typeof(SeriesJson))]
 [JsonSerializable(typeof(StatusJson))]
 [JsonSerializable(typeof(ValidationJson))]
 [JsonSerializable(typeof(PreviewJson))]

@@ -17,6 +17,11 @@ internal sealed class ArchiveTelemetry(Meter meter, ILogger logger)
     private readonly Gauge<int> _missing = meter.CreateGauge<int>(
         "hyperscale.archive.files_missing", null, "Files of ended jobs that the gate lacks or found damaged");
 
+    public void Begin(KeyValuePair<string, object?> gate)
+    {
+        foreach (var cause in (string[])["age", "size"]) _expired.Add(0, gate, new("cause", cause));
+    }
+
     public void On(NodeId node, TelemetryEvent telemetry)
     {
         var gate = new KeyValuePair<string, object?>("node", node.Name);

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 
 namespace Hyperscale.Det.Shell.Telemetry;
@@ -18,8 +17,7 @@ internal abstract class MetricFamily(string type, string help)
     /// <param name="factor">For every value; a histogram has none.</param>
     public void WriteTo(StringBuilder text, string name, double factor = 1)
     {
-        text.Append(CultureInfo.InvariantCulture, $"# HELP {name} {PrometheusText.Help(help)}\n");
-        text.Append(CultureInfo.InvariantCulture, $"# TYPE {name} {type}\n");
+        PrometheusText.WriteHead(text, name, type, help);
         lock (_gate) WriteSeries(text, name, factor);
     }
 
@@ -31,9 +29,6 @@ internal abstract class MetricFamily(string type, string help)
     protected abstract void Add(string labels, double value);
 
     protected abstract void WriteSeries(StringBuilder text, string name, double factor);
-
-    protected static void WriteLine(StringBuilder text, string name, string labels, double value) =>
-        text.Append(CultureInfo.InvariantCulture, $"{name}{labels} {PrometheusText.Value(value)}\n");
 }
 
 /// <summary>A counter or gauge.</summary>
@@ -54,7 +49,7 @@ internal sealed class ValueFamily(bool isCounter, bool isSum, bool isObserved, s
 
     protected override void WriteSeries(StringBuilder text, string name, double factor)
     {
-        foreach (var (labels, value) in _series) WriteLine(text, name, labels, value * factor);
+        foreach (var (labels, value) in _series) PrometheusText.WriteLine(text, name, labels, value * factor);
     }
 }
 
@@ -69,36 +64,22 @@ internal sealed class HistogramFamily(IReadOnlyList<double> bounds, string help)
     protected override void Add(string labels, double value)
     {
         if (!_series.TryGetValue(labels, out var series))
-            _series.Add(labels, series = new Series(new long[bounds.Count]));
+            _series.Add(labels, series = new Series(new long[bounds.Count + 1]));
         for (var i = 0; i < bounds.Count; i++)
             if (value <= bounds[i]) series.UpTo[i]++;
-        series.Count++;
+        series.UpTo[^1]++;
         series.Sum += value;
     }
 
     protected override void WriteSeries(StringBuilder text, string name, double factor)
     {
         foreach (var (labels, series) in _series)
-        {
-            for (var i = 0; i < bounds.Count; i++)
-                WriteLine(text, $"{name}_bucket", WithBound(labels, bounds[i]), series.UpTo[i]);
-            WriteLine(text, $"{name}_bucket", WithBound(labels, double.PositiveInfinity), series.Count);
-            WriteLine(text, $"{name}_sum", labels, series.Sum);
-            WriteLine(text, $"{name}_count", labels, series.Count);
-        }
-    }
-
-    private static string WithBound(string labels, double bound)
-    {
-        var added = $"le=\"{PrometheusText.Value(bound)}\"}}";
-        return labels.Length == 0 ? "{" + added : $"{labels[..^1]},{added}";
+            PrometheusText.WriteHistogram(text, name, labels, bounds, series.UpTo, series.Sum);
     }
 
     private sealed class Series(long[] upTo)
     {
         public long[] UpTo { get; } = upTo;
-
-        public long Count { get; set; }
 
         public double Sum { get; set; }
     }

@@ -36,6 +36,8 @@ public sealed class MetricsRegistry : IDisposable
     /// <summary>Where this process's instruments are made.</summary>
     public Meter Meter => _meter;
 
+    internal LoadMetrics Loads { get; } = new();
+
     /// <summary>Everything recorded so far, in the Prometheus text format 0.0.4.</summary>
     public string Write()
     {
@@ -53,11 +55,13 @@ public sealed class MetricsRegistry : IDisposable
             }
         }
 
+        Loads.WriteTo(text);
         return text.ToString();
     }
 
     public void Dispose()
     {
+        Loads.Dispose();
         // Before the meter ends, what was not sent yet is sent.
         _otlp?.Dispose();
         _listener.Dispose();
@@ -76,7 +80,7 @@ public sealed class MetricsRegistry : IDisposable
         var isObserved = instrument.IsObservable && !isCounter;
         var help = instrument.Description ?? "";
         return _families.GetOrAdd(
-            PrometheusName(instrument, isCounter),
+            PrometheusText.Name(instrument.Name, instrument.Unit, isCounter),
             _ => kind == typeof(Histogram<>)
                 ? new HistogramFamily(BoundsOf(instrument), help)
                 : new ValueFamily(isCounter, isSum, isObserved, help));
@@ -90,15 +94,4 @@ public sealed class MetricsRegistry : IDisposable
             [.. histogram.Advice?.HistogramBucketBoundaries?.Select(bound => (double)bound) ?? []],
         _ => [],
     };
-
-    private static string PrometheusName(Instrument instrument, bool isCounter)
-    {
-        var unit = instrument.Unit switch
-        {
-            "By" => "_bytes",
-            "s" => "_seconds",
-            _ => "",
-        };
-        return PrometheusText.Name(instrument.Name) + unit + (isCounter ? "_total" : "");
-    }
 }

@@ -2,6 +2,8 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Ports;
 
 namespace Hyperscale.Det.Shell.Telemetry;
@@ -72,6 +74,30 @@ public sealed class NodeTelemetry : ITelemetrySink
         _keysForgotten = meter.CreateCounter<long>(
             "hyperscale.keys.forgotten", null,
             "Expired idempotency keys that were deleted early: too many keys");
+    }
+
+    /// <summary>Lets the counters of a node begin at 0. A query for a rate would miss the first event of a
+    /// counter that appears with it.</summary>
+    public void Begin(NodeId node, NodeRole role)
+    {
+        Counter<long>[] ofLedgers = [_snapshotsTooLarge, _keysEvicted, _keysForgotten];
+        Counter<long>[] counters = role switch
+        {
+            NodeRole.Gate => [_jobsAccepted, _jobsRefused, .. ofLedgers],
+            NodeRole.Manager => [_attemptsStarted, _workersJoined, _workersLost, .. ofLedgers],
+            NodeRole.Worker => [_attemptsStarted, _leasesExpired],
+            _ => [],
+        };
+        foreach (var counter in counters) counter.Add(0, Of(node));
+        if (role is NodeRole.Manager or NodeRole.Worker)
+            foreach (var end in Enum.GetValues<AttemptState>()) _attemptsEnded.Add(0, Of(node), State(end));
+        if (role == NodeRole.Manager) _reliability.Begin(Of(node));
+        if (role == NodeRole.Worker) _resources.Begin(Of(node));
+        if (role != NodeRole.Gate) return;
+        foreach (var state in (JobState[])[JobState.Completed, JobState.Failed, JobState.Cancelled])
+            _jobsEnded.Add(0, Of(node), State(state));
+        _archive.Begin(Of(node));
+        _routing.Begin(Of(node));
     }
 
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
@@ -9,17 +10,26 @@ namespace Hyperscale.Det.Shell.Telemetry;
 /// <remarks>The exporter reads the standard variables itself, such as the protocol.</remarks>
 internal static class OtlpExport
 {
+    public const string Service = "hyperscale";
+
     private static readonly string[] Endpoints =
         ["OTEL_EXPORTER_OTLP_METRICS_ENDPOINT", "OTEL_EXPORTER_OTLP_ENDPOINT"];
 
+    public static bool IsWanted =>
+        Endpoints.Any(name => !string.IsNullOrEmpty(Environment.GetEnvironmentVariable(name)));
+
+    /// <summary>For the series of jobs. The standard's minute would be too coarse for a load test.</summary>
+    public static TimeSpan LoadInterval => TimeSpan.FromMilliseconds(
+        int.TryParse(
+            Environment.GetEnvironmentVariable("OTEL_METRIC_EXPORT_INTERVAL"), CultureInfo.InvariantCulture,
+            out var milliseconds) && milliseconds > 0
+            ? Math.Max(1000, milliseconds)
+            : 10_000);
+
     /// <summary>Null if no collector is named.</summary>
-    public static IDisposable? Start() =>
-        Endpoints.All(name => string.IsNullOrEmpty(Environment.GetEnvironmentVariable(name)))
-            ? null
-            : Sdk.CreateMeterProviderBuilder()
-                .ConfigureResource(resource =>
-                    resource.AddService("hyperscale").AddEnvironmentVariableDetector())
-                .AddMeter(MetricsRegistry.MeterName)
-                .AddOtlpExporter()
-                .Build();
+    public static IDisposable? Start() => !IsWanted ? null : Sdk.CreateMeterProviderBuilder()
+        .ConfigureResource(resource => resource.AddService(Service).AddEnvironmentVariableDetector())
+        .AddMeter(MetricsRegistry.MeterName)
+        .AddOtlpExporter()
+        .Build();
 }

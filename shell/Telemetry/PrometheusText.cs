@@ -17,6 +17,28 @@ public static class PrometheusText
         return result.ToString();
     }
 
+    /// <summary>The name of a metric of OpenTelemetry.</summary>
+    public static string Name(string name, string? unit, bool isCounter) =>
+        Name(name) + (unit == "By" ? "_bytes" : unit == "s" ? "_seconds" : "") + (isCounter ? "_total" : "");
+
+    public static void WriteHead(StringBuilder text, string name, string type, string help) =>
+        text.Append(CultureInfo.InvariantCulture, $"# HELP {name} {Help(help)}\n# TYPE {name} {type}\n");
+
+    public static void WriteLine(StringBuilder text, string name, string labels, double value) =>
+        text.Append(CultureInfo.InvariantCulture, $"{name}{labels} {Value(value)}\n");
+
+    /// <param name="upTo">How many values are at most each bound, and then how many there are.</param>
+    public static void WriteHistogram(
+        StringBuilder text, string name, string labels, IReadOnlyList<double> bounds,
+        IReadOnlyList<long> upTo, double sum)
+    {
+        var start = labels.Length == 0 ? "{" : $"{labels[..^1]},";
+        foreach (var (bound, count) in bounds.Append(double.PositiveInfinity).Zip(upTo))
+            WriteLine(text, $"{name}_bucket", $"{start}le=\"{Value(bound)}\"}}", count);
+        WriteLine(text, $"{name}_sum", labels, sum);
+        WriteLine(text, $"{name}_count", labels, upTo[^1]);
+    }
+
     /// <summary>The name of a released metric by today's conventions, and what its values are multiplied
     /// with; null if it has such a name already.</summary>
     public static (string Name, double Factor)? Conventional(string name)

@@ -27,6 +27,8 @@ internal sealed class ReliabilityTelemetry(Meter meter, ILogger logger)
     private readonly Counter<long> _late = meter.CreateCounter<long>(
         "best_effort_late_results", null, "Results that arrived after their job's end, by policy");
 
+    public void Begin(KeyValuePair<string, object?> manager) => _consumed.Add(0, manager);
+
     public void On(NodeId node, TelemetryEvent telemetry)
     {
         var label = new KeyValuePair<string, object?>("node", node.Name);

@@ -46,6 +46,13 @@ internal sealed class ResourceTelemetry(Meter meter, ILogger logger)
     private readonly Gauge<int> _enforcer = meter.CreateGauge<int>(
         "worker_enforcer", null, "Always 1; the label says how the worker limits workloads");
 
+    public void Begin(KeyValuePair<string, object?> worker)
+    {
+        foreach (var counter in (Counter<long>[])[_throttles, _rampsHeld, _processes]) counter.Add(0, worker);
+        foreach (var violation in Enum.GetValues<GuardDimension>())
+            _kills.Add(0, worker, new("violation", ResourceKill.NameOf(violation)));
+    }
+
     public void On(NodeId node, TelemetryEvent telemetry)
     {
         var label = new KeyValuePair<string, object?>("node", node.Name);

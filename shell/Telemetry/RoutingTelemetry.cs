@@ -33,6 +33,8 @@ internal sealed class RoutingTelemetry(Meter meter, ILogger logger)
     private readonly Counter<long> _sloHealthChanges = meter.CreateCounter<long>(
         "hyperscale.slo.health.changes", null, "Targets that became slow for a datacenter, or normal again");
 
+    public void Begin(KeyValuePair<string, object?> gate) => _spilled.Add(0, gate);
+
     public void On(NodeId node, TelemetryEvent telemetry)
     {
         var label = new KeyValuePair<string, object?>("node", node.Name);

@@ -134,6 +134,9 @@ public static partial class ShellLog
         "{Node}: HYPERSCALE_PLATFORM=portable is for tests; with it, a power failure can lose stored jobs")]
     public static partial void NodeIsPortable(ILogger logger, NodeId node);
 
+    [LoggerMessage(304, LogLevel.Warning, "the metrics of jobs did not reach their collector: {Fault}")]
+    public static partial void MetricsNotSent(ILogger logger, string fault);
+
     [LoggerMessage(47, LogLevel.Information,
         "{Node}: records its inputs in {File}; the file contains jobs with their secrets")]
     public static partial void JournalOpened(ILogger logger, NodeId node, string file);

@@ -35,6 +35,8 @@ internal sealed class TransportMetrics
         _datagramsReceived = Counter(meter, "hyperscale.datagrams.received", "Datagrams received");
         _datagramsIgnored = Counter(
             meter, "hyperscale.datagrams.ignored", "Datagrams ignored: malformed or from another cluster");
+        // A query for a rate would miss the first event of a counter that appears with it.
+        foreach (var rare in (Counter<long>[])[_messagesDropped, _refused, _dialsFailed]) rare.Add(0, _node);
     }
 
     public void Sent(int messages, long bytes)

@@ -70,7 +70,7 @@ public static class AllCheckers
     [
         new OnePrimary(), new OneLease(), new ReplicasRise(), new RealAcknowledgements(), new SteadyIsQuiet(),
         new QuickRecovery(), new ReplicasRest(), new TrueReadiness(), new TrueProblems(),
-        new FaultContained(),
+        new FaultContained(), new TrueSeries(),
     ];
 
     private static Checker[] OfOrder() =>

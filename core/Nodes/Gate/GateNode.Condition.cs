@@ -1,5 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Membership;
+using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Gate;
@@ -9,6 +10,20 @@ public sealed partial class GateNode : IServingNode
 {
     /// <summary>Jobs that wait for their start, in the groups that this gate leads.</summary>
     public int WaitingJobs => LedGroups.SelectMany(Ledger.In).Count(job => job.State == JobState.Accepted);
+
+    /// <summary>The jobs with load that run or have just ended. Only the gate with the lease of their group
+    /// has them, so no number counts twice.</summary>
+    public ShownLoads LoadsAt(Instant now)
+    {
+        var wall = _replicas.Clock.At(now);
+        var jobs = LedGroups.Where(group => HasLease(group, now)).SelectMany(Ledger.In)
+            .Where(job => job.State != JobState.Accepted && !(wall - job.Ended >= ShownLoads.Linger))
+            .Where(job => job.Parent is null && job.Spec.Workflows.Any(workflow => workflow.MakesLoad))
+            .ToLookup(job => job.IsEnded);
+        var shown = jobs[false].Concat(jobs[true].Reverse()).Take(ShownLoads.JobsMax).ToList();
+        return new(
+            wall, [.. shown.Select(_slots.Works.NumbersOf)], jobs.Sum(same => same.Count()) - shown.Count);
+    }
 
     /// <inheritdoc/>
     public string? WhyNotReady(Instant now) =>

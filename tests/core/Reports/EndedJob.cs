@@ -8,9 +8,12 @@ namespace Hyperscale.Det.Tests.Core.Reports;
 internal static class EndedJob
 {
     /// <param name="datacenters">The workflow's numbers in each.</param>
-    public static IReadOnlyList<string> NotesOf(JobSpec spec, params RunStats[] datacenters) => JobReport.Of(
-        new JobStatus(
-            default, spec, JobState.Completed, "", 1, default, null, [.. datacenters.Select(Slot)])).Notes;
+    public static JobStatus Of(JobSpec spec, params RunStats[] datacenters) =>
+        new(default, spec, JobState.Completed, "", 1, default, null, [.. datacenters.Select(Slot)]);
+
+    /// <inheritdoc cref="Of"/>
+    public static IReadOnlyList<string> NotesOf(JobSpec spec, params RunStats[] datacenters) =>
+        JobReport.Of(Of(spec, datacenters)).Notes;
 
     private static SlotStatus Slot(RunStats stats, int slot)
     {

@@ -5,6 +5,7 @@ using Hyperscale.Det.Shell.Http;
 using Hyperscale.Det.Shell.Telemetry;
 using Hyperscale.Det.Shell.Transport;
 using Hyperscale.Det.Tests.Shell.Http;
+using Hyperscale.Det.Tests.Shell.Telemetry;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
@@ -32,10 +33,13 @@ public sealed partial class MetricsReferenceTests
         where !Page.Rows.Any(row => row.Name == query.Groups[1].Value)
         select $"{query.Groups[1]} is not a metric");
 
-    [Fact]
-    public void The_dashboard_names_metrics_that_exist() => Page.HasNo(
-        from name in DashboardMetric().Matches(new ReferencePage("packaging/grafana.json").Text)
-        where Page.Rows.All(row => row.Name != name.Value)
+    [Theory]
+    [InlineData("packaging/grafana.json")]
+    [InlineData("packaging/alerts.yml")]
+    [InlineData("docs/dashboards.md")]
+    public void Dashboards_and_alerts_name_metrics_that_exist(string file) => Page.HasNo(
+        from name in DashboardMetric().Matches(new ReferencePage(file).Text)
+        where Page.Rows.All(row => row.Name != name.Value && $"{row.Name}_bucket" != name.Value)
         select $"{name} is not a metric");
 
     [Fact]
@@ -71,6 +75,7 @@ public sealed partial class MetricsReferenceTests
         using var api = new ApiMetrics(gate);
         gate.Hears("dc-a", workers: 1, coresTotal: 1, coresFree: 1);
         api.OnAnswered("GET /", status: 200, TimeSpan.FromSeconds(1));
+        gate.Metrics.Loads.Add(() => LoadSamples.Shown("shop"), NullLogger.Instance);
         var text = api.Write();
         var transport = new TransportMetrics(gate.Metrics.Meter, gate.Id);
         foreach (var count in transport.GetType().GetMethods().Where(m => m.DeclaringType != typeof(object)))

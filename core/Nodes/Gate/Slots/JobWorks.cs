@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 
@@ -40,6 +41,15 @@ internal sealed partial class JobWorks(GateConfig config, NodeReplicas replicas)
 
     /// <summary>The work on a job; null if there is none.</summary>
     public JobWork? Find(JobId job) => _works.GetValueOrDefault(job);
+
+    /// <summary>A status that has only the state of the job and its newest numbers.</summary>
+    public JobStatus NumbersOf(LedgerJob job) => new(
+        job.Id, job.Spec, job.State, job.Reason, 0, job.Submitted, job.Ended,
+        [
+            .. job.Slots.Select(slot => new SlotStatus(
+                slot.Slot, slot.Datacenter, SlotPhase.Running, "", slot.Outcome,
+                slot.Outcome is null ? Find(job.Id)?.Slots[slot.Slot].Workflows ?? [] : [])),
+        ]);
 
     public void Remove(JobId job) => _works.Remove(job);
 

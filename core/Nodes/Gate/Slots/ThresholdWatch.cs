@@ -18,18 +18,10 @@ internal sealed class ThresholdWatch(NodeReplicas replicas, JobWorks works)
         var work = works.Of(job);
         if (work.IsCancelProposed || turn.Now < work.JudgeAfter) return;
         work.JudgeAfter = turn.Now + Interval;
-        if (LostThreshold.In(StatusOf(job, work)) is not { } lost) return;
+        if (LostThreshold.In(works.NumbersOf(job)) is not { } lost) return;
         var text = LostThreshold.Describe(lost, replicas.Clock.At(turn.Now) - job.Since);
         // If the log has no room, the next progress tries again.
         work.IsCancelProposed =
             works.Propose(job.Id, new JobCommand.CancelRequested(job.Id) { Crossed = text }, turn);
     }
-
-    private static JobStatus StatusOf(LedgerJob job, JobWork work) => new(
-        job.Id, job.Spec, job.State, job.Reason, 0, job.Submitted, job.Ended,
-        [
-            .. job.Slots.Select(slot => new SlotStatus(
-                slot.Slot, slot.Datacenter, SlotPhase.Running, "", slot.Outcome,
-                slot.Outcome is null ? work.Slots[slot.Slot].Workflows : [])),
-        ]);
 }

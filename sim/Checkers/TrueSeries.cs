@@ -1,0 +1,81 @@
+using Hyperscale.Det.Durability;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Reports;
+using Hyperscale.Det.Sim.Engine;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>Scrapes the gates as a dashboard does. One gate at a time has the series of a job. They never
+/// fall, they have the numbers that clients get, and they end with their job.</summary>
+public sealed class TrueSeries() : Checker("true-series", CheckerViews.Samples)
+{
+    private static readonly Duration ScrapeEvery = Duration.FromSeconds(2);
+
+    // As the manual has it.
+    private static readonly Duration EndsWithin = Duration.FromMinutes(2);
+
+    private readonly SortedMap<NodeId, Scraped> _gates = [];
+    private Instant _scrapedAt = Instant.Zero;
+
+    public override void OnStarted(SimHost host, RecoveredLog recovered) => _gates.Remove(host.Id);
+
+    public override void OnSample()
+    {
+        if (World.Now < _scrapedAt + ScrapeEvery) return;
+        _scrapedAt = World.Now;
+        var owners = new Dictionary<JobId, NodeId>();
+        foreach (var host in World.Hosts)
+        {
+            if (!host.IsRunning || host.Node is not GateNode gate) continue;
+            var loads = gate.LoadsAt(host.LocalNow);
+            foreach (var job in loads.Jobs)
+            {
+                Require(owners.TryAdd(job.Id, host.Id), $"{owners[job.Id]} and {host.Id} both have {job.Id}");
+                Require(!(loads.At - job.Ended > EndsWithin), $"{host.Id} still has {job.Id} at {loads.At}");
+            }
+
+            // Adding up is slow, and the numbers of an ended job are judged when a client gets them.
+            Rise(host.Id, loads with { Jobs = [.. loads.Jobs.Where(job => !job.IsTerminal).Take(4)] });
+        }
+    }
+
+    // A leader has answered this itself, so its series must say the same.
+    public override void OnAnswer(
+        SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
+    {
+        if (askedAt != World.Now || response is not ClientResponse.Status { Job: var job }) return;
+        if (host.Node is not GateNode gate || !gate.HasLease(job.Id.Group, host.LocalNow)) return;
+        var loads = gate.LoadsAt(host.LocalNow);
+        if (loads.Omitted > 0 || loads.At - job.Ended >= EndsWithin || !gate.Ledger.TryGet(job.Id, out _))
+            return;
+        var series = loads.Jobs.Where(one => one.Id == job.Id).SelectMany(LoadSeries.Of).ToList();
+        var all = series.SelectMany(one => one.Steps).ToList();
+        var told = (all.Sum(one => one.Requests), all.Sum(one => one.Errors), all.Sum(one => one.UpTo[^1]));
+        var sum = JobReport.Of(job).Totals.Stats;
+        Require(
+            told == (sum.Requests, sum.Errors, sum.Timed) && series.Sum(one => one.Dropped) == sum.Dropped,
+            $"the series of {job.Id} add up to {told}, and its report to {(sum.Requests, sum.Errors)}");
+        Require(!job.IsTerminal || series.TrueForAll(one => one.Users == 0), $"{job.Id} still has users");
+    }
+
+    private void Rise(NodeId gate, ShownLoads loads)
+    {
+        if (!_gates.TryGetValue(gate, out var scraped)) _gates.Add(gate, scraped = new());
+        var now = scraped.Board.Read([loads]).Series
+            .SelectMany(one => one.Steps.Select(step =>
+                ($"{one.JobId}/{one.Workflow}/{one.Datacenter}/{step.Name}", step.Requests)))
+            .ToDictionary();
+        foreach (var (name, requests) in now)
+            Require(requests >= scraped.Requests.GetValueOrDefault(name), $"{name} falls at {gate}");
+        scraped.Requests = now;
+    }
+
+    private sealed class Scraped
+    {
+        public LoadSeriesBoard Board { get; } = new();
+
+        public Dictionary<string, long> Requests { get; set; } = [];
+    }
+}
