@@ -1,9 +1,11 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Reports;
 using Hyperscale.Det.Shell.Telemetry;
+using Hyperscale.Det.Tests.Shell.Cli;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -81,6 +83,34 @@ public sealed class LoadMetricsTests
         Assert.Contains(fault ?? "", told ?? "", StringComparison.Ordinal);
         var path = isGrpc ? @"/[\w.]+MetricsService/Export" : "/v1/metrics";
         Assert.Matches($"(?s)^{path} a b .*load.requests.*shop", got);
+    }
+
+    [Theory]
+    [InlineData("0", "")]
+    [InlineData("8", "the last numbers were not sent over OTLP")]
+    public async Task Run_sends_the_numbers_of_a_short_job_before_it_exits(string status, string told)
+    {
+        var got = new ConcurrentQueue<string>();
+        await using var server = await StartAsync(isGrpc: true, async context =>
+        {
+            using var body = new StreamReader(context.Request.Body, Encoding.Latin1);
+            got.Enqueue(await body.ReadToEndAsync());
+            context.Response.AppendTrailer("grpc-status", status);
+        });
+        var folder = Directory.CreateTempSubdirectory("hyperscale-otlp-");
+        var job = Path.Combine(folder.FullName, "job.yaml");
+        await File.WriteAllTextAsync(
+            job,
+            "{ name: short, workflows: [{ name: w, kind: http, iterations: 3, http: { url: '${TARGET}' } }] }",
+            TestContext.Current.CancellationToken);
+
+        await using var run = CliProcess.StartWith(
+            ("OTEL_EXPORTER_OTLP_ENDPOINT", server.Urls.Single()), "run", job, "--out", folder.FullName);
+        var ended = await run.EndAsync();
+        folder.Delete(recursive: true);
+
+        Assert.Equal((0, told), (ended.Code, ended.Error.Replace("hyperscale: ", "").Split(':')[0]));
+        Assert.Contains(got, message => message.Contains("load.requests", StringComparison.Ordinal));
     }
 
     private static async Task<WebApplication> StartAsync(bool isGrpc, RequestDelegate answer)

@@ -8,6 +8,7 @@ using Hyperscale.Det.Shell.Client;
 using Hyperscale.Det.Shell.JobFiles;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Reports;
+using Hyperscale.Det.Shell.Telemetry;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
@@ -60,6 +61,27 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
         await following;
         gates.OnWait = context.WriteError;
         return await gates.GetAsync(job, CancellationToken.None, isPatient: true);
+    }
+
+    /// <summary>Gives the numbers of an ended job to the collector, if the environment names one.</summary>
+    /// <remarks>A fault is told but changes no exit code, because that is the job's conclusion.</remarks>
+    public async Task SendLastSeriesAsync(JobId job)
+    {
+        if (!OtlpExport.IsWanted) return;
+        string? fault;
+        try
+        {
+            var series = (await gates.SeriesAsync(job, CancellationToken.None)).Series;
+            var now = new WallTime(context.Time.GetUtcNow().ToUnixTimeMilliseconds());
+            using var collector = new OtlpCollector();
+            fault = await collector.SendAsync(series, now, CancellationToken.None);
+        }
+        catch (CliException e)
+        {
+            fault = $"the gates did not give them: {e.Message}";
+        }
+
+        if (fault is not null) context.WriteError($"the last numbers were not sent over OTLP: {fault}");
     }
 
     /// <summary>The exit code for this job's end.</summary>

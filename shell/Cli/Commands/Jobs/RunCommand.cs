@@ -95,6 +95,7 @@ internal static class RunCommand
             ? new PlainProgress(plan, context)
             : ProgressViews.For(plan, order.IsJson, context);
         var ended = await follower.FollowAsync(accepted.Id, view);
+        await follower.SendLastSeriesAsync(accepted.Id);
         ended = EarlierRun.Judge(baseline, ended);
         var report = EndedReport.Of(ended);
         if (order.IsJson) JobFollower.ShowResult(ended, plan, isJson: true, context);
