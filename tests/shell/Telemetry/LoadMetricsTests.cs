@@ -101,7 +101,8 @@ public sealed class LoadMetricsTests
         var job = Path.Combine(folder.FullName, "job.yaml");
         await File.WriteAllTextAsync(
             job,
-            "{ name: short, workflows: [{ name: w, kind: http, iterations: 3, http: { url: '${TARGET}' } }] }",
+            "{ name: short, workflows: "
+            + "[{ name: w, kind: http, vus: 1, iterations: 3, http: { url: '${TARGET}' } }] }",
             TestContext.Current.CancellationToken);
 
         await using var run = CliProcess.StartWith(
