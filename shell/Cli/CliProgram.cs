@@ -44,7 +44,7 @@ public static class CliProgram
     {
         var verbose = new Option<bool>("--verbose")
         {
-            Description = "Show more: failed requests with their headers, debug logs, and stack traces",
+            Description = "Show more: every change of a job, whole results, debug logs, and stack traces",
             Recursive = true,
         };
         // By default "@x" means "read arguments from file x". Here it is plain text: keys may begin with @.

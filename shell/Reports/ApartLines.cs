@@ -9,13 +9,8 @@ internal static class ApartLines
     public static string Name(ApartJson part) =>
         part.Workflow is { } workflow ? $"{part.Role} of {workflow}" : part.Role;
 
-    /// <summary>Such as <c>setup of shop: 20 requests, 1 error (status 401 1)</c>.</summary>
-    public static string Of(ApartJson part)
-    {
-        var kinds = part.ErrorKinds.Select(kind => $"{kind.Kind} {Figures.Count(kind.Count)}");
-        return Figures.Clean(
-            $"{Name(part)}: {Figures.Counted(part.Steps.Sum(step => step.Requests), "request")}, "
-            + Figures.Counted(part.Steps.Sum(step => step.Errors), "error")
-            + (part.ErrorKinds.Count == 0 ? "" : $" ({string.Join(", ", kinds)})"));
-    }
+    /// <summary>Such as <c>setup of shop: 20 requests, 1 error</c>.</summary>
+    public static string Of(ApartJson part) =>
+        $"{Name(part)}: {Figures.Counted(part.Steps.Sum(step => step.Requests), "request")}, "
+        + Figures.Counted(part.Steps.Sum(step => step.Errors), "error");
 }

@@ -35,6 +35,22 @@ internal static class FailureLines
             : lines.Append($"failure: {Figures.Count(firsts.Count - ShortSamplesMax)} more are not shown");
     }
 
+    /// <summary>One sample in as few lines as possible. None repeats what the kind of error says.</summary>
+    public static IEnumerable<string> Brief(FailureJson failure, int width)
+    {
+        var isStatus = failure.Kind == $"status {failure.Status}";
+        var lines = Whole(failure with
+        {
+            RequestHeaders = [],
+            Headers = [],
+            Body = OneLine(failure.Body),
+            Status = isStatus ? null : failure.Status,
+            Expected = isStatus && failure.Status >= 400 ? null : failure.Expected,
+            Actual = failure.Actual == failure.Kind ? null : failure.Actual,
+        });
+        return lines.Select((line, index) => index == 0 ? line : Figures.Clipped(line, width));
+    }
+
     private static IEnumerable<string> Whole(FailureJson failure)
     {
         var step = failure.Step is null ? "" : $"step '{failure.Step}' of ";
@@ -49,6 +65,7 @@ internal static class FailureLines
             lines.AddRange(body.Split('\n').Select(line => $"  | {line}"));
         if (failure.Expected is not null) lines.Add($"  expected: {failure.Expected}");
         if (failure.Actual is not null) lines.Add($"  actual:   {failure.Actual}");
+        if (failure.TraceId is not null) lines.Add($"  trace: {failure.TraceId}");
         return lines.Select(Visible);
     }
 

@@ -51,7 +51,7 @@ internal static class JUnitReport
 
             // They are no tests: the job's end and its thresholds decide.
             if (report.Apart is { } apart)
-                xml.WriteElementString("system-out", string.Join('\n', apart.Select(ApartLines.Of)));
+                xml.WriteElementString("system-out", string.Join('\n', apart.Select(Counts)));
             xml.WriteEndElement();
             xml.WriteEndElement();
         }
@@ -77,6 +77,13 @@ internal static class JUnitReport
         }
 
         xml.WriteEndElement();
+    }
+
+    private static string Counts(ApartJson part)
+    {
+        var kinds = part.ErrorKinds.Select(kind => $"{kind.Kind} {Figures.Count(kind.Count)}");
+        return Figures.Clean(
+            ApartLines.Of(part) + (part.ErrorKinds.Count == 0 ? "" : $" ({string.Join(", ", kinds)})"));
     }
 
     private static bool IsAbout(ThresholdJson threshold, FailureJson sample) =>

@@ -16,7 +16,7 @@ public sealed record CliContext(
     /// <summary>What gates are asked with; null for nothing.</summary>
     public string? Token { get; init; }
 
-    /// <summary>Whether a result shows every sample of a failure, with its headers.</summary>
+    /// <summary>Whether to show every change of a job, and the whole of its result.</summary>
     public bool IsVerbose { get; init; }
 
     /// <summary>The context of this process.</summary>

@@ -29,6 +29,11 @@ internal static class Figures
     public static string Seconds(Duration duration) =>
         (duration.Nanoseconds / 1_000_000_000).ToString(CultureInfo.InvariantCulture) + "s";
 
+    /// <summary>Such as <c>2.5s</c> or <c>10m30s</c>.</summary>
+    public static string Length(Duration duration) => duration.Milliseconds < 9950
+        ? (Math.Max(100, duration.Milliseconds) / 1000m).ToString("0.#", CultureInfo.InvariantCulture) + "s"
+        : Duration.FromSeconds((duration.Milliseconds + 500) / 1000).ToString();
+
     public static string Time(WallTime time) => DateTimeOffset
         .FromUnixTimeMilliseconds(Math.Clamp(time.UnixMilliseconds, 0, 253_402_300_799_999))
         .ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
@@ -43,6 +48,10 @@ internal static class Figures
     /// <summary>A state and why it is so, where that says more.</summary>
     public static string WithReason(string state, string reason) =>
         reason.Length == 0 || reason == state ? state : $"{state}: {reason}";
+
+    /// <summary>The text, or its beginning and three dots.</summary>
+    public static string Clipped(string text, int lengthMax) =>
+        text.Length <= lengthMax ? text : $"{ClippedText.Of(text, Math.Max(1, lengthMax - 3))}...";
 
     /// <summary>Text of other machines with whatever could move a terminal's cursor replaced.</summary>
     public static string Clean(string text) =>

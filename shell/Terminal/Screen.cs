@@ -11,11 +11,13 @@ internal static class Screen
         else context.Out.Write(sheet.ToPlainText());
     }
 
+    public static void Line(ShownLine line, CliContext context) => Line(line.Text, line.Tinted, context);
+
     /// <summary>One line whose words in <paramref name="tinted"/> are coloured on a terminal.</summary>
     public static void Line(string line, string tinted, CliContext context)
     {
         var at = line.IndexOf(tinted, StringComparison.Ordinal);
-        if (!context.HasColors || at < 0)
+        if (!context.HasColors || at < 0 || tinted == "")
         {
             context.Out.WriteLine(line);
             return;

@@ -13,7 +13,7 @@ internal sealed class ReportFile
     public const string Name = "report.json";
 
     /// <summary>The formats, for help and messages.</summary>
-    public const string Formats = ".html, .json, .csv or .xml (JUnit)";
+    public const string Formats = ".html, .json, .csv, .xml (JUnit) or .md (a summary)";
 
     private readonly Func<StatusJson, string> _format;
 
@@ -86,6 +86,7 @@ internal sealed class ReportFile
                 JsonSerializer.Serialize(EndedReport.Of(status), ApiJson.Indented.ReportJson) + "\n",
             ".CSV" => CsvReport.Write,
             ".XML" => JUnitReport.Write,
+            ".MD" => MarkdownReport.Write,
             _ => throw new CliException(
                 ExitCode.Usage, $"the format of {path} is unknown; use a name that ends with {Formats}"),
         };

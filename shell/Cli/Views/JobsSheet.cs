@@ -1,4 +1,5 @@
 using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Reports;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;

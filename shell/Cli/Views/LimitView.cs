@@ -2,6 +2,7 @@ using System.Globalization;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.LoadLimits;
 using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Reports;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;

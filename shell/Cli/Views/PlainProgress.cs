@@ -1,10 +1,12 @@
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Reports;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
 
-/// <summary>One line for each change of a state, and every few seconds one with the numbers so far.</summary>
+/// <summary>For <c>--verbose</c>: one line for each change of a state, and every few seconds one with the
+/// numbers so far.</summary>
 /// <remarks>Every line begins with the job's id; a datacenter's lines go on with its name, a workflow's with
 /// both names.</remarks>
 internal sealed class PlainProgress(JobPlan plan, CliContext context) : IProgressView
@@ -41,14 +43,15 @@ internal sealed class PlainProgress(JobPlan plan, CliContext context) : IProgres
         if (status.IsTerminal) return;
         if (context.Time.GetElapsedTime(_lastNumbers) < Interval) return;
         _lastNumbers = context.Time.GetTimestamp();
-        context.Out.WriteLine($"{status.Id} progress {Numbers(status)}");
+        var clock = ClockText.Of(status, plan, context.Time);
+        context.Out.WriteLine($"{status.Id} progress {Figures.WithReason(clock, _rates.Text(status))}");
         foreach (var line in ProgressSheet.Silences(status))
             context.Out.WriteLine($"{status.Id} {Figures.Clean(line)}");
     }
 
     private void ShowSlot(StatusJson status, SlotJson slot)
     {
-        var place = $"{status.Id} {ProgressSheet.Place(slot)}";
+        var place = $"{status.Id} {SlotLines.Place(slot)}";
         var state = slot.State is { } ended ? Figures.Word(ended) : Figures.Word(slot.Phase);
         if (slot.Phase != SlotPhase.Unassigned || slot.Reason.Length > 0)
             Tell(place, Figures.WithReason(state, slot.Reason));
@@ -56,25 +59,8 @@ internal sealed class PlainProgress(JobPlan plan, CliContext context) : IProgres
         {
             var worker = workflow.Phase == WorkflowPhase.Running ? $" on {workflow.Worker}" : "";
             if (workflow is { Phase: WorkflowPhase.Running, Retry: { } retry }) worker += $": {retry.Text}";
-            Tell($"{place} {ProgressSheet.Name(workflow)}", $"{ProgressSheet.Phase(slot, workflow)}{worker}");
+            Tell($"{place} {SlotLines.Name(workflow)}", $"{ProgressSheet.Phase(slot, workflow)}{worker}");
         }
-    }
-
-    private string Numbers(StatusJson status)
-    {
-        var all = status.Slots.SelectMany(slot => slot.Workflows.Select((workflow, i) => (
-            workflow.Numbers, workflow.Phase, Rate: _rates.Of(slot.Slot, i) ?? 0))).ToList();
-        if (all.Any(w => w.Numbers.IsUnknown) && all.All(w => w.Numbers.Requests == 0))
-            return $"{ClockText.Of(status, plan, context.Time)}: numbers {NumbersText.Unknown}";
-        var running = all.Where(w => w.Phase == WorkflowPhase.Running).ToList();
-        var rate = status.Slots.Any(slot => slot.SilentSeconds is not null)
-            ? $"rate {NumbersText.Unknown}"
-            : $"{Figures.Rate(running.Sum(w => w.Rate))}/s";
-        var requests = Figures.Count(all.Sum(w => w.Numbers.Requests));
-        var errors = Figures.Count(all.Sum(w => w.Numbers.Errors));
-        var p95 = Figures.Milliseconds(running.Max(w => w.Numbers.P95Ms));
-        return $"{ClockText.Of(status, plan, context.Time)}: {requests} requests, "
-            + $"{rate}, {errors} errors, highest p95 {p95} ms";
     }
 
     private void Tell(string subject, string state)

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Reports;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
@@ -7,17 +8,17 @@ namespace Hyperscale.Det.Shell.Cli.Views;
 /// <summary>A job as it stands: one row for each workflow in each datacenter.</summary>
 internal static class ProgressSheet
 {
-    public static Sheet Of(StatusJson status, RateMeter? rates)
+    public static Sheet Of(StatusJson status)
     {
         var columns = new List<SheetColumn>
         {
             new("workflow"), new("datacenter"), new("phase"), new("worker"), new("requests", true),
-            new("rate/s", true), new("errors", true), new("p95 ms", true),
+            new("errors", true), new("p95 ms", true),
         };
         var rows =
             from index in Enumerable.Range(0, status.Slots.Count == 0 ? 0 : status.Slots[0].Workflows.Count)
             from slot in status.Slots
-            select Row(slot, index, rates);
+            select Row(slot, index);
         return new Sheet(columns, [.. rows]);
     }
 
@@ -25,29 +26,21 @@ internal static class ProgressSheet
     public static IEnumerable<string> Reasons(StatusJson status) => status.Slots
         .Where(slot => slot.Phase != SlotPhase.Running && slot.State is not SlotState.Completed)
         .Where(slot => slot.Reason.Length > 0)
-        .Select(slot => $"{Place(slot)}: {slot.Reason}")
+        .Select(slot => $"{SlotLines.Place(slot)}: {slot.Reason}")
         .Concat(OnceLines.Of(status.Before, status.After).Select(line => $"{line.Name}: {line.State}"))
         .Concat(Retries(status))
         .Concat(Silences(status));
 
     /// <summary>A line for each workflow that runs again, or waits to.</summary>
-    private static IEnumerable<string> Retries(StatusJson status) =>
+    public static IEnumerable<string> Retries(StatusJson status) =>
         from slot in status.Slots
         from workflow in slot.Workflows
         where workflow is { Phase: not WorkflowPhase.Ended, Retry.Text.Length: > 0 }
-        select $"{Place(slot)} {Name(workflow)}: {workflow.Retry!.Text}";
+        select $"{SlotLines.Place(slot)} {SlotLines.Name(workflow)}: {workflow.Retry!.Text}";
 
     /// <summary>A line for each datacenter that is silent, or has not confirmed its stop.</summary>
     public static IEnumerable<string> Silences(StatusJson status) =>
         status.Slots.Select(slot => slot.Silence(status.State)).OfType<string>();
-
-    /// <summary>A slot's datacenter, or the slot's number as long as it has none.</summary>
-    public static string Place(SlotJson slot) =>
-        slot.Datacenter.Length > 0 ? slot.Datacenter : $"slot {Figures.Count(slot.Slot)}";
-
-    /// <summary>A workflow's name, and which part it is where several workers share it.</summary>
-    public static string Name(WorkflowJson workflow) =>
-        workflow.Part is { } part ? $"{workflow.Name} ({part})" : workflow.Name;
 
     /// <summary>How a workflow stands: its end once it has one, before that its phase, and its slot's as long
     /// as that says more. One that its slot ended without is skipped.</summary>
@@ -60,19 +53,16 @@ internal static class ProgressSheet
             : Figures.Word(slot.Phase);
     }
 
-    private static IReadOnlyList<string> Row(SlotJson slot, int index, RateMeter? rates)
+    private static IReadOnlyList<string> Row(SlotJson slot, int index)
     {
         var workflow = slot.Workflows[index];
-        var isRunning = workflow.Phase == WorkflowPhase.Running;
-        var rate = isRunning && slot.SilentSeconds is null ? rates?.Of(slot.Slot, index) : null;
         return
         [
-            Name(workflow),
-            Place(slot),
+            SlotLines.Name(workflow),
+            SlotLines.Place(slot),
             Phase(slot, workflow),
             workflow.Worker.Length > 0 ? workflow.Worker : Figures.None,
             NumbersText.Requests(workflow.Numbers),
-            rate is { } known ? Figures.Rate(known) : Figures.None,
             NumbersText.Errors(workflow.Numbers),
             Figures.Milliseconds(workflow.Numbers.P95Ms),
         ];

@@ -10,6 +10,7 @@ internal static class ProgressViews
     public static IProgressView For(JobPlan plan, bool isSilent, CliContext context)
     {
         if (isSilent) return new SilentProgress(context);
-        return context.IsTerminal ? new LiveProgress(plan, context) : new PlainProgress(plan, context);
+        if (context.IsVerbose) return new PlainProgress(plan, context);
+        return context.IsTerminal ? new LiveProgress(plan, context) : new LogProgress(plan, context);
     }
 }

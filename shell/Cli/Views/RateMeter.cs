@@ -1,4 +1,7 @@
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Reports;
+using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
 
@@ -6,12 +9,14 @@ namespace Hyperscale.Det.Shell.Cli.Views;
 internal sealed class RateMeter(TimeProvider time)
 {
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(15);
 
     private readonly Dictionary<(int Slot, int Workflow), Queue<(long At, long Requests)>> _samples = [];
+    private long _heardAt;
 
     public void Add(StatusJson status)
     {
-        var now = time.GetTimestamp();
+        var now = _heardAt = time.GetTimestamp();
         foreach (var slot in status.Slots)
         {
             for (var i = 0; i < slot.Workflows.Count; i++)
@@ -19,8 +24,26 @@ internal sealed class RateMeter(TimeProvider time)
         }
     }
 
+    /// <summary>The numbers of the whole job so far; empty before its first request.</summary>
+    public string Text(StatusJson status)
+    {
+        var all = status.Slots.SelectMany(slot => slot.Workflows.Select((workflow, i) => (
+            workflow.Numbers, workflow.Phase, Rate: Of(slot.Slot, i) ?? 0))).ToList();
+        if (all.All(w => w.Numbers.Requests == 0))
+            return all.Exists(w => w.Numbers.IsUnknown) ? $"numbers {NumbersText.Unknown}" : "";
+        var running = all.Where(w => w.Phase == WorkflowPhase.Running).ToList();
+        var isOld = time.GetElapsedTime(_heardAt) > AgeMax;
+        var rate = isOld || status.Slots.Any(slot => slot.SilentSeconds is not null)
+            ? $"rate {NumbersText.Unknown}"
+            : $"{Figures.Rate(running.Sum(w => w.Rate))}/s";
+        var p95 = running.Max(w => w.Numbers.P95Ms);
+        return $"{Figures.Counted(all.Sum(w => w.Numbers.Requests), "request")}, {rate}, "
+            + Figures.Counted(all.Sum(w => w.Numbers.Errors), "error")
+            + (p95 is null ? "" : $", highest p95 {Figures.Milliseconds(p95)} ms");
+    }
+
     /// <summary>Null as long as fewer than two numbers are known.</summary>
-    public double? Of(int slot, int workflow)
+    private double? Of(int slot, int workflow)
     {
         if (!_samples.TryGetValue((slot, workflow), out var samples) || samples.Count < 2) return null;
         var (first, last) = (samples.Peek(), samples.Last());

@@ -11,13 +11,16 @@ using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
 
-/// <summary>Prints the requests of one run through a workflow as they end.</summary>
+/// <summary>Prints one run through a workflow as it goes: a line for each step, and the details of a request
+/// that fails. With <c>--verbose</c>, every request has its details.</summary>
 /// <param name="folder">Of the job file.</param>
 internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbose, CliContext context)
 {
     private const int BodyLengthMax = 1000;
+    private const int UrlLengthMax = 60;
 
     private readonly IReadOnlyList<StepSpec> _steps = workflow.Scenario?.Steps ?? [];
+    private readonly SortedDictionary<int, TriedStep> _unprinted = [];
     private int _last = -1;
     private bool _hasFailed;
 
@@ -25,11 +28,76 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
 
     public void Show(SeenRequest seen)
     {
+        if (!isVerbose)
+        {
+            ShowBriefly(seen);
+            return;
+        }
+
         Pass(seen.Step);
-        var name = _steps.Count == 0 ? "request" : NameOf(_steps[seen.Step]);
         Line("");
-        Line(seen.Step == _last ? $"{name}, next request" : name);
+        Line(seen.Step == _last ? $"{NameOf(seen.Step)}, next request" : NameOf(seen.Step));
         _last = seen.Step;
+        ShowDetails(seen);
+    }
+
+    /// <summary>False if a step has failed.</summary>
+    public bool End(RunStats stats)
+    {
+        PrintSteps(_last);
+        var unsent = stats.ErrorKinds.Where(kind => !_hasFailed && IsUnsent(kind.Kind)).ToList();
+        foreach (var kind in unsent) Line($"  failed: {kind.Kind}");
+        _hasFailed |= unsent.Count > 0;
+        Pass(_steps.Count);
+        PrintSteps(_steps.Count);
+        foreach (var note in stats.Notes) Line($"note: {note.Sentence}");
+        if (isVerbose) Line("");
+        return !_hasFailed;
+    }
+
+    // A step that can send more requests gets its line once the run has left it.
+    private void ShowBriefly(SeenRequest seen)
+    {
+        Pass(seen.Step);
+        _last = Math.Max(_last, seen.Step);
+        if (!_unprinted.TryGetValue(seen.Step, out var tried)) _unprinted[seen.Step] = tried = new();
+        tried.Add(seen);
+        if (seen.Error is not null)
+        {
+            _unprinted.Remove(seen.Step);
+            PrintSteps(seen.Step);
+            var which = tried.Requests > 1 ? $" at its request {Figures.Count(tried.Requests)}" : "";
+            Screen.Line(new ShownLine($"{NameOf(seen.Step)} failed{which}", "failed"), context);
+            ShowDetails(seen);
+        }
+        else if (_steps.Count == 0 || (_steps[seen.Step] is { Repeat: 1, Loops: [] } && !IsRedirect(seen)))
+        {
+            PrintSteps(seen.Step);
+        }
+    }
+
+    private void PrintSteps(int last)
+    {
+        foreach (var (step, tried) in _unprinted.Where(one => one.Key <= last).ToList())
+        {
+            _unprinted.Remove(step);
+            if (tried.Last is not { } seen)
+            {
+                Line(tried.WhyNot);
+                continue;
+            }
+
+            var start = tried.Requests > 1 ? $"{Figures.Count(tried.Requests)} requests, the last: " : "";
+            var request = seen.Method == "" ? "" : $"{seen.Method} {Figures.Clipped(seen.Url, UrlLengthMax)}";
+            var what = string.Join(", ", new[] { request, AnswerOf(seen) }.Where(part => part != ""));
+            var word = tried.SoftFailures.Count == 0 ? "ok" : "failed a soft check";
+            Line($"{NameOf(step)} {word}: {start}{what}".TrimEnd(':', ' '));
+            foreach (var rule in tried.SoftFailures) Line($"  {rule.Name}: {Words(rule)}");
+        }
+    }
+
+    private void ShowDetails(SeenRequest seen)
+    {
         ShowRequest(seen);
         ShowAnswer(seen);
         if (seen.Phases.Count > 0) Line($"  time: {string.Join(", ", seen.Phases.Select(Words))}");
@@ -37,18 +105,6 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         if (seen.Error is not null) ShowError(seen);
         else if (_steps.Count > 0 && _steps[seen.Step].Think is { } think && !IsRedirect(seen))
             Line(think.From == think.To ? $"  think: {think.From}" : $"  think: {think.From} to {think.To}");
-    }
-
-    /// <summary>False if a step has failed.</summary>
-    public bool End(RunStats stats)
-    {
-        var unsent = stats.ErrorKinds.Where(kind => !_hasFailed && IsUnsent(kind.Kind)).ToList();
-        foreach (var kind in unsent) Line($"  failed: {kind.Kind}");
-        _hasFailed |= unsent.Count > 0;
-        Pass(_steps.Count);
-        foreach (var note in stats.Notes) Line($"note: {note.Sentence}");
-        Line("");
-        return !_hasFailed;
     }
 
     private static bool IsUnsent(string kind) =>
@@ -68,16 +124,26 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
     // Names the steps before this one that sent nothing.
     private void Pass(int step)
     {
-        foreach (var passed in _steps.Take(step).Skip(_last + 1))
+        foreach (var (index, passed) in _steps.Index().Take(step).Skip(_last + 1))
         {
-            Line("");
-            Line(_hasFailed
-                ? $"{NameOf(passed)} was not reached"
-                : $"{NameOf(passed)} was skipped: {WhySkipped(passed)}");
+            var why = _hasFailed
+                ? $"{NameOf(index)} was not reached"
+                : $"{NameOf(index)} was skipped: {WhySkipped(passed)}";
+            if (isVerbose)
+            {
+                Line("");
+                Line(why);
+            }
+            else
+            {
+                // A later round of a loop can still send it.
+                _unprinted[index] = new TriedStep { WhyNot = why };
+            }
         }
     }
 
-    private static string NameOf(StepSpec step) => $"{(step.IsSetup ? "setup " : "")}step '{step.Name}'";
+    private string NameOf(int step) =>
+        _steps.Count == 0 ? "request" : $"{(_steps[step].IsSetup ? "setup " : "")}step '{_steps[step].Name}'";
 
     private static string WhySkipped(StepSpec step) =>
         step.Loops.Any(loop => loop.ForEach is not null)
@@ -97,12 +163,15 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         foreach (var message in seen.Messages) Body("  > message: ", message, message.Length);
     }
 
+    private static string AnswerOf(SeenRequest seen) => seen.Latency is not { } latency
+        ? ""
+        : (seen.Status is { } status ? $"status {status}" : seen.BodyBytes > 0 ? "message" : "done")
+            + $" after {Figures.Milliseconds(latency.Nanoseconds / 1_000_000m)} ms";
+
     private void ShowAnswer(SeenRequest seen)
     {
-        if (seen.Latency is not { } latency) return;
-        var time = $"after {Figures.Milliseconds(latency.Nanoseconds / 1_000_000m)} ms";
-        var what = seen.Status is { } status ? $"status {status}" : seen.BodyBytes > 0 ? "message" : "done";
-        Line($"  < {what} {time}");
+        if (seen.Latency is null) return;
+        Line($"  < {AnswerOf(seen)}");
         foreach (var header in seen.Headers) Line($"  < {header}");
         if (seen.Body != "" && seen.Status is not null) Line("  <");
         if (seen.Body.Contains('\0', StringComparison.Ordinal))
@@ -147,4 +216,25 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
     }
 
     private void Line(string text) => context.Out.WriteLine(Figures.Clean(text));
+
+    /// <summary>What a step has sent so far.</summary>
+    private sealed class TriedStep
+    {
+        /// <summary>The line for a step that sent nothing.</summary>
+        public string WhyNot { get; init; } = "";
+
+        public int Requests { get; private set; }
+
+        public SeenRequest? Last { get; private set; }
+
+        /// <summary>The first failure of each check that lets the run go on.</summary>
+        public List<RuleOutcome> SoftFailures { get; } = [];
+
+        public void Add(SeenRequest seen)
+        {
+            (Requests, Last) = (Requests + 1, seen);
+            foreach (var rule in seen.Rules.Where(rule => !rule.Holds))
+                if (!SoftFailures.Exists(known => known.Name == rule.Name)) SoftFailures.Add(rule);
+        }
+    }
 }

@@ -31,7 +31,7 @@ public sealed class BaselineTests : IDisposable
         var json = JsonSerializer.SerializeToElement(judged.Report!, ApiJson.Compact.ReportJson);
         Assert.Equal("worse", json.GetProperty("baseline").GetProperty("verdict").GetString());
         using var text = new StringWriter();
-        JobFollower.ShowResult(judged, new JobPlan([]), isJson: false, Context(text));
+        ResultView.Draw(judged, new JobPlan([]), Context(text));
         Assert.Matches(@"all +p95 ms +20 +30 +\+50.0% +different: worse", text.ToString());
         Assert.Matches("baseline: worse than job .* by more than 10% and noise", text.ToString());
     }
@@ -48,7 +48,7 @@ public sealed class BaselineTests : IDisposable
             code == ExitCode.Inconclusive,
             JUnitReport.Write(judged).Contains("inconclusive: half is missing", StringComparison.Ordinal));
         using var text = new StringWriter();
-        JobFollower.ShowResult(judged, new JobPlan([]), isJson: false, Context(text));
+        ResultView.Draw(judged, new JobPlan([]), Context(text));
         Assert.Matches(@"conclusion: .*half is missing[^\n]*\s*$", text.ToString());
     }
 

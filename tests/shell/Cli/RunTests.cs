@@ -26,9 +26,10 @@ public sealed partial class RunTests : IDisposable
     [Fact]
     public async Task The_example_runs_on_a_cluster_and_a_target_of_its_own()
     {
-        var result = await CliProcess.RunAsync("run", Shortened("http.json"), "--out", _out);
+        var result = await CliProcess.RunAsync("run", Shortened("http.json"), "--out", _out, "--verbose");
 
-        Assert.Equal((0, ""), (result.Code, result.Error));
+        Assert.Equal(0, result.Code);
+        Assert.DoesNotContain("hyperscale: ", result.Error, StringComparison.Ordinal);
         foreach (var workflow in new[] { "browse", "pay", "total" })
             foreach (var place in new[] { "dc-a", "dc-b", "merged" })
                 Assert.Matches($@"(?m)^{workflow} +{place} +[1-9]\d* +0 +\d+\.\d{Latencies}$", result.Out);
@@ -88,6 +89,8 @@ public sealed partial class RunTests : IDisposable
         Assert.Matches(
             @"(?m)^job \d+-\d+ 'early' cancelled: threshold crossed after \ds: requests < 9 in step 'home', ",
             result.Out);
+        Assert.Matches(
+            @"^load: .*\ncluster: started for this run, with a test target; .*\n\S+ running\n", result.Out);
         var report = await ReportAsync();
         Assert.Equal(JobConclusion.ThresholdCrossed, report.Conclusion);
         Assert.Equal(report.Totals.Requests, report.Workflows[0].Steps!.Sum(step => step.Requests));
@@ -127,7 +130,7 @@ public sealed partial class RunTests : IDisposable
         var mark = $"64.{Random.Shared.Next()}";
         await using var run = CliProcess.Start(
             ["run", Command("sleep", mark), "--out", _out, .. SmallCluster]);
-        await run.LineAsync("custom running");
+        await run.LineAsync(" running");
         await Attempts.UntilAsync(() => Attempts.Living(mark) == 1, "the command");
         run.Signal(signal);
         var result = await run.EndAsync();
@@ -145,7 +148,7 @@ public sealed partial class RunTests : IDisposable
         var temporary = Directory.CreateDirectory(Path.Combine(_out, "tmp")).FullName;
         await using var run = CliProcess.StartWith(
             ("TMPDIR", temporary), ["run", Command("sleep", mark), "--out", _out, .. SmallCluster]);
-        await run.LineAsync("custom running");
+        await run.LineAsync(" running");
         await Attempts.UntilAsync(() => Attempts.Living(mark) == 1, "the command");
         Assert.Single(Directory.GetDirectories(temporary, "hyperscale-*"));
         // Two of a kind at once could arrive as one.

@@ -46,7 +46,7 @@ public sealed class SixProcessesTests : IDisposable
         await using var target = await TargetServer.StartAsync(TargetOptions.Default, Cancellation);
         await using var cluster = await ProcessCluster.StartAsync();
         await using var run = CliProcess.Start(
-            "run", _job, "--gate", cluster.Url, "--target", target.Url, "--out", _out);
+            "run", _job, "--gate", cluster.Url, "--target", target.Url, "--out", _out, "--verbose");
         await run.LineAsync("browse running");
         await WaitFor.TrueAsync(() => target.Served > 20);
         await cluster.RestartAsync("manager-1");

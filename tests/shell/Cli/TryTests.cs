@@ -39,6 +39,34 @@ public sealed class TryTests : IDisposable
     }
 
     [Fact]
+    public async Task A_step_that_holds_is_one_line_however_many_requests_it_sends()
+    {
+        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+
+        var (code, lines) = await TryAsync(target, """
+            steps:
+              - { name: home, url: "${TARGET}/" }
+              - { name: twice, url: "${TARGET}/a", repeat: 2 }
+              - forEach: [1, 2, 3]
+                steps:
+                  - { name: late, url: "${TARGET}/b", if: "${item} == 3" }
+                  - { name: each, url: "${TARGET}/c${item}" }
+            """);
+
+        Assert.Equal(0, code);
+        Assert.Equal(
+            [
+                "workflow 'main'",
+                "step 'home' ok: GET /, status 200",
+                "step 'twice' ok: 2 requests, the last: GET /a, status 200",
+                "step 'late' ok: GET /b, status 200",
+                "step 'each' ok: 3 requests, the last: GET /c3, status 200",
+                "passed: no step failed",
+            ],
+            lines.Select(line => line.Replace(target.Url, "", StringComparison.Ordinal).Split(" after ")[0]));
+    }
+
+    [Fact]
     public async Task Each_round_is_shown_with_its_own_values()
     {
         using var target = new ScriptedTarget(_ => ScriptedAnswer.Status(200, """{"a":1}"""));
@@ -73,7 +101,7 @@ public sealed class TryTests : IDisposable
     {
         using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
 
-        var (code, lines) = await TryAsync(target, requests, "--no-think");
+        var (code, lines) = await TryAsync(target, requests, "--no-think", "--verbose");
 
         Assert.Equal((0, count), (code, target.Requests.Count));
         Assert.Equal(count, lines.Count(line => line == "  < ok"));

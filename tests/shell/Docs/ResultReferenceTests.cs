@@ -13,6 +13,8 @@ public sealed partial class ResultReferenceTests
         ("Fields of report.json", typeof(ReportJson)),
         ("Numbers", typeof(NumbersJson)),
         ("steps", typeof(StepJson)),
+        ("metrics", typeof(ScriptMetricJson)),
+        ("sentLoad", typeof(SentLoadJson)),
         ("phases", typeof(PhasesJson)),
         ("A phase", typeof(PhaseJson)),
         ("apart", typeof(ApartJson)),

@@ -6,7 +6,6 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Tests.Shell.Access;
 using Hyperscale.Det.Tests.Shell.Json;

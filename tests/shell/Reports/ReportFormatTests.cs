@@ -41,7 +41,7 @@ public sealed class ReportFormatTests : IDisposable
     public void The_name_of_a_file_says_its_format_in_any_letter_case()
     {
         foreach (var (name, start) in
-            new[] { ("a.HTML", "<!doctype"), ("a.json", "{"), ("new/a.xml", "<?xml") })
+            new[] { ("a.HTML", "<!doctype"), ("a.json", "{"), ("new/a.xml", "<?xml"), ("a.Md", "## ") })
         {
             var path = Path.Combine(_folder, name);
             ReportFile.WriteAll([ReportFile.At(path)], Ended(JobState.Completed, ""));
@@ -49,7 +49,7 @@ public sealed class ReportFormatTests : IDisposable
         }
 
         var error = Assert.Throws<CliException>(() => ReportFile.At(Path.Combine(_folder, "a.pdf")));
-        Assert.Contains("ends with .html, .json, .csv or .xml", error.Message, StringComparison.Ordinal);
+        Assert.Contains("ends with .html, .json, .csv, .xml (JUnit) or .md", error.Message);
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);

@@ -4,10 +4,10 @@ using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Client;
 using Hyperscale.Det.Shell.JobFiles;
 using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Reports;
 using Hyperscale.Det.Shell.Terminal;
 using Hyperscale.Det.Targets;
 

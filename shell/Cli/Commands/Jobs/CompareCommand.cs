@@ -2,8 +2,8 @@ using System.CommandLine;
 using System.Text.Json;
 using Hyperscale.Det.Baselines;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Reports;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;

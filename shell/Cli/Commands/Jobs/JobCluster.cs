@@ -17,6 +17,7 @@ internal sealed class JobCluster
 {
     private readonly ClusterOptions _shape = new(new IPEndPoint(IPAddress.Loopback, 0));
     private readonly Option<Uri[]> _gates = SharedOptions.GatesOrNone();
+    private bool _isTargetOurs;
 
     public void AddTo(Command command)
     {
@@ -36,10 +37,11 @@ internal sealed class JobCluster
 
     /// <summary>Starts the test server if the job needs a target, and the user named neither one nor a
     /// cluster.</summary>
-    public async Task<TargetServer?> StartTargetAsync(ParseResult parsed, LocalJob file, string? target) =>
-        GatesOf(parsed) is null && target is null && file.NeedsTarget
-            ? await TargetCommand.StartAsync(TargetOptions.Default)
-            : null;
+    public async Task<TargetServer?> StartTargetAsync(ParseResult parsed, LocalJob file, string? target)
+    {
+        _isTargetOurs = GatesOf(parsed) is null && target is null && file.NeedsTarget;
+        return _isTargetOurs ? await TargetCommand.StartAsync(TargetOptions.Default) : null;
+    }
 
     /// <summary>Does the work with a client of the cluster, and returns its exit code.</summary>
     public async Task<int> UseAsync(ParseResult parsed, Use use, Func<GateClient, Task<int>> work)
@@ -51,7 +53,7 @@ internal sealed class JobCluster
             return await work(theirs);
         }
 
-        // Log lines would break the progress table on the screen.
+        // Log lines would break the progress bar on the screen.
         using var logs = NodeLogging.Create(context.IsVerbose, LogLevel.Critical);
         await using var cluster = await StartAsync(_shape.ReadFor(use.Job, parsed), logs, use);
         use.Interrupts.AtOnce(cluster.DropData);
@@ -62,13 +64,21 @@ internal sealed class JobCluster
         return await working;
     }
 
-    private static async Task<ServedCluster> StartAsync(ClusterShape shape, ILoggerFactory logs, Use use)
+    private async Task<ServedCluster> StartAsync(ClusterShape shape, ILoggerFactory logs, Use use)
     {
         try
         {
             var cluster = await ServedCluster.StartAsync(
                 shape, logs.CreateLogger("hyperscale"), use.Interrupts.Asked);
             if (use.IsJson) return cluster;
+            if (use.IsBrief)
+            {
+                use.Context.Out.WriteLine(
+                    $"cluster: started for this run{(_isTargetOurs ? ", with a test target" : "")}; "
+                    + $"live page at {GateClient.Name(cluster.Gates[0])}");
+                return cluster;
+            }
+
             use.Context.Out.WriteLine(
                 $"cluster: {shape}, ready in {Figures.Rate(cluster.ReadyAfter.TotalSeconds)} s, "
                 + $"first gate {GateClient.Name(cluster.Gates[0])}");
@@ -83,5 +93,10 @@ internal sealed class JobCluster
 
     /// <param name="Job">A cluster of our own grows with it.</param>
     public sealed record Use(
-        JobSpec Job, string? Target, bool IsJson, Interrupts Interrupts, CliContext Context);
+        JobSpec Job, string? Target, bool IsJson, Interrupts Interrupts, CliContext Context)
+    {
+        /// <summary>Whether one short line about the cluster will do, because the result names the target.
+        /// </summary>
+        public bool IsBrief { get; init; }
+    }
 }

@@ -3,6 +3,7 @@ using Hyperscale.Det.Idempotency;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Client;
 using Hyperscale.Det.Shell.JobFiles;
@@ -97,19 +98,29 @@ internal sealed class JobFollower(GateClient gates, Interrupts interrupts, CliCo
         JobConclusion.Inconclusive => ExitCode.Inconclusive,
     };
 
-    /// <summary>Draws an ended job's result, or writes it as JSON.</summary>
-    public static void ShowResult(StatusJson status, JobPlan plan, bool isJson, CliContext context)
+    /// <summary>Shows the result of a job that this command has submitted, and writes its files.</summary>
+    public static void ShowResult(
+        StatusJson status, JobPlan plan, IReadOnlyList<ReportFile> files, bool isJson, CliContext context)
     {
         var report = EndedReport.Of(status);
         if (isJson)
         {
             context.Out.WriteLine(JsonSerializer.Serialize(report, ApiJson.Indented.ReportJson));
+            ReportFile.WriteAll(files, status);
             return;
         }
 
-        ResultView.DrawDetails(status, report, plan, context);
-        ComparisonView.DrawBaseline(report, context);
-        ConclusionText.Draw(report, context);
+        ResultView.DrawDetails(status, plan, files.Count, isLoadTold: true, context);
+        try
+        {
+            ReportFile.WriteAll(files, status);
+            ResultView.DrawFiles(status, [.. files.Select(file => file.Path)], context);
+        }
+        finally
+        {
+            // A file that cannot be written does not cost the conclusion.
+            ConclusionText.Draw(report, context);
+        }
     }
 
     private async Task CancelAsync(

@@ -21,10 +21,12 @@ internal static class ReportCommand
         var command = new DescribedCommand("report", "Write the result of an ended job to a file", """
             An HTML report is one file that loads nothing else, to open in a browser or to send to others. It
             does not have the job file, but it has the URLs, headers and answers of some failed requests.
+            A file that ends with .md gets a short summary for a pull request.
 
             Examples:
               hyperscale report 012-0000000042
               hyperscale report 012-0000000042 results/monday.html results/monday.csv
+              hyperscale report 012-0000000042 summary.md
             """)
         {
             id, files, gates,

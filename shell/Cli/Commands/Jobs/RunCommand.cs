@@ -6,7 +6,6 @@ using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.JobFiles;
 using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Reports;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
@@ -32,13 +31,15 @@ internal static class RunCommand
 
             Ctrl-C cancels the job; a second Ctrl-C exits at once. The exit code says how the job ended.
 
-            In the result, rate/s is the number of requests divided by the time in which load was made.
+            The result fits on one screen. Its rate/s is the number of requests divided by the time in which
+            load was made. --verbose shows every change of the job, all tables, and the log of the cluster.
 
             Examples:
               hyperscale run shell/examples/http.json
               hyperscale run job.yaml --target http://127.0.0.1:8080 --workers 4 --out results
               hyperscale run job.yaml --gate http://gate-1:8400 --gate http://gate-2:8400
               hyperscale run job.yaml --baseline good/report.json --tolerance 20%
+              hyperscale run job.yaml --report report.html --report summary.md
               hyperscale run job.yaml --json | jq .totals.p95Ms
             """)
         {
@@ -75,9 +76,13 @@ internal static class RunCommand
         await using var target = await cluster.StartTargetAsync(parsed, order.File, order.Target);
         order = order with { Target = order.Target ?? target?.Url };
         var spec = order.File.Read(order.Target, context);
-        if (!order.IsJson && TargetLoad.Of(spec) is { } load) context.Out.WriteLine($"load: {load.Text}");
+        if (!order.IsJson && TargetLoad.Of(spec) is { } load)
+            context.Out.WriteLine(context.IsVerbose ? $"load: {load.Text}" : BriefResult.LoadLine(load.Text));
         List<ReportFile> files = [.. order.Reports.Select(ReportFile.At)];
-        var use = new JobCluster.Use(spec, order.Target, order.IsJson, interrupts, context);
+        var use = new JobCluster.Use(spec, order.Target, order.IsJson, interrupts, context)
+        {
+            IsBrief = !context.IsVerbose,
+        };
         return await cluster.UseAsync(parsed, use, async client =>
         {
             var baseline = await EarlierRun.OpenBaselineAsync(order.Baseline, spec, files, client);
@@ -91,23 +96,10 @@ internal static class RunCommand
         CliContext context)
     {
         var accepted = await follower.SubmitAsync(order.File, order.Target, order.Key);
-        var view = context.IsVerbose && !order.IsJson
-            ? new PlainProgress(plan, context)
-            : ProgressViews.For(plan, order.IsJson, context);
-        var ended = await follower.FollowAsync(accepted.Id, view);
-        await follower.SendLastSeriesAsync(accepted.Id);
+        var ended = await follower.FollowAsync(accepted.Id, ProgressViews.For(plan, order.IsJson, context));
         ended = EarlierRun.Judge(baseline, ended);
-        var report = EndedReport.Of(ended);
-        if (order.IsJson) JobFollower.ShowResult(ended, plan, isJson: true, context);
-        else ResultView.DrawDetails(ended, report, plan, context);
-        ReportFile.WriteAll(files, ended);
-        if (!order.IsJson)
-        {
-            ComparisonView.DrawBaseline(report, context);
-            foreach (var file in files) context.Out.WriteLine($"report: {file.Path}");
-            ConclusionText.Draw(report, context);
-        }
-
+        JobFollower.ShowResult(ended, plan, files, order.IsJson, context);
+        await follower.SendLastSeriesAsync(accepted.Id);
         return (int)JobFollower.CodeOf(ended);
     }
 

@@ -13,7 +13,8 @@ internal static class StatusCommand
 {
     private const string More = $"""
         Shows the numbers so far, or the result if the job has ended. The exit code is 0 even if the job
-        failed; use 'watch' to get an exit code that says how the job ended.
+        failed; use 'watch' to get an exit code that says how the job ended. A result fits on one screen;
+        --verbose shows all of it.
 
         {ClusterStatus.Help}
 
@@ -63,16 +64,16 @@ internal static class StatusCommand
     public static void Show(StatusJson status, CliContext context)
     {
         var plan = JobPlan.Of(status);
-        if (status.Report is { } report)
+        if (status.Report is not null)
         {
-            ResultView.Draw(status, report, plan, context);
+            ResultView.Draw(status, plan, context);
             return;
         }
 
         ResultView.DrawEnd(status, context);
         var elapsed = ClockText.Of(status, plan, context.Time);
         context.Out.WriteLine(status.State == JobState.Accepted ? elapsed : $"elapsed: {elapsed}");
-        Screen.Draw(ProgressSheet.Of(status, null), context);
+        Screen.Draw(ProgressSheet.Of(status), context);
         foreach (var reason in ProgressSheet.Reasons(status)) context.Out.WriteLine(Figures.Clean(reason));
         FailureLines.Draw(status.Failures, context);
         ExplanationView.DrawSlo(status.Slo, context);

@@ -28,7 +28,7 @@ internal static class SubmitCommand
         var json = SharedOptions.Json("Print the answer as JSON; with --wait, the report");
         var command = new DescribedCommand("submit", "Submit a job to a running cluster", """
             Prints the job's id once the cluster has stored the job. With --wait, Ctrl-C cancels the job, and
-            the exit code says how it ended.
+            the exit code says how it ended. The result fits on one screen; --verbose shows all of it.
 
             If a gate does not answer, the job is sent to the next one. It is never started twice.
 
@@ -97,8 +97,7 @@ internal static class SubmitCommand
         var ended = await follower.FollowAsync(
             accepted.Id, ProgressViews.For(plan, order.IsJson, context));
         ended = EarlierRun.Judge(baseline, ended);
-        JobFollower.ShowResult(ended, plan, order.IsJson, context);
-        ReportFile.WriteAll(files, ended);
+        JobFollower.ShowResult(ended, plan, files, order.IsJson, context);
         return (int)JobFollower.CodeOf(ended);
     }
 

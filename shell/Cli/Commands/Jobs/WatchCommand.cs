@@ -20,6 +20,9 @@ internal static class WatchCommand
         var command = new DescribedCommand("watch", "Follow one job live until it ends", """
             The exit code says how the job ended. Ctrl-C stops watching; the job keeps running.
 
+            It shows the progress, and waits, retries and silence. --verbose shows every change of the job,
+            and all tables of the result.
+
             Examples:
               hyperscale watch 012-0000000042
               hyperscale watch 012-0000000042 --json | jq -r '.state'
@@ -53,7 +56,7 @@ internal static class WatchCommand
             client.OnWait = context.WriteError;
             var ended = await client.GetAsync(id, interrupts.Asked, isPatient: true);
             ended = EarlierRun.Judge(baseline, ended);
-            if (!isJson) JobFollower.ShowResult(ended, plan, false, context);
+            if (!isJson) ResultView.Draw(ended, plan, context);
             else if (baseline is not null)
                 context.Out.WriteLine(JsonSerializer.Serialize(ended, ApiJson.Compact.StatusJson));
             return (int)JobFollower.CodeOf(ended);

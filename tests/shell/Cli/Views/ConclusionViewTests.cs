@@ -1,8 +1,8 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli.Commands.Jobs;
-using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Reports;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.Views;
 

@@ -46,14 +46,13 @@ public sealed partial class FailureViewTests
         Assert.Contains("""
             failure: status 401, in step 'login' of workflow 'buy' at 0.1 s
               > POST http://h/login
-              < status 401
               | { "error": "no such user" }
             failure: check failed: full, in step 'cart' of workflow 'buy' at 2.0 s
               > GET http://h/cart
               < status 200
               expected: ok
               actual:   ok\n
-            failures: --verbose and the reports show 3 samples with headers
+            not shown: 1 failure sample; see --verbose or the report
 
             """, Shown(FailedJobs.Ended(Wrong, Refused, later)), StringComparison.Ordinal);
     }
@@ -83,10 +82,24 @@ public sealed partial class FailureViewTests
     [Fact]
     public void Kinds_that_the_short_form_leaves_out_are_counted()
     {
-        var status = FailedJobs.Ended(
-            [.. Enumerable.Range(500, 13).Select(code => Refused with { Kind = $"status {code}" })]);
+        FailureSample[] samples =
+            [.. Enumerable.Range(500, 13).Select(code => Refused with { Kind = $"status {code}" })];
+        var running = Shown(FailedJobs.Running(samples));
 
-        Assert.Contains("failure: 3 more are not shown", Shown(status), StringComparison.Ordinal);
+        Assert.Contains("not shown: 10 failure samples", Shown(FailedJobs.Ended(samples)));
+        Assert.Contains("failure: 3 more are not shown", running, StringComparison.Ordinal);
+        Assert.Contains("--verbose and the reports show 13 samples with headers", running);
+    }
+
+    [Fact]
+    public void A_sample_shows_its_trace_id()
+    {
+        var id = new string('a', 32);
+        var status = FailedJobs.Ended(
+            Refused with { RequestHeaders = $"traceparent: 00-{id}-{id[16..]}-01" });
+
+        Assert.Contains($"\n  trace: {id}\n", Shown(status));
+        Assert.Contains($"\n  trace: {id}\n", Shown(status, isVerbose: true));
     }
 
     // The judges are the framework's readers of XML and JSON, and its classes of characters.
@@ -99,7 +112,8 @@ public sealed partial class FailureViewTests
                 var status = FailedJobs.Ended(FailedJobs.Everywhere(text));
                 var json = JsonSerializer.Serialize(status.Report!, ApiJson.Indented.ReportJson);
 
-                foreach (var shown in new[] { Shown(status), Shown(status, isVerbose: true) })
+                string[] texts = [Shown(status), Shown(status, true), MarkdownReport.Write(status)];
+                foreach (var shown in texts)
                 {
                     Assert.DoesNotMatch(Obeyed(), shown);
                     Assert.DoesNotContain("\nconclusion: passed", shown, StringComparison.Ordinal);

@@ -2,7 +2,6 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;
 using Hyperscale.Det.Tests.Shell.Json;
@@ -73,6 +72,8 @@ internal static class JobPictures
 
     public static CliContext Plain(TextWriter output, TimeProvider? time = null) =>
         new(output, TextWriter.Null, false, false, 120, time ?? new ManualTime(Submitted));
+
+    public static CliContext Verbose(TextWriter output) => Plain(output) with { IsVerbose = true };
 
     public static CliContext Terminal(TextWriter output, bool hasColors = false) =>
         new(output, TextWriter.Null, true, hasColors, 100, new ManualTime(Submitted.AddSeconds(6)));

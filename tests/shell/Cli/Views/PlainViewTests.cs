@@ -16,7 +16,7 @@ public sealed class PlainViewTests : IDisposable
     public void Dispose() => _out.Dispose();
 
     [Fact]
-    public void Every_change_of_a_state_is_one_line()
+    public void With_verbose_every_change_of_a_state_is_one_line()
     {
         var progress = new PlainProgress(JobPictures.Plan, JobPictures.Plain(_out));
         progress.Show(JobPictures.Accepted());
@@ -121,7 +121,7 @@ public sealed class PlainViewTests : IDisposable
     }
 
     [Fact]
-    public void Numbers_so_far_are_shown_every_five_seconds()
+    public void With_verbose_numbers_so_far_are_shown_every_five_seconds()
     {
         var time = new ManualTime(JobPictures.Submitted);
         var progress = new PlainProgress(JobPictures.Plan, JobPictures.Plain(_out, time));
@@ -141,10 +141,10 @@ public sealed class PlainViewTests : IDisposable
     }
 
     [Fact]
-    public void The_result_has_each_workflow_and_datacenter_and_the_merged_numbers()
+    public void The_verbose_result_has_each_workflow_and_datacenter_and_the_merged_numbers()
     {
         var status = JobPictures.Completed();
-        ResultView.Draw(status, status.Report!, JobPictures.Plan, JobPictures.Plain(_out));
+        ResultView.Draw(status, JobPictures.Plan, JobPictures.Verbose(_out));
 
         Shows("""
             workflow  datacenter  requests  errors  rate/s  p50 ms  p95 ms  p99 ms  max ms
@@ -159,7 +159,7 @@ public sealed class PlainViewTests : IDisposable
             total     merged          3000      30   200.0   10.00   10.00   10.00  250.00
             threshold ok: p95Ms < 200 (measured 10)
             threshold crossed: errorRate < 0.01 (measured 0.015)
-            errors: 30 (status 503 30)
+            errors: 30 (status 503)
             coverage: 2 of 2 datacenters completed
             job 012-0000000042 'checkout' completed: all datacenters completed
             conclusion: threshold crossed (errorRate < 0.01); 30 of 3000 requests failed (1%)
@@ -168,7 +168,7 @@ public sealed class PlainViewTests : IDisposable
     }
 
     [Fact]
-    public void The_result_has_each_step_and_check()
+    public void The_verbose_result_has_each_step_and_check()
     {
         var status = JobPictures.Completed();
         var buy = status.Report!.Workflows[0] with
@@ -196,7 +196,7 @@ public sealed class PlainViewTests : IDisposable
     }
 
     [Fact]
-    public void The_result_has_what_each_workflow_used_in_each_datacenter()
+    public void The_verbose_result_has_what_each_workflow_used_in_each_datacenter()
     {
         var status = JobPictures.Completed();
         var numbers = JobPictures.Nothing;
@@ -209,7 +209,7 @@ public sealed class PlainViewTests : IDisposable
                 new("pay", "dc-a", numbers with { CpuSeconds = 0.1m }),
             ],
         };
-        ResultView.Draw(status, report, JobPictures.Plan, JobPictures.Plain(_out));
+        ResultView.Draw(status with { Report = report }, JobPictures.Plan, JobPictures.Verbose(_out));
 
         Assert.Contains("""
             workflow  datacenter  cpu s  peak MiB
@@ -224,7 +224,7 @@ public sealed class PlainViewTests : IDisposable
     public void A_failure_is_told_with_the_end_of_its_output_without_stack_frames_and_control_codes()
     {
         var status = JobPictures.Failed();
-        ResultView.Draw(status, status.Report!, JobPictures.Plan, JobPictures.Plain(_out));
+        ResultView.Draw(status, JobPictures.Plan, JobPictures.Verbose(_out));
 
         Assert.EndsWith("""
             dc-b failed: workflow pay failed
@@ -247,11 +247,11 @@ public sealed class PlainViewTests : IDisposable
         Shows("""
             job 012-0000000042 'checkout' running
             elapsed: 4s
-            workflow  datacenter  phase    worker         requests  rate/s  errors  p95 ms
-            browse    dc-a        running  dc-a/worker-1       100       -       2   10.00
-            browse    dc-b        queued   -                     0       -       0       -
-            pay       dc-a        waiting  -                     0       -       0       -
-            pay       dc-b        queued   -                     0       -       0       -
+            workflow  datacenter  phase    worker         requests  errors  p95 ms
+            browse    dc-a        running  dc-a/worker-1       100       2   10.00
+            browse    dc-b        queued   -                     0       0       -
+            pay       dc-a        waiting  -                     0       0       -
+            pay       dc-b        queued   -                     0       0       -
             dc-b: no free core
 
             """);

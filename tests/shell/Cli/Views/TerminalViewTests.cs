@@ -14,32 +14,36 @@ public sealed class TerminalViewTests : IDisposable
     public void Dispose() => _out.Dispose();
 
     [Fact]
-    public void A_running_job_is_a_table_with_a_bar()
+    public void A_running_job_is_one_bar_with_the_time_left_and_the_numbers()
     {
         var context = JobPictures.Terminal(_out);
         var picture = new LiveProgress(JobPictures.Plan, context).Picture(JobPictures.Running(100, 2));
         Screen.Console(context).Write(picture);
 
         Assert.Equal("""
-            012-0000000042 checkout running  ━━━━━━━━━━━━·················· 6s of 15s, 15s left
-            ╭──────────┬────────────┬─────────┬───────────────┬──────────┬────────┬────────┬────────╮
-            │ workflow │ datacenter │ phase   │ worker        │ requests │ rate/s │ errors │ p95 ms │
-            ├──────────┼────────────┼─────────┼───────────────┼──────────┼────────┼────────┼────────┤
-            │ browse   │ dc-a       │ running │ dc-a/worker-1 │      100 │      - │      2 │  10.00 │
-            │ browse   │ dc-b       │ queued  │ -             │        0 │      - │      0 │      - │
-            │ pay      │ dc-a       │ waiting │ -             │        0 │      - │      0 │      - │
-            │ pay      │ dc-b       │ queued  │ -             │        0 │      - │      0 │      - │
-            ╰──────────┴────────────┴─────────┴───────────────┴──────────┴────────┴────────┴────────╯
-            dc-b: no free core
+            012-0000000042 ━━━━━━·········· 15s left: 100 requests, 0.0/s, 2 errors, highest p95 10.00 ms
 
             """, Lines());
     }
 
     [Fact]
-    public void A_note_stands_below_the_table()
+    public void In_a_narrow_terminal_the_bar_stays_one_line()
     {
-        var context = JobPictures.Terminal(_out);
+        var context = JobPictures.Terminal(_out) with { Width = 80 };
+        Screen.Console(context).Write(
+            new LiveProgress(JobPictures.Plan, context).Picture(JobPictures.Running(100, 2)));
+
+        Assert.Equal("012-0000000042 ━━━━━━·········· 15s left: 100 requests, 0.0/s, 2 errors\n", Lines());
+    }
+
+    [Fact]
+    public void A_wait_that_lasts_and_a_note_stand_below_the_bar()
+    {
+        var time = new ManualTime(JobPictures.Submitted);
+        var context = JobPictures.Terminal(_out) with { Time = time };
         var view = new LiveProgress(JobPictures.Plan, context);
+        view.Picture(JobPictures.Running(100));
+        time.Advance(TimeSpan.FromSeconds(3));
         view.Note("cancelling the job");
         Screen.Console(context).Write(view.Picture(JobPictures.Running(100)));
 
@@ -47,10 +51,20 @@ public sealed class TerminalViewTests : IDisposable
     }
 
     [Fact]
-    public void A_result_is_a_table()
+    public void A_short_result_has_the_same_lines_as_in_a_log()
     {
-        var status = JobPictures.Completed();
-        ResultView.Draw(status, status.Report!, JobPictures.Plan, JobPictures.Terminal(_out));
+        using var log = new StringWriter();
+        ResultView.Draw(JobPictures.Completed(), JobPictures.Plan, JobPictures.Plain(log));
+        ResultView.Draw(JobPictures.Completed(), JobPictures.Plan, JobPictures.Terminal(_out, true));
+
+        Assert.Equal(log.ToString(), Lines());
+    }
+
+    [Fact]
+    public void A_verbose_result_is_a_table()
+    {
+        var context = JobPictures.Terminal(_out) with { IsVerbose = true };
+        ResultView.Draw(JobPictures.Completed(), JobPictures.Plan, context);
 
         Assert.StartsWith("""
             ╭──────────┬────────────┬──────────┬────────┬────────┬────────┬────────┬────────┬────────╮
@@ -64,23 +78,22 @@ public sealed class TerminalViewTests : IDisposable
     public void Without_colours_no_colour_is_written()
     {
         var status = JobPictures.Completed();
-        ResultView.Draw(status, status.Report!, JobPictures.Plan, JobPictures.Terminal(_out));
+        ResultView.Draw(status, JobPictures.Plan, JobPictures.Terminal(_out));
         Assert.DoesNotContain($"{Escape}[38", _out.ToString(), StringComparison.Ordinal);
 
-        ResultView.Draw(
-            status, status.Report!, JobPictures.Plan, JobPictures.Terminal(_out, hasColors: true));
+        ResultView.Draw(status, JobPictures.Plan, JobPictures.Terminal(_out, hasColors: true));
         Assert.Contains($"{Escape}[38;5;9mcrossed", _out.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_live_table_ends_with_the_last_status_and_shows_the_cursor_again()
+    public async Task A_live_bar_ends_with_the_last_status_and_shows_the_cursor_again()
     {
         var view = new LiveProgress(JobPictures.Plan, JobPictures.Terminal(_out));
         var last = await view.FollowAsync(Statuses());
 
         Assert.True(last.IsTerminal);
         var written = _out.ToString();
-        Assert.Contains("dc-a/worker-1", written, StringComparison.Ordinal);
+        Assert.Contains("10 requests", written, StringComparison.Ordinal);
         Assert.True(
             written.LastIndexOf($"{Escape}[?25h", StringComparison.Ordinal)
             > written.LastIndexOf($"{Escape}[?25l", StringComparison.Ordinal));

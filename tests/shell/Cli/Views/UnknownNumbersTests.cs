@@ -36,12 +36,25 @@ public sealed class UnknownNumbersTests
     public void No_table_has_a_zero()
     {
         var result = ResultSheet.Of(Status.Report!, JobPlan.Of(Status));
-        var rows = new[] { result, ProgressSheet.Of(Status, null) }
+        var brief = new ResultDigest(Status, JobPlan.Of(Status), new(9, 9, 9, 9, 9, 9), 100).Steps()!;
+        var rows = new[] { result, brief, ProgressSheet.Of(Status) }
             .SelectMany(sheet => sheet.ToPlainText().TrimEnd().Split('\n').Skip(1))
             .Select(row => row.Split(' ')).ToList();
 
         Assert.All(rows, row => Assert.Contains("unknown", row));
         Assert.All(rows, row => Assert.DoesNotContain("0", row));
+    }
+
+    [Fact]
+    public void The_short_result_says_what_is_unknown()
+    {
+        using var output = new StringWriter();
+        ResultView.Draw(Status, JobPlan.Of(Status), JobPictures.Plain(output));
+
+        Assert.Contains("\nsent: an unknown number of requests to http://h\n", output.ToString());
+        Assert.Contains("\nthreshold unknown: errorRate < 0.1", output.ToString());
+        Assert.Contains("\ncoverage: 0 of 1 datacenters completed, missing dc-a", output.ToString());
+        Assert.Contains("\nnote: dc-a has been silent for 45s", output.ToString());
     }
 
     [Fact]

@@ -1,7 +1,7 @@
 using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Shell.Terminal;
 
-namespace Hyperscale.Det.Shell.Cli.Views;
+namespace Hyperscale.Det.Shell.Reports;
 
 /// <summary>Counts in tables. One that was never reported is not 0.</summary>
 internal static class NumbersText

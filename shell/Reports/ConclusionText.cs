@@ -2,7 +2,7 @@ using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Terminal;
 
-namespace Hyperscale.Det.Shell.Cli.Views;
+namespace Hyperscale.Det.Shell.Reports;
 
 /// <summary>How an ended job went, in words.</summary>
 internal static class ConclusionText
@@ -26,10 +26,15 @@ internal static class ConclusionText
         : errors > 0 && (Int128)errors * 1000 < requests ? "<0.1%"
         : Figures.Percent(errors, requests);
 
-    /// <summary>The last line of a result.</summary>
     public static void Draw(ReportJson report, CliContext context)
     {
-        if (report.Conclusion is not { } conclusion) return;
+        if (Of(report) is { } line) Screen.Line(line, context);
+    }
+
+    /// <summary>The last line of a result; null for a job that has not ended.</summary>
+    public static ShownLine? Of(ReportJson report)
+    {
+        if (report.Conclusion is not { } conclusion) return null;
         var (errors, requests) = (report.Totals.Errors, report.Totals.Requests);
         var words = Words(conclusion, errors);
         var isInconclusive = conclusion == JobConclusion.Inconclusive;
@@ -45,7 +50,7 @@ internal static class ConclusionText
         var missing = !isInconclusive && Missing(report) is { } text ? $"; {text}" : "";
         // Load that was not sent is no error of the target, but the result is not clean either.
         var tint = Words(conclusion, errors + dropped + missing.Length);
-        Screen.Line(Figures.Clean($"conclusion: {words}{why}{share}{unsent}{missing}"), tint, context);
+        return new ShownLine($"conclusion: {words}{why}{share}{unsent}{missing}", tint);
     }
 
     /// <summary>The worst lack of load; null if there is none to speak of.</summary>

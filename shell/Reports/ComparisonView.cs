@@ -4,7 +4,7 @@ using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Shell.Terminal;
 
-namespace Hyperscale.Det.Shell.Cli.Views;
+namespace Hyperscale.Det.Shell.Reports;
 
 /// <summary>Shows two runs side by side.</summary>
 internal static class ComparisonView
@@ -23,6 +23,23 @@ internal static class ComparisonView
     {
         if (report.Baseline is not { } baseline) return;
         Draw("baseline", "this run", baseline.Differences, baseline.Parts ?? [], context);
+        Screen.Line(Verdict(report)!, context);
+    }
+
+    /// <summary>The rows of the whole job and those that differ, in one table. Worse ones are preferred.
+    /// </summary>
+    public static Sheet Shortened(BaselineJson baseline, int rowsMax, LeftOut leftOut)
+    {
+        var rows = baseline.Differences.Concat(baseline.Parts ?? [])
+            .Where(one => one.Place() == "" || one.Verdict == DifferenceVerdict.Different);
+        return SheetOf("part", "baseline", "this run", leftOut.Keep(
+            rows, rowsMax, "baseline row", one => (one.Change == ChangeVerdict.Worse, one.Place() == "")));
+    }
+
+    /// <summary>Null for a run without a baseline.</summary>
+    public static ShownLine? Verdict(ReportJson report)
+    {
+        if (report.Baseline is not { } baseline) return null;
         var share = Baseline.Share(baseline.Tolerance);
         var (word, more) = baseline.Verdict switch
         {
@@ -30,7 +47,7 @@ internal static class ComparisonView
             ChangeVerdict.Unknown => ("not compared", $"with job {baseline.Id}; too few numbers"),
             _ => ("not worse", $"than job {baseline.Id} by more than {share} and noise"),
         };
-        Screen.Line($"baseline: {word} {more}", word, context);
+        return new ShownLine($"baseline: {word} {more}", word);
     }
 
     public static string Number(decimal? value) =>

@@ -2,7 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;
 
-namespace Hyperscale.Det.Shell.Cli.Views;
+namespace Hyperscale.Det.Shell.Reports;
 
 /// <summary>One line each for a job's <c>before</c> and <c>after</c> steps.</summary>
 internal static class OnceLines

@@ -1,0 +1,35 @@
+using System.Globalization;
+using Hyperscale.Det.Reports.Json;
+using Hyperscale.Det.Shell.Terminal;
+
+namespace Hyperscale.Det.Shell.Reports;
+
+/// <summary>The own counters and trends of scripts, and the slowest traced requests.</summary>
+internal static class MetricLines
+{
+    public static IEnumerable<string> Of(ReportJson report)
+    {
+        var hasMany = report.Workflows.Count(part => part.Metrics is not null) > 1;
+        return
+            from part in report.Workflows
+            from metric in part.Metrics ?? []
+            select $"metric {metric.Name}{(hasMany ? $" of {part.Name}" : "")}: {Numbers(metric)}";
+    }
+
+    /// <summary>The slowest comes first.</summary>
+    public static IEnumerable<string> Slowest(ReportJson report) =>
+        from one in report.Slowest ?? []
+        let place = one.Step == "" ? $"workflow '{one.Workflow}'" : $"step '{one.Step}'"
+        select $"slowest traced: {Figures.Milliseconds(one.Ms)} ms in {place}, trace {one.TraceId}";
+
+    // A counter adds the same value each time, so its percentiles say nothing.
+    private static string Numbers(ScriptMetricJson metric) =>
+        $"{Figures.Counted(metric.Count, "value")}, sum {Number(metric.Sum)}"
+        + (metric.Min == metric.Max
+            ? ""
+            : $", avg {Number(metric.Avg)}, p50 {Number(metric.P50)}, p95 {Number(metric.P95)}, "
+                + $"max {Number(metric.Max)}");
+
+    private static string Number(decimal value) =>
+        value.ToString(Math.Abs(value) < 1 ? "0.###" : "0.##", CultureInfo.InvariantCulture);
+}
