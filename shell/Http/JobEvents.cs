@@ -14,7 +14,7 @@ namespace Hyperscale.Det.Shell.Http;
 /// <summary>One reader's server-sent events of one job, from its present state to its end.</summary>
 /// <remarks>A reader that is slower than the job sees fewer states and never an older one: nothing is queued
 /// for it, the gate is asked for the newest state once the last event has left.</remarks>
-/// <param name="hasReport">Whether each event has the merged numbers so far.</param>
+/// <param name="hasReport">Whether each event has the merged numbers so far, and the clock.</param>
 internal sealed class JobEvents(JobReader gate, ApiOptions options, HttpContext context, bool hasReport)
 {
     private long _lastWrite;
@@ -127,7 +127,7 @@ internal sealed class JobEvents(JobReader gate, ApiOptions options, HttpContext 
         var report = JobReport.Of(status);
         var changes = JobJson.ChangesWithReport(status, report, _latencies);
         _latencies = report.Totals.Stats.Latency;
-        return changes;
+        return changes with { Clock = JobClock.Of(changes, JobPlan.Of(status.Spec), options.Time) };
     }
 
     private Task SendAsync(ProblemJson problem, CancellationToken ending) =>

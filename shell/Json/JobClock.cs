@@ -8,6 +8,16 @@ namespace Hyperscale.Det.Shell.Json;
 /// count, and neither does time that it lost by retries.</summary>
 internal static class JobClock
 {
+    /// <summary>Null for a job that has ended.</summary>
+    public static ClockJson? Of(StatusJson status, JobPlan plan, TimeProvider time)
+    {
+        if (status.IsTerminal) return null;
+        var left = Duration.Longer(Left(status, plan, time), Duration.Zero);
+        return new ClockJson(
+            Elapsed(status, plan, time).Milliseconds / 1000m,
+            status.State == JobState.Running && !plan.MayEndSooner ? left.Milliseconds / 1000m : null);
+    }
+
     /// <summary>How much of a job of that length is done, from 0 to 1.</summary>
     public static double Share(StatusJson status, JobPlan plan, TimeProvider time) =>
         status.State == JobState.Accepted

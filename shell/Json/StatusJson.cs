@@ -62,7 +62,18 @@ public sealed record StatusJson(
     /// <summary>Of the answers since the event before; only in events with a report.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LatencyJson? Recent { get; init; }
+
+    /// <summary>Only in events with a report, until the job has ended.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ClockJson? Clock { get; init; }
 }
+
+/// <summary>How far a job is by the gate's clock. The reader's own clock may be wrong.</summary>
+/// <param name="ElapsedSeconds">How long a running job has run. For any other job: the time since its
+/// submission.</param>
+/// <param name="LeftSeconds">How long it still takes at least; null unless it runs, and if iterations can
+/// end it sooner.</param>
+public sealed record ClockJson(decimal ElapsedSeconds, decimal? LeftSeconds);
 
 /// <summary>One target place of a job, with every workflow of the job in order.</summary>
 /// <param name="Datacenter">Empty as long as the slot is assigned to none.</param>
