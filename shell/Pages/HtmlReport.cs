@@ -6,14 +6,20 @@ namespace Hyperscale.Det.Shell.Pages;
 /// <summary>The result of an ended job as one HTML file.</summary>
 internal static class HtmlReport
 {
-    /// <summary>The scripts that show a result, also on the page of a gate.</summary>
-    public static readonly IReadOnlyList<string> Scripts =
-        ["elements.js", "plot.js", "failures.js", "report-plots.js", "report-parts.js", "report.js"];
+    private static readonly string[] ResultScripts =
+    [
+        "elements.js", "update.js", "contents.js", "plot.js", "time-frame.js", "report-plots.js", "traces.js",
+        "failures.js", "part-details.js", "parts-table.js", "steps.js", "datacenters.js", "report-head.js",
+        "report-sections.js", "report.js",
+    ];
+
+    /// <summary>The scripts that show a job on the page of a gate: its result, and its progress.</summary>
+    public static readonly IReadOnlyList<string> Scripts = [.. ResultScripts, "progress.js", "job.js"];
 
     public static string Write(StatusJson status)
     {
         // Job files can have passwords, and reports are handed around.
         var data = JsonSerializer.Serialize(status with { Spec = null }, ApiJson.ForPages.StatusJson);
-        return new HtmlPage($"{status.Name} – report", [.. Scripts, "file.js"], data).Text;
+        return new HtmlPage($"{status.Name} – report", [.. ResultScripts, "file.js"], data).Text;
     }
 }

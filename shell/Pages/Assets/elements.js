@@ -10,10 +10,11 @@ function el(name, attributes = {}, ...children) {
     else if (value !== null && value !== undefined && value !== false)
       element.setAttribute(key, value === true ? '' : value);
   }
-  element.append(...children.flat().filter(child => child !== null && child !== undefined));
+  element.append(...present(children));
   return element;
 }
 
+const present = items => items.flat(Infinity).filter(item => item !== null && item !== undefined);
 const sumOf = numbers => numbers.reduce((sum, number) => sum + number, 0);
 
 function numberText(value, decimals = 0) {
@@ -23,9 +24,11 @@ function numberText(value, decimals = 0) {
 
 function figureText(value) {
   if (value === null || value === undefined) return '–';
-  return numberText(value, value >= 100 || value === 0 ? 0 : value >= 10 ? 1 : 2);
+  const size = Math.abs(value);
+  return numberText(value, size >= 100 || size === 0 ? 0 : size >= 10 ? 1 : 2);
 }
 
+const counted = (count, what) => `${numberText(count)} ${what}${count === 1 ? '' : 's'}`;
 const msText = value => value === null || value === undefined ? '–' : `${figureText(value)} ms`;
 
 // It is 0% only without errors, and 100% only without successes.
@@ -48,20 +51,44 @@ function spanText(seconds) {
   return hours > 0 ? `${hours}:${two(minutes)}:${two(whole % 60)}` : `${minutes}:${two(whole % 60)}`;
 }
 
+// 90 as '1 min 30 s'.
+function durationText(seconds) {
+  if (seconds < 59.5) return `${+seconds.toFixed(seconds < 10 ? 1 : 0)} s`;
+  const whole = Math.round(seconds);
+  return [[Math.floor(whole / 3600), 'h'], [Math.floor(whole / 60) % 60, 'min'], [whole % 60, 's']]
+    .filter(([count]) => count > 0).map(part => part.join(' ')).join(' ');
+}
+
 const timeText = iso => iso ? new Date(iso).toLocaleString('sv-SE') : '–';
 
 // 'thresholdCrossed' as 'threshold crossed'.
 const wordText = name => name.replace(/[A-Z]/g, letter => ` ${letter.toLowerCase()}`);
 
+// Writes out control characters, and those that turn the direction of text.
+function visibleText(text) {
+  const short = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
+  return text.replace(/[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu, character =>
+    short[character] ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}
+
+// A narrow screen scrolls a table, never the page.
+const scrolling = (label, content) =>
+  el('div', { class: 'scroll', tabindex: 0, role: 'region', 'aria-label': label }, content);
+
 // Columns are names; one that begins with # holds numbers, one with ~ long text. A cell is a text or an element.
-function table(caption, columns, rows) {
+function bareTable(label, columns, rows) {
   const kinds = columns.map(name => name[0] === '#' ? 'number' : name[0] === '~' ? 'text' : null);
   const cell = (name, content, i) => el(name, { class: kinds[i] }, content);
-  return el('div', {}, el('p', { class: 'faint' }, caption),
-    el('div', { class: 'scroll', tabindex: 0, role: 'region', 'aria-label': caption }, el('table', {},
-      el('thead', {}, el('tr', {}, columns.map((name, i) => cell('th', name.replace(/^[#~]/, ''), i)))),
-      el('tbody', {}, rows.map(row => el('tr', {}, row.map((content, i) => cell('td', content, i))))))));
+  return scrolling(label, el('table', {},
+    el('thead', {}, el('tr', {}, columns.map((name, i) => cell('th', name.replace(/^[#~]/, ''), i)))),
+    el('tbody', {}, rows.map(row => el('tr', {}, row.map((content, i) => cell('td', content, i)))))));
 }
+
+const table = (caption, columns, rows) =>
+  el('div', {}, el('p', { class: 'faint' }, caption), bareTable(caption, columns, rows));
+
+// The colour is a class of the style sheet.
+const swatch = (colour, shape = 'area') => el('span', { class: `swatch ${shape} ${colour}` });
 
 // Only a job that passed without errors is green: a job also completes if all its requests fail.
 function badge(state, errors = 0) {

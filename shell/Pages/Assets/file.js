@@ -1,5 +1,4 @@
 // A report in one file: the job's status is in the page.
-const status = JSON.parse(document.getElementById('data').textContent);
-const view = new ReportView();
-document.querySelector('main').append(reportHead(status), view.element);
-view.show(status);
+const view = new ReportView(id => `#${id}`);
+document.querySelector('main').append(view.element);
+view.show(JSON.parse(document.getElementById('data').textContent));

@@ -98,7 +98,6 @@ async function repeat(signal, refresh) {
 
 // The problems, datacenters and nodes of a cluster.
 const nodeRowsMax = 50;
-const counted = (count, what) => `${numberText(count)} ${what}${count === 1 ? '' : 's'}`;
 const shareText = share => share === null ? '–' : `${Math.floor(share * 100)}%`;
 // '1m5s250ms' as '1m5s'.
 const secondsText = duration => duration.replace(/\d+[mun]s/g, '') || '0s';
@@ -221,62 +220,19 @@ function jobsTable({ jobs, missing }) {
   return table(note, ['job', 'conclusion', '#errors', '~why', 'owner', 'submitted', 'id', 'history'], rows);
 }
 
-async function showJob(main, id, signal) {
-  const head = el('div'), why = el('div'), view = new ReportView(), runs = el('a', { hidden: true }, 'Runs of this name');
-  const cancel = el('button', { onclick: () => cancelJob(id, signal) }, 'Cancel job');
-  main.replaceChildren(el('nav', { class: 'bar' }, el('a', { href: '#/' }, '← All jobs'), runs), trouble, head,
-    el('p', { class: 'bar' }, cancel), why, view.element);
-  let explained = -Infinity;
-  for await (const status of eventsOf(id, signal, onTrouble)) {
-    document.title = `${status.name} – Hyperscale`;
-    head.replaceChildren(reportHead(status));
-    cancel.hidden = status.isTerminal;
-    Object.assign(runs, { href: runsLink(status.name), hidden: false });
-    view.show(status);
-    if (status.isTerminal) why.replaceChildren();
-    else if (performance.now() - explained > refreshMs) {
-      explained = performance.now();
-      explain(id, why, signal);
-    }
-  }
-}
-
-async function explain(id, why, signal) {
-  let job;
-  try {
-    job = await read(`/v1/jobs/${id}/explain`, signal);
-  } catch (error) {
-    if (!signal.aborted) onTrouble(error.message);
-    return;
-  }
-  const rows = job.waits.map(wait => [wait.datacenter || '–', wait.workflow ?? 'all', wait.for === 'running' ? 'runs' : `waits for ${wait.for.replaceAll('_', ' ')}`,
-    wait.reason, timeText(wait.since)]);
-  const budget = job.retryBudget;
-  why.replaceChildren(el('h2', {}, 'What it does now'),
-    table(job.completion.when, ['datacenter', 'workflow', 'now', '~why', 'since'], rows),
-    el('p', { class: 'faint' }, `${budget.granted} of ${budget.total} retries used.`),
-    job.routing.length === 0 ? '' : el('details', {}, el('summary', {}, 'Why these datacenters'),
-      el('ul', {}, job.routing.map(line => el('li', {}, line)))));
-}
-
-async function cancelJob(id, signal) {
-  if (!confirm('Cancel this job? Its load stops in every datacenter that the gates can reach.')) return;
-  try {
-    await ask(`/v1/jobs/${id}`, { method: 'DELETE', signal });
-  } catch (error) {
-    if (!signal.aborted) onTrouble(error.message);
-  }
-}
-
-let leaving = new AbortController();
+let leaving = new AbortController(), jobPage = null;
 function route() {
+  const [, id, place] = location.hash.match(/^#\/jobs\/([\w-]+)(?:\/(\w+))?$/) ?? [];
+  // A link of the table of contents stays on the page.
+  if (id && id === jobPage?.id) return jobPage.goTo(place);
   leaving.abort();
   leaving = new AbortController();
   onTrouble(null);
-  const main = document.querySelector('main'), id = location.hash.match(/^#\/jobs\/([\w-]+)$/)?.[1];
+  const main = document.querySelector('main');
   // Unlike decodeURIComponent, this takes any address that a user types.
   const name = location.hash.startsWith('#/runs/') && new URLSearchParams(`name=${location.hash.slice(7)}`).get('name');
-  if (id) showJob(main, id, leaving.signal);
+  jobPage = id ? new JobPage(id, leaving.signal) : null;
+  if (id) jobPage.follow(main, place);
   else if (name) showRuns(main, name, leaving.signal);
   else showCluster(main, leaving.signal);
 }

@@ -1,39 +1,45 @@
-// Lines over time, or over another axis. The pointer or the arrow keys choose a point, and the legend shows its
-// values.
+// Lines, bars and areas over time, or lines over another axis. The pointer or the arrow keys choose a point, and
+// a box shows its values.
 class Plot {
-  static #left = 48;
-  static #bottom = 36;
-  static #top = 24;
-  static #right = 8;
+  static #left = 40;
+  static #bottom = 34;
+  static #top = 22;
+  static #right = 6;
   static #letterWidth = 6.5;
   #legend = el('div', { class: 'legend' });
+  #readout = el('div', { class: 'readout', hidden: true });
   #data = null;
   #axis = null;
   #at = null;
 
   // unit: of the upright axis. onOpen: gets the index of a point after a click or Enter.
   constructor(title, format, { unit = '', onOpen = null } = {}) {
-    this.title = title;
     this.format = format;
     this.unit = unit;
     this.onOpen = onOpen;
     this.drawing = el('svg', {
       class: onOpen ? 'plot opens' : 'plot', tabindex: 0, role: 'slider', 'aria-label': title, 'aria-valuemin': 0,
       onpointermove: event => this.#choose(this.#indexAt(event)),
-      onpointerleave: () => this.#choose(null),
+      onpointerleave: event => { if (event.pointerType !== 'touch') this.#choose(null); },
+      onpointerdown: event => this.#choose(this.#indexAt(event)),
       onkeydown: event => this.#onKey(event),
       onclick: event => this.#open(this.#indexAt(event)),
       onblur: () => this.#choose(null),
     });
-    this.element = el('figure', {}, el('figcaption', {}, title), this.#legend, this.drawing);
+    this.element = el('figure', {}, el('figcaption', {}, title), this.#legend, this.drawing, this.#readout);
     new ResizeObserver(() => this.#draw()).observe(this.drawing);
   }
 
-  // data: { seconds, series: [{ name, values }], hasDots }. A value is a number, null for a gap in the line, or
-  // undefined where the line just goes on. Without seconds it needs axis: { title, positions, text, ticks }, with
-  // rising positions, text(i) for the legend, and optional ticks: [{ at, text }], the most important first.
+  // data: { series: [{ name, values, shape, colour }], hasDots }, and one of two axes.
+  // A value is a number, null for a gap in the line, or undefined where the line just goes on.
+  // The shape is 'line' (the default), 'dashes', 'bars' or 'area'. Bars and areas are stacked.
+  // Time: { periods: [[from, to]], span }, in seconds since the start.
+  // Any other: { axis: { title, positions, text, ticks } }, with rising positions, text(i) for the chosen point, and
+  // optional ticks: [{ at, text }], the most important first.
   show(data) {
-    this.#data = data;
+    const series = data.series.map((line, i) => ({ colour: `c${i % 8}`, shape: i < 8 ? 'line' : 'dashes', ...line }));
+    this.#data = { ...data, series };
+    this.#legend.replaceChildren(...series.map(line => el('span', {}, swatch(line.colour, line.shape), line.name)));
     this.#draw();
   }
 
@@ -42,14 +48,18 @@ class Plot {
   #draw() {
     const width = this.drawing.clientWidth, height = this.drawing.clientHeight;
     if (!this.#data || width === 0) return;
-    const all = this.#data.series.flatMap(line => line.values).filter(Number.isFinite);
-    const scale = Plot.#ticks(Math.max(0, ...all), 4);
+    const series = this.#stacked();
+    const scale = Plot.#ticks(Math.max(0, ...series.flatMap(line => line.tops).filter(Number.isFinite)), 4);
     const top = scale.at(-1) || 1, right = width - Plot.#right, base = height - Plot.#bottom;
     const y = value => base - (base - Plot.#top) * value / top;
-    this.#axis = this.#data.axis ?? this.#timeAxis(Math.floor((right - Plot.#left) / 70));
-    const { positions, title } = this.#axis, first = positions[0], span = positions.at(-1) - first;
-    const place = at => Plot.#left + 8 + (right - Plot.#left - 16) * (span > 0 ? (at - first) / span : 0.5);
+    this.#axis = this.#data.axis ?? this.#timeAxis(Math.floor((right - Plot.#left) / 55));
+    const { positions, title, range: [first, last] = [positions[0], positions.at(-1)] } = this.#axis;
+    const inset = this.#axis.range ? 0 : 8;
+    const place = at =>
+      Plot.#left + inset + (right - Plot.#left - 2 * inset) * (last > first ? (at - first) / (last - first) : 0.5);
     this.x = i => place(positions[i]);
+    // Paper has another width, and the browser prints before the plot is drawn again.
+    this.drawing.setAttribute('viewBox', `0 0 ${width} ${height}`);
     this.drawing.replaceChildren(
       el('text', { class: 'unit', x: 0, y: 11 }, this.unit),
       el('text', { class: 'unit', x: (Plot.#left + right) / 2, y: height - 4, 'text-anchor': 'middle' }, title),
@@ -58,15 +68,46 @@ class Plot {
         el('text', { x: Plot.#left - 6, y: y(tick) + 4, 'text-anchor': 'end' }, Plot.#short(tick)),
       ]),
       ...this.#marks(place, width, base),
-      ...this.#data.series.flatMap((line, i) => [
-        el('path', { class: Plot.style(i), d: this.#path(line.values, y) }),
-        el('path', { class: `dots s${i % 8}`, d: this.#dots(line.values, y) })]));
+      ...series.flatMap(line => this.#shapes(line, place, y)));
     this.cursor = el('line', { class: 'cursor', y1: Plot.#top, y2: base, visibility: 'hidden' });
     this.drawing.append(this.cursor);
     this.#choose(this.#at);
   }
 
-  static style = i => `s${i % 8}${i >= 8 ? ' dash' : ''}`;
+  // Each series with the heights where it begins and ends. Lines come last, so that nothing covers them.
+  #stacked() {
+    const isStacked = line => ['bars', 'area'].includes(line.shape), { series } = this.#data;
+    let tops = [];
+    const stacks = series.filter(isStacked).map(line => {
+      const bottoms = line.values.map((_, i) => tops[i] ?? 0);
+      tops = line.values.map((value, i) => bottoms[i] + (value ?? 0));
+      return { ...line, bottoms, tops };
+    });
+    return [...stacks, ...series.filter(line => !isStacked(line)).map(line => ({ ...line, tops: line.values }))];
+  }
+
+  #shapes(line, place, y) {
+    const path = (shape, d) => el('path', { class: `${shape} ${line.colour}`, d });
+    if (line.shape === 'bars') return [path('bars', this.#bars(line, place, y))];
+    // An area of one point would have no width.
+    if (line.shape === 'area') return [path('area', this.#count > 1 ? this.#area(line, y) : this.#bars(line, place, y))];
+    return [path(line.shape, linePath(line.values, i => this.#point(line.values, i, y))),
+      path('dots', dotsPath(line.values, i => this.#point(line.values, i, y), this.#data.hasDots))];
+  }
+
+  #area({ bottoms, tops }, y) {
+    const edge = values => values.map((_, i) => this.#point(values, i, y));
+    return `M${[...edge(tops), ...edge(bottoms).reverse()].join('L')}Z`;
+  }
+
+  // A single error among thousands of requests still gets a bar that can be seen.
+  #bars({ values, bottoms, tops }, place, y) {
+    return this.#data.periods.map(([from, to], i) => {
+      if (!(values[i] > 0)) return '';
+      const gap = Math.min(2, (place(to) - place(from)) / 8), top = Math.min(y(tops[i]), y(bottoms[i]) - 1.5);
+      return `M${place(from) + gap} ${y(bottoms[i])}V${top}H${place(to) - gap}V${y(bottoms[i])}Z`;
+    }).join('');
+  }
 
   // The ticks of the level axis, without those that would touch an earlier one.
   #marks(place, width, base) {
@@ -84,33 +125,15 @@ class Plot {
 
   #point(values, i, y) { return `${this.x(i).toFixed(1)} ${y(values[i]).toFixed(1)}`; }
 
-  #path(values, y) {
-    let isJoined = false;
-    return values.map((value, i) => {
-      if (value === undefined) return '';
-      const part = value === null ? '' : `${isJoined ? 'L' : 'M'}${this.#point(values, i, y)}`;
-      isJoined = value !== null;
-      return part;
-    }).join('');
-  }
-
-  // A value between two gaps has no line, so it always gets a dot.
-  #dots(values, y) {
-    const known = [...values.keys()].filter(i => values[i] !== undefined);
-    const has = at => Number.isFinite(values[known[at]]);
-    return known.filter((_, at) => has(at) && (this.#data.hasDots || !(has(at - 1) || has(at + 1))))
-      .map(i => `M${this.#point(values, i, y)}h0`).join('');
-  }
-
+  // A value stands in the middle of its period, so that plots with longer periods line up with the others.
   #timeAxis(ticksMax) {
-    const { seconds } = this.#data, span = this.#count * seconds;
+    const { periods, span } = this.#data, ticks = [];
     const steps = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21600, 86400, 604800];
-    const step = steps.find(each => each >= seconds && span / each <= ticksMax) ?? span;
-    const positions = [...Array(this.#count).keys()].map(i => i * seconds);
-    const ticks = [];
-    for (let at = 0; at <= positions.at(-1); at += step) ticks.push({ at, text: spanText(at) });
-    return { title: `time since the start (${span > 3600 ? 'h:min:s' : 'min:s'})`, positions, ticks,
-      text: i => spanText(positions[i]) };
+    const step = steps.find(each => span / each <= ticksMax) ?? span;
+    for (let at = 0; at <= span; at += step) ticks.push({ at, text: spanText(at) });
+    const text = ([from, to]) => to - from > 1 ? `${spanText(from)} to ${spanText(to)}` : spanText(from);
+    return { title: `time since the start (${span >= 3600 ? 'h:min:s' : 'min:s'})`, range: [0, span], ticks,
+      positions: periods.map(([from, to]) => (from + to) / 2), text: i => text(periods[i]) };
   }
 
   static #ticks(most, count) {
@@ -149,17 +172,38 @@ class Plot {
     this.#at = at === null || this.#count === 0 ? null : Math.min(Math.max(at, 0), this.#count - 1);
     const isChosen = this.#at !== null;
     this.cursor.setAttribute('visibility', isChosen ? 'visible' : 'hidden');
-    if (isChosen) for (const end of ['x1', 'x2']) this.cursor.setAttribute(end, this.x(this.#at));
-    const valueOf = line => isChosen ? ` ${this.format(line.values[this.#at] ?? null)}` : '';
-    const texts = this.#data.series.map(line => `${line.name}${valueOf(line)}`);
-    this.#legend.replaceChildren(
-      ...texts.map((text, i) => el('span', {},
-        el('svg', { viewBox: '0 0 12 8' }, el('path', { class: Plot.style(i), d: 'M0 4h12', 'stroke-width': 3 })),
-        ` ${text}`)),
-      isChosen ? el('span', { class: 'faint' }, `at ${this.#axis.text(this.#at)}`) : '');
+    this.#readout.hidden = !isChosen;
+    const { series } = this.#data, valueOf = line => this.format(line.values[this.#at] ?? null);
     this.drawing.setAttribute('aria-valuemax', Math.max(0, this.#count - 1));
     this.drawing.setAttribute('aria-valuenow', this.#at ?? 0);
-    this.drawing.setAttribute('aria-valuetext',
-      isChosen ? `${this.#axis.text(this.#at)}: ${texts.join(', ')}` : texts.join(', '));
+    this.drawing.setAttribute('aria-valuetext', !isChosen ? series.map(line => line.name).join(', ')
+      : `${this.#axis.text(this.#at)}: ${series.map(line => `${line.name} ${valueOf(line)}`).join(', ')}`);
+    if (!isChosen) return;
+    const x = this.x(this.#at), width = this.drawing.clientWidth;
+    for (const end of ['x1', 'x2']) this.cursor.setAttribute(end, x);
+    this.#readout.replaceChildren(
+      ...series.map(line => el('div', {}, swatch(line.colour, line.shape), `${line.name} `, el('b', {}, valueOf(line)))),
+      el('div', { class: 'faint' }, `at ${this.#axis.text(this.#at)}`));
+    const size = this.#readout.offsetWidth;
+    this.#readout.style.left = `${Math.max(0, x + 12 + size <= width ? x + 12 : x - 12 - size)}px`;
   }
+}
+
+// pointOf(i): the place of a value, as 'x y'.
+function linePath(values, pointOf) {
+  let isJoined = false;
+  return values.map((value, i) => {
+    if (value === undefined) return '';
+    const part = value === null ? '' : `${isJoined ? 'L' : 'M'}${pointOf(i)}`;
+    isJoined = value !== null;
+    return part;
+  }).join('');
+}
+
+// A value between two gaps has no line, so it always gets a dot.
+function dotsPath(values, pointOf, isEach = false) {
+  const known = [...values.keys()].filter(i => values[i] !== undefined);
+  const has = at => Number.isFinite(values[known[at]]);
+  return known.filter((_, at) => has(at) && (isEach || !(has(at - 1) || has(at + 1))))
+    .map(i => `M${pointOf(i)}h0`).join('');
 }

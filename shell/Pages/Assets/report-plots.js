@@ -1,54 +1,75 @@
 // The plots of a job's result. Each keeps its element while the job runs, so that the chosen point stays.
 class ReportPlots {
-  static #kindsMax = 7;
-  static #order = ['Requests', 'Latency', 'Errors by kind', 'All percentiles', 'Users', 'Requests by datacenter',
-    'p95 latency by datacenter'];
-  element = el('section', { class: 'plots' });
+  static #kindColours = ['bad', 'c4', 'c3', 'c0', 'c5', 'c2', 'c6'];
   #drawn = new Map();
+  // The job's TimeFrame; null if it has no timeline.
+  frame = null;
 
-  show(report, isFinal) {
-    this.#percentiles(report);
-    if (!report.timeline) return;
-    // The present interval of a running job is not over.
-    const intervals = report.timeline.intervals.slice(0, isFinal ? undefined : -1);
-    if (intervals.length === 0) return;
-    const timeline = { ...report.timeline, intervals };
-    this.#overTime(timeline);
-    this.#errors(timeline);
-    this.#datacenters(report, timeline);
+  ofJob(report) {
+    const { timeline, workflows } = report;
+    if (!this.frame) return present([this.#percentiles(report)]);
+    const grid = this.frame.grid([timeline]);
+    return present([this.ofPart('job', timeline), this.#errors(grid, timeline),
+      workflows.map(workflow => this.#load(workflow, workflows.length === 1)), this.#users(grid, report),
+      this.#percentiles(report)]);
   }
 
-  // Only some intervals of a wide job have latencies while it runs. The line goes on over the others.
-  static #latencyOf = (interval, name) => interval[name] ?? (interval.requests > interval.errors ? undefined : null);
-
-  #overTime({ seconds, intervals }) {
-    const line = (name, valueOf) => ({ name, values: intervals.map(valueOf) });
-    const rate = (name, field) => line(name, interval => interval[field] / seconds);
-    this.#draw('Requests', 'requests/s', figureText, { seconds, series: [
-      rate('requests', 'requests'), rate('errors', 'errors'),
-      ...intervals.some(interval => interval.dropped > 0) ? [rate('never sent', 'dropped')] : []] });
-    if (intervals.some(interval => interval.p50Ms !== undefined))
-      this.#draw('Latency', 'ms', msText, { seconds, series: ['p50', 'p95', 'p99'].map(name =>
-        line(name, interval => ReportPlots.#latencyOf(interval, `${name}Ms`))) });
-    if (intervals.some(interval => interval.users > 0))
-      this.#draw('Users', 'users', figureText, { seconds, series: [line('users', interval => interval.users)] });
+  // The requests and the latency of the job, a workflow, a step or a datacenter.
+  ofPart(key, timeline, within = timeline, suffix = '') {
+    const grid = this.frame.grid([timeline], within);
+    const bars = (name, field, colour) => timeline.intervals.some(interval => interval[field] > 0)
+      ? { name, values: grid.rates(timeline, field), shape: 'bars', colour } : null;
+    const requests = [{ name: 'requests', values: grid.rates(timeline, 'requests') },
+      bars('errors', 'errors', 'bad'), bars('never sent', 'dropped', 'c4')];
+    const latencies = ['p50', 'p95', 'p99'].map((name, i) =>
+      ({ name, values: grid.latencies(timeline, `${name}Ms`), colour: ['c2', 'c3', 'c1'][i] }));
+    return [this.#draw(`Requests${suffix}`, 'requests/s', { ...grid.time, series: present(requests) }, key),
+      this.#draw(`Latency${suffix}`, 'ms', { ...grid.time, series: latencies }, key)];
   }
 
-  #errors({ seconds, intervals, errorKinds }) {
-    if (!errorKinds) return;
-    const frequent = [...errorKinds].sort((a, b) => sumOf(b.counts) - sumOf(a.counts)).slice(0, ReportPlots.#kindsMax);
+  // parts: [{ name, timeline }]. Their rates are stacked, because equal rates would hide each other as lines.
+  compared(what, whole, parts) {
+    if (!this.frame || parts.length < 2) return [];
+    const grid = this.frame.grid(parts.map(part => part.timeline), whole);
+    const rates = parts.map(({ name, timeline }) => ({ name, values: grid.rates(timeline, 'requests'), shape: 'area' }));
+    return present([this.#draw(`Requests by ${what}, stacked`, 'requests/s', { ...grid.time, series: rates }),
+      this.#draw(`p95 latency by ${what}`, 'ms', { ...grid.time,
+        series: parts.map(({ name, timeline }) => ({ name, values: grid.latencies(timeline, 'p95Ms') })) })]);
+  }
+
+  #errors(grid, { seconds, intervals, errorKinds }) {
+    if (!errorKinds) return null;
+    const colours = ReportPlots.#kindColours;
+    const frequent = [...errorKinds].sort((a, b) => sumOf(b.counts) - sumOf(a.counts)).slice(0, colours.length);
     // In the order of names, so that colours do not swap when one kind overtakes another.
     const shown = errorKinds.filter(kind => frequent.includes(kind));
     // The rest includes the errors of workers with an older release, which tell no kinds.
     const rest = intervals.map((interval, i) => interval.errors - sumOf(shown.map(kind => kind.counts[i])));
-    const kinds = [...shown, ...sumOf(rest) > 0 ? [{ kind: 'all others', counts: rest }] : []];
-    this.#draw('Errors by kind', 'errors/s', figureText, { seconds, series: kinds.map(({ kind, counts }) =>
-      ({ name: visibleText(kind), values: intervals.map((_, i) => counts[i] / seconds) })) });
+    const bars = (name, counts, colour) =>
+      ({ name, colour, shape: 'bars', values: grid.time.periods.map((_, i) => counts[i] / seconds) });
+    return this.#draw('Errors by kind', 'errors/s', { ...grid.time, series: present([
+      shown.map(({ kind, counts }, i) => bars(visibleText(kind), counts, colours[i])),
+      sumOf(rest) > 0 ? bars('all others', rest, 'c7') : null]) });
+  }
+
+  #load({ name, sentLoad }, isOnly) {
+    if (!sentLoad) return null;
+    const timeline = loadTimeline(sentLoad), grid = this.frame.grid([timeline]);
+    return this.#draw(`Planned and sent load${isOnly ? '' : `: ${visibleText(name)}`}`, sentLoad.unit, { ...grid.time, series: [
+      { name: 'sent', values: grid.levels(timeline, 'sent'), shape: 'area' },
+      { name: 'planned', values: grid.levels(timeline, 'planned'), shape: 'dashes', colour: 'ink' }] });
+  }
+
+  #users(grid, { timeline, workflows }) {
+    const withUsers = workflows.filter(each => (each.timeline ?? timeline).intervals.some(interval => interval.users > 0));
+    // The plot of a workflow's load shows its users already.
+    if (withUsers.length === 0 || (withUsers.length === 1 && withUsers[0].sentLoad?.unit === 'users')) return null;
+    return this.#draw('Users', 'users', { ...grid.time, series: [{ name: 'active', values: grid.levels(timeline, 'users') }] });
   }
 
   // Each further nine gets the same width: 90%, 99%, 99.9% and so on.
   #percentiles(report) {
-    if (!report.percentiles) return;
+    if (!report.percentiles) return null;
     const percents = report.percentiles.map(each => each.percent), stretched = percent => -Math.log10(1 - percent / 100);
     const positions = percents.map(stretched), end = positions.at(-1) + 0.5;
     const line = (name, percentiles, numbers) =>
@@ -56,42 +77,35 @@ class ReportPlots {
     const parts = report.datacenters.filter(part => part.percentiles);
     const ticks = [90, 99, 99.9, 99.99, 99.999, 99.9999, 0, 50].filter(percent => percents.includes(percent))
       .map(percent => ({ at: stretched(percent), text: `${percent}%` }));
-    this.#draw('All percentiles', 'ms', msText, {
+    return this.#draw('All percentiles', 'ms', {
       axis: { title: 'percentile (% of requests)', positions: [...positions, end],
         ticks: [{ at: end, text: 'max' }, ...ticks], text: i => i < percents.length ? `${percents[i]}%` : 'the maximum' },
-      series: [line('all', report.percentiles, report.totals),
-        ...parts.length > 1 ? parts.map(part => line(part.name, part.percentiles, part.numbers)) : []] });
+      series: [...parts.length > 1 ? parts.map(part => line(part.name, part.percentiles, part.numbers)) : [],
+        { ...line('all', report.percentiles, report.totals), colour: parts.length > 1 ? 'ink' : 'c0' }] });
   }
 
-  #datacenters(report, whole) {
-    const parts = report.datacenters.filter(part => part.timeline), { seconds } = whole;
-    if (parts.length < 2) return;
-    const lines = valueOf => parts.map(part => ({ name: part.name, values: aligned(part.timeline, whole, valueOf) }));
-    const rate = intervals => sumOf(intervals.map(interval => interval.requests)) / seconds;
-    this.#draw('Requests by datacenter', 'requests/s', figureText, { seconds, series: lines(rate) });
-    const series = lines(intervals => intervals.length === 1 ? ReportPlots.#latencyOf(intervals[0], 'p95Ms') : null);
-    if (series.some(line => line.values.some(Number.isFinite)))
-      this.#draw('p95 latency by datacenter', 'ms', msText, { seconds, series });
-  }
-
-  #draw(title, unit, format, data) {
-    if (!this.#drawn.has(title)) {
-      const plot = new Plot(title, format, { unit });
-      const next = ReportPlots.#order.slice(ReportPlots.#order.indexOf(title)).find(each => this.#drawn.has(each));
-      this.element.insertBefore(plot.element, this.#drawn.get(next)?.element ?? null);
-      this.#drawn.set(title, plot);
-    }
-    this.#drawn.get(title).show(data);
+  // A plot without any value is left out.
+  #draw(title, unit, data, owner = '') {
+    if (!data.series.some(line => line.values.some(Number.isFinite))) return null;
+    const key = `${owner} ${title}`;
+    if (!this.#drawn.has(key)) this.#drawn.set(key, new Plot(title, unit === 'ms' ? msText : figureText, { unit }));
+    this.#drawn.get(key).show(data);
+    return kept(this.#drawn.get(key).element);
   }
 }
 
-// The values of one timeline at the intervals of another that includes it and may have longer intervals.
-function aligned(part, whole, valueOf) {
-  const startOf = timeline => Date.parse(timeline.start) / 1000;
-  const groups = whole.intervals.map(() => []);
-  part.intervals.forEach((interval, i) => {
-    const at = Math.floor((startOf(part) + i * part.seconds - startOf(whole)) / whole.seconds);
-    groups[at]?.push(interval);
-  });
-  return groups.map(group => group.length === 0 ? null : valueOf(group));
+const plotRow = plots => present(plots).length === 0 ? null : el('div', { class: 'plots', 'data-key': 'plots' }, plots);
+
+// A plot of the size of a word, for a row of a table. It goes from 0 to its own highest value.
+function sparkline(label, { periods, span }, values, colour, errors = []) {
+  const top = Math.max(0, ...values.filter(Number.isFinite));
+  if (top === 0) return null;
+  const x = at => (100 * at / span).toFixed(1), y = value => (19 - 18 * value / top).toFixed(1);
+  const point = i => `${x(sumOf(periods[i]) / 2)} ${y(values[i])}`;
+  const bars = errors.map((value, i) =>
+    value > 0 ? `M${x(periods[i][0])} 20V${Math.min(y(value), 18)}H${x(periods[i][1])}V20Z` : '');
+  return el('svg', { class: 'spark', viewBox: '0 0 100 20', preserveAspectRatio: 'none', role: 'img' },
+    el('title', {}, `${label}, at most ${figureText(top)}`), el('path', { class: 'bars bad', d: bars.join('') }),
+    el('path', { class: `line ${colour}`, d: linePath(values, point) }),
+    el('path', { class: `dots ${colour}`, d: dotsPath(values, point) }));
 }

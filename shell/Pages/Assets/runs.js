@@ -6,7 +6,7 @@ const runsLink = name => `#/runs/${encodeURIComponent(name)}`;
 function runNumbers(report) {
   const { requests, errors, p50Ms, p95Ms, p99Ms, isUnknown } = report.totals;
   if (isUnknown || requests === 0) return {};
-  // The first and the last interval are cut off. Load tools have no timeline.
+  // The first and the last interval are cut off. Some load tools have no timeline.
   const whole = report.timeline?.intervals.slice(1, -1) ?? [];
   const seconds = Math.max(0, ...report.workers.map(worker => worker.numbers.loadSeconds));
   const rate = whole.length > 0 ? sumOf(whole.map(each => each.requests)) / (whole.length * report.timeline.seconds)

@@ -1,6 +1,9 @@
 using System.Text;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Target;
 using Hyperscale.Det.Tests.Shell.Http;
+using Hyperscale.Det.Tests.Shell.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Pages;
 
@@ -45,7 +48,8 @@ public sealed class LivePageTests
         await browser.WaitForTextAsync("requests/s");
         Assert.Equal(Name, await browser.TextAsync("h1"));
         await browser.WaitForTextAsync("runs on");
-        await page.WaitForFunctionAsync("() => document.querySelector('dd').innerText.match(/^[1-9]/)");
+        await page.WaitForFunctionAsync(
+            "() => document.querySelector('.figures dd')?.innerText.match(/^[1-9]/)");
         // The gate has the latencies from the start, so a page that opens late has them as well.
         await page.ReloadAsync();
         await page.WaitForFunctionAsync("() => document.querySelector('[aria-label=Latency] path')");
@@ -81,7 +85,7 @@ public sealed class LivePageTests
         await browser.Page.Keyboard.PressAsync("Enter");
         await browser.WaitForTextAsync("Failed requests");
         Assert.Contains($"GET {target.Url}/", await browser.TextAsync(".failure"), StringComparison.Ordinal);
-        await browser.WaitForTextAsync("Errors by kind\n status 503");
+        await browser.WaitForTextAsync("Errors by kind\nstatus 503");
         await browser.WaitForTextAsync("503 ×");
         await browser.WaitForTextAsync("before\tcompleted");
         Assert.NotNull(await browser.Page.QuerySelectorAsync(".phases rect"));
@@ -95,10 +99,67 @@ public sealed class LivePageTests
         Assert.Empty(browser.Errors);
     }
 
+    [Fact]
+    public async Task Only_events_with_a_report_have_the_clock_and_only_until_the_job_has_ended()
+    {
+        await using var api = await Api.StartAsync(Api.Options with { Time = new ClockAfter(seconds: 30) });
+        var job = new WatchedJob(ShopJob.Running(revision: 2, orders: 7));
+        api.Gate.Answer = job.AnswerAsync;
+        var path = $"/v1/jobs/{JobSamples.Id}/events";
+        await using var plain = await EventReader.OpenAsync(api, path);
+        await using var events = await EventReader.OpenAsync(api, $"{path}?report=true");
+
+        Assert.Null((await plain.NextEventAsync())!.Status.Clock);
+        Assert.Equal(new ClockJson(30, 60), (await events.NextEventAsync())!.Status.Clock);
+        job.Become(ShopJob.Ended());
+        Assert.Null((await events.NextEventAsync())!.Status.Clock);
+    }
+
+    [Fact]
+    public async Task Scheduling_comes_first_while_a_job_waits_and_then_the_time_left_by_the_gates_clock()
+    {
+        await using var browser = await Browser.StartAsync();
+        await using var api = await Api.StartAsync(Api.Options with { Time = new ClockAfter(seconds: 30) });
+        var (job, page) = (new WatchedJob(ShopJob.Waiting()), browser.Page);
+        api.Gate.Answer = (request, cancellation) => request is ClientRequest.ExplainJob
+            ? Task.FromResult<ClientResponse>(new ClientResponse.Explained(JobSamples.Explanation()))
+            : job.AnswerAsync(request, cancellation);
+        await page.GoToAsync($"{api.Url.ToString().TrimEnd('/')}/#/jobs/{JobSamples.Id}");
+        await browser.WaitForTextAsync("Waiting for 0:");
+        Assert.Equal("What it does now", await browser.TextAsync("h2"));
+
+        job.Become(ShopJob.Running(revision: 2, orders: 7));
+        await browser.WaitForTextAsync("orders\t7");
+        Assert.Matches(@"^(1:00|0:[3-5]\d) left", await browser.TextAsync(".progress"));
+        Assert.Equal("Plots", await browser.TextAsync("h2"));
+        Assert.Equal("What it does now", await browser.TextAsync("section:last-child h2"));
+
+        // The table of contents stays on the job, and new numbers leave open what the reader has opened.
+        await page.ClickAsync(".member .opener");
+        await page.ClickAsync(".failure summary");
+        await browser.FocusAsync(".contents [href$='/metrics']");
+        await page.Keyboard.PressAsync("Enter");
+        job.Become(ShopJob.Running(revision: 3, orders: 8));
+        await browser.WaitForTextAsync("orders\t8");
+        Assert.Equal(
+            $"#/jobs/{JobSamples.Id}/metrics metrics",
+            await page.EvaluateExpressionAsync<string>("`${location.hash} ${document.activeElement.id}`"));
+        Assert.Contains("has items", await browser.TextAsync("#steps"), StringComparison.Ordinal);
+        Assert.Contains("https://shop.test/", await browser.TextAsync(".failure"), StringComparison.Ordinal);
+        Assert.Empty(browser.Errors);
+    }
+
     private static HttpContent Job(string url, string time = "60s", string more = "") =>
         Api.Json(Encoding.UTF8.GetBytes($$"""
             { "name": "{{Name}}", {{more}} "workflows": [
               { "name": "browse", "kind": "http", "vus": 2, "duration": "{{time}}",
                 "http": { "url": "{{url}}/" } } ] }
             """));
+
+    /// <summary>Stands still, years before the browser's clock.</summary>
+    private sealed class ClockAfter(int seconds) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() =>
+            DateTimeOffset.FromUnixTimeMilliseconds(ShopJob.Began.UnixMilliseconds).AddSeconds(seconds);
+    }
 }

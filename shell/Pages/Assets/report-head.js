@@ -1,0 +1,49 @@
+// The top of a result: how the job ended, what it sent to which target, and its totals.
+function reportHead(status) {
+  const { report } = status, alert = text => el('p', { class: 'alert', role: 'alert' }, text);
+  return el('header', {},
+    el('div', { class: 'bar' }, el('h1', {}, status.name), badge(report.conclusion ?? status.state, report.totals.errors),
+      status.reason && status.reason !== status.state ? el('span', {}, status.reason) : null),
+    el('p', { class: 'faint' }, `job ${status.id} · submitted `, el('span', { class: 'time' }, timeText(status.submitted)),
+      status.owner ? ` by ${status.owner}` : null),
+    el('dl', { class: 'facts' }, targetFact(report), loadFact(report), durationFact(status)),
+    (report.missingLoad ?? []).filter(missing => !missing.isTolerated).map(missing => alert(`Load is missing: ${missing.text}.`)),
+    status.slots.filter(slot => slot.loadUntil).map(slot => alert(
+      `Load may still run in ${slot.datacenter} until ${timeText(slot.loadUntil)}.`
+      + (slot.silentSeconds ? ` It has been silent for ${spanText(slot.silentSeconds)}.` : ''))));
+}
+
+const fact = (name, text, more = null) =>
+  el('div', {}, el('dt', {}, name), el('dd', {}, text, more ? el('small', {}, more) : null));
+
+function targetFact({ targets = [] }) {
+  const [first, ...more] = targets.map(visibleText);
+  return first ? fact(more.length > 0 ? 'targets' : 'target', first, more.join(', ')) : null;
+}
+
+// The phrase begins with the rate or the users, and goes on with how datacenters share them.
+function loadFact({ load }) {
+  if (!load) return null;
+  const [, level = load.text, more] = load.text.match(/^(.+?) (?:on the target[;,]? ?|(?=on \d+ targets))(.*)$/) ?? [];
+  return fact('planned load', level, more);
+}
+
+function durationFact({ report, submitted, ended }) {
+  const took = ended ? durationText((Date.parse(ended) - Date.parse(submitted)) / 1000) : null;
+  if (!report.plannedSeconds) return took && fact('duration', took, 'from submission to end');
+  const mayEndSooner = /; \d+ iterations? in all/.test(report.load?.text ?? '');
+  return fact('planned duration', `${mayEndSooner ? 'at most ' : ''}${durationText(report.plannedSeconds)}`,
+    took && `ended ${took} after submission`);
+}
+
+// A count that was never reported is not 0.
+const countText = (numbers, name) => numbers.isUnknown ? 'unknown' : numberText(numbers[name]);
+
+function totalFigures(totals) {
+  const figure = (name, text, kind) => el('div', {}, el('dt', {}, name), el('dd', { class: kind }, text));
+  return el('dl', { class: 'figures' },
+    figure('requests', countText(totals, 'requests')), figure('errors', errorShareText(totals), totals.errors > 0 && 'bad'),
+    figure('p50', msText(totals.p50Ms)), figure('p95', msText(totals.p95Ms)),
+    figure('p99', msText(totals.p99Ms)), figure('longest', msText(totals.maxMs)),
+    totals.dropped > 0 ? figure('never sent', numberText(totals.dropped), 'warn') : null);
+}

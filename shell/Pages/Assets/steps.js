@@ -1,0 +1,65 @@
+// The section about steps: plots that compare them, and one table with the workflows and their steps.
+const comparedStepsMax = 7;
+const busiestStepsMax = 3;
+
+function stepsSection(status, plots, partsTable) {
+  const { report } = status, { workflows, totals, timeline } = report;
+  const parts = workflows.flatMap(workflow => workflowParts(workflow, report));
+  if (workflows.length > 1) parts.push({ key: 'all', name: 'all workflows', isGroup: true, numbers: totals, timeline });
+  const steps = parts.filter(part => part.timeline && part.longName).map(part => ({ ...part, name: visibleText(part.longName) }));
+  const shown = notableSteps(steps), compared = plotRow(plots.compared('step', timeline, shown));
+  return section('steps', 'Steps', 'Steps', compared,
+    !compared || shown.length === steps.length ? null : el('p', { class: 'faint' },
+      `The plots show ${shown.length} of ${steps.length} steps: the busiest and the slowest. Open a row to plot any other.`),
+    partsTable.of([...parts, ...apartParts(status)], totals.requests > 0));
+}
+
+// In the order of the table, so that colours do not swap when one step overtakes another.
+function notableSteps(steps) {
+  const most = field => [...steps].sort((a, b) => (b.numbers[field] ?? 0) - (a.numbers[field] ?? 0));
+  const notable = [...new Set([...most('requests').slice(0, busiestStepsMax), ...most('p95Ms')])].slice(0, comparedStepsMax);
+  return steps.filter(step => notable.includes(step));
+}
+
+function workflowParts({ name, numbers, steps = [], checks = [], timeline }, report) {
+  const isOnly = report.workflows.length === 1, run = overSeveral(numbers, 'run');
+  const whole = { key: JSON.stringify([name]), name, numbers, checks, timeline: isOnly ? report.timeline : timeline,
+    remark: run && `whole run: p95 ${msText(run.p95Ms)}` };
+  if (steps.length === 0) return [{ ...whole, longName: name }];
+  // A second row would repeat every number.
+  if (steps.length === 1 && steps[0].requests === numbers.requests) {
+    const both = steps[0].name === name ? name : `${name}: ${steps[0].name}`;
+    return [{ ...whole, name: both, longName: both }];
+  }
+  // A script's check can belong to no step, or to a group of requests.
+  const loose = checks.filter(check => !steps.some(step => step.name === check.step))
+    .map(check => ({ ...check, name: check.step ? `${check.step}: ${check.name}` : check.name }));
+  const isShared = step =>
+    report.workflows.some(other => other.name !== name && other.steps?.some(each => each.name === step.name));
+  return [{ ...whole, isGroup: true, checks: loose, allChecks: checks }, ...steps.map(step => ({
+    ...stepPart([name], step, checks), longName: isShared(step) ? `${name}: ${step.name}` : step.name,
+    timeline: step.timeline, within: whole.timeline }))];
+}
+
+const stepPart = (owner, step, checks) => ({ key: JSON.stringify([...owner, step.name]), name: step.name, isMember: true,
+  numbers: { ...step, ...step.latency }, checks: checks.filter(check => check.step === step.name) });
+
+// The steps of before, setup and after. A heading tells how each group ended.
+function apartParts(status) {
+  const apart = status.report.apart ?? [];
+  const groups = ['before', 'setup', 'after'].flatMap(role => {
+    const measured = apart.filter(group => group.role === role);
+    return measured.length === 0 && status[role] ? [{ role, steps: [], checks: [], errorKinds: [] }] : measured;
+  });
+  return groups.flatMap(({ role, workflow = '', steps, checks, errorKinds }) => {
+    const { state, worker, datacenter, reason } = status[role] ?? {}, place = worker ?? datacenter;
+    const remarks = present([
+      state ? el('span', { class: state === 'failed' ? 'bad' : null }, wordText(state), place ? ` on ${place}` : '',
+        reason && reason !== state ? `: ${reason}` : '') : null,
+      errorKinds.map(({ kind, count }) => el('span', { class: 'bad' }, `${visibleText(kind)} × ${numberText(count)}`)),
+      el('span', { class: 'faint' }, 'not load, so in no other number or plot')]);
+    return [{ key: JSON.stringify([role, workflow, '', '']), name: workflow ? `${role} of ${workflow}` : role,
+      remark: remarks.map((remark, i) => [i > 0 ? ' · ' : null, remark]) },
+    ...steps.map(step => ({ ...stepPart([role, workflow], step, checks), isApart: true }))];
+  });
+}
