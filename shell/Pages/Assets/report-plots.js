@@ -41,8 +41,9 @@ class ReportPlots {
     if (!errorKinds) return null;
     const colours = ReportPlots.#kindColours;
     const frequent = [...errorKinds].sort((a, b) => sumOf(b.counts) - sumOf(a.counts)).slice(0, colours.length);
-    // In the order of names, so that colours do not swap when one kind overtakes another.
-    const shown = errorKinds.filter(kind => frequent.includes(kind));
+    // In the order of their first errors, so that a new kind or a growing one takes no other's colour.
+    const beginOf = kind => kind.counts.findIndex(count => count > 0);
+    const shown = errorKinds.filter(kind => frequent.includes(kind)).sort((a, b) => beginOf(a) - beginOf(b));
     // The rest includes the errors of workers with an older release, which tell no kinds.
     const rest = intervals.map((interval, i) => interval.errors - sumOf(shown.map(kind => kind.counts[i])));
     const bars = (name, counts, colour) =>
