@@ -14,7 +14,7 @@ internal static class LoadScale
             at.Fault($"cannot make workflow '{own.Name}' smaller, because it has neither vus nor rate");
         if (!job.Workflows.Any(one => one.MakesLoad)) at.Fault("finds no workflow with vus or a rate");
         foreach (var threshold in job.Thresholds)
-            if (threshold.Metric is ThresholdMetric.Requests or ThresholdMetric.Rate)
+            if (threshold.Metric is ThresholdMetric.Requests or ThresholdMetric.Rate or ThresholdMetric.Sum)
                 at.Note($"does not change the threshold {threshold.Text}");
         return job with { Workflows = [.. job.Workflows.Select(workflow => Scaled(workflow, share))] };
     }

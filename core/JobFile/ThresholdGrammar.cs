@@ -69,6 +69,30 @@ public static class ThresholdGrammar
         return true;
     }
 
+    /// <summary>Reads a condition on a metric of a script. Its unit is the script's, so <c>Ms</c> may be left
+    /// out.</summary>
+    public static bool TryReadOwn(
+        string text, [NotNullWhen(true)] out Threshold? threshold, out string allowed)
+    {
+        threshold = null;
+        text = text.Trim();
+        var name = string.Concat(text.TakeWhile(c => char.IsAsciiLetterOrDigit(c) || c == '.'));
+        bool Is(string word) => name.Equals(word, StringComparison.OrdinalIgnoreCase);
+        var usual = Is("count") || Is("sum") ? "requests"
+            : name.EndsWith("ms", StringComparison.OrdinalIgnoreCase) ? name
+            : $"{name}Ms";
+        allowed = "a condition on count, sum, avg, min, max or a percentile of the metric, such as p95 < 200";
+        if (!TryRead($"{usual} > 0", out var kind, out _) || kind.Phase is not null) return false;
+        if (!TryRead($"{usual} {text[name.Length..]}", out var read, out var fault))
+        {
+            allowed = text == name ? allowed : fault;
+            return false;
+        }
+
+        threshold = read with { Text = text, Metric = Is("sum") ? ThresholdMetric.Sum : read.Metric };
+        return true;
+    }
+
     // Takes the phase off the name, and says which metrics may follow. The dot of p99.9Ms follows a digit.
     private static bool TryPhase(ref string name, out Phase? phase, out string allowed)
     {

@@ -31,6 +31,13 @@ internal sealed class ThresholdReader
                 continue;
             }
 
+            if (threshold.OwnMetric is not null)
+            {
+                if (!named.Exists(workflow => workflow.Tool?.Tool is LoadTool.K6 or LoadTool.JMeter))
+                    fields!.Find("metric")!.Value.Fault("needs a k6 or jmeter workflow, and there is none");
+                continue;
+            }
+
             NoteUnmeasured(condition, threshold, named);
             if (threshold.Phase is { } phase) CheckPhase(condition, phase, threshold.Step, named);
             // The steps of other kinds show only when they run.
@@ -42,11 +49,12 @@ internal sealed class ThresholdReader
     // Not a fault, because such jobs have been accepted.
     private static void NoteUnmeasured(JsonValue condition, Threshold threshold, List<WorkflowSpec> named)
     {
-        if (named.Any(workflow => workflow.Tool is null)) return;
+        if (named.Any(one => one.Tool is null || ToolRules.TellsDetails(one.Tool.Tool))) return;
+        const string only = "k6, Locust and JMeter are the only load tools with";
         if (threshold.Step is not null)
-            condition.Note("measures nothing, because load tools have no steps; remove step");
-        else if (threshold.Metric == ThresholdMetric.CheckRate && named.All(w => w.Tool!.Tool != LoadTool.K6))
-            condition.Note("will fail, because k6 is the only load tool with checks; use errorRate");
+            condition.Note($"measures nothing, because {only} steps; remove step");
+        else if (threshold.Metric == ThresholdMetric.CheckRate)
+            condition.Note($"will fail, because {only} checks; use errorRate");
     }
 
     private static void CheckPhase(JsonValue condition, Phase phase, string? step, List<WorkflowSpec> named)
@@ -99,25 +107,33 @@ internal sealed class ThresholdReader
         return threshold;
     }
 
-    private static Threshold? Condition(JsonValue at)
+    private static Threshold? Condition(JsonValue at, bool isOwn = false)
     {
         if (at.Text() is not { } text) return null;
-        if (ThresholdGrammar.TryRead(text, out var threshold, out var allowed)) return threshold;
-        at.Refuse(allowed);
-        return null;
+        var isRead = isOwn
+            ? ThresholdGrammar.TryReadOwn(text, out var threshold, out var allowed)
+            : ThresholdGrammar.TryRead(text, out threshold, out allowed);
+        if (!isRead) at.Refuse(allowed);
+        return threshold;
     }
 
     private Threshold? Scoped(JsonValue item)
     {
         if (item.Fields() is not { } fields) return null;
         var at = fields.Require("condition");
-        var read = at is { } condition ? Condition(condition) : null;
-        var threshold = fields.Plain(read ?? new Threshold(default, default, 0, ""));
+        var metric = fields.Find("metric");
+        var read = at is { } condition ? Condition(condition, isOwn: metric is not null) : null;
+        var threshold = fields.Plain(read ?? new Threshold(default, default, 0, "")) with
+        {
+            OwnMetric = metric?.Name(),
+        };
         // A step without a name is called like its path, placeholders included.
         foreach (var (_, value) in fields.InOrder) value.UseText("", TextUse.Filled);
         if (read is null) return null;
         var (step, check) = (threshold.Step, threshold.Check);
-        if (check is not null && threshold.Metric != ThresholdMetric.CheckRate)
+        if (metric is not null && (step ?? check) is not null)
+            metric.Value.Fault("is about the whole script; remove step and check");
+        else if (check is not null && threshold.Metric != ThresholdMetric.CheckRate)
             at!.Value.Fault("is not about checks; use checkRate or remove check");
         if (step is not null && threshold.Metric is ThresholdMetric.Dropped or ThresholdMetric.DropRate)
             at!.Value.Fault("is about whole runs through the steps; remove step");

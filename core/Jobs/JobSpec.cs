@@ -112,7 +112,8 @@ public sealed partial record JobSpec(
     private IEnumerable<object> WrittenThresholds =>
         Thresholds.Select(one => BlockWriter.CountOf(one) == 1 ? one.Text : (object)one);
 
-    private int SinceOfThresholds => Thresholds.Any(one => one.Phase >= Phase.Run) ? 8
+    private int SinceOfThresholds => Thresholds.Any(IsOnStepOfScript) ? 9
+        : Thresholds.Any(one => one.Phase >= Phase.Run) ? 8
         : Thresholds.Any(one => one.Phase is not null) ? 5
         : 0;
 
@@ -128,6 +129,11 @@ public sealed partial record JobSpec(
     private IEnumerable<WorkflowSpec> WrittenWorkflows => Workflows.Where(one => one.Part.Index == 0);
 
     public ProtocolNeed ProtocolNeeded() => default(ProtocolNeed).With(this);
+
+    private bool IsOnStepOfScript(Threshold threshold) => threshold.Step is { } step
+        && Workflows.Where(one => (threshold.Workflow ?? one.Name) == one.Name).ToList() is var named
+        && named.Exists(one => ToolRules.TellsDetails(one.Tool?.Tool))
+        && !named.Exists(one => one.Scenario?.Steps.Any(known => known.Name == step) == true);
 }
 
 /// <summary>A file that comes with a job.</summary>

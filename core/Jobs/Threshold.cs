@@ -30,6 +30,9 @@ public enum ThresholdMetric : byte
 
     /// <summary>Requests a second while there was load, of all datacenters together.</summary>
     Rate,
+
+    /// <summary>All values of <see cref="Threshold.OwnMetric"/> together.</summary>
+    Sum,
 }
 
 public enum ThresholdOperator : byte { Below, AtMost, Above, AtLeast }
@@ -61,6 +64,12 @@ public sealed partial record Threshold(
     [Field(8, Max = JobLimits.NameLengthMax)]
     public string? Check { get; init; }
 
+    /// <summary>With it, latencies stand for its values, and requests for their number.</summary>
+    [JobField(9, Seen.ByAll, "Judges this [metric of a script](load-tools.md#thresholds)", Name = "metric",
+        Is = Forms.Name, IsPlain = false)]
+    [Field(11, Max = JobLimits.NameLengthMax)]
+    public string? OwnMetric { get; init; }
+
     [JobField(0, Seen.ByAll,
         "Ends the job as soon as the condition [can no longer hold](result.md#thresholds)", Example = "true")]
     [Field(9)]
@@ -74,12 +83,14 @@ public sealed partial record Threshold(
     internal bool WantsLess => Operator is ThresholdOperator.Below or ThresholdOperator.AtMost;
 
     /// <summary>The condition and what it is about, as text.</summary>
-    public string Described => Describe(Text, Workflow, Step, Check);
+    public string Described => Describe(Text, Workflow, Step, Check, OwnMetric);
 
     /// <inheritdoc cref="Described"/>
-    public static string Describe(string condition, string? workflow, string? step, string? check) =>
+    public static string Describe(
+        string condition, string? workflow, string? step, string? check, string? metric) =>
         string.Concat(
             condition,
+            metric is null ? "" : $" for metric '{metric}'",
             check is null ? "" : $" for check '{check}'",
             step is null ? "" : $" in step '{step}'",
             workflow is null ? "" : $" of workflow '{workflow}'");

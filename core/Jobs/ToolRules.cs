@@ -43,6 +43,10 @@ public static class ToolRules
 
     public static LoadToolTraits Of(LoadTool tool) => All[(int)tool];
 
+    /// <summary>Whether its results have steps, checks, metrics and a timeline.</summary>
+    public static bool TellsDetails(LoadTool? tool) =>
+        tool is LoadTool.K6 or LoadTool.Locust or LoadTool.JMeter;
+
     /// <summary>What an exit code says about a script or its load; null if it says nothing certain.</summary>
     public static string? JudgementOf(LoadTool? tool, int? exitCode) => (tool, exitCode) switch
     {

@@ -235,5 +235,5 @@ public sealed class StepJobs
 
     // A condition on the amount of load would fail the low steps, or tell nothing about the target.
     private static bool IsKept(Threshold threshold) =>
-        threshold.Metric is not (ThresholdMetric.Requests or ThresholdMetric.Rate);
+        threshold.Metric is not (ThresholdMetric.Requests or ThresholdMetric.Rate or ThresholdMetric.Sum);
 }

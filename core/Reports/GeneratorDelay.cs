@@ -46,6 +46,7 @@ internal static class GeneratorDelay
         var threshold = verdict.Threshold;
         // A nanosecond is a millionth of a millisecond.
         return verdict is { IsCrossed: true, MeasuredMillionths: { } measured } && threshold.WantsLess
+            && threshold.OwnMetric is null
             && lag is { } delay && delay > OnTime
             && measured - delay.Nanoseconds <= threshold.LimitMillionths;
     }

@@ -20,7 +20,7 @@ internal sealed record JobJudgement(
             [.. spec.Thresholds.Select(threshold => ThresholdVerdict.Of(threshold, spec, runs))];
         var isCompleted = state == JobState.Completed;
         // Data format 1 does not say which latencies were timeouts, so all count as successes.
-        if (isCompleted && spec.Workflows.Any(workflow => workflow.MakesLoad)
+        if (isCompleted && spec.Workflows.Any(workflow => workflow.MakesLoad) && !NeedsNoRequests(spec, runs)
             && !runs.Any(run => run.Counts && (run.Stats.Succeeded.Count > 0 || run.Stats.Digest.Count > 0)))
             verdicts.Add(ThresholdVerdict.NoSuccess);
         var missing = isCompleted
@@ -34,4 +34,10 @@ internal sealed record JobJudgement(
             LacksLoad: missing.Exists(one => !one.IsTolerated));
         return new JobJudgement(verdicts, missing, findings.Conclusion);
     }
+
+    // One script without requests must not excuse a workflow whose requests all failed.
+    private static bool NeedsNoRequests(JobSpec spec, List<WorkflowRun> runs) =>
+        !runs.Exists(run => run.Counts && run.Stats.Requests > 0)
+        && spec.Workflows.Where(workflow => workflow.MakesLoad).All(workflow => runs.Exists(run =>
+            run.Counts && run.Workflow == workflow.Name && run.Stats.WorksWithoutRequests));
 }

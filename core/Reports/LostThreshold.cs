@@ -46,6 +46,7 @@ public static class LostThreshold
 
     private static bool IsLost(Threshold threshold, JobSpec spec, List<(WorkflowRun Run, long Left)> runs)
     {
+        if (threshold.OwnMetric is not null && !IsFinal(threshold, spec, runs)) return false;
         var best = runs.SelectMany(run => ThresholdScope.Of(threshold, [run.Run]).Select(scoped => scoped with
         {
             Stats = Best(threshold, scoped.Stats, RestOf(scoped.Stats, run.Run.Stats, run.Left)) with
@@ -57,6 +58,13 @@ public static class LostThreshold
         }));
         return ThresholdVerdict.Of(threshold, ThresholdScope.Sum(spec, [.. best])).IsCrossed;
     }
+
+    // Nobody knows how many values a script will add, or how large they are. So a crossed threshold stays
+    // crossed only if it limits an extreme or the count.
+    private static bool IsFinal(Threshold threshold, JobSpec spec, List<(WorkflowRun Run, long Left)> runs) =>
+        threshold is { Metric: ThresholdMetric.MaxMs or ThresholdMetric.Requests, WantsLess: true }
+            or { Metric: ThresholdMetric.MinMs, WantsLess: false }
+        && ThresholdVerdict.Of(threshold, spec, runs.Select(run => run.Run)).MeasuredMillionths is not null;
 
     /// <summary>Every workflow of a slot, with the requests that are still to come.</summary>
     private static IEnumerable<(WorkflowRun Run, long Left)> RunsOf(JobStatus status, SlotStatus slot)
@@ -80,6 +88,8 @@ public static class LostThreshold
         if (workflow.PlannedRequests is { } planned)
             return isFirst ? Math.Max(0, planned - stats.Requests - stats.Dropped) : planned;
         if (!isFirst || stats.Ran < EstimateAfter) return Unknown;
+        // A script can make checks and metrics without requests.
+        if (workflow.Tool is not null && stats.Requests == 0) return Unknown;
         var warmUp = workflow.WarmUp ?? Duration.Zero;
         var before = PlannedLoad.Until(workflow, warmUp + stats.Ran);
         var done = before - PlannedLoad.Until(workflow, warmUp);
@@ -102,7 +112,7 @@ public static class LostThreshold
     /// <summary>The numbers after so many more requests, each as the threshold wants it.</summary>
     private static RunStats Best(Threshold threshold, RunStats now, long rest) => threshold.Metric switch
     {
-        _ when rest == 0 => now,
+        _ when rest == 0 || threshold.OwnMetric is not null => now,
         _ when threshold.Phase is { } phase => WithPhase(now, phase, rest, BestMicroseconds(threshold)),
         ThresholdMetric.CheckRate => WithChecks(now, rest, arePassed: !threshold.WantsLess),
         ThresholdMetric.Requests or ThresholdMetric.Rate or ThresholdMetric.Dropped

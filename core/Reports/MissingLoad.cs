@@ -173,7 +173,8 @@ public sealed record MissingLoad(
     private static IEnumerable<string> NeverRan(
         WorkflowSpec workflow, List<WorkflowRun> runs, StepCounts? steps)
     {
-        if (workflow.Scenario is null && runs.TrueForAll(run => run.Stats.Requests == 0))
+        if (workflow.Scenario is null
+            && runs.TrueForAll(run => run.Stats is { Requests: 0, WorksWithoutRequests: false }))
             yield return $"workflow '{workflow.Name}' made no request";
         if (steps?.NeverRan() is [_, ..] names)
             yield return $"{UnusedSteps.Named(names)} of workflow '{workflow.Name}' never ran";

@@ -35,6 +35,7 @@ internal static class ReportNotes
             notes.AddRange(runs.Where(run => run.Counts).GroupBy(run => run.Index - run.Part.Index)
                 .SelectMany(same => UnusedSteps.NotesOn(status.Spec.Workflows[same.Key], [.. same])));
         notes.AddRange(OfWorkloads(runs));
+        notes.AddRange(ScriptNames.NotesOn(status, runs));
         notes.AddRange(
             from run in runs.Where(run => run.Counts)
             let judging = thresholds.Where(one => (one.Threshold.Workflow ?? run.Workflow) == run.Workflow)

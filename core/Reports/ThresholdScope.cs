@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Reports;
 /// <summary>Finds the numbers that a threshold is about.</summary>
 internal static class ThresholdScope
 {
-    /// <summary>The runs of its workflow, each only with the numbers of its step and check.</summary>
+    /// <summary>The runs of its workflow, each only with the numbers of its step, check or metric.</summary>
     public static IEnumerable<WorkflowRun> Of(Threshold threshold, IEnumerable<WorkflowRun> runs) => runs
         .Where(run => run.Counts && (threshold.Workflow is null || run.Workflow == threshold.Workflow))
         .Select(run => run with { Stats = StatsOf(threshold, run.Stats) });
@@ -22,6 +22,8 @@ internal static class ThresholdScope
 
     private static RunStats StatsOf(Threshold threshold, RunStats stats)
     {
+        if (threshold.OwnMetric is { } name)
+            return RunStats.None with { Metrics = [.. stats.Metrics.Where(metric => metric.Name == name)] };
         List<CheckCount> checks =
         [
             .. stats.Checks.Where(check => threshold.Step is null || check.Step == threshold.Step)

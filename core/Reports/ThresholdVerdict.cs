@@ -8,7 +8,8 @@ namespace Hyperscale.Det.Reports;
 /// <summary>The verdict on a threshold.</summary>
 /// <remarks>Comparisons are exact, with integers and fractions. A threshold on something that was not
 /// measured is crossed; otherwise, a target that is down would pass. The numbers of requests and of dropped
-/// requests are always measured, even if they are 0.</remarks>
+/// requests are always measured, even if they are 0, unless they are about a name that a script lacks.
+/// </remarks>
 /// <param name="MeasuredMillionths">In millionths of the metric's unit, rounded down; null if nothing was
 /// measured.</param>
 public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMillionths, bool IsCrossed)
@@ -20,7 +21,9 @@ public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMilli
 
     /// <param name="runs">Of the whole job.</param>
     internal static ThresholdVerdict Of(Threshold threshold, JobSpec spec, IEnumerable<WorkflowRun> runs) =>
-        Of(threshold, ThresholdScope.Sum(spec, [.. ThresholdScope.Of(threshold, runs)]));
+        ScriptNames.GapOf(threshold, spec, runs) is null
+            ? Of(threshold, ThresholdScope.Sum(spec, [.. ThresholdScope.Of(threshold, runs)]))
+            : new ThresholdVerdict(threshold, null, IsCrossed: true);
 
     public static ThresholdVerdict Of(Threshold threshold, ThresholdNumbers numbers)
     {
@@ -58,6 +61,8 @@ public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMilli
         Threshold threshold, ThresholdNumbers numbers)
     {
         var stats = numbers.Stats;
+        if (threshold.OwnMetric is not null)
+            return stats.Metrics is [{ Values.Count: > 0 } metric] ? Measure(threshold, metric) : null;
         return threshold.Metric switch
         {
             // A nanosecond is a millionth of a millisecond.
@@ -75,6 +80,22 @@ public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMilli
             ThresholdMetric.Requests => (Millionths(stats.Requests), Int128.One),
             ThresholdMetric.Dropped => (Millionths(stats.Dropped), Int128.One),
             ThresholdMetric.Rate => numbers.RateMillionths is { } rate ? (rate, Int128.One) : null,
+            ThresholdMetric.Sum => null,
+        };
+    }
+
+    private static (Int128 Numerator, Int128 Denominator)? Measure(Threshold threshold, ScriptMetric metric)
+    {
+        var sum = (Int128)metric.Thousandths * 1000;
+        return threshold.Metric switch
+        {
+            ThresholdMetric.Requests => (Millionths(metric.Values.Count), Int128.One),
+            ThresholdMetric.Sum or ThresholdMetric.AvgMs when metric.IsSumClamped => null,
+            ThresholdMetric.Sum => (sum, Int128.One),
+            ThresholdMetric.AvgMs => (sum, metric.Values.Count),
+            _ => !metric.IsClamped && LatencyOf(threshold, metric.Values) is { } value
+                ? (value.Nanoseconds, Int128.One)
+                : null,
         };
     }
 

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Measurement;
 
 namespace Hyperscale.Det.Results;
 
@@ -16,7 +17,8 @@ public readonly record struct JobMask(string? Reader)
     private const string DetailStart = ": ";
 
     // The kinds of errors that no load tool or script can have worded.
-    private const string PlainKind = "^(status [0-9]{3}|timeout|no answer|check failed|other)$";
+    private const string PlainKind =
+        "^(status [0-9]{3}|grpc status [0-9]{1,2}|timeout|no answer|check failed|other)$";
 
     /// <summary>Whether the reader gets such a job masked. A job without an owner is only for operators,
     /// because nobody knows whose secrets it has.</summary>
@@ -116,7 +118,11 @@ public readonly record struct JobMask(string? Reader)
         Notes =
             NoteCount.Merge(stats.Notes.Select(note => note with { Text = WithoutDetail(note.Text) }), []),
         ErrorKinds = spec.Kind == WorkflowKind.Http ? stats.ErrorKinds : PlainKindsOf(stats),
+        Timeline = spec.Kind == WorkflowKind.Http ? stats.Timeline : WithPlainKinds(stats.Timeline),
     };
+
+    private static Timeline WithPlainKinds(Timeline timeline) =>
+        timeline.WithErrorKinds([.. timeline.ErrorKinds.Select(one => one with { Kind = Plain(one.Kind) })])!;
 
     private static List<ErrorCount> PlainKindsOf(RunStats stats) =>
     [

@@ -46,9 +46,10 @@ internal static class PooledParts
         return pooled;
     }
 
-    // The gate estimates what is still to come from the steps and checks of each running part.
-    private static bool NeedsEachPart(Threshold threshold) =>
-        threshold.Abort && (threshold.Step is not null || threshold.Metric == ThresholdMetric.CheckRate);
+    // The gate estimates what is still to come from the steps, checks and metrics of each running part.
+    private static bool NeedsEachPart(Threshold threshold) => threshold.Abort
+        && ((threshold.Step ?? threshold.OwnMetric) is not null
+            || threshold.Metric == ThresholdMetric.CheckRate);
 
     // A gate cannot read a part with larger counts.
     private static bool IsWithinLimits(RunStats stats) =>

@@ -110,6 +110,11 @@ public sealed partial record RunStats(
     [Field(27, Max = JobLimits.WallTimeMax)]
     public WallTime? Began { get; init; }
 
+    /// <summary>Whether a script without requests has shown by its checks or its own metrics that it works.
+    /// </summary>
+    [Field(28)]
+    public bool WorksWithoutRequests { get; init; }
+
     /// <summary>Latencies from data format 1; empty in newer data.</summary>
     [Field(7, Name = "latency")]
     public LatencyDigest Digest { get; init; } = LatencyDigest.Empty;
@@ -145,6 +150,7 @@ public sealed partial record RunStats(
             CpuMilliseconds = CpuMilliseconds,
             PeakMemoryBytes = PeakMemoryBytes,
             Unsent = Unsent,
+            WorksWithoutRequests = WorksWithoutRequests,
         };
 
     /// <summary>The same with wider latency buckets, and with no latencies in the timeline.</summary>
@@ -224,6 +230,7 @@ public sealed partial record RunStats(
         Unsent = UnsentLoad.Merge(Unsent, other.Unsent),
         Users = (Users + other.Users) ?? Users ?? other.Users,
         Began = Began < other.Began ? Began : other.Began ?? Began,
+        WorksWithoutRequests = WorksWithoutRequests || other.WorksWithoutRequests,
     };
 
     // Beyond the limit, the first kinds by name stay and the rest is summed. So the result does not depend on

@@ -18,14 +18,29 @@ public sealed partial record ScriptMetric(
 
     public const long SumMax = long.MaxValue / 2;
 
+    /// <summary>Whether <see cref="Values"/> has its nearest limit in place of a value that was negative or
+    /// too large.</summary>
+    [Field(4)]
+    public bool IsClamped { get; init; }
+
+    /// <summary>Whether the sum has stopped at its limit.</summary>
+    public bool IsSumClamped => Math.Abs(Thousandths) == SumMax;
+
     /// <summary>Adds the metrics with the same name. They keep their order.</summary>
     /// <remarks>Those beyond <see cref="CountMax"/> are summed as <c>other</c>.</remarks>
     public static IReadOnlyList<ScriptMetric> Merge(
         IReadOnlyList<ScriptMetric> a, IReadOnlyList<ScriptMetric> b) =>
         NamedSums.Of(a, b, one => one.Name, Sum, CountMax, one => one with { Name = NamedSums.Other });
 
-    private static ScriptMetric Sum(ScriptMetric a, ScriptMetric b) =>
-        new(a.Name, Math.Clamp(a.Thousandths + b.Thousandths, -SumMax, SumMax), a.Values.Merge(b.Values));
+    private static ScriptMetric Sum(ScriptMetric a, ScriptMetric b) => a with
+    {
+        // A sum that has lost a part must not come back into range.
+        Thousandths = a.IsSumClamped || b.IsSumClamped
+            ? SumMax
+            : Math.Clamp(a.Thousandths + b.Thousandths, -SumMax, SumMax),
+        Values = a.Values.Merge(b.Values),
+        IsClamped = a.IsClamped || b.IsClamped,
+    };
 
     // Sums over a whole job must fit 64 bits.
     private void AfterRead(ref FieldReader reader)

@@ -29,7 +29,8 @@ public sealed partial record StepStats(
     [Field(8, Max = JobLimits.CountMax)]
     public long? Held { get; init; }
 
-    /// <summary>Empty for the only step of a workflow, and if it was not recorded.</summary>
+    /// <summary>Empty for the only step in a job file, and if it was not recorded. The only step of a script
+    /// has one, because other workers may find more steps.</summary>
     [Field(9)]
     public Timeline Timeline { get; init; } = Timeline.Empty;
 
@@ -71,11 +72,13 @@ public sealed partial record CheckCount(
 }
 
 /// <summary>Sums of two lists by name, in the order in which names first occur.</summary>
-internal static class NamedSums
+/// <remarks>A list that ends with <see cref="Other"/> was cut, and may hide any name that it lacks. Such a
+/// name of the other list joins the rest, so a named sum is never partial.</remarks>
+public static class NamedSums
 {
     public const string Other = "other";
 
-    public static IReadOnlyList<T> Of<T>(
+    internal static IReadOnlyList<T> Of<T>(
         IReadOnlyList<T> a,
         IReadOnlyList<T> b,
         Func<T, string> nameOf,
@@ -87,7 +90,10 @@ internal static class NamedSums
         if (a.Count == 0 && b.Count <= countMax) return b;
         var places = new SortedMap<string, int>();
         var sums = new List<T>();
-        foreach (var item in a.Concat(b)) Add(item);
+        var rest = nameOf(asOther(a.Count > 0 ? a[0] : b[0]));
+        var (inA, inB) = (NamesIfCut(a), NamesIfCut(b));
+        foreach (var item in a.Concat(b).Where(IsWhole)) Add(item);
+        foreach (var item in a.Concat(b).Where(item => !IsWhole(item))) Add(asOther(item));
         if (sums.Count <= countMax) return sums;
         var surplus = sums.Skip(countMax - 1).Select(asOther).Aggregate(add);
         sums.RemoveRange(countMax - 1, sums.Count - countMax + 1);
@@ -96,6 +102,15 @@ internal static class NamedSums
         else sums.Add(surplus);
         Invariant.Holds(sums.Count <= countMax);
         return sums;
+
+        List<string>? NamesIfCut(IReadOnlyList<T> list) => list.Count > 0 && nameOf(list[^1]) == rest
+            ? [.. list.Select(nameOf).Order(StringComparer.Ordinal)]
+            : null;
+
+        bool IsWhole(T item) => !Hides(inA, item) && !Hides(inB, item);
+
+        bool Hides(List<string>? names, T item) =>
+            names?.BinarySearch(nameOf(item), StringComparer.Ordinal) < 0;
 
         void Add(T item)
         {

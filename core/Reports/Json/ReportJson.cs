@@ -161,7 +161,7 @@ public sealed record ReportJson(
             Timeline = report.Workflows.Count > 1 ? TimelineJson.Of(row.Stats.Timeline) : null,
             SentLoad = SentLoadJson.Of(status, workflow, row, report),
             Metrics = ScriptMetricJson.In(row.Stats),
-            Steps = row.Stats.Steps.Count == 0 ? null : [.. row.Stats.Steps.Select(StepJson.Of)],
+            Steps = StepJson.In(row.Stats),
             Checks = row.Stats.Checks.Count == 0 ? null : [.. row.Stats.Checks.Select(CheckJson.Of)],
         };
         // Only comparisons and later jobs need the rest, and a running job is asked for often.
@@ -263,6 +263,10 @@ public sealed record ThresholdJson(string Text, decimal? Value, bool Passed)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Check { get; init; }
 
+    /// <summary>The metric of a script that it is about; absent if it is about requests or checks.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Metric { get; init; }
+
     /// <summary>Whether the numbers that it is about were never reported; absent if not.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUnknown { get; init; }
@@ -275,10 +279,11 @@ public sealed record ThresholdJson(string Text, decimal? Value, bool Passed)
         Workflow = verdict.Threshold.Workflow,
         Step = verdict.Threshold.Step,
         Check = verdict.Threshold.Check,
+        Metric = verdict.Threshold.OwnMetric,
     };
 
     /// <inheritdoc cref="Threshold.Described"/>
-    public string Described() => Threshold.Describe(Text, Workflow, Step, Check);
+    public string Described() => Threshold.Describe(Text, Workflow, Step, Check, Metric);
 }
 
 /// <summary>The merged numbers of one workflow, datacenter or worker.</summary>

@@ -25,6 +25,14 @@ public sealed record StepJson(
         {
             Timeline = TimelineJson.Of(step.Timeline),
         }.With<StepJson>(step.Traffic);
+
+    /// <summary>Null without steps.</summary>
+    internal static IReadOnlyList<StepJson>? In(RunStats stats) => stats.Steps switch
+    {
+        [] => null,
+        [var only] => [Of(only with { Timeline = Measurement.Timeline.Empty })],
+        var all => [.. all.Select(Of)],
+    };
 }
 
 /// <summary>The requests of a workflow that ended in one of its stages.</summary>

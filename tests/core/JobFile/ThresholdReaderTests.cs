@@ -64,8 +64,10 @@ public sealed class ThresholdReaderTests
 
     [Theory]
     [InlineData("k6", "'checkRate > 0.9'", 0)]
-    [InlineData("locust", "'checkRate > 0.9'", 1)]
-    [InlineData("k6", "{ 'condition': 'p95Ms < 5', 'step': 'pay' }", 1)]
+    [InlineData("locust", "'checkRate > 0.9'", 0)]
+    [InlineData("artillery", "'checkRate > 0.9'", 1)]
+    [InlineData("jmeter", "{ 'condition': 'p95Ms < 5', 'step': 'pay' }", 0)]
+    [InlineData("artillery", "{ 'condition': 'p95Ms < 5', 'step': 'pay' }", 1)]
     public void A_threshold_that_a_tool_cannot_measure_gets_a_note(string kind, string threshold, int notes)
     {
         var json = TestJob.With(

@@ -195,6 +195,7 @@ internal static partial class JobGens
                 Workflow = workflow,
                 Step = step,
                 Check = step,
+                OwnMetric = workflow,
                 Abort = abort,
             });
 

@@ -17,9 +17,10 @@ internal static class ValidJobs
     private static readonly Gen<string> Text =
         Gen.String[Gen.OneOf(Character, Gen.Char['\u0001', '\u007F']), 0, 30];
 
-    // A checkRate needs steps.
+    // A checkRate needs steps, and a sum needs a script.
     private static readonly Gen<Threshold> Threshold =
-        from metric in Gen.Enum<ThresholdMetric>().Where(metric => metric != ThresholdMetric.CheckRate)
+        from metric in Gen.Enum<ThresholdMetric>()
+            .Where(metric => metric is not (ThresholdMetric.CheckRate or ThresholdMetric.Sum))
         from comparison in Gen.Enum<ThresholdOperator>()
         let isShare = metric is ThresholdMetric.ErrorRate or ThresholdMetric.DropRate
         from limit in Gen.Long[0, isShare ? 1_000_000 : 1_000_000_000_000_000_000]

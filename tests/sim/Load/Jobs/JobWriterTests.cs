@@ -13,6 +13,9 @@ public sealed class JobWriterTests
     // The command line replaces these before a gate sees the job.
     private static readonly string[] OfCommandLine = ["variables.env", "variables.default"];
 
+    // Only the script of a real load tool has metrics of its own.
+    private static readonly string[] OfScripts = ["thresholds.metric"];
+
     private static readonly JsonNode Schema =
         JsonNode.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "job-file.schema.json")))!;
 
@@ -33,7 +36,7 @@ public sealed class JobWriterTests
         var used = SeedsInCi("load").Select(JobWriter.Write).Concat(inClusters)
             .SelectMany(job => Used(JsonNode.Parse(job.Text), Schema, ""));
 
-        Assert.Equal(OfCommandLine.Order(), AllFields().Except(used).Order());
+        Assert.Equal(OfCommandLine.Concat(OfScripts).Order(), AllFields().Except(used).Order());
     }
 
     [Fact]
