@@ -1,44 +1,52 @@
+using System.Buffers;
 using System.Text;
 
 namespace Hyperscale.Det.Shell.LoadTools;
 
 /// <summary>Splits lines of comma-separated values, and finds values by the name of their column.</summary>
-internal sealed class CsvTable(IReadOnlyList<string> columns)
+/// <remarks>Readers need few columns of a line, so a value becomes a text only when they ask.</remarks>
+internal sealed class CsvTable
 {
-    private IReadOnlyList<string> _values = [];
+    private readonly Dictionary<string, int> _columns = [];
+    private readonly ArrayBufferWriter<byte> _line = new();
+    private readonly List<Range> _values = [];
 
-    /// <summary>The value of the current line; empty if it has none.</summary>
-    public string this[string column]
+    /// <param name="names">The line with the names of the columns.</param>
+    public CsvTable(ReadOnlySpan<byte> names)
     {
-        get
-        {
-            for (var i = 0; i < columns.Count && i < _values.Count; i++)
-                if (columns[i] == column) return _values[i];
-            return "";
-        }
+        Read(names);
+        for (var i = 0; i < _values.Count; i++) _columns.TryAdd(ValueAt(i), i);
+        _values.Clear();
     }
 
-    public void Read(ReadOnlySpan<byte> line) => _values = Split(line);
+    /// <summary>The value of the current line; empty if it has none.</summary>
+    public string this[string column] =>
+        _columns.TryGetValue(column, out var i) && i < _values.Count ? ValueAt(i) : "";
 
-    /// <summary>The values of a line. Quotes around a value can hold commas and doubled quotes.</summary>
-    public static IReadOnlyList<string> Split(ReadOnlySpan<byte> line)
+    /// <summary>Quotes around a value can hold commas and doubled quotes.</summary>
+    public void Read(ReadOnlySpan<byte> line)
     {
-        var text = Encoding.UTF8.GetString(line.TrimEnd("\r"u8));
-        if (!text.Contains('"', StringComparison.Ordinal)) return text.Split(',');
-        var (values, value, isQuoted) = (new List<string>(), new StringBuilder(), false);
-        for (var i = 0; i < text.Length; i++)
+        line = line.TrimEnd("\r"u8);
+        _line.ResetWrittenCount();
+        _line.Write(line);
+        _values.Clear();
+        var (start, isQuoted) = (0, false);
+        for (var i = 0; i < line.Length; i++)
         {
-            if (isQuoted && text[i] == '"' && i + 1 < text.Length && text[i + 1] == '"')
-                value.Append(text[i++]);
-            else if (text[i] == '"') isQuoted = !isQuoted;
-            else if (text[i] != ',' || isQuoted) value.Append(text[i]);
-            else
-            {
-                values.Add(value.ToString());
-                value.Clear();
-            }
+            if (line[i] == '"') isQuoted = !isQuoted;
+            if (line[i] != ',' || isQuoted) continue;
+            _values.Add(start..i);
+            start = i + 1;
         }
 
-        return [.. values, value.ToString()];
+        _values.Add(start..line.Length);
+    }
+
+    private string ValueAt(int index)
+    {
+        var value = _line.WrittenSpan[_values[index]];
+        return value is [(byte)'"', .. var inner, (byte)'"']
+            ? Encoding.UTF8.GetString(inner).Replace("\"\"", "\"", StringComparison.Ordinal)
+            : Encoding.UTF8.GetString(value);
     }
 }

@@ -10,12 +10,14 @@ internal sealed class JMeterAdapter : ToolAdapter
 
     // The worker's JMeter may have other defaults, and the lines do not name their columns.
     private static readonly string[] Saved =
-        ["time", "response_code", "response_message", "thread_name", "successful", "bytes", "autoflush"];
+    [
+        "time", "label", "response_code", "response_message", "thread_name", "successful",
+        "assertion_results_failure_message", "bytes", "thread_counts", "autoflush",
+    ];
 
     private static readonly string[] Unsaved =
     [
-        "label", "thread_counts", "data_type", "assertion_results_failure_message",
-        "sent_bytes", "url", "filename", "latency", "encoding", "sample_count", "hostname",
+        "data_type", "sent_bytes", "url", "filename", "latency", "encoding", "sample_count", "hostname",
         "idle_time", "connect_time", "subresults",
     ];
 

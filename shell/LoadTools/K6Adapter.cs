@@ -17,17 +17,25 @@ internal sealed class K6Adapter : ToolAdapter
         .. Load(run), .. Segment(run), .. run.Spec.Arguments, run.Spec.Script!,
     ];
 
+    public override IEnumerable<string> Environment(ToolRun run) => ["K6_CSV_TIME_FORMAT=unix_milli"];
+
+    public override bool HidesErrors(ToolRun run) => OptionsAgainstLog(run).Any();
+
     public override IEnumerable<string> Notes(ToolRun run)
     {
-        if (run.Option("--log-output") is not (null or "stderr" or "stdout"))
-            yield return NoLog("--log-output");
-        if (run.Option("--log-format") == "raw") yield return NoLog("--log-format");
+        foreach (var option in OptionsAgainstLog(run)) yield return NoLog(option);
         if (run.Part.Count > 1)
             yield return "each worker runs a k6 of its own: rps, setup(), teardown() and __VU are for each "
                 + "worker, not for all together";
     }
 
     public override ResultReader NewReader(ToolRun run) => new K6Reader(run.Spec.Url, run.HasLoad);
+
+    private static IEnumerable<string> OptionsAgainstLog(ToolRun run)
+    {
+        if (run.Option("--log-output") is not (null or "stderr" or "stdout")) yield return "--log-output";
+        if (run.Option("--log-format") == "raw") yield return "--log-format";
+    }
 
     private static string NoLog(string option) =>
         "the result cannot tell whether the script threw exceptions or made invalid requests, because the "

@@ -90,7 +90,7 @@ internal sealed partial class K6Messages(bool hasVus)
     // Only errors of iterations name their executor. The second form is that of --log-format json.
     [GeneratedRegex(
         $"""{Level}error msg=("{Quoted}"|(?<text>[^" ]+)) executor="""
-        + $$"""|^\{"executor":"[^"]*","level":"error","msg":"{{Quoted}}""")]
+        + $$"""|^\{"executor":"[^"]*",("hint":"[^"]*",)?"level":"error","msg":"{{Quoted}}""")]
     private static partial Regex IterationError();
 
     [GeneratedRegex($$"""{{Level}}error msg="{{Quoted}}|^\{.*"level":"error","msg":"{{Quoted}}""")]

@@ -30,7 +30,7 @@ internal sealed class LocustAdapter : ToolAdapter
         .. run.Vus is { } vus ? [$"HYPERSCALE_VUS={vus}"] : (string[])[],
     ];
 
-    public override ResultReader NewReader(ToolRun run) => new OwnScriptReader(null, run.Part.Count > 1);
+    public override ResultReader NewReader(ToolRun run) => new LocustReader(run.Part.Count > 1);
 
     private static string SpawnRate(ToolRun run, long vus) =>
         ToolRun.Text(Math.Max(0.001m, (decimal)vus / Math.Max(1, run.RampSeconds)));

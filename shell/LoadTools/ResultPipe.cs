@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.LoadTools.Counts;
 using Hyperscale.Det.Shell.Platform;
@@ -26,12 +27,18 @@ internal sealed class ResultPipe
     // All threads use the reader and the results.
     private readonly Lock _lock = new();
     private readonly ResultReader _reader;
-    private readonly ToolResults _results = new();
+    private readonly ToolResults _results;
     private Thread[] _threads = [];
     private long _started;
 
-    public ResultPipe(ToolRun run, Action<WorkloadReport> report) =>
+    public ResultPipe(ToolRun run, Action<WorkloadReport> report)
+    {
         (_run, _report, _reader) = (run, report, ToolAdapter.Of(run.Spec.Tool).NewReader(run));
+        _results = new ToolResults
+        {
+            Details = ToolRules.TellsDetails(run.Spec.Tool) ? new ScriptDetails(TimeProvider.System) : null,
+        };
+    }
 
     private Duration Elapsed => new((long)Stopwatch.GetElapsedTime(_started).TotalNanoseconds);
 
@@ -51,6 +58,7 @@ internal sealed class ResultPipe
         if (!_threads.All(thread => thread.Join(EndMax)))
             return new WorkloadReport(null, null, $"{_run.Name} did not end its results");
         _reader.End(_results);
+        _results.Details?.End();
         var review = new ToolReview(_run, _results, Elapsed);
         review.AddNotes(isWhole: exitCode == 0 && !isInterrupted);
         // A tool that failed has often written half of its results.
@@ -80,7 +88,8 @@ internal sealed class ResultPipe
             lock (_lock)
             {
                 if (!_reader.Read(line, _results)) Show(output, line);
-                if (_results.IsEmpty || Stopwatch.GetElapsedTime(told) < ReportInterval) continue;
+                if (_results is { IsEmpty: true, Details: null }) continue;
+                if (Stopwatch.GetElapsedTime(told) < ReportInterval) continue;
                 told = Stopwatch.GetTimestamp();
                 _report(new WorkloadReport(Numbers(new ToolReview(_run, _results, Elapsed).Ran), null, null));
             }

@@ -39,6 +39,9 @@ internal abstract class ToolAdapter
     /// <summary>Notes for the result that follow from the job file alone.</summary>
     public virtual IEnumerable<string> Notes(ToolRun run) => [];
 
+    /// <summary>Whether the arguments keep us from seeing the errors of the script.</summary>
+    public virtual bool HidesErrors(ToolRun run) => false;
+
     public abstract ResultReader NewReader(ToolRun run);
 
     public static ToolAdapter Of(LoadTool tool) => All[(int)tool];

@@ -34,11 +34,13 @@ internal sealed class ToolReview(ToolRun run, ToolResults results, Duration elap
             if (results.Script.ErrorOfEveryRun is { } error)
                 return $"every run of the script ended with an error, such as {error}";
             // A script can have less to do than there are workers.
-            return results.IsEmpty && (run.HasLoad || run.Part.Count == 1)
-                ? $"{run.Name} made no requests, or none of them ended; see its output"
-                : null;
+            if (!results.IsEmpty || WorksWithoutRequests || (!run.HasLoad && run.Part.Count > 1)) return null;
+            return $"{run.Name} made no requests, or none of them ended; see its output";
         }
     }
+
+    private bool WorksWithoutRequests => results is { IsEmpty: true, HasInvalidRequests: false }
+        && results.Script.HasOwnResults && !_tool.HidesErrors(run);
 
     private Duration Planned => Duration.FromSeconds(run.Seconds);
 
@@ -54,13 +56,14 @@ internal sealed class ToolReview(ToolRun run, ToolResults results, Duration elap
     /// <param name="isWhole">Whether the tool ended well, and by itself.</param>
     public void AddNotes(bool isWhole)
     {
+        results.WorksWithoutRequests = WorksWithoutRequests;
         foreach (var note in _tool.Notes(run)) results.Note(note);
         foreach (var option in Overrides)
             results.Note($"the argument {option} of {run.Name} overrides the load of the job file");
         if (IsTooLong)
             results.Note($"the load took longer than the duration of {Planned}: the script overrides the "
                 + "duration, or its last runs ended late");
-        if (isWhole && IsTooShort && !results.IsEmpty)
+        if (isWhole && IsTooShort && (!results.IsEmpty || WorksWithoutRequests))
             results.Note($"{run.Name} ended the load before the duration of {Planned} was over");
         if (isWhole && _tool.SkipsLateRequests && !Overrides.Any()) DropShortfall();
         if (isWhole && run.HasLoad && !Overrides.Any()) CountEarlyEnd();

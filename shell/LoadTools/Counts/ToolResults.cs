@@ -25,7 +25,9 @@ internal sealed class ToolResults
         [$"{NotSent}no free user", $"{NotSent}invalid request", $"{NotSent}maxDuration was over"];
 
     private readonly long[] _dropped = new long[DropKinds.Length];
-    private readonly OrderedDictionary<string, (long Passed, long Failed)> _checks = [];
+    private readonly NamedCounts<(string Step, string Name), Verdicts> _checks =
+        new(ChecksMax + 1, (NamedSums.Other, NamedSums.Other), () => new());
+
     private readonly SortedDictionary<string, long> _errors = new(StringComparer.Ordinal);
     private readonly HistogramRecorder _failed = new();
 
@@ -45,7 +47,15 @@ internal sealed class ToolResults
 
     public bool IsEmpty => Requests == 0;
 
-    public ScriptErrors Script { get; } = new();
+    public bool HasInvalidRequests => _dropped[(int)DropReason.InvalidRequest] > 0;
+
+    /// <inheritdoc cref="RunStats.WorksWithoutRequests"/>
+    public bool WorksWithoutRequests { get; set; }
+
+    public ScriptRuns Script { get; } = new();
+
+    /// <summary>Null for a tool that tells only totals, and for the file of a command.</summary>
+    public ScriptDetails? Details { get; init; }
 
     /// <summary>The load took at least so long.</summary>
     public double SecondsMin => _times is var (first, last) ? Math.Min(last - first, SecondsLimit) : 0;
@@ -67,19 +77,37 @@ internal sealed class ToolResults
         if (milliseconds is { } latency) AddFailedLatency(latency, 1);
     }
 
+    /// <summary>Counts a request in the totals, in its step and in the timeline.</summary>
+    public void Add(ToolRequest request)
+    {
+        var kind = request.Error is { } error ? KindOf(error) : null;
+        if (kind is not null) Fail(kind, request.Milliseconds);
+        else if (request.Milliseconds is { } milliseconds) Succeed(milliseconds);
+        else Count(1);
+        AddBytes(request.Bytes);
+        Details?.Add(request with { Error = kind });
+    }
+
     /// <summary>Requests that have ended, with errors.</summary>
     public void Count(long requests) => Requests = Sum(Requests, requests);
 
     /// <summary>Requests or runs that were due and not sent.</summary>
-    public void Drop(long count, DropReason reason = DropReason.NoFreeUser) =>
-        _dropped[(int)reason] += Math.Clamp(count, 0, JobLimits.CountMax - _dropped.Sum());
-
-    public void AddCheck(string name, bool isPassed)
+    /// <param name="at">As in <see cref="ToolRequest"/>.</param>
+    public void Drop(long count, DropReason reason = DropReason.NoFreeUser, double at = 0)
     {
-        name = ErrorText.OneLine(name, JobLimits.NameLengthMax);
-        if (name == "" || (_checks.Count >= ChecksMax && !_checks.ContainsKey(name))) name = OtherError;
-        var (passed, failed) = _checks.GetValueOrDefault(name);
-        _checks[name] = isPassed ? (passed + 1, failed) : (passed, failed + 1);
+        count = Math.Clamp(count, 0, JobLimits.CountMax - _dropped.Sum());
+        _dropped[(int)reason] += count;
+        Details?.Drop(at, count);
+    }
+
+    /// <param name="step">Empty if it belongs to none.</param>
+    public void AddCheck(string step, string name, bool isPassed, long count = 1)
+    {
+        var check = _checks[(step == "" ? "" : NamedCounts.Own(step), NamedCounts.Own(name))];
+        // The counts of all checks together have a limit.
+        const long most = JobLimits.CountMax / (ChecksMax + 1);
+        if (isPassed) check.Passed = Sum(check.Passed, count, most);
+        else check.Failed = Sum(check.Failed, count, most);
     }
 
     /// <summary>The load was under way at this time, in seconds of any clock.</summary>
@@ -122,11 +150,7 @@ internal sealed class ToolResults
     public void AddErrors(string kind, long count)
     {
         if (count <= 0) return;
-        var name = ErrorText.OneLine(kind, JobLimits.NameLengthMax / 2);
-        // Some kinds are kept for the others and for dropped requests.
-        var isFull = _errors.Count >= JobLimits.ErrorKindsMax - 1 - DropKinds.Length;
-        if ((isFull && !_errors.ContainsKey(name)) || name == "" || DropKinds.Contains(name))
-            name = OtherError;
+        var name = KindOf(kind);
         _errors[name] = Sum(_errors.GetValueOrDefault(name), count);
     }
 
@@ -169,7 +193,7 @@ internal sealed class ToolResults
             if (errors > 0) kinds[kind] = Math.Min(count, errors);
         foreach (var (kind, count) in DropKinds.Zip(_dropped))
             if (count > 0) kinds[kind] = count;
-        return new RunStats(
+        var stats = new RunStats(
             Requests, errors, _dropped.Sum(), _bytes, succeeded,
             [.. kinds.Select(kind => new ErrorCount(kind.Key, kind.Value))])
         {
@@ -178,16 +202,37 @@ internal sealed class ToolResults
             Runs = Script.Runs,
             Unsent = Unsent,
             Checks =
-                [.. _checks.Select(one => new CheckCount("", one.Key, one.Value.Passed, one.Value.Failed))],
+            [
+                .. from one in _checks.All
+                   select new CheckCount(one.Key.Step, one.Key.Name, one.Value.Passed, one.Value.Failed),
+            ],
             Notes = _notes.All,
+            WorksWithoutRequests = WorksWithoutRequests,
         };
+        return Details?.AddTo(stats) ?? stats;
     }
 
     /// <summary>Adds up to a limit. A negative number counts as none.</summary>
     public static long Sum(long a, long b, long max = JobLimits.CountMax) => a + Math.Clamp(b, 0, max - a);
 
-    private static long Nanoseconds(double milliseconds) =>
+    public static long Nanoseconds(double milliseconds) =>
         double.IsFinite(milliseconds)
             ? (long)Math.Clamp(milliseconds * 1e6, 0, HistogramBuckets.LatencyMax)
             : 0;
+
+    private string KindOf(string error)
+    {
+        var name = ErrorText.OneLine(error, JobLimits.NameLengthMax / 2);
+        // Some kinds are kept for the others and for dropped requests.
+        var isFull = _errors.Count >= JobLimits.ErrorKindsMax - 1 - DropKinds.Length;
+        return (isFull && !_errors.ContainsKey(name)) || name == "" || DropKinds.Contains(name)
+            ? OtherError
+            : name;
+    }
+
+    private sealed class Verdicts
+    {
+        public long Passed { get; set; }
+        public long Failed { get; set; }
+    }
 }

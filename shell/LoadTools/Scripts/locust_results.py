@@ -4,7 +4,7 @@ import json
 import os
 import sys
 import time
-from collections import Counter
+from collections import Counter, defaultdict
 from urllib.parse import urlsplit
 
 import gevent
@@ -19,6 +19,7 @@ from locust.user.task import LOCUST_STATE_STOPPING, TaskSet
 INTERVAL_SECONDS = 0.5
 LATENCIES_PER_LINE = 100
 MESSAGE_LENGTH = 200
+PIPE_BYTES = 4096
 VUS = int(os.environ.get("HYPERSCALE_VUS", 0))
 TARGET = urlsplit(os.environ.get("HYPERSCALE_URL", "")).netloc.lower()
 PIPE = os.open(os.environ["HYPERSCALE_RESULTS"], os.O_WRONLY | os.O_APPEND)
@@ -27,9 +28,39 @@ PIPE = os.open(os.environ["HYPERSCALE_RESULTS"], os.O_WRONLY | os.O_APPEND)
 JUMPS = (InterruptTaskSet, RescheduleTask, RescheduleTaskImmediately, StopUser)
 
 
-# Lines of several processes do not mix, as each is shorter than what a pipe takes at once.
-def tell(line):
-    os.write(PIPE, (line + "\n").encode(errors="replace"))
+# Lines of several processes do not mix, as no write is longer than what a pipe takes at once.
+def tell(*lines):
+    batch = b""
+    for line in lines:
+        data = (line + "\n").encode(errors="replace")
+        if batch and len(batch) + len(data) > PIPE_BYTES:
+            os.write(PIPE, batch)
+            batch = b""
+        batch += data
+    os.write(PIPE, batch)
+
+
+def as_json(**fields):
+    return json.dumps(fields, ensure_ascii=False, separators=(",", ":"))
+
+
+def tell_users(count):
+    tell(as_json(at=round(time.time() * 1000), users=count))
+
+
+class Requests:
+    """Those with the same name and error that ended in the same second."""
+
+    def __init__(self):
+        self.at = 0
+        self.bytes = 0
+        self.latencies = []
+
+    def lines(self, name, error):
+        for first in range(0, len(self.latencies), LATENCIES_PER_LINE):
+            yield as_json(
+                at=self.at, name=name, error=error, bytes=0 if first else self.bytes,
+                ms=self.latencies[first:first + LATENCIES_PER_LINE])
 
 
 class Results:
@@ -38,17 +69,16 @@ class Results:
 
     def clear(self):
         self.since = time.monotonic()
-        self.bytes = 0
-        self.errors = Counter()
-        self.latencies = {"latenciesMs": Counter(), "failedMs": Counter()}
+        self.requests = defaultdict(Requests)
+        self.checks = Counter()
         self.counts = Counter()
 
-    def add(self, milliseconds, length, error, is_timed):
-        self.bytes += length
-        if error:
-            self.errors[error] += 1
-        if is_timed:
-            self.latencies["failedMs" if error else "latenciesMs"][round(milliseconds, 3)] += 1
+    def add(self, name, milliseconds, length, error):
+        at = int(time.time() * 1000)
+        same = self.requests[at // 1000, name, error]
+        same.at = at
+        same.bytes += length
+        same.latencies.append(milliseconds)
         self.write_if_due()
 
     def count(self, word, text=""):
@@ -61,19 +91,19 @@ class Results:
             self.write()
 
     def write(self):
-        requests = sum(self.latencies["latenciesMs"].values()) + sum(self.errors.values())
-        tell(json.dumps({"requests": requests, "bytes": self.bytes, "errors": self.errors}))
-        for kind, latencies in self.latencies.items():
-            pairs = list(latencies.items())
-            for first in range(0, len(pairs), LATENCIES_PER_LINE):
-                tell(json.dumps({"requests": 0, kind: pairs[first:first + LATENCIES_PER_LINE]}))
-        for (word, text), count in self.counts.items():
-            tell(f"{word} {count} {text}")
+        lines = [line for (_, name, error), same in self.requests.items() for line in same.lines(name, error)]
+        lines += [as_json(name=name, **{verdict: count}) for (name, verdict), count in self.checks.items()]
+        lines += [f"{word} {count} {text}" for (word, text), count in self.counts.items()]
         self.clear()
+        tell(*lines)
+        if Load.runner:
+            tell_users(Load.runner.user_count)
 
 
 class Load:
     began = None
+    # Only while the users run, and only in the process that knows them all.
+    runner = None
     has_target = False
     has_other_target = False
     # Requests with catch_response that have not reached the end of a with block.
@@ -92,8 +122,15 @@ def is_timeout(exception):
         or "timed out" in str(exception)
 
 
+# The worker takes the ids out of a path, and knows a path by its first slash.
+def name_of(request_type="", name="", url=None, **_):
+    name = str(name)
+    is_relative = "/" in name and not name.startswith("/") and "://" not in name and name in str(url)
+    return one_line(f"{request_type} {'/' if is_relative else ''}{name}")
+
+
 @events.request.add_listener
-def on_request(response_time=0, response_length=0, exception=None, response=None, url=None, **_):
+def on_request(response_time=0, response_length=0, exception=None, response=None, url=None, **others):
     status = getattr(response, "status_code", None)
     status = status if isinstance(status, int) else 0
     error = None
@@ -102,7 +139,8 @@ def on_request(response_time=0, response_length=0, exception=None, response=None
     if isinstance(exception, CatchResponseError):
         results.count("failure", one_line(str(exception)))
     is_timed = not exception or status > 0 or is_timeout(exception)
-    results.add(max(0.0, float(response_time or 0)), max(0, int(response_length or 0)), error, is_timed)
+    milliseconds = round(min(max(0.0, float(response_time or 0)), 1e9), 3) if is_timed else None
+    results.add(name_of(url=url, **others), milliseconds, max(0, int(response_length or 0)), error)
     if TARGET and not Load.has_target and isinstance(url, str) and "://" in url:
         Load.has_target = urlsplit(url).netloc.lower() == TARGET
         Load.has_other_target = True
@@ -131,7 +169,7 @@ def watch(owner, name, on_return=None, on_raise=None):
             on_raise(exception)
             raise
         if on_return:
-            on_return(named)
+            on_return(named, value)
         return value
 
     setattr(owner, name, watched)
@@ -154,9 +192,15 @@ def on_request_left(exception):
         results.count("cut")
 
 
-def on_request_made(named):
+def on_request_made(named, response):
     if named.get("catch_response"):
+        response.is_caught_by_script = True
         Load.unreported += 1
+
+
+def add_check(response):
+    meta = response.request_meta
+    results.checks[name_of(**meta), "failed" if meta["exception"] else "passed"] += 1
 
 
 # Locust forgets a request if an exception leaves its with block before success() or failure().
@@ -164,13 +208,21 @@ def report_left_blocks(response_class):
     leave = response_class.__exit__
 
     def reporting_leave(response, kind, exception, traceback):
+        # Locust itself uses a with block for all other requests.
+        if not getattr(response, "is_caught_by_script", False):
+            return leave(response, kind, exception, traceback)
         Load.unreported -= 1
         is_judged = getattr(response, "_manual_result", None) is not None
         if kind is None or is_judged or isinstance(exception, ResponseError):
-            return leave(response, kind, exception, traceback)
-        if isinstance(exception, Exception) and not isinstance(exception, JUMPS):
+            is_handled = leave(response, kind, exception, traceback)
+            add_check(response)
+            return is_handled
+        is_broken = isinstance(exception, Exception) and not isinstance(exception, JUMPS)
+        if is_broken:
             response.failure(getattr(response, "error", None) or exception)
         leave(response, None, None, None)
+        if is_broken:
+            add_check(response)
         return False
 
     response_class.__exit__ = reporting_leave
@@ -195,7 +247,7 @@ def count_stopped_users():
 
 
 count_stopped_users()
-watch(TaskSet, "execute_next_task", lambda _: results.count("runs"), on_task_left)
+watch(TaskSet, "execute_next_task", lambda *_: results.count("runs"), on_task_left)
 watch(users.User, "run", on_raise=on_user_left)
 watch(clients.HttpSession, "request", on_request_made, on_request_left)
 watch(fasthttp.FastHttpSession, "request", on_request_made, on_request_left)
@@ -232,9 +284,16 @@ def on_init(environment, **_):
     @events.test_start.add_listener
     def on_start(**_):
         Load.began = Load.began or time.monotonic()
+        Load.runner = environment.runner
+        tell_users(0)
         # With a shape, locust ignores --run-time.
         if environment.shape_class:
             gevent.spawn_later(environment.parsed_options.run_time, environment.runner.quit)
+
+    @events.test_stopping.add_listener
+    def on_stopping(**_):
+        results.write()
+        Load.runner = None
 
     @events.test_stop.add_listener
     def on_stop(**_):

@@ -113,7 +113,12 @@ public sealed class InstalledK6Tests : IAsyncLifetime
             "--out", _directory, "--json");
 
         Assert.Equal(0, result.Code);
-        var totals = JsonSerializer.Deserialize(result.Out, ApiJson.Compact.ReportJson)!.Totals;
+        var report = JsonSerializer.Deserialize(result.Out, ApiJson.Compact.ReportJson)!;
+        var totals = report.Totals;
+        Assert.Equal(
+            [("GET /cart/:id", 12, 0), ("POST /pay/:id", 12, 1)],
+            report.Workflows[0].Steps!.Select(step => (step.Name, step.Requests, step.Errors)));
+        Assert.Equal(24, report.Timeline!.Intervals.Sum(interval => interval.Requests));
         Assert.Equal(
             Enumerable.Range(0, 12)
                 .SelectMany(run => (string[])[$"GET /cart/{run} HTTP/1.1", $"POST /pay/{run} HTTP/1.1"])

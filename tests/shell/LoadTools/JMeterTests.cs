@@ -41,7 +41,7 @@ public sealed class JMeterTests
     [Fact]
     public void A_timeout_counts_with_what_was_waited()
     {
-        var stats = Read("9,2000,Non HTTP response code: java.net.SocketTimeoutException,,T,false,0", null);
+        var stats = Read("9,2000,A,Non HTTP response code: java.net.SocketTimeoutException,,T,false", null);
 
         Assert.Equal(Duration.FromSeconds(2), stats.Failed.Max);
     }
@@ -55,7 +55,7 @@ public sealed class JMeterTests
             File.WriteAllText(plan, "<stringProp>${__P(url)}</stringProp><stringProp>3</stringProp>");
             var run = ToolRuns.Of(LoadTool.JMeter);
             var stats = Read(
-                "1,1,200,OK,T 1-1,true,9\n1,1,200,OK,T 1-2,true,9\n1,1,200,OK,T 1-3,true,9",
+                "1,1,A,200,OK,T 1-1,true\n1,1,A,200,OK,T 1-2,true\n1,1,A,200,OK,T 1-3,true",
                 run with { Spec = run.Spec with { Script = plan } },
                 "2026-01-02 03:04:05,678 ERROR o.a.j.e.JSR223PostProcessor: Problem in JSR223 script, Pay");
 

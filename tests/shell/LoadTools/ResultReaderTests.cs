@@ -89,11 +89,11 @@ public sealed class ResultReaderTests
     public void JMeter_tells_each_sample_but_a_transaction_is_no_request()
     {
         var stats = Read(new JMeterReader(null), """
-            1000,12,200,OK,U1,true,120
-            1010,7,503,"Busy, try later",U1,false,90
-            1020,3,200,OK,U1,false,90
-            1030,0,Non HTTP response code: java.net.ConnectException,Refused,U2,false,0
-            1000,22,,"Number of samples in transaction : 3, number of failing samples : 2",U1,false,300
+            1000,12,Home,200,OK,U1,true,,120,2,2
+            1010,7,Cart,503,"Busy, try later",U1,false,,90,2,2
+            1020,3,Pay,200,OK,U1,false,No receipt,90,2,2
+            1030,0,Home,Non HTTP response code: java.net.ConnectException,Refused,U2,false,,0,2,2
+            1000,22,Buy,,"Number of samples in transaction : 3, number of failing samples : 2",U1,false,,300
             """);
 
         Assert.Equal((4, 3, 300), (stats.Requests, stats.Errors, stats.BytesReceived));
@@ -107,6 +107,7 @@ public sealed class ResultReaderTests
     public void A_transaction_of_JMeter_that_is_the_only_line_of_its_samples_counts_them()
     {
         var stats = Read(new JMeterReader(null), """
+            timeStamp,elapsed,responseCode,responseMessage,threadName,success,bytes
             100,5,200,OK,U1,true,20
             120,13,503,"Number of samples in transaction : 4, number of failing samples : 1",U1,false,592
             146,8,200,"Number of samples in transaction : 4, number of failing samples : 0",U1,true,939
@@ -260,6 +261,8 @@ public sealed class ResultReaderTests
     [InlineData(LoadTool.Ab, "Complete requests: 1e30")]
     [InlineData(LoadTool.Hey, "all 1e30 1e30")]
     [InlineData(LoadTool.K6, "metric_name,metric_value\ndata_received,1e30")]
+    [InlineData(LoadTool.K6, "metric_name,timestamp,metric_value\nown,1,1e300\nown,-1,NaN\nvus,1e15,1e15")]
+    [InlineData(LoadTool.Locust, "{\"at\":1e300,\"users\":-1,\"bytes\":-1,\"ms\":[null,-1,1e99]}")]
     [InlineData(LoadTool.Autocannon, "{\"errors\": 1e30}")]
     public void A_number_that_no_tool_measures_counts_as_none(LoadTool tool, string text) =>
         AssertAccepted(tool, text);
@@ -279,6 +282,8 @@ public sealed class ResultReaderTests
             "exception ", "seconds ", "runs ", "cut ", " ", "1e15", "Total of ", " requests completed",
             "(Connect: ", "Failed transactions:", "Transactions:", "running (1m02.5s), 1 and ",
             " interrupted iterations", "time=\"\" level=error msg=", " executor=", "a b ERROR c ",
+            "metric_name,timestamp,metric_value\n", "vus,", "own,", "1,1,", "{\"ms\":[null,-1,1e99]",
+            ",\"users\":", ",\"passed\":", ",\"at\":",
         ];
         var texts = Gen.Int[0, words.Length - 1].Select(i => words[i]).List[0, 30].Select(string.Concat);
         Gen.Select(Gen.Enum<LoadTool>(), texts).Sample(AssertAccepted, iter: 3000);
@@ -286,7 +291,8 @@ public sealed class ResultReaderTests
 
     private static void AssertAccepted(LoadTool tool, string text)
     {
-        var results = new ToolResults();
+        var details = ToolRules.TellsDetails(tool) ? new ScriptDetails(TimeProvider.System) : null;
+        var results = new ToolResults { Details = details };
         var run = ToolRuns.Of(tool);
         var reader = ToolAdapter.Of(tool).NewReader(run);
         foreach (var line in text.Split('\n').Select(Encoding.UTF8.GetBytes))

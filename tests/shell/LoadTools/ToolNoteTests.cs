@@ -30,6 +30,9 @@ public sealed class ToolNoteTests
     [InlineData(
         Time + """level=error msg="Error: broken\n\tat default (s.js:2)" executor=constant-vus scenario=a""",
         "the script threw an exception: Error: broken")]
+    [InlineData(
+        """{"executor":"constant-vus","hint":"unhandled script exception","level":"error","msg":"broken"}""",
+        "the script threw an exception: broken")]
     public void The_log_of_k6_becomes_a_note(string line, string note) =>
         Assert.EndsWith(note, Assert.Single(Stats(Read(K6, line)).Notes).Text, StringComparison.Ordinal);
 

@@ -1,12 +1,16 @@
 namespace Hyperscale.Det.Shell.LoadTools.Counts;
 
-/// <summary>Errors that ended a run of the user's script. They are not errors of requests: one often follows
-/// a failed request, which would count twice.</summary>
-internal sealed class ScriptErrors
+/// <summary>How the runs of the user's script went. Their errors are not errors of requests: one often
+/// follows a failed request, which would count twice.</summary>
+internal sealed class ScriptRuns
 {
     private string? _first;
     private long _broken;
     private long _unfinished;
+    private bool _hasOwnValue;
+
+    // Null before the first check.
+    private bool? _hasPassedCheck;
 
     // Null if the tool does not tell.
     private long? _runs;
@@ -17,6 +21,15 @@ internal sealed class ScriptErrors
 
     /// <summary>How many runs of the script have ended; null if the tool does not say.</summary>
     public long? Runs => _runs;
+
+    /// <summary>Whether a run has passed a check. In a script without checks, an own value will do.</summary>
+    /// <remarks>A run that was cut off may have waited for a request that never ended. So more runs must have
+    /// ended well.</remarks>
+    public bool HasOwnResults => (_hasPassedCheck ?? _hasOwnValue) && _runs - _broken > _unfinished;
+
+    public void SeeCheck(bool isPassed) => _hasPassedCheck = isPassed || _hasPassedCheck == true;
+
+    public void SeeOwnValue() => _hasOwnValue = true;
 
     /// <summary>Runs that have ended, with or without an error.</summary>
     public void AddRuns(long count) => _runs = ToolResults.Sum(_runs ?? 0, count);

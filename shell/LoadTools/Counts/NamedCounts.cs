@@ -1,0 +1,35 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Shell.LoadTools.Counts;
+
+/// <summary>A counter for each of the first names, and one called <c>other</c> for all later names.</summary>
+/// <remarks>So a name has all its numbers or none. <c>other</c> is the last entry, which tells merges and
+/// thresholds that the list was cut.</remarks>
+/// <param name="countMax">With <c>other</c>.</param>
+internal sealed class NamedCounts<TKey, T>(int countMax, TKey other, Func<T> create)
+    where TKey : notnull
+    where T : class
+{
+    private readonly OrderedDictionary<TKey, T> _named = [];
+    private T? _rest;
+
+    public IEnumerable<KeyValuePair<TKey, T>> All =>
+        _rest is null ? _named : _named.Append(new(other, _rest));
+
+    public T this[TKey name] => _named.TryGetValue(name, out var known) ? known
+        : _named.Count < countMax - 1 ? _named[name] = create()
+        : _rest ??= create();
+}
+
+internal static class NamedCounts
+{
+    /// <summary>A name of the script that fits a result, and is neither empty nor taken for the rest.
+    /// </summary>
+    public static string Own(string name) => ErrorText.OneLine(name, JobLimits.NameLengthMax) switch
+    {
+        "" => "unnamed",
+        NamedSums.Other => $"{NamedSums.Other} (script)",
+        var own => own,
+    };
+}
