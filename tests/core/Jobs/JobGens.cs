@@ -195,7 +195,6 @@ internal static partial class JobGens
                 Workflow = workflow,
                 Step = step,
                 Check = step,
-                OwnMetric = workflow,
                 Abort = abort,
             });
 

@@ -1,6 +1,5 @@
 using CsCheck;
 using Hyperscale.Det.Declarations;
-using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Reports;
