@@ -23,13 +23,15 @@ public sealed record LoadSeries(
         select Of(job, job.Spec.Workflows[parts.Key.Item2], parts.Key.Datacenter, RunStats.Sum(parts));
 
     /// <summary>With no count below that of an earlier reading.</summary>
+    /// <remarks>A step ends if a sum may have taken it in, so that its requests count once.</remarks>
     internal LoadSeries AtLeast(LoadSeries earlier) => this with
     {
         Dropped = Math.Max(Dropped, earlier.Dropped),
         Steps =
         [
             .. Steps.Concat(earlier.Steps).GroupBy(step => step.Name, StringComparer.Ordinal)
-                .Select(same => same.Aggregate(StepSeries.Higher)),
+                .Select(same => same.Aggregate(StepSeries.Higher))
+                .Take(Steps is [.., { Name: "" or NamedSums.Other }] ? Steps.Count : int.MaxValue),
         ],
     };
 

@@ -25,8 +25,8 @@ internal static class MetricLines
     // A counter adds the same value each time, so its percentiles say nothing.
     private static string Numbers(ScriptMetricJson metric) =>
         $"{Figures.Counted(metric.Count, "value")}, sum {Number(metric.Sum)}"
-        + (metric.Min == metric.Max
-            ? ""
+        + (metric.IsClamped ? $", avg {Number(metric.Avg)}"
+            : metric.Min == metric.Max ? ""
             : $", avg {Number(metric.Avg)}, p50 {Number(metric.P50)}, p95 {Number(metric.P95)}, "
                 + $"max {Number(metric.Max)}");
 

@@ -175,7 +175,7 @@ public sealed partial record Profile
     {
         Name = "rollback",
         About = "upgrades from a release with the same data format; some nodes go back to it",
-        Build = "22a0c51e",
+        Build = "16572555",
         HasArchive = true,
     };
 

@@ -81,6 +81,23 @@ public sealed class LoadOverTimeTests
         Assert.Contains(series, one => one.JobId == new JobId(1, 1));
     }
 
+    [Theory]
+    [InlineData("home", "home pay")]
+    [InlineData("home other", "home other")]
+    public void A_step_keeps_its_series_unless_a_sum_may_have_taken_it_in(string later, string shown)
+    {
+        var (board, none) = (new LoadSeriesBoard(), LatencyHistogram.Empty);
+        string Read(string names)
+        {
+            var steps = names.Split(' ').Select(name => new StepStats(name, 0, 0, 0, none, none));
+            var job = Ended(OneUser, RunStats.None with { Steps = [.. steps] });
+            var series = Assert.Single(board.Read([new ShownLoads(default, [job], 0)]).Series);
+            return string.Join(' ', series.Steps.Select(step => step.Name));
+        }
+
+        Assert.Equal(("home pay", shown), (Read("home pay"), Read(later)));
+    }
+
     private static JobStatus Ended(string workflow, RunStats stats, string job = "") =>
         EndedJob.Of(ScriptedHost.Read(workflow, job), stats);
 }

@@ -7,6 +7,7 @@ using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli;
 using Hyperscale.Det.Shell.Cli.Commands.Jobs;
+using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Reports;
 using Hyperscale.Det.Shell.Terminal;

@@ -183,6 +183,24 @@ public sealed class ReleasedDataTests : IDisposable
         Assert.Equal((9, JobConclusion.Passed), (report.Totals.Requests, report.Conclusion));
     }
 
+    [Fact]
+    public async Task Data_of_format_11_opens_with_metrics_of_a_script_and_traced_requests()
+    {
+        await using var cluster = await OpenAsync(
+            "data-format-11.tgz", TestCluster.Small with { Gates = 1, Datacenters = 1 });
+
+        var jobs = Assert.IsType<ClientResponse.Jobs>(
+            await cluster.AskAsync(new ClientRequest.ListJobs(10, false))).List;
+        var status = await cluster.EndOf(Assert.Single(jobs).Id);
+
+        Assert.Equal("orders", Assert.Single(status.Spec.Thresholds).OwnMetric);
+        var report = JobReport.Of(status);
+        var stats = report.Totals.Stats;
+        Assert.Equal((9, JobConclusion.Passed), (stats.Requests, report.Conclusion));
+        Assert.Equal((6000, 5), (stats.Metrics[0].Thousandths, stats.Slowest.Count));
+        Assert.All(stats.Steps, step => Assert.NotEmpty(step.Timeline.Intervals));
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private async Task<TestCluster> OpenAsync(string archive, EmbeddedClusterOptions? options = null)
