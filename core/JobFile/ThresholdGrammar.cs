@@ -78,11 +78,15 @@ public static class ThresholdGrammar
         text = text.Trim();
         var name = string.Concat(text.TakeWhile(c => char.IsAsciiLetterOrDigit(c) || c == '.'));
         bool Is(string word) => name.Equals(word, StringComparison.OrdinalIgnoreCase);
-        var usual = Is("count") || Is("sum") ? "requests"
+        var usual = Is("values") || Is("sum") ? "requests"
             : name.EndsWith("ms", StringComparison.OrdinalIgnoreCase) ? name
             : $"{name}Ms";
-        allowed = "a condition on count, sum, avg, min, max or a percentile of the metric, such as p95 < 200";
-        if (!TryRead($"{usual} > 0", out var kind, out _) || kind.Phase is not null) return false;
+        // For k6, count is the sum of a Counter. Taken as the number of values, it would pass wrongly.
+        allowed = Is("count")
+            ? "sum for the value of a Counter, or values for how many values the script has added"
+            : "a condition on sum, avg, min, max, a percentile or the number of values, such as p95 < 200";
+        if (Is("count") || !TryRead($"{usual} > 0", out var kind, out _) || kind.Phase is not null)
+            return false;
         if (!TryRead($"{usual} {text[name.Length..]}", out var read, out var fault))
         {
             allowed = text == name ? allowed : fault;

@@ -35,6 +35,8 @@ internal sealed class ThresholdReader
             {
                 if (!named.Exists(workflow => workflow.Tool?.Tool is LoadTool.K6 or LoadTool.JMeter))
                     fields!.Find("metric")!.Value.Fault("needs a k6 or jmeter workflow, and there is none");
+                if (threshold is { Abort: true, StaysCrossed: false })
+                    condition.Note("cannot end the job early, since later values can mend it; remove abort");
                 continue;
             }
 

@@ -82,6 +82,11 @@ public sealed partial record Threshold(
     /// <summary>Whether a lower value is better.</summary>
     internal bool WantsLess => Operator is ThresholdOperator.Below or ThresholdOperator.AtMost;
 
+    /// <summary>Whether no further value can mend it, because it limits an extreme or a count.</summary>
+    internal bool StaysCrossed => WantsLess
+        ? Metric is ThresholdMetric.MaxMs or ThresholdMetric.Requests
+        : Metric == ThresholdMetric.MinMs;
+
     /// <summary>The condition and what it is about, as text.</summary>
     public string Described => Describe(Text, Workflow, Step, Check, OwnMetric);
 

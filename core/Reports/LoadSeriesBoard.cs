@@ -12,8 +12,6 @@ public sealed record ShownLoads(WallTime At, IReadOnlyList<JobStatus> Jobs, int 
 
     /// <summary>An ended job stays so long, so that a scrape gets its last numbers.</summary>
     public static readonly Duration Linger = Duration.FromMinutes(2);
-
-    public static readonly ShownLoads None = new(default, [], 0);
 }
 
 /// <summary>Bounds the series of one process, and keeps their counters from falling.</summary>

@@ -59,11 +59,9 @@ public static class LostThreshold
         return ThresholdVerdict.Of(threshold, ThresholdScope.Sum(spec, [.. best])).IsCrossed;
     }
 
-    // Nobody knows how many values a script will add, or how large they are. So a crossed threshold stays
-    // crossed only if it limits an extreme or the count.
+    // Nobody knows how many values a script will add, or how large they are.
     private static bool IsFinal(Threshold threshold, JobSpec spec, List<(WorkflowRun Run, long Left)> runs) =>
-        threshold is { Metric: ThresholdMetric.MaxMs or ThresholdMetric.Requests, WantsLess: true }
-            or { Metric: ThresholdMetric.MinMs, WantsLess: false }
+        threshold.StaysCrossed
         && ThresholdVerdict.Of(threshold, spec, runs.Select(run => run.Run)).MeasuredMillionths is not null;
 
     /// <summary>Every workflow of a slot, with the requests that are still to come.</summary>

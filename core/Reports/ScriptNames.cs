@@ -25,7 +25,12 @@ internal static class ScriptNames
             return "some workers did not report the names of the script";
         if (scripts.Exists(parts => parts.Any(part => MayHide(part, threshold))))
             return $"a script has too many names, so some of its numbers may be in '{Other}'";
-        return runs.Exists(run => Has(run.Stats, threshold)) ? null : "no script has reported this name";
+        return runs.Exists(run => Has(run.Stats, threshold)) ? null
+            : threshold.OwnMetric is not null
+                ? "no script has an own metric of this name; requests are judged without 'metric'"
+            : threshold.Metric == ThresholdMetric.CheckRate
+                ? "no check has this name and step; the step of a k6 check is its group"
+            : "no row of requests has this name; it includes the groups, and ids in a path are ':id'";
     }
 
     public static IEnumerable<string> NotesOn(JobStatus status, IReadOnlyList<WorkflowRun> runs)

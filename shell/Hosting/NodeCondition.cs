@@ -15,7 +15,7 @@ public sealed class NodeCondition(INode node)
 
     private volatile string? _whyNotReady;
     private volatile int _waitingJobs;
-    private volatile ShownLoads _loads = ShownLoads.None;
+    private volatile ShownLoads _loads = new(default, [], 0);
     private Instant _countAt = Instant.Zero;
 
     /// <inheritdoc cref="IServingNode.WhyNotReady"/>

@@ -94,17 +94,16 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
     {
         results.AddCheck(Group(), _points["check"], isPassed);
         if (IsLoad) results.Script.SeeCheck(isPassed);
-        if (!isPassed) results.Note("a check of the script failed", _points["check"], 1);
     }
 
     private void AddValue(string metric, ReadOnlySpan<byte> row, ToolResults results)
     {
         if (results.Details is not { } details) return;
         _points.Read(row);
-        // A script's own values have no limit.
+        // A script's own values have no limit, and k6 writes "+Inf". No threshold may overlook it.
         if (!double.TryParse(_points["metric_value"], CultureInfo.InvariantCulture, out var value)
             || double.IsNaN(value))
-            return;
+            value = double.PositiveInfinity;
         details.AddValue(metric == "group_duration" ? $"{metric}{GroupMark}{Group()}" : metric, value);
         if (!IsLoad) return;
         if (metric == "iteration_duration") details.SeeLoad(At - value, At);
@@ -185,7 +184,7 @@ internal sealed class K6Reader(string? url, bool hasVus = false) : CsvReader
         var path = _points["group"];
         if (path == "") return "";
         var names = path.Split(GroupMark, StringSplitOptions.RemoveEmptyEntries).Select(RowName.Of);
-        return ErrorText.OneLine(string.Join(GroupMark, names), JobLimits.NameLengthMax / 2);
+        return NamedCounts.Fitted(string.Join(GroupMark, names), JobLimits.NameLengthMax / 2);
     }
 
     private double Value(ReadOnlySpan<byte> row)

@@ -45,11 +45,14 @@ internal static class ConclusionText
             : errors == 0 ? $"; no errors in {Figures.Count(requests)} requests"
             : $"; {Figures.Count(errors)} of {Figures.Count(requests)} requests failed "
                 + $"({ErrorShare(errors, requests)})";
+        // The checks of a script can fail although no request does.
+        var checks = errors > 0 ? 0 : report.Workflows.Sum(part => part.Checks?.Sum(one => one.Failed) ?? 0);
+        if (checks > 0) share += $"; {Figures.Counted(checks, "check")} failed";
         var dropped = report.Totals.Dropped;
         var unsent = dropped == 0 ? "" : $"; {Figures.Count(dropped)} more were due and not sent";
         var missing = !isInconclusive && Missing(report) is { } text ? $"; {text}" : "";
         // Load that was not sent is no error of the target, but the result is not clean either.
-        var tint = Words(conclusion, errors + dropped + missing.Length);
+        var tint = Words(conclusion, errors + checks + dropped + missing.Length);
         return new ShownLine($"conclusion: {words}{why}{share}{unsent}{missing}", tint);
     }
 

@@ -13,6 +13,8 @@ internal static class MetricLines
         return
             from part in report.Workflows
             from metric in part.Metrics ?? []
+            // A short result keeps the first ones, and these two come from k6 and not from the script.
+            orderby metric.Name.Split("::")[0] is "group_duration" or "iteration_duration"
             select $"metric {metric.Name}{(hasMany ? $" of {part.Name}" : "")}: {Numbers(metric)}";
     }
 
@@ -25,11 +27,14 @@ internal static class MetricLines
     // A counter adds the same value each time, so its percentiles say nothing.
     private static string Numbers(ScriptMetricJson metric) =>
         $"{Figures.Counted(metric.Count, "value")}, sum {Number(metric.Sum)}"
-        + (metric.IsClamped ? $", avg {Number(metric.Avg)}"
+        + (metric.Min is null ? $", avg {Number(metric.Avg)}"
             : metric.Min == metric.Max ? ""
             : $", avg {Number(metric.Avg)}, p50 {Number(metric.P50)}, p95 {Number(metric.P95)}, "
                 + $"max {Number(metric.Max)}");
 
-    private static string Number(decimal value) =>
-        value.ToString(Math.Abs(value) < 1 ? "0.###" : "0.##", CultureInfo.InvariantCulture);
+    private static string Number(decimal? value) => value is not { } known
+        ? "unknown"
+        : known.ToString(
+            Math.Abs(known) switch { < 0.01m => "0.######", < 1 => "0.###", _ => "0.##" },
+            CultureInfo.InvariantCulture);
 }

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Results;
 
@@ -26,10 +28,18 @@ internal static class NamedCounts
 {
     /// <summary>A name of the script that fits a result, and is neither empty nor taken for the rest.
     /// </summary>
-    public static string Own(string name) => ErrorText.OneLine(name, JobLimits.NameLengthMax) switch
+    public static string Own(string name) => Fitted(name, JobLimits.NameLengthMax) switch
     {
         "" => "unnamed",
         NamedSums.Other => $"{NamedSums.Other} (script)",
         var own => own,
     };
+
+    /// <summary>A name that is too long ends with a checksum of the whole, so that two stay apart.</summary>
+    public static string Fitted(string name, int lengthMax)
+    {
+        if (name.Length <= lengthMax) return ErrorText.OneLine(name, lengthMax);
+        var end = $"~{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, 3)}";
+        return ErrorText.OneLine(name, lengthMax - end.Length) + end;
+    }
 }

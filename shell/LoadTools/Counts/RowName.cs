@@ -23,7 +23,7 @@ internal static partial class RowName
             if (url.Success) text = text[..url.Index] + PathOf(text[(url.Index + url.Length)..]);
         }
 
-        return ErrorText.OneLine(text, JobLimits.NameLengthMax);
+        return NamedCounts.Fitted(text, JobLimits.NameLengthMax);
     }
 
     /// <summary>A URL or a path gets the method before it; any other name stays alone.</summary>

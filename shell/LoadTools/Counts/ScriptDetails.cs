@@ -101,10 +101,10 @@ internal sealed class ScriptDetails(TimeProvider clock)
     {
         if (NamesOf(metric => metric.IsClamped) is not "" and var clamped)
             yield return new NoteCount(
-                "min, max and percentiles are wrong for metrics with values below 0 or above 68 million: "
+                "min, max and percentiles are unknown for metrics with values below 0 or above 68 million: "
                 + clamped, 0);
         if (NamesOf(metric => metric.IsSumClamped) is not "" and var large)
-            yield return new NoteCount($"sum and avg are wrong for metrics with too large a sum: {large}", 0);
+            yield return new NoteCount($"sum and avg are unknown for metrics that are too large: {large}", 0);
 
         string NamesOf(Func<ScriptMetric, bool> isWrong) =>
             string.Join(", ", metrics.Where(isWrong).Select(one => one.Name).Order(StringComparer.Ordinal));

@@ -138,8 +138,8 @@ def on_request(response_time=0, response_length=0, exception=None, response=None
         error = f"status {status}" if status >= 400 else type(exception).__name__
     if isinstance(exception, CatchResponseError):
         results.count("failure", one_line(str(exception)))
-    is_timed = not exception or status > 0 or is_timeout(exception)
-    milliseconds = round(min(max(0.0, float(response_time or 0)), 1e9), 3) if is_timed else None
+    is_timed = response_time is not None and (not exception or status > 0 or is_timeout(exception))
+    milliseconds = round(min(max(0.0, float(response_time)), 1e9), 3) if is_timed else None
     results.add(name_of(url=url, **others), milliseconds, max(0, int(response_length or 0)), error)
     if TARGET and not Load.has_target and isinstance(url, str) and "://" in url:
         Load.has_target = urlsplit(url).netloc.lower() == TARGET

@@ -2,6 +2,7 @@
 function thresholdsSection({ report, isTerminal }) {
   if (report.thresholds.length === 0) return null;
   const place = threshold => [
+    threshold.metric && `metric ${threshold.metric}`,
     threshold.check && `check ${threshold.check}`, threshold.step && `step ${threshold.step}`,
     threshold.workflow && `workflow ${threshold.workflow}`].filter(Boolean).join(', ') || 'whole job';
   const verdict = ({ isUnknown, passed, value }) => {
@@ -60,10 +61,10 @@ function baselineSection({ baseline }) {
 
 function metricsSection({ workflows }) {
   const fields = ['count', 'sum', 'avg', 'min', 'p50', 'p95', 'p99', 'max'];
-  const text = value => Number.isInteger(value) ? numberText(value) : figureText(value);
-  const cell = (metric, field) => metric.isClamped && fields.indexOf(field) > 2 ? '–' : text(metric[field]);
+  const text = value => Number.isInteger(value) ? numberText(value)
+    : value && Math.abs(value) < 1 ? value.toLocaleString('en-US', { maximumSignificantDigits: 3 }) : figureText(value);
   const rows = workflows.flatMap(({ name, metrics = [] }) => metrics.map(metric =>
-    [visibleText(workflows.length > 1 ? `${name}: ${metric.name}` : metric.name), ...fields.map(field => cell(metric, field))]));
+    [visibleText(workflows.length > 1 ? `${name}: ${metric.name}` : metric.name), ...fields.map(field => text(metric[field]))]));
   return rows.length === 0 ? null : section('metrics', 'Own metrics', 'Own metrics of scripts',
     table('Over all workers, in the unit of the script. The sum is the value of a counter.',
       ['metric', '#values', '#sum', '#average', '#least', '#p50', '#p95', '#p99', '#largest'], rows));

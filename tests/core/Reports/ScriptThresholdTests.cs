@@ -15,7 +15,7 @@ public sealed class ScriptThresholdTests
     private static readonly RunStats Script = RunStats.None with { Began = new WallTime(1000) };
 
     [Theory]
-    [InlineData("count > 1", 3)]
+    [InlineData("values > 1", 3)]
     [InlineData("sum > 1", 12)]
     [InlineData("avg > 1", 4)]
     [InlineData("MIN > 0", 1)]
@@ -43,6 +43,7 @@ public sealed class ScriptThresholdTests
     [Theory]
     [InlineData("k6", "{ 'condition': 'errorRate < 1', 'metric': 'own' }", "condition")]
     [InlineData("k6", "{ 'condition': 'waiting.p95Ms < 1', 'metric': 'own' }", "condition")]
+    [InlineData("k6", "{ 'condition': 'count < 10', 'metric': 'own' }", "condition")]
     [InlineData("k6", "{ 'condition': 'sum', 'metric': 'own' }", "condition")]
     [InlineData("k6", "{ 'condition': 'sum > 1' }", "condition")]
     [InlineData("k6", "{ 'condition': 'sum > 1', 'metric': 'own', 'step': 'pay' }", "metric")]
@@ -65,14 +66,14 @@ public sealed class ScriptThresholdTests
 
     [Theory]
     [InlineData(OnPay)]
-    [InlineData("{ 'condition': 'count < 9', 'metric': 'own' }")]
+    [InlineData("{ 'condition': 'values < 9', 'metric': 'own' }")]
     [InlineData("{ 'condition': 'checkRate >= 0', 'check': 'paid' }")]
     public void A_name_that_never_came_is_crossed(string threshold)
     {
         var report = Report(threshold, Steps("home"));
 
         Assert.True(report.Thresholds[0].IsCrossed);
-        Assert.Contains(report.Notes, note => note.EndsWith("no script has reported this name", default));
+        Assert.Contains(report.Notes, note => note.Contains("measured nothing: no ", default));
     }
 
     [Fact]

@@ -107,7 +107,7 @@ public sealed class ReportJsonTests
             "workers":[{"name":"w","numbers":{{numbers}}}],
             "conclusion":"passed","notes":[],"repeats":[],
             "cells":[{"workflow":"browse","datacenter":"dc-a","numbers":{{numbers}}}],
-            "percentiles":[{"percent":0,"ms":2.5}],{{Distribution}}}
+            "targets":[],"plannedSeconds":1,"percentiles":[{"percent":0,"ms":2.5}],{{Distribution}}}
             """.ReplaceLineEndings(""),
             JsonSerializer.Serialize(ReportJson.Of(status), ApiJson.Compact.ReportJson));
     }

@@ -111,6 +111,23 @@ public sealed class ScriptDetailTests
         Assert.EndsWith(": balance, size", Assert.Single(stats.Notes).Text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void An_infinite_value_leaves_no_figure_but_the_count()
+    {
+        var metric = Assert.Single(Read(K6, $"{Columns}own,~1000,1\nown,~1000,+Inf").Metrics);
+
+        Assert.Equal((2, true, true), (metric.Values.Count, metric.IsClamped, metric.IsSumClamped));
+    }
+
+    [Fact]
+    public void Long_names_that_differ_at_their_end_stay_apart()
+    {
+        var (a, b) = (RowName.Of(new string('x', 200) + "a"), RowName.Of(new string('x', 200) + "b"));
+
+        Assert.NotEqual(a, b);
+        Assert.Equal(a, NamedCounts.Own(a));
+    }
+
     [Theory]
     [InlineData("checks,~1000,1,ok", "", true)]
     [InlineData("own,~1000,1", "", true)]

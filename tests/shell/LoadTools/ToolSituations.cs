@@ -115,7 +115,6 @@ internal static class ToolSituations
         {
             Script = K6("check(http.get(url, { tags: { name: 'a\"\\nb' } }), "
                 + "{ 'two\\nhttp_req_duration,1,1': _ => false });"),
-            Says = "a check of the script failed: two http_req_duration",
             OpenMax = 0,
         },
         Status500 with
