@@ -55,6 +55,7 @@ internal sealed class LoadMetrics : IDisposable
 
     public void Dispose()
     {
+        if (_stop.IsCancellationRequested) return;
         _stop.Cancel();
         _pushing?.GetAwaiter().GetResult();
         _stop.Dispose();
