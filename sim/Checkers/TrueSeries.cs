@@ -3,6 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Reports;
+using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Checkers;
@@ -41,23 +42,30 @@ public sealed class TrueSeries() : Checker("true-series", CheckerViews.Samples)
         }
     }
 
-    // A leader has answered this itself, so its series must say the same.
+    // Once every slot has reported, the numbers stand still. So the leader must have those of the client.
     public override void OnAnswer(
         SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
     {
-        if (askedAt != World.Now || response is not ClientResponse.Status { Job: var job }) return;
-        if (host.Node is not GateNode gate || !gate.HasLease(job.Id.Group, host.LocalNow)) return;
-        var loads = gate.LoadsAt(host.LocalNow);
-        if (loads.Omitted > 0 || loads.At - job.Ended >= EndsWithin || !gate.Ledger.TryGet(job.Id, out _))
-            return;
-        var series = loads.Jobs.Where(one => one.Id == job.Id).SelectMany(LoadSeries.Of).ToList();
+        if (response is not ClientResponse.Status { Job: var job }) return;
+        if (job.State != JobState.Completed || job.Slots.Any(slot => slot.Outcome is null)) return;
+        foreach (var leader in World.Hosts)
+        {
+            if (!leader.IsRunning || leader.Node is not GateNode gate) continue;
+            if (!gate.HasLease(job.Id.Group, leader.LocalNow)) continue;
+            foreach (var shown in gate.LoadsAt(leader.LocalNow).Jobs)
+                if (shown.Id == job.Id) Compare([.. LoadSeries.Of(shown)], job);
+        }
+    }
+
+    private void Compare(List<LoadSeries> series, JobStatus job)
+    {
         var all = series.SelectMany(one => one.Steps).ToList();
         var told = (all.Sum(one => one.Requests), all.Sum(one => one.Errors), all.Sum(one => one.UpTo[^1]));
         var sum = JobReport.Of(job).Totals.Stats;
         Require(
             told == (sum.Requests, sum.Errors, sum.Timed) && series.Sum(one => one.Dropped) == sum.Dropped,
             $"the series of {job.Id} add up to {told}, and its report to {(sum.Requests, sum.Errors)}");
-        Require(!job.IsTerminal || series.TrueForAll(one => one.Users == 0), $"{job.Id} still has users");
+        Require(series.TrueForAll(one => one.Users == 0), $"{job.Id} still has users");
     }
 
     private void Rise(NodeId gate, ShownLoads loads)
