@@ -9,7 +9,7 @@ resources:
   - workers.yaml
 images:
   - name: hyperscale
-    newTag: 0.1.0
+    newTag: 0.2.0
 configMapGenerator:
   - name: nodes
     files:
