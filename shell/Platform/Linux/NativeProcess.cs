@@ -36,6 +36,7 @@ internal static partial class NativeProcess
     private const int SetDescriptorFlags = 2;
     private const int DescriptorCloseOnExec = 1;
     private const int ParentDeathSignal = 1;
+    private const int Dumpable = 4;
     private const int ChildSubreaper = 36;
     private const int SignalInfoBytes = 128;
     private const int SignalInfoIdAt = 16;
@@ -158,6 +159,12 @@ internal static partial class NativeProcess
     {
         if (ProcessControl(ParentDeathSignal, SignalKill) != 0)
             throw Failure("prctl", Marshal.GetLastPInvokeError());
+    }
+
+    /// <summary>Only root can then trace this process, or read its memory and variables in /proc.</summary>
+    public static void HideMemory()
+    {
+        if (ProcessControl(Dumpable, 0) != 0) throw Failure("prctl", Marshal.GetLastPInvokeError());
     }
 
     /// <summary>A pipe that no child inherits: its reading and its writing end.</summary>

@@ -20,6 +20,8 @@ internal sealed class OwnProcess : IOwnProcess
 
     public void GiveWay() => NativeProcess.GiveWay();
 
+    public void HideMemory() => NativeProcess.HideMemory();
+
     public void Become(ProcessUser user) => NativeUsers.Become(user);
 
     // It has a session of its own, so no terminal.

@@ -31,6 +31,10 @@ internal sealed class PortableProcess : IOwnProcess
 
     public void GiveWay() => Thread.CurrentThread.Priority = ThreadPriority.BelowNormal;
 
+    public void HideMemory()
+    {
+    }
+
     public void Become(ProcessUser user) => throw NoUsers();
 
     public (Stream Orders, Stream Reports) OpenWorkerPipes()

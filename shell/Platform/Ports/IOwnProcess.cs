@@ -19,6 +19,10 @@ internal interface IOwnProcess
     /// <summary>Lets other threads go before the one that calls.</summary>
     void GiveWay();
 
+    /// <summary>Keeps other processes of its user from reading its memory and its variables, where the
+    /// system can.</summary>
+    void HideMemory();
+
     /// <summary>Goes on as another user.</summary>
     void Become(ProcessUser user);
 

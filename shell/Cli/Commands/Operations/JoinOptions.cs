@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Joining;
+using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
@@ -57,6 +58,8 @@ internal sealed class JoinOptions
         if (string.IsNullOrWhiteSpace(text)) throw Usage($"--join needs a token in --token or {Variable}");
         var token = JoinSecret.Parse(text)
             ?? throw Usage("the join token is not valid; use one of 101 characters that begins with hsj_");
+        // Commands of jobs can have the worker's user. Its key and its token are only in its memory.
+        Os.Process.HideMemory();
         var fields = new JsonObject { ["cores"] = parsed.GetValue(_cores) };
         if (parsed.GetValue(_http) is { } http) fields["httpListen"] = http;
         return new JoinWish(gates, token, parsed.GetValue(_name) ?? Environment.MachineName, fields);
