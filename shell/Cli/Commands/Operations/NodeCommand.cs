@@ -49,7 +49,9 @@ internal static class NodeCommand
                 logs.CreateLogger("hyperscale"), context);
             if (wish is not null) return await JoinAsync(wish, run);
             using var addresses = new AddressWatch(file!, Read(file!, role, run.Logger), run.Logger);
-            return await ServeAsync(addresses.Settings, null, run);
+            return await DataWait.PassAsync(addresses.Settings, file!, run.Logger, interrupts.Asked)
+                ? await ServeAsync(addresses.Settings, null, run)
+                : (int)ExitCode.Ok;
         });
         return command;
     }
