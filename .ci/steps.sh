@@ -50,9 +50,9 @@ install_tools() {
         # The tests of pages come late, so a browser is there by then.
         timeout 300 apt-get install -qq --no-install-recommends chromium >/dev/null 2>&1 &
     fi
-    if ! { command -v k6 && command -v locust; } >/dev/null && command -v micromamba >/dev/null; then
+    if ! type k6 locust helm >/dev/null 2>&1 && command -v micromamba >/dev/null; then
         timeout 120 micromamba create -qy -p "$scratch/conda" --override-channels -c conda-forge k6 locust \
-            >/dev/null 2>&1 || echo "k6 and Locust could not be installed" >&2
+            kubernetes-helm >/dev/null 2>&1 || echo "k6, Locust and Helm could not be installed" >&2
         PATH="$PATH:$scratch/conda/bin"
     fi
 }

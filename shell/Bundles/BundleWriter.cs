@@ -55,6 +55,8 @@ internal sealed class BundleWriter(ClusterFile cluster, string source, string fo
         foreach (var node in cluster.Nodes) AddNode(node, secrets, known);
         foreach (var (name, _) in cluster.Tokens) AddClient(name, secrets);
         foreach (var (token, text) in joinTokens) _files[$"join/{token.Name}.token"] = (text.Text, true);
+        var values = new HelmValues(cluster, _files.ToDictionary(one => one.Key, one => one.Value.Text));
+        foreach (var pods in cluster.Pods) _files[HelmValues.FileOf(pods)] = (values.TextOf(pods), true);
         _files[Origin] = ($"{cluster.Name}\n{source}", false);
         var revoked = secrets.Revoke(cluster);
         var (added, changed) = Store();

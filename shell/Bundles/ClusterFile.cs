@@ -12,13 +12,17 @@ internal sealed record ClusterFile(
     IReadOnlyList<PlannedNode> Nodes,
     IReadOnlyList<string> ClientHosts,
     IReadOnlyList<(string Name, JsonObject Fields)> Tokens,
-    IReadOnlyList<PlannedJoinToken> JoinTokens)
+    IReadOnlyList<PlannedJoinToken> JoinTokens,
+    IReadOnlyList<PodSet> Pods)
 {
     /// <summary>Where clients reach the gates.</summary>
     public IEnumerable<string> GateUrls =>
         from node in Nodes
         where node.Settings.Role == NodeRole.Gate
         select $"https://{new PeerAddress(node.Host, node.Settings.HttpListen!.Port)}";
+
+    public IEnumerable<PlannedNode> NodesOf(PodSet pods) =>
+        Nodes.Where(node => node.Settings.Role == pods.Role && node.Settings.Datacenter == pods.Datacenter);
 }
 
 /// <summary>A node, the host that it runs on, and its checked node file.</summary>

@@ -29,6 +29,7 @@ internal sealed class ClusterFileReader
 
     private readonly List<string> _faults = [];
     private readonly List<NodeDraft> _drafts = [];
+    private readonly List<PodSet> _pods = [];
 
     /// <exception cref="ConfigException">The file cannot be used.</exception>
     public static ClusterFile Read(string file)
@@ -83,7 +84,10 @@ internal sealed class ClusterFileReader
         CheckLoopback();
         if (_faults.Count > 0) return null;
         var nodes = Check(draft => draft.FileOf(name, shared, data is "" ? "data" : data, topology));
-        return new ClusterFile(name, nodes, hosts, tokens, joinTokens);
+        var pods = _pods.ToLookup(set => set.Role);
+        return new ClusterFile(
+            name, nodes, [.. hosts, .. pods[NodeRole.Gate].Select(set => set.HostOf("api"))], tokens,
+            [.. joinTokens, .. pods[NodeRole.Manager].Select(set => set.WorkersToken)], _pods);
     }
 
     private JsonObject Datacenter((string Name, string Path, JsonElement Element) given)
@@ -98,13 +102,28 @@ internal sealed class ClusterFileReader
     private JsonArray Nodes(StrictObject parent, string field, NodeRole role, string datacenter)
     {
         var example = $"each {role.Word()} by its name, such as {role.Word()}-1: 10.0.0.1";
-        List<NodeDraft> drafts =
-        [
-            .. Names(parent, field, role != NodeRole.Worker, example)
-                .Select(node => Node(node, role, datacenter)).OfType<NodeDraft>(),
-        ];
+        var drafts = (PodSet.IsMeantBy(parent.Peek(field))
+            ? Pods(parent, field, role, datacenter)
+            : Names(parent, field, role != NodeRole.Worker, example)
+                .Select(node => Node(node, role, datacenter)).OfType<NodeDraft>()).ToList();
         _drafts.AddRange(drafts);
         return new JsonArray([.. drafts.Select(draft => draft.Member)]);
+    }
+
+    private IEnumerable<NodeDraft> Pods(StrictObject parent, string field, NodeRole role, string datacenter)
+    {
+        var fields = StrictObject.Open(parent.Take(field)!.Value, parent.PathOf(field), _faults)!;
+        if (role == NodeRole.Worker)
+        {
+            parent.Fault(field, "workers in pods join by themselves; set workers.replicas in the Helm chart");
+            return [];
+        }
+
+        var pods = PodSet.Read(fields, role, datacenter);
+        if (pods.Domain != "" && _pods.Find(set => set.Role == role && set.Domain == pods.Domain) is { } twin)
+            fields.Fault("domain", $"{twin.Datacenter} has it too; give each datacenter its own namespace");
+        _pods.Add(pods);
+        return pods.Drafts(role == NodeRole.Gate ? GatePort : ManagerPort, HttpPort, parent.PathOf(field));
     }
 
     private NodeDraft? Node((string Name, string Path, JsonElement Element) given, NodeRole role, string home)

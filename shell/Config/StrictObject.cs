@@ -36,6 +36,9 @@ internal sealed class StrictObject
 
     public void Fault(string name, string what) => _faults.Add($"{PathOf(name)}: {what}");
 
+    /// <summary>A field without taking it; undefined if it is absent.</summary>
+    public JsonElement Peek(string name) => _fields.GetValueOrDefault(name);
+
     /// <summary>A field that may be absent.</summary>
     public JsonElement? Take(string name)
     {

@@ -36,6 +36,17 @@ public sealed class ManifestTests
         Assert.Equal(NodeFiles().Select(Path.GetFileName), map);
     }
 
+    [Fact]
+    public void The_chart_and_the_manifests_name_the_image_of_this_version()
+    {
+        var version = typeof(ManifestTests).Assembly.GetName().Version!.ToString(3);
+        var chart = File.ReadAllLines(Path.Combine(ChartTests.Chart, "Chart.yaml"));
+
+        Assert.Contains($"version: {version}", chart);
+        Assert.Contains($"appVersion: {version}", chart);
+        Assert.Contains($"    newTag: {version}", File.ReadLines(Path.Combine(Folder, "kustomization.yaml")));
+    }
+
     private static IEnumerable<object> Read() =>
         Directory.EnumerateFiles(Folder, "*.yaml")
             .Where(file => Path.GetFileName(file) != "kustomization.yaml")

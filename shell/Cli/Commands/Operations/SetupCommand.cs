@@ -63,7 +63,12 @@ internal static class SetupCommand
     private static void Tell(ClusterFile cluster, string folder, BundleChanges changes, CliContext context)
     {
         var hosts = cluster.Nodes.ToLookup(node => BundleWriter.FolderOf(node.Host));
-        foreach (var host in hosts)
+        foreach (var values in cluster.Pods.Select(HelmValues.FileOf))
+            context.Out.WriteLine($"{Shown(values)}: " + (
+                changes.Added.Contains(values) ? "new; give it to 'helm install' with --values"
+                : changes.Changed.Contains(values) ? "changed; give it to 'helm upgrade'"
+                : "unchanged"));
+        foreach (var host in hosts.Where(host => host.Except(cluster.Pods.SelectMany(cluster.NodesOf)).Any()))
             context.Out.WriteLine(
                 $"{Shown(host.Key)} ({string.Join(", ", host.Select(node => node.Settings.Id))}): "
                 + StateOf(host.Key, changes));

@@ -1,59 +1,79 @@
-# Gives the workers their names.
+# Made from the Helm chart by ../render.
 apiVersion: v1
 kind: Service
-metadata:
-  name: workers
+metadata: { name: workers, labels: { hyperscale: worker } }
 spec:
   clusterIP: None
-  selector:
-    hyperscale: worker
+  selector: { hyperscale: worker }
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata:
-  name: worker
+metadata: { name: worker, labels: { hyperscale: worker } }
 spec:
-  serviceName: workers
   replicas: 2
-  selector:
-    matchLabels:
-      hyperscale: worker
+  selector: { matchLabels: { hyperscale: worker } }
+  serviceName: workers
   podManagementPolicy: Parallel
-  # An upgrade replaces one pod at a time. Each hands over its work when it is asked to stop.
-  minReadySeconds: 10
+  minReadySeconds: 5
   template:
     metadata:
-      labels:
-        hyperscale: worker
+      labels: { hyperscale: worker }
+      annotations: {}
     spec:
-      enableServiceLinks: false
       automountServiceAccountToken: false
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 30
+      volumes:
+      - configMap:
+          name: workers
+        name: nodes
+      - name: tls
+        secret:
+          defaultMode: 256
+          secretName: tls-workers
+      - name: tokens
+        secret:
+          defaultMode: 256
+          secretName: tokens
+      - emptyDir: {}
+        name: tmp
       containers:
         - name: worker
           image: hyperscale
+          imagePullPolicy: IfNotPresent
           args: [worker, --config, /etc/hyperscale/nodes/$(POD).json]
           env:
-            - name: POD
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
-          # The cores that the node file offers, and room for the worker itself.
+            - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+            - { name: HYPERSCALE_LOG_FORMAT, value: text }
+            - { name: HYPERSCALE_COMMANDS_USER, value: app }
+          ports:
+            - { name: api, containerPort: 8400 }
+          # A node may wait hours for the repair of its disk.
+          startupProbe:
+            httpGet: { path: /livez, port: api, scheme: HTTPS }
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 43200
+          livenessProbe:
+            httpGet: { path: /livez, port: api, scheme: HTTPS }
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: { path: /readyz, port: api, scheme: HTTPS }
+            periodSeconds: 2
+            timeoutSeconds: 5
           resources:
-            requests: { cpu: "2", memory: 2Gi }
-            limits: { memory: 4Gi }
-          # If a container runs out of memory, the kernel ends all its processes together. So the worker
-          # keeps each workload in a control group of its own, with a lower limit. Only a privileged container
-          # can make such groups. In another one, a workload with a fast leak can end the worker.
-          securityContext:
-            privileged: true
-            runAsUser: 0
+            limits:
+              memory: 4Gi
+            requests:
+              cpu: "2"
+              memory: 2Gi
+          securityContext: { privileged: true, runAsUser: 0 }
           volumeMounts:
-            - { name: nodes, mountPath: /etc/hyperscale/nodes }
-            - { name: tls, mountPath: /etc/hyperscale/tls }
-      volumes:
-        - name: nodes
-          configMap:
-            name: nodes
-        - name: tls
-          secret:
-            secretName: tls-workers
+            - { name: tmp, mountPath: /tmp }
+            - mountPath: /etc/hyperscale/nodes
+              name: nodes
+            - mountPath: /etc/hyperscale/tls
+              name: tls
+            - mountPath: /etc/hyperscale/tokens
+              name: tokens

@@ -41,6 +41,7 @@ patches:
                 valueFrom:
                   fieldRef:
                     fieldPath: metadata.name
+            securityContext: { runAsUser: 1654, runAsGroup: 1654 }
             volumeMounts:
               - { name: data, mountPath: /var/lib/hyperscale }
               - { name: nodes, mountPath: /etc/hyperscale/nodes }

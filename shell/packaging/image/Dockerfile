@@ -1,0 +1,25 @@
+# Two images from the folder that 'dotnet publish shell -r linux-x64 -o out' makes:
+#   docker build -f shell/packaging/image/Dockerfile -t hyperscale out
+#   docker build -f shell/packaging/image/Dockerfile -t hyperscale-k6 --target with-k6 out
+ARG BASE=debian:12-slim
+ARG K6=grafana/k6:1.2.3
+
+FROM $BASE AS plain
+# The Helm chart's hook needs curl and jq.
+RUN apt-get update \
+    && apt-get install --yes --no-install-recommends ca-certificates curl jq \
+    && rm -rf /var/lib/apt/lists/* \
+    && useradd --uid 1654 --user-group --home-dir /tmp --no-create-home app
+COPY THIRD-PARTY-NOTICES.txt /usr/share/doc/hyperscale/
+COPY hyperscale /usr/local/bin/
+USER 1654
+WORKDIR /tmp
+ENTRYPOINT ["hyperscale"]
+
+# k6's own image has no glibc, so hyperscale cannot start in it.
+FROM $K6 AS k6
+
+FROM plain AS with-k6
+COPY --from=k6 /usr/bin/k6 /usr/local/bin/
+
+FROM plain
