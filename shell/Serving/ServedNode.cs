@@ -11,6 +11,7 @@ using Hyperscale.Det.Shell.Joining;
 using Hyperscale.Det.Shell.Journals;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Telemetry;
+using Hyperscale.Det.Shell.Workloads;
 
 namespace Hyperscale.Det.Shell.Serving;
 
@@ -19,13 +20,15 @@ internal sealed class ServedNode : IAsyncDisposable
 {
     private readonly MetricsRegistry _metrics;
     private readonly RunningNode _node;
+    private readonly HostedNode _hosted;
     private readonly ApiServer? _api;
 
     private readonly Duration _drainTimeout;
 
-    private ServedNode(MetricsRegistry metrics, RunningNode node, ApiServer? api, Duration drainTimeout)
+    private ServedNode(MetricsRegistry metrics, RunningNode node, ApiServer? api, NodeSettings settings)
     {
-        _drainTimeout = drainTimeout;
+        _drainTimeout = settings.Settings.Drain.Timeout;
+        _hosted = new HostedNode(node, settings.Topology, metrics);
         _metrics = metrics;
         _node = node;
         _api = api;
@@ -33,6 +36,14 @@ internal sealed class ServedNode : IAsyncDisposable
 
     /// <summary>Null on gates.</summary>
     private LoadStopSocket? LoadStop { get; init; }
+
+    /// <inheritdoc cref="RunningNode.IsServing"/>
+    public bool IsServing => _node.IsServing;
+
+    /// <inheritdoc cref="INodeApi.WhyNotServing"/>
+    public string? WhyNotReady => _hosted.WhyNotServing;
+
+    public TimeSpan DrainTimeout => TimeSpan.FromMilliseconds(_drainTimeout.Milliseconds);
 
     /// <summary>Where the node serves HTTP; null if it does not.</summary>
     public string? Url => _api?.Url;
@@ -69,7 +80,7 @@ internal sealed class ServedNode : IAsyncDisposable
                         : new HostedNode(node, settings.Topology, metrics),
                     logger, CancellationToken.None)
                 : null;
-            return new ServedNode(metrics, node, api, settings.Settings.Drain.Timeout)
+            return new ServedNode(metrics, node, api, settings)
             {
                 LoadStop = settings.Role != NodeRole.Gate && OperatingSystem.IsLinux()
                     ? LoadStopSocket.Open(node, logger)
@@ -86,6 +97,7 @@ internal sealed class ServedNode : IAsyncDisposable
 
     private static void WarnOfCommands(NodeSettings settings, ILogger logger)
     {
+        if (WorkloadRules.DefaultUser is not null) return;
         if (settings is { Role: NodeRole.Worker, Commands: null })
             ShellLog.CommandsUnlimited(logger, settings.Id);
         else if (settings.Commands is { User: null, Allowed: null or { Count: > 0 } }

@@ -29,6 +29,8 @@ internal static class WorkloadOrders
 
     private static readonly string[] KeptNames = ["PATH", "HOME", "LANG", "TZ"];
 
+    private static readonly string[] UserNames = ["HOME", "USER", "LOGNAME"];
+
     /// <summary>The hidden command and its first order.</summary>
     /// <param name="directory">Made for this attempt, with the workflow's files; null if it needs
     /// none.</param>
@@ -37,7 +39,7 @@ internal static class WorkloadOrders
     {
         IReadOnlyList<string> environment =
         [
-            .. rules.Commands is null ? Inherited().Where(v => !IsOurs(v)) : Kept(rules.User, directory!),
+            .. Kept(rules, directory),
             .. CommandVariables(attempt, workflow),
             .. workflow.Files.Count > 0 ? [$"HYPERSCALE_FILES={directory}"] : (string[])[],
         ];
@@ -89,13 +91,20 @@ internal static class WorkloadOrders
             workflow, index, datacenter, epoch, attempt,
             BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
 
-    /// <summary>What a command has of the worker's environment if its operator limits commands.</summary>
-    private static IEnumerable<string> Kept(ProcessUser? user, string directory)
+    /// <summary>What a command has of the worker's environment.</summary>
+    private static IEnumerable<string> Kept(WorkloadRules rules, string? directory)
     {
-        var names = user is null ? KeptNames : KeptNames.Where(name => name != "HOME");
-        var kept = Inherited().Where(variable => names.Contains(variable.Split('=')[0]));
-        return [.. kept, .. user is null ? [] : (string[])[$"HOME={user.Home}"], $"TMPDIR={directory}"];
+        var kept = rules.Commands is null
+            ? Inherited().Where(variable => !IsOurs(variable))
+            : Inherited().Where(variable => KeptNames.Contains(NameOf(variable)));
+        if (rules.User is { } user)
+            kept = kept.Where(variable => !UserNames.Contains(NameOf(variable))).Append($"HOME={user.Home}");
+        return rules.GivesDirectories
+            ? kept.Where(variable => NameOf(variable) != "TMPDIR").Append($"TMPDIR={directory}")
+            : kept;
     }
+
+    private static string NameOf(string variable) => variable.Split('=')[0];
 
     /// <summary>What tells a user's command about its job.</summary>
     public static IReadOnlyList<string> CommandVariables(AttemptKey attempt, WorkflowSpec workflow) =>
@@ -114,8 +123,9 @@ internal static class WorkloadOrders
 
     private static IEnumerable<string> Inherited()
     {
+        // Only the worker speaks to systemd for its service.
         foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables())
-            yield return $"{variable.Key}={variable.Value}";
+            if (variable.Key is not "NOTIFY_SOCKET") yield return $"{variable.Key}={variable.Value}";
     }
 
     private static bool IsOurs(string variable) =>

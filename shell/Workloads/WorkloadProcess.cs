@@ -7,6 +7,7 @@ using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Disk;
 using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.Resources;
 using Hyperscale.Det.Shell.WorkloadPipe;
@@ -144,8 +145,10 @@ internal sealed class WorkloadProcess
         string? directory = null;
         try
         {
+            // Only a supervisor that changes its user needs them.
+            if (OperatingSystem.IsLinux()) Capabilities.PassOn(user is not null);
             _fault = _rules.FaultOf(_workflow);
-            if (_fault is null && (_workflow.Files.Count > 0 || (isCommand && _rules.Commands is not null)))
+            if (_fault is null && (_workflow.Files.Count > 0 || (isCommand && _rules.GivesDirectories)))
                 directory = _files!.MakeWorkDirectory(_workflow.Files, areCopies: isCommand, user);
             if (_fault is null) RunProcess(directory);
         }
@@ -177,7 +180,7 @@ internal sealed class WorkloadProcess
     {
         var (mode, order) = WorkloadOrders.For(_attempt, _workflow, directory, _rules);
         using var child = Os.Children.StartWorkload(
-            [_program.Path, .. _program.Arguments, mode], WorkloadOrders.OwnEnvironment());
+            [_program.PathToStart, .. _program.Arguments, mode], WorkloadOrders.OwnEnvironment());
         var outputReader = new Thread(() => ReadOutput(child.Output)) { IsBackground = true };
         outputReader.Start();
         var exitCode = 0;

@@ -12,17 +12,35 @@ namespace Hyperscale.Det.Shell.Workloads;
 
 /// <summary>What the operator of a worker lets workloads do.</summary>
 /// <param name="Targets">Where load may go; null for everywhere.</param>
-/// <param name="Commands">Null runs every command as the worker itself would.</param>
+/// <param name="Commands">Null runs every command, with the worker's variables.</param>
 /// <param name="User">Who runs commands; null for the worker's own user.</param>
 public sealed record WorkloadRules(AllowedTargets? Targets, CommandRules? Commands, ProcessUser? User)
 {
     public static readonly WorkloadRules None = new(null, null, null);
 
+    private const string UserField = "$.commands.user";
+    private const string UserVariable = "HYPERSCALE_COMMANDS_USER";
+
     private static readonly TimeSpan LookUpMax = TimeSpan.FromSeconds(10);
 
+    /// <summary>Who runs commands if the node file names nobody. A package knows which user it has made; a
+    /// node file does not know how its host was installed.</summary>
+    public static string? DefaultUser =>
+        Environment.GetEnvironmentVariable(UserVariable) is { Length: > 0 } name ? name : null;
+
+    /// <summary>Whether each command gets a directory of its own, also without files.</summary>
+    public bool GivesDirectories => Commands is not null || User is not null;
+
     /// <exception cref="ConfigException">This worker cannot run commands as the user in its file.</exception>
-    public static WorkloadRules Of(NodeSettings settings) =>
-        new(settings.AllowedTargets, settings.Commands, UserOf(settings.Commands?.User));
+    public static WorkloadRules Of(NodeSettings settings) => new(
+        settings.AllowedTargets, settings.Commands,
+        UserOf(settings.Commands?.User, UserField) ?? UserOf(DefaultUser, UserVariable));
+
+    /// <summary>Says that this host lacks the user in a node's file; null if it does not.</summary>
+    public static string? MissingUser(NodeSettings settings) =>
+        Os.IsNative && settings.Commands?.User is { } name && NativeUsers.Find(name) is null
+            ? NoSuchUser(name, UserField)
+            : null;
 
     /// <summary>Why a workload is not run; null if it is. It may wait for a name server.</summary>
     public string? FaultOf(WorkflowSpec workflow) =>
@@ -59,18 +77,21 @@ public sealed record WorkloadRules(AllowedTargets? Targets, CommandRules? Comman
             + (allowed.Count == 0 ? "it runs no commands" : $"it allows {string.Join(", ", allowed)}");
     }
 
-    private static ProcessUser? UserOf(string? name)
+    /// <param name="source">Where the operator has named the user.</param>
+    private static ProcessUser? UserOf(string? name, string source)
     {
         if (name is null) return null;
         if (!Os.IsNative)
             throw new ConfigException(
-                $"$.commands.user: a portable worker cannot run commands as '{name}'; remove the variable "
-                + $"{PlatformSetting.Variable}, or this field");
-        if (!Environment.IsPrivilegedProcess)
+                $"{source}: a portable worker cannot run commands as '{name}'; remove the variable "
+                + $"{PlatformSetting.Variable}, or name no user");
+        if (!Environment.IsPrivilegedProcess && !Capabilities.AreAmbient)
             throw new ConfigException(
-                $"$.commands.user: only a worker that runs as root can run commands as '{name}'; start it as "
-                + "root, or remove this field");
-        return NativeUsers.Find(name) ?? throw new ConfigException(
-            $"$.commands.user: this host has no user '{name}'; make one with: useradd --system {name}");
+                $"{source}: this worker may not run commands as '{name}'; start it as root or with the "
+                + $"ambient capabilities {Capabilities.Names}, or name no user");
+        return NativeUsers.Find(name) ?? throw new ConfigException(NoSuchUser(name, source));
     }
+
+    private static string NoSuchUser(string name, string source) =>
+        $"{source}: this host has no user '{name}'; make one with: useradd --system {name}";
 }

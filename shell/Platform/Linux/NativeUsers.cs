@@ -40,6 +40,8 @@ internal static partial class NativeUsers
         fixed (uint* start = groups) Check("setgroups", SetGroups((nuint)groups.Length, start));
         Check("setresgid", SetGroup(group, group, group));
         Check("setresuid", SetUser(id, id, id));
+        // The kernel takes them away by itself only from a process that was root.
+        if (id != 0) Capabilities.DropAll();
         Check("prctl", ProcessControl(NoNewPrivileges, 1, 0, 0, 0));
     }
 

@@ -34,9 +34,9 @@ public sealed class InstallTests : IDisposable
     [Fact(Explicit = true)]
     public Task The_file_runs_a_job_and_the_debian_package_has_valid_services() => RunAsync("""
         dotnet publish "$ROOT/shell" -r linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/') -o out
-        mv out/hyperscale renamed
-        ./renamed run "$ROOT/shell/examples/http.json"
-        "$ROOT/shell/packaging/deb/build" renamed
+        mv out/hyperscale out/renamed
+        out/renamed run "$ROOT/shell/examples/http.json"
+        "$ROOT/shell/packaging/deb/build" out/renamed
         dpkg-deb -x hyperscale_*.deb files
         sed -i "s|ExecStart=|ExecStart=$PWD/files|" files/usr/lib/systemd/system/*.service
         systemd-analyze verify files/usr/lib/systemd/system/*.service

@@ -4,6 +4,7 @@ using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Hosting;
 using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Workloads;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 
@@ -21,7 +22,8 @@ internal static class ConfigCommand
             Lists every error with its place and what is allowed there. Also compares the files: all nodes of
             a cluster need the same topology, and each its own id. What limits clients and jobs must be in the
             files of all gates or workers. If a node's data directory is on this host, the topology must fit
-            its data. The exit code is 0 if all is well, else 2.
+            its data. It warns if this host lacks the user in commands.user.
+            The exit code is 0 if all is well, else 2.
 
             Examples:
               hyperscale config check gate-1.json
@@ -66,6 +68,10 @@ internal static class ConfigCommand
             node => node.AllowedTargets is not null));
         faults.AddRange(LeftOut(nodes, "commands", [NodeRole.Worker], node => node.Commands is not null));
         faults.AddRange(nodes.Select(node => Misfit(node.File, node.Node, context)).OfType<string>());
+        // Only a warning, because the file may be for another host.
+        foreach (var (file, node) in nodes)
+            if (WorkloadRules.MissingUser(node) is { } missing)
+                context.WriteError($"warning: {file}: the worker would not start here: {missing}");
         foreach (var fault in faults) context.WriteError(fault);
         if (faults.Count > 0) return (int)ExitCode.Usage;
         context.Out.WriteLine($"ok: {Figures.Counted(nodes.Count, "node")} of cluster "

@@ -117,7 +117,9 @@ internal static class NodeCommand
             : null;
         await using var node = await ServedNode.StartAsync(settings, run.Logger, writer);
         TellReady(settings, node, run.Context);
-        await Task.WhenAny(run.Interrupts.UntilAskedAsync(), node.Completion, renewal ?? node.Completion);
+        await ServiceNotifier.ReportUntilAsync(
+            Task.WhenAny(run.Interrupts.UntilAskedAsync(), node.Completion, renewal ?? node.Completion),
+            [node], run.Context.Time, run.Logger);
         await node.DrainAsync();
         if (renewal is { IsFaulted: true }) await renewal;
         // A node that failed has said why in its log.

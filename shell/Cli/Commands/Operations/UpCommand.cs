@@ -55,7 +55,8 @@ internal static class UpCommand
                 NodeCommand.TellReady(settings, nodes[^1], context);
             }
 
-            await Task.WhenAny([interrupts.UntilAskedAsync(), .. nodes.Select(node => node.Completion)]);
+            var stop = Task.WhenAny([interrupts.UntilAskedAsync(), .. nodes.Select(node => node.Completion)]);
+            await ServiceNotifier.ReportUntilAsync(stop, nodes, context.Time, logger);
             await Task.WhenAll(nodes.Select(node => node.DrainAsync()));
             // A node that failed has said why in its log.
             return (int)(nodes.Any(node => node.Completion.IsFaulted) ? ExitCode.InternalError : ExitCode.Ok);
