@@ -37,6 +37,9 @@ internal static class WorkloadFields
         if (exited.End is not { } end) return;
         writer.Number(8, end.CpuNanoseconds);
         writer.Number(9, end.KilledAtLimit);
+        if (end.Eviction is not { } size) return;
+        writer.Number(10, size.MemoryBytes);
+        writer.Number(11, size.Processes);
     }
 
     public static NodeInput.WorkloadExited ReadExited(ref FieldReader reader) => new(
@@ -48,7 +51,7 @@ internal static class WorkloadFields
     {
         Recent = ReadRecent(ref reader, 6),
         IsOutOfLease = reader.At(7).Flag("isOutOfLease"),
-        End = reader.Has(8) ? new TreeEnd(reader.Number("cpu"), reader.At(9).Integer("killed")) : null,
+        End = reader.Has(8) ? ReadEnd(ref reader) : null,
     };
 
     public static void Write(FieldWriter writer, NodeInput.ResourcesSampled sampled)
@@ -101,6 +104,12 @@ internal static class WorkloadFields
         reader.At(5).Number("memory"),
         reader.At(6).Integer("fileDescriptors"),
         reader.At(7).Flag("isZombie"));
+
+    private static TreeEnd ReadEnd(ref FieldReader reader) => new(
+        reader.Number("cpu"), reader.At(9).Integer("killed"))
+    {
+        Eviction = reader.Has(10) ? new(reader.Number("memory"), reader.At(11).Integer("processes")) : null,
+    };
 
     private static void Write(FieldWriter writer, GroupReading group)
     {

@@ -187,6 +187,9 @@ public sealed record WorkerConfig(
     Duration StopGrace,
     int FinishedMax)
 {
+    /// <summary>The memory of its container, unit or machine at its start; 0 if unknown.</summary>
+    public long MemoryBytes { get; init; }
+
     /// <summary>Settings of the guards.</summary>
     public ResourceConfig Resources { get; init; } = ResourceConfig.Default;
 

@@ -22,7 +22,7 @@ internal sealed partial class GuardRecord
         _moves.Enqueue((dimension, from, to, at));
     }
 
-    /// <summary>Records that the tree reached the kernel's memory limit.</summary>
+    /// <summary>Records the memory at which the tree was killed between two samples.</summary>
     public void NoteLimit(long limit, Instant at, in ResourceMetrics metrics) =>
         Note(new ResourceSample(at, 0, limit, 0, 0), metrics);
 

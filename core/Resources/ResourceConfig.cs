@@ -78,6 +78,16 @@ public sealed record ResourceConfig(
     public long MemoryLimitOf(ResourceLimits limits) => (long)Math.Min(
         ResourceFields.BytesMax, (limits.MemoryBytes * KillThreshold * (1 + MemorySlack)) + MemoryReserve);
 
+    /// <summary>Lowers a memory budget until its kernel limit leaves the worker's reserve free.</summary>
+    /// <param name="workerBytes">The worker's memory; 0 if unknown.</param>
+    public static ResourceLimits Fit(ResourceLimits limits, long workerBytes)
+    {
+        if (workerBytes <= 0) return limits;
+        var spare = new MemoryRoom(MemoryReserve, workerBytes).SpareBytes;
+        var most = Math.Max(MemoryReserve, (long)(spare / (1 + MemorySlack)));
+        return limits with { MemoryBytes = Math.Min(limits.MemoryBytes, most) };
+    }
+
     /// <summary>The share of a budget where the level starts.</summary>
     public double ThresholdOf(GuardLevel level) => level switch
     {

@@ -16,6 +16,9 @@ public sealed partial class ResourceGuard
     private int _killedAtLimit;
     private long? _cpuAtEnd;
 
+    // The tree's memory when the kernel or the host killed it.
+    private long? _bytesAtKill;
+
     /// <summary>Why the tree was killed; null if it was not.</summary>
     public ResourceKill? Evidence => _killedAt is { } at
         ? _record.Evidence(
@@ -44,7 +47,13 @@ public sealed partial class ResourceGuard
     private void BlameMemory(int killed, Instant now, Outbox<GuardEffect> outbox)
     {
         _killedAtLimit = killed;
-        _record.NoteLimit(_memoryLimit, now, Metrics);
+        RaiseMemory(_memoryLimit, now, outbox);
+    }
+
+    private void RaiseMemory(long bytes, Instant now, Outbox<GuardEffect> outbox)
+    {
+        _bytesAtKill = bytes;
+        _record.NoteLimit(bytes, now, Metrics);
         var memory = _dimensions[(int)GuardDimension.Memory];
         for (var from = memory.Level; memory.Force(); from = memory.Level)
             Tell(GuardDimension.Memory, from, now, outbox);
@@ -68,9 +77,18 @@ public sealed partial class ResourceGuard
 
     private GuardVerdict OnExited(TreeEnd? end, Instant now, Outbox<GuardEffect> outbox)
     {
-        if (_killedAt is null && end is { KilledAtLimit: > 0 and var killed })
+        if (_killedAt is null && end is { KilledAtLimit: > 0 } or { Eviction: not null })
         {
-            BlameMemory(killed, now, outbox);
+            if (end.Value.Eviction is { } size)
+            {
+                _processesSeen = size.Processes;
+                RaiseMemory(size.MemoryBytes, now, outbox);
+            }
+            else
+            {
+                BlameMemory(end.Value.KilledAtLimit, now, outbox);
+            }
+
             (_cause, _killedAt) = (GuardDimension.Memory, now);
             // The tree has ended, so there is nothing to release.
             (_given, _isRampHeld) = (null, false);

@@ -68,8 +68,8 @@ public sealed partial class ResourceGuard : IMachine<GuardInput, GuardEffect, Gu
 
     /// <summary>The highest measured memory, or the kernel's limit if the tree reached it; null before the
     /// first sample.</summary>
-    public long? PeakMemoryBytes => IsRead || _killedAtLimit > 0
-        ? Math.Max(_monitor.PeakMemoryBytes, _killedAtLimit > 0 ? _memoryLimit : 0)
+    public long? PeakMemoryBytes => IsRead || _bytesAtKill is not null
+        ? Math.Max(_monitor.PeakMemoryBytes, _bytesAtKill ?? 0)
         : null;
 
     private bool IsRead => Metrics.SampleCount > 0;

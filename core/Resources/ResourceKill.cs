@@ -62,9 +62,13 @@ public sealed partial record ResourceKill(
     /// <summary>The kill as a sentence.</summary>
     public string Message => string.Create(
         CultureInfo.InvariantCulture,
-        $"{Used()} against a budget of {Text(Limit)}; "
+        $"{Used()} {(IsWithinBudget ? "when its worker was full" : $"against a budget of {Text(Limit)}")}; "
         + $"{ProcessesKilled} {(ProcessesKilled == 1 ? "process" : "processes")} killed"
         + $"{(WasByKernel ? " at the kernel's limit" : "")}{(WasForced ? ", SIGTERM was ignored" : "")}");
+
+    // Only an eviction kills a workload that has kept its budget.
+    private bool IsWithinBudget =>
+        Violation == GuardDimension.Memory && Samples.Count > 0 && PeakOf(Samples) < KillAt;
 
     public static string NameOf(GuardDimension dimension) => dimension switch
     {

@@ -30,7 +30,14 @@ public readonly record struct GroupReading(
 /// <summary>The final numbers of an ended tree.</summary>
 /// <param name="CpuNanoseconds">CPU time since its start.</param>
 /// <param name="KilledAtLimit">Processes that the kernel killed at the tree's memory limit.</param>
-public readonly record struct TreeEnd(long CpuNanoseconds, int KilledAtLimit = 0);
+public readonly record struct TreeEnd(long CpuNanoseconds, int KilledAtLimit = 0)
+{
+    /// <summary>Its size when it was killed because its worker ran out of memory; else null.</summary>
+    public TreeSize? Eviction { get; init; }
+}
+
+/// <summary>How large a process tree is.</summary>
+public readonly record struct TreeSize(long MemoryBytes, int Processes);
 
 /// <summary>One measurement of a workload's process tree, including orphans.</summary>
 /// <param name="At">Time of the measurement, by the node's clock.</param>

@@ -12,6 +12,7 @@ using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Disk;
 using Hyperscale.Det.Shell.Journals;
 using Hyperscale.Det.Shell.Ports;
+using Hyperscale.Det.Shell.Resources;
 using Hyperscale.Det.Shell.Security;
 using Hyperscale.Det.Shell.Telemetry;
 using Hyperscale.Det.Shell.Workloads;
@@ -106,6 +107,7 @@ internal sealed record NodePlan(
         NodeRole.Worker => services.Worker(settings.Cores) with
         {
             Release = Release,
+            MemoryBytes = MachineReader.TotalBytes(),
             Resources = settings.Settings.Resources,
             Slo = settings.Settings.Slo,
             Files = settings.Settings.Files,

@@ -48,6 +48,7 @@ internal sealed class CgroupEnforcer : IResourceEnforcer
         var name = $"{Interlocked.Increment(ref _count)}";
         try
         {
+            if (memoryLimit is not null) LimitAll();
             _kind.Create(name, root, memoryLimit);
             return new CgroupTree(_kind, name, root, holdsRoot);
         }
@@ -69,6 +70,20 @@ internal sealed class CgroupEnforcer : IResourceEnforcer
         _kind.Remove();
         for (var i = 0; i < RemovalsMax && _kind.TryRemoveAgain() > 0; i++) Thread.Sleep(10);
     }
+
+    private void LimitAll()
+    {
+        try
+        {
+            var (used, total) = MemoryLimits.OfProcess.Read();
+            var own = ProcessScan.MemoryOf(Environment.ProcessId).Total;
+            _kind.LimitAll(new MemoryRoom(used, total).WorkloadsBytesMax(own));
+        }
+        // Version 1 refuses a limit below what the workloads use. The last limit stays.
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+        }
+    }
 }
 
 /// <summary>What the two versions of control groups do differently.</summary>
@@ -82,6 +97,15 @@ internal interface ICgroupKind
 
     /// <param name="memoryLimit">Bytes at which the kernel kills; null for no limit.</param>
     void Create(string name, int root, long? memoryLimit);
+
+    /// <summary>Limits the memory of all trees together.</summary>
+    void LimitAll(long bytes);
+
+    /// <summary>The memory of a group that the kernel cannot drop.</summary>
+    long MemoryOf(string name);
+
+    /// <inheritdoc cref="IHeldTree.ReadEviction"/>
+    TreeSize? ReadEviction(string name);
 
     /// <summary>Where the group's processes are listed.</summary>
     string DirectoryOf(string name);
@@ -151,6 +175,12 @@ internal sealed class CgroupTree(ICgroupKind kind, string name, int root, bool h
         }
     }
 
+    public TreeSize ReadSize() => TryRead(() => new TreeSize(
+        Math.Max(0, kind.MemoryOf(name) - RootsShare()),
+        CgroupFiles.TreeProcesses(kind.DirectoryOf(name)).Count(id => holdsRoot || id != root)));
+
+    public TreeSize? ReadEviction() => TryRead(() => kind.ReadEviction(name));
+
     public void Throttle(ThrottleOrder? order)
     {
         lock (_quotas)
@@ -196,21 +226,7 @@ internal sealed class CgroupTree(ICgroupKind kind, string name, int root, bool h
         }
     }
 
-    public TreeEnd? ReadEnd()
-    {
-        lock (_lock)
-        {
-            try
-            {
-                return _isDisposed ? null : kind.ReadEnd(name);
-            }
-            // Somebody has removed the group.
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                return null;
-            }
-        }
-    }
+    public TreeEnd? ReadEnd() => TryRead<TreeEnd?>(() => kind.ReadEnd(name));
 
     public void Dispose()
     {
@@ -218,6 +234,19 @@ internal sealed class CgroupTree(ICgroupKind kind, string name, int root, bool h
         {
             _isDisposed = true;
             kind.Remove(name);
+        }
+    }
+
+    private T? TryRead<T>(Func<T> read)
+    {
+        try
+        {
+            return _isDisposed ? default : read();
+        }
+        // Somebody has removed the group.
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return default;
         }
     }
 

@@ -19,20 +19,21 @@ internal static class CgroupFiles
     public static long ReadNumber(string path) =>
         long.Parse(File.ReadAllText(path).AsSpan().Trim(), CultureInfo.InvariantCulture);
 
-    /// <summary>The number behind a name in a file of names and numbers; 0 when there is none.</summary>
-    public static long ReadNamed(string path, string name)
+    /// <summary>The sum of the numbers behind these names in a file; a missing name counts as 0.</summary>
+    public static long ReadNamed(string path, params ReadOnlySpan<string> names)
     {
         Span<byte> text = stackalloc byte[4096];
         var length = NativeProcess.ReadFile(path, text);
         if (length <= 0) throw new IOException($"{path} cannot be read");
+        var sum = 0L;
         foreach (var line in Encoding.ASCII.GetString(text[..length]).Split('\n'))
         {
             var space = line.IndexOf(' ', StringComparison.Ordinal);
-            if (space > 0 && line.AsSpan(0, space).SequenceEqual(name))
-                return long.Parse(line.AsSpan(space + 1), CultureInfo.InvariantCulture);
+            if (space > 0 && names.Contains(line[..space]))
+                sum += long.Parse(line.AsSpan(space + 1), CultureInfo.InvariantCulture);
         }
 
-        return 0;
+        return sum;
     }
 
     /// <summary>The processes of a group, without those in groups below it.</summary>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.Versioning;
+using Hyperscale.Det.Resources;
 
 namespace Hyperscale.Det.Shell.Resources;
 
@@ -47,9 +48,27 @@ internal static class CgroupLimits
             ? 0
             : (int)CgroupFiles.ReadNamed(Path.Combine(group, "memory.events"), "oom_kill");
 
+    /// <inheritdoc cref="IHeldTree.ReadEviction"/>
+    public static TreeSize? EvictedByV1(string group)
+    {
+        var killed = (int)CgroupFiles.ReadNamed(Path.Combine(group, "memory.oom_control"), "oom_kill");
+        if (killed == 0 || KilledByV1(group) > 0) return null;
+        return new TreeSize(Number(group, "memory.max_usage_in_bytes"), killed);
+    }
+
+    /// <inheritdoc cref="IHeldTree.ReadEviction"/>
+    public static TreeSize? EvictedByV2(string group)
+    {
+        var killed = (int)CgroupFiles.ReadNamed(Path.Combine(group, "memory.events"), "oom_kill");
+        if (killed == 0 || KilledByV2(group) > 0) return null;
+        // Kernels before 5.19 keep no peak. The result then names the highest sample.
+        var hasPeak = File.Exists(Path.Combine(group, "memory.peak"));
+        return new TreeSize(hasPeak ? Number(group, "memory.peak") : 0, killed);
+    }
+
     private static long Number(string group, string file) =>
         CgroupFiles.ReadNumber(Path.Combine(group, file));
 
-    private static void Write(string group, string file, long value) =>
+    public static void Write(string group, string file, long value) =>
         CgroupFiles.Write(Path.Combine(group, file), value.ToString(CultureInfo.InvariantCulture));
 }

@@ -64,19 +64,20 @@ internal sealed class CgroupV1 : ICgroupKind
 
     public string DirectoryOf(string name) => Path.Combine(_parents["freezer"], name);
 
-    public GroupReading Read(string name, int leftOut)
-    {
-        var memory = Path.Combine(_parents["memory"], name, "memory.stat");
-        return CgroupFiles.Reading(
-            DirectoryOf(name),
-            leftOut,
-            CpuOf(name),
-            CgroupFiles.ReadNamed(memory, "total_rss") + CgroupFiles.ReadNamed(memory, "total_shmem"))
-            with
+    public void LimitAll(long bytes) =>
+        CgroupLimits.Write(_parents["memory"], "memory.limit_in_bytes", bytes);
+
+    public long MemoryOf(string name) => CgroupFiles.ReadNamed(
+        Path.Combine(_parents["memory"], name, "memory.stat"), "total_rss", "total_shmem");
+
+    public TreeSize? ReadEviction(string name) =>
+        CgroupLimits.EvictedByV1(Path.Combine(_parents["memory"], name));
+
+    public GroupReading Read(string name, int leftOut) =>
+        CgroupFiles.Reading(DirectoryOf(name), leftOut, CpuOf(name), MemoryOf(name)) with
         {
             KilledAtLimit = KilledAtLimit(name),
         };
-    }
 
     public TreeEnd ReadEnd(string name) => new(CpuOf(name), KilledAtLimit(name));
 

@@ -77,15 +77,17 @@ internal sealed class CgroupV2(Func<CgroupPlace?> find, IReadOnlyList<string> co
 
     public string DirectoryOf(string name) => Path.Combine(_parent!, name);
 
+    public void LimitAll(long bytes) => CgroupLimits.Write(_parent!, "memory.max", bytes);
+
+    public long MemoryOf(string name) =>
+        CgroupFiles.ReadNamed(Path.Combine(DirectoryOf(name), "memory.stat"), "anon", "shmem");
+
+    public TreeSize? ReadEviction(string name) => CgroupLimits.EvictedByV2(DirectoryOf(name));
+
     public GroupReading Read(string name, int leftOut)
     {
         var group = DirectoryOf(name);
-        var memory = Path.Combine(group, "memory.stat");
-        return CgroupFiles.Reading(
-            group,
-            leftOut,
-            CpuOf(group),
-            CgroupFiles.ReadNamed(memory, "anon") + CgroupFiles.ReadNamed(memory, "shmem")) with
+        return CgroupFiles.Reading(group, leftOut, CpuOf(group), MemoryOf(name)) with
         {
             KilledAtLimit = CgroupLimits.KilledByV2(group),
         };

@@ -24,9 +24,13 @@ internal static class Enforcers
     }
 
     /// <summary>What keeps a workload to its memory between two samples, in words.</summary>
-    public static string MemoryLimitOf(string name) => name.StartsWith("cgroup", StringComparison.Ordinal)
-        ? "the kernel limits their memory"
-        : "the kernel does not limit their memory, so a leak can fill this host between two samples";
+    public static string MemoryLimitOf(string name) => name switch
+    {
+        PortableEnforcer.Kind =>
+            "the kernel does not limit their memory, so a leak can fill this host between two samples",
+        _ when name.StartsWith("cgroup", StringComparison.Ordinal) => "the kernel limits their memory",
+        _ => "the kernel does not limit their memory; the worker kills a leak when memory gets short",
+    };
 
     /// <summary>Each with why it cannot be used; the first that can be is the one that is.</summary>
     public static IReadOnlyList<(string Name, string? Fault)> Probe()

@@ -36,12 +36,22 @@ public interface IHeldTree : IDisposable
     /// <summary>What the tree uses, as of the last refresh; null when it could not be read.</summary>
     TreeReading? Read(Instant at);
 
+    /// <summary>Its size, read as quickly as possible; zero if the enforcer cannot tell.</summary>
+    TreeSize ReadSize() => default;
+
+    /// <summary>Its size if the kernel has killed in it because the memory around it ran out; else
+    /// null.</summary>
+    TreeSize? ReadEviction() => null;
+
     /// <summary>Holds the tree back; null lets it run freely.</summary>
     void Throttle(ThrottleOrder? order);
 
     /// <summary>Sends SIGKILL to everything of the tree but its root; how many processes there were, 0 once
     /// nothing is left.</summary>
     int Kill();
+
+    /// <summary>As <see cref="Kill"/>, but it may miss what has started since the last refresh.</summary>
+    void KillQuickly() => Kill();
 
     /// <summary>What is known of the tree once <see cref="Kill"/> found nobody and its root, which has ended,
     /// was not waited for; null when it could not be read.</summary>

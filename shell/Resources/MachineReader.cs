@@ -14,4 +14,18 @@ internal static class MachineReader
         var (used, total) = Os.IsNative ? MemoryLimits.OfProcess.Read() : (0, 0);
         return new NodeReading(at, Environment.CpuUsage.TotalTime.Ticks * 100, used, total);
     }
+
+    /// <summary>The memory that this process can have; 0 if unknown.</summary>
+    public static long TotalBytes()
+    {
+        try
+        {
+            return Read(Instant.Zero).MemoryTotalBytes;
+        }
+        // The sampler reads the same files, and logs the fault.
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return 0;
+        }
+    }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.Versioning;
+using Hyperscale.Det.Resources;
 
 namespace Hyperscale.Det.Shell.Resources;
 
@@ -15,6 +16,9 @@ internal sealed class MemoryLimits(IReadOnlyList<(string Directory, bool IsV2)> 
     public static SharedReading<(long Used, long Total)> OfProcess { get; } =
         new(() => Own.Value.Read("/proc/meminfo"), TimeProvider.System);
 
+    /// <inheritdoc cref="Tightest"/>
+    public static MemoryRoom TightestOfProcess() => Own.Value.Tightest("/proc/meminfo");
+
     public static MemoryLimits Find(string self = "/proc/self") => new(
     [
         .. (CgroupPlace.Find("", self)?.Upwards() ?? []).Select(directory => (directory, true)),
@@ -26,14 +30,20 @@ internal sealed class MemoryLimits(IReadOnlyList<(string Directory, bool IsV2)> 
     /// <param name="machine"><c>/proc/meminfo</c>.</param>
     public (long Used, long Total) Read(string machine)
     {
-        var (used, total) = ReadMachine(machine);
-        foreach (var (directory, isV2) in groups)
-        {
-            if (LimitOf(directory, isV2) is not { } limit || limit >= total) continue;
-            (used, total) = (UseOf(directory, isV2), limit);
-        }
-
+        var (used, total) = Rooms(machine).MinBy(room => room.TotalBytes);
         return (used, total);
+    }
+
+    /// <summary>The memory that runs out first. Others can fill a machine before our group is full.</summary>
+    public MemoryRoom Tightest(string machine) => Rooms(machine).MinBy(room => room.SpareBytes);
+
+    private IEnumerable<MemoryRoom> Rooms(string machine)
+    {
+        var (used, total) = ReadMachine(machine);
+        yield return new MemoryRoom(used, total);
+        foreach (var (directory, isV2) in groups)
+            if (LimitOf(directory, isV2) is { } limit && limit < total)
+                yield return new MemoryRoom(UseOf(directory, isV2), limit);
     }
 
     private static (long Used, long Total) ReadMachine(string machine)
@@ -59,14 +69,24 @@ internal sealed class MemoryLimits(IReadOnlyList<(string Directory, bool IsV2)> 
         return long.TryParse(text, CultureInfo.InvariantCulture, out var limit) ? limit : null;
     }
 
-    // What can be dropped at once is not used up.
+    // The kernel drops its caches of files and directories before it kills, so they do not count.
     private static long UseOf(string directory, bool isV2)
     {
-        var use = CgroupFiles.ReadNumber(
-            Path.Combine(directory, isV2 ? "memory.current" : "memory.usage_in_bytes"));
-        var cached = CgroupFiles.ReadNamed(
-            Path.Combine(directory, "memory.stat"), isV2 ? "inactive_file" : "total_inactive_file");
-        return Math.Max(0, use - cached);
+        var usage = Path.Combine(directory, isV2 ? "memory.current" : "memory.usage_in_bytes");
+        var stat = Path.Combine(directory, "memory.stat");
+        var before = CgroupFiles.ReadNumber(usage);
+        var cached = isV2
+            ? CgroupFiles.ReadNamed(stat, "inactive_file", "active_file", "slab_reclaimable")
+            : CgroupFiles.ReadNamed(stat, "total_inactive_file", "total_active_file") + KernelsV1(directory);
+        // The cache can grow or shrink between two reads. That must not look like a leak.
+        return Math.Max(0, Math.Min(before, CgroupFiles.ReadNumber(usage)) - cached);
+    }
+
+    // Version 1 does not tell which part of the kernel's own memory is cache.
+    private static long KernelsV1(string directory)
+    {
+        var path = Path.Combine(directory, "memory.kmem.usage_in_bytes");
+        return File.Exists(path) ? CgroupFiles.ReadNumber(path) : 0;
     }
 
     private static long Kilobytes(string line) => long.Parse(

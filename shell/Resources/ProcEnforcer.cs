@@ -90,6 +90,13 @@ internal sealed class ProcTree(int root, bool holdsRoot, Action<ProcTree> forget
         }
     }
 
+    public TreeSize ReadSize()
+    {
+        List<ProcessStat> held;
+        lock (_lock) held = _members.FindAll(IsHeld);
+        return new TreeSize(_memory.Estimate(held), held.Count);
+    }
+
     public void Throttle(ThrottleOrder? order)
     {
         lock (_lock)
@@ -108,6 +115,8 @@ internal sealed class ProcTree(int root, bool holdsRoot, Action<ProcTree> forget
     }
 
     public int Kill() => ProcessTree.KillAndReap(root, Find);
+
+    public void KillQuickly() => SignalAll(NativeProcess.SignalKill);
 
     public TreeEnd? ReadEnd() => ProcessScan.Read(root, out var ended) == ProcessLook.Found
         ? new TreeEnd((ended.CpuTicks + ended.ReapedTicks) * ProcessScan.NanosecondsPerTick)

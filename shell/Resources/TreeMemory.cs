@@ -20,6 +20,17 @@ internal sealed class TreeMemory(TimeProvider time, string proc = "/proc")
     private TimeSpan _pause = TimeSpan.Zero;
     private long _measuredAt;
 
+    // How much the last reading would have counted more than once.
+    private long _overlapBytes;
+
+    /// <summary>The bytes of all processes, without measuring shares. Any thread may call it.</summary>
+    /// <exception cref="IOException">They cannot be read now.</exception>
+    public long Estimate(IReadOnlyList<ProcessStat> processes)
+    {
+        var mapped = processes.Select(one => ProcessScan.MemoryOf(one.Id, proc).Total).Append(0).ToList();
+        return Math.Max(mapped.Max(), mapped.Sum() - Volatile.Read(ref _overlapBytes));
+    }
+
     /// <summary>Bytes that each process holds, by its id; 0 of one that has ended.</summary>
     /// <exception cref="IOException">They cannot be read now.</exception>
     public IReadOnlyDictionary<int, long> Of(IReadOnlyList<ProcessStat> processes)
@@ -30,12 +41,14 @@ internal sealed class TreeMemory(TimeProvider time, string proc = "/proc")
         {
             // Who is alone shares with nobody. Whoever comes next is to be measured at once.
             _pause = TimeSpan.Zero;
+            Volatile.Write(ref _overlapBytes, 0);
             return mapped.ToDictionary(memory => memory.Key, memory => memory.Value.Total);
         }
 
         if (time.GetElapsedTime(_measuredAt) >= _pause) Measure(processes, mapped);
         var held = new Dictionary<int, long>(processes.Count);
         foreach (var process in processes) held[process.Id] = Held(process, mapped[process.Id]);
+        Volatile.Write(ref _overlapBytes, mapped.Values.Sum(memory => memory.Total) - held.Values.Sum());
         return held;
     }
 

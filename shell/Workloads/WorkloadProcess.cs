@@ -61,6 +61,7 @@ internal sealed class WorkloadProcess
     private bool _isOutOfLease;
     private bool _hasLostProcess;
     private TreeEnd? _end;
+    private TreeSize? _eviction;
 
     // Nothing is left of the tree.
     private bool _isEmpty;
@@ -135,7 +136,24 @@ internal sealed class WorkloadProcess
     {
         IHeldTree? tree;
         lock (_lock) tree = _tree;
-        return tree?.Read(at);
+        if (tree?.Read(at) is not { } reading) return null;
+        MemoryWatcher.OfProcess?.Observe(tree, reading);
+        // Under cgroup v1 the kernel kills only one process of the tree.
+        if (_memoryLimit is not null && tree.ReadEviction() is { } size) Evict(size);
+        return reading;
+    }
+
+    /// <summary>Kills the workload at once. A command's supervisor stays, to report and clean up.</summary>
+    private void Evict(TreeSize size)
+    {
+        lock (_lock) _eviction ??= size;
+        lock (_killing)
+        {
+            if (_holdsRoot) _child?.Kill();
+            else _tree?.KillQuickly();
+        }
+
+        Stop(WorkloadSignal.Kill);
     }
 
     private void Run()
@@ -218,6 +236,7 @@ internal sealed class WorkloadProcess
             WorkloadControl.SetLease(order, _leaseEnd);
         }
 
+        if (_memoryLimit is { } limit) MemoryWatcher.OfProcess?.Add(tree, _enforcer, limit, Evict);
         child.Order(order);
         lock (_lock)
         {
@@ -291,7 +310,7 @@ internal sealed class WorkloadProcess
         child.AwaitEnd();
         // Not yet reaped, its id names nobody else: what is left of its session can be found by it.
         _isEmpty = Sweep(child);
-        _end = _tree?.ReadEnd();
+        _end = ReadEnd();
         int exitCode;
         IHeldTree? tree;
         lock (_killing)
@@ -303,8 +322,16 @@ internal sealed class WorkloadProcess
             }
         }
 
+        if (tree is not null) MemoryWatcher.OfProcess?.Remove(tree);
         tree?.Dispose();
         return exitCode;
+    }
+
+    private TreeEnd? ReadEnd()
+    {
+        var (end, byKernel) = (_tree?.ReadEnd(), _tree?.ReadEviction());
+        lock (_lock)
+            return (_eviction ?? byKernel) is { } size ? (end ?? default) with { Eviction = size } : end;
     }
 
     // What is still there counts whatever else is wrong.
@@ -314,7 +341,7 @@ internal sealed class WorkloadProcess
     private void Judge(int exitCode)
     {
         if (_exitCode is not null || _fault is not null) return;
-        if (_isTerminated || _end is { KilledAtLimit: > 0 }) _exitCode = exitCode;
+        if (_isTerminated || _end is { KilledAtLimit: > 0 } or { Eviction: not null }) _exitCode = exitCode;
         else _fault = $"the workload's process ended without a result (exit code {exitCode}){LastWords()}";
     }
 

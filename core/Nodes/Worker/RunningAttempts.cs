@@ -31,6 +31,9 @@ internal sealed partial class RunningAttempts(
     // How the host throttles workloads.
     private string _enforcer = "";
 
+    // Work can come before the first sample, and a container can be resized later.
+    private long _memoryBytes = config.MemoryBytes;
+
     public int Count => _workloads.Count;
 
     public IReadOnlyCollection<AttemptKey> Attempts => _workloads.Keys;
@@ -56,7 +59,10 @@ internal sealed partial class RunningAttempts(
     {
         var missing = new SortedKeys<FileId>(
             workflow.Files.Select(file => file.Id).Where(file => !files.Has(file, turn.Now)));
-        var workload = new Workload(attempt, workflow, config, _stopAt, turn.Now) { MissingFiles = missing };
+        var workload = new Workload(attempt, workflow, config, _memoryBytes, _stopAt, turn.Now)
+        {
+            MissingFiles = missing,
+        };
         _workloads.Add(attempt, workload);
         CoresUsed += workflow.Cores;
         Invariant.Holds(CoresUsed <= config.Cores + SpareCores);
@@ -110,6 +116,7 @@ internal sealed partial class RunningAttempts(
     public void OnSampled(NodeInput.ResourcesSampled sampled, long memoryTotalBytes, Turn turn)
     {
         _enforcer = sampled.Enforcer;
+        _memoryBytes = sampled.Node?.MemoryTotalBytes ?? _memoryBytes;
         // A workload may have ended since the measurement.
         foreach (var (attempt, reading) in sampled.Workloads)
             Find(attempt)?.OnSampled(new GuardInput.Sampled(reading, memoryTotalBytes), turn);

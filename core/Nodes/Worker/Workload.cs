@@ -11,15 +11,18 @@ namespace Hyperscale.Det.Nodes.Worker;
 internal enum StopCause : byte { Cancelled, LeaseExpired, Hung, Shutdown, Guarded, NoFiles, HandedOver }
 
 /// <summary>Starts, guards and stops the processes of one attempt, and says how they ended.</summary>
+/// <param name="workerBytes">The worker's memory; 0 if unknown.</param>
 /// <param name="stopAt">When a workload counts as hung, or, if it is stopping, when to kill it.</param>
 [Fingerprinted]
 internal sealed partial class Workload(
-    AttemptKey attempt, WorkflowSpec spec, WorkerConfig config, DeadlineQueue<AttemptKey> stopAt, Instant now)
+    AttemptKey attempt, WorkflowSpec spec, WorkerConfig config, long workerBytes,
+    DeadlineQueue<AttemptKey> stopAt, Instant now)
 {
     public const string HandoverReason = "its worker stops and handed it over";
 
     private readonly Outbox<GuardEffect> _fromGuard = new();
     private readonly WorkerConfig _config = config;
+    private readonly long _workerBytes = workerBytes;
     private string _stopReason = "";
 
     public AttemptKey Attempt { get; } = attempt;
@@ -28,7 +31,7 @@ internal sealed partial class Workload(
 
     /// <summary>Null if guards are turned off.</summary>
     public ResourceGuard? Guard { get; } = config.Resources.IsEnabled
-        ? new ResourceGuard(ResourceBudget.LimitsOf(spec.Budget), config.Resources, now,
+        ? new ResourceGuard(LimitsOf(spec, workerBytes), config.Resources, now,
             generatesLoad: spec.Kind == WorkflowKind.Http)
         : null;
 
@@ -56,7 +59,7 @@ internal sealed partial class Workload(
         Invariant.Holds(this is { StartedAt: null, Cause: null });
         StartedAt = turn.Now;
         stopAt.Set(Attempt, turn.Now + Spec.Duration + Spec.Timeout);
-        var limits = ResourceBudget.LimitsOf(Spec.Budget);
+        var limits = LimitsOf(Spec, _workerBytes);
         turn.Outbox.Emit(new NodeEffect.StartWorkload(
             Attempt, Spec, Guard is null ? null : _config.Resources.MemoryLimitOf(limits)));
     }
@@ -147,7 +150,7 @@ internal sealed partial class Workload(
     {
         // It was already stopping for another reason.
         if (Cause is not (null or StopCause.Guarded) && end is { } known)
-            end = known with { KilledAtLimit = 0 };
+            end = known with { KilledAtLimit = 0, Eviction = null };
         Show(new GuardInput.Exited(end), turn);
         if (Guard!.Evidence is not null) Cause ??= StopCause.Guarded;
     }
@@ -198,7 +201,7 @@ internal sealed partial class Workload(
             StopCause.LeaseExpired => (AttemptState.Lost, WithFault("lease expired", exited.Fault)),
             StopCause.Shutdown => (AttemptState.Lost, WithFault("worker shut down", exited.Fault)),
             StopCause.HandedOver => (AttemptState.Lost, WithFault(HandoverReason, exited.Fault)),
-            StopCause.Guarded => (AttemptState.KilledByGuard, WithFault(kill!.Message, exited.Fault)),
+            StopCause.Guarded => (AttemptState.KilledByGuard, WithFault(ReasonOf(kill!, exited), exited.Fault)),
             StopCause.Hung => (AttemptState.Failed, WithFault(
                 $"hung: stopped after its duration of {Spec.Duration} and timeout of {Spec.Timeout}",
                 exited.Fault)),
@@ -222,6 +225,20 @@ internal sealed partial class Workload(
             IsHandedOver = Cause == StopCause.HandedOver,
         };
     }
+
+    /// <summary>Names the worker's memory if a larger budget would not have helped.</summary>
+    private string ReasonOf(ResourceKill kill, NodeInput.WorkloadExited exited)
+    {
+        var isWorkerTooSmall = kill.Violation == GuardDimension.Memory && _workerBytes > 0
+            && (exited.End?.Eviction is not null
+                || kill.Limit < ResourceBudget.LimitsOf(Spec.Budget).MemoryBytes);
+        return isWorkerTooSmall
+            ? $"{kill.Message}; the worker has only {kill.Text(_workerBytes)} of memory"
+            : kill.Message;
+    }
+
+    private static ResourceLimits LimitsOf(WorkflowSpec workflow, long workerBytes) =>
+        ResourceConfig.Fit(ResourceBudget.LimitsOf(workflow.Budget), workerBytes);
 
     // A tool that stops too slowly has had all of its duration.
     private bool HasMadeLoad(NodeInput.WorkloadExited exited) =>

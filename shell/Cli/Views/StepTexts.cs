@@ -60,7 +60,7 @@ internal static class StepTexts
         {
             GeneratorTrouble.Killed =>
                 $"a guard killed workflow '{report.Killed![0].Workflow}': {report.Killed[0].Kill.Message}; "
-                + "raise its budget",
+                + "raise its budget, or use larger workers",
             GeneratorTrouble.OutOfRows => $"{StepReport.RowsError(report)}; add rows",
             GeneratorTrouble.Dropped => $"{Figures.Count(totals.Dropped)} requests were due and "
                 + (limit is null ? "not sent in time; add workers" : $"{limit}; {AdviceOn(limit)}"),

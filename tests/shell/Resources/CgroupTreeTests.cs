@@ -35,6 +35,12 @@ public sealed class CgroupTreeTests
         {
         }
 
+        public void LimitAll(long bytes) => throw new DirectoryNotFoundException();
+
+        public long MemoryOf(string name) => throw new DirectoryNotFoundException();
+
+        public TreeSize? ReadEviction(string name) => throw new DirectoryNotFoundException();
+
         public string DirectoryOf(string name) => "/nonexistent";
 
         public GroupReading Read(string name, int leftOut) => throw new IOException("no such group");
