@@ -151,7 +151,11 @@ internal static partial class NativeProcess
     /// <summary>Makes this process the parent of every orphan among its descendants.</summary>
     public static void AdoptOrphans()
     {
-        if (ProcessControl(ChildSubreaper, 1) != 0) throw Failure("prctl", Marshal.GetLastPInvokeError());
+        const int InvalidArgument = 22;
+        if (ProcessControl(ChildSubreaper, 1) == 0) return;
+        // Older versions of gVisor do not know this call. Orphans are then found by their session.
+        var error = Marshal.GetLastPInvokeError();
+        if (error != InvalidArgument) throw Failure("prctl", error);
     }
 
     /// <summary>Has the kernel kill this process when the thread that started it ends.</summary>
