@@ -23,7 +23,7 @@ public sealed record ClusterJson(
     public IReadOnlyList<string>? AllowedTargets { get; init; }
 
     /// <summary>The nodes that get no new work.</summary>
-    public IReadOnlyList<DrainingJson> Draining { get; init; } = [];
+    public IReadOnlyList<DrainingJson> Draining { get => field ?? []; init; }
 
     /// <summary>Gates, managers and workers, problems first; null from an older gate.</summary>
     public IReadOnlyList<NodeJson>? Nodes { get; init; }

@@ -48,14 +48,14 @@ public sealed record ReportJson(
     public IEnumerable<MissingLoadJson> Untolerated() => (MissingLoad ?? []).Where(one => !one.IsTolerated);
 
     /// <summary>What a reader has to know to read the numbers right, in sentences.</summary>
-    public IReadOnlyList<string> Notes { get; init; } = [];
+    public IReadOnlyList<string> Notes { get => field ?? []; init; }
 
     /// <summary>Workflows that took more than one attempt.</summary>
-    public IReadOnlyList<RepeatJson> Repeats { get; init; } = [];
+    public IReadOnlyList<RepeatJson> Repeats { get => field ?? []; init; }
 
     /// <summary>Each workflow in each datacenter: by workflow in the order of the job file, then by
     /// datacenter.</summary>
-    public IReadOnlyList<CellJson> Cells { get; init; } = [];
+    public IReadOnlyList<CellJson> Cells { get => field ?? []; init; }
 
     /// <summary>Workflows that their guards killed, with the evidence; absent when there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -70,7 +70,7 @@ public sealed record ReportJson(
     public IReadOnlyList<TracedRequestJson>? Slowest { get; init; }
 
     /// <summary>The servers that the job file names for its load, such as <c>https://shop.test</c>.</summary>
-    public IReadOnlyList<string> Targets { get; init; } = [];
+    public IReadOnlyList<string> Targets { get => field ?? []; init; }
 
     /// <summary>The time that its workflows take by the job file. Iterations can end them sooner.</summary>
     public decimal PlannedSeconds { get; init; }
