@@ -50,10 +50,12 @@ public static class CliProgram
         // By default "@x" means "read arguments from file x". Here it is plain text: keys may begin with @.
         var parsed = CreateRoot(context, verbose).Parse(
             arguments, new ParserConfiguration { ResponseFileTokenReplacer = null });
+        var isNode = parsed.CommandResult.Command.Name is "gate" or "manager" or "worker" or "up" or "dev";
+        context = context with { HasJsonErrors = isNode && LogLine.IsJson };
         var lack = OperatingSystem.IsLinux()
             ? CryptoCommands.RefusalOf(parsed)
             : LinuxCommands.RefusalOf(parsed);
-        if ((PlatformSetting.Fault ?? lack) is { } refusal)
+        if ((PlatformSetting.Fault ?? LogLine.Fault ?? lack) is { } refusal)
         {
             context.WriteError(refusal);
             return (int)ExitCode.Usage;
@@ -99,9 +101,8 @@ public static class CliProgram
                 context.WriteError($"no cluster reachable: {e.Message}");
                 return ExitCode.Unreachable;
             default:
-                context.WriteError($"internal error: {exception.Message}");
-                if (isVerbose) context.Error.WriteLine(exception);
-                else context.WriteError("add --verbose to see the stack trace");
+                context.WriteError($"internal error: {exception.Message}", isVerbose ? $"{exception}" : null);
+                if (!isVerbose) context.WriteError("add --verbose to see the stack trace");
                 return ExitCode.InternalError;
         }
     }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Hyperscale.Det.Shell.Terminal;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Logging.Console;
@@ -18,22 +17,25 @@ internal static class NodeLogging
                 console.FormatterName = NodeLogLines.FormatterName;
                 console.LogToStandardErrorThreshold = LogLevel.Trace;
             })
-            .Services.AddSingleton<ConsoleFormatter>(new NodeLogLines(isVerbose)));
+            .Services.AddSingleton<ConsoleFormatter>(new NodeLogLines(isVerbose, LogLine.IsJson)));
 }
 
 /// <summary>Time in UTC, level, message, and what an exception says.</summary>
-internal sealed class NodeLogLines(bool hasStacks) : ConsoleFormatter(FormatterName)
+internal sealed class NodeLogLines(bool hasStacks, bool isJson) : ConsoleFormatter(FormatterName)
 {
     public const string FormatterName = "node-lines";
 
     public override void Write<TState>(
         in LogEntry<TState> logEntry, IExternalScopeProvider? scopeProvider, TextWriter textWriter)
     {
-        var time = DateTimeOffset.UtcNow.ToString("HH:mm:ss.fff", CultureInfo.InvariantCulture);
         var message = logEntry.Formatter(logEntry.State, logEntry.Exception);
         if (logEntry.Exception is { } cause) message = $"{message}: {cause.Message}";
-        textWriter.WriteLine($"{time} {Word(logEntry.LogLevel)} {Figures.Clean(message)}");
-        if (logEntry.Exception is { } shown && hasStacks) textWriter.WriteLine(shown);
+        var node = (logEntry.State as IEnumerable<KeyValuePair<string, object?>>)
+            ?.FirstOrDefault(value => value.Key == "Node").Value;
+        var line = new LogLine(
+            Word(logEntry.LogLevel), message, node?.ToString(),
+            hasStacks ? logEntry.Exception?.ToString() : null);
+        textWriter.WriteLine(isJson ? line.AsJson() : line.AsText());
     }
 
     private static string Word(LogLevel level) => level switch

@@ -19,6 +19,9 @@ public sealed record CliContext(
     /// <summary>Whether to show every change of a job, and the whole of its result.</summary>
     public bool IsVerbose { get; init; }
 
+    /// <summary>Whether errors belong to a node's log in JSON.</summary>
+    public bool HasJsonErrors { get; init; }
+
     /// <summary>The context of this process.</summary>
     public static CliContext OfProcess()
     {
@@ -39,7 +42,16 @@ public sealed record CliContext(
     }
 
     /// <summary>Writes one line <c>hyperscale: message</c>, with control codes replaced by blanks.</summary>
-    public void WriteError(string message) => Error.WriteLine($"hyperscale: {Figures.Clean(message)}");
+    public void WriteError(string message) => WriteError(message, null);
+
+    /// <summary>The same with a stack trace.</summary>
+    public void WriteError(string message, string? stack) => Error.WriteLine(HasJsonErrors
+        ? new LogLine("error", message, null, stack).AsJson()
+        : $"hyperscale: {Figures.Clean(message)}{(stack is null ? "" : $"\n{stack}")}");
+
+    /// <summary>Writes a node's line for standard output. A container has it in the same log.</summary>
+    public void WriteNews(string message, string? node = null) =>
+        Out.WriteLine(LogLine.IsJson ? new LogLine("info", message, node).AsJson() : message);
 
     // So a script gets the same bytes on every system.
     private static TextWriter WithLineFeeds(TextWriter writer)

@@ -36,7 +36,7 @@ public sealed class SixProcessesTests : IDisposable
             Assert.Equal(0, node.Code);
             Assert.All(
                 node.Error.TrimEnd('\n').Split('\n'),
-                line => Assert.Matches(@"^\d\d:\d\d:\d\d\.\d{3} (info|warning) [a-z0-9/-]+: .+$", line));
+                line => Assert.Matches(@"^[\d-]{10}T[\d:.]{12}Z (info|warning) [a-z0-9/-]+: .+$", line));
         }
     }
 

@@ -37,9 +37,9 @@ internal static class DevCommand
             await using var cluster = await ServedCluster.StartAsync(
                 shape, logs.CreateLogger("hyperscale"), interrupts.Asked);
             foreach (var gate in cluster.Gates)
-                context.Out.WriteLine($"dev: gate at {GateClient.Name(gate)}");
+                context.WriteNews($"dev: gate at {GateClient.Name(gate)}");
             interrupts.AtOnce(cluster.DropData);
-            context.Out.WriteLine(
+            context.WriteNews(
                 $"dev: {shape}, ready in {Figures.Rate(cluster.ReadyAfter.TotalSeconds)} s; "
                 + "press Ctrl-C to stop");
             await Task.WhenAny(interrupts.UntilAskedAsync(), cluster.Failure);

@@ -57,12 +57,14 @@ internal static class NodeCommand
     }
 
     public static void TellReady(NodeSettings settings, ServedNode node, CliContext context) =>
-        context.Out.WriteLine($"{settings.Id}: ready{(node.Url is { } url ? $", serving {url}" : "")}");
+        context.WriteNews(
+            $"{settings.Id}: ready{(node.Url is { } url ? $", serving {url}" : "")}", settings.Id.Name);
 
     private static string More(NodeRole role, string name) => $$"""
         Runs until SIGINT or SIGTERM. Then it takes no new work, ends its work for at most the time of
         DRAIN_TIMEOUT_SECONDS (5s by default), and stops. A second signal ends it at once; this loses no
-        data. It logs to standard error. Environment variables count before the settings in the file.
+        data. It logs to standard error, in JSON with HYPERSCALE_LOG_FORMAT=json.
+        Environment variables count before the settings in the file.
 
         Examples:
           hyperscale {{name}} --config shell/examples/cluster/{{name}}-1.json
