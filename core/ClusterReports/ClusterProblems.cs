@@ -101,12 +101,16 @@ public static class ClusterProblems
         // The managers of a datacenter that is gone are no news.
         var gone = cluster.Datacenters.Where(one => one.State == Gone).Select(one => one.Name).ToList();
         var troubled = nodes.Where(node => node.IsProblem && node != alone)
-            .Where(node => !gone.Contains(node.Datacenter!));
+            .Where(node => !gone.Contains(node.Datacenter!) && node.State != node.Certificate?.Problem);
         foreach (var same in troubled.GroupBy(node => (node.Role, node.State)))
             yield return Sentence("", $"{same.Key.Role}s", [.. same.Select(node => node.Id)], same.Key.State);
         var (groups, led) = GroupsOf(cluster);
         if (groups - led is var leaderless and > 0)
             yield return $"{leaderless} ledger {(leaderless == 1 ? "group has" : "groups have")} no leader";
+        var ending = nodes.Where(node => node.Certificate?.Problem is not null);
+        foreach (var same in ending.GroupBy(node => node.Certificate!.Problem!))
+            yield return Sentence("", "nodes", [.. same.Select(node => node.Id)], same.Key)
+                + $": {CertificateJson.Until(same.Select(node => node.Certificate!))}";
     }
 
     private static string Sentence(string one, string many, IReadOnlyList<string> names, string state)
@@ -119,6 +123,10 @@ public static class ClusterProblems
             "diskFull" => ("has a full disk", "have a full disk"),
             NodeReport.WrongClock => ("has a wrong clock", "have a wrong clock"),
             NodeReport.CutOff => ("is cut off from workers", "are cut off from workers"),
+            CertificateJson.Ends => ("needs a new certificate", "need new certificates"),
+            CertificateJson.NotRenewed => ("cannot renew its certificate", "cannot renew their certificates"),
+            CertificateJson.AuthorityEnds =>
+                ("needs a new certificate authority", "need a new certificate authority"),
             "overBudget" => ("is overloaded", "are overloaded"),
             "pressed" => ("is short of CPU or memory", "are short of CPU or memory"),
             _ => ($"is {state}", $"are {state}"),

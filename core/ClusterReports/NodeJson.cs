@@ -53,18 +53,29 @@ public sealed record NodeJson(string Id, string Role, string State)
     /// <summary>More about its state; null if there is nothing to say.</summary>
     public string? Note { get; init; }
 
+    /// <summary>Null without TLS, and if the node has not told it.</summary>
+    public CertificateJson? Certificate { get; init; }
+
     /// <summary>Problems come first, and within a state gates, then managers, then workers.</summary>
     public static IReadOnlyList<NodeJson> ListOf(IEnumerable<NodeReport> reports) =>
     [
         .. reports.OrderBy(report => report.Trouble is null ? Order.IndexOf(report.State) : 0)
+            .ThenBy(report => report.Certificate is not { } held || CertificateJson.ProblemOf(held) is null)
             .ThenBy(report => report.Role)
             .ThenBy(report => report.Datacenter, StringComparer.Ordinal)
             // So that worker-2 comes before worker-10.
-            .ThenBy(report => report.Node.Name.Length).ThenBy(report => report.Node).Select(Of),
+            .ThenBy(report => report.Node.Name.Length).ThenBy(report => report.Node)
+            .Select(Of).Select(WithCertificateState),
     ];
 
     internal static string WordOf<T>(T value) where T : struct, Enum =>
         JsonNamingPolicy.CamelCase.ConvertName(value.ToString());
+
+    // Every other state is more urgent. The cluster's problems name the certificate in any case.
+    private static NodeJson WithCertificateState(NodeJson node) =>
+        node is { State: "up", Certificate: { Problem: { } problem } ending }
+            ? node with { State = problem, IsProblem = true, Note = CertificateJson.Until([ending]) }
+            : node;
 
     private static NodeJson Of(NodeReport report) =>
         new(report.Node.Name, WordOf(report.Role), report.Trouble ?? WordOf(report.State))
@@ -74,6 +85,7 @@ public sealed record NodeJson(string Id, string Role, string State)
             Version = report.Release
                 ?? (report.State == NodeState.Silent || report.Age is null ? null : Older),
             Leads = report.Leads,
+            Certificate = report.Certificate is { } held ? CertificateJson.Of(held) : null,
             Cores = report.Cores,
             CoresUsed = report.CoresUsed,
             CpuPressure = report.CpuPermille / 1000m,

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Slo;
@@ -59,12 +60,14 @@ internal static class WorkloadFields
         foreach (var workload in sampled.Workloads) writer.Nested(1, workload, Write);
         if (sampled.Node is { } node) writer.Nested(2, node, Write);
         writer.Text(3, sampled.Enforcer);
+        if (sampled.Certificate is { } certificate) writer.Nested(4, certificate, CertificateReport.Write);
     }
 
     public static NodeInput.ResourcesSampled ReadSampled(ref FieldReader reader) => new(
         reader.All(1, "workloads", ReadWorkload), reader.Has(2) ? reader.Nested("node", ReadNode) : null)
     {
         Enforcer = reader.At(3).Text("enforcer", JournalCodec.TextLengthMax),
+        Certificate = reader.Has(4) ? reader.Nested("certificate", CertificateReport.Read) : null,
     };
 
     private static LatencyDigest ReadRecent(ref FieldReader reader, int field) =>

@@ -67,6 +67,9 @@ public abstract record NodeInput
     {
         /// <summary>How the host measures and throttles workloads; empty if it runs none.</summary>
         public string Enforcer { get; init; } = "";
+
+        /// <summary>Null without TLS.</summary>
+        public CertificateReport? Certificate { get; init; }
     }
 
     /// <summary>The disk answers a <see cref="NodeEffect.UseFile"/> with <see cref="FileInput.Stored"/>,

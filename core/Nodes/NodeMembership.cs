@@ -26,6 +26,9 @@ internal sealed partial class NodeMembership(
     /// <summary>By the node's last sample of itself; null if unknown.</summary>
     public long? DiskFreeBytes => _last?.DiskFreeBytes;
 
+    /// <inheritdoc cref="DiskFreeBytes"/>
+    public CertificateReport? Certificate { get; private set; }
+
     public Instant NextDeadline => _swim.NextDeadline;
 
     /// <summary>The health that members reported.</summary>
@@ -41,6 +44,7 @@ internal sealed partial class NodeMembership(
     /// A node that uses one full processor is at its limit.</summary>
     public NodeVerdict Observe(NodeInput.ResourcesSampled sampled, Instant now)
     {
+        Certificate = sampled.Certificate;
         if (sampled.Node is not { } reading) return NodeVerdict.Misdirected;
         if (_last is { } last && reading.At > last.At)
         {

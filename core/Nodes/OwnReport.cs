@@ -34,6 +34,7 @@ internal sealed class OwnReport(
         {
             Trouble = trouble,
             Release = release,
+            Certificate = membership.Certificate,
             CpuPermille = health?.CpuPermille,
             MemoryPermille = health?.MemoryPermille,
             Note = detail ?? note,

@@ -25,8 +25,7 @@ public abstract partial record Message
         [Field(2)] long Fence,
         [Field(3, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason) : Message;
 
-    /// <summary>The attempt's outcome is committed in the datacenter's ledger. The worker may forget
-    /// it.</summary>
+    /// <summary>The datacenter's ledger has committed the outcome. The worker may forget it.</summary>
     public sealed record AttemptResultCommitted([Field(1)] AttemptKey Attempt) : Message;
 
     /// <summary>Renews the worker's lease, counted from when it sent the heartbeat. From now on, the worker
@@ -36,8 +35,7 @@ public abstract partial record Message
         [Field(2, Max = ProtocolLimits.NanosecondsMax, IsClipped = true)] Duration LeaseTerm,
         [Field(3)] long Fence) : Message
     {
-        /// <summary>How long the worker's slots may still run without a gate, if their jobs limit
-        /// that.</summary>
+        /// <summary>How long the worker's slots may still run without a gate, if jobs limit that.</summary>
         [Field(4, CountMax = ProtocolLimits.InventoryMax, IsClipped = true)]
         public IReadOnlyList<SlotTerm> Terms { get; init; } = [];
 
@@ -72,10 +70,12 @@ public abstract partial record Message
         [Field(8)]
         public long? Fence { get; init; }
 
-        /// <summary>The minor version of its protocol. Workers before 4.7 tell it only in their
-        /// <see cref="Hello"/>.</summary>
+        /// <summary>The minor version of its protocol. Before 4.7, only its hello tells it.</summary>
         [Field(9, Max = ProtocolVersion.NumberMax)]
         public int? Minor { get; init; }
+
+        [Field(10)]
+        public CertificateReport? Certificate { get; init; }
     }
 
     public sealed record AttemptAccepted([Field(1)] AttemptKey Attempt) : Message;

@@ -61,9 +61,20 @@ public sealed partial record NodeReport(
     [Field(13, Max = ReleaseLengthMax)]
     public string? Trouble { get; init; }
 
+    /// <summary>Null without TLS, and before protocol 4.10.</summary>
+    [Field(14)]
+    public CertificateReport? Certificate { get; init; }
+
     /// <summary>What is left of the report when it is too old to believe.</summary>
-    public NodeReport Outdated(NodeState state) =>
-        new(Node, Role, state) { Datacenter = Datacenter, Release = Release, Cores = Cores, Age = Age };
+    public NodeReport Outdated(NodeState state) => new(Node, Role, state)
+    {
+        Datacenter = Datacenter,
+        Release = Release,
+        Cores = Cores,
+        Age = Age,
+        // Its end may be why the node is silent.
+        Certificate = state == NodeState.Silent ? Certificate : null,
+    };
 }
 
 /// <summary>The state of a node. If several apply, the later one counts.</summary>

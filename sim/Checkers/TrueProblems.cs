@@ -1,22 +1,39 @@
 using Hyperscale.Det.ClusterReports;
 using Hyperscale.Det.Durability;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>With one fault, <c>status --cluster</c> soon names the node that has it, and blames nobody
-/// else. A datacenter that has lost most of its managers never looks well.</summary>
-public sealed class TrueProblems() : Checker("true-problems", CheckerViews.None)
+/// else. A datacenter that has lost most of its managers never looks well. A certificate is a problem if
+/// it ends soon, and only then.</summary>
+public sealed class TrueProblems() : Checker("true-problems", CheckerViews.Steps)
 {
     // A manager is silent after two heartbeats, and a gate may ask just before that.
     private static readonly Duration NamedWithin = Duration.FromSeconds(16);
 
     private readonly Dictionary<SimHost, Instant> _downSince = [];
+    private readonly Dictionary<string, (string? Problem, Instant Since)> _certificates = [];
 
-    public override void OnStarted(SimHost host, RecoveredLog recovered) => _downSince.Remove(host);
+    public override void OnStarted(SimHost host, RecoveredLog recovered)
+    {
+        _downSince.Remove(host);
+        _certificates.Remove(host.Id.Name);
+    }
+
+    public override void OnStep(
+        SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
+    {
+        if (input is not NodeInput.ResourcesSampled { Certificate: not null }) return;
+        var problem = SimCertificates.Of(World, host).Problem;
+        if (!_certificates.TryGetValue(host.Id.Name, out var known) || known.Problem != problem)
+            _certificates[host.Id.Name] = (problem, World.Now);
+    }
 
     public override void OnEnded(SimHost host, CrashExtent extent) => _downSince.TryAdd(host, World.Now);
 
@@ -41,6 +58,23 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.None)
         }
 
         if (Culprit() is var (culprit, until)) JudgeBlame(cluster, culprit, until, askedAt);
+        JudgeCertificates(cluster, askedAt);
+    }
+
+    private void JudgeCertificates(ClusterJson cluster, Instant askedAt)
+    {
+        foreach (var node in cluster.Nodes!)
+        {
+            if (node.State is NodeJson.Silent or NodeJson.Unknown or "stopped") continue;
+            if (!_certificates.TryGetValue(node.Id, out var real) || askedAt - real.Since < NamedWithin)
+                continue;
+            var told = node.Certificate?.Problem;
+            Require(told == real.Problem,
+                $"{cluster.Gate} says '{told}' of the certificate of {node.Id}, not '{real.Problem}'");
+            var isNamed = cluster.Problems!.Any(one => one.Contains("certificate", StringComparison.Ordinal));
+            Require(told is null || (isNamed && node.State != "up"),
+                $"{cluster.Gate} does not count the certificate of {node.Id} as a problem");
+        }
     }
 
     private bool HasNoQuorum(string datacenter, Instant at)
@@ -54,7 +88,8 @@ public sealed class TrueProblems() : Checker("true-problems", CheckerViews.None)
     {
         var gone = cluster.Datacenters.FirstOrDefault(one => one.State == ClusterProblems.Gone);
         Require(gone is null, $"{cluster.Gate} says that {gone?.Name} is gone");
-        var blamed = cluster.Nodes!.Where(node => node is { IsProblem: true, State: not "pressed" }).ToList();
+        var blamed = cluster.Nodes!.Where(node => node is { IsProblem: true, State: not "pressed" })
+            .Where(node => node.State != node.Certificate?.Problem).ToList();
         var isKnown = askedAt >= Instant.Zero + OnlyFault!.At + NamedWithin;
         // Workers fall silent for a manager before it can know that it is the cause.
         var innocent = blamed.Find(node => node.Id != culprit && (isKnown || node.Role != "worker"));

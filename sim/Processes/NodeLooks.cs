@@ -43,7 +43,10 @@ public sealed class NodeLooks(World world)
         used = (life, now, used.CpuNanoseconds + ((now - used.At).Nanoseconds / 100 * percent));
         var reading = new NodeReading(now, used.CpuNanoseconds, MachineBytes / 100 * percent, MachineBytes);
         host.Post(new NodeInput.ResourcesSampled(
-            [], reading with { DiskFreeBytes = host.IsDiskFull ? 0 : MachineBytes }));
+            [], reading with { DiskFreeBytes = host.IsDiskFull ? 0 : MachineBytes })
+        {
+            Certificate = SimCertificates.Of(world, host).Report,
+        });
         LookLater(host);
     }
 

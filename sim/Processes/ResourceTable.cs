@@ -180,6 +180,7 @@ public sealed class ResourceTable
             workloads, new NodeReading(host.LocalNow, 0, UsedOn(host.Place.Index), MachineBytes))
         {
             Enforcer = _enforcers[host.Place.Index].Name,
+            Certificate = SimCertificates.Of(_world, host).Report,
         };
     }
 

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Membership;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
 
@@ -24,6 +25,9 @@ public sealed partial class GateNode : IServingNode
         return new(
             wall, [.. shown.Select(_slots.Works.NumbersOf)], jobs.Sum(same => same.Count()) - shown.Count);
     }
+
+    /// <summary>What the managers have told about themselves and their workers.</summary>
+    public IEnumerable<NodeReport> HeardNodes(Instant now) => _board.Nodes(_routing.SilenceMax, now);
 
     /// <inheritdoc/>
     public string? WhyNotReady(Instant now) =>

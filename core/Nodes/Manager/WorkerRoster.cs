@@ -24,6 +24,7 @@ internal sealed partial class WorkerRoster(ManagerConfig config)
         var report = new NodeReport(worker, NodeRole.Worker, StateOf(heartbeat))
         {
             Release = heartbeat.Release,
+            Certificate = heartbeat.Certificate,
             Cores = heartbeat.Cores,
             CpuPermille = used is null ? null : HealthRecord.Permille(used.CpuPressure),
             MemoryPermille = used is null ? null : HealthRecord.Permille(used.MemoryPressure),

@@ -22,6 +22,7 @@ public sealed partial class WorkerNode : INode, IServingNode
     private readonly NodeFiles _files;
     private readonly NodeDrain _drain = new();
     private bool _isStopping;
+    private CertificateReport? _certificate;
 
     // The last reported reason for being over budget.
     private string? _toldOver;
@@ -262,6 +263,7 @@ public sealed partial class WorkerNode : INode, IServingNode
 
     private NodeVerdict OnResourcesSampled(NodeInput.ResourcesSampled sampled, Turn turn)
     {
+        _certificate = sampled.Certificate;
         if (!_config.Resources.IsEnabled) return NodeVerdict.Misdirected;
         _running.OnSampled(sampled, _budget.MemoryTotalBytes, turn);
         // If the machine could not be read, the worker's budget stays as it was.
@@ -322,6 +324,7 @@ public sealed partial class WorkerNode : INode, IServingNode
             Resources = ReportNow(),
             Draining = _drain.Told,
             Release = _config.Release,
+            Certificate = _certificate,
             Fence = _lease.Fence,
             Minor = ProtocolVersion.Current.Minor,
         };

@@ -271,6 +271,7 @@ internal static class MessageGens
                     Resources = report,
                     Draining = rest,
                     Release = rest is null ? null : "1.0.0",
+                    Certificate = NodeReportGens.CertificateOf(rest?.Length),
                     Fence = rest is null ? null : sequence,
                 }),
         JobGens.AttemptKey.Select(attempt => new Message.AttemptAccepted(attempt)),

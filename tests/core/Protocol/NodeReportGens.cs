@@ -22,10 +22,19 @@ internal static class NodeReportGens
             CpuPermille = number,
             MemoryPermille = 1000 - number,
             Note = text,
+            Certificate = CertificateOf(number),
             Age = number is { } seconds ? Duration.FromSeconds(seconds) : null,
         };
 
     public static readonly Gen<ManagerReport> OfManager = Gen.Select(
         Any, Any.List[0, 3],
         (self, workers) => new ManagerReport(self) { ListsWorkers = self.Leads, Workers = workers });
+
+    public static CertificateReport? CertificateOf(int? number) => number is not { } time
+        ? null
+        : new CertificateReport(new(time), new(time + 1), new(time + 2), "0a1b2c3d")
+        {
+            Trusts = ["0a1b2c3d", "4e5f6a7b"],
+            Renewed = time % 2 == 0 ? null : new WallTime(time / 2),
+        };
 }

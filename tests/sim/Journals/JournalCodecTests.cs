@@ -39,6 +39,7 @@ public sealed class JournalCodecTests
         new NodeInput.WorkloadExited(Attempt, null, Stats, default, null),
         new NodeInput.WorkloadExited(Attempt, -9, Stats, Bytes, "") { IsOutOfLease = true, End = new(1, 2) },
         new NodeInput.ResourcesSampled([], null),
+        new NodeInput.ResourcesSampled([], null) { Certificate = new(new(1), new(2), new(3), "root") },
         new NodeInput.ResourcesSampled([new(Attempt, Tree)], new(new Instant(1), 2, 3, 4)) { Enforcer = "x" },
         new NodeInput.FileUsed(new FileInput.Stored(File)),
         new NodeInput.FileUsed(new FileInput.Lost(File, "no room")),
