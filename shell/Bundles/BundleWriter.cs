@@ -9,9 +9,10 @@ namespace Hyperscale.Det.Shell.Bundles;
 /// <summary>What a run of <c>setup</c> did.</summary>
 /// <param name="Added">Files that are new, relative to the folder.</param>
 /// <param name="Changed">Files that were replaced or deleted.</param>
+/// <param name="Step">How far the authority is replaced in these bundles.</param>
 internal sealed record BundleChanges(
     IReadOnlyList<string> Added, IReadOnlyList<string> Changed, IReadOnlyList<string> Revoked,
-    IReadOnlyList<JoinToken> JoinTokens);
+    IReadOnlyList<JoinToken> JoinTokens, AuthorityStep Step, DateTimeOffset? AuthorityEndsSoon);
 
 /// <summary>Makes the bundles of hosts and clients from a cluster file.</summary>
 /// <remarks>It deletes only files that it has made itself, because nodes may keep their data in the
@@ -30,9 +31,10 @@ internal sealed class BundleWriter(ClusterFile cluster, string source, string fo
     // A colon would confuse scp.
     public static string FolderOf(string host) => $"hosts/{host.Replace(':', '_')}";
 
+    /// <param name="takesStep">Whether to take the next step of replacing the authority.</param>
     /// <exception cref="ConfigException">The folder has files that cannot be used.</exception>
     /// <exception cref="IOException">It cannot be written.</exception>
-    public BundleChanges Write(DateTimeOffset now)
+    public BundleChanges Write(DateTimeOffset now, bool takesStep = false)
     {
         if (Directory.Exists(PathOf("hosts")) && !File.Exists(PathOf($"{Private}/ca.crt")))
             throw new ConfigException(
@@ -43,6 +45,8 @@ internal sealed class BundleWriter(ClusterFile cluster, string source, string fo
             && id != cluster.Name && file != source)
             throw new ConfigException(
                 $"{folder} has the bundles of cluster '{id}' from {file}; name another folder with --out");
+        var change = new AuthorityChange(PathOf(Private));
+        var step = takesStep ? change.Advance(cluster.Name, now) : change.Step;
         if (!Directory.Exists(folder))
         {
             Directory.CreateDirectory(Path.GetDirectoryName(PathOf("."))!);
@@ -60,7 +64,7 @@ internal sealed class BundleWriter(ClusterFile cluster, string source, string fo
         _files[Origin] = ($"{cluster.Name}\n{source}", false);
         var revoked = secrets.Revoke(cluster);
         var (added, changed) = Store();
-        return new BundleChanges(added, changed, revoked, known);
+        return new BundleChanges(added, changed, revoked, known, step, secrets.AuthorityEndsSoon);
     }
 
     private void AddNode(PlannedNode node, ClusterSecrets secrets, IReadOnlyList<JoinToken> joinTokens)
@@ -88,6 +92,9 @@ internal sealed class BundleWriter(ClusterFile cluster, string source, string fo
     private void AddClient(string name, ClusterSecrets secrets)
     {
         _files[$"clients/{name}/ca.crt"] = (secrets.Trusted, false);
+        // Apart from ca.crt: everybody with a join token can get a certificate from this authority.
+        if (cluster.JoinTokens.Count > 0)
+            _files[$"clients/{name}/workers.crt"] = (secrets.TrustedForWorkers, false);
         _files[$"clients/{name}/env"] = ($$"""
             # Read this file with 'source' in bash or zsh.
             export HYPERSCALE_GATE='{{string.Join(',', cluster.GateUrls)}}'

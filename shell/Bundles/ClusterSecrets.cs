@@ -9,7 +9,7 @@ using Hyperscale.Det.Shell.Security;
 namespace Hyperscale.Det.Shell.Bundles;
 
 /// <summary>The folder that keeps a cluster's authorities, keys and tokens between runs of <c>setup</c>.
-/// It makes what is missing, and never replaces a key.</summary>
+/// It makes what is missing. Only an <see cref="AuthorityChange"/> replaces keys.</summary>
 internal sealed class ClusterSecrets
 {
     private static readonly TimeSpan ValidFor = TimeSpan.FromDays(365);
@@ -19,29 +19,43 @@ internal sealed class ClusterSecrets
     private readonly string _cluster;
     private readonly DateTimeOffset _now;
     private readonly ClusterAuthority _authority;
+    private readonly AuthorityStep _step;
 
     /// <exception cref="ConfigException">The files cannot be used.</exception>
     public ClusterSecrets(string folder, string cluster, DateTimeOffset now)
     {
         (_folder, _cluster, _now) = (folder, cluster, now);
+        var change = new AuthorityChange(folder);
+        change.Finish();
+        _step = change.Step;
         _authority = AuthorityOf("ca", () => ClusterAuthority.New(cluster, now));
         Workers = AuthorityOf("workers", () => ClusterAuthority.NewForWorkers(cluster, now));
+        var end = _authority.End < Workers.End ? _authority.End : Workers.End;
+        AuthorityEndsSoon = end - now <= RenewBefore ? end : null;
+        if (_step == AuthorityStep.UseNew)
+            (_authority, Workers) = (change.Read($"{InUse}ca"), change.Read($"{InUse}workers"));
     }
 
     public ClusterAuthority Workers { get; }
 
-    /// <summary>The whole file: it has two authorities while one replaces the other.</summary>
-    public string Trusted => Read("ca.crt");
+    /// <summary>When the first of the two authorities ends; null if that is far away.</summary>
+    public DateTimeOffset? AuthorityEndsSoon { get; }
 
-    public string TrustedForWorkers => Read("workers.crt");
+    /// <summary>It has two authorities while one replaces the other.</summary>
+    public string Trusted => WithNext("ca.crt");
+
+    public string TrustedForWorkers => WithNext("workers.crt");
+
+    private string InUse => _step == AuthorityStep.UseNew ? AuthorityChange.Next : "";
 
     /// <summary>The key of a node, and a certificate for it that fits the cluster file.</summary>
     public (string Certificate, string Key) Of(PlannedNode node, IReadOnlyList<string> clientHosts)
     {
-        var pem = Kept($"nodes/{node.Name}.key", NewKey);
-        using var key = KeyOf(pem, $"nodes/{node.Name}.key");
+        var pem = Kept($"{InUse}nodes/{node.Name}.key", NewKey);
+        using var key = KeyOf(pem, $"{InUse}nodes/{node.Name}.key");
         var name = CertificateNames.Of(_cluster, node.Settings.Role, node.Settings.Id);
-        var (file, hosts) = ($"nodes/{node.Name}.crt", NodeHosts.Of(node.Settings, clientHosts));
+        var file = $"{InUse}nodes/{node.Name}.crt";
+        var hosts = NodeHosts.Of(node.Settings, clientHosts, node.Host);
         using var fresh = _authority.Sign(new PublicKey(key), name, hosts, null, _now, ValidFor);
         if (!File.Exists(PathOf(file)) || !IsAsGoodAs(fresh, file))
             SecretFile.Write(PathOf(file), fresh.ExportCertificatePem(), isSecret: false, mayReplace: true);
@@ -58,10 +72,11 @@ internal sealed class ClusterSecrets
             || !uint.TryParse(text, CultureInfo.InvariantCulture, out var madeAt))
             throw new ConfigException($"{PathOf(file)} is damaged; delete it to get a new token");
         var expires = DateTimeOffset.FromUnixTimeSeconds(madeAt) + token.ValidFor;
-        using var authority = X509Certificate2.CreateFromPem(_authority.CertificatePem);
+        var pinned = LoadedCertificate.Certificates(
+            _step == AuthorityStep.None ? _authority.CertificatePem : Trusted, PathOf("ca.crt"));
         return (
             new JoinToken(token.Name, token.Datacenter, AccessToken.HashOf(secret), expires),
-            new JoinSecret(JoinSecret.PinOf(authority), secret));
+            new JoinSecret(JoinSecret.PinOf(pinned), secret));
     }
 
     /// <summary>Deletes the tokens that the cluster file no longer has, so that a later token of the same
@@ -132,6 +147,9 @@ internal sealed class ClusterSecrets
             SecretFile.Write(PathOf(file), make(), isSecret: true, mayReplace: false);
         return Read(file);
     }
+
+    private string WithNext(string file) =>
+        _step == AuthorityStep.None ? Read(file) : $"{Read(AuthorityChange.Next + file)}\n{Read(file)}";
 
     private string Read(string file) => TlsTexts.Read(PathOf(file)).Trim();
 

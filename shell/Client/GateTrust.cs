@@ -57,6 +57,11 @@ internal sealed class GateTrust
         var fault = CertificateFaults.Of(certificate, chain, errors, host);
         // An exception reaches the user with its message; a plain refusal would not say why.
         if (fault is not null) throw new UntrustedGateException(Advise(fault));
+        // A worker can have the host of a gate. The certificate of a load balancer names no node.
+        if (CertificateNames.NodesOf((X509Certificate2)certificate!) is { Count: > 0 } nodes
+            && !nodes.Any(CertificateNames.IsGate))
+            throw new UntrustedGateException(
+                $"it is not a gate; its certificate is for {CertificateNames.List(nodes)}");
         return errors == SslPolicyErrors.None;
     }
 

@@ -1,3 +1,4 @@
+using Hyperscale.Det.ClusterReports;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
@@ -13,10 +14,15 @@ public sealed class NodeCondition(INode node)
     // Counting looks at every job.
     private static readonly Duration CountInterval = Duration.FromSeconds(1);
 
+    // That looks at every worker, and managers report no more often.
+    private static readonly Duration CertificatesInterval = Duration.FromSeconds(5);
+
+    private volatile int _endingCertificates;
     private volatile string? _whyNotReady;
     private volatile int _waitingJobs;
     private volatile ShownLoads _loads = new(default, [], 0);
     private Instant _countAt = Instant.Zero;
+    private Instant _certificatesAt = Instant.Zero;
 
     /// <inheritdoc cref="IServingNode.WhyNotReady"/>
     public string? WhyNotReady => _whyNotReady;
@@ -27,11 +33,18 @@ public sealed class NodeCondition(INode node)
     /// <inheritdoc cref="GateNode.LoadsAt"/>
     public ShownLoads Loads() => _loads;
 
+    /// <summary>How many managers and workers have told this gate of a certificate with a problem.</summary>
+    public int EndingCertificates() => _endingCertificates;
+
     /// <summary>Is called on the node's thread after each step.</summary>
     public void Observe(Instant now)
     {
         _whyNotReady = (node as IServingNode)?.WhyNotReady(now);
         if (node is not GateNode gate || now < _countAt) return;
         (_waitingJobs, _loads, _countAt) = (gate.WaitingJobs, gate.LoadsAt(now), now + CountInterval);
+        if (now < _certificatesAt) return;
+        _certificatesAt = now + CertificatesInterval;
+        _endingCertificates = gate.HeardNodes(now)
+            .Count(one => one.Certificate is { } held && CertificateJson.ProblemOf(held) is not null);
     }
 }

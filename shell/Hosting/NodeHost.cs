@@ -230,8 +230,9 @@ public sealed class NodeHost : INodeLogObserver, IAsyncDisposable
                 _gate.OnDurable(durable.Lsn);
                 while (_failure is null && _gate.TryRelease(out var released)) CarryOut(released);
                 break;
-            case NodeInput.ResourcesSampled:
+            case NodeInput.ResourcesSampled sampled:
                 _sampler?.OnTaken();
+                input = sampled with { Certificate = _parts.Certificates?.Report() };
                 break;
             default:
                 break;

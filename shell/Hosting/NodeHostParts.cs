@@ -2,6 +2,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Shell.Disk;
 using Hyperscale.Det.Shell.Ports;
+using Hyperscale.Det.Shell.Security;
 
 namespace Hyperscale.Det.Shell.Hosting;
 
@@ -33,6 +34,9 @@ public sealed record NodeHostParts(
 {
     /// <summary>Where the node keeps files of jobs; null on nodes that keep none.</summary>
     public JobFileDirectory? Files { get; init; }
+
+    /// <summary>Null without TLS.</summary>
+    internal NodeCertificates? Certificates { get; init; }
 
     /// <summary>Between two looks at the machine and what runs on it; null for none.</summary>
     public Duration? SampleInterval { get; init; }

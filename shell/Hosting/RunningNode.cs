@@ -39,9 +39,12 @@ public sealed class RunningNode : IAsyncDisposable
         {
             SampleInterval = plan.SampleInterval,
             Files = plan.Files,
+            Certificates = plan.Certificates,
         });
         transport.Start(_host.Boot, (log as DiskLog)?.Origin);
         ShellLog.NodeStarted(_logger, Id, _host.Boot, ListenAddress?.ToString() ?? "no address");
+        if (Certificates is not null && Condition is { } heard)
+            CertificateMetrics.Add(services.Metrics.Meter, Id, Certificates.Report, heard.EndingCertificates);
         _loads = services.Metrics.Loads;
         if (Cluster is not null && Condition is not null) _loads.Add(Condition.Loads, _logger);
         Completion = EndAsync();

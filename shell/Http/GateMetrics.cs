@@ -74,23 +74,32 @@ internal sealed class GateMetrics(IGateApi gate)
 
     private void AddLatencies(Meter meter)
     {
-        void Add(string name, string help, Func<SloView, double> value) =>
+        void Add(string name, string help, Func<SloView, double?> value, string? unit = null) =>
             meter.CreateObservableGauge(
-                $"slo_{name}",
+                name,
                 () => from dc in gate.Cluster.Datacenters
-                      where dc.Latencies is not null
-                      select new Measurement<double>(
-                          value(dc.Latencies!), Node, new("datacenter", dc.Name)),
-                null, help);
+                      let known = dc.Latencies is { } slo ? value(slo) : null
+                      where known is not null
+                      select Of(dc, known.Value),
+                unit, help);
 
-        Add("p50_ms", "Median latency of the datacenter's recent requests", slo => slo.Summary.P50Ms);
-        Add("p95_ms", "95th percentile of the datacenter's recent latencies", slo => slo.Summary.P95Ms);
-        Add("p99_ms", "99th percentile of the datacenter's recent latencies", slo => slo.Summary.P99Ms);
-        Add("sample_count", "Number of recent latencies that were measured", slo => slo.Summary.Samples);
-        Add("score", "Recent latencies compared with their targets; 1 is on target, lower is better",
+        // Without samples there is no latency. A zero would look like a very fast target.
+        void AddLatency(string name, string help, Func<SloSummary, double> milliseconds)
+        {
+            double? Measured(SloView slo) => slo.Summary.Samples > 0 ? milliseconds(slo.Summary) : null;
+            Add($"slo_{name}_ms", help, Measured);
+            Add($"hyperscale.slo.{name}", help, slo => Measured(slo) / 1000, "s");
+        }
+
+        AddLatency("p50", "Median latency of the datacenter's recent requests", recent => recent.P50Ms);
+        AddLatency("p95", "95th percentile of the datacenter's recent latencies", recent => recent.P95Ms);
+        AddLatency("p99", "99th percentile of the datacenter's recent latencies", recent => recent.P99Ms);
+        foreach (var name in (string[])["slo_sample_count", "hyperscale.slo.samples"])
+            Add(name, "Number of recent latencies that were measured", slo => slo.Summary.Samples);
+        Add("slo_score", "Recent latencies compared with their targets; 1 is on target, lower is better",
             slo => slo.Summary.Score);
-        Add("routing_factor", "Always 1: latencies do not change the routing score", _ => 1);
-        Add("health", "2 if a target answers this datacenter slower than others, else 0",
+        Add("slo_routing_factor", "Always 1: latencies do not change the routing score", _ => 1);
+        Add("slo_health", "2 if a target answers this datacenter slower than others, else 0",
             slo => slo.SlowTargets.Count > 0 ? 2 : 0);
     }
 

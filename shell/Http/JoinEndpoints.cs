@@ -68,17 +68,18 @@ internal sealed class JoinEndpoints(WorkerAdmission admission, ILogger logger)
 
         // Only the audit log reads this.
         context.Features.Set(new AccessToken(token.Name, AccessRole.Read, token.Sha256));
-        var verdict = await _body.UseAsync(context.Request, body => AnswerAsync(context, Admit(token, body)));
+        var verdict = await _body.UseAsync(
+            context.Request, body => AnswerAsync(context, Admit(token, body, context.Connection)));
         if (verdict != RequestBody.Verdict.Complete)
             await AnswerAsync(context, new Admitted.Malformed($"the body is above {BodyBytesMax} bytes"));
     }
 
-    private Admitted Admit(JoinToken token, ReadOnlyMemory<byte> body)
+    private Admitted Admit(JoinToken token, ReadOnlyMemory<byte> body, ConnectionInfo connection)
     {
         try
         {
             return JsonSerializer.Deserialize(body.Span, JoinJson.Default.JoinRequest) is { } request
-                ? admission.Admit(token, request)
+                ? admission.Admit(token, request, connection.RemoteIpAddress)
                 : new Admitted.Malformed("the body is null");
         }
         catch (JsonException e)

@@ -64,8 +64,8 @@ internal static class JoinClient
         await CheckAsync(answer, cancellation);
         var offer = await answer.Content.ReadFromJsonAsync(JoinJson.Default.JoinOffer, cancellation);
         var offered = LoadedCertificate.Certificates(offer?.Authority ?? "", "the answer");
-        return offered.FirstOrDefault(one => JoinSecret.PinOf(one) == token.Pin) is { } pinned
-            ? [pinned]
+        return offered.Any(token.Pins)
+            ? [.. offered.Where(token.Pins)]
             : throw Untrusted("the token is for a cluster with another authority");
     }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -50,8 +51,9 @@ internal sealed class WorkerAdmission
             token => CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(token.Sha256), hash));
     }
 
+    /// <param name="from">Where the request came from.</param>
     /// <exception cref="ConfigException">The files cannot be used.</exception>
-    public Admitted Admit(JoinToken token, JoinRequest request)
+    public Admitted Admit(JoinToken token, JoinRequest request, IPAddress? from = null)
     {
         if (_gate.Topology.Datacenter(token.Datacenter) is null)
             return new Admitted.Refused(
@@ -61,14 +63,28 @@ internal sealed class WorkerAdmission
             return new Admitted.Malformed("signingRequest is not a signed request for an ECDSA P-256 key");
         var (now, signer, id) = (_time.GetUtcNow(), Signer(), IdOf(token, request.Name, key));
         var name = CertificateNames.Of(_gate.Topology.ClusterId, NodeRole.Worker, id);
-        if (token.Expires <= now && !IsRenewal(request, name, signer, now))
+        if (token.Expires <= now && !IsRenewal(request, name, now))
             return new Admitted.Refused(
                 $"the join token '{token.Name}' expired on "
                 + $"{CertificateFaults.Date(token.Expires.UtcDateTime)}; ask the operator for a new one");
-        using var certificate = signer.Sign(key, name, [], token.Datacenter, now, _join.ValidFor);
+        using var certificate = signer.Sign(key, name, HostsOf(from), token.Datacenter, now, _join.ValidFor);
         return new Admitted.Granted(id, new JoinGrant(
             NodeFileOf(id, token.Datacenter), certificate.ExportCertificatePem(), Offer().Authority,
             signer.CertificatePem, (long)(certificate.NotAfter - now).TotalMilliseconds));
+    }
+
+    /// <summary>A worker cannot choose its names. Behind a load balancer its request comes from the address
+    /// where clients reach the gates, so it does not get that one either.</summary>
+    private IReadOnlyList<string> HostsOf(IPAddress? from)
+    {
+        if (from is null) return [NodeHosts.OfJoined];
+        var address = from.IsIPv4MappedToIPv6 ? from.MapToIPv4() : from;
+        var file = _gate.Tls!.Certificate;
+        var ofGates = CertificateNames.HostsOf(LoadedCertificate.Certificates(TlsTexts.Read(file), file)[0])
+            .Concat(_gate.Topology.Gates.Select(gate => $"{_gate.Addresses[gate].Ip}"));
+        return IPAddress.IsLoopback(address) || !ofGates.Contains($"{address}")
+            ? [NodeHosts.OfJoined, $"{address}"]
+            : [NodeHosts.OfJoined];
     }
 
     private ClusterAuthority Signer()
@@ -114,14 +130,15 @@ internal sealed class WorkerAdmission
         }
     }
 
-    private static bool IsRenewal(
-        JoinRequest request, string name, ClusterAuthority signer, DateTimeOffset now)
+    private bool IsRenewal(JoinRequest request, string name, DateTimeOffset now)
     {
         if (request.Certificate is null) return false;
         try
         {
             using var shown = X509Certificate2.CreateFromPem(request.Certificate);
-            return signer.HasIssued(shown, now) && CertificateNames.NodesOf(shown).Contains(name);
+            // While the authority is replaced, the file has the old one too.
+            return ClusterAuthority.IsIssuedBy(Authorities(_join.Authority), shown, now)
+                && CertificateNames.NodesOf(shown).Contains(name);
         }
         // What cannot be read proves nothing.
         catch (CryptographicException)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Shell.Security;
 
@@ -56,4 +57,7 @@ internal static class CertificateFaults
 
     public static string Date(DateTime time) =>
         time.ToUniversalTime().ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
+
+    public static string Date(WallTime time) =>
+        Date(DateTimeOffset.FromUnixTimeMilliseconds(time.UnixMilliseconds).UtcDateTime);
 }

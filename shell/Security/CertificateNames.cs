@@ -1,4 +1,5 @@
 using System.Formats.Asn1;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
@@ -18,6 +19,10 @@ internal static class CertificateNames
     /// <summary>The name that a node's certificate needs.</summary>
     public static string Of(string cluster, NodeRole role, NodeId node) =>
         $"{Scheme}{System.Uri.EscapeDataString(cluster)}/{role.Word()}/{node}";
+
+    /// <summary>Tells an authority from another one of the same name.</summary>
+    public static string IdOf(X509Certificate2 authority) => Convert.ToHexStringLower(
+        authority.GetCertHash(HashAlgorithmName.SHA256))[..CertificateReport.IdLength];
 
     public static bool IsWorker(string name) => name.Split('/') is [_, "worker", _, ..];
 

@@ -27,6 +27,11 @@ internal sealed class ClusterAuthority
     /// <summary>The key of the authority. Who has it can make certificates for any node.</summary>
     public string KeyPem => PemOf(_certificate);
 
+    /// <inheritdoc cref="CertificateNames.IdOf"/>
+    public string Id => CertificateNames.IdOf(_certificate);
+
+    public DateTimeOffset End => _certificate.NotAfter.ToUniversalTime();
+
     public static ClusterAuthority New(string cluster, DateTimeOffset now) =>
         Named($"hyperscale authority of {cluster}", now);
 
@@ -97,9 +102,14 @@ internal sealed class ClusterAuthority
     }
 
     /// <summary>Whether a certificate is from this authority, and valid at that time.</summary>
-    public bool HasIssued(X509Certificate2 certificate, DateTimeOffset now)
+    public bool HasIssued(X509Certificate2 certificate, DateTimeOffset now) =>
+        IsIssuedBy([_certificate], certificate, now);
+
+    /// <summary>Whether a certificate is from one of the authorities, and valid at that time.</summary>
+    public static bool IsIssuedBy(
+        X509Certificate2Collection authorities, X509Certificate2 certificate, DateTimeOffset now)
     {
-        using var chain = new X509Chain { ChainPolicy = CertificateFaults.PolicyOf([_certificate]) };
+        using var chain = new X509Chain { ChainPolicy = CertificateFaults.PolicyOf(authorities) };
         chain.ChainPolicy.VerificationTime = now.LocalDateTime;
         chain.ChainPolicy.VerificationTimeIgnored = false;
         return chain.Build(certificate);
@@ -107,10 +117,16 @@ internal sealed class ClusterAuthority
 
     /// <summary>Makes a certificate for a key that the node has.</summary>
     /// <param name="datacenter">Of a joined worker; null for other nodes.</param>
+    /// <exception cref="ConfigException">The authority has expired.</exception>
     public X509Certificate2 Sign(
         PublicKey key, string name, IReadOnlyList<string> hosts, string? datacenter, DateTimeOffset now,
         TimeSpan validFor)
     {
+        if (End <= now)
+            throw new ConfigException(
+                $"the authority '{_certificate.Subject}' expired on "
+                + $"{CertificateFaults.Date(End.UtcDateTime)}; replace it. With a cluster file, run "
+                + "'hyperscale setup FILE --replace-authority'");
         var request = new CertificateRequest(SubjectOf(name, datacenter), key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(key, false));
         var names = new SubjectAlternativeNameBuilder();
@@ -126,8 +142,7 @@ internal sealed class ClusterAuthority
             new X509EnhancedKeyUsageExtension([new Oid(ServerUse), new Oid(ClientUse)], critical: false));
         request.CertificateExtensions.Add(
             X509AuthorityKeyIdentifierExtension.CreateFromCertificate(_certificate, true, false));
-        var last = new DateTimeOffset(_certificate.NotAfter);
-        var end = now + validFor < last ? now + validFor : last;
+        var end = now + validFor < End ? now + validFor : End;
         var first = new DateTimeOffset(_certificate.NotBefore);
         var start = now - Early > first ? now - Early : first;
         return request.Create(_certificate, start, end, RandomNumberGenerator.GetBytes(SerialBytes));

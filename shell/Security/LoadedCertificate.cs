@@ -1,6 +1,8 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Config;
 
 namespace Hyperscale.Det.Shell.Security;
@@ -11,6 +13,9 @@ internal sealed record LoadedCertificate(
 {
     /// <summary>Null if the node accepts no joined workers.</summary>
     public WorkerTrust? Workers { get; private init; }
+
+    /// <summary>For operators; <see cref="NodeCertificates.Report"/> adds the times.</summary>
+    public CertificateReport Report { get; private init; } = null!;
 
     /// <summary>Accepts the certificates of other nodes. Ask <see cref="Overreach"/> as well.</summary>
     public X509ChainPolicy PeerPolicy() =>
@@ -59,7 +64,7 @@ internal sealed record LoadedCertificate(
                 + CertificateFaults.Of(certificate, chain));
         return result.Overreach(certificate, chain) is { } fault
             ? throw new ConfigException($"{loaded} cannot be used: {fault}")
-            : result;
+            : result with { Report = result.ReportOf(chain) };
     }
 
     /// <summary>All certificates of a PEM file; at least one.</summary>
@@ -79,6 +84,22 @@ internal sealed record LoadedCertificate(
         return found.Count > 0
             ? found
             : throw new ConfigException($"{file} has no certificate in PEM format");
+    }
+
+    private CertificateReport ReportOf(X509Chain chain)
+    {
+        var links = chain.ChainElements.Select(element => element.Certificate).ToList();
+        List<X509Certificate2> needed = [.. links.Skip(1), links[^1]];
+        // Of two authorities for workers, the older one is being replaced.
+        if (Workers is not null) needed.Add(Workers.Authorities.MaxBy(one => one.NotAfter)!);
+        return new CertificateReport(
+            default, WallEndOf(Certificate), needed.Min(WallEndOf), CertificateNames.IdOf(links[^1]))
+        {
+            Trusts = [.. Authorities.Concat(Workers?.Authorities ?? []).Select(CertificateNames.IdOf)],
+        };
+
+        static WallTime WallEndOf(X509Certificate2 link) =>
+            new(new DateTimeOffset(link.NotAfter.ToUniversalTime()).ToUnixTimeMilliseconds());
     }
 
     private static X509Certificate2 WithKey(TlsTexts texts, TlsFiles files)

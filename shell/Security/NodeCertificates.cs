@@ -1,4 +1,6 @@
+using Hyperscale.Det.ClusterReports;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Telemetry;
 
@@ -10,9 +12,6 @@ namespace Hyperscale.Det.Shell.Security;
 /// has.</remarks>
 internal sealed class NodeCertificates
 {
-    /// <summary>When to ask for a new certificate, before the end of the old one.</summary>
-    public static readonly TimeSpan WarnBefore = TimeSpan.FromDays(14);
-
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan WarnInterval = TimeSpan.FromDays(1);
 
@@ -22,6 +21,7 @@ internal sealed class NodeCertificates
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private volatile LoadedCertificate _current;
+    private volatile CertificateReport _report;
     private TlsTexts _texts;
     private string _fault = "";
     private DateTimeOffset _warned;
@@ -33,6 +33,7 @@ internal sealed class NodeCertificates
         (_files, _node, _name, _time, _logger) = (files, node, name, time, logger);
         _texts = TlsTexts.Read(files);
         _current = LoadedCertificate.Of(_texts, files, name);
+        _report = NewReport();
         Tell();
     }
 
@@ -46,6 +47,10 @@ internal sealed class NodeCertificates
             : null;
 
     public LoadedCertificate Current => _current;
+
+    private WallTime Wall => new(_time.GetUtcNow().ToUnixTimeMilliseconds());
+
+    public CertificateReport Report() => _report with { At = Wall };
 
     /// <summary>Looks at the files until cancelled.</summary>
     public async Task WatchAsync(CancellationToken cancellation)
@@ -66,6 +71,7 @@ internal sealed class NodeCertificates
             if (texts != _texts)
             {
                 _current = LoadedCertificate.Of(texts, _files, _name);
+                _report = NewReport();
                 _texts = texts;
                 Tell();
             }
@@ -81,6 +87,9 @@ internal sealed class NodeCertificates
         }
     }
 
+    private CertificateReport NewReport() =>
+        _current.Report with { Renewed = _files.InMemory is null ? null : Wall };
+
     private void Tell()
     {
         ShellLog.CertificateUsed(
@@ -93,9 +102,11 @@ internal sealed class NodeCertificates
     {
         // A joined worker renews its certificate, and warns if it cannot.
         if (_files.InMemory is not null) return;
-        var (now, end) = (_time.GetUtcNow(), _current.Certificate.NotAfter);
-        if (end - now > WarnBefore || now - _warned < WarnInterval) return;
+        var (now, held) = (_time.GetUtcNow(), CertificateJson.Of(Report()));
+        if (held.Problem is null || now - _warned < WarnInterval) return;
         _warned = now;
-        ShellLog.CertificateEnds(_logger, _node, _files.Certificate, CertificateFaults.Date(end));
+        if (held.Problem == CertificateJson.AuthorityEnds)
+            ShellLog.AuthorityEnds(_logger, _node, CertificateFaults.Date(held.AuthorityEnd));
+        else ShellLog.CertificateEnds(_logger, _node, _files.Certificate, CertificateFaults.Date(held.End));
     }
 }

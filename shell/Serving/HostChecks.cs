@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
+using Hyperscale.Det.ClusterReports;
 using Hyperscale.Det.Shell.Client;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Json;
@@ -138,11 +139,13 @@ internal static class HostChecks
         const string renew = "make new ones with 'hyperscale certs --renew'";
         try
         {
-            var loaded = NodeCertificates.Of(node, TimeProvider.System, NullLogger.Instance)!.Current;
-            var end = loaded.Certificate.NotAfter;
+            var held = CertificateJson.Of(
+                NodeCertificates.Of(node, TimeProvider.System, NullLogger.Instance)!.Report());
             return Of(
-                "certificate", $"{node.Tls!.Certificate} is valid until {CertificateFaults.Date(end)}",
-                end.ToUniversalTime() - DateTime.UtcNow < NodeCertificates.WarnBefore ? renew : null);
+                "certificate", $"{node.Tls!.Certificate} is valid until {CertificateFaults.Date(held.End)}",
+                held.Problem == CertificateJson.AuthorityEnds
+                    ? $"an authority ends on {CertificateFaults.Date(held.AuthorityEnd)}; replace it"
+                    : held.Problem is null ? null : renew);
         }
         catch (ConfigException e)
         {

@@ -14,11 +14,10 @@ internal abstract class MetricFamily(string type, string help)
         lock (_gate) Add(_labels.Of(tags), value);
     }
 
-    /// <param name="factor">For every value; a histogram has none.</param>
-    public void WriteTo(StringBuilder text, string name, double factor = 1)
+    public void WriteTo(StringBuilder text, string name)
     {
         PrometheusText.WriteHead(text, name, type, help);
-        lock (_gate) WriteSeries(text, name, factor);
+        lock (_gate) WriteSeries(text, name);
     }
 
     /// <summary>Drops what only an observation shows, before everything is observed again.</summary>
@@ -28,7 +27,7 @@ internal abstract class MetricFamily(string type, string help)
 
     protected abstract void Add(string labels, double value);
 
-    protected abstract void WriteSeries(StringBuilder text, string name, double factor);
+    protected abstract void WriteSeries(StringBuilder text, string name);
 }
 
 /// <summary>A counter or gauge.</summary>
@@ -47,9 +46,9 @@ internal sealed class ValueFamily(bool isCounter, bool isSum, bool isObserved, s
     protected override void Add(string labels, double value) =>
         _series[labels] = isSum ? _series.GetValueOrDefault(labels) + value : value;
 
-    protected override void WriteSeries(StringBuilder text, string name, double factor)
+    protected override void WriteSeries(StringBuilder text, string name)
     {
-        foreach (var (labels, value) in _series) PrometheusText.WriteLine(text, name, labels, value * factor);
+        foreach (var (labels, value) in _series) PrometheusText.WriteLine(text, name, labels, value);
     }
 }
 
@@ -71,7 +70,7 @@ internal sealed class HistogramFamily(IReadOnlyList<double> bounds, string help)
         series.Sum += value;
     }
 
-    protected override void WriteSeries(StringBuilder text, string name, double factor)
+    protected override void WriteSeries(StringBuilder text, string name)
     {
         foreach (var (labels, series) in _series)
             PrometheusText.WriteHistogram(text, name, labels, bounds, series.UpTo, series.Sum);

@@ -15,11 +15,12 @@ public sealed class MetricsRegistry : IDisposable
     private readonly Meter _meter = new(MeterName);
     private readonly MeterListener _listener = new();
     private readonly Lock _scrape = new();
-    private readonly IDisposable? _otlp = OtlpExport.Start();
+    private readonly IDisposable? _otlp;
     private readonly ConcurrentDictionary<string, MetricFamily> _families = new(StringComparer.Ordinal);
 
     public MetricsRegistry()
     {
+        _otlp = OtlpExport.Start(_meter);
         _listener.InstrumentPublished = (instrument, listener) =>
         {
             // By reference: another cluster in this process has a meter of the same name.
@@ -50,8 +51,7 @@ public sealed class MetricsRegistry : IDisposable
             foreach (var (name, family) in _families.OrderBy(f => f.Key, StringComparer.Ordinal))
             {
                 family.WriteTo(text, name);
-                if (PrometheusText.Conventional(name) is { } conventional)
-                    family.WriteTo(text, conventional.Name, conventional.Factor);
+                if (PrometheusText.NeedsPrefix(name)) family.WriteTo(text, $"hyperscale_{name}");
             }
         }
 

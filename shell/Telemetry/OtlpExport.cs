@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Globalization;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
@@ -27,9 +28,14 @@ internal static class OtlpExport
             : 10_000);
 
     /// <summary>Null if no collector is named.</summary>
-    public static IDisposable? Start() => !IsWanted ? null : Sdk.CreateMeterProviderBuilder()
+    public static IDisposable? Start(Meter meter) => !IsWanted ? null : Sdk.CreateMeterProviderBuilder()
         .ConfigureResource(resource => resource.AddService(Service).AddEnvironmentVariableDetector())
         .AddMeter(MetricsRegistry.MeterName)
+        // Other meters of this process have the same name, and their own exporters.
+        .AddView(one => one.Meter == meter ? new MetricStreamConfiguration() : MetricStreamConfiguration.Drop)
+        .AddView(one => one.Meter == meter && PrometheusText.NeedsPrefix(PrometheusText.Name(one.Name))
+            ? new MetricStreamConfiguration { Name = $"hyperscale.{one.Name.Replace('_', '.')}" }
+            : null)
         .AddOtlpExporter()
         .Build();
 }

@@ -39,15 +39,11 @@ public static class PrometheusText
         WriteLine(text, $"{name}_count", labels, upTo[^1]);
     }
 
-    /// <summary>The name of a released metric by today's conventions, and what its values are multiplied
-    /// with; null if it has such a name already.</summary>
-    public static (string Name, double Factor)? Conventional(string name)
-    {
-        if (Prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))) return null;
-        return name.EndsWith("_ms", StringComparison.Ordinal)
-            ? ($"hyperscale_{name[..^3]}_seconds", 0.001)
-            : ($"hyperscale_{name}", 1);
-    }
+    /// <summary>Whether a released metric is also shown with <c>hyperscale_</c> before its name. One in
+    /// milliseconds has a second instrument instead, because an exporter cannot change values.</summary>
+    public static bool NeedsPrefix(string name) =>
+        !Prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))
+        && !name.EndsWith("_ms", StringComparison.Ordinal);
 
     /// <summary>A label set in braces, sorted by name; empty without labels.</summary>
     public static string Labels(ReadOnlySpan<KeyValuePair<string, object?>> tags)

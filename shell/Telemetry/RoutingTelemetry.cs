@@ -17,18 +17,19 @@ internal sealed class RoutingTelemetry(Meter meter, ILogger logger)
         "hyperscale.jobs.spilled", null, "Datacenters that jobs avoided because of too few free cores");
 
     private readonly SubjectGauge _observed = new(
-        meter, "route_learning_observed_latency_ms", null, "Mean time that a datacenter adds to a job",
-        "dc");
+        meter, "hyperscale.route.learning.observed.latency", "s", "Mean time that a datacenter adds to a job",
+        "dc", ("route_learning_observed_latency_ms", 1000));
 
     private readonly SubjectGauge _blended = new(
-        meter, "route_learning_blended_latency_ms", null, "Observed latency blended with the predicted one",
-        "dc");
+        meter, "hyperscale.route.learning.blended.latency", "s",
+        "Observed latency blended with the predicted one", "dc", ("route_learning_blended_latency_ms", 1000));
 
     private readonly SubjectGauge _confidence = new(
         meter, "route_learning_confidence", null, "Weight of the observed latency, 0 to 1", "dc");
 
     private readonly SubjectGauge _samples = new(
-        meter, "route_learning_sample_count", null, "Number of results behind the observed latency", "dc");
+        meter, "hyperscale.route.learning.samples", null, "Number of results behind the observed latency",
+        "dc", ("route_learning_sample_count", 1));
 
     private readonly Counter<long> _sloHealthChanges = meter.CreateCounter<long>(
         "hyperscale.slo.health.changes", null, "Targets that became slow for a datacenter, or normal again");
@@ -72,8 +73,8 @@ internal sealed class RoutingTelemetry(Meter meter, ILogger logger)
         var datacenter = observed.Datacenter;
         NodeLog.ObservedLatencyRecorded(logger, node, datacenter, observed.ObservedMs, observed.Samples);
         NodeLog.BlendedLatencyComputed(logger, node, datacenter, observed.BlendedMs, observed.Confidence);
-        _observed.Record(node, datacenter, observed.ObservedMs);
-        _blended.Record(node, datacenter, observed.BlendedMs);
+        _observed.Record(node, datacenter, observed.ObservedMs / 1000.0);
+        _blended.Record(node, datacenter, observed.BlendedMs / 1000.0);
         _confidence.Record(node, datacenter, observed.Confidence);
         _samples.Record(node, datacenter, observed.Samples);
     }

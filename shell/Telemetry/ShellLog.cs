@@ -52,6 +52,11 @@ public static partial class ShellLog
         + "no node can connect to this one. No restart is needed")]
     public static partial void CertificateEnds(ILogger logger, NodeId node, string file, string end);
 
+    [LoggerMessage(310, LogLevel.Warning,
+        "{Node}: a certificate authority that it needs is valid only until {End}; replace it before that "
+        + "time, as shell/docs/security.md says")]
+    public static partial void AuthorityEnds(ILogger logger, NodeId node, string end);
+
     [LoggerMessage(13, LogLevel.Warning, "{Node}: {Warning}")]
     public static partial void Unprotected(ILogger logger, NodeId node, string warning);
 

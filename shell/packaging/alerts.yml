@@ -15,6 +15,11 @@ groups:
         expr: min by (datacenter) (hyperscale_datacenter_heartbeat_age_seconds) > 30
         labels: { severity: critical }
         annotations: { summary: "No gate hears {{ $labels.datacenter }}." }
+      - alert: HyperscaleCertificateEnds
+        expr: max(hyperscale_certificates_ending) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "A certificate or an authority ends soon. 'hyperscale status --cluster' says which." }
       - alert: HyperscaleJobsWait
         expr: sum(hyperscale_jobs_waiting) > 0
         for: 15m

@@ -104,7 +104,7 @@ const secondsText = duration => duration.replace(/\d+[mun]s/g, '') || '0s';
 const agoText = age => age === null ? 'never' : `${secondsText(age)} ago`;
 
 function stateBadge({ state, isProblem }) {
-  const isMild = ['degraded', 'pressed', 'overBudget', 'draining'].includes(state);
+  const isMild = ['degraded', 'pressed', 'overBudget', 'draining', 'certificateEnds', 'authorityEnds'].includes(state);
   const kind = isMild ? 'warn' : isProblem ? 'bad' : { up: 'good', healthy: 'good', busy: 'busy' }[state] ?? 'faint';
   return el('span', { class: `badge ${kind}` }, wordText(state));
 }

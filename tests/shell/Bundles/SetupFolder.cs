@@ -51,6 +51,10 @@ internal sealed class SetupFolder : IDisposable
     public async Task<string> SetUpAsync(string text, TimeProvider? time = null) =>
         Passed(await TrySetUpAsync(text, time));
 
+    /// <summary>Takes the next step of replacing the authority.</summary>
+    public Task<CliResult> ReplaceAsync(params string[] more) =>
+        RunAsync(["setup", Path.Combine(_path, "cluster.yaml"), "--replace-authority", .. more]);
+
     /// <summary>The file of a cluster on this machine, with the datacenter east.</summary>
     public string Local(int gates, int managers, int workers) => $$"""
         clusterId: test

@@ -104,6 +104,19 @@ public sealed class SetupTests : IDisposable
     }
 
     [Fact]
+    public async Task A_worker_that_begins_to_serve_probes_gets_its_own_host_and_no_name_of_a_gate()
+    {
+        await _folder.SetUpAsync(Cluster);
+
+        await _folder.SetUpAsync($"{Changed("cores: 8", "httpPort: 8401")}clientHosts: [gates.example]");
+
+        var certificate = _folder.TextOf("hosts/fd00__2/tls/nodes/east.b.crt");
+        Assert.Equal(
+            [NodeHosts.OfNodes, "fd00::2"],
+            CertificateNames.HostsOf(LoadedCertificate.Certificates(certificate, "")[0]));
+    }
+
+    [Fact]
     public async Task A_token_that_was_removed_does_not_come_back_with_its_name()
     {
         await _folder.SetUpAsync($"{Cluster}tokens: {{ ci: submit }}");

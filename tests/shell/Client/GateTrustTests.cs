@@ -24,6 +24,7 @@ public sealed class GateTrustTests : IDisposable
     [InlineData("127.0.0.1", "foreign", "from another authority, 'CN=hyperscale authority of test'")]
     [InlineData("127.0.0.1", "expired", "its certificate expired on 20")]
     [InlineData("localhost", "good", "its certificate is not for 'localhost'; it is for 127.0.0.1")]
+    [InlineData("127.0.0.1", "worker", "it is not a gate; its certificate is for hyperscale:test/worker/a")]
     [InlineData("127.0.0.1", "none", "if the gate has no \"tls\" in its file, use http://")]
     public async Task A_gate_that_is_not_trusted_is_named_with_the_reason(
         string host, string certificate, string reason)
@@ -36,6 +37,7 @@ public sealed class GateTrustTests : IDisposable
                 Name, [host], DateTimeOffset.UtcNow, TimeSpan.FromDays(1)),
             "expired" => _folder.IssueExpired(Name),
             "good" => _folder.Issue(Name),
+            "worker" => _folder.Issue("hyperscale:test/worker/a"),
             _ => null,
         });
         var url = new Uri($"https://{host}:{((IPEndPoint)listener.LocalEndpoint).Port}");

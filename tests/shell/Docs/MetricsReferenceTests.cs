@@ -76,6 +76,7 @@ public sealed partial class MetricsReferenceTests
         gate.Hears("dc-a", workers: 1, coresTotal: 1, coresFree: 1);
         api.OnAnswered("GET /", status: 200, TimeSpan.FromSeconds(1));
         gate.Metrics.Loads.Add(() => LoadSamples.Shown("shop"), NullLogger.Instance);
+        CertificateMetrics.Add(gate.Metrics.Meter, gate.Id, () => new(new(), new(), new(), ""), () => 0);
         var text = api.Write();
         var transport = new TransportMetrics(gate.Metrics.Meter, gate.Id);
         foreach (var count in transport.GetType().GetMethods().Where(m => m.DeclaringType != typeof(object)))
@@ -102,12 +103,16 @@ public sealed partial class MetricsReferenceTests
             var known = labels[name].Concat(labels[$"{name}_count"]).SelectMany(all => all)
                 .Select(label => $"`{label.Groups[1]}`").Distinct();
             // Beside it is the same metric with today's name.
-            if (PrometheusText.Conventional(name) is not null) continue;
+            if (FormerName().IsMatch(name)) continue;
             rows[name] = $"| `{name}` | {type} | {string.Join(", ", known)} | {help} |".Replace("  ", " ");
         }
 
         return rows;
     }
+
+    /// <summary>Matches a text that begins with a name of earlier releases.</summary>
+    [GeneratedRegex(@"^(?!hyperscale_|process_|dotnet_)\w+_|^\w+_sample_count\b")]
+    internal static partial Regex FormerName();
 
     [GeneratedRegex(@"^# HELP (\w+) (.*)\n# TYPE \w+ (\w+)$", RegexOptions.Multiline)]
     private static partial Regex Head();

@@ -128,6 +128,7 @@ public sealed class OperatorEndpointsTests
                 "datacenter_pressure{datacenter=\"dc-a\",node=\"gate-1\",resource=\"cpu\"} 0.75",
                 "datacenter_pressure{datacenter=\"dc-a\",node=\"gate-1\",resource=\"memory\"} 0.5",
                 "slo_p95_ms{datacenter=\"dc-a\",node=\"gate-1\"} 390",
+                "hyperscale_slo_p95_seconds{datacenter=\"dc-a\",node=\"gate-1\"} 0.39",
                 "slo_health{datacenter=\"dc-a\",node=\"gate-1\"} 2",
                 "slo_routing_factor{datacenter=\"dc-a\",node=\"gate-1\"} 1",
                 "hyperscale_gate_serving{node=\"gate-1\"} 1",

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Hyperscale.Det.Shell.Config;
@@ -13,6 +14,7 @@ public sealed class AdmissionTests : IAsyncLifetime
 {
     private const string Tokens = """
         joinedFor: 3d
+        clientHosts: [10.0.0.9]
         joinTokens: { fleet: { datacenter: east }, other: { datacenter: east } }
         """;
 
@@ -34,9 +36,38 @@ public sealed class AdmissionTests : IAsyncLifetime
         using var certificate = X509Certificate2.CreateFromPem(granted.Grant.Certificate);
         Assert.Matches("^east/---manager-1-[0-9a-f]{16}$", granted.Id.Name);
         Assert.Equal([$"hyperscale:test/worker/{granted.Id}"], CertificateNames.NodesOf(certificate));
-        Assert.Empty(CertificateNames.HostsOf(certificate));
+        Assert.Equal([NodeHosts.OfJoined], CertificateNames.HostsOf(certificate));
         Assert.Null(Refusal("east.manager-1", certificate));
         Assert.Contains("another authority", Refusal("gate-1", certificate), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("::ffff:10.0.0.5", "10.0.0.5")]
+    [InlineData("10.0.0.9", null)]
+    public void A_worker_gets_its_address_unless_clients_reach_a_gate_there(string from, string? named)
+    {
+        var gate = Gate(days: 0);
+
+        var admitted = gate.Admit(gate.Find(SecretOf("fleet").Secret)!, Request("a"), IPAddress.Parse(from));
+
+        using var made = X509Certificate2.CreateFromPem(((Admitted.Granted)admitted).Grant.Certificate);
+        Assert.Equal(named, CertificateNames.HostsOf(made).SingleOrDefault(one => one != NodeHosts.OfJoined));
+        var ofClients = LoadedCertificate.Certificates(_folder.TextOf("clients/admin/ca.crt"), "");
+        Assert.False(ClusterAuthority.IsIssuedBy(ofClients, made, DateTimeOffset.UtcNow));
+    }
+
+    [Fact]
+    public async Task An_expired_token_renews_a_certificate_of_the_authority_that_is_replaced()
+    {
+        var request = Request("a");
+        var first = Assert.IsType<Admitted.Granted>(Admit("fleet", request, days: 0));
+
+        for (var step = 1; step <= 2; step++) SetupFolder.Passed(await _folder.ReplaceAsync("--force"));
+
+        var renewed = Assert.IsType<Admitted.Granted>(
+            Admit("fleet", request with { Certificate = first.Grant.Certificate }, days: 2));
+        Assert.Equal(first.Id, renewed.Id);
+        Assert.NotEqual(first.Grant.WorkerAuthority, renewed.Grant.WorkerAuthority);
     }
 
     [Fact]

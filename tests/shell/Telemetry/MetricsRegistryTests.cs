@@ -99,7 +99,7 @@ public class MetricsRegistryTests
         Assert.Equal(
             [
                 "retry_budget_consumed_total 3", "hyperscale_retry_budget_consumed_total 3",
-                "slo_p95_ms 250", "hyperscale_slo_p95_seconds 0.25",
+                "slo_p95_ms 250",
             ],
             registry.Write().Split('\n').Where(line => line.Length > 0 && line[0] != '#'));
     }

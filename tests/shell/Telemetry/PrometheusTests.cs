@@ -2,13 +2,16 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Shell.Platform.Ports;
+using Hyperscale.Det.Shell.Security;
 using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Tests.Shell.Bundles;
 using Hyperscale.Det.Tests.Shell.Cli;
+using Hyperscale.Det.Tests.Shell.Docs;
 using Hyperscale.Det.Tests.Shell.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Telemetry;
 
-/// <summary>A real Prometheus scrapes three gates that are processes of their own.</summary>
+/// <summary>A real Prometheus scrapes real nodes.</summary>
 public sealed class PrometheusTests : IDisposable
 {
     private const string Job = """
@@ -70,6 +73,53 @@ public sealed class PrometheusTests : IDisposable
         await WaitFor.TrueAsync(async () => await ValueAsync("ALERTS{alertname='HyperscaleJobFailed'}") == 1);
     }
 
+    [Fact(Explicit = true)]
+    public async Task It_verifies_every_role_and_alerts_until_the_certificates_are_renewed()
+    {
+        Assert.SkipWhen(ProgramSearch.Find("promtool") is null, "Prometheus is not installed");
+        using var bundles = new SetupFolder();
+        var (manager, worker, joined) = (FreePorts.Take(), FreePorts.Take(), FreePorts.Take());
+        var cluster = $$"""
+            clusterId: test
+            gates: { g: { host: "127.0.0.1:{{FreePorts.Take()}}", httpPort: {{new Uri(bundles.Url).Port}} } }
+            datacenters:
+              east:
+                managers: { m: { host: "127.0.0.1:{{FreePorts.Take()}}", httpPort: {{manager}} } }
+                workers: { w: { host: 127.0.0.1, httpPort: {{worker}}, cores: 1 } }
+            joinTokens: { fleet: { datacenter: east, validFor: 400d } }
+            """;
+        await bundles.SetUpAsync(cluster, new LaterTime(days: -360));
+        await using var host = CliProcess.Start("up", bundles.Host, "--init");
+        await using var fleet = CliProcess.Start(
+            "worker", "--join", bundles.Url, "--token", bundles.TextOf("join/fleet.token"),
+            "--http", $"127.0.0.1:{joined}");
+        string[] scrapes =
+        [
+            Scrape(new Uri(bundles.Url).Port, "ca"), Scrape(manager, "ca"), Scrape(worker, "ca"),
+            Scrape(worker, "ca", NodeHosts.OfNodes), Scrape(joined, "workers"),
+            Scrape(joined, "workers", NodeHosts.OfJoined),
+        ];
+        await using var prometheus = await StartAsync(string.Join(", ", scrapes), scrapes.Length);
+
+        const string Alert = "ALERTS{alertname='HyperscaleCertificateEnds'}";
+        await WaitFor.TrueAsync(async () => await ValueAsync("max(hyperscale_certificates_ending)") == 3);
+        await WaitFor.TrueAsync(async () => await ValueAsync(Alert) == 1);
+        Assert.Equal(5, await ValueAsync(
+            "round((hyperscale_certificate_end_timestamp_seconds{node='g'} - time()) / 86400)"));
+        var status = await bundles.AskAsync("status", "--cluster");
+        Assert.Contains("3 nodes need new certificates", status, StringComparison.Ordinal);
+        await bundles.SetUpAsync(cluster);
+        await WaitFor.TrueAsync(async () => await ValueAsync(Alert) is null);
+
+        string Scrape(int port, string authority, string name = "") => $$"""
+            { job_name: '{{port}}{{name}}', scheme: https,
+              static_configs: [{ targets: ['127.0.0.1:{{port}}'] }],
+              authorization: { credentials_file: '{{bundles.PathOf("private/tokens/admin")}}' },
+              tls_config: { ca_file: '{{bundles.PathOf($"clients/admin/{authority}.crt")}}',
+                            server_name: '{{name}}' } }
+            """;
+    }
+
     private static async Task<string> PromtoolAsync(string input, params string[] arguments)
     {
         using var tool = Process.Start(new ProcessStartInfo("promtool", arguments)
@@ -90,11 +140,13 @@ public sealed class PrometheusTests : IDisposable
         Assert.Equal("0", await PromtoolAsync("", "check", "rules", Path.Combine(Packaging, "alerts.yml")));
         foreach (var url in cluster.Urls)
         {
-            var lines = (await _http.GetStringAsync($"{url}/metrics", Cancellation)).Split('\n')
-                .Where(line => line.Contains("hyperscale_load_", StringComparison.Ordinal));
-            Assert.Equal("0", await PromtoolAsync($"{string.Join('\n', lines)}\n", "check", "metrics"));
+            var lines = (await _http.GetStringAsync($"{url}/metrics", Cancellation)).Split('\n').Where(line =>
+                !MetricsReferenceTests.FormerName().IsMatch(line is ['#', ..] ? line.Split(' ')[2] : line));
+            Assert.Equal("0", await PromtoolAsync(string.Join('\n', lines), "check", "metrics"));
         }
 
+        // The job has no slo, so there are no samples.
+        Assert.Empty(await AskAsync("hyperscale_slo_p95_seconds == 0"));
         Assert.Equal(3, await ValueAsync("sum(hyperscale_load_users{workflow='browse'})"));
         var dashboard = await File.ReadAllTextAsync(Path.Combine(Packaging, "grafana.json"), Cancellation);
         var queries = JsonNode.Parse(dashboard)!["panels"]!.AsArray()
@@ -106,19 +158,25 @@ public sealed class PrometheusTests : IDisposable
         foreach (var query in queries) Assert.True(await ValueAsync($"sum({query})") > 0, query);
     }
 
-    private async Task<CliProcess> StartAsync(ProcessCluster cluster)
+    private Task<CliProcess> StartAsync(ProcessCluster cluster)
     {
         var gates = string.Join(", ", cluster.Urls.Select(url => $"'{new Uri(url).Authority}'"));
+        return StartAsync(
+            $$"""{ job_name: gates, static_configs: [{ targets: [{{gates}}] }] }""", cluster.Urls.Count);
+    }
+
+    private async Task<CliProcess> StartAsync(string scrapes, int targets)
+    {
         var config = Saved("prometheus.yml", $$"""
             global: { scrape_interval: 1s, evaluation_interval: 1s }
             rule_files: ['{{Path.Combine(Packaging, "alerts.yml")}}']
-            scrape_configs: [{ job_name: gates, static_configs: [{ targets: [{{gates}}] }] }]
+            scrape_configs: [{{scrapes}}]
             """);
         var prometheus = CliProcess.StartBuild(
             "prometheus", $"--config.file={config}", $"--storage.tsdb.path={Path.Combine(_folder, "data")}",
             $"--web.listen-address={_address}");
         await prometheus.ErrorAsync("ready to receive");
-        await WaitFor.TrueAsync(async () => await ValueAsync("sum(up)") == cluster.Urls.Count);
+        await WaitFor.TrueAsync(async () => await ValueAsync("sum(up)") == targets);
         return prometheus;
     }
 

@@ -72,7 +72,7 @@ internal static class JoinTokenCommand
         var known = JoinTokensFile.Read(file);
         if (known.Any(token => token.Name == name))
             throw Usage($"{file}: has a token '{name}' already; choose another name, or revoke that one");
-        var pin = JoinSecret.PinOf(LoadedCertificate.Certificates(TlsTexts.Read(trusted), trusted)[0]);
+        var pin = JoinSecret.PinOf(LoadedCertificate.Certificates(TlsTexts.Read(trusted), trusted));
         var made = new JoinSecret(pin, JoinSecret.NewSecret());
         Write(file, [.. known, new JoinToken(name, datacenter, AccessToken.HashOf(made.Secret), expires)]);
         return made.Text;

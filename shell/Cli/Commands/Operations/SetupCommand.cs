@@ -25,8 +25,12 @@ internal static class SetupCommand
         Run it again after each change. It keeps the authority, all keys and all tokens, renews certificates
         that end within 90 days, and says which bundles changed.
 
+        --replace-authority replaces the authority in three steps, while jobs go on. Each run takes one step
+        and says what to do next. It first asks the gates whether all nodes have the last step.
+
         Examples:
           hyperscale setup cluster.yaml
+          hyperscale setup cluster.yaml --replace-authority
         """;
 
     public static Command Create(CliContext context)
@@ -37,19 +41,31 @@ internal static class SetupCommand
             HelpName = "DIR",
             Description = "Where the bundles go [default: the folder bundles beside the cluster file]",
         };
+        var replace = new Option<bool>("--replace-authority")
+        {
+            Description = "Take the next step of replacing the authority and the keys of all nodes",
+        };
+        var force = new Option<bool>("--force") { Description = "Take that step without asking the gates" };
         var command = new DescribedCommand("setup", "Make a bundle for each host of a cluster", More)
         {
-            file, into,
+            file, into, replace, force,
         };
-        command.SetAction(parsed =>
+        command.SetAction(async (parsed, cancellation) =>
         {
+            var (takesStep, isForced) = (parsed.GetValue(replace), parsed.GetValue(force));
+            if (isForced && !takesStep)
+                throw new CliException(ExitCode.Usage, "--force needs --replace-authority");
             var path = parsed.GetRequiredValue(file);
             var cluster = ClusterFileReader.Read(path);
             var folder = parsed.GetValue(into) ?? Path.Combine(Path.GetDirectoryName(path)!, "bundles");
             try
             {
+                var guide = new AuthorityGuide(cluster, folder, context);
+                if (takesStep && !isForced) await guide.CheckAsync(cancellation);
                 var writer = new BundleWriter(cluster, Path.GetFileName(path), folder);
-                Tell(cluster, folder, writer.Write(context.Time.GetUtcNow()), context);
+                var changes = writer.Write(context.Time.GetUtcNow(), takesStep);
+                Tell(cluster, folder, changes, context);
+                guide.Tell(changes);
                 return (int)ExitCode.Ok;
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)

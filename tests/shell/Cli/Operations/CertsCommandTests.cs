@@ -31,7 +31,7 @@ public sealed class CertsCommandTests : IDisposable
             Assert.Equal(
                 UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(PathOf($"{name}.key")));
         Assert.Equal("localhost, 127.0.0.1, ::1", HostsOf("gate-1"));
-        Assert.Equal("", HostsOf("manager-1"));
+        Assert.Equal(NodeHosts.OfNodes, HostsOf("manager-1"));
         // It tries the peers, and an example cluster may run at their ports.
         var moved = Regex.Replace(
             await File.ReadAllTextAsync(files[0]), ":7[0-9]{3}", _ => $":{FreePorts.Take()}");

@@ -1,0 +1,28 @@
+using System.Diagnostics.Metrics;
+using Hyperscale.Det.ClusterReports;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+
+namespace Hyperscale.Det.Shell.Telemetry;
+
+/// <summary>The gauges of a node with TLS.</summary>
+internal static class CertificateMetrics
+{
+    /// <param name="others">How many other nodes have a problem. Most workers are never scraped.</param>
+    public static void Add(Meter meter, NodeId node, Func<CertificateReport> own, Func<int> others)
+    {
+        Add("certificate.end.timestamp", "s", "When the node's certificate ends, in Unix time",
+            () => own().End.UnixMilliseconds / 1000);
+        Add("authority.end.timestamp", "s", "When the first authority that the node needs ends, in Unix time",
+            () => own().AuthorityEnd.UnixMilliseconds / 1000);
+        Add("certificates.ending", null,
+            "Nodes whose certificate or authority ends soon: this one, and on a gate all managers and "
+            + "workers",
+            () => others() + (CertificateJson.ProblemOf(own()) is null ? 0 : 1));
+
+        void Add(string name, string? unit, string help, Func<long> value) => meter.CreateObservableGauge(
+            $"hyperscale.{name}",
+            () => new Measurement<long>(value(), new KeyValuePair<string, object?>("node", node.Name)),
+            unit, help);
+    }
+}
