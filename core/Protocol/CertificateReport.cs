@@ -17,10 +17,12 @@ public sealed partial record CertificateReport(
     /// <summary>An authority is identified by this many digits of its SHA-256.</summary>
     public const int IdLength = 8;
 
+    public const int TrustsMax = 8;
+
     /// <summary>The end of the year 9999. No certificate can have a later time.</summary>
     public const long TimeMax = 253_402_300_800_000;
 
-    [Field(5, CountMax = 8, Max = IdLength, IsClipped = true)]
+    [Field(5, CountMax = TrustsMax, Max = IdLength, IsClipped = true)]
     public IReadOnlyList<string> Trusts { get; init; } = [];
 
     /// <summary>When a joined worker got the certificate; null for a node that does not renew its

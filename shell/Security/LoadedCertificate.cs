@@ -92,10 +92,11 @@ internal sealed record LoadedCertificate(
         List<X509Certificate2> needed = [.. links.Skip(1), links[^1]];
         // Of two authorities for workers, the older one is being replaced.
         if (Workers is not null) needed.Add(Workers.Authorities.MaxBy(one => one.NotAfter)!);
+        var trusted = Authorities.Concat(Workers?.Authorities ?? []).Take(CertificateReport.TrustsMax);
         return new CertificateReport(
             default, WallEndOf(Certificate), needed.Min(WallEndOf), CertificateNames.IdOf(links[^1]))
         {
-            Trusts = [.. Authorities.Concat(Workers?.Authorities ?? []).Select(CertificateNames.IdOf)],
+            Trusts = [.. trusted.Select(CertificateNames.IdOf)],
         };
 
         static WallTime WallEndOf(X509Certificate2 link) =>

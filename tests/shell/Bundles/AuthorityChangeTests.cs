@@ -105,7 +105,8 @@ public sealed class AuthorityChangeTests : IAsyncDisposable
         await JoinAsync("second", forBoth);
         var servedMeanwhile = target.Requests.Count;
 
-        var totals = JsonNode.Parse(await _folder.AskAsync("watch", job, "--json"))!["totals"]!;
+        await _folder.AskAsync("watch", job);
+        var totals = JsonNode.Parse(await _folder.AskAsync("status", job, "--json"))!["report"]!["totals"]!;
         TestContext.Current.SendDiagnosticMessage(
             $"replaced after {servedMeanwhile} of {target.Requests.Count} requests at the target; "
             + $"the result has {totals["requests"]}, with {totals["errors"]} errors");

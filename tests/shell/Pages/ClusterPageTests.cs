@@ -16,6 +16,7 @@ public sealed class ClusterPageTests
         using var tokens = new TokenSamples();
         await using var api = await Api.StartAsync(Api.Options with { Tokens = tokens.OfEachRole() });
         var nodes = ClusterSamples.Without("dc-b", ClusterSamples.Nodes(["dc-a", "dc-b"], workers: 500));
+        nodes[0] = nodes[0] with { Certificate = new(new(0), new(60_000), new(120_000), "root") };
         api.Gate.Hears("dc-a", workers: 500, coresTotal: 2000, coresFree: 1500);
         api.Gate.Answer = (request, _) => Task.FromResult<ClientResponse>(request switch
         {
@@ -34,7 +35,9 @@ public sealed class ClusterPageTests
         await browser.WaitForTextAsync("no gate leads");
 
         Assert.Equal(
-            "datacenter dc-b is gone\ndatacenter dc-a is degraded", await browser.TextAsync("#problems"));
+            "datacenter dc-b is gone\ndatacenter dc-a is degraded\n"
+            + "gate-1 needs a new certificate: valid until 1970-01-01 00:01 UTC",
+            await browser.TextAsync("#problems"));
         Assert.Equal("dc-b", await browser.TextAsync(".panel h3"));
         Assert.Matches(
             @"^dc-b/manager-1\s+manager\s+dc-b\s+silent\s+1\.2\.3\s.*1m15s ago",

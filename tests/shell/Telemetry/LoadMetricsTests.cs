@@ -111,7 +111,9 @@ public sealed class LoadMetricsTests
         folder.Delete(recursive: true);
 
         Assert.Equal((0, told), (ended.Code, ended.Error.Replace("hyperscale: ", "").Split(':')[0]));
-        Assert.Contains(got, message => message.Contains("load.requests", StringComparison.Ordinal));
+        string[] names = ["load.requests", "retry_budget_consumed", "hyperscale.retry.budget.consumed"];
+        foreach (var name in names)
+            Assert.Contains(got, message => message.Contains(name, StringComparison.Ordinal));
     }
 
     private static async Task<WebApplication> StartAsync(bool isGrpc, RequestDelegate answer)
