@@ -1,4 +1,5 @@
 using Hyperscale.Det.Shell.Generator;
+using Hyperscale.Det.Shell.Platform.Linux;
 
 namespace Hyperscale.Det.Shell.Workloads;
 
@@ -9,12 +10,9 @@ public static class WorkloadCommands
     /// <remarks>To be asked before anything else is set up: a workload's start waits for it.</remarks>
     public static async Task<int?> TryRunAsync(IReadOnlyList<string> arguments)
     {
-        if (arguments.Count != 1) return null;
-        return arguments[0] switch
-        {
-            WorkloadProgram.LoadHttp => await HttpLoadCommand.RunAsync(),
-            WorkloadProgram.Supervise => CommandSupervisor.Run(),
-            _ => null,
-        };
+        if (arguments is not [(WorkloadProgram.LoadHttp or WorkloadProgram.Supervise) and var mode])
+            return null;
+        if (OperatingSystem.IsLinux()) ReplacedProgram.FollowParent(mode);
+        return mode == WorkloadProgram.LoadHttp ? await HttpLoadCommand.RunAsync() : CommandSupervisor.Run();
     }
 }

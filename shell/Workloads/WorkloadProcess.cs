@@ -197,8 +197,9 @@ internal sealed class WorkloadProcess
     private void RunProcess(string? directory)
     {
         var (mode, order) = WorkloadOrders.For(_attempt, _workflow, directory, _rules);
+        var path = OperatingSystem.IsLinux() ? ReplacedProgram.PathOf(_program.Path) : _program.Path;
         using var child = Os.Children.StartWorkload(
-            [_program.PathToStart, .. _program.Arguments, mode], WorkloadOrders.OwnEnvironment());
+            [path, .. _program.Arguments, mode], WorkloadOrders.OwnEnvironment());
         var outputReader = new Thread(() => ReadOutput(child.Output)) { IsBackground = true };
         outputReader.Start();
         var exitCode = 0;

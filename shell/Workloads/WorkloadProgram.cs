@@ -10,7 +10,6 @@ public sealed record WorkloadProgram(string Path)
     public const string Supervise = "supervise";
 
     private const string Name = "hyperscale";
-    private const string RunningFile = "/proc/self/exe";
 
     private static readonly string Ending = OperatingSystem.IsWindows() ? ".exe" : "";
 
@@ -19,13 +18,6 @@ public sealed record WorkloadProgram(string Path)
 
     /// <summary>What the program needs before the hidden command.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];
-
-    /// <summary>An upgrade replaces the native file while a worker runs, and another release may not
-    /// understand this one's orders. Linux keeps the running file.</summary>
-    public string PathToStart =>
-        !RuntimeFeature.IsDynamicCodeSupported && new FileInfo(RunningFile).LinkTarget == $"{Path} (deleted)"
-            ? RunningFile
-            : Path;
 
     private static WorkloadProgram Find(string running)
     {
