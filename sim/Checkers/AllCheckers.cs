@@ -18,6 +18,7 @@ public static class AllCheckers
         new UnderstoodWork(),
         new LeasedWork(),
         new ResourceGuards(),
+        new LeaksContained(),
         new TrueReports(),
         new FencesRise(),
         .. OfStoredData(),

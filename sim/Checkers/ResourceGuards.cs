@@ -233,8 +233,8 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
         NothingLives(attempt);
         if (kill.WasForced) World.Coverage.Sometimes(Probe.GuardForcedTheEnd);
         if (!_ended.TryGetValue(attempt, out var watched)) return;
-        // The kernel may kill before the first sample, and counts for itself.
-        if (watched.Process.KilledAtLimit > 0) return;
+        // The kernel or the host may kill before the first sample, and counts for itself.
+        if (watched.Process is { KilledAtLimit: > 0 } or { Eviction: not null }) return;
         var seen = watched.LastSeen;
         var most = seen.Group.Processes + watched.Process.Tree.Family.Started - seen.Started;
         Require(kill.ProcessesKilled >= seen.Group.Processes && kill.ProcessesKilled <= most,

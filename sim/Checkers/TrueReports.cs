@@ -74,7 +74,8 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
 
     private void Note(SimHost worker, WorkerResourceReport report)
     {
-        Require(report.Cores == worker.Place.Cores && report.MemoryTotalBytes == ResourceTable.MachineBytes,
+        Require(report.Cores == worker.Place.Cores
+            && report.MemoryTotalBytes == ResourceTable.MemoryOf(World.Plan),
             $"{worker.Id} reports {report.Cores} cores and {report.MemoryTotalBytes} bytes");
         _reports.TryAdd(worker.Id, []);
         var recent = _reports[worker.Id];
@@ -92,7 +93,7 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
                 && World.Now - recent.Peek().At > Spreading / 2);
         if (!isKnown) return;
         Require(told?.Workers == workers.Count && told.Cores == workers.Sum(worker => worker.Cores)
-            && told.MemoryTotalBytes == workers.Count * ResourceTable.MachineBytes,
+            && told.MemoryTotalBytes == workers.Count * ResourceTable.MemoryOf(World.Plan),
             $"{manager.Id} tells of {told?.Workers} workers with {told?.Cores} cores");
         IsSum("CPU", used => used.CpuPercent, slack: 1);
         IsSum("memory", used => used.MemoryBytes, slack: 1 << 20);

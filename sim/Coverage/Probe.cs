@@ -79,6 +79,7 @@ public enum Probe : byte
     GuardKilled,
     GuardKilledForCpu,
     KilledByKernel,
+    WorkloadEvicted,
     GuardHeldAHog,
     GuardForcedTheEnd,
     WorkerOverBudget,

@@ -33,6 +33,14 @@ internal static class OptionsGenerator
         },
     };
 
+    /// <summary>Gives workers the memory of a container, in a third of the seeds with runaways.</summary>
+    public static PlanOptions WithSmallWorkers(ulong seed, PlanOptions options)
+    {
+        var rng = Rng.Stream(seed, "small workers");
+        if (!options.Families.Contains(FaultFamily.Runaway) || !rng.Chance(1, 3)) return options;
+        return options with { Worker = options.Worker with { MemoryBytes = rng.Pick([1L, 2, 4]) << 30 } };
+    }
+
     /// <summary>Lowers some limits so far that a few jobs reach them.</summary>
     public static PlanOptions WithTightLimits(ulong seed, PlanOptions options)
     {
@@ -266,6 +274,7 @@ internal static class OptionsGenerator
         var guards = Rng.Stream(seed, "guard options");
         return WorkerConfig.Default(1) with
         {
+            MemoryBytes = Processes.ResourceTable.MachineBytes,
             StopGrace = grace,
             Resources = ResourceConfig.Default with
             {

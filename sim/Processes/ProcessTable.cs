@@ -40,6 +40,9 @@ public sealed class ProcessTable(World world)
     /// <summary>How a worker's host measures and throttles processes.</summary>
     public EnforcerKind EnforcerOf(int place) => _resources.KindOf(place);
 
+    /// <inheritdoc cref="ResourceTable.SmallMachineOf"/>
+    public SmallMachine? SmallMachineOf(int place) => _resources.SmallMachineOf(place);
+
     /// <summary>The workloads that run on a worker's machine.</summary>
     public IReadOnlyList<SimProcess> RunningOn(int place) => _running[place];
 
@@ -61,7 +64,9 @@ public sealed class ProcessTable(World world)
             world.Now)
         {
             MemoryLimit = _resources.HasKernelLimits(host) ? memoryLimit : null,
+            Limits = _resources.LimitsOf(workflow),
         };
+        if (memoryLimit is { } limit) SmallMachineOf(host.Place.Index)?.Add(process, limit);
         if (!_all.TryGetValue(attempt, out var processes)) _all.Add(attempt, processes = []);
         processes.Add(process);
         var job = (attempt.Slot.Job, host.Place.Datacenter);
@@ -188,6 +193,13 @@ public sealed class ProcessTable(World world)
         Finish(process);
     }
 
+    internal void Evict(SimProcess process, long bytes)
+    {
+        world.Coverage.Sometimes(Probe.WorkloadEvicted);
+        (process.Eviction, process.IsCutShort) = (new(bytes, process.Tree.Family.Living.Count), true);
+        Finish(process);
+    }
+
     /// <summary>A workload knows its worker's lease, and ends by itself after it.</summary>
     private bool EndIfOutOfLease(SimProcess process)
     {
@@ -231,7 +243,10 @@ public sealed class ProcessTable(World world)
         {
             Recent = recent,
             IsOutOfLease = process.IsOutOfLease,
-            End = new TreeEnd(process.Tree.Family.CpuNanoseconds, process.KilledAtLimit),
+            End = new TreeEnd(process.Tree.Family.CpuNanoseconds, process.KilledAtLimit)
+            {
+                Eviction = process.Eviction,
+            },
         });
     }
 
@@ -239,7 +254,7 @@ public sealed class ProcessTable(World world)
     {
         { Behaviour.Fate: WorkloadFate.DoesNotStart } =>
             (process.IsDone ? null : 143, "command not found: run"),
-        { KilledAtLimit: > 0 } => (137, null),
+        { KilledAtLimit: > 0 } or { Eviction: not null } => (137, null),
         { IsDone: false } or { IsOutOfLease: true } => (143, null),
         { IsCutShort: true } =>
             (null, $"the workload's process ended without a result (exit code 134): {SimProcess.LastWords}"),

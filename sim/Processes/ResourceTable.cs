@@ -5,6 +5,7 @@ using Hyperscale.Det.Nodes.Worker;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Sim.Coverage;
 using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Plans;
 
 namespace Hyperscale.Det.Sim.Processes;
 
@@ -13,7 +14,7 @@ namespace Hyperscale.Det.Sim.Processes;
 /// are lost. Others arrive late, perhaps after newer ones.</remarks>
 public sealed class ResourceTable
 {
-    /// <summary>Memory of each worker's machine.</summary>
+    /// <summary>Memory of a worker's machine, unless the plan gives it less.</summary>
     public const long MachineBytes = 40L * 1024 * 1024 * 1024;
 
     /// <summary>Limit for the processes of a machine. It is low, so that ids are reused.</summary>
@@ -28,6 +29,7 @@ public sealed class ResourceTable
     private readonly World _world;
     private readonly SimMachine[] _machines;
     private readonly SimEnforcer[] _enforcers;
+    private readonly SmallMachine?[] _small;
     private readonly bool[] _isLooking;
     private readonly long[] _looks;
     private readonly (long IdsUsedAgain, long Adopted)[] _marked;
@@ -39,10 +41,23 @@ public sealed class ResourceTable
         _enforcers = [.. world.Places.Select(place => new SimEnforcer(
             _machines[place.Index], KindOf(place), () => world.Now,
             Rng.Stream(world.Plan.Seed, "kills", place.Id.Name)))];
+        _small = [.. _machines.Select((machine, place) => MemoryOf(world.Plan) < MachineBytes
+            ? new SmallMachine(world, machine, place, MemoryOf(world.Plan))
+            : null)];
         _isLooking = new bool[world.Places.Count];
         _looks = new long[world.Places.Count];
         _marked = new (long, long)[world.Places.Count];
     }
+
+    /// <summary>The memory of each worker.</summary>
+    public static long MemoryOf(Plan plan) =>
+        plan.Options.Worker.MemoryBytes is > 0 and var bytes ? bytes : MachineBytes;
+
+    /// <summary>Null for a large machine, which swaps and never runs out.</summary>
+    public SmallMachine? SmallMachineOf(int place) => _small[place];
+
+    internal ResourceLimits LimitsOf(WorkflowSpec workflow) =>
+        ResourceConfig.Fit(ResourceBudget.LimitsOf(workflow.Budget), MemoryOf(_world.Plan));
 
     public EnforcerKind KindOf(int place) => _enforcers[place].Kind;
 
@@ -52,12 +67,12 @@ public sealed class ResourceTable
         && !host.IsOtherBuild && Rng.Draw(_world.Plan.Seed, "kernel limits", host.Id.Name) % 2 == 0;
 
     /// <summary>Used memory of a worker's machine.</summary>
-    public long UsedOn(int place) => Math.Min(
+    public long UsedOn(int place) => _small[place]?.Room.UsedBytes ?? Math.Min(
         MachineBytes, IdleBytes + _machines[place].Entries.Sum(entry => entry.MemoryBytes));
 
     internal SimHeldTree Start(SimHost host, ResourceShape shape, WorkflowSpec workflow, bool isStubborn)
     {
-        var program = shape.ProgramFor(ResourceBudget.LimitsOf(workflow.Budget));
+        var program = shape.ProgramFor(LimitsOf(workflow));
         if (isStubborn) program = program.Deaf();
         var isCommand = workflow.Kind == WorkflowKind.Exec;
         var place = host.Place.Index;
@@ -177,7 +192,7 @@ public sealed class ResourceTable
         }
 
         return new NodeInput.ResourcesSampled(
-            workloads, new NodeReading(host.LocalNow, 0, UsedOn(host.Place.Index), MachineBytes))
+            workloads, new NodeReading(host.LocalNow, 0, UsedOn(host.Place.Index), MemoryOf(_world.Plan)))
         {
             Enforcer = _enforcers[host.Place.Index].Name,
             Certificate = SimCertificates.Of(_world, host).Report,

@@ -39,7 +39,7 @@ public sealed class SimProcess(
 
     public ResourceShape Shape { get; } = shape;
 
-    public ResourceLimits Limits { get; } = ResourceBudget.LimitsOf(workflow.Budget);
+    public ResourceLimits Limits { get; init; } = ResourceBudget.LimitsOf(workflow.Budget);
 
     public SimHeldTree Tree { get; } = tree;
 
@@ -88,6 +88,9 @@ public sealed class SimProcess(
 
     /// <summary>How many of its processes the kernel killed at the memory limit.</summary>
     public int KilledAtLimit { get; internal set; }
+
+    /// <summary>Its size when its host evicted it; else null.</summary>
+    public TreeSize? Eviction { get; internal set; }
 
     /// <summary>Null if the kernel enforces none.</summary>
     internal long? MemoryLimit { get; init; }

@@ -73,6 +73,19 @@ public sealed class CgroupFilesTests : IDisposable
     }
 
     [Fact]
+    public void A_kill_at_the_limit_of_all_trees_is_an_eviction_in_version_2()
+    {
+        var groups = V2();
+        groups.LimitAll(90_000_000);
+        Write("1/memory.events.local", "oom 0\n");
+        Write("1/memory.events", "oom 0\noom_kill 2\n");
+        Write("1/memory.peak", "70000000\n");
+
+        Assert.Equal("90000000", Read("memory.max"));
+        Assert.Equal(new TreeSize(70_000_000, 2), groups.ReadEviction("1"));
+    }
+
+    [Fact]
     public void Swap_does_not_add_to_the_limit_of_memory_where_the_kernel_counts_it()
     {
         Write("v1/memory.memsw.limit_in_bytes", "9223372036854771712\n");

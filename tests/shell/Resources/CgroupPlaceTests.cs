@@ -45,7 +45,7 @@ public sealed class CgroupPlaceTests : IDisposable
         Write("a/b/memory.max", "max\n");
         Write("a/memory.max", "4000000\n");
         Write("a/memory.current", "3000000\n");
-        Write("a/memory.stat", "anon 5\ninactive_file 1000000\n");
+        Write("a/memory.stat", "anon 5\ninactive_file 600000\nactive_file 300000\nslab_reclaimable 100000\n");
 
         Assert.Equal((2_000_000, 4_000_000), MemoryLimits.Find(Self).Read(Machine(10_000)));
         // Less than the machine has is what counts.

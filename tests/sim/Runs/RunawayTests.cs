@@ -67,6 +67,15 @@ public sealed class RunawayTests
         Runaways with { LostSamplePerThousand = 300, LateSamplePerThousand = 300 },
         Probe.SampleLost, Probe.SampleLate, Probe.GuardKilled);
 
+    [Fact]
+    public void Small_workers_evict_leaks()
+    {
+        var plan = PlanWith(Runaways with { RunawayPerThousand = 500 });
+        var small = plan.Options.Worker with { MemoryBytes = 1L << 30 };
+
+        Meets(plan with { Options = plan.Options with { Worker = small } }, Probe.WorkloadEvicted);
+    }
+
     private static void Meets(WorkloadOptions options, params Probe[] probes) =>
         Meets(PlanWith(options), probes);
 
