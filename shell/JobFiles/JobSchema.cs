@@ -10,7 +10,7 @@ namespace Hyperscale.Det.Shell.JobFiles;
 
 /// <summary>Writes the JSON schema of job files, by which editors complete and check them.</summary>
 /// <remarks>It allows what the reader of job files allows, except for odd spellings such as numbers in
-/// quotes. What depends on several fields is left to the reader.</remarks>
+/// quotes. Most rules about several fields are left to the reader.</remarks>
 internal static partial class JobSchema
 {
     // Draft 7 is what most editors know.
@@ -24,7 +24,7 @@ internal static partial class JobSchema
     private static readonly (Forms Form, string Types)[] TypesByForm =
     [
         (Forms.Flag, "boolean"), (Forms.Whole, "integer string"), (Forms.Number, "number string"),
-        (Forms.Text, "string"), (Forms.Duration, "string number"), (Forms.Scalar, "number boolean"),
+        (Forms.Text, "string number"), (Forms.Duration, "string number"), (Forms.Scalar, "number boolean"),
         (Forms.Block, "object"), (Forms.Map, "object"), (Forms.Json, "object array"), (Forms.List, "array"),
     ];
 
@@ -33,6 +33,12 @@ internal static partial class JobSchema
         var head = new JsonObject { ["$schema"] = Draft, ["title"] = "A job of Hyperscale.Det" };
         var job = Of(JobSpecReader.Shape, head);
         job["properties"]!.AsObject().Insert(0, "$schema", new JsonObject { ["type"] = "string" });
+        var workflow = job["properties"]!["workflows"]!["items"]!;
+        workflow["if"] = new JsonObject
+        {
+            ["anyOf"] = new JsonArray(Requiring("stages"), Requiring("iterations")),
+        };
+        workflow["else"] = Requiring("duration");
         job["definitions"] = new JsonObject { ["step"] = Of(JobFileShape.Of(StepSpec.Declared), []) };
         var readable = new JsonSerializerOptions
         {
@@ -50,8 +56,12 @@ internal static partial class JobSchema
         if (shape.Choices.Count > 0)
         {
             var numbers = shape.Choices.Where(word => char.IsDigit(word[0])).Select(n => JsonNode.Parse(n));
-            schema["enum"] =
-                new JsonArray([.. shape.Choices, .. numbers, .. new JsonNode?[isOptional ? 1 : 0]]);
+            var listed = new JsonArray([.. shape.Choices, .. numbers, .. new JsonNode?[isOptional ? 1 : 0]]);
+            // Editors offer the list. The pattern also allows capital letters, as the reader does.
+            var pattern = $"^({string.Join('|', shape.Choices.Select(InAnyCase))})$";
+            schema["anyOf"] = new JsonArray(
+                new JsonObject { ["enum"] = listed },
+                new JsonObject { ["type"] = "string", ["pattern"] = pattern });
             return schema;
         }
 
@@ -74,10 +84,29 @@ internal static partial class JobSchema
                 : Of(shape.Each, []);
         }
 
-        if (shape.Has(Forms.Map)) schema["additionalProperties"] = Of(shape.Each, []);
+        if (shape.Has(Forms.Map)) schema["additionalProperties"] = OfEntry(shape.Each);
         if (shape.Has(Forms.Block)) AddFields(schema, [.. shape.Fields]);
         return schema;
     }
+
+    // In YAML, a header's value such as true needs no quotes.
+    private static JsonObject OfEntry(JobFileShape shape)
+    {
+        var schema = Of(shape, []);
+        if (shape.Forms == Forms.Text) schema["type"] = new JsonArray("string", "number", "boolean");
+        return schema;
+    }
+
+    private static string InAnyCase(string word) => string.Concat(word.Select(sign => char.IsLetter(sign)
+        ? $"[{char.ToLowerInvariant(sign)}{char.ToUpperInvariant(sign)}]"
+        : Regex.Escape($"{sign}")));
+
+    // Strict validators want a required field declared beside its rule.
+    private static JsonObject Requiring(string name) => new()
+    {
+        ["properties"] = new JsonObject { [name] = true },
+        ["required"] = new JsonArray(name),
+    };
 
     private static void AddFields(JsonObject schema, List<JobFieldAttribute> fields)
     {

@@ -35,6 +35,14 @@ public sealed class JobSchemaTests
         Assert.NotNull(JobSpecReader.Read(Encoding.UTF8.GetBytes(job), "http://target.example", []));
     }
 
+    [Theory]
+    [InlineData("'kind': 'HTTP', 'duration': '1s'", true)]
+    [InlineData("'kind': 'http', 'iterations': 1, 'http': { 'headers': { 'a': true, 'b': 1 } }", true)]
+    [InlineData("'kind': 'https', 'duration': '1s'", false)]
+    [InlineData("'kind': 'http'", false)]
+    public void A_workflow_needs_a_kind_in_any_case_and_an_end(string fields, bool fits) => Assert.Equal(
+        fits, Fits($"{{ 'name': 'a', 'workflows': [{{ 'name': 'b', {fields} }}] }}".Replace('\'', '"')));
+
     [Fact]
     public void Every_example_fits()
     {
