@@ -22,7 +22,10 @@ internal static class PlatformDifferences
         "nobody watches the memory of the whole machine",
         "a stopped command is killed at once, so a load tool loses the results that it has not written",
         "lines of a command's output and of its error output can overtake each other",
-        "a background process that a command leaves behind may not be found; end it yourself",
+        .. OperatingSystem.IsWindows()
+            ? []
+            : (string[])["a background process that a command leaves behind may not be found; "
+                + "end it yourself"],
         "load tools write their results to a temporary file, which grows until they end",
         "after a power failure, 'dev --data' may have lost its newest jobs",
     ];

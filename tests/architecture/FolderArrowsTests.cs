@@ -41,21 +41,21 @@ public sealed partial class FolderArrowsTests
         select $"{library.GetName().Name} uses {used.Name}");
 
     [Fact]
-    public void All_native_calls_lie_in_one_folder() => Assert.Equal(
-        ["Platform/Linux"],
+    public void All_native_calls_lie_in_the_folders_of_their_systems() => Assert.Equal(
+        ["Platform/Linux", "Platform/Windows"],
         Program.Assemblies.SelectMany(assembly => assembly.GetTypes())
             .Where(type => type.GetMethods(FolderArrows.Declared)
                 .Any(method => method.Attributes.HasFlag(MethodAttributes.PinvokeImpl)))
-            .Select(type => FolderArrows.FolderOf(type, Program.Root)).Distinct());
+            .Select(type => FolderArrows.FolderOf(type, Program.Root)).Distinct().Order());
 
     // With this mark, the analyzer CA1416 refuses every call that another system could reach.
     [Fact]
-    public void Every_native_call_is_marked_as_Linuxs() => Rule.IsKept(
+    public void Every_native_call_is_marked_with_its_system() => Rule.IsKept(
         from type in Program.Assemblies.SelectMany(assembly => assembly.GetTypes())
         where type.GetMethods(FolderArrows.Declared)
             .Any(method => method.Attributes.HasFlag(MethodAttributes.PinvokeImpl))
-        where type.GetCustomAttribute<SupportedOSPlatformAttribute>()?.PlatformName != "linux"
-        select $"{type.Name} needs {LinuxMark}");
+        where type.GetCustomAttribute<SupportedOSPlatformAttribute>()?.PlatformName is not ("linux" or "windows")
+        select $"{type.Name} needs a mark such as {LinuxMark}");
 
     [Fact]
     public void Files_and_socket_options_of_Linux_are_used_only_beside_the_mark() => Rule.IsKept(

@@ -16,6 +16,13 @@ internal sealed class TlsTrust(X509Certificate2Collection? authorities, TimeProv
 
     private const string ServerUse = "1.3.6.1.5.5.7.3.1";
 
+    // Each fetch of a root can hold up the loops for its timeout.
+    private const int FetchesMax = 16;
+
+    private static readonly TimeSpan FetchTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly HashSet<string> _fetchedIssuers = [];
+
     // Until when each chain that has passed is valid, by the SHA-256 of its bytes.
     private readonly ConcurrentDictionary<(ServerNames Names, string Chain), DateTimeOffset> _known = new();
     private int _checks;
@@ -63,6 +70,13 @@ internal sealed class TlsTrust(X509Certificate2Collection? authorities, TimeProv
         var key = (names, Convert.ToBase64String(hash.GetHashAndReset()));
         if (_known.TryGetValue(key, out var known) && Now < known) return new(known, null);
         var verdict = CheckInFull(names, sent);
+        if (OperatingSystem.IsWindows() && authorities is null && verdict.Fault == TlsErrors.UnknownAuthority)
+        {
+            // A lone certificate, such as that of the warm-up, leads to no public root.
+            if (!sent[^1].AsSpan().SequenceEqual(sent[0])) FetchRoot(sent[^1]);
+            verdict = CheckInFull(names, sent);
+        }
+
         if (verdict.Fault is not null) return verdict;
         if (_known.Count >= KnownMax) _known.Clear();
         _known[key] = verdict.Until;
@@ -71,6 +85,24 @@ internal sealed class TlsTrust(X509Certificate2Collection? authorities, TimeProv
 
     private static bool HasName(X509Certificate2 certificate, string name) =>
         Uri.CheckHostName(name) != UriHostNameType.Unknown && certificate.MatchesHostname(name);
+
+    /// <summary>Windows installs most public roots on their first use, but only for a chain that may
+    /// download. It keeps the root, so only a machine's first connection waits.</summary>
+    /// <param name="last">The last certificate of a chain without a trusted root, in DER.</param>
+    private void FetchRoot(byte[] last)
+    {
+        using var certificate = X509CertificateLoader.LoadCertificate(last);
+        // Other loops wait here, or they would count errors until the root has come.
+        lock (_fetchedIssuers)
+        {
+            if (_fetchedIssuers.Count == FetchesMax || !_fetchedIssuers.Add(certificate.Issuer)) return;
+            using var chain = new X509Chain { ChainPolicy = NewPolicy() };
+            chain.ChainPolicy.DisableCertificateDownloads = false;
+            chain.ChainPolicy.UrlRetrievalTimeout = FetchTimeout;
+            _ = chain.Build(certificate);
+            foreach (var element in chain.ChainElements) element.Certificate.Dispose();
+        }
+    }
 
     private TrustVerdict CheckInFull(ServerNames names, byte[][] sent)
     {

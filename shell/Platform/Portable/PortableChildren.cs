@@ -31,6 +31,8 @@ internal sealed class PortableChildren : IChildren
 
     /// <summary>Kills a process and its descendants. Those whose parent has ended are not found, except for
     /// this process's own children on Windows.</summary>
+    /// <remarks>Try this on macOS before moving to a runtime after .NET 10. The kill of a tree is reported to
+    /// hang there (dotnet/runtime#131944).</remarks>
     public static void KillTree(Process process)
     {
         for (var tries = 1; tries <= KillTriesMax; tries++)

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Hyperscale.Det.Shell.Platform.Ports;
+using Hyperscale.Det.Shell.Platform.Windows;
 
 namespace Hyperscale.Det.Shell.Platform.Portable;
 
@@ -13,6 +14,7 @@ internal sealed class PortableCommandTree : ICommandTree
 
     private readonly Lock _lock = new();
     private readonly List<Thread> _copiers = [];
+    private readonly bool _endsWithUs = OperatingSystem.IsWindows() && JobObject.TryEnter();
     private Process? _command;
     private string? _folder;
     private volatile bool _hasEnded;
@@ -68,7 +70,7 @@ internal sealed class PortableCommandTree : ICommandTree
         }
 
         // Only a process that was not found can still hold the output open.
-        return _copiers.TrueForAll(copier => copier.Join(OutputEndMax));
+        return _copiers.TrueForAll(copier => copier.Join(OutputEndMax)) || _endsWithUs;
     }
 
     public void Dispose()

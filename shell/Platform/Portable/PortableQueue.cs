@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Hyperscale.Det.Shell.Platform.Ports;
+using Hyperscale.Det.Shell.Platform.Windows;
 
 namespace Hyperscale.Det.Shell.Platform.Portable;
 
@@ -13,8 +14,9 @@ internal sealed class PortableQueue(Descriptors<Watchable> open) : IEventQueue
     // Each socket has at most two calls under way, which bounds it.
     private readonly ConcurrentQueue<Watchable> _told = new();
 
-    // It holds nothing of the system's, and calls can end after the queue. So it is never disposed.
+    // Calls can end after the queue, so it is never disposed.
     private readonly ManualResetEventSlim _signal = new(false, spinCount: 0);
+    private readonly FineTimer? _timer = OperatingSystem.IsWindows() ? FineTimer.TryCreate() : null;
     private readonly List<Watchable> _listed = [];
     private readonly List<(long Key, DescriptorEvents Events)> _events = [];
     private int _isWoken;
@@ -48,12 +50,18 @@ internal sealed class PortableQueue(Descriptors<Watchable> open) : IEventQueue
         var left = Math.Min(until, Look()) - now;
         if (Interlocked.Exchange(ref _isWoken, 0) == 1 || _events.Count > 0 || left <= 0)
             return _events.Count;
-        _signal.Wait((int)Math.Min(((left - 1) / Millisecond) + 1, int.MaxValue));
+        var milliseconds = (int)Math.Min(((left - 1) / Millisecond) + 1, int.MaxValue);
+        if (OperatingSystem.IsWindows() && _timer is not null) _timer.Wait(_signal.WaitHandle, milliseconds);
+        else _signal.Wait(milliseconds);
         Look();
         return _events.Count;
     }
 
-    public void Dispose() => _listed.Clear();
+    public void Dispose()
+    {
+        _listed.Clear();
+        _timer?.Dispose();
+    }
 
     /// <summary>Collects the events; returns when the first timer is due.</summary>
     private long Look()
