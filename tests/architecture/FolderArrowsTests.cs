@@ -54,7 +54,8 @@ public sealed partial class FolderArrowsTests
         from type in Program.Assemblies.SelectMany(assembly => assembly.GetTypes())
         where type.GetMethods(FolderArrows.Declared)
             .Any(method => method.Attributes.HasFlag(MethodAttributes.PinvokeImpl))
-        where type.GetCustomAttribute<SupportedOSPlatformAttribute>()?.PlatformName is not ("linux" or "windows")
+        where type.GetCustomAttribute<SupportedOSPlatformAttribute>()?.PlatformName
+            is not ("linux" or "windows")
         select $"{type.Name} needs a mark such as {LinuxMark}");
 
     [Fact]

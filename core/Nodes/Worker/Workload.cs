@@ -201,7 +201,8 @@ internal sealed partial class Workload(
             StopCause.LeaseExpired => (AttemptState.Lost, WithFault("lease expired", exited.Fault)),
             StopCause.Shutdown => (AttemptState.Lost, WithFault("worker shut down", exited.Fault)),
             StopCause.HandedOver => (AttemptState.Lost, WithFault(HandoverReason, exited.Fault)),
-            StopCause.Guarded => (AttemptState.KilledByGuard, WithFault(ReasonOf(kill!, exited), exited.Fault)),
+            StopCause.Guarded =>
+                (AttemptState.KilledByGuard, WithFault(ReasonOf(kill!, exited), exited.Fault)),
             StopCause.Hung => (AttemptState.Failed, WithFault(
                 $"hung: stopped after its duration of {Spec.Duration} and timeout of {Spec.Timeout}",
                 exited.Fault)),
