@@ -7,6 +7,8 @@ using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using Microsoft.Build.Framework;
 
+namespace Hyperscale.Det.Shell.packaging.notices;
+
 /// <summary>A task of MSBuild that collects the copyrights, licences and notices of NuGet packages.</summary>
 public sealed class WriteNotices : Microsoft.Build.Utilities.Task
 {
