@@ -2,6 +2,7 @@ using System.Text.Json;
 using Hyperscale.Det.Capacity;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Resources;
 using Hyperscale.Det.Routing;
@@ -52,5 +53,5 @@ internal static class SettingsCheck
         config is RetryBudgetConfig or HysteresisConfig or SustainedTimes
         || name is nameof(CapacityConfig.MaxWait) or nameof(CapacityConfig.MaxLatencyPenaltyMs)
             or nameof(ResourceConfig.GracePeriod) or nameof(ArchiveConfig.Retention)
-            or nameof(ArchiveConfig.JobsInMemory);
+            or nameof(ArchiveConfig.JobsInMemory) or nameof(WorkerConfig.MemoryBytes);
 }
