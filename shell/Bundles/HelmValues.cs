@@ -28,7 +28,8 @@ internal sealed class HelmValues(ClusterFile cluster, IReadOnlyDictionary<string
             {
                 ["datacenters"] = new JsonObject
                 {
-                    [pods.Datacenter] = new JsonObject { ["managers"] = replicas, ["workers"] = Workers(pods) },
+                    [pods.Datacenter] =
+                        new JsonObject { ["managers"] = replicas, ["workers"] = Workers(pods) },
                 },
             };
         return new JsonObject { ["bundles"] = bundles }.ToJsonString(Indented);
@@ -60,7 +61,8 @@ internal sealed class HelmValues(ClusterFile cluster, IReadOnlyDictionary<string
     {
         var gate = cluster.Nodes.First(node => node.Settings.Role == NodeRole.Gate);
         var workers = Shared(
-            gate, [cluster.Name, gate.Settings.Join!.WorkerFields, .. managers.Names.Select(managers.HostOf)]);
+            gate,
+            [cluster.Name, gate.Settings.Join!.WorkerFields, .. managers.Names.Select(managers.HostOf)]);
         workers["gates"] = new JsonArray([.. cluster.GateUrls.Select(url => JsonValue.Create(url))]);
         workers["token"] = files[$"join/{managers.WorkersToken.Name}.token"];
         return workers;
