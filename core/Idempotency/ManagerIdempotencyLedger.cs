@@ -53,8 +53,12 @@ public sealed partial class ManagerIdempotencyLedger
         _byKey.Find(key) is var slot and >= 0 ? GetByJob(_byKey.ValueAt(slot)) : null;
 
     /// <summary>Reserves a job, unless it or its key is already known.</summary>
-    public DispatchStanding CheckOrReserve(IdempotencyKey? key, JobId job, WallTime stamp)
+    /// <param name="hasMoved">Whether it brings the part of a lost datacenter. That can come after the end
+    /// of this datacenter's own part.</param>
+    public DispatchStanding CheckOrReserve(
+        IdempotencyKey? key, JobId job, WallTime stamp, bool hasMoved = false)
     {
+        if (hasMoved && Check(key, job) == DispatchStanding.Over) Drop(_byJob.Find(job));
         var standing = Check(key, job);
         if (standing != DispatchStanding.Reserved) return standing;
         Enter(

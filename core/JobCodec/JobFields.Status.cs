@@ -88,6 +88,9 @@ public static partial class JobFields
     {
         for (var i = 0; i < slots.Count; i++)
         {
+            var hasPart = slots[i].Moved?.Fits(spec, i)
+                ?? (slots[i].Slot < spec.Datacenters.Count || !spec.Datacenters.HasParts);
+            if (!hasPart) reader.Fail($"slots[{i}] has no part of the job");
             var progress = slots[i].Workflows.Select(workflow => workflow.Workflow);
             var results = slots[i].Outcome?.Workflows.Select(result => result.Workflow) ?? [];
             var last = progress.Concat(results).DefaultIfEmpty(0).Max();

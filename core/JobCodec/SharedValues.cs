@@ -34,6 +34,11 @@ public static class SharedValues
         return lanes.Count == 0 ? workflow : workflow with { Lanes = lanes };
     }
 
+    /// <summary>The same for all datacenters together. The parts of a total send what one datacenter with
+    /// the whole load would send.</summary>
+    public static WorkflowSpec WholeOf(JobSpec job, int index) =>
+        job.Datacenters.IsTotal ? WorkflowOf(job, index) with { Datacenters = 1 } : WorkflowOf(job, index);
+
     /// <summary>Makes the random values of an attempt differ from those of every other workflow and attempt,
     /// and without a <c>seed</c> from those of every other job.</summary>
     /// <param name="index">Of the workflow in its job.</param>

@@ -70,7 +70,7 @@ public static class JobSpecReader
     {
         fields.Offer(values = JobValues.Read(fields, target));
         var datacenters = fields.Find("datacenters") is { } choice
-            ? Datacenters(choice)
+            ? DatacentersReader.Read(choice)
             : new DatacenterChoice(JobDefaults.Datacenters, [], []);
         var job = fields.Plain(new JobSpec("", datacenters, null, null, null, null, [], []));
         var shortest = Duration.FromSeconds(JobLimits.StopWithoutGateSecondsMin);
@@ -94,44 +94,13 @@ public static class JobSpecReader
             MaxMissingLoad = fields.Find("maxMissingLoad") is { } missing ? PercentText.Read(missing) : null,
         };
         if (fields.Find("scale") is { } scale) job = LoadScale.Read(scale, job);
+        if (fields.Find("datacenters") is { } places) job = DatacentersReader.Check(job, places);
         var after = OnceReader.Read(fields, "after", values, target, keepsFailures);
         return job with
         {
             Before = OnceReader.Complete(before, job.Workflows, files),
             After = OnceReader.Complete(after, job.Workflows, files),
         };
-    }
-
-    private static DatacenterChoice Datacenters(JsonValue block)
-    {
-        var none = new DatacenterChoice(JobLimits.DatacentersMax, [], []);
-        if (block.Fields() is not { } fields) return none;
-        var preferred = fields.Find("preferred") is { } wished ? DatacenterNames(wished) : [];
-        var only = fields.Find("only") is { } bound ? DatacenterNames(bound) : [];
-        var count = JobDefaults.Datacenters;
-        if (fields.Find("count") is { } at)
-        {
-            count = at.Integer() ?? none.Count;
-            if (only.Count > 0 && count > only.Count && count < none.Count)
-                at.Refuse($"at most {only.Count}, the number of datacenters in only");
-        }
-
-        foreach (var name in preferred.Where(name => only.Count > 0 && !only.Contains(name)))
-            fields.Note($"prefers {FoundText.Quoted(name)}, which is not in only");
-        return fields.Plain(new DatacenterChoice(count, preferred, only));
-    }
-
-    private static List<string> DatacenterNames(JsonValue list)
-    {
-        var names = new List<string>();
-        foreach (var item in list.Items("names of datacenters"))
-        {
-            if (item.Name() is not { } name) continue;
-            if (names.Contains(name)) item.Fault($"repeats {FoundText.Quoted(name)}; list it once");
-            else names.Add(name);
-        }
-
-        return names;
     }
 
     private static JobSpec WithRetryBudgets(JobSpec job, JsonFields fields)

@@ -16,13 +16,13 @@ internal static class LoadScale
         foreach (var threshold in job.Thresholds)
             if (threshold.Metric is ThresholdMetric.Requests or ThresholdMetric.Rate or ThresholdMetric.Sum)
                 at.Note($"does not change the threshold {threshold.Text}");
-        return job with { Workflows = [.. job.Workflows.Select(workflow => Scaled(workflow, share))] };
+        return job with { Workflows = [.. job.Workflows.Select(one => Scaled(one, job.Datacenters, share))] };
     }
 
-    private static WorkflowSpec Scaled(WorkflowSpec workflow, int millionths)
+    private static WorkflowSpec Scaled(WorkflowSpec workflow, DatacenterChoice datacenters, int millionths)
     {
         // Each worker needs a user.
-        var least = workflow.Vus is null ? 1 : workflow.Part.Count;
+        var least = workflow.Vus is null ? 1 : datacenters.UsersMin(workflow.Part.Count);
         return workflow with
         {
             Vus = workflow.Vus is { } vus ? (int)Of(vus) : null,

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Hyperscale.Det.Declarations;
 using Hyperscale.Det.Files;
 using Hyperscale.Det.Kernel;
@@ -104,9 +103,8 @@ public sealed partial record JobSpec(
         ? Workflows
         : [.. Workflows.Prepend(Before).Append(After).OfType<WorkflowSpec>()];
 
-    private string? WrittenMaxMissingLoad => MaxMissingLoad is { } millionths
-        ? string.Create(CultureInfo.InvariantCulture, $"{millionths / 10_000m:0.####}%")
-        : null;
+    private string? WrittenMaxMissingLoad =>
+        MaxMissingLoad is { } millionths ? DatacenterShare.Percent(millionths) : null;
 
     // A plain condition stays a text, so that older jobs keep their fingerprints.
     private IEnumerable<object> WrittenThresholds =>
@@ -158,20 +156,6 @@ public sealed partial record JobFileRef(
         if (JobFileName.Of(Name) != Name) reader.Fail($"'{Name}' is not a file name");
     }
 }
-
-[Encoded, JobBlock("datacenters")]
-public sealed partial record DatacenterChoice(
-    [JobField(0, Seen.ByAll, "How many datacenters run the job. Each makes the whole load", Default = "1",
-        IsAlwaysWritten = true, IsPlain = false, Example = "2")]
-    [Field(1, Min = 1, Max = JobLimits.DatacentersMax)] int Count,
-    [JobField(0, Seen.ByAll, "Datacenters that are used if they have free cores and are not degraded",
-        IsAlwaysWritten = true, Example = "['dc-a']")]
-    [Field(2, CountMax = JobLimits.DatacentersMax, Max = JobLimits.NameLengthMax)]
-    IReadOnlyList<string> Preferred,
-    [JobField(0, Seen.ByAll, "The job uses no other datacenters", Default = "all of them",
-        Rule = "at least `count`", IsAlwaysWritten = true, Example = "['dc-a', 'dc-b']")]
-    [Field(3, CountMax = JobLimits.DatacentersMax, Max = JobLimits.NameLengthMax)]
-    IReadOnlyList<string> Only);
 
 /// <summary>Best effort: the job may end without slow datacenters.</summary>
 [Encoded, JobBlock("bestEffort")]

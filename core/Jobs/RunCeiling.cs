@@ -11,7 +11,7 @@ public static class RunCeiling
     /// <param name="known">It had used at most <c>Runs</c> numbers after the time <c>At</c>.</param>
     public static long After(
         WorkflowSpec workflow, Duration time, (Duration At, long Runs) known = default) =>
-        Math.Min(InTime(workflow, time, known), workflow.Part.Of(workflow.Iterations ?? long.MaxValue));
+        Math.Min(InTime(workflow, time, known), workflow.OwnOf(workflow.Iterations ?? long.MaxValue));
 
     /// <summary>Whether a rate or a think time limits its runs. Otherwise the ceiling is higher than the rows
     /// of any file.</summary>
@@ -22,13 +22,13 @@ public static class RunCeiling
     {
         time = Duration.Shorter(time, workflow.Duration);
         if (workflow.Rate is { } rate)
-            return Math.Max(known.Runs, workflow.Part.Of(workflow.DueBefore(time, rate)));
+            return Math.Max(known.Runs, workflow.OwnOf(workflow.DueBefore(time, rate)));
         var unheard = Duration.Longer(time - known.At, Duration.Zero).Milliseconds + 1000;
         // No worker begins more runs in a second than the highest rate that a job can ask for.
         var most = unheard * (JobLimits.RateMax / 1000);
         if (ShortestRunOf(workflow).Milliseconds is not (> 0 and var run)) return known.Runs + most;
         // Twice, because the generator's threads share the numbers evenly, and the users may not divide so.
-        return known.Runs + Math.Min(most, 2 * workflow.Part.Of(workflow.Vus!.Value) * ((unheard / run) + 1));
+        return known.Runs + Math.Min(most, 2 * workflow.OwnOf(workflow.Vus!.Value) * ((unheard / run) + 1));
     }
 
     // A run that fails still waits for the think times of the steps that it missed.

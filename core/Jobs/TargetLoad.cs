@@ -25,7 +25,7 @@ public sealed record TargetLoad(RequestRate Rate, long Vus, string Text)
             && units.Zip(each).All(one => one.First.SumOf(known) == one.Second);
         var isTogether = units.Count == 1
             || moments.Any(running => units.All(unit => unit.SumOf(running) > 0));
-        var count = spec.Datacenters.Count;
+        var count = spec.Datacenters.Copies;
         var targets = known.Select(workflow => workflow.Http?.Url ?? workflow.Tool?.Url).OfType<string>()
             .Select(OriginOf).Distinct(StringComparer.OrdinalIgnoreCase).Count();
 
@@ -34,6 +34,7 @@ public sealed record TargetLoad(RequestRate Rate, long Vus, string Text)
             + string.Join(" and ", units.Zip(each, (unit, level) => unit.Described(level * count)))
             + (targets <= 1 ? " on the target" : $" on {targets} targets together")
             + (count == 1 ? "" : $" in all ({numbers} in each of {count} datacenters)")
+            + (spec.Datacenters is { IsTotal: true, Count: > 1 } ? $" in all ({spec.Datacenters.Split})" : "")
             + (isTogether ? "" : ", not at the same time")
             + IterationsOf(workflows, count)
             + (known.Count == workflows.Count ? ""

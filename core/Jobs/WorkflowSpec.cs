@@ -49,7 +49,7 @@ public sealed partial record WorkflowSpec(
     [Field(5, Max = JobLimits.NanosecondsMax)]
     public Duration Timeout { get; init; } = Timeout;
 
-    [JobField(0, Seen.ByAll, "Virtual users in each datacenter", Min = 0,
+    [JobField(0, Seen.ByAll, "Virtual users in each datacenter, or [in all](total-load.md)", Min = 0,
         Default = "`http` requires `vus`, `rate` or `stages`", Rule = "0 only with `stages`", Example = "20")]
     [Field(6, Min = 1, Max = JobLimits.VusMax)]
     public int? Vus { get; init; } = Vus;
@@ -59,7 +59,7 @@ public sealed partial record WorkflowSpec(
     [Field(12, Max = JobLimits.NanosecondsMax)]
     public Duration? Ramp { get; init; }
 
-    [JobField(0, Seen.ByAll, "Requests, or runs through `steps`, a second in each datacenter",
+    [JobField(0, Seen.ByAll, "Requests, or runs through `steps`, a second in each datacenter, or in all",
         Max = JobLimits.RateMax, Rule = "three decimals; 0 only with `stages`", Example = "0.5")]
     [Field(7, IsByHand = true)]
     public RequestRate? Rate { get; init; } = Rate;
@@ -70,7 +70,7 @@ public sealed partial record WorkflowSpec(
     [Field(15, CountMax = JobLimits.StagesMax)]
     public IReadOnlyList<LoadStage> Stages { get; init; } = [];
 
-    [JobField(5, Seen.ByAll, "The workflow [ends after so many runs](sessions.md) in each datacenter",
+    [JobField(5, Seen.ByAll, "It [ends after so many runs](sessions.md) in each datacenter, or in all",
         Min = 1, Max = JobLimits.IterationsMax, Rule = "at least `vus`; not with `warmUp`", Example = "100")]
     [Field(31, Max = JobLimits.CountMax)]
     public long? Iterations { get; init; }
@@ -140,6 +140,16 @@ public sealed partial record WorkflowSpec(
     /// in the job.</summary>
     [Field(21, Min = 1, Max = JobLimits.DatacentersMax, Default = "1")]
     public int Datacenters { get; init; } = 1;
+
+    /// <summary>What its datacenter makes of a total, or of a job that may move. Only datacenters get this.
+    /// </summary>
+    [Field(42)]
+    public LoadPart? LoadPart { get; init; }
+
+    /// <summary>Whether it completed in a datacenter that was lost. Its worker completes it at once.
+    /// </summary>
+    [Field(43)]
+    public bool IsDone { get; init; }
 
     /// <summary>Its shares of the values that other workflows use too. Only its worker gets them
     /// (<c>SharedValues</c>).</summary>
@@ -213,15 +223,19 @@ public sealed partial record WorkflowSpec(
 
     private object? WrittenScenario => Scenario is { } scenario ? new StepLists(scenario) : Http?.ToEntry();
 
+    /// <summary>How many of the first users or runs its worker has.</summary>
+    public long OwnOf(long all) => Part.Of(LoadPart?.Of(all) ?? all);
+
     /// <summary>With the values of its scenario, which a job file has elsewhere.</summary>
     public ProtocolNeed ProtocolNeeded() => default(ProtocolNeed).With(IsOnce ? 5 : 0, Name).With(this)
+        .With(LoadPart is null ? 0 : 11, "datacenters")
         .With(Scenario is { } scenario ? ScenarioValues.Of(scenario) : null);
 
     private IEnumerable<string> WrittenDependsOn(JobSpec job) =>
         DependsOn.Select(index => job.Workflows[index].Name).Distinct();
 
     private long RunsBefore(Duration time, RequestRate rate) =>
-        Part.Of(Math.Min(DueBefore(time, rate), Iterations ?? long.MaxValue));
+        OwnOf(Math.Min(DueBefore(time, rate), Iterations ?? long.MaxValue));
 
     internal long DueBefore(Duration time, RequestRate rate)
     {

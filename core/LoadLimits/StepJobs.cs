@@ -28,7 +28,7 @@ public sealed class StepJobs
         _workflows = [.. spec.Workflows.Where(workflow => workflow.Part.Index == 0)];
         var load = TargetLoad.Of(spec)!;
         IsRate = load.Rate.Thousandths > 0;
-        _ownLevel = IsRate ? load.Rate.Thousandths : load.Vus / spec.Datacenters.Count;
+        _ownLevel = IsRate ? load.Rate.Thousandths : load.Vus / spec.Datacenters.Copies;
     }
 
     /// <summary>Whether loads are rates; otherwise they are numbers of users.</summary>
@@ -101,7 +101,7 @@ public sealed class StepJobs
     /// <summary>The highest level whose load is at most this; null if even the lowest has more.</summary>
     public long? LevelOf(decimal load)
     {
-        var (low, high) = (LevelMin, (long)(IsRate ? load * 1000 : load / _spec.Datacenters.Count));
+        var (low, high) = (LevelMin, (long)(IsRate ? load * 1000 : load / _spec.Datacenters.Copies));
         if (high < low || LoadOf(low) > load) return null;
         while (low < high)
         {
@@ -226,8 +226,9 @@ public sealed class StepJobs
         workflow.Pace ?? default, RunLength.Of(workflow, step => step.Stream?.Duration ?? Duration.Zero));
 
     // Each worker of a workflow needs a user.
-    private long VusOf(WorkflowSpec workflow, long level) =>
-        Math.Max(workflow.Part.Count, Math.Min(int.MaxValue, Scaled(workflow.Vus ?? 0, level)));
+    private long VusOf(WorkflowSpec workflow, long level) => Math.Max(
+        _spec.Datacenters.UsersMin(workflow.Part.Count),
+        Math.Min(int.MaxValue, Scaled(workflow.Vus ?? 0, level)));
 
     private long Scaled(long own, long level) => (long)((Int128)own * level / _ownLevel);
 

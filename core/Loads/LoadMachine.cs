@@ -97,8 +97,8 @@ public sealed class LoadMachine
         Meter.Begin(wall + order.WarmUp, CountsFrom);
         _ramp.Begin(now);
         _plan = order.IsOnce ? new OncePlan(this)
-            : order.RateMillis is not { } rate ? new UserPlan(this, _ramp, _share, _end)
-            : new RatePlan(this, new ArrivalTimes(rate, now, order.Curve), _share, _end);
+            : order.RateMillis is not { } rate ? new UserPlan(this, _ramp, PlannedShare, _end)
+            : new RatePlan(this, new ArrivalTimes(rate, now, order.Curve), PlannedShare, _end);
     }
 
     /// <summary>Lets one user go on and begins one run, if they are due. So the host can send each request
@@ -157,6 +157,8 @@ public sealed class LoadMachine
 
     /// <summary>Takes what begins at an instant.</summary>
     internal LoadMeter MeterAt(Instant at) => at >= CountsFrom ? Meter : _ignored;
+
+    private LoopShare PlannedShare => _share with { Within = Load.Order.Place.OfTotal };
 
     internal LoadUser AddUser() =>
         new(this, _users, Load.Order.Place.NumberOf(_share.NumberOf(_users++)));

@@ -16,13 +16,13 @@ public sealed record LoadOrder(ScenarioProgram Program, Duration Duration)
     /// and its result has no steps.</summary>
     public bool IsPlain { get; init; }
 
-    /// <summary>Users in the datacenter.</summary>
+    /// <summary>Users in the datacenter, or in all that share a total.</summary>
     public int? Vus { get; init; }
 
     /// <summary>Over this time the users start.</summary>
     public Duration Ramp { get; init; }
 
-    /// <summary>Runs that begin in the datacenter in 1000 seconds.</summary>
+    /// <summary>Runs that begin there in 1000 seconds.</summary>
     public long? RateMillis { get; init; }
 
     /// <summary>How the users or the rate change; null for a steady load.</summary>
@@ -53,7 +53,10 @@ public sealed record LoadOrder(ScenarioProgram Program, Duration Duration)
 
     /// <summary>So many loops would have enough to do.</summary>
     public long LoopsWanted =>
-        (RateMillis is { } rate ? rate / RateMillisOfOneLoop : Vus!.Value / UsersOfOneLoop) / Place.Parts;
+        (RateMillis is { } rate ? Here(rate) / RateMillisOfOneLoop : Here(Vus!.Value) / UsersOfOneLoop)
+        / Place.Parts;
+
+    private long Here(long level) => Place.OfTotal?.Of(level) ?? level;
 
     /// <summary>When the oldest connection that a request may use was opened.</summary>
     internal Instant ConnectedSince(Instant runBegan, Instant now) => new(Math.Max(
@@ -72,8 +75,9 @@ public sealed record LoadOrder(ScenarioProgram Program, Duration Duration)
             MaxVus = workflow.MaxVus,
             Pace = workflow.Pace,
             WarmUp = workflow.WarmUp ?? Duration.Zero,
-            Iterations =
-                workflow.Iterations is { } runs ? new LoopShare(place.Part, place.Parts).Of(runs) : null,
+            Iterations = workflow.Iterations is { } runs
+                ? new LoopShare(place.Part, place.Parts) { Within = place.OfTotal }.Of(runs)
+                : null,
             Place = place,
             FirstRun = workflow.FirstRun,
             IsOnce = workflow.IsOnce,

@@ -44,9 +44,10 @@ public sealed class SharedLoad
     /// <summary>The row that a run draws from a table; null if the file has none left.</summary>
     internal Func<int, RunNumber, IReadOnlyList<string>?> RowOf { get; }
 
-    /// <summary>How many accounts this datacenter has. Datacenters draw their users' rows in turn.</summary>
-    internal long AccountsHere =>
-        new LoopShare(Order.Place.Datacenter, Order.Place.Datacenters).Of(Accounts?.Count ?? 0);
+    /// <summary>How many accounts the load has. Datacenters draw their users' rows in turn.</summary>
+    internal long AccountsHere => Order.Place.OfTotal is not null
+        ? Accounts?.Count ?? 0
+        : new LoopShare(Order.Place.Datacenter, Order.Place.Datacenters).Of(Accounts?.Count ?? 0);
 
     // The data file of the setup that has the fewest rows; null if the setup names none.
     private DataRows? Accounts { get; }
@@ -85,10 +86,11 @@ public sealed class SharedLoad
     {
         if (Order.RateMillis is null || Program.SetupCount == 0) return null;
         var most = Order.MaxVus ?? RatePlan.AccountsMax;
+        var where = Order.Place.OfTotal is null ? " in a datacenter" : "";
         if (Accounts is { } accounts)
             return AccountsHere <= most
                 ? null
-                : $"only {most} accounts of {accounts.File} take turns in a datacenter; maxVus sets how many";
+                : $"only {most} accounts of {accounts.File} take turns{where}; maxVus sets how many";
         return HasOwnSetups(Program.Scenario)
             ? "only as many users log in as the rate needs at once; to have more accounts take turns, take "
                 + "them from a data file"

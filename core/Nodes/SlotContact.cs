@@ -36,6 +36,13 @@ public sealed partial class SlotContact
     /// <summary>Whether the newest question was answered, or none was sent.</summary>
     public bool IsAnswered => WantedAt >= _askedAt;
 
+    /// <summary>How long after a confirmation the load of a part that may move has surely stopped.</summary>
+    /// <remarks>A worker that stands still stops nothing, but its workloads end with its lease. The speeds of
+    /// clocks may differ by a tenth.</remarks>
+    /// <param name="limit">The job's <c>stopWithoutGate</c>.</param>
+    public static Duration StoppedAfter(Duration limit) =>
+        (limit + ManagerConfig.Default.LeaseTerm) / 10 * 11;
+
     /// <summary>For a slot that a gate started.</summary>
     /// <param name="askedAt">When the gate asked for the start.</param>
     public static SlotContact Started(Instant askedAt) => new(askedAt);

@@ -30,7 +30,7 @@ public sealed record JobPreview(Duration Length, IReadOnlyList<WorkflowPreview> 
         var own = job.Workflows.Index().Where(one => one.Item is { Kind: WorkflowKind.Http, Part.Index: 0 })
             .ToList();
         setting = setting with { TicksMax = setting.TicksMax / Math.Max(1, own.Count) };
-        var loads = own.Select(one => WorkflowPreview.Of(SharedValues.WorkflowOf(job, one.Index), setting))
+        var loads = own.Select(one => WorkflowPreview.Of(SharedValues.WholeOf(job, one.Index), setting))
             .ToList();
         var (before, after) = (Once(job.Before, setting), Once(job.After, setting));
 

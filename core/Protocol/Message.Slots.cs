@@ -117,6 +117,10 @@ public abstract partial record Message
             get => Cores?.Ahead;
             init => Cores = Cores is { } cores ? cores with { Ahead = value ?? 0 } : null;
         }
+
+        /// <summary>Of each running workflow, if the slot's part may move.</summary>
+        [Field(6, CountMax = JobLimits.WorkflowsMax)]
+        public IReadOnlyList<RunBound> Bounds { get; init; } = [];
     }
 
     /// <summary>The datacenter has reserved the slot. Sent again when it has cores.</summary>
@@ -152,15 +156,8 @@ public abstract partial record Message
         [Field(5)]
         public long? View { get; init; }
 
-        // The workflows together have to fit the message.
-        internal static void Write(FieldWriter writer, SlotProgressed progressed)
-        {
-            writer.Nested(1, progressed.Slot, SlotKey.Write);
-            writer.Bits(2, progressed.Boot.Value);
-            writer.Number(3, progressed.Revision);
-            JobFields.Write(writer, 4, progressed.Workflows);
-            if (progressed.View is { } view) writer.Number(5, view);
-        }
+        internal static void Write(FieldWriter writer, SlotProgressed progressed) =>
+            ProgressCodec.Write(writer, progressed);
     }
 
     /// <summary>Repeated until <see cref="SlotResultCommitted"/> arrives.</summary>

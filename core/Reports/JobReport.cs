@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Reports;
@@ -45,7 +46,7 @@ public sealed record JobReport(
     public static JobReport Of(JobStatus status)
     {
         var spec = status.Spec;
-        List<WorkflowRun> runs = [.. status.Slots.SelectMany(slot => RunsOf(status, slot))];
+        List<WorkflowRun> runs = [.. status.Slots.SelectMany(slot => SlotRuns.Of(status, slot))];
         var (thresholds, missing, conclusion) = JobJudgement.Of(
             spec, status.State, runs, status.MaxMissingLoad, status.IsAborted, status.IsRestored);
         // The parts of a workflow follow its first one.
@@ -81,17 +82,24 @@ public sealed record JobReport(
         {
             Notes = [.. report.Notes, .. UnknownLoad.NotesOn(status)],
         };
+        if (runs.Exists(run => run.Moved is not null)) report = report.WithRates(spec);
         return OnceReport.AddTo(report, status);
     }
 
-    internal static IEnumerable<WorkflowRun> RunsOf(JobStatus status, SlotStatus slot)
+    /// <summary>After a move, the time of a datacenter's load no longer says how fast it was.</summary>
+    private JobReport WithRates(JobSpec spec)
     {
-        var workflows = status.Spec.Workflows;
-        if (slot.Outcome is not { } outcome)
-            return slot.Workflows.Select(progress => WorkflowRun.Of(
-                slot, workflows[progress.Workflow], progress, counts: !status.IsTerminal));
-        return outcome.Workflows.Select(result =>
-            WorkflowRun.Of(slot.Datacenter, outcome.State, workflows[result.Workflow], result));
+        return this with
+        {
+            Totals = Rated(Totals),
+            Workflows = [.. Workflows.Select(Rated)],
+        };
+
+        ReportRow Rated(ReportRow row) => row with
+        {
+            RateMillionths = ThresholdScope.RateOf(
+                spec, [.. Runs.Where(run => run.Counts && (row.Workflow ?? run.Workflow) == run.Workflow)]),
+        };
     }
 
     private JobReport With(UnknownLoad unknown) => !unknown.Exists ? this : this with

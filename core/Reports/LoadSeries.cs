@@ -16,7 +16,7 @@ public sealed record LoadSeries(
     /// <summary>One for each workflow with load, in each datacenter whose numbers are known.</summary>
     public static IEnumerable<LoadSeries> Of(JobStatus job) =>
         from slot in job.Slots
-        from run in JobReport.RunsOf(job, slot)
+        from run in SlotRuns.Of(job, slot)
         where run.Counts && job.Spec.Workflows[run.Index].MakesLoad
         group run.Stats with { Users = UsersOf(slot, run) } by (slot.Datacenter, run.Index - run.Part.Index)
         into parts

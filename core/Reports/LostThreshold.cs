@@ -53,7 +53,8 @@ public static class LostThreshold
             {
                 Ran = run.Left == 0
                     ? scoped.Stats.Ran
-                    : Duration.Longer(scoped.Stats.Ran, MeasuredTimeOf(spec.Workflows[run.Run.Index])),
+                    : Duration.Longer(
+                        scoped.Stats.Ran, MeasuredTimeOf(run.Run.Order ?? spec.Workflows[run.Run.Index])),
             },
         }));
         return ThresholdVerdict.Of(threshold, ThresholdScope.Sum(spec, [.. best])).IsCrossed;
@@ -67,8 +68,8 @@ public static class LostThreshold
     /// <summary>Every workflow of a slot, with the requests that are still to come.</summary>
     private static IEnumerable<(WorkflowRun Run, long Left)> RunsOf(JobStatus status, SlotStatus slot)
     {
-        if (slot.Outcome is not null) return JobReport.RunsOf(status, slot).Select(run => (run, 0L));
-        return status.Spec.Workflows.Select((workflow, i) =>
+        if (slot.Outcome is not null) return SlotRuns.Of(status, slot).Select(run => (run, 0L));
+        return status.WorkflowsOf(slot).Select((workflow, i) =>
         {
             var progress = slot.Workflows.FirstOrDefault(known => known.Workflow == i)
                 ?? new WorkflowProgress(i, WorkflowPhase.Waiting, "", RunStats.None);

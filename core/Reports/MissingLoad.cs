@@ -101,7 +101,7 @@ public sealed record MissingLoad(
             OfSlowSetups(workflow, unsent),
             OfRunsLeft(job, runs),
             .. steps is null ? [] : OfFailedRuns(steps, limits),
-            OfUnknown(runs, isRestored),
+            OfUnknown(job, runs, isRestored),
             .. NeverRan(workflow, runs, steps).Select(text => new Gap(Whole, MissingCause.NeverRan, text)),
         ];
     }
@@ -127,13 +127,17 @@ public sealed record MissingLoad(
     private static Gap OfRunsLeft(JobSpec job, List<WorkflowRun> runs)
     {
         var (left, planned) = (0L, 0L);
-        foreach (var run in runs)
+        foreach (var same in runs.GroupBy(run => (run.PartName, run.Index)))
         {
-            var workflow = job.Workflows[run.Index];
-            var iterations = workflow.Iterations is { } all ? workflow.Part.Of(all) : (long?)null;
+            var workflow = job.Workflows[same.Key.Index] with { LoadPart = same.First().Order?.LoadPart };
+            var iterations = workflow.Iterations is { } all ? workflow.OwnOf(all) : (long?)null;
             var own = workflow.PlannedRuns ?? iterations ?? 0;
+            // A move leaves out the iterations that the lost datacenter may have done.
+            var undone = iterations is { } wanted && same.Any(run => run.Moved is not null)
+                ? wanted - same.Sum(run => run.Stats.Runs ?? 0)
+                : same.Sum(run => run.Stats.Unsent?.Runs ?? 0);
             // A rate may have no time for all its iterations. Then the job does not describe the others.
-            left += Math.Max(0, (run.Stats.Unsent?.Runs ?? 0) - ((iterations ?? own) - own));
+            left += Math.Max(0, undone - ((iterations ?? own) - own));
             planned += own;
         }
 
@@ -159,10 +163,17 @@ public sealed record MissingLoad(
         }
     }
 
-    private static Gap OfUnknown(List<WorkflowRun> runs, bool isRestored)
+    private static Gap OfUnknown(JobSpec job, List<WorkflowRun> runs, bool isRestored)
     {
-        var known = runs.Sum(run => run.Stats.Ran.Milliseconds);
-        var unknown = runs.Sum(run => run.Unknown.Milliseconds);
+        var (known, unknown) = (Int128.Zero, Int128.Zero);
+        foreach (var run in runs)
+        {
+            // A second of a larger share is more load.
+            Int128 weight = run.Order?.LoadPart is { } part ? job.Datacenters.MillionthsOf(part.Index) : 1;
+            known += weight * run.Stats.Ran.Milliseconds;
+            unknown += weight * run.Unknown.Milliseconds;
+        }
+
         // The earlier cluster may have made the whole load.
         var (share, text) = isRestored
             ? (Whole / 2, "it may have run before the cluster was restored")

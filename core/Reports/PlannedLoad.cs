@@ -41,14 +41,17 @@ internal static class PlannedLoad
             [.. cells.Select(cell => cell.Stats.Began?.UnixMilliseconds).OfType<long>().Order()];
         // With iterations, the target decides when the load ends.
         if (starts is [] || workflow is { Iterations: not null } or { Rate: null, Vus: null }) return [];
-        while (starts.Count < status.Spec.Datacenters.Count) starts.Add(starts[0]);
+        // A datacenter that took a part over adds nothing to the plan.
+        var places = status.Spec.Datacenters;
+        starts = [.. starts.Take(places.Count)];
+        while (starts.Count < places.Count) starts.Add(starts[0]);
         var (first, length) = (timeline.Start.UnixMilliseconds, timeline.Seconds * 1000L);
         var warmUp = (workflow.WarmUp ?? Duration.Zero).Milliseconds;
         var whole = (starts.Max() + workflow.Duration.Milliseconds - warmUp - first + length - 1) / length;
         var count = status.State is JobState.Completed or JobState.Failed
             ? (int)Math.Clamp(whole, timeline.Intervals.Length, 2 * Timeline.IntervalsMax)
             : timeline.Intervals.Length;
-        var unit = 2m * length * (workflow.Rate is null ? 1 : 1000);
+        var unit = 2m * length * (workflow.Rate is null ? 1 : 1000) * (places.Count / places.Copies);
         var sums = Enumerable.Range(0, count + 1).Select(i => SumAt(first + (i * length))).ToList();
         return [.. sums.Zip(sums.Skip(1), (from, to) => decimal.Round((to - from) / unit, 1))];
 

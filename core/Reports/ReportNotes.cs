@@ -22,7 +22,8 @@ internal static class ReportNotes
         if (status.IsTerminal)
             notes.AddRange(status.Slots.Where(slot => slot.Outcome is null && slot.Datacenter != "")
                 .Select(slot => $"{slot.Datacenter} did not report: its requests are not in the result"));
-        foreach (var run in runs.Where(run => run.Counts))
+        notes.AddRange(status.Slots.SelectMany(slot => Moves(status, slot)));
+        foreach (var run in runs.Where(run => run is { Counts: true, Moved: null }))
         {
             var makesLoad = status.Spec.Workflows[run.Index].MakesLoad;
             if (makesLoad && run.Attempts > 1) notes.AddRange(Retries(run));
@@ -90,6 +91,28 @@ internal static class ReportNotes
     private static string Source(string workflow, LoadToolTraits tool) =>
         $"workflow '{workflow}' was measured by {tool.Name}"
         + (tool.Latencies == "" ? "" : $", {tool.Latencies}");
+
+    private static IEnumerable<string> Moves(JobStatus status, SlotStatus lost)
+    {
+        if (status.HeirOf(lost) is not { } heir) yield break;
+        var who = heir.Datacenter == "" ? "no datacenter has taken" : $"{heir.Datacenter} took";
+        yield return $"{lost.Datacenter} was lost, and {who} its part over";
+        foreach (var runs in SlotRuns.Of(status, lost).GroupBy(run => run.Workflow))
+        {
+            var starts = runs.Where(run => !run.Moved!.IsDone).Select(run => run.Moved!.Start).ToList();
+            var (repeated, unknown) = (runs.Sum(run => run.RepeatedRequests), runs.Max(run => run.Unknown));
+            var skipped = starts.Sum(start => start.Skipped);
+            var values = runs.First().Order!.Iterations is null ? "the counter values and rows of " : "";
+            if (starts.Count == 0 && unknown == Duration.Zero) continue;
+            yield return $"workflow '{runs.Key}' of {lost.Datacenter} "
+                + (starts.Count == 0 ? "had completed"
+                    : starts.Min(start => start.Place) is { } place ? $"goes on at {Seconds(place)}"
+                    : "starts again")
+                + (repeated > 0 ? $". The load of {repeated} requests is made a second time" : "")
+                + (skipped > 0 ? $". It skips {values}{skipped} runs that may have been made" : "")
+                + (unknown > Duration.Zero ? $". Requests of up to {Seconds(unknown)} may be missing" : "");
+        }
+    }
 
     private static IEnumerable<string> Retries(WorkflowRun run)
     {

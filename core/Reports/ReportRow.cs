@@ -12,6 +12,9 @@ public sealed record ReportRow(string? Workflow, string? Datacenter, string? Wor
     /// some.</summary>
     public bool IsUnknown { get; init; }
 
+    /// <summary>Millionths of a request a second; only in the sums of a job whose part has moved.</summary>
+    public Int128? RateMillionths { get; init; }
+
     public long Requests => Stats.Requests;
 
     public long Errors => Stats.Errors;
@@ -47,6 +50,8 @@ public sealed record WorkflowRun(
     RunStats Stats,
     bool Counts)
 {
+    public int Slot { get; internal init; }
+
     /// <summary>Which part it is of a workflow that several workers share.</summary>
     public WorkflowPart Part { get; init; } = WorkflowPart.Whole;
 
@@ -65,7 +70,22 @@ public sealed record WorkflowRun(
     /// <summary>The first number of a run that its attempts have not used; null without steps.</summary>
     public long? NextRun { get; private init; }
 
-    internal bool IsInCompletedSlot { get; private init; }
+    internal bool IsInCompletedSlot { get; init; }
+
+    /// <summary>What its slot was to run; null if that is the job's own workflow.</summary>
+    internal WorkflowSpec? Order { get; init; }
+
+    /// <summary>Where it goes on; null unless its datacenter was lost.</summary>
+    internal MovedWorkflow? Moved { get; init; }
+
+    /// <summary>Names its part of the job's load, which can move between datacenters.</summary>
+    internal string PartName => Order?.LoadPart is { } part ? $"{part.Index}" : Datacenter;
+
+    /// <summary>Requests whose load was made again, here or after a move. A move repeats no iteration.
+    /// </summary>
+    internal long RepeatedRequests => this is { Moved.IsDone: false, Order.Iterations: null }
+        ? Math.Max(0, Stats.Requests - (Order.Resumes ? Moved.Requests : 0))
+        : Repeated.Requests;
 
     /// <summary>Whether it was lost before its first report.</summary>
     internal bool IsUnheard => State == AttemptState.Lost && Stats is { Requests: 0, Ran.Nanoseconds: 0 };
@@ -77,7 +97,7 @@ public sealed record WorkflowRun(
     /// tools that count runs.</summary>
     internal long DueIn(JobSpec job)
     {
-        var workflow = job.Workflows[Index];
+        var workflow = Order ?? job.Workflows[Index];
         var sent = (workflow.Tool is null ? null : Stats.Runs) ?? Stats.Requests;
         return Math.Max(workflow.PlannedRuns ?? sent + Stats.Dropped, Stats.Dropped);
     }
@@ -94,6 +114,7 @@ public sealed record WorkflowRun(
         counts)
         {
             Part = workflow.Part,
+            Order = workflow.LoadPart is null ? null : workflow,
             Parts = [(progress.Worker, progress.Stats)],
         };
 
@@ -109,6 +130,7 @@ public sealed record WorkflowRun(
         Counts: true)
         {
             Part = workflow.Part,
+            Order = workflow.LoadPart is null ? null : workflow,
             Kill = result.Outcome.Kill,
             Earlier = result.Earlier,
             Unknown = result.Earlier.Aggregate(result.Outcome.Unknown, (sum, one) => sum + one.Unknown),
@@ -153,7 +175,7 @@ public sealed record ReportCoverage(
 
     internal static ReportCoverage Of(JobStatus status, IReadOnlyList<WorkflowRun> runs)
     {
-        var (spec, slots) = (status.Spec, status.Slots);
+        var (spec, slots) = (status.Spec, status.Slots.Where(slot => status.HeirOf(slot) is null).ToList());
         var isOpen = spec.Workflows.Any(workflow => workflow.PlannedRequests is not null);
         return new ReportCoverage(
             spec.Datacenters.Count,
@@ -161,11 +183,11 @@ public sealed record ReportCoverage(
             slots.Count(slot => slot.Outcome?.State == SlotState.Failed),
             slots.Count(slot => slot.Outcome?.State == SlotState.Cancelled),
             [.. slots.Where(slot => slot.Outcome is null && slot.Datacenter != "").Select(s => s.Datacenter)],
-            isOpen ? spec.Workflows.Sum(workflow => workflow.PlannedRequests) * spec.Datacenters.Count : null,
+            isOpen ? spec.Workflows.Sum(one => one.PlannedRequests) * spec.Datacenters.Copies : null,
             isOpen ? runs.Where(run => run.Counts && spec.Workflows[run.Index].PlannedRequests is not null)
-                .Sum(run => run.Stats.Requests - run.Repeated.Requests) : null)
+                .Sum(run => run.Stats.Requests - run.RepeatedRequests) : null)
         {
-            RepeatedRequests = runs.Where(run => run.Counts).Sum(run => run.Repeated.Requests),
+            RepeatedRequests = runs.Where(run => run.Counts).Sum(run => run.RepeatedRequests),
         };
     }
 }

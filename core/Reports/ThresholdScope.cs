@@ -36,16 +36,16 @@ internal static class ThresholdScope
     }
 
     // Datacenters make load at the same time. In each, workflows that depend on others come after them. There
-    // is no load in their pauses.
-    private static Int128? RateOf(JobSpec spec, IReadOnlyList<WorkflowRun> runs)
+    // is no load in their pauses. A part that has moved counts as one datacenter.
+    public static Int128? RateOf(JobSpec spec, IReadOnlyList<WorkflowRun> runs)
     {
         Int128? sum = null;
-        foreach (var datacenter in runs.GroupBy(run => run.Datacenter, StringComparer.Ordinal))
+        foreach (var datacenter in runs.GroupBy(run => run.PartName, StringComparer.Ordinal))
         {
             var lengths = datacenter.ToLookup(run => run.Index, run => run.Stats.Ran);
             var loaded = spec.Workflows.Select((workflow, i) => workflow with
             {
-                Duration = lengths[i].Aggregate(Duration.Zero, Duration.Longer),
+                Duration = lengths[i].Aggregate(Duration.Zero, (time, ran) => time + ran),
                 Pause = null,
             });
             var length = JobShape.EndsOf([.. loaded], workflow => workflow.Duration).Max();

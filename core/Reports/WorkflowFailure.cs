@@ -9,7 +9,7 @@ public sealed record WorkflowFailure(string Workflow, FailureSample Sample)
     /// <summary>The samples of a job so far, merged over its datacenters and attempts. Workflows and steps
     /// are in the order of the job file.</summary>
     public static IReadOnlyList<WorkflowFailure> In(JobStatus status) => OnceReport.Around(
-        In(status.Spec, status.Slots.SelectMany(slot => JobReport.RunsOf(status, slot))), status);
+        In(status.Spec, status.Slots.SelectMany(slot => SlotRuns.Of(status, slot))), status);
 
     internal static IReadOnlyList<WorkflowFailure> In(JobSpec spec, IEnumerable<WorkflowRun> runs) =>
     [

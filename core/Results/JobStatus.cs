@@ -51,6 +51,13 @@ public sealed record JobStatus(
     public bool IsMasked { get; init; }
 
     public bool IsTerminal => State is JobState.Completed or JobState.Failed or JobState.Cancelled;
+
+    /// <inheritdoc cref="MovedPart.WorkflowsOf"/>
+    public IReadOnlyList<WorkflowSpec> WorkflowsOf(SlotStatus slot) =>
+        MovedPart.WorkflowsOf(Spec, slot.Slot, slot.Moved);
+
+    /// <summary>The slot that took over its part; null unless it was lost.</summary>
+    public SlotStatus? HeirOf(SlotStatus slot) => Slots.FirstOrDefault(one => one.Moved?.From == slot.Slot);
 }
 
 public enum SlotPhase : byte { Unassigned, Reserving, Starting, Queued, Running, Reported }
@@ -88,6 +95,10 @@ public sealed partial record SlotStatus(
     /// <summary>Whether its outcome came after the job's end.</summary>
     [Field(11)]
     public bool IsLate { get; init; }
+
+    /// <summary>Null unless it goes on with the part of a lost datacenter.</summary>
+    [Field(12)]
+    public MovedPart? Moved { get; init; }
 
     /// <summary>The same with changed numbers.</summary>
     internal SlotStatus WithStats(Func<RunStats, RunStats> change) => this with

@@ -29,15 +29,12 @@ public sealed partial record ResumePoint(
     }
 
     /// <summary>What the worker of an attempt runs that begins here.</summary>
-    public WorkflowSpec RestOf(WorkflowSpec workflow) => Place is null && FirstRun == 0
+    public WorkflowSpec RestOf(WorkflowSpec workflow) => Place is null && FirstRun + Done == 0
         ? workflow
         : WorkflowRest.Of(workflow, Place ?? Duration.Zero) with
         {
             FirstRun = Math.Min(workflow.FirstRun + FirstRun, JobLimits.CountMax),
-            // Each part has every n-th iteration, and its worker runs only those.
-            Iterations = workflow.Iterations is { } all
-                ? (long)Int128.Max(0, all - ((Int128)Done * workflow.Part.Count))
-                : null,
+            Iterations = workflow.Iterations is { } all ? IterationsLeft(workflow, all) : null,
         };
 
     /// <summary>Where the next attempt begins, after one that began here. Null if the workflow has unique
@@ -56,11 +53,34 @@ public sealed partial record ResumePoint(
             : next;
     }
 
+    /// <summary>How far a load with these numbers has come.</summary>
+    /// <remarks>Reports do not say how far a warm-up is, so an unfinished one is repeated.</remarks>
+    public static Duration Reached(WorkflowSpec order, RunStats stats) =>
+        stats.Ran > Duration.Zero ? (order.WarmUp ?? Duration.Zero) + stats.Ran : Duration.Zero;
+
+    /// <summary>The most that an attempt that began here has used after some time of load.</summary>
+    /// <param name="stats">Its last report.</param>
+    public RunBound BoundOf(WorkflowSpec workflow, int index, RunStats stats, Duration time)
+    {
+        if (workflow is { HasUniqueValues: false, Iterations: null }) return new RunBound(index, 0, 0);
+        var rest = RestOf(workflow);
+        var known = stats.Runs is { } runs ? (Reached(rest, stats), runs) : default;
+        var most = RunCeiling.After(rest, time, known);
+        var iterations = workflow.Iterations is null ? 0 : Done + most;
+        return new RunBound(index, workflow.HasUniqueValues ? RunAfter(most) : 0, iterations);
+    }
+
+    // A worker takes its share of the number that it is given. So this one leaves it exactly its own rest.
+    private long IterationsLeft(WorkflowSpec workflow, long all)
+    {
+        var here = (workflow.LoadPart?.Of(all) ?? all) - ((Int128)Done * workflow.Part.Count);
+        return here <= 0 ? 0 : (workflow.LoadPart?.NumberOf((long)here - 1) + 1) ?? (long)here;
+    }
+
     private ResumePoint? NumbersAfter(WorkflowSpec workflow, AttemptOutcome outcome, Duration? loadMax)
     {
         var (rest, stats) = (RestOf(workflow), outcome.Stats);
-        // Reports do not say how far a warm-up is, so an unfinished one is repeated.
-        var reached = stats.Ran > Duration.Zero ? (rest.WarmUp ?? Duration.Zero) + stats.Ran : Duration.Zero;
+        var reached = Reached(rest, stats);
         Duration? place = workflow.Resumes
             ? Duration.Shorter(
                 (Place ?? Duration.Zero) + Duration.FromMilliseconds(reached.Milliseconds), workflow.Duration)

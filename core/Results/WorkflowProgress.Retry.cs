@@ -10,4 +10,9 @@ public sealed partial record WorkflowProgress
     /// an attempt has failed or was handed over.</summary>
     [Field(20, Max = JobLimits.NanosecondsMax)]
     public Duration? RetriedFrom { get; init; }
+
+    /// <summary>For how long it may have made load that its numbers lack; only if its part may move.
+    /// </summary>
+    [Field(21, Max = JobLimits.NanosecondsMax, IsClipped = true)]
+    public Duration Unknown { get; init; }
 }

@@ -28,8 +28,9 @@ internal sealed class ClusterPlan
     public static ClusterPlan Of(EmbeddedClusterOptions options, string dataDirectory)
     {
         var gates = Names("gate", options.Gates);
-        var datacenters = Enumerable.Range(0, options.Datacenters)
-            .Select(i => $"dc-{(char)('a' + i)}")
+        var lettered = Enumerable.Range(0, options.Datacenters).Select(i => $"dc-{(char)('a' + i)}");
+        var datacenters = options.Names.Where(name => NodeId.IsValid($"{name}/manager-99"))
+            .Union(lettered).Take(options.Datacenters).Order(StringComparer.Ordinal)
             .Select(name => new DatacenterTopology(name, Names($"{name}/manager", options.Managers)))
             .ToList();
         var plan = new ClusterPlan(new Topology(ClusterId, gates, datacenters), options.Settings);

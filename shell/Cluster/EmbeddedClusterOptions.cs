@@ -20,6 +20,9 @@ public sealed record EmbeddedClusterOptions(
     /// <summary>Most nodes of a kind in one place.</summary>
     public const int NodesMax = 64;
 
+    /// <summary>Of the first datacenters. The others have letters.</summary>
+    public IReadOnlyList<string> Names { get; init; } = [];
+
     /// <summary>Of every node.</summary>
     public ReadSettings Settings { get; init; } = ReadSettings.Default;
 

@@ -26,7 +26,7 @@ internal static class DataFileCheck
         ReadBodies(spec, local, faults, notes);
         var tables = new LocalTables(local);
         var whole = Enumerable.Range(0, spec.Workflows.Count).Where(i => spec.Workflows[i].Part.Index == 0)
-            .Select(index => SharedValues.WorkflowOf(spec, index));
+            .Select(index => SharedValues.WholeOf(spec, index));
         foreach (var workflow in whole.Prepend(spec.Before).Append(spec.After).OfType<WorkflowSpec>())
         {
             if (workflow.Scenario is not { } scenario) continue;

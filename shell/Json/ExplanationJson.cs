@@ -76,7 +76,7 @@ public sealed record CompletionJson(string Reason, string When, WallTime Deadlin
         explanation.CompletesWhen,
         explanation.Deadline,
         explanation.Terms.MinDcs,
-        explanation.Slots.Count)
+        explanation.Status.Spec.Datacenters.Count)
     {
         IsHeld = explanation.Status.IsHeld,
     };
@@ -175,6 +175,10 @@ public sealed record SlotExplanationJson(
     IReadOnlyList<RefusalJson> Refusals,
     IReadOnlyList<WorkflowExplanationJson> Workflows)
 {
+    /// <summary>Absent unless the job has a total load, or may move.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ShareJson? Share { get; init; }
+
     internal static SlotExplanationJson Of(SlotExplanation slot, JobExplanation job)
     {
         var status = job.Status.Slots[slot.Slot];
@@ -191,7 +195,10 @@ public sealed record SlotExplanationJson(
                 .. status.Outcome is { } outcome
                     ? outcome.Workflows.Select(result => WorkflowExplanationJson.Of(result, job))
                     : status.Workflows.Select(progress => WorkflowExplanationJson.Of(progress, job)),
-            ]);
+            ])
+        {
+            Share = ShareJson.Of(job.Status, status),
+        };
     }
 }
 

@@ -66,7 +66,7 @@ public static class JobJson
         status.IsTerminal,
         status.Submitted,
         status.Ended,
-        [.. status.Slots.Select(slot => Slot(slot, status.Spec, hasDetails))],
+        [.. status.Slots.Select(slot => Slot(slot, status, hasDetails))],
         status.Slo,
         report,
         hasDetails ? Spec(status) : null)
@@ -89,16 +89,17 @@ public static class JobJson
         return document.RootElement.Clone();
     }
 
-    private static SlotJson Slot(SlotStatus slot, JobSpec spec, bool hasDetails) => new(
+    private static SlotJson Slot(SlotStatus slot, JobStatus job, bool hasDetails) => new(
         slot.Slot,
         slot.Datacenter,
         slot.Phase,
         slot.Outcome?.State,
         slot.Outcome?.Reason ?? slot.Reason,
-        [.. spec.Workflows.Select((workflow, i) => Workflow(slot, i, workflow, hasDetails))])
+        [.. job.Spec.Workflows.Select((workflow, i) => Workflow(slot, i, workflow, hasDetails))])
     {
         SilentSeconds = slot.SilentFor?.Milliseconds / 1000,
         LoadUntil = slot.LoadUntil,
+        Share = ShareJson.Of(job, slot),
     };
 
     private static WorkflowJson Workflow(SlotStatus slot, int index, WorkflowSpec spec, bool hasDetails)
@@ -119,7 +120,7 @@ public static class JobJson
             hasDetails && result is not null ? Output(result.Outcome.Output.Span) : null)
         {
             Part = spec.Part.Count > 1 ? $"{spec.Part.Index + 1} of {spec.Part.Count}" : null,
-            Retry = RetryJson.Of(progress),
+            Retry = RetryJson.Of(progress, slot.Outcome is null ? slot.Moved?.Workflows[index] : null),
         };
     }
 

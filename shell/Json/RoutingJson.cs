@@ -43,7 +43,7 @@ public sealed record RoutingJson(
 
     /// <summary>What to ask a gate about a job.</summary>
     public static ClientRequest.PreviewRoute RequestOf(JobSpec spec) =>
-        new(spec.Datacenters, DatacenterRouting.RequestOf(spec).CoresRequired)
+        new(spec.Datacenters.AtStart(), DatacenterRouting.RequestOf(spec).CoresRequired)
         {
             HasSlo = spec.Slo is not null,
         };

@@ -95,6 +95,10 @@ public sealed record SlotJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public WallTime? LoadUntil { get; init; }
 
+    /// <summary>Absent unless the job has a total load, or may move.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ShareJson? Share { get; init; }
+
     /// <inheritdoc cref="SilenceText"/>
     internal string? Silence(JobState job) => SilenceText.Of(Datacenter, SilentSeconds, LoadUntil, job);
 }

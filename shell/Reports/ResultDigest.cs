@@ -152,6 +152,8 @@ internal sealed class ResultDigest(StatusJson status, JobPlan plan, DigestLimits
             .. counts.OfType<string>().Concat(Samples()).Select(text => new ShownLine(text)),
             .. once.Select(line => new ShownLine($"{line.Name}: {line.State}")),
             .. SlotLines.Failures(status.Slots, limits.OutputLinesMax),
+            .. SlotLines.Shares(_report.Shares?.Where(share => share.IsLost || share.From is not null))
+                .Select(text => new ShownLine(text)),
         ];
         if (!SlotLines.IsWhole(_report.Coverage)) lines.Add(new(SlotLines.Coverage(_report.Coverage)));
         return lines;

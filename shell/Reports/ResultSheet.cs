@@ -39,15 +39,18 @@ internal static class ResultSheet
 
     /// <summary>Requests a second of the whole job.</summary>
     public static double RateOf(ReportJson report, JobPlan plan) =>
-        report.Datacenters.Sum(part => RateOf(part, report, plan));
+        (double?)report.Totals.Rate ?? report.Datacenters.Sum(part => RateOf(part, report, plan));
 
     /// <summary>Requests a second of one workflow.</summary>
     public static double RateOf(string workflow, ReportJson report, JobPlan plan) =>
-        report.Cells.Where(cell => cell.Workflow == workflow).Sum(cell => RateOf(cell, report, plan));
+        (double?)report.Workflows.FirstOrDefault(one => one.Name == workflow)?.Numbers.Rate
+        ?? report.Cells.Where(cell => cell.Workflow == workflow).Sum(cell => RateOf(cell, report, plan));
 
-    /// <summary>How long load was made, in the datacenter where it lasted longest.</summary>
-    public static Duration LengthOf(ReportJson report, JobPlan plan) =>
-        report.Datacenters.Select(part => LengthOf(part, report, plan))
+    /// <summary>How long load was made, in the datacenter where it lasted longest. After a move it is the
+    /// mean of all parts.</summary>
+    public static Duration LengthOf(ReportJson report, JobPlan plan) => report.Totals.Rate is > 0 and var rate
+        ? Duration.FromMilliseconds((long)(report.Totals.Requests * 1000 / rate))
+        : report.Datacenters.Select(part => LengthOf(part, report, plan))
             .Aggregate(Duration.Zero, Duration.Longer);
 
     public static IReadOnlyList<string> Row(string workflow, string part, NumbersJson numbers, double rate) =>

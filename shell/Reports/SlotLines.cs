@@ -1,3 +1,4 @@
+using System.Globalization;
 using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Json;
@@ -41,6 +42,8 @@ internal static class SlotLines
     /// their lines.</summary>
     public static IEnumerable<ShownLine> Failures(IReadOnlyList<SlotJson> slots, int outputLinesMax)
     {
+        // The lines about shares tell of a datacenter whose part has moved.
+        slots = [.. slots.Where(slot => slot.Share is not { IsLost: true })];
         var places =
             from slot in slots
             where slot.State is not (null or SlotState.Completed)
@@ -56,6 +59,19 @@ internal static class SlotLines
             select line;
         return places.Concat(workflows);
     }
+
+    /// <summary>Planned against sent load, for each share of a total or part that may move.</summary>
+    public static IEnumerable<string> Shares(IEnumerable<ShareJson?>? shares) =>
+        from share in shares?.OfType<ShareJson>() ?? []
+        let planned = share.PlannedRequests is { } all ? $" of {Figures.Count(all)} planned" : ""
+        select $"{Share(share)}: sent {Figures.Count(share.Requests)}{planned} requests"
+            + (share.IsLost ? ", and was lost" : "");
+
+    /// <summary>Who has which share, and from whom.</summary>
+    public static string Share(ShareJson share) =>
+        string.Create(CultureInfo.InvariantCulture, $"{share.Percent:0.##}% of the load")
+        + (share.From is { } from ? $" {(share.Datacenter == "" ? "moves" : "moved")} from {from}" : "")
+        + (share.Datacenter == "" ? "" : $" {(share.From is null ? "in" : "to")} {share.Datacenter}");
 
     /// <summary>Whether every datacenter completed, and sent each planned request once.</summary>
     public static bool IsWhole(CoverageJson coverage) => coverage.Completed == coverage.Slots

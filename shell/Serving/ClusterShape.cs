@@ -12,6 +12,9 @@ namespace Hyperscale.Det.Shell.Serving;
 internal sealed record ClusterShape(
     int Gates, int Datacenters, int Managers, int Workers, int Cores, string? DataDirectory, IPEndPoint Http)
 {
+    /// <summary>Of the first datacenters. The others have letters.</summary>
+    public IReadOnlyList<string> Names { get; init; } = [];
+
     public override string ToString() =>
         $"{Figures.Counted(Gates, "gate")}, {Figures.Counted(Datacenters, "datacenter")} with "
         + $"{Figures.Counted(Managers, "manager")} and {Figures.Counted(Workers, "worker")} of "

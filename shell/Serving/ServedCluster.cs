@@ -37,6 +37,7 @@ internal sealed class ServedCluster : IAsyncDisposable
         {
             // A signal first cancels a job or lets it end; who handles it disposes the cluster.
             EndsOnSignals = false,
+            Names = shape.Names,
             Settings = GivenSettings.OfEnvironment(GivenSettings.OfProcess()),
         };
         options.Settings.LogWarnings(logger);

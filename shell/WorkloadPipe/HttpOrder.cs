@@ -57,6 +57,5 @@ internal sealed record HttpOrder
 
     /// <summary>What the load machine needs of it.</summary>
     public LoadOrder ToLoad(ScenarioSpec scenario) => LoadOrder.Of(
-        Workflow, new ScenarioProgram(scenario, Workflow.Lanes, Salt),
-        new RunPlace(Datacenter, Workflow.Datacenters, Workflow.Part.Index, Workflow.Part.Count));
+        Workflow, new ScenarioProgram(scenario, Workflow.Lanes, Salt), RunPlace.Of(Workflow, Datacenter));
 }

@@ -43,17 +43,16 @@ internal sealed record ToolRun(
     public static ToolRun Of(WorkflowSpec workflow)
     {
         Invariant.Holds(workflow.Tool is not null);
-        var part = workflow.Part;
         return new ToolRun(
             workflow.Tool!,
             workflow.Duration.Milliseconds / 1000,
-            workflow.Vus is { } vus ? part.Of(vus) : null,
-            workflow.Vus,
+            workflow.Vus is { } vus ? workflow.OwnOf(vus) : null,
+            workflow.Vus is { } all ? workflow.LoadPart?.Of(all) ?? all : null,
             (workflow.Ramp?.Milliseconds ?? 0) / 1000,
-            workflow.Rate is { } rate ? part.Of(rate.Thousandths) / 1000m : null,
-            workflow.MaxVus is { } most ? Math.Max(1, part.Of(most)) : null,
+            workflow.Rate is { } rate ? workflow.OwnOf(rate.Thousandths) / 1000m : null,
+            workflow.MaxVus is { } most ? Math.Max(1, workflow.OwnOf(most)) : null,
             workflow.Cores,
-            part);
+            workflow.Part);
     }
 
     /// <summary>The value that the user's arguments give an option; null if they do not have it. The last one

@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Shell.LoadTools;
-using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Shell.WorkloadPipe;
 
 namespace Hyperscale.Det.Shell.Workloads;
@@ -110,7 +109,7 @@ internal static class WorkloadOrders
     public static IReadOnlyList<string> CommandVariables(AttemptKey attempt, WorkflowSpec workflow) =>
     [
         $"HYPERSCALE_JOB={attempt.Slot.Job}",
-        $"HYPERSCALE_SLOT={Number(attempt.Slot.Slot)}",
+        $"HYPERSCALE_SLOT={Number(workflow.LoadPart?.Index ?? attempt.Slot.Slot)}",
         $"HYPERSCALE_DATACENTERS={Number(workflow.Datacenters)}",
         $"HYPERSCALE_EPOCH={Number(attempt.Slot.Epoch)}",
         $"HYPERSCALE_WORKFLOW={workflow.Name}",

@@ -17,9 +17,7 @@ public static class AllCheckers
         new FilesFirst(),
         new UnderstoodWork(),
         new LeasedWork(),
-        new ResourceGuards(),
-        new LeaksContained(),
-        new TrueReports(),
+        .. OfResources(),
         new FencesRise(),
         .. OfStoredData(),
         .. OfReplicas(),
@@ -60,6 +58,8 @@ public static class AllCheckers
     internal static bool IsForCoverage(Checker checker) =>
         checker.GetType().Namespace == typeof(Situations).Namespace;
 
+    private static Checker[] OfResources() => [new ResourceGuards(), new LeaksContained(), new TrueReports()];
+
     private static Checker[] OfStoredData() =>
     [
         new LogSurvives(), new AcknowledgedJobs(), new ArchivedJobs(), new OneHistory(),
@@ -83,7 +83,7 @@ public static class AllCheckers
     private static Checker[] OfRetries() =>
     [
         new RetryBudgets(), new Backoff(), new LoadResumes(), new ValuesOnce(), new QuickHandover(),
-        new DrainHolds(),
+        new DrainHolds(), new WithinTotal(), new WholeAgain(),
     ];
 
     private static Checker[] OfTurns() =>

@@ -105,11 +105,11 @@ public sealed class BestEffort() : Checker("best-effort", CheckerViews.Steps | C
         if (job.State == JobState.Cancelled || job.Completion == CompletionReason.Waiting) return;
         var isEnabled = job.Spec.BestEffort is { Enabled: true };
         var min = isEnabled
-            ? Math.Clamp(MinDcsOf(job.Spec), 1, job.Slots.Count)
-            : job.Slots.Count;
+            ? Math.Clamp(MinDcsOf(job.Spec), 1, job.Spec.Datacenters.Count)
+            : job.Spec.Datacenters.Count;
         // A job that waits for its after steps takes further outcomes, but its verdict stands.
         var late = job.Once?.Verdict?.Unreported ?? [];
-        var outcomes = job.Slots.Select(slot => late.Contains(slot.Slot) ? null : slot.Outcome).ToList();
+        var outcomes = job.Parts.Select(slot => late.Contains(slot.Slot) ? null : slot.Outcome).ToList();
         var completed = outcomes.Count(outcome => outcome?.State == SlotState.Completed);
         var open = outcomes.Count(outcome => outcome is null);
         var isWaiting = job.Spec.BestEffort is { WaitForAll: true };

@@ -43,14 +43,17 @@ public sealed class CutOffLoad() : Checker("cut-off-load", CheckerViews.Steps)
             ?? (response as ClientResponse.CancelAccepted)?.Job;
         if (job is not ({ IsTerminal: true } or { State: JobState.Cancelling })) return;
         if (World.Plan.Build is not null) return;
-        foreach (var slot in job.Slots.Where(slot => slot.Outcome is null && slot.Datacenter != ""))
+        var open = job.Slots.Where(slot => slot.Outcome is null && slot.Datacenter != "");
+        // After a move, a datacenter can have several slots.
+        foreach (var slots in open.GroupBy(slot => slot.Datacenter))
         {
-            var left = slot.LoadUntil is { } until ? until - host.Clock.WallAt(World.Now) : Duration.Zero;
-            var end = World.Now + Duration.Longer(left, Duration.Zero);
-            var key = (job.Id, slot.Datacenter);
+            var until = slots.Max(slot => slot.LoadUntil);
+            var end = World.Now + Duration.Longer((until - host.Clock.WallAt(World.Now)) ?? default, default);
+            var key = (job.Id, slots.Key);
             _endsBy[key] = Instant.Sooner(end, _endsBy.GetValueOrDefault(key, Instant.Never));
-            if (job.IsTerminal) IsNotZero(job, slot);
         }
+
+        foreach (var slot in open.Where(_ => job.IsTerminal)) IsNotZero(job, slot);
     }
 
     public override void OnEnd()

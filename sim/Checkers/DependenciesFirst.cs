@@ -21,7 +21,7 @@ public sealed class DependenciesFirst() : Checker("dependencies-first", CheckerV
         var attempt = process.Attempt;
         foreach (var workflow in process.Workflow.DependsOn.SelectMany(one => PartsOf(attempt.Slot.Job, one)))
         {
-            Require(_completed.TryGetValue((attempt.Slot, workflow), out var completed),
+            Require(_completed.TryGetValue((PartOf(process), workflow), out var completed),
                 $"{process.Host.Id} starts {attempt}, and w{workflow} has not completed");
             if (process.Workflow.Pause is not { } pause || !HasTrueClocks) continue;
             Require(World.Now - completed >= pause - Duration.FromMilliseconds(1),
@@ -33,8 +33,13 @@ public sealed class DependenciesFirst() : Checker("dependencies-first", CheckerV
     public override void OnProcessEnded(SimProcess process)
     {
         if (process is { ExitCode: 0, IsStopped: false })
-            _completed.TryAdd((process.Attempt.Slot, process.Attempt.Workflow), World.Now);
+            _completed.TryAdd((PartOf(process), process.Attempt.Workflow), World.Now);
     }
+
+    // A part that moves keeps what it has completed.
+    private static SlotKey PartOf(SimProcess process) => process.Workflow.LoadPart is { MayMove: true } part
+        ? new SlotKey(process.Attempt.Slot.Job, part.Index, 0)
+        : process.Attempt.Slot;
 
     /// <summary>A job file names whole workflows, however many workers share them.</summary>
     private IEnumerable<int> PartsOf(JobId job, int workflow) =>

@@ -69,7 +69,7 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
 
     private void JudgeRequest(JobId job, JobSpec spec, RoutingDecision decision)
     {
-        var (asked, choice) = (decision.Request, spec.Datacenters);
+        var (asked, choice) = (decision.Request, spec.Datacenters.AtStart());
         var isOfJob = asked.Count == choice.Count && asked.Only.SequenceEqual(choice.Only)
             && asked.Preferred.SequenceEqual(choice.Preferred);
         Require(isOfJob,
@@ -89,7 +89,8 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         Require(decision.PrimaryCount == primaries,
             $"{job} has {decision.PrimaryCount} primaries; {primaries} are right");
         foreach (var name in ranked) RequireAllowed(job, spec, name);
-        foreach (var excluded in decision.Excluded.Where(one => Allows(spec, one.Datacenter)))
+        var atStart = spec with { Datacenters = spec.Datacenters.AtStart() };
+        foreach (var excluded in decision.Excluded.Where(one => Allows(atStart, one.Datacenter)))
         {
             var there = CandidateOf(decision, excluded.Datacenter);
             Require(
@@ -113,6 +114,7 @@ public sealed class JobRouting() : Checker("routing", CheckerViews.Steps | Check
         JobId job, JobSpec spec, RoutingDecision decision, string place, IReadOnlyList<string> places)
     {
         RequireAllowed(job, spec, place);
+        if (spec.Datacenters.Named.Contains(place)) return;
         Require(decision.Ranking.Any(score => score.Datacenter == place),
             $"{job} goes to {place}, which is not in its ranking");
         foreach (var score in decision.Ranking)

@@ -30,7 +30,7 @@ public sealed class LoadResumes() : Checker("load-resumes", CheckerViews.None)
             process.Attempt is var key
             && (key.Slot.Slot, key.Workflow, key.Attempt) == (slot.Slot, result.Workflow, result.Attempts));
         if (last is null) return;
-        var spec = job.Spec.Workflows[result.Workflow];
+        var spec = job.WorkflowsOf(slot)[result.Workflow];
         var made = spec.Kind == WorkflowKind.Http && !spec.RestartsOnRetry
             ? result.Earlier.Aggregate(Duration.Zero, (sum, earlier) => sum + earlier.Stats.Ran)
             : Duration.Zero;
@@ -41,8 +41,8 @@ public sealed class LoadResumes() : Checker("load-resumes", CheckerViews.None)
         Require(surplus >= Duration.Zero && surplus <= Rounding * result.Attempts,
             $"{last.Attempt} is to run for {last.Workflow.Duration}; {left} of {spec.Duration} were left");
         if (spec is not { Iterations: { } all, RestartsOnRetry: false } || last.Machine is null) return;
-        var (share, done) = (spec.Part.Of(all), result.Earlier.Sum(earlier => earlier.Stats.Runs ?? 0));
-        var rest = spec.Part.Of(last.Workflow.Iterations!.Value);
+        var (share, done) = (spec.OwnOf(all), result.Earlier.Sum(earlier => earlier.Stats.Runs ?? 0));
+        var rest = spec.OwnOf(last.Workflow.Iterations!.Value);
         Require(rest == Math.Max(0, share - done),
             $"{last.Attempt} is to make {rest} runs; the result has {done} of {share} already");
     }

@@ -55,7 +55,7 @@ public sealed class OneCompletion() : Checker("one-completion", CheckerViews.Eff
     private void Keeps(SimHost host, LedgerJob job)
     {
         var end = Same(job.Id, job.State, job.Reason, $"the ledger of {host.Id} says");
-        var slots = job.Slots.Select(slot => (slot.Slot, slot.Datacenter, slot.Outcome));
+        var slots = job.Parts.Select(slot => (slot.Slot, slot.Datacenter, slot.Outcome));
         SameResults(job.Id, end, slots, $"the ledger of {host.Id} has");
     }
 
@@ -68,7 +68,9 @@ public sealed class OneCompletion() : Checker("one-completion", CheckerViews.Eff
         }
 
         var end = Same(job.Id, job.State, job.Reason, "a client sees");
-        var slots = job.Slots.Select(slot => (slot.Slot, slot.Datacenter, slot.Outcome));
+        // The numbers of a lost datacenter can still grow; whole-again judges them.
+        var slots = job.Slots.Where(slot => job.HeirOf(slot) is null)
+            .Select(slot => (slot.Slot, slot.Datacenter, slot.Outcome));
         // A client of an older release drops the numbers that it does not know.
         if (!client.IsOtherBuild) SameResults(job.Id, end, slots, "a client sees");
         end.SeenAt = Instant.Sooner(end.SeenAt, World.Now);

@@ -52,7 +52,10 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
             var what = $"w{result.Workflow} of {job.Id}/{slot} in {datacenter}";
             Require(seen.Add(result.Workflow), $"{what} has two results");
             if (result.Attempts == 0) continue;
-            JudgeAttempts(job, slot, what, result);
+            // The last report of a lost datacenter has one sum for all attempts; whole-again judges it.
+            var own = job.Slots[slot];
+            if (job.HeirOf(own) is null && own.Moved?.Workflows[result.Workflow].IsDone != true)
+                JudgeAttempts(job, slot, what, result);
             truth = truth.With(Sum.Of(result.Outcome.Stats));
             foreach (var earlier in result.Earlier) truth = truth.With(Sum.Of(earlier.Stats));
         }
@@ -153,8 +156,9 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
         }
 
         if (job.State != JobState.Completed) return;
-        var usual = Math.Min(World.Plan.Options.Gate.BestEffort.DefaultMinDcs, job.Slots.Count);
-        var min = job.Spec.BestEffort is { Enabled: true } effort ? effort.MinDcs ?? usual : job.Slots.Count;
+        var count = job.Spec.Datacenters.Count;
+        var usual = Math.Min(World.Plan.Options.Gate.BestEffort.DefaultMinDcs, count);
+        var min = job.Spec.BestEffort is { Enabled: true } effort ? effort.MinDcs ?? usual : count;
         var slots = job.Slots.Count(slot => slot.Outcome?.State == SlotState.Completed);
         Require(slots >= min, $"{job.Id} completed with {slots} slots; it needs {min}");
     }

@@ -81,7 +81,8 @@ public sealed class RetryBudgets() : Checker("retry-budget", CheckerViews.Effect
     /// <summary>Starts to count the retries of a job.</summary>
     public JobRetries Take(LedgerJob job)
     {
-        var retries = new JobRetries(TermsOf(job), job is { Slots.Count: 1, Once: null });
+        var retries = new JobRetries(
+            TermsOf(job), job is { Slots.Count: 1, Once: null, Spec.Datacenters.MovesOnLoss: false });
         _jobs.Add(job.Id, retries);
         return retries;
     }

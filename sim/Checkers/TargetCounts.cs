@@ -56,7 +56,7 @@ public sealed class TargetCounts() : Checker("target-counts", CheckerViews.Steps
         };
         if (job is not { IsTerminal: true } || !_judged.Add(job.Id)) return;
         var notes = JobReport.Of(job).Notes;
-        foreach (var slot in job.Slots)
+        foreach (var slot in job.Slots.Where(slot => job.HeirOf(slot) is null))
         {
             foreach (var result in slot.Outcome?.Workflows ?? []) Judge(job, slot, result, notes);
         }

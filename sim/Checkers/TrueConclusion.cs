@@ -35,20 +35,21 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
             MaxMissingLoad = JobDefaults.MaxMissingLoadMillionths,
         });
         var completed = job.Slots.Where(slot => slot.Outcome?.State == SlotState.Completed)
-            .Select(slot => slot.Datacenter).ToList();
-        var runs = report.Runs.Where(run => completed.Contains(run.Datacenter))
+            .Select(slot => PartOf(job, slot.Slot)).ToList();
+        var runs = report.Runs.Where(run => completed.Contains(PartOf(job, run.Slot)))
             .Where(run => job.Spec.Workflows[run.Index].MakesLoad).ToList();
         foreach (var workflow in runs.GroupBy(run => run.Workflow))
         {
-            var lost = workflow.Sum(run => Judge(job, run, report).Milliseconds);
-            var known = workflow.Sum(run => run.Stats.Ran.Milliseconds);
+            var lost = workflow.Sum(run => Judge(job, run, report).Milliseconds * WeightOf(job, run));
+            var known = workflow.Sum(run => run.Stats.Ran.Milliseconds * WeightOf(job, run));
             if (lost * 20 <= known + lost) continue;
             World.Coverage.Sometimes(Probe.MuchLoadUnknown);
             Require(report.Conclusion != JobConclusion.Passed,
                 $"{job.Id} passes with {known} ms of workflow '{workflow.Key}'; {lost} ms more were lost");
         }
 
-        var isWhole = !job.IsRestored && runs.TrueForAll(run => run is { Attempts: 1, Stats.Requests: > 0 });
+        var isWhole = !job.IsRestored && job.Slots[^1].Moved is null
+            && runs.TrueForAll(run => run is { Attempts: 1, Stats.Requests: > 0 });
         // A real load can lack runs for reasons of its own.
         var isDoubted = World.Plan.Options.Workload.HasLoadMachines
             ? report.Missing.Any(missing => missing.Cause == MissingCause.Unknown)
@@ -57,13 +58,20 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
             $"{job.Id} lost no attempt, and is inconclusive: {string.Join("; ", report.Missing)}");
     }
 
+    private static int PartOf(JobStatus job, int slot) => job.Slots[slot].Moved?.Part ?? slot;
+
+    private static decimal WeightOf(JobStatus job, WorkflowRun run) =>
+        job.Spec.Datacenters is { Shares.Count: > 0 } total
+            ? total.MillionthsOf(PartOf(job, run.Slot)) / 1_000_000m
+            : 1;
+
     /// <summary>Returns for how long the target surely got load that the result lacks.</summary>
     private Duration Judge(JobStatus job, WorkflowRun run, JobReport report)
     {
         var what = $"w{run.Index} of {job.Id} in {run.Datacenter}";
         List<SimProcess> processes =
         [
-            .. World.Processes.Of(job.Id, run.Datacenter)
+            .. World.Processes.Of(job.Id, run.Datacenter).Where(one => one.Attempt.Slot.Slot == run.Slot)
                 .Where(process => process.Attempt.Workflow == run.Index && process.Load.Requests > 0),
         ];
         var made = processes.Aggregate(Duration.Zero, (sum, process) => sum + LoadTimeOf(process));

@@ -16,7 +16,7 @@ public sealed class TrueReceipts() : Checker("true-receipts", CheckerViews.Sent)
         if (message is Message.SlotResultCommitted { Slot: var key } && host.Node is GateNode gate)
         {
             var slot = gate.Ledger.TryGet(key.Job, out var job) ? job.Slot(key.Slot) : null;
-            Require(slot?.Epoch != key.Epoch || slot.Stage != SlotStage.Starting,
+            Require(slot?.Epoch != key.Epoch || slot.Stage is not (SlotStage.Starting or SlotStage.Lost),
                 $"{host.Id} lets {to} forget the result of {key}, which its ledger lacks");
         }
 

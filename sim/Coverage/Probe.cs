@@ -95,6 +95,8 @@ public enum Probe : byte
     TargetOverloaded,
     RequestsMissingFromResult,
     MuchLoadUnknown,
+    PartMoved,
+    LateNumbersOfMovedPart,
 
     // Jobs.
     JobCompleted,

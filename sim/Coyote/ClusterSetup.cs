@@ -31,6 +31,9 @@ internal sealed record ClusterSetup(
 
     public bool HasOnceSteps { get; init; }
 
+    /// <summary>Whether the datacenters share a total that outlasts a move.</summary>
+    public bool HasTotal { get; init; }
+
     /// <summary>Whether faults also strike at gossip and at the heartbeats of managers.</summary>
     public bool WatchesGossip { get; init; }
 
@@ -64,7 +67,12 @@ internal sealed record ClusterSetup(
             Network = drawn.Network with { WanLatencyMax = moment },
             Disk = drawn.Disk with { SegmentBytes = 16 * 1024 },
             Host = drawn.Host with { BootTime = moment, LookInterval = WatchesGossip ? Second : null },
-            Workload = drawn.Workload with { FailPerThousand = FailPerThousand, RequestsPerSecondMax = 50 },
+            Workload = drawn.Workload with
+            {
+                FailPerThousand = FailPerThousand,
+                RequestsPerSecondMax = 50,
+                HasLoadMachines = HasTotal,
+            },
         };
     }
 
@@ -79,6 +87,7 @@ internal sealed record ClusterSetup(
             $"job-{number}", count, Preferred: [], Only: [], RetryBudget: (int)rng.Between(1, 3),
             RetryBudgetPerWorkflow: 2, IsBestEffort ? effort : null, [.. workflows]);
         if (HasOnceSteps) job = job with { Before = Second / 10, After = Second / 10 };
+        if (HasTotal) job = job with { Written = TotalPlans.Smallest(count) };
         var key = rng.Chance(1, 2) ? $"key {number}" : IdempotencyKey.Of("client-1", number, seed).Text;
         var at = Formed + (rng.Between(Duration.Zero, Second / 2) * number);
         return new PlannedOperation.Submit(at, Client: 0, job, Watches: true, HasKeys ? key : null);

@@ -52,6 +52,13 @@ internal sealed record PlantedBug(string Name, string[] Breaks, Func<Receiver, M
         "a-restarted-gate-ignores-results", ["liveness"],
         (to, message) => message is Message.SlotFinished && to.Host.Life > 1 ? null : message);
 
+    /// <summary>A datacenter goes on without a gate for longer than the gates assume.</summary>
+    public static readonly PlantedBug StubbornDatacenter = new(
+        "a-cut-off-datacenter-goes-on", ["within-total", "stops-without-gate", "one-datacenter"],
+        (_, message) => message is Message.ReserveSlot { Spec: var spec } reserve
+            ? reserve with { Spec = spec with { StopWithoutGate = spec.StopWithoutGate * 4 } }
+            : message);
+
     /// <summary>Null if the node does not get the input.</summary>
     public NodeInput? Distort(SimHost host, NodeInput input, IReadOnlyList<TelemetryEvent> told) =>
         input is not NodeInput.Received received ? input

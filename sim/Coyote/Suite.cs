@@ -17,6 +17,9 @@ internal sealed record Suite(
     IReadOnlyList<PlantedBug> Bugs,
     IReadOnlyList<Probe> Goals)
 {
+    /// <summary>How many schedules every change must pass.</summary>
+    public int SchedulesInCi { get; init; } = 2500;
+
     private static readonly Trouble[] OfMessages = [Loss, Delay, Duplicate];
 
     private static readonly Trouble[] OfLeaders =
@@ -124,8 +127,29 @@ internal sealed record Suite(
         [PlantedBug.LonelyManager],
         [Probe.MemberSuspected, Probe.SuspicionContradicted]);
 
+    public static readonly Suite LostDatacenters = new(
+        "lost-datacenters",
+        [
+            new("a total moves", Gates: 1, Managers: [1, 1], [DatacenterCutOff, SenderCrashes, Stop, Delay])
+            {
+                HasTotal = true,
+            },
+        ],
+        Parts: [],
+        new("every cut", Gates: 1, Managers: [1, 1], [DatacenterCutOff])
+        {
+            HasTotal = true,
+            Victims = [NodeRole.Manager],
+        },
+        [PlantedBug.StubbornDatacenter],
+        [Probe.PartMoved, Probe.LateNumbersOfMovedPart])
+    {
+        // Each lasts a minute of virtual time.
+        SchedulesInCi = 200,
+    };
+
     public static readonly IReadOnlyList<Suite> All =
-        [DuplicateSubmissions, ViewChanges, Failures, GossipDelays];
+        [DuplicateSubmissions, ViewChanges, Failures, GossipDelays, LostDatacenters];
 
     public static readonly IReadOnlyList<Probe> AllGoals = [.. All.SelectMany(suite => suite.Goals)];
 

@@ -6,9 +6,6 @@ namespace Hyperscale.Det.Sim.Coyote;
 /// <summary>Splits the schedules of a suite into batches, and runs them on several threads.</summary>
 internal static class SuiteRunner
 {
-    /// <summary>Of each suite.</summary>
-    public const int SchedulesInCi = 2500;
-
     private const int SchedulesInBatch = 25;
 
     private const int FaultsInCluster = 5;
@@ -37,7 +34,8 @@ internal static class SuiteRunner
         }
     }
 
-    public static IEnumerable<Batch> BatchesInCi(Suite suite) => BatchesOf(suite, SchedulesInCi, seed: 1);
+    public static IEnumerable<Batch> BatchesInCi(Suite suite) =>
+        BatchesOf(suite, suite.SchedulesInCi, seed: 1);
 
     /// <summary>All schedules of the suite's smallest cluster with up to so many faults.</summary>
     public static Batch Complete(Suite suite, int faults, uint seed, PlantedBug? bug = null) =>

@@ -56,6 +56,17 @@ internal sealed record Trouble(
         (at, node, length) => new PlannedFault.Partition(
             at.Time, at.Time + length, [node], [.. at.Nodes.Except([node])], OneWay: false));
 
+    /// <summary>Until just after it has stopped its load, or until its part has moved.</summary>
+    public static readonly Trouble DatacenterCutOff = new(
+        "the sender's datacenter is cut off", FaultFamily.Partition, Sender, (at, rng) =>
+        {
+            var place = at.Sender.Place.Datacenter is { Length: > 0 } own ? $"{own}/" : "gate";
+            var inside = at.Nodes.Where(node => node.StartsWith(place, StringComparison.Ordinal)).ToList();
+            var until = at.Time + Duration.FromSeconds(rng.Pick([16, 27, 35]));
+            at.Inject(new PlannedFault.Partition(
+                at.Time, until, inside, [.. at.Nodes.Except(inside)], OneWay: false));
+        });
+
     public static readonly Trouble Pause = OfNode(
         "the receiver pauses", FaultFamily.Pause, Receiver,
         (at, node, length) => new PlannedFault.Pause(at.Time, node, length));

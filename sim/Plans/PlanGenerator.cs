@@ -62,6 +62,7 @@ public static class PlanGenerator
         if (profile.HasSingleFault) plan = SingleFault.AddTo(plan);
         if (profile.HasOnceSteps) plan = OncePlans.WithFullDatacenter(plan);
         if (profile.HasWrittenJobs) plan = WrittenJobs.AddTo(TypedSettings.AddTo(plan));
+        if (profile.Name == TotalPlans.Name) plan = TotalPlans.AddTo(plan);
         if (profile.HasMixedCrowd) plan = MixedCrowd.AddTo(plan);
         plan = ClientPatterns.AddTo(FaultPatterns.AddTo(plan, families));
         // Half of the worlds with typed settings keep those of the archive too.
@@ -99,6 +100,7 @@ public static class PlanGenerator
     private static SortedDictionary<FaultFamily, int> FamiliesOf(ulong seed, Profile profile)
     {
         var families = new SortedDictionary<FaultFamily, int>();
+        if (profile.Name == TotalPlans.Name && TotalPlans.IsQuiet(seed)) return families;
         foreach (var family in profile.Families.Union(profile.AlwaysOn))
         {
             var rng = Rng.Stream(seed, "family", family.ToString());

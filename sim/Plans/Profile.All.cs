@@ -310,6 +310,6 @@ public sealed partial record Profile
     public static IReadOnlyList<Profile> All =>
     [
         Smoke, Swarm, Liveness, Performance, Users, Files, Upgrade, Rollback, Harsh, Beyond, Metastable,
-        Large, Archive, Ledgers, OneFault, Guards, Once, Jobs,
+        Large, Archive, Ledgers, OneFault, Guards, Once, Jobs, TotalPlans.Profile,
     ];
 }

@@ -54,6 +54,9 @@ internal sealed class MachineLoad
     /// <summary>The counters, UUIDs and unique rows of the runs that have sent a request.</summary>
     public HashSet<(string Name, string Value)> UniqueValues { get; } = [];
 
+    /// <summary>When each request of the first step left, and from which of this machine's users.</summary>
+    public List<(Instant At, int User)> Runs { get; } = [];
+
     /// <summary>Takes the answers that are due, and sends the requests that are due.</summary>
     /// <returns>Whether the load has ended by itself.</returns>
     public bool Turn()
@@ -113,6 +116,7 @@ internal sealed class MachineLoad
     {
         var (now, program) = (_world.Now, _load.Program);
         var isSetup = user.Step < program.SetupCount;
+        if (user.Step == program.SetupCount) Runs.Add((now, user.Number));
         if (!isSetup)
             UniqueValues.UnionWith(program.Named(user.Values).Where(one => _uniqueNames.Contains(one.Name)));
         // The totals of a result have no setups and no warm-up, so the target does not count them either.

@@ -19,7 +19,7 @@ public static class AllProfiles
         ("smoke", 100), ("swarm", 30), ("users", 40), ("harsh", 40), ("archive", 10), ("ledgers", 80),
         ("one-fault", 60), ("guards", 60), ("once", 20), ("beyond", 10), ("metastable", 2), ("jobs", 100),
         ("files", 30), ("load", 400), ("vsr", 3000), ("swim", 300), ("cores", 500), ("dispatch", 200),
-        ("guard", 1000), ("router", 100),
+        ("guard", 1000), ("router", 100), ("totals", 30),
     ];
 
     /// <summary>Null if there is no such profile.</summary>

@@ -5,7 +5,8 @@ namespace Hyperscale.Det.Tests.Architecture;
 /// <summary>What <c>tla/README.md</c> says of modules and code is so.</summary>
 public sealed partial class SpecificationMapTests
 {
-    public static TheoryData<string> Modules => ["PerJobVsr", "Idempotency", "RetryBudget", "BestEffort"];
+    public static TheoryData<string> Modules =>
+        ["PerJobVsr", "Idempotency", "RetryBudget", "BestEffort", "TotalLoad"];
 
     [Theory]
     [MemberData(nameof(Modules))]

@@ -12,6 +12,7 @@ public sealed class SpecificationTests
     private const string Keys = "Idempotency";
     private const string Budget = "RetryBudget";
     private const string Effort = "BestEffort";
+    private const string Total = "TotalLoad";
     private const string Crash = "PerJobVsr-crash.cfg";
     private const string Exit = "PerJobVsr-exit.cfg";
     private const string Transfer = "PerJobVsr-transfer.cfg";
@@ -24,6 +25,7 @@ public sealed class SpecificationTests
     private const string Grant = "RetryBudget-grant.cfg";
     private const string Race = "BestEffort-race.cfg";
     private const string Late = "BestEffort-late.cfg";
+    private const string Part = "TotalLoad-move.cfg";
 
     /// <summary>Configuration and states; tla/README.md has the same table.</summary>
     public static TheoryData<string, string, int> Configurations => new()
@@ -40,6 +42,7 @@ public sealed class SpecificationTests
         { Budget, Grant, 4_032 },
         { Effort, Race, 3_952 },
         { Effort, Late, 4_889 },
+        { Total, Part, 396 },
     };
 
     /// <summary>Module, configuration, the broken rule, the invariant that notices, and constants that make
@@ -104,6 +107,12 @@ public sealed class SpecificationTests
         { Effort, Race, "TellsTooEarly", "ToldIsCommitted", "" },
         { Effort, Race, "StopsTooEarly", "StopsUnwanted", "" },
         { Effort, Race, "DeadlineTooEarly", "DeadlineIsPast", "" },
+        { Total, Part, "GivesUpEarly", "WithinTotal", "" },
+        { Total, Part, "TermFromAnswer", "WithinTotal", "" },
+        { Total, Part, "ConfirmsWhatLeaves", "WithinTotal", "" },
+        { Total, Part, "NewLeaderDoesNotWait", "WithinTotal", "" },
+        { Total, Part, "ConfirmsBeforeSaving", "ValuesOnce", "" },
+        { Total, Part, "LateNumbersAdd", "LateOnce", "" },
     };
 
     // Takes ten seconds and more, so it runs only when asked for.
@@ -129,6 +138,7 @@ public sealed class SpecificationTests
     [InlineData(Keys)]
     [InlineData(Budget)]
     [InlineData(Effort)]
+    [InlineData(Total)]
     public void Every_invariant_is_broken_by_a_rule_and_every_rule_breaks_one(string module)
     {
         var rows = Bugs.Concat(ReliabilityBugs)
@@ -144,7 +154,7 @@ public sealed class SpecificationTests
     [Fact]
     public void Every_configuration_is_checked_here_or_left_to_a_faster_checker()
     {
-        var modules = new[] { Vsr, Keys, Budget, Effort };
+        var modules = new[] { Vsr, Keys, Budget, Effort, Total };
         var known = Configurations.Select(row => row.Data.Item2)
             .Concat(modules.Select(module => module + "-large.cfg"));
 

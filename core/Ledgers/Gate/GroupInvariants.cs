@@ -25,14 +25,14 @@ internal static class GroupInvariants
     {
         // Clients were told how the job ended.
         Invariant.Holds(!before.IsEnded || after.State == before.State);
-        Invariant.Holds(after.Slots.Count == before.Slots.Count);
+        Invariant.Holds(after.Parts.Count() == before.Parts.Count());
         for (var i = 0; i < before.Slots.Count; i++)
         {
             var (was, slot) = (before.Slots[i], after.Slots[i]);
             // Datacenters refuse an epoch below the newest that they have seen.
             Invariant.Holds(slot.Epoch >= was.Epoch);
             // The datacenter was told that it may forget the outcome.
-            Invariant.Holds(was.Outcome is null || ReferenceEquals(slot.Outcome, was.Outcome));
+            Invariant.Holds(was.Stage != SlotStage.Reported || ReferenceEquals(slot.Outcome, was.Outcome));
         }
     }
 
@@ -70,11 +70,13 @@ internal static class GroupInvariants
         Invariant.Holds(job.Retries.All(retry => job.RetriesOf(retry) <= job.Terms.RetryBudgetPerWorkflow));
         Invariant.Holds(job.IsEnded || job.IsCancelling
             || !JobCompletion.Check(job, isDeadlineReached: false).IsComplete);
-        var taken = job.Slots.Where(slot => slot.Datacenter.Length > 0).Select(slot => slot.Datacenter);
+        var taken = job.RivalsOf(job.Slots[0]).Where(slot => slot.Datacenter.Length > 0)
+            .Select(slot => slot.Datacenter);
         Invariant.Holds(taken.Distinct(StringComparer.Ordinal).Count() == taken.Count());
         foreach (var slot in job.Slots)
         {
-            Invariant.Holds(slot.Outcome is not null == (slot.Stage == SlotStage.Reported));
+            Invariant.Holds(slot.Outcome is not null == (slot.Stage is SlotStage.Reported or SlotStage.Lost));
+            Invariant.Holds(slot.Saved is null || slot.Stage == SlotStage.Starting);
             Invariant.Holds(slot.Datacenter.Length > 0 == (slot.Stage != SlotStage.Unassigned));
             Invariant.Holds(slot.Epoch > 0 || slot.Stage == SlotStage.Unassigned);
             Invariant.Holds(slot.Stage != SlotStage.Closed || job.IsEnded);

@@ -51,7 +51,7 @@ internal sealed class JobAdmission(
 
         var (id, spec) = (entry.NewJob, job.Spec);
         var stored = specs.Store(new JobSpec(
-            spec.Name, spec.Datacenters with { Count = 1 }, spec.RetryBudget, spec.RetryBudgetPerWorkflow,
+            spec.Name, spec.Datacenters.AnyOne(), spec.RetryBudget, spec.RetryBudgetPerWorkflow,
             BestEffort: null, Slo: null, [], [job.AwaitsBefore ? spec.Before! : spec.After!]));
         var terms = sharedTerms.Of(job.Terms with { MinDcs = 1, Deadline = null });
         entry.Group.Put(new LedgerJob(

@@ -172,7 +172,7 @@ public sealed class JobArchive
 
     /// <summary>Whether a datacenter may still report, or a repeated submission would get notes.</summary>
     private static bool IsInUse(LedgerJob job, LedgerGroup state) =>
-        job.Slots.Any(slot => slot.IsOpen)
+        job.Slots.Any(slot => slot.IsOpen || slot.Stage == SlotStage.Lost)
         || (job.Key is { } key && state.Keys.Look(key).Entry is not null
             && job.Terms.NotesOn(job.Spec).Count > 0);
 }

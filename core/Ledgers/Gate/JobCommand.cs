@@ -103,6 +103,19 @@ public abstract partial record JobCommand
         public bool JoinsCancelled { get; init; }
     }
 
+    /// <summary>Raises the bounds of a slot that may move, or keeps its newest numbers.</summary>
+    public sealed record SlotSaved(
+        [Field(1)] SlotKey Slot,
+        [Field(2, CountMax = JobLimits.WorkflowsMax)] IReadOnlyList<RunBound> Bounds,
+        [Field(3, Codec = typeof(JobFields))] SlotOutcome? Numbers) : JobCommand, IAboutSlot;
+
+    /// <summary>The slot's load has surely stopped. A new slot gets the rest of its part, for one retry.
+    /// </summary>
+    /// <param name="Outcome">Its last known numbers.</param>
+    public sealed record SlotLost(
+        [Field(1)] SlotKey Slot,
+        [Field(2, Codec = typeof(JobFields))] SlotOutcome Outcome) : JobCommand, IAboutSlot;
+
     /// <summary>Counts a retry for this attempt.</summary>
     public sealed record RetryCounted([Field(1)] AttemptKey Attempt) : JobCommand, IAboutSlot
     {

@@ -28,7 +28,7 @@ public static partial class JobCommandCodec
         while (reader.Next(out var number))
         {
             var kind = (JobCommandKind)number;
-            if (kind > JobCommandKind.OnceStarted) continue;
+            if (kind > JobCommandKind.SlotLost) continue;
             var inner = reader.Enter("command");
             command = kind == JobCommandKind.JobCreated
                 ? ReadCreated(ref inner, specs)
@@ -107,4 +107,6 @@ internal enum JobCommandKind
     JobHeld = 18,
     JobResumed = 19,
     OnceStarted = 20,
+    SlotSaved = 21,
+    SlotLost = 22,
 }

@@ -173,6 +173,8 @@ public sealed partial class JobLedger
             JobCommand.SlotStarting starting => SlotTransitions.OnSlotStarting(starting, entry),
             JobCommand.SlotReleased released => _slots.OnSlotReleased(released, entry),
             JobCommand.SlotReported reported => _slots.OnSlotReported(reported, entry),
+            JobCommand.SlotSaved saved => LostSlots.OnSlotSaved(saved, entry),
+            JobCommand.SlotLost lost => LostSlots.OnSlotLost(lost, entry),
             JobCommand.RetryCounted counted => CountedRetries.OnRetryCounted(counted, entry),
             JobCommand.BudgetShare share => BudgetShares.OnBudgetShare(share, entry),
             JobCommand.CancelRequested cancel => _completion.OnCancelRequested(cancel, entry),

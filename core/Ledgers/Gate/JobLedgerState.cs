@@ -46,8 +46,8 @@ public sealed record LedgerJob(
     /// <inheritdoc cref="JobStatus.IsHeld"/>
     public bool IsHeld { get; init; }
 
-    /// <summary>When an operator ended its hold, or its <c>before</c> steps succeeded. Its wait for cores
-    /// counts from then.</summary>
+    /// <summary>When an operator ended its hold, its <c>before</c> steps succeeded, or a part moved. Its wait
+    /// for cores counts from then.</summary>
     public WallTime? ResumedAt { get; init; }
 
     /// <summary>Why the job completed; <see cref="CompletionReason.Waiting"/> if it has not, or ended in
@@ -90,13 +90,18 @@ public sealed record LedgerJob(
         Terms.MinDcs,
         Spec.BestEffort is { WaitForAll: true },
         [
-            .. Slots.Select(slot => slot.Outcome?.State switch
+            .. Parts.Select(slot => slot.Outcome?.State switch
             {
                 null => TargetOutcome.Open,
                 SlotState.Completed => TargetOutcome.Completed,
                 _ => TargetOutcome.Failed,
             }),
         ]);
+
+    /// <summary>The slots that have its parts now: all but the lost ones.</summary>
+    public IEnumerable<LedgerSlot> Parts => Slots is [.., { Moved: not null }]
+        ? Slots.Where(slot => Slots.All(other => other.Moved?.From != slot.Slot))
+        : Slots;
 
     public bool IsEnded => State is JobState.Completed or JobState.Failed or JobState.Cancelled;
 
@@ -131,6 +136,28 @@ public sealed record LedgerJob(
 
     public LedgerSlot? Slot(int slot) => slot >= 0 && slot < Slots.Count ? Slots[slot] : null;
 
+    /// <inheritdoc cref="MovedPart.WorkflowsOf"/>
+    public IReadOnlyList<WorkflowSpec> WorkflowsOf(LedgerSlot slot) =>
+        MovedPart.WorkflowsOf(Spec, slot.Slot, slot.Moved);
+
+    /// <summary>The slots that must not share a datacenter with this one. A part that moved may join any.
+    /// </summary>
+    public IEnumerable<LedgerSlot> RivalsOf(LedgerSlot slot) =>
+        slot.Moved is null ? Slots.Where(other => other.Moved is null) : [slot];
+
+    /// <summary>A status that has only the state of the job and its numbers.</summary>
+    /// <param name="progressOf">Those of a slot that has not reported.</param>
+    internal JobStatus ToNumbers(Func<LedgerSlot, IReadOnlyList<WorkflowProgress>> progressOf) => new(
+        Id, Spec, State, Reason, 0, Submitted, Ended,
+        [
+            .. Slots.Select(slot => new SlotStatus(
+                slot.Slot, slot.Datacenter, SlotPhase.Running, "", slot.Outcome,
+                slot.Outcome is null ? progressOf(slot) : [])
+            {
+                Moved = slot.Moved,
+            }),
+        ]);
+
     public JobSummary ToSummary()
     {
         if (IsEnded && _ending?.Op != ChangedOp)
@@ -147,7 +174,9 @@ public sealed record LedgerJob(
     {
         var slots = new LedgerSlot[Slots.Count];
         for (var i = 0; i < slots.Length; i++) slots[i] = i == slot.Slot ? slot : Slots[i];
-        return this with { Slots = slots, ChangedOp = op };
+        var was = Slots[slot.Slot];
+        var more = ReferenceEquals(was.Numbers, slot.Numbers) ? 0 : slot.Bytes - was.Bytes;
+        return this with { Slots = slots, ChangedOp = op, Bytes = Bytes + more };
     }
 
     internal LedgerJob With(LedgerOnce once, long op) =>
@@ -183,6 +212,10 @@ public enum SlotStage : byte
 
     /// <summary>The datacenter reported after the job had ended.</summary>
     Closed,
+
+    /// <summary>Another slot has its part. Its outcome is its last report, until the datacenter sends the
+    /// real one.</summary>
+    Lost,
 }
 
 /// <summary>A slot of a job.</summary>
@@ -205,6 +238,16 @@ public sealed partial record LedgerSlot(
     /// <summary>Retries of the job's budget that are counted for the slot.</summary>
     public int Share { get; init; }
 
+    /// <inheritdoc cref="SlotStatus.Moved"/>
+    public MovedPart? Moved { get; init; }
+
+    /// <summary>Null unless its part may move, and may have run.</summary>
+    public SavedSlot? Saved { get; init; }
+
+    internal SlotOutcome? Numbers => Outcome ?? Saved?.Numbers;
+
+    internal long Bytes => Numbers is { } numbers ? JobFields.Measure(numbers, JobFields.Write).Bytes : 0;
+
     public static LedgerSlot Fresh(int slot, WallTime since, int share = 0) =>
         new(slot, 0, SlotStage.Unassigned, "", null, 0, []) { Share = share, Since = since };
 
@@ -217,5 +260,13 @@ public sealed partial record LedgerSlot(
 
     public SlotKey KeyIn(JobId job) => new(job, Slot, Epoch);
 
-    internal LedgerSlot In(SlotStage stage, WallTime stamp) => this with { Stage = stage, Since = stamp };
+    internal LedgerSlot In(SlotStage stage, WallTime stamp) =>
+        this with { Stage = stage, Since = stamp, Saved = null };
+
+    internal LedgerSlot Ended(SlotStage stage, SlotOutcome outcome, LedgerJob job, WallTime stamp)
+    {
+        outcome = outcome.WithOutputsWithin(JobLimits.StatusOutputBytesMax / job.Slots.Count);
+        var digest = JobFields.Measure(outcome, JobFields.Write).Digest;
+        return In(stage, stamp) with { Outcome = outcome, OutcomeDigest = digest };
+    }
 }

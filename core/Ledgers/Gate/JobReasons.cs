@@ -17,8 +17,10 @@ internal static class JobReasons
     public static string Of(LedgerJob job, CompletionCheck check)
     {
         var parts = new List<string> { Summary(job, check) };
-        foreach (var slot in job.Slots)
+        foreach (var slot in job.Parts)
         {
+            if (slot is { Moved: { } moved, Datacenter: not "" })
+                parts.Add($"{slot.Datacenter} took over the part of {job.Slots[moved.Part].Datacenter}");
             if (slot.Outcome is { State: not SlotState.Completed } outcome)
                 parts.Add($"{slot.Datacenter}: {outcome.Reason}");
             else if (slot.IsOpen)
@@ -34,7 +36,8 @@ internal static class JobReasons
 
     private static string Summary(LedgerJob job, CompletionCheck check)
     {
-        var completed = $"{check.Completed} of {job.Slots.Count} datacenters completed";
+        var what = job.Slots[^1].Moved is null ? "datacenters" : "parts";
+        var completed = $"{check.Completed} of {job.Parts.Count()} {what} completed";
         return check.Reason switch
         {
             CompletionReason.DeadlineExpired => $"{completed} before the deadline",

@@ -49,7 +49,7 @@ internal sealed class LedgerJobCodec(
         var (spec, slots) = (job.Spec, job.Slots);
         for (var i = 0; i < slots.Count; i++) if (slots[i].Slot != i) reader.Fail($"slot {i} is missing");
         if (reader.Fault is not null) return null;
-        var bytes = spec!.Bytes.Length + slots.Sum(BytesOfOutcome) + LedgerJob.BytesOf(job.Once);
+        var bytes = spec!.Bytes.Length + slots.Sum(slot => slot.Bytes) + LedgerJob.BytesOf(job.Once);
         return new LedgerJob(
             job.Id, spec, job.Submitted, job.State, texts.Of(job.Reason), job.Cancelled, job.Ended,
             job.ChangedOp, bytes, slots.ToArray(), job.Key,
@@ -97,9 +97,6 @@ internal sealed class LedgerJobCodec(
         }
     }
 
-    private static long BytesOfOutcome(LedgerSlot slot) =>
-        slot.Outcome is { } outcome ? JobFields.Measure(outcome, JobFields.Write).Bytes : 0;
-
     private static void WriteSlot(FieldWriter writer, LedgerSlot slot)
     {
         writer.Number(1, slot.Slot);
@@ -111,6 +108,8 @@ internal sealed class LedgerJobCodec(
         if (slot.Share > 0) writer.Number(7, slot.Share);
         if (slot.ShareRevision > 0) writer.Number(8, slot.ShareRevision);
         writer.Number(9, slot.Since.UnixMilliseconds);
+        if (slot.Moved is { } moved) writer.Nested(10, moved, MovedPart.Write);
+        if (slot.Saved is { } saved) writer.Nested(11, saved, SavedSlot.Write);
     }
 
     private LedgerSlot? ReadSlot(ref FieldReader reader)
@@ -121,6 +120,8 @@ internal sealed class LedgerJobCodec(
         var stage = SlotStage.Unassigned;
         var datacenter = "";
         SlotOutcome? outcome = null;
+        MovedPart? moved = null;
+        SavedSlot? saved = null;
         var refusals = new List<SlotRefusal>();
         while (reader.Next(out var field))
         {
@@ -128,13 +129,15 @@ internal sealed class LedgerJobCodec(
             {
                 case 1: number = reader.Integer("slot", 0, JobLimits.DatacentersMax - 1); break;
                 case 2: epoch = reader.Integer("epoch", 0, JobLimits.EpochMax); break;
-                case 3: stage = reader.Choice("stage", SlotStage.Closed); break;
+                case 3: stage = reader.Choice("stage", SlotStage.Lost); break;
                 case 4: datacenter = reader.Text("datacenter", JobLimits.NameLengthMax); break;
                 case 5: outcome = reader.Nested("outcome", SlotOutcome.Read); break;
                 case 6: reader.Element("refusals", refusals, int.MaxValue, SlotRefusal.Read); break;
                 case 7: share = reader.Integer("share", 0, JobLimits.RetryBudgetMax); break;
                 case 8: shareRevision = reader.Number("shareRevision", 0); break;
                 case 9: since = new WallTime(reader.Number("since")); break;
+                case 10: moved = reader.Nested("moved", MovedPart.Read); break;
+                case 11: saved = reader.Nested("saved", SavedSlot.Read); break;
                 default: break;
             }
         }
@@ -150,6 +153,8 @@ internal sealed class LedgerJobCodec(
             Share = share,
             ShareRevision = shareRevision,
             Since = since,
+            Moved = moved,
+            Saved = saved,
         };
     }
 

@@ -11,19 +11,12 @@ internal static class LedgerJobEnding
     public static JobEnding? Of(LedgerJob job)
     {
         if (!job.IsEnded) return null;
-        var (spec, runs) = (job.Spec, new List<WorkflowRun>());
+        var (spec, status) = (job.Spec, job.ToNumbers(_ => []));
+        var results = job.Slots.SelectMany(slot => slot.Outcome?.Workflows ?? []);
+        if (results.Any(result => result.Workflow >= spec.Workflows.Count)) return null;
         try
         {
-            foreach (var slot in job.Slots)
-            {
-                foreach (var result in slot.Outcome?.Workflows ?? [])
-                {
-                    if (result.Workflow >= spec.Workflows.Count) return null;
-                    runs.Add(WorkflowRun.Of(
-                        slot.Datacenter, slot.Outcome!.State, spec.Workflows[result.Workflow], result));
-                }
-            }
-
+            List<WorkflowRun> runs = [.. status.Slots.SelectMany(slot => SlotRuns.Of(status, slot))];
             var judgement = JobJudgement.Of(
                 spec, job.State, job.State == JobState.Completed ? runs : [], job.Terms.MaxMissingLoad,
                 isAborted: job.Crossed is not null, job.IsRestored);

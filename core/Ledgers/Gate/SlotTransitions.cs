@@ -1,4 +1,3 @@
-using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Results;
@@ -21,7 +20,7 @@ internal sealed class SlotTransitions(JobCompletion completion)
         // The slot must be free first, or two datacenters could run it.
         if (key.Epoch != slot.Epoch + 1 || slot.Stage != SlotStage.Unassigned) return JobVerdict.Conflict;
         if (key.Epoch > JobLimits.EpochMax || assigned.Datacenter.Length == 0) return JobVerdict.Conflict;
-        if (job.Slots.Any(other => other.Datacenter == assigned.Datacenter)) return JobVerdict.Conflict;
+        if (job.RivalsOf(slot).Any(one => one.Datacenter == assigned.Datacenter)) return JobVerdict.Conflict;
 
         entry.Group.Put(job.With(slot.For(assigned.Datacenter, key.Epoch, entry.Stamp), entry.Op));
         return JobVerdict.Applied;
@@ -42,7 +41,7 @@ internal sealed class SlotTransitions(JobCompletion completion)
     {
         if (LocateReserved(moved.Slot, entry, out var job, out var slot) is { } fault) return fault;
         if (slot.Epoch >= JobLimits.EpochMax || moved.Datacenter.Length == 0) return JobVerdict.Conflict;
-        if (job.Slots.Any(other => other.Datacenter == moved.Datacenter)) return JobVerdict.Conflict;
+        if (job.RivalsOf(slot).Any(one => one.Datacenter == moved.Datacenter)) return JobVerdict.Conflict;
 
         entry.Group.Put(job.With(slot.For(moved.Datacenter, slot.Epoch + 1, entry.Stamp), entry.Op));
         return JobVerdict.Applied;
@@ -83,6 +82,7 @@ internal sealed class SlotTransitions(JobCompletion completion)
         if (entry.Group.Locate(reported.Slot, out var job, out var slot) is { } fault) return fault;
         if (reported.Slot.Epoch > slot.Epoch) return JobVerdict.Conflict;
         if (slot.Stage == SlotStage.Unassigned) return JobVerdict.Stale;
+        if (slot.Stage == SlotStage.Lost) return LostSlots.OnReported(job, slot, reported.Outcome, entry);
         if (!slot.IsOpen) return JobVerdict.Duplicate;
         slot = BudgetShares.WithoutUnused(job, slot, reported.Outcome.RetriesGranted);
         if (job.IsEnded && (IsMergedLate(job, reported.Outcome) || JoinsCancelled(job, reported)))
@@ -140,15 +140,6 @@ internal sealed class SlotTransitions(JobCompletion completion)
     }
 
     private static LedgerJob WithOutcome(
-        LedgerJob job, LedgerSlot slot, SlotOutcome outcome, GroupEntry entry)
-    {
-        outcome = outcome.WithOutputsWithin(JobLimits.StatusOutputBytesMax / job.Slots.Count);
-        var (digest, bytes) = JobFields.Measure(outcome, JobFields.Write);
-        var done = slot.In(SlotStage.Reported, entry.Stamp) with
-        {
-            Outcome = outcome,
-            OutcomeDigest = digest,
-        };
-        return job.With(done, entry.Op) with { Bytes = job.Bytes + bytes };
-    }
+        LedgerJob job, LedgerSlot slot, SlotOutcome outcome, GroupEntry entry) =>
+        job.With(slot.Ended(SlotStage.Reported, outcome, job, entry.Stamp), entry.Op);
 }

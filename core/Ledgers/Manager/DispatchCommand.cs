@@ -30,6 +30,8 @@ public abstract partial record DispatchCommand
         /// <summary>When the job was submitted; slots queue in that order. Null in older entries.</summary>
         [Field(18, Min = long.MinValue)]
         public WallTime? Submitted { get; init; }
+
+        internal bool HasMoved => Spec.Workflows[0].LoadPart is { HasMoved: true };
     }
 
     /// <summary>The datacenter refuses the slot for good, because the gate may give it to another datacenter.

@@ -12,7 +12,7 @@ public sealed partial class DispatchLedger
         WallTime stamp, DispatchCommand.SlotReserved reserved) =>
         (IsKeyKeptByEndedJob(reserved)
             ? DispatchStanding.KeyTaken
-            : _keys.CheckOrReserve(reserved.Key, reserved.Slot.Job, stamp)) switch
+            : _keys.CheckOrReserve(reserved.Key, reserved.Slot.Job, stamp, reserved.HasMoved)) switch
         {
             DispatchStanding.Reserved or DispatchStanding.Held => null,
             DispatchStanding.Over => (DispatchVerdict.Gone, "the job has already ended here"),

@@ -176,6 +176,9 @@ public sealed partial class SlotRecord
     /// <summary>How the slot ended; null while it can still run.</summary>
     public SlotOutcome? Outcome { get; internal set; }
 
+    /// <inheritdoc cref="LoadPart.MayMove"/>
+    public bool MayMove => Spec.Workflows[0].LoadPart is { MayMove: true };
+
     public bool IsStarted => StartedAt is not null;
 
     /// <summary>Bytes of its spec and outcomes.</summary>

@@ -41,7 +41,7 @@ internal sealed class JobEnds(
             if (after.BestEffort.Enabled && after.Completion != CompletionReason.Waiting)
                 turn.Tell(new TelemetryEvent.BestEffortCompleted(
                     after.Id, after.Completion, after.State == JobState.Completed,
-                    after.BestEffort.Completed, after.Slots.Count));
+                    after.BestEffort.Completed, after.Parts.Count()));
         }
 
         // A child leaves the ledger at its end.

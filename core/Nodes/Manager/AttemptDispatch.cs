@@ -25,10 +25,11 @@ internal sealed partial class AttemptDispatch(
     SlotOutcomes outcomes,
     RetryGrants retries,
     ProgressTimes progress,
-    AttemptLatencies latencies)
+    AttemptLatencies latencies,
+    AttemptTracks tracks)
 {
-    // One for each live attempt.
-    private readonly SortedMap<AttemptKey, AttemptTrack> _tracks = [];
+    [NotInFingerprint("the primary covers it")]
+    private readonly SortedMap<AttemptKey, AttemptTrack> _tracks = tracks.All;
 
     // Attempts whose end is proposed and not yet committed; true when the worker waits for the answer.
     private readonly SortedMap<AttemptKey, bool> _ending = [];
@@ -160,8 +161,9 @@ internal sealed partial class AttemptDispatch(
             {
                 // The lease counts from when this heartbeat was sent. With an older fence, an earlier
                 // primary may still grant a later one.
-                if (heartbeat.Fence == context.Fence)
-                    _tracks[item.Attempt].LoadMax = item.Age + context.Config.LeaseTerm;
+                if (heartbeat.Fence != context.Fence) continue;
+                _tracks[item.Attempt].LoadMax = item.Age + context.Config.LeaseTerm;
+                contacts.Cover(item.Attempt);
                 continue;
             }
 
@@ -188,6 +190,7 @@ internal sealed partial class AttemptDispatch(
             var now = context.Now;
             _tracks.Add(one.Attempt, new AttemptTrack { StartedAt = now, ReportedAt = now, SavedAt = now });
             context.Tell(new TelemetryEvent.AttemptStarted(one.Attempt, one.Worker));
+            contacts.Cover(one.Attempt);
             Send(one.Attempt);
         }
 

@@ -30,6 +30,9 @@ internal sealed partial class AttemptTrack
     /// until a heartbeat tells its age.</summary>
     public Duration? LoadMax { get; set; }
 
+    /// <summary>Since when this primary can tell how old its workload is at most.</summary>
+    public Instant? KnownAt { get; set; }
+
     public RunStats Stats { get; set; } = RunStats.None;
 
     /// <summary>Its workload did not start before.</summary>

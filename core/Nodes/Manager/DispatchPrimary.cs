@@ -29,6 +29,7 @@ internal sealed partial class DispatchPrimary
     private readonly SlotOutcomes _outcomes;
     private readonly RetryGrants _retries;
     private readonly AttemptLatencies _latencies;
+    private readonly AttemptTracks _tracks;
     private readonly AttemptDispatch _attempts;
     [NotInFingerprint("has no state")]
     private readonly ProgressReports _reports;
@@ -47,15 +48,17 @@ internal sealed partial class DispatchPrimary
         _waits = new ExpectedWaits(context, _workers, _starts, _placement, _pauses);
         _answers = new ReservationAnswers(context, _placement, _waits);
         _progress = new ProgressTimes(context);
-        _contacts = new SlotContacts(context, _waits, _answers, _placement, _progress);
+        _tracks = new AttemptTracks(context);
+        _contacts = new SlotContacts(context, _tracks, _waits, _answers, _placement, _progress);
         _watch = new WorkerWatch(context, _workers, _starts, _placement, _contacts, heartbeats);
         _outcomes = new SlotOutcomes(context, _contacts, _progress);
         _retries = new RetryGrants(context, _outcomes, _progress, rng);
         _latencies = new AttemptLatencies(context);
         _attempts = new AttemptDispatch(
-            context, _workers, _watch, _starts, _contacts, _outcomes, _retries, _progress, _latencies);
+            context, _workers, _watch, _starts, _contacts, _outcomes, _retries, _progress, _latencies,
+            _tracks);
         _reports = new ProgressReports(
-            context, _workers, _starts, _contacts, _attempts, _pauses, nextRevision);
+            context, _workers, _starts, _contacts, _attempts, _tracks, _pauses, nextRevision);
         _slots = new SlotCommands(
             context, _workers, _starts.Releases, _answers, _contacts, _outcomes, _attempts, _progress);
         _keys = new DispatchKeyExpiry(context);

@@ -17,6 +17,7 @@ internal sealed class ProgressReports(
     ProposedStarts starts,
     SlotContacts contacts,
     AttemptDispatch attempts,
+    AttemptTracks tracks,
     Pauses pauses,
     Func<long> nextRevision)
 {
@@ -26,6 +27,8 @@ internal sealed class ProgressReports(
     public void Send(SlotKey key)
     {
         var slot = context.Ledger.Find(key)!;
+        // Workflows that were stopped would look like failed ones, and keep the part from moving.
+        if (slot is { MayMove: true, IsCancelling: true }) return;
         var workflows = Enumerable.Range(0, slot.Workflows.Count).Select(i => ProgressOf(slot, i)).ToList();
         var progressed = new Message.SlotProgressed(
             key, context.Boot, nextRevision(), PooledParts.Of(slot.Spec, workflows));
@@ -46,6 +49,7 @@ internal sealed class ProgressReports(
             Started = workflow.Attempts > 0 ? workflow.StartedAt : null,
             Reason = ReasonOf(slot, index, wait?.For),
             Wait = wait,
+            Unknown = slot.MayMove ? tracks.UnknownOf(slot, index) : Duration.Zero,
             RetriesGranted = slot.Budget.ConsumedByWorkflow[index],
             RetryCauses = [.. RetriesOf(workflow).Select(retry => retry.Cause)],
             RetryAttempts = workflow.Handovers > 0 ? [.. RetriesOf(workflow).Select(one => one.Attempt)] : [],

@@ -12,6 +12,7 @@ namespace Hyperscale.Det.Nodes.Manager;
 [Fingerprinted]
 internal sealed partial class SlotContacts(
     DispatchContext context,
+    AttemptTracks tracks,
     ExpectedWaits waits,
     ReservationAnswers answers,
     CorePlacement placement,
@@ -84,6 +85,15 @@ internal sealed partial class SlotContacts(
         else AskLater(slot);
     }
 
+    /// <summary>The attempt's age is known. If its part may move, it runs only after the answer to a later
+    /// question, which tells its bound.</summary>
+    public void Cover(AttemptKey attempt)
+    {
+        if (tracks.All[attempt].KnownAt is not null || !context.Ledger.Find(attempt.Slot)!.MayMove) return;
+        tracks.All[attempt].KnownAt = context.Now;
+        if (_contacts.ContainsKey(attempt.Slot)) _askAt.Set(attempt.Slot, context.Now + AskPause);
+    }
+
     /// <summary>The slot ended or is being cancelled.</summary>
     public void End(SlotKey slot)
     {
@@ -117,9 +127,10 @@ internal sealed partial class SlotContacts(
         ? []
         :
         [
-            .. from slot in context.Ledger.LiveOn(worker).Select(attempt => attempt.Slot).Distinct()
+            .. from attempts in context.Ledger.LiveOn(worker).GroupBy(attempt => attempt.Slot)
+               let slot = attempts.Key
                let end = ConfirmedUntil(slot)
-               where end is not null
+               where end is not null && attempts.All(one => tracks.IsCovered(one, _contacts[slot].WantedAt))
                select new SlotTerm(slot, Duration.Longer(end.Value - context.Now, Duration.Zero)),
         ];
 
@@ -178,6 +189,7 @@ internal sealed partial class SlotContacts(
         var question = new Message.SlotHeld(slot, context.Boot, context.Now.Nanoseconds)
         {
             Cores = held.IsReserved ? waits.WaitOf(held) : null,
+            Bounds = tracks.BoundsOf(held),
         };
         foreach (var gate in gates) context.Send(gate, question);
         AskLater(slot);

@@ -17,10 +17,6 @@ internal sealed partial class RunningAttempts(
     /// <summary>How long an attempt waits for its files.</summary>
     private static readonly Duration FilesTerm = Duration.FromMinutes(5);
 
-    /// <summary>The manager gets this long to stop a slot that is without a gate, before the worker
-    /// does.</summary>
-    private static readonly Duration TermGrace = Duration.FromSeconds(1);
-
     /// <summary>What a workload needs beyond its duration to start, to end and to report.</summary>
     private static readonly Duration EndMargin = Duration.FromSeconds(2);
 
@@ -57,6 +53,14 @@ internal sealed partial class RunningAttempts(
     /// <param name="manager">Who is asked for them first.</param>
     public void Start(AttemptKey attempt, WorkflowSpec workflow, NodeFiles files, NodeId manager, Turn turn)
     {
+        if (workflow.IsDone)
+        {
+            const string reason = "it had completed before its part moved";
+            var done = new AttemptOutcome(AttemptState.Completed, reason, null, RunStats.None, default);
+            finished.Add(new Message.AttemptFinished(attempt, done), turn);
+            return;
+        }
+
         var missing = new SortedKeys<FileId>(
             workflow.Files.Select(file => file.Id).Where(file => !files.Has(file, turn.Now)));
         var workload = new Workload(attempt, workflow, config, _memoryBytes, _stopAt, turn.Now)
@@ -66,13 +70,9 @@ internal sealed partial class RunningAttempts(
         _workloads.Add(attempt, workload);
         CoresUsed += workflow.Cores;
         Invariant.Holds(CoresUsed <= config.Cores + SpareCores);
-        if (missing.Count == 0)
-        {
-            Run(workload, turn);
-            return;
-        }
-
         _stopAt.Set(attempt, turn.Now + FilesTerm);
+        RunIfReady(workload, turn);
+        HurryForTerms(turn.Now);
         // A file that cannot come is settled at once.
         foreach (var file in missing.ToList()) files.Want(file, turn, manager);
     }
@@ -90,7 +90,7 @@ internal sealed partial class RunningAttempts(
             }
 
             workload.MissingFiles.Remove(settled.File);
-            if (workload is { MissingFiles.Count: 0, Cause: null }) Run(workload, turn);
+            RunIfReady(workload, turn);
         }
     }
 
@@ -150,18 +150,35 @@ internal sealed partial class RunningAttempts(
         }
     }
 
-    public void TakeTerms(IReadOnlyList<SlotTerm> terms, Instant now)
+    /// <param name="askedAt">When the heartbeat was sent that they answer.</param>
+    public void TakeTerms(IReadOnlyList<SlotTerm> terms, Instant askedAt, Turn turn)
     {
         foreach (var term in terms)
-            foreach (var workload in _workloads.Values)
-                if (workload.Attempt.Slot == term.Slot) workload.AbandonedAt = now + term.Left + TermGrace;
+        {
+            foreach (var workload in Workloads.Where(one => one.Attempt.Slot == term.Slot))
+            {
+                workload.TakeTerm(term.Left, askedAt, turn.Now);
+                RunIfReady(workload, turn);
+            }
+        }
     }
 
+    /// <summary>Only the answer to a heartbeat has terms, so the next one comes early for a new workload
+    /// that needs one.</summary>
+    public void HurryForTerms(Instant now)
+    {
+        if (Workloads.Any(one => one.AwaitsTerm && now - one.AcceptedAt < config.HeartbeatInterval))
+            lease.Hurry(now + (config.HeartbeatInterval / 10));
+    }
+
+    /// <summary>A part that may move ends as with its lease, so that it can go on.</summary>
     public void StopAbandoned(string datacenter, Turn turn)
     {
         foreach (var workload in _workloads.Values)
-            if (workload.AbandonedAt <= turn.Now)
-                workload.Stop(StopCause.Cancelled, SlotTerm.ReasonOf(datacenter), turn);
+        {
+            var cause = workload.MayMove ? StopCause.LeaseExpired : StopCause.Cancelled;
+            if (workload.AbandonedAt <= turn.Now) workload.Stop(cause, SlotTerm.ReasonOf(datacenter), turn);
+        }
     }
 
     public void StopOverdue(Turn turn)
@@ -193,8 +210,11 @@ internal sealed partial class RunningAttempts(
         }
     }
 
-    private void Run(Workload workload, Turn turn)
+    private void RunIfReady(Workload workload, Turn turn)
     {
+        if (workload is not { StartedAt: null, Cause: null, MissingFiles.Count: 0 }) return;
+        if (workload.AwaitsTerm) return;
+        if (workload.MayMove && Instant.Sooner(workload.AbandonedAt, lease.Until) <= turn.Now) return;
         Invariant.Holds(lease.IsHeld);
         turn.Tell(new TelemetryEvent.AttemptStarted(workload.Attempt, worker));
         workload.Run(turn);
@@ -203,7 +223,9 @@ internal sealed partial class RunningAttempts(
     private void EndWithoutFiles(Workload workload, Turn turn)
     {
         var late = workload.Spec.Files.FirstOrDefault(file => workload.MissingFiles.Contains(file.Id));
-        workload.Stop(StopCause.NoFiles, $"the file {late?.Name} did not arrive within {FilesTerm}", turn);
+        // With all its files, it has waited for its first term.
+        var cause = late is null ? StopCause.LeaseExpired : StopCause.NoFiles;
+        workload.Stop(cause, $"the file {late?.Name} did not arrive within {FilesTerm}", turn);
         OnExited(new NodeInput.WorkloadExited(workload.Attempt, null, RunStats.None, default, null), turn);
     }
 

@@ -57,6 +57,10 @@ internal sealed partial class WorkerLease(NodeId firstManager, WorkerConfig conf
         return _sequence;
     }
 
+    public void Hurry(Instant at) => HeartbeatAt = Instant.Sooner(HeartbeatAt, at);
+
+    public Instant AskedAt(Message.HeartbeatAnswered answered) => _heartbeats[answered.Sequence];
+
     public bool IsStale(Message.HeartbeatAnswered answered) =>
         answered.Fence < Fence || !_heartbeats.ContainsKey(answered.Sequence);
 

@@ -145,12 +145,7 @@ public sealed partial class WorkerNode : INode, IServingNode
 
     private NodeVerdict OnTick(Turn turn)
     {
-        if (_lease.HeartbeatAt <= turn.Now)
-        {
-            _running.StopAbandoned(_datacenter.Name, turn);
-            Heartbeat(turn);
-        }
-
+        if (_lease.HeartbeatAt <= turn.Now) Heartbeat(turn);
         _running.StopOverdue(turn);
         _finished.Tick(turn);
         _running.SendDueProgress(turn);
@@ -161,8 +156,10 @@ public sealed partial class WorkerNode : INode, IServingNode
     private NodeVerdict OnHeartbeatAnswered(NodeId from, Message.HeartbeatAnswered answered, Turn turn)
     {
         if (_lease.IsStale(answered)) return NodeVerdict.Stale;
-        _running.TakeTerms(answered.Terms, turn.Now);
-        return _lease.Renew(from, answered, turn);
+        var askedAt = _lease.AskedAt(answered);
+        var verdict = _lease.Renew(from, answered, turn);
+        _running.TakeTerms(answered.Terms, askedAt, turn);
+        return verdict;
     }
 
     private NodeVerdict OnStartAttempt(NodeId from, Message.StartAttempt start, Turn turn)
@@ -315,7 +312,10 @@ public sealed partial class WorkerNode : INode, IServingNode
 
     private void Heartbeat(Turn turn)
     {
+        // First, so that no lease begins after the end of a running workload's term.
+        _running.StopAbandoned(_datacenter.Name, turn);
         var sequence = _lease.NextHeartbeat(turn.Now);
+        _running.HurryForTerms(turn.Now);
         var inventory = _running.Workloads.Select(workload => InventoryOf(workload, turn.Now))
             .Concat(_finished.Attempts.Select(attempt => new AttemptInventory(attempt, IsFinished: true)))
             .ToList();

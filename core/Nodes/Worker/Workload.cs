@@ -20,6 +20,10 @@ internal sealed partial class Workload(
 {
     public const string HandoverReason = "its worker stops and handed it over";
 
+    /// <summary>The manager gets this long to stop a slot that is without a gate, before the worker
+    /// does.</summary>
+    private static readonly Duration TermGrace = Duration.FromSeconds(1);
+
     private readonly Outbox<GuardEffect> _fromGuard = new();
     private readonly WorkerConfig _config = config;
     private readonly long _workerBytes = workerBytes;
@@ -39,13 +43,21 @@ internal sealed partial class Workload(
 
     public required SortedKeys<FileId> MissingFiles { get; init; }
 
-    /// <summary>Null while it waits for its files.</summary>
+    /// <summary>Null while it waits for its files, or for the gates.</summary>
     public Instant? StartedAt { get; private set; }
 
     public StopCause? Cause { get; private set; }
 
     /// <summary>When it has been without a gate for as long as its job allows.</summary>
-    public Instant AbandonedAt { get; set; } = Instant.Never;
+    public Instant AbandonedAt { get; private set; } = Instant.Never;
+
+    public Instant AcceptedAt { get; } = now;
+
+    /// <inheritdoc cref="LoadPart.MayMove"/>
+    public bool MayMove => Spec.LoadPart is { MayMove: true };
+
+    /// <summary>Whether it must not start, because no gate has confirmed it yet.</summary>
+    public bool AwaitsTerm => MayMove && AbandonedAt == Instant.Never;
 
     public RunStats Reported { get; set; } = RunStats.None;
 
@@ -53,6 +65,16 @@ internal sealed partial class Workload(
     public RunStats Stats => Guard is { } guard
         ? Reported with { CpuMilliseconds = guard.CpuMilliseconds, PeakMemoryBytes = guard.PeakMemoryBytes }
         : Reported;
+
+    /// <summary>A heartbeat's answer says how long its slot may still run without a gate.</summary>
+    /// <param name="askedAt">When that heartbeat was sent.</param>
+    public void TakeTerm(Duration left, Instant askedAt, Instant answeredAt)
+    {
+        if (!MayMove) AbandonedAt = answeredAt + left + TermGrace;
+        // The gates rely on this time, so a late answer must not prolong it. An earlier heartbeat's answer
+        // may be about other attempts.
+        else if (askedAt >= AcceptedAt) AbandonedAt = askedAt + left;
+    }
 
     public void Run(Turn turn)
     {
@@ -133,7 +155,8 @@ internal sealed partial class Workload(
     public void CheckInvariants()
     {
         Invariant.Holds(stopAt.TryGet(Attempt, out _));
-        Invariant.Holds(StartedAt is not null || MissingFiles.Count > 0 || Cause is not null);
+        Invariant.Holds(StartedAt is not null || MissingFiles.Count > 0 || MayMove || Cause is not null);
+        Invariant.Holds(StartedAt is null || !AwaitsTerm);
         Guard?.CheckInvariants();
         // A workload that its guard kills is stopping, for this reason unless an earlier one exists.
         Invariant.Holds(Guard?.Evidence is null || Cause == StopCause.Guarded);

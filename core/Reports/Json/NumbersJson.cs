@@ -32,6 +32,10 @@ public sealed record NumbersJson(
     /// <summary>For how long load was made, all attempts and datacenters together.</summary>
     public decimal LoadSeconds { get; init; }
 
+    /// <summary>Requests a second; only in the totals and workflows of a job whose part has moved.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public decimal? Rate { get; init; }
+
     /// <summary>Processor time that the workloads used; absent where it was not measured.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public decimal? CpuSeconds { get; init; }
@@ -51,7 +55,11 @@ public sealed record NumbersJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LatencyJson? Lag { get; init; }
 
-    public static NumbersJson Of(ReportRow row) => Of(row.Stats) with { IsUnknown = row.IsUnknown };
+    public static NumbersJson Of(ReportRow row) => Of(row.Stats) with
+    {
+        IsUnknown = row.IsUnknown,
+        Rate = (decimal?)row.RateMillionths / 1_000_000m,
+    };
 
     public static NumbersJson Of(RunStats stats)
     {

@@ -57,6 +57,10 @@ public sealed record ReportJson(
     /// datacenter.</summary>
     public IReadOnlyList<CellJson> Cells { get => field ?? []; init; }
 
+    /// <summary>One for each slot of a job with a total load, or one that may move; else absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ShareJson>? Shares { get; init; }
+
     /// <summary>Workflows that their guards killed, with the evidence; absent when there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<KilledJson>? Killed { get; init; }
@@ -132,6 +136,7 @@ public sealed record ReportJson(
             .. status.IsMasked ? [MaskNote] : Array.Empty<string>(),
         ],
         Repeats = [.. report.Runs.Where(run => run.Attempts > 1).Select(RepeatJson.Of)],
+        Shares = ShareJson.In(status),
         Killed = KilledIn(report),
         Failures = FailureJson.Of(report.Failures),
         Slowest = TracedRequestJson.In(report),
@@ -167,7 +172,7 @@ public sealed record ReportJson(
         // Only comparisons and later jobs need the rest, and a running job is asked for often.
         if (!status.IsTerminal) return part;
         var runs = report.Runs.Where(run => run.Workflow == row.Workflow).ToList();
-        List<StageJson> stages = runs.Exists(run => run.Attempts > 1)
+        List<StageJson> stages = runs.Exists(run => run.Attempts > 1 || run.Moved is not null)
             ? []
             : [.. StageStats.Of(workflow, row.Stats.Timeline).Select(StageJson.Of)];
         return part with

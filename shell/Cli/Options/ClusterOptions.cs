@@ -55,6 +55,8 @@ internal sealed class ClusterOptions
         return shape with
         {
             Datacenters = Grown(_datacenters, shape.Datacenters, job.Datacenters.Count),
+            // A data directory keeps the datacenters that it has.
+            Names = shape.DataDirectory is null ? [.. job.Datacenters.Named] : [],
             Workers = Grown(_workers, shape.Workers, job.Workflows.Max(workflow => workflow.Part.Count)),
             Cores = Grown(_cores, shape.Cores, job.Workflows.Max(workflow => workflow.Cores)),
         };

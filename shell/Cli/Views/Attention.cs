@@ -42,10 +42,12 @@ internal sealed class Attention(TimeProvider time)
             let places = SlotLines.Places(same.OfType<SlotJson>().Where(slot => slot.Datacenter != ""))
             select places == "" ? same.Key : $"{places}: {same.Key}";
         var failures = status.State == JobState.Cancelling ? [] : SlotLines.Failures(status.Slots, 0);
+        var moves = status.Slots.Where(slot => slot is { Share.From: not null, Datacenter: not "" })
+            .Select(slot => SlotLines.Share(slot.Share!));
         return
         [
             .. ProgressSheet.Silences(status).Concat(lasting).Select(AttentionLine.OfWait),
-            .. ProgressSheet.Retries(status).Concat(failures.Select(line => line.Text))
+            .. ProgressSheet.Retries(status).Concat(failures.Select(line => line.Text)).Concat(moves)
                 .Select(text => new AttentionLine(Figures.Clean(text), text)),
         ];
     }

@@ -23,6 +23,8 @@ internal static class ExplanationView
         foreach (var (name, steps) in OnceLines.Of(job.Before, job.After))
             context.Out.WriteLine(Figures.Clean($"{name}: {steps}"));
         Screen.Draw(Slots(job.Slots), context);
+        foreach (var line in SlotLines.Shares(job.Slots.Select(slot => slot.Share)))
+            context.Out.WriteLine(Figures.Clean(line));
         if (job.Waits.Count > 0) Screen.Draw(Waits(job.Waits, now), context);
         var workflows = job.Slots
             .SelectMany(slot => slot.Workflows.Where(IsWorthTelling).Select(workflow => (slot, workflow)))
@@ -42,7 +44,8 @@ internal static class ExplanationView
         DrawSlo(job.Slo, context);
         foreach (var slot in job.Slots)
         {
-            foreach (var (datacenter, reason) in slot.Refusals)
+            var refusals = slot.Refusals.Where(one => one.Datacenter != slot.Share?.From);
+            foreach (var (datacenter, reason) in refusals)
                 context.Out.WriteLine(Figures.Clean(
                     $"{datacenter} refused slot {Figures.Count(slot.Slot)}: {reason}"));
         }

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Previews;
 using Hyperscale.Det.Shell.Terminal;
 
@@ -16,10 +17,30 @@ internal static class PreviewView
         context.Out.WriteLine(Figures.Clean(
             $"'{job.Name}' would send {about}{Figures.Counted(preview.Requests, "request")} in "
             + $"{Rounded(preview.Length)}, if the target answers each one well after {latency}"));
+        foreach (var line in Shares(job, preview)) context.Out.WriteLine(Figures.Clean(line));
         foreach (var workflow in preview.Workflows) Show(workflow, context);
         var programs = job.Workflows.Where(one => one is { Kind: not WorkflowKind.Http, Part.Index: 0 });
         foreach (var name in programs.Select(one => Figures.Clean(one.Name)))
             context.Out.WriteLine($"\nworkflow '{name}' is not previewed: it runs a program");
+    }
+
+    private static IEnumerable<string> Shares(JobSpec job, JobPreview preview)
+    {
+        var (places, load) = (job.Datacenters, preview.Workflows.Skip(job.Before is null ? 0 : 1));
+        var requests = load.SkipLast(job.After is null ? 0 : 1).Sum(workflow => workflow.Requests);
+        for (var part = 0; places.IsTotal && part < Math.Min(places.Count, places.Shares.Count + 1); part++)
+        {
+            var where = places.Shares.ElementAtOrDefault(part)?.Datacenter
+                ?? (part == 0 ? "each datacenter" : "each other datacenter");
+            yield return $"{DatacenterShare.Percent(places.MillionthsOf(part))} of the load in {where}: "
+                + $"about {Figures.Counted(places.PartOf(part)!.Of(requests), "request")}";
+        }
+
+        if (!places.MovesOnLoss) yield break;
+        var pause = Rounded(SlotContact.StoppedAfter(job.StopWithoutGate!.Value));
+        yield return $"if a datacenter is lost, its part pauses for up to {pause}, goes on in "
+            + (places.Only.Count > 0 ? $"another of {string.Join(", ", places.Only)}" : "another one")
+            + ", and ends that much later";
     }
 
     private static void Show(WorkflowPreview workflow, CliContext context)

@@ -24,10 +24,12 @@ internal static class ProgressSheet
 
     /// <summary>What datacenters wait for, or how they ended if not well; a line for each.</summary>
     public static IEnumerable<string> Reasons(StatusJson status) => status.Slots
-        .Where(slot => slot.Phase != SlotPhase.Running && slot.State is not SlotState.Completed)
+        .Where(slot => slot.Phase != SlotPhase.Running || slot is { Share: not null, SilentSeconds: > 0 })
+        .Where(slot => slot.State is not SlotState.Completed)
         .Where(slot => slot.Reason.Length > 0)
         .Select(slot => $"{SlotLines.Place(slot)}: {slot.Reason}")
         .Concat(OnceLines.Of(status.Before, status.After).Select(line => $"{line.Name}: {line.State}"))
+        .Concat(SlotLines.Shares(status.Slots.Select(slot => slot.Share)))
         .Concat(Retries(status))
         .Concat(Silences(status));
 

@@ -7,8 +7,16 @@ function datacentersSection({ report, isTerminal }, plots, partsTable) {
       ({ key: `cell ${JSON.stringify([name, cell.workflow])}`, name: cell.workflow, numbers: cell.numbers, isMember: true }))]);
   return section('datacenters', 'Datacenters', 'Datacenters',
     isTerminal ? el('p', {}, coverageText(report.coverage)) : null,
+    report.shares ? sharesTable(report.shares) : null,
     plotRow(plots.compared('datacenter', report.timeline, datacenters.filter(part => part.timeline))),
     parts.length === 0 ? null : partsTable.of(parts), generators(report.workers));
+}
+
+function sharesTable(shares) {
+  const rows = shares.map(({ datacenter, percent, from, isLost, plannedRequests, requests }) => [
+    datacenter || '–', `${Number(percent.toFixed(2))}%`, plannedRequests === null ? '–' : numberText(plannedRequests),
+    numberText(requests), [from && `took over from ${from}`, isLost && 'was lost'].filter(Boolean).join('; ')]);
+  return table('The shares of the load, in requests', ['datacenter', '#share', '#planned', '#sent', 'move'], rows);
 }
 
 function coverageText(coverage) {

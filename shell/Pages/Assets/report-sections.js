@@ -32,7 +32,7 @@ function notesSection({ notes }) {
 }
 
 function incompleteSection({ slots }) {
-  const rows = slots.flatMap(slot => [
+  const rows = slots.filter(slot => !slot.share?.isLost).flatMap(slot => [
     ...slot.state && slot.state !== 'completed' ? [[slot.datacenter || '–', '', wordText(slot.state), slot.reason]] : [],
     ...slot.workflows.filter(workflow => workflow.state && workflow.state !== 'completed').map(workflow =>
       [slot.datacenter, workflow.name, wordText(workflow.state), [workflow.reason,

@@ -54,6 +54,8 @@ public abstract class TurnChecker(string name)
     {
         if (_children.Count > 0 && host.Node is GateNode gate) EndChildren(gate);
         if (message is not Message.ReserveSlot reserve) return;
+        // Its job has had its turn; whole-again judges how long it waits.
+        if (reserve.Spec.Workflows[0].LoadPart is { HasMoved: true }) return;
         if (reserve.Spec.Workflows[0].IsOnce) _children.Add(reserve.Slot.Job);
         var job = Learn(reserve.Slot.Job, reserve.Spec, host);
         var before = job.Slots[reserve.Slot.Slot];
@@ -103,7 +105,8 @@ public abstract class TurnChecker(string name)
     private protected IEnumerable<SlotStay> QueueOf(string datacenter) =>
         _queues.TryGetValue(datacenter, out var queue) ? queue.Values : [];
 
-    private protected SlotStay? StayOf(JobId job, int slot) => _jobs.GetValueOrDefault(job)?.Slots[slot];
+    private protected SlotStay? StayOf(JobId job, int slot) =>
+        _jobs.GetValueOrDefault(job)?.Slots.ElementAtOrDefault(slot);
 
     private protected SlotStay? StayOf(SimProcess process) =>
         StayOf(process.Attempt.Slot.Job, process.Attempt.Slot.Slot);

@@ -74,7 +74,7 @@ internal static class ClusterFields
             files[(string)file!] = $"the PEM of {file}";
     }
 
-    private static JsonObject Listed(string name, string text)
+    public static JsonObject Listed(string name, string text)
     {
         var file = PlannedFile.RefOf(name, Encoding.UTF8.GetBytes(text));
         return new JsonObject { ["name"] = name, ["sha256"] = file.Sha256, ["bytes"] = file.Bytes };

@@ -31,7 +31,8 @@ public sealed class JobSpecFaultTests
     [InlineData("$.name", "7", "is 7; use a text")]
     [InlineData("$.name", "''", "is \"\"; " + Name)]
     [InlineData("$.name", "'a\\nb'", "is \"a\\u000ab\"; " + Name)]
-    [InlineData("$.datacenters", "2", "is 2; use an object with count, preferred and only")]
+    [InlineData(
+        "$.datacenters", "2", "is 2; use an object with count, preferred, only, load, shares and onLoss")]
     [InlineData("$.datacenters.count", "0", "is 0; use a whole number from 1 to 64")]
     [InlineData("$.datacenters.count", "65", "is 65; use a whole number from 1 to 64")]
     [InlineData("$.datacenters.count", "1.5", "is 1.5; use a whole number from 1 to 64")]

@@ -16,6 +16,12 @@ namespace Hyperscale.Det.Tests.Shell.Docs;
 /// <summary>What <c>shell/docs/job-file.md</c> says of a job file is what its reader does.</summary>
 public sealed class JobFileReferenceTests
 {
+    // Datacenters cannot share or move all workflows of the job with every field.
+    private const string SharedJob = """
+        { "name": "j", "datacenters": {}, "workflows": [
+          { "name": "w", "kind": "http", "rate": 10, "duration": "5s", "http": { "url": "http://t/" } } ] }
+        """;
+
     private static readonly ReferencePage Page = new("docs/job-file.md");
 
     [Fact]
@@ -51,6 +57,7 @@ public sealed class JobFileReferenceTests
     [InlineData("job-file")]
     [InlineData("formulas")]
     [InlineData("flow")]
+    [InlineData("total-load")]
     public void The_job_at_its_beginning_is_valid(string page)
     {
         var lines = new ReferencePage($"docs/{page}.md").Text.Split('\n')
@@ -93,7 +100,7 @@ public sealed class JobFileReferenceTests
 
         string? Stored(JsonNode? value)
         {
-            var job = JsonNode.Parse(EveryField.Job)!;
+            var job = JsonNode.Parse(path == "$.datacenters" ? SharedJob : EveryField.Job)!;
             Nodes(job).OfType<JsonObject>().Single(node => node.GetPath() == path)[field.Name] = value;
             if (JobSpecReader.Read(Encoding.UTF8.GetBytes($"{job}"), "http://t", []) is not { } spec)
                 return null;

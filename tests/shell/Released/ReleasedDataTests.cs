@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Reports;
+using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Shell.Cluster;
@@ -199,6 +200,22 @@ public sealed class ReleasedDataTests : IDisposable
         Assert.Equal((9, JobConclusion.Passed), (stats.Requests, report.Conclusion));
         Assert.Equal((6000, 5), (stats.Metrics[0].Thousandths, stats.Slowest.Count));
         Assert.All(stats.Steps, step => Assert.NotEmpty(step.Timeline.Intervals));
+    }
+
+    [Fact]
+    public async Task Data_of_format_12_opens_with_the_shares_of_a_total_that_may_move()
+    {
+        await using var cluster = await OpenAsync(
+            "data-format-12.tgz", TestCluster.Small with { Gates = 1, Datacenters = 2 });
+
+        var jobs = Assert.IsType<ClientResponse.Jobs>(
+            await cluster.AskAsync(new ClientRequest.ListJobs(10, false))).List;
+        var status = await cluster.EndOf(Assert.Single(jobs).Id);
+
+        Assert.True(status.Spec.Datacenters.MovesOnLoss);
+        Assert.Equal(
+            [("dc-a", 70m, 14L), ("dc-b", 30m, 6L)],
+            ShareJson.In(status)!.Select(share => (share.Datacenter, share.Percent, share.Requests)));
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);

@@ -47,7 +47,7 @@ public sealed partial class DatacenterRouting
     /// <inheritdoc cref="RequestOf(JobSpec)"/>
     /// <param name="cores">Needed at once, in each of the job's datacenters.</param>
     private static RoutingRequest RequestOf(JobSpec spec, int cores) => new(
-        spec.Datacenters.Count, cores, spec.Datacenters.Preferred, spec.Datacenters.Only,
+        spec.Datacenters.Count, cores, spec.Datacenters.AtStart().Preferred, spec.Datacenters.AtStart().Only,
         [.. RequestsOf(spec.Workflows).Select(RequestName.TargetOf).Distinct(StringComparer.Ordinal)])
     {
         HasSlo = spec.Slo is not null,

@@ -13,6 +13,7 @@ internal sealed partial class GateSlots
     [NotInFingerprint("the gate covers it")]
     private readonly JobLedger _jobs;
     private readonly SlotMoves _moves;
+    private readonly SlotLosses _losses;
     [NotInFingerprint("has no state")]
     private readonly SlotDriver _driver;
 
@@ -25,11 +26,12 @@ internal sealed partial class GateSlots
         Deadlines = new JobDeadlines(config, jobs, replicas, Works);
         _moves = new SlotMoves(id, topology, jobs, replicas, Works, board, routing);
         var starts = new SlotStarts(config, Works, routing);
+        _losses = new SlotLosses(config, jobs, replicas, Works, board, routing);
         _driver = new SlotDriver(
-            topology, config, jobs, replicas, Works, Deadlines, _moves, starts, board, routing);
+            topology, config, jobs, replicas, Works, Deadlines, _moves, starts, _losses, board, routing);
         Reports = new ManagerReports(
             topology, config, jobs, replicas, Works, Deadlines, _moves, starts, _driver, board, routing,
-            new ThresholdWatch(replicas, Works), releases);
+            new ThresholdWatch(replicas, Works), _losses, releases);
     }
 
     public JobWorks Works { get; }
@@ -39,7 +41,8 @@ internal sealed partial class GateSlots
     [field: NotInFingerprint("has no state")]
     public ManagerReports Reports { get; }
 
-    public Instant NextDeadline => Instant.Sooner(_driver.NextDeadline, Deadlines.NextDeadline);
+    public Instant NextDeadline =>
+        Instant.Sooner(Instant.Sooner(_driver.NextDeadline, Deadlines.NextDeadline), _losses.NextDeadline);
 
     /// <summary>This gate now leads the group. A job that has ended is taken over too while a datacenter may
     /// still hold cores for it.</summary>
@@ -70,6 +73,8 @@ internal sealed partial class GateSlots
             case JobCommand.SlotMoved moved: _moves.ConcludeMove(moved, verdict, before, turn); break;
             case JobCommand.SlotReleased gone: _driver.ConcludeRelease(gone, verdict, before, turn); break;
             case JobCommand.SlotReported report: Reports.ConcludeReport(report, verdict, before, turn); break;
+            case JobCommand.SlotSaved saved: Reports.ConcludeSaving(saved.Slot, turn); break;
+            case JobCommand.SlotLost lost: _losses.ConcludeLoss(lost.Slot, verdict, before, turn); break;
             case JobCommand.RetryCounted counted: Reports.ConcludeRetry(counted.Attempt, turn); break;
             case JobCommand.DeadlineReached or JobCommand.OnceStarted:
                 Works.Find(id)?.IsDeadlineProposed = false;
@@ -92,6 +97,7 @@ internal sealed partial class GateSlots
         {
             Deadlines.FollowDeadline(job, turn.Now);
             _driver.Drive(new SlotPlace(job.Id, slot.Slot), turn);
+            if (applied.Command is JobCommand.SlotLost) _driver.Drive(new(job.Id, job.Slots.Count - 1), turn);
         }
         else _driver.Resume(job, turn);
     }
@@ -106,6 +112,7 @@ internal sealed partial class GateSlots
     public void FireDue(Turn turn)
     {
         _driver.FireDue(turn);
+        _losses.FireDue(turn);
         Deadlines.FireDeadlines(turn);
         Deadlines.FireWithdrawals(turn);
     }

@@ -67,7 +67,7 @@ internal sealed partial class JobDeadlines(
         work.WaitsUntil ??= replicas.Clock.EndOf(job.ResumedAt ?? job.Submitted, MaxWaitOf(job), now);
         foreach (var slot in job.Slots)
         {
-            if (slot.Stage is not (SlotStage.Starting or SlotStage.Reported)) continue;
+            if (slot.Stage is not (SlotStage.Starting or SlotStage.Reported or SlotStage.Lost)) continue;
             work.Slots[slot.Slot].Run ??= new RunClock(now, now - replicas.Clock.Since(slot.Since, now));
         }
 
@@ -130,7 +130,8 @@ internal sealed partial class JobDeadlines(
     /// <summary>The deadline counts from when enough datacenters have started.</summary>
     private static Instant EndOfBestEffort(LedgerJob job, JobWork work, Duration deadline)
     {
-        var started = work.Slots.Select(slot => slot.Run?.StartedAt ?? Instant.Never)
+        var started = work.Slots.Take(job.Spec.Datacenters.Count)
+            .Select(slot => slot.Run?.StartedAt ?? Instant.Never)
             .Order().ElementAt(job.Terms.MinDcs - 1);
         return started == Instant.Never ? work.WaitsUntil!.Value : started + deadline;
     }

@@ -24,18 +24,20 @@ internal sealed class JobExplanations(
             job.Completion,
             job.IsEnded ? "" : CompletesWhen(job, now),
             deadlines.At(job, now),
-            [.. job.Slots.Select(slot => Explain(slot, work?.Slots[slot.Slot], now))])
+            [.. job.Slots.Select(slot => Explain(job, slot, work?.Slots[slot.Slot], now))])
         {
             Routing = routing.DecisionOf(job.Id) is { } decision ? RoutingExplanation.Lines(decision) : [],
         };
     }
 
-    private static SlotExplanation Explain(LedgerSlot slot, SlotWork? work, Instant now)
+    private static SlotExplanation Explain(LedgerJob job, LedgerSlot slot, SlotWork? work, Instant now)
     {
         var told = work?.Workflows ?? [];
         // A slot that was closed after its job's end keeps only the part of its share that it used.
         var granted = slot.Outcome?.RetriesGranted
             ?? (slot.Stage == SlotStage.Closed ? slot.Share : told.Sum(workflow => workflow.RetriesGranted));
+        // The move of its part took one.
+        if (job.Parts.All(one => one.Slot != slot.Slot)) granted++;
         return new SlotExplanation(
             slot.Slot,
             slot.Epoch,
@@ -70,7 +72,7 @@ internal sealed class JobExplanations(
                 : "its load starts when its before steps have succeeded; it fails if they fail";
         if (job.IsCancelling) return $"being cancelled; {waited}";
         if (job.IsHeld) return "held after a restore, until an operator resumes it or somebody cancels it";
-        var (state, slots) = (job.BestEffort, job.Slots.Count);
+        var (state, slots) = (job.BestEffort, job.Parts.Count());
         var all = slots == 1 ? "its datacenter has reported" : $"all {slots} datacenters have reported";
         var when = state switch
         {

@@ -126,6 +126,7 @@ internal sealed class JobStatuses(
         return new SlotStatus(slot.Slot, slot.Datacenter, phase, reason, slot.Outcome, workflows)
         {
             Wait = WaitOf(job, slot, phase, work, now),
+            Moved = slot.Moved,
             SilentFor = silence,
             LoadUntil = works.LoadEnds.UntilOf(job, slot, work, now),
             IsUnheard = workflows.Count == 0 && (job.LacksNumbersOf(slot)
@@ -181,7 +182,7 @@ internal sealed class JobStatuses(
             },
             SlotStage.Starting when work?.Phase is not Phase.Running => SlotPhase.Starting,
             SlotStage.Starting => IsQueued(work) ? SlotPhase.Queued : SlotPhase.Running,
-            SlotStage.Reported or SlotStage.Closed => SlotPhase.Reported,
+            SlotStage.Reported or SlotStage.Closed or SlotStage.Lost => SlotPhase.Reported,
             _ => throw new UnreachableException($"unhandled {slot.Stage}"),
         };
 
@@ -196,8 +197,8 @@ internal sealed class JobStatuses(
         if (job.AwaitsAfter && !slot.IsOpen) return (phase, "its load will not start");
         if (job.IsCancelling && slot.IsOpen) return (phase, $"waiting for {slot.Datacenter} to stop");
         if (IsOutOfContact(work, now))
-            return (phase,
-                $"{slot.Datacenter} does not answer; it starts no new work until a gate reaches it");
+            return (phase, $"{slot.Datacenter} does not answer; "
+                + (SlotLosses.Outlook(job, slot, work) ?? "it starts no new work until a gate reaches it"));
         return (phase, phase switch
         {
             SlotPhase.Unassigned =>
@@ -218,7 +219,7 @@ internal sealed class JobStatuses(
     }
 
     /// <summary>The slots that have no cores yet.</summary>
-    private IEnumerable<string> OthersOf(LedgerJob job, LedgerSlot slot) => job.Slots
+    private IEnumerable<string> OthersOf(LedgerJob job, LedgerSlot slot) => job.RivalsOf(slot)
         .Where(other => other != slot && other.Stage <= SlotStage.Assigned)
         .Where(other => works.Of(job, other).Phase is not Phase.Holding)
         .Select(other => other.Datacenter.Length > 0 ? other.Datacenter : "a datacenter not yet chosen");

@@ -7,15 +7,14 @@ namespace Hyperscale.Det.Nodes.Gate.Slots;
 
 /// <summary>A gate's work on a job. It can be lost and rebuilt from the ledger.</summary>
 [Fingerprinted]
-internal sealed partial class JobWork(int slots)
+internal sealed partial class JobWork
 {
     [NotInFingerprint("follows from the job's workflows")]
     private JobShape? _shape;
     [NotInFingerprint("follows from the job's workflows")]
     private JobNeeds? _needs;
 
-    public IReadOnlyList<SlotWork> Slots { get; } =
-        Enumerable.Range(0, slots).Select(_ => new SlotWork()).ToArray();
+    public IReadOnlyList<SlotWork> Slots { get; private set; } = [];
 
     /// <summary>How long the job may wait for cores, on the gate's clock; null until it is
     /// computed.</summary>
@@ -66,6 +65,14 @@ internal sealed partial class JobWork(int slots)
         + RetryAskers.Count + (IsCancelProposed ? 1 : 0) + (IsDeadlineProposed ? 1 : 0)
         + (IsUnplaceableProposed ? 1 : 0) + (IsWithdrawProposed ? 1 : 0) + (IsResumeProposed ? 1 : 0);
 
+    /// <summary>Takes the slots and their phases from the ledger.</summary>
+    public void Follow(LedgerJob job)
+    {
+        if (Slots.Count < job.Slots.Count)
+            Slots = job.Slots.Select(slot => Slots.ElementAtOrDefault(slot.Slot) ?? new SlotWork()).ToArray();
+        foreach (var slot in job.Slots) Slots[slot.Slot].Follow(slot);
+    }
+
     /// <inheritdoc cref="ShapeOf"/>
     public JobNeeds NeedsOf(JobSpec spec) => _needs ??= new JobNeeds(spec.Workflows);
 
@@ -76,10 +83,10 @@ internal sealed partial class JobWork(int slots)
     public SortedKeys<string> UsedByOthers(LedgerJob job, int slot)
     {
         var used = new SortedKeys<string>();
-        foreach (var other in job.Slots)
+        foreach (var other in job.RivalsOf(job.Slots[slot]))
         {
             if (other.Slot == slot) continue;
-            used.Add(other.Datacenter);
+            used.Add(SlotPlacement.HomeOf(job, other) ?? other.Datacenter);
             used.Add(Slots[other.Slot].ProposedDatacenter);
         }
 

@@ -31,8 +31,8 @@ internal sealed partial class JobWorks(GateConfig config, NodeReplicas replicas)
     public JobWork Of(LedgerJob job)
     {
         if (_works.TryGetValue(job.Id, out var work)) return work;
-        _works.Add(job.Id, work = new JobWork(job.Slots.Count));
-        foreach (var slot in job.Slots) work.Slots[slot.Slot].Follow(slot);
+        _works.Add(job.Id, work = new JobWork());
+        work.Follow(job);
         return work;
     }
 
@@ -43,13 +43,8 @@ internal sealed partial class JobWorks(GateConfig config, NodeReplicas replicas)
     public JobWork? Find(JobId job) => _works.GetValueOrDefault(job);
 
     /// <summary>A status that has only the state of the job and its newest numbers.</summary>
-    public JobStatus NumbersOf(LedgerJob job) => new(
-        job.Id, job.Spec, job.State, job.Reason, 0, job.Submitted, job.Ended,
-        [
-            .. job.Slots.Select(slot => new SlotStatus(
-                slot.Slot, slot.Datacenter, SlotPhase.Running, "", slot.Outcome,
-                slot.Outcome is null ? Find(job.Id)?.Slots[slot.Slot].Workflows ?? [] : [])),
-        ]);
+    public JobStatus NumbersOf(LedgerJob job) =>
+        job.ToNumbers(slot => Find(job.Id)?.Slots[slot.Slot].Workflows ?? []);
 
     public void Remove(JobId job) => _works.Remove(job);
 
@@ -100,7 +95,7 @@ internal sealed partial class JobWorks(GateConfig config, NodeReplicas replicas)
     public void NoteEntry(JobId job, LedgerJob? after)
     {
         _changed.Add(job);
-        foreach (var slot in after?.Slots ?? []) Find(job)?.Slots[slot.Slot].Follow(slot);
+        if (after is not null) Find(job)?.Follow(after);
     }
 
     /// <summary>Something visible changed that is not in the ledger.</summary>

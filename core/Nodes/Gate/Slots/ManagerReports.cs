@@ -22,6 +22,7 @@ internal sealed class ManagerReports(
     DatacenterBoard board,
     DatacenterRouting routing,
     ThresholdWatch thresholds,
+    SlotLosses losses,
     PeerReleases releases)
 {
     public NodeVerdict OnHeartbeat(NodeId from, Message.ManagerHeartbeat heartbeat, Turn turn)
@@ -91,6 +92,7 @@ internal sealed class ManagerReports(
             works: progressed.Workflows.Any(workflow => workflow.Phase == WorkflowPhase.Running));
         deadlines.FollowDeadline(job, turn.Now);
         thresholds.OnProgress(job, turn);
+        losses.OnProgress(job, slot, turn);
         return works.NoteChange(job.Id);
     }
 
@@ -102,7 +104,8 @@ internal sealed class ManagerReports(
         var work = works.Of(job, slot);
         if (work.Proposed != SlotProposal.None) return NodeVerdict.Duplicate;
         // The slot did start, so the refusal is outdated, or the manager contradicts itself.
-        if (work.Phase is Phase.Running && !job.IsEnded && !job.IsCancelling)
+        var hasStarted = work.Phase is Phase.Running || slot.Saved is not null;
+        if (slot.Stage == SlotStage.Lost || (hasStarted && !job.IsEnded && !job.IsCancelling))
             return turn.Ignore(from, refused, NodeVerdict.Stale);
 
         var isProposed = works.Propose(
@@ -125,9 +128,10 @@ internal sealed class ManagerReports(
             return turn.Ignore(from, finished, NodeVerdict.Refused);
         var work = works.Of(job, slot);
         if (work.Proposed != SlotProposal.None) return NodeVerdict.Duplicate;
+        if (losses.TryTakeStop(job, slot, finished.Outcome, turn.Now)) return NodeVerdict.Unready;
 
         // Before the start there is no result: the datacenter gave the reservation up.
-        var isReport = slot.Stage == SlotStage.Starting || job.IsCancelling || job.IsEnded;
+        var isReport = slot.Stage != SlotStage.Assigned || job.IsCancelling || job.IsEnded;
         JobCommand command = isReport
             ? new JobCommand.SlotReported(key, finished.Outcome) { JoinsCancelled = MayJoin(job) }
             : new JobCommand.SlotReleased(key, finished.Outcome.Reason);
@@ -170,6 +174,7 @@ internal sealed class ManagerReports(
         work.Run?.Hear(turn.Now);
         // Another gate may lead the group by now, and may have ended the job.
         if (!replicas.HasLease(group, turn.Now)) return NodeVerdict.Stale;
+        if (!losses.TryConfirm(from, held, job, slot, turn)) return NodeVerdict.Unready;
         var others = slot.Stage == SlotStage.Assigned ? starts.OthersAt(job, slot, turn.Now) : turn.Now;
         turn.Send(from, new Message.SlotWanted(
             held.Slot, replicas.FenceOf(group), held.Boot, held.Question)
@@ -185,6 +190,14 @@ internal sealed class ManagerReports(
         // Another manager leads the datacenter since, and has given the cores to others.
         if (hadCores) slots.OnReserved(job, slot, turn);
         return NodeVerdict.Accepted;
+    }
+
+    /// <summary>The ledger may now have the bounds that a question waits for.</summary>
+    public void ConcludeSaving(SlotKey key, Turn turn)
+    {
+        if (works.EndProposal(key) is not { Unanswered: var (manager, held) } work) return;
+        work.Unanswered = null;
+        OnSlotHeld(manager, held, turn);
     }
 
     public NodeVerdict OnNotPrimary(NodeId from, Message.NotPrimary notPrimary, Turn turn)
@@ -247,6 +260,7 @@ internal sealed class ManagerReports(
         NodeId from, Message message, SlotKey key, Turn turn, out LedgerJob job, out LedgerSlot slot)
     {
         var verdict = JudgeEnd(from, message, key, turn, out job, out slot);
+        if (verdict is null && slot.Stage == SlotStage.Lost) verdict = NodeVerdict.Stale;
         if (verdict == NodeVerdict.Duplicate) Acknowledge(from, key, turn);
         if (verdict == NodeVerdict.Stale) Cancel(from, key, "the slot moved to another datacenter", turn);
         if (verdict is not null) return verdict;
@@ -282,7 +296,7 @@ internal sealed class ManagerReports(
             return turn.Ignore(from, message, NodeVerdict.Stale);
         if (topology.Datacenter(slot.Datacenter)?.Managers.Contains(from) != true)
             return turn.Ignore(from, message, NodeVerdict.Refused);
-        return slot.IsOpen ? null : NodeVerdict.Duplicate;
+        return slot.IsOpen || slot.Stage == SlotStage.Lost ? null : NodeVerdict.Duplicate;
     }
 
     /// <summary>Whether the outcome may join the job after its end as cancelled. That end may be in the log
@@ -302,6 +316,7 @@ internal sealed class ManagerReports(
         var work = works.Of(job, slot);
         work.HeardAt = now;
         if (work.Phase is Phase.Running) return NodeVerdict.Duplicate;
+        losses.Watch(job, slot, now);
         work.Phase = new Phase.Running([], new ReportOrder());
         works.Timers.Remove(new SlotPlace(job.Id, slot.Slot));
         return works.NoteChange(job.Id);

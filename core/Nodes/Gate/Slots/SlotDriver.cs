@@ -20,6 +20,7 @@ internal sealed class SlotDriver(
     JobDeadlines deadlines,
     SlotMoves moves,
     SlotStarts starts,
+    SlotLosses losses,
     DatacenterBoard board,
     DatacenterRouting routing)
 {
@@ -93,6 +94,7 @@ internal sealed class SlotDriver(
         var work = works.Of(job, slot);
         var isOver = job.IsEnded || job.IsCancelling;
         if (isOver || job.Slots.All(one => one.Stage != SlotStage.Assigned)) moves.Forget(job.Id);
+        losses.Watch(job, slot, turn.Now);
         if (work.Proposed == SlotProposal.None)
         {
             if (isOver) Withdraw(job, slot, work, turn);
@@ -216,7 +218,8 @@ internal sealed class SlotDriver(
         }
 
         var jobWork = works.Of(job);
-        var ranking = routing.RankingFor(job.Spec, jobWork.ShapeOf(job.Spec), turn.Now);
+        var routed = SlotPlacement.Routed(job, slot);
+        var ranking = routing.RankingFor(routed, jobWork.ShapeOf(job.Spec), turn.Now);
         var choice = SlotPlacement.Choose(
             job.Spec, slot.Refusals, jobWork.UsedByOthers(job, slot.Slot), views, ranking);
         var isRefused = slot.Refusals.Count > 0 && choice is null or { IsDoubtful: true };
@@ -302,13 +305,13 @@ internal sealed class SlotDriver(
         var fence = replicas.FenceOf(job.Id.Group);
         work.CountSending(command);
         var manager = board.ManagerFor(datacenter, work.Sent - 1);
-        var dispatch = new SlotDispatch(
-            job.Id, slot.Slot, works.Of(job).ShapeOf(job.Spec), deadlines.EndOf(job, turn.Now));
+        var shape = slot.Moved is null ? works.Of(job).ShapeOf(job.Spec) : JobShape.Of(job.WorkflowsOf(slot));
+        var dispatch = new SlotDispatch(job.Id, slot.Slot, shape, deadlines.EndOf(job, turn.Now));
         routing.OnSending(dispatch, datacenter, command == SlotCommand.Reserve, work.Sent, turn.Now);
         turn.Send(manager, command switch
         {
             SlotCommand.Reserve => new Message.ReserveSlot(
-                key, fence, SpecOf(job), job.Key, ShareOf(job, slot))
+                key, fence, SpecOf(job, slot), job.Key, ShareOf(job, slot))
             {
                 Submitted = jobs.RootOf(job).Submitted,
             },
@@ -321,12 +324,16 @@ internal sealed class SlotDriver(
 
     /// <summary>Datacenters get no terms, so the spec carries the limit that applies. Of the job's
     /// <c>before</c> and <c>after</c> steps they get only the values.</summary>
-    private JobSpec SpecOf(LedgerJob job) =>
-        job is { Once: null, Parent: null } && job.Spec.StopWithoutGate == job.Terms.StopWithoutGate
+    private JobSpec SpecOf(LedgerJob job, LedgerSlot slot) =>
+        job is { Once: null, Parent: null, Spec.Datacenters.HasParts: false }
+        && job.Spec.StopWithoutGate == job.Terms.StopWithoutGate
             ? job.Spec
             : job.Spec with
             {
                 StopWithoutGate = job.Terms.StopWithoutGate,
+                // A part that has moved waits for no other.
+                Datacenters = slot.Moved is null ? job.Spec.Datacenters : job.Spec.Datacenters.AnyOne(),
+                Workflows = job.WorkflowsOf(slot),
                 Before = null,
                 After = null,
                 Given = jobs.GivenTo(job),

@@ -78,7 +78,7 @@ internal sealed partial class SlotMoves(
         var work = works.Of(job);
         var others = work.UsedByOthers(job, slot.Slot);
         others.Add(slot.Datacenter);
-        var ranking = routing.RankingFor(job.Spec, work.ShapeOf(job.Spec), turn.Now);
+        var ranking = routing.RankingFor(SlotPlacement.Routed(job, slot), work.ShapeOf(job.Spec), turn.Now);
         var choice = SlotPlacement.Choose(
             job.Spec, slot.Refusals, others, board.Views(turn.Now), ranking);
         return choice is { IsDoubtful: false, Datacenter: { IsFresh: true, Workers: > 0 } there }
@@ -166,15 +166,17 @@ internal sealed partial class SlotMoves(
             var work = works.Of(job);
             var wait = replicas.Clock.Since(job.Submitted, now)
                 + Duration.Shorter(Instant.Later(queued.CoresAt, now) - now, CoreWait.Unknown);
+            var routed = SlotPlacement.Routed(job, slot);
             var used = work.UsedByOthers(job, slot.Slot);
             // After a refusal or a lost race only news of the datacenter is worth another try.
             var open = rooms.FindAll(room => room.Name != slot.Datacenter && !used.Contains(room.Name)
+                && SlotPlacement.IsEligible(routed, room.Name)
                 && !(room.At <= work.Slots[slot.Slot].MovedAt)
                 && !SlotPlacement.IsTooSmall(board.View(room.Name, now), job.Spec)
                 && routing.MayLeave(job.Spec, slot.Datacenter, room.Name, CoresIn(room), wait, now));
             if (open.Count == 0 && ++staying > job.Slots.Count - job.Terms.MinDcs) break;
             if (open.Count == 0) continue;
-            var ranking = open.Count == 1 ? [] : routing.RankingFor(job.Spec, work.ShapeOf(job.Spec), now);
+            var ranking = open.Count == 1 ? [] : routing.RankingFor(routed, work.ShapeOf(job.Spec), now);
             var best = open.MinBy(room => ranking.TakeWhile(name => name != room.Name).Count())!;
             var needs = best.BeginningOf(waiting.Needs);
             best.Take(needs, job.Submitted, now);

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Scheduling;
@@ -15,6 +16,16 @@ public static class SlotPlacement
     /// <summary>Whether the job allows this datacenter at all.</summary>
     public static bool IsEligible(JobSpec spec, string datacenter) =>
         spec.Datacenters.Only.Count == 0 || spec.Datacenters.Only.Contains(datacenter);
+
+    /// <summary>The only datacenter for a slot whose share names one; else null.</summary>
+    public static string? HomeOf(LedgerJob job, LedgerSlot slot) =>
+        job.Spec.Datacenters.Shares.ElementAtOrDefault(slot.Slot)?.Datacenter;
+
+    /// <summary>The job as routing must see it for this slot.</summary>
+    public static JobSpec Routed(LedgerJob job, LedgerSlot slot) =>
+        slot.Moved is not null ? job.Spec with { Datacenters = job.Spec.Datacenters.AnyOne() }
+        : HomeOf(job, slot) is { } home ? job.Spec with { Datacenters = new(1, [], [home]) }
+        : job.Spec;
 
     /// <summary>Whether the datacenter lacks the workers for one of the job's workflows.</summary>
     public static bool IsTooSmall(DatacenterView datacenter, JobSpec spec) =>
@@ -52,7 +63,7 @@ public static class SlotPlacement
     public static IReadOnlyList<string> ChooseFirst(
         JobSpec spec, IReadOnlyList<DatacenterView> datacenters, IReadOnlyList<string> ranking)
     {
-        var chosen = new List<string>();
+        var chosen = spec.Datacenters.Named.ToList();
         while (chosen.Count < spec.Datacenters.Count
             && Choose(spec, [], chosen, datacenters, ranking) is { } best)
             chosen.Add(best.Datacenter.Name);
@@ -63,6 +74,7 @@ public static class SlotPlacement
     /// or could have them; else null.</summary>
     public static JobFault? TooLarge(JobSpec spec, int minDcs, IReadOnlyList<DatacenterView> datacenters)
     {
+        if (spec.Datacenters.Shares.Count > 0) spec = spec with { Datacenters = spec.Datacenters.AtStart() };
         var eligible = datacenters.Where(dc => IsEligible(spec, dc.Name)).ToList();
         var fit = eligible.Count(dc => !IsTooSmall(dc, NeedsOf(spec)));
         if (eligible.Count < minDcs || fit >= minDcs) return null;

@@ -40,10 +40,12 @@ internal abstract record Phase
 }
 
 /// <summary>The entry about a slot that is proposed and not committed.</summary>
-internal enum SlotProposal : byte { None, Assign, Wait, Move, Start, Release, Report }
+internal enum SlotProposal : byte { None, Assign, Wait, Move, Start, Release, Report, Save, Lose }
 
 /// <summary>What a manager is told about a slot.</summary>
 internal enum SlotCommand : byte { None, Reserve, Start, Cancel }
+
+internal sealed record SlotQuestion(NodeId Manager, Message.SlotHeld Held);
 
 /// <summary>What a gate does about a slot.</summary>
 [Fingerprinted]
@@ -77,6 +79,19 @@ internal sealed partial class SlotWork
     /// <summary>When it last left a datacenter.</summary>
     public Instant? MovedAt { get; set; }
 
+    /// <summary>When its load has surely stopped, unless it is confirmed again. Null unless it may move.
+    /// </summary>
+    public Instant? StoppedAt { get; set; }
+
+    /// <summary>When its newest report came, if it may move.</summary>
+    public Instant ReportedAt { get; set; }
+
+    /// <summary>Its outcome, if it may move and has stopped for lack of a gate.</summary>
+    public SlotOutcome? Stopped { get; set; }
+
+    /// <summary>A question that waits until the ledger has its bounds.</summary>
+    public SlotQuestion? Unanswered { get; set; }
+
     public IReadOnlyList<WorkflowProgress> Workflows => (Phase as Phase.Running)?.Workflows ?? [];
 
     /// <summary>Whether the datacenter has confirmed the slot, and then said nothing for too long.</summary>
@@ -89,6 +104,7 @@ internal sealed partial class SlotWork
         if (slot.Epoch != _epoch)
         {
             (_epoch, Phase, Run) = (slot.Epoch, new Phase.Asking(null), null);
+            (StoppedAt, Stopped, Unanswered) = (null, null, null);
             ForgetSendings();
         }
 

@@ -19,6 +19,8 @@ public static class SubmissionCheck
         var faults = new List<JobFault>();
         AddUnknown("only", choice.Only, known, faults);
         AddUnknown("preferred", choice.Preferred, known, faults);
+        foreach (var name in choice.Named.Where(name => !known.Contains(name)))
+            faults.Add(Unknown($"shares.{name}", name, known));
         var eligible = known.Where(name => SlotPlacement.IsEligible(spec, name)).ToList();
         // If all are unknown, that is the fault, and not their number.
         if (choice.Count < 1 || (choice.Count > eligible.Count && eligible.Count > 0))
@@ -63,11 +65,9 @@ public static class SubmissionCheck
         string name, IReadOnlyList<string> listed, IReadOnlyList<string> known, List<JobFault> faults)
     {
         for (var i = 0; i < listed.Count; i++)
-        {
-            if (known.Contains(listed[i])) continue;
-            faults.Add(new JobFault(
-                $"$.datacenters.{name}[{i}]",
-                $"unknown datacenter '{listed[i]}'; use one of {string.Join(", ", known)}"));
-        }
+            if (!known.Contains(listed[i])) faults.Add(Unknown($"{name}[{i}]", listed[i], known));
     }
+
+    private static JobFault Unknown(string field, string name, IReadOnlyList<string> known) =>
+        new($"$.datacenters.{field}", $"unknown datacenter '{name}'; use one of {string.Join(", ", known)}");
 }

@@ -43,6 +43,9 @@ public sealed class JobCommandCodecTests
             new JobCommand.SlotReported(slot, outcome) { JoinsCancelled = joins }),
         Gen.Select(JobGens.JobId, JobGens.Reason.Null(), (job, crossed) =>
             new JobCommand.CancelRequested(job) { Crossed = crossed }),
+        Gen.Select(JobGens.SlotKey, JobGens.SlotOutcome, (slot, last) => new JobCommand.SlotLost(slot, last)),
+        Gen.Select(JobGens.SlotKey, Gen.Long[0, 1L << 40], JobGens.SlotOutcome.Null(), (slot, runs, last) =>
+            new JobCommand.SlotSaved(slot, [new(1, runs, runs / 2)], last)),
         JobGens.JobId.Select(job => new JobCommand.DeadlineReached(job)),
         JobGens.SlotKey.Select(slot => new JobCommand.SlotWaiting(slot)),
         Gen.Select(JobGens.SlotKey, JobGens.Reason, (slot, to) => new JobCommand.SlotMoved(slot, "dc-b")),

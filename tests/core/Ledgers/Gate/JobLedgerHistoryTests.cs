@@ -127,9 +127,11 @@ public sealed class JobLedgerHistoryTests
             },
             iter: 2000);
 
-        // JobLedgerArchiveTests has the entries that remove jobs, JobLedgerOnceTests the one for children.
+        // JobLedgerArchiveTests has the entries that remove jobs, JobLedgerOnceTests the one for children,
+        // and LostSlotsTests those that move a part.
         var cases = Content.CasesOf(typeof(JobCommand))
             .Except([typeof(JobCommand.JobsExpired), typeof(JobCommand.JobsArchived)])
+            .Except([typeof(JobCommand.SlotSaved), typeof(JobCommand.SlotLost)])
             .Except([typeof(JobCommand.OnceStarted)]).ToList();
         Assert.Equal(
             cases.OrderBy(type => type.Name),

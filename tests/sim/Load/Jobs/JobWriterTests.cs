@@ -31,8 +31,11 @@ public sealed class JobWriterTests
     [Fact]
     public void The_seeds_of_CI_use_every_field_of_the_schema()
     {
-        var inClusters = SeedsInCi("jobs").SelectMany(seed => PlanGenerator.Generate(seed, Profile.Jobs)
-            .Operations.OfType<PlannedOperation.Submit>().Select(submit => submit.Job.Written!));
+        var inClusters =
+            from profile in new[] { Profile.Jobs, TotalPlans.Profile }
+            from seed in SeedsInCi(profile.Name)
+            from submit in PlanGenerator.Generate(seed, profile).Operations.OfType<PlannedOperation.Submit>()
+            select submit.Job.Written!;
         var used = SeedsInCi("load").Select(JobWriter.Write).Concat(inClusters)
             .SelectMany(job => Used(JsonNode.Parse(job.Text), Schema, ""));
 

@@ -1,0 +1,100 @@
+using System.Globalization;
+using Hyperscale.Det.Declarations;
+using Hyperscale.Det.Wire;
+
+namespace Hyperscale.Det.Jobs;
+
+/// <summary>Where a job runs, and how its datacenters share the load.</summary>
+[Encoded, JobBlock("datacenters")]
+public sealed partial record DatacenterChoice(
+    [JobField(0, Seen.ByAll, "How many datacenters run the job", Default = "1", Rule = "at least `shares`",
+        IsAlwaysWritten = true, IsPlain = false, Example = "2")]
+    [Field(1, Min = 1, Max = JobLimits.DatacentersMax)] int Count,
+    [JobField(0, Seen.ByAll, "Datacenters that are used if they have free cores and are not degraded",
+        IsAlwaysWritten = true, Example = "['dc-a']")]
+    [Field(2, CountMax = JobLimits.DatacentersMax, Max = JobLimits.NameLengthMax)]
+    IReadOnlyList<string> Preferred,
+    [JobField(0, Seen.ByAll, "The job uses no other datacenters", Default = "all of them",
+        Rule = "at least `count`", IsAlwaysWritten = true, Example = "['dc-a', 'dc-b']")]
+    [Field(3, CountMax = JobLimits.DatacentersMax, Max = JobLimits.NameLengthMax)]
+    IReadOnlyList<string> Only)
+{
+    [JobField(11, Seen.ByAll, "Whether each datacenter makes the load of the job file, or all share it as "
+        + "[one total](total-load.md)", Name = "load", Choices = "each total", Default = "each",
+        IsPlain = false, Rule = "`total` with `shares`", Example = "'total'")]
+    [Field(4)]
+    public bool IsTotal { get; init; }
+
+    /// <summary>Of the first parts, by name. The other parts share the rest evenly.</summary>
+    [JobField(11, Seen.ByAll, "Datacenters and their shares of the total. Others share the rest evenly",
+        Is = Forms.Map, Each = Forms.Scalar, Max = 16, Default = "even shares",
+        Example = "{ 'dc-a': '60%', 'dc-b': '40%' }")]
+    [Field(5, CountMax = JobLimits.DatacentersMax)]
+    public IReadOnlyList<DatacenterShare> Shares { get; init; } = [];
+
+    [JobField(11, Seen.ByAll, "Whether the job waits for a lost datacenter, or its part "
+        + "[goes on elsewhere](total-load.md#a-datacenter-is-lost)", Name = "onLoss", Choices = "wait move",
+        Default = "wait", IsPlain = false, Example = "'move'")]
+    [Field(6)]
+    public bool MovesOnLoss { get; init; }
+
+    /// <summary>Whether slots need a <see cref="LoadPart"/>. Otherwise their numbers say all.</summary>
+    public bool HasParts => IsTotal || MovesOnLoss;
+
+    /// <summary>How many times the target gets the load of the job file.</summary>
+    public int Copies => IsTotal ? 1 : Count;
+
+    /// <summary>For work that needs one of the allowed datacenters.</summary>
+    public DatacenterChoice AnyOne() => new(1, Preferred, Only);
+
+    /// <summary>What routing needs to know, with the datacenters that have a share.</summary>
+    public DatacenterChoice AtStart() => Shares.Count == 0 ? this
+        : Shares.Count == Count ? new(Count, [], [.. Named])
+        : new(Count, [.. Named.Union(Preferred)], Only);
+
+    public IEnumerable<string> Named => Shares.Select(share => share.Datacenter);
+
+    /// <summary>The shares of a total in words.</summary>
+    public string Split => Shares.Count == 0 ? $"even shares from {Count} datacenters"
+        : string.Join(", ", WrittenShares.Select(share => $"{share.Value} from {share.Name}"))
+            + (Unnamed == 0 ? "" : $", the rest from {Count - Shares.Count} more");
+
+    /// <summary>The millionths of the total that <see cref="Shares"/> leaves.</summary>
+    internal int Unnamed => JobLimits.MillionthsMax - Shares.Sum(share => share.Millionths);
+
+    private IEnumerable<MapEntry> WrittenShares =>
+        Shares.Select(share => new MapEntry(share.Datacenter, DatacenterShare.Percent(share.Millionths)));
+
+    public LoadPart? PartOf(int index) => !HasParts
+        ? null
+        : new LoadPart(index, IsTotal ? [.. Enumerable.Range(0, Count).Select(WeightOf)] : [])
+        {
+            MayMove = MovesOnLoss,
+        };
+
+    /// <summary>Of all load that the target gets.</summary>
+    public int MillionthsOf(int part) =>
+        part < Shares.Count ? Shares[part].Millionths : Unnamed / (Count - Shares.Count);
+
+    /// <summary>With so many users, each of a workflow's workers has one in every datacenter.</summary>
+    public long UsersMin(int workers) =>
+        Enumerable.Range(0, Count).Max(part => PartOf(part)?.NumberOf(workers - 1) + 1 ?? workers);
+
+    private int WeightOf(int part) =>
+        part < Shares.Count ? Shares[part].Millionths * Math.Max(1, Count - Shares.Count) : Unnamed;
+
+    private void AfterRead(ref FieldReader reader)
+    {
+        var isWhole = Shares.Count == Count ? Unnamed == 0 : Shares.Count < Count && Unnamed > 0;
+        if (Shares.Count > 0 && !(isWhole && IsTotal)) reader.Fail("the shares make no total");
+    }
+}
+
+[Encoded]
+public sealed partial record DatacenterShare(
+    [Field(1, Max = JobLimits.NameLengthMax)] string Datacenter,
+    [Field(2, Min = 1, Max = JobLimits.MillionthsMax)] int Millionths)
+{
+    public static string Percent(int millionths) =>
+        string.Create(CultureInfo.InvariantCulture, $"{millionths / 10_000m:0.####}%");
+}

@@ -1,0 +1,47 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Ledgers.Manager;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Nodes.Manager;
+
+/// <summary>The tracks of all live attempts, and what they tell about a slot that may move.</summary>
+[Fingerprinted]
+internal sealed partial class AttemptTracks(DispatchContext context)
+{
+    public SortedMap<AttemptKey, AttemptTrack> All { get; } = [];
+
+    /// <summary>Whether the gates have a bound for the attempt, if they answered the question of that time.
+    /// </summary>
+    public bool IsCovered(AttemptKey attempt, Instant? askedAt) =>
+        context.Ledger.SpecOf(attempt).LoadPart is not { MayMove: true } || All[attempt].KnownAt < askedAt;
+
+    /// <summary>What the running attempts can use if a question that is sent now gets an answer.</summary>
+    public IReadOnlyList<RunBound> BoundsOf(SlotRecord slot)
+    {
+        if (slot is not { MayMove: true, Spec.StopWithoutGate: { } limit }) return [];
+        var bounds = new List<RunBound>();
+        foreach (var (index, workflow) in slot.Workflows.Index())
+        {
+            var track = All.GetValueOrDefault(new AttemptKey(slot.Key, index, workflow.Attempts));
+            if (track?.KnownAt is null) continue;
+            var spec = slot.Spec.Workflows[index];
+            var time = (track.LoadMax ?? (context.Now - track.StartedAt)) + SlotContact.StoppedAfter(limit);
+            bounds.Add(workflow.StartOf(spec).BoundOf(spec, index, track.Stats, time));
+        }
+
+        return bounds;
+    }
+
+    /// <summary>How much of a workflow's load would be unknown if nobody heard of it again.</summary>
+    public Duration UnknownOf(SlotRecord slot, int index)
+    {
+        var (workflow, spec) = (slot.Workflows[index], slot.Spec.Workflows[index]);
+        var last = All.TryGetValue(new AttemptKey(slot.Key, index, workflow.Attempts), out var track)
+            ? track.UnknownOf(
+                workflow.StartOf(spec).RestOf(spec), new(AttemptState.Lost, "", null, track.Stats, default),
+                isTold: false, context.Now)
+            : (workflow.Failure ?? workflow.Outcome)?.Unknown ?? Duration.Zero;
+        return workflow.Earlier.Aggregate(last, (sum, earlier) => sum + earlier.Unknown);
+    }
+}

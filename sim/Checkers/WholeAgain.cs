@@ -1,0 +1,114 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Clients;
+using Hyperscale.Det.Sim.Coverage;
+using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Processes;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>The part of a lost datacenter goes on elsewhere, skips none of its load, and costs a retry. Late
+/// numbers count once, where they were sent. If that loss is the only fault, the part goes on within 30 s,
+/// from where it was.</summary>
+public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
+{
+    private static readonly Duration Within = Duration.FromSeconds(30);
+
+    // A workload, its worker and its manager each report at intervals.
+    private static readonly Duration ReportsWithin = Duration.FromSeconds(3);
+
+    private readonly List<SimProcess> _processes = [];
+    private readonly SortedMap<SlotKey, long> _finished = [];
+
+    private Instant? OnlyLossAt => TotalPlans.HasOneLoss(World.Plan) && World.Plan.Faults is [var loss, ..]
+        ? Instant.Zero + loss.At
+        : null;
+
+    public override void OnProcessStarted(SimProcess process) => _processes.Add(process);
+
+    public override void OnSent(SimHost host, NodeId to, Message message)
+    {
+        if (message is not Message.SlotFinished finished) return;
+        // A world ends with its jobs, so other faults can keep the last numbers from a gate.
+        var mayArrive = OnlyLossAt is not null
+            || World.Now < Instant.Zero + World.Plan.FaultsEnd - TotalPlans.LastLossEndsBefore;
+        _finished[finished.Slot] = mayArrive ? RequestsOf(finished.Outcome) : 0;
+    }
+
+    public override void OnEnd()
+    {
+        foreach (var job in World.Clients.Accepted.Values.Where(job => job.Spec.Datacenters.MovesOnLoss))
+        {
+            var own = _processes.FindAll(process => process.Attempt.Slot.Job == job.Id);
+            foreach (var same in own.GroupBy(one => (one.Workflow.LoadPart?.Index, one.Attempt.Workflow)))
+                GoesOn(job.Spec.Workflows[same.Key.Workflow], [.. same]);
+            CountsOnce(job);
+            if (OnlyLossAt is not { } loss) continue;
+            if (job.Ended is not { State: not JobState.Cancelled } ended) continue;
+            // A short outage costs the retries of workers, and they can use up a budget.
+            Require(ended.State == JobState.Completed || ended.Slots.Any(HasFailed),
+                $"{job.Id} lost one datacenter, and has {ended.State}: {ended.Reason}");
+            if (ended.Slots.Any(HasFailed)) continue;
+            foreach (var cut in own.Where(one => one.StartedAt < loss && !one.IsDone))
+                Require(own.Exists(next => Follows(next, cut) && next.StartedAt <= loss + Within)
+                    || own.Exists(next => next.Attempt == cut.Attempt with { Attempt = 2 }),
+                    $"{cut.Attempt} was lost at {loss}, and did not go on within {Within}");
+        }
+    }
+
+    private static bool HasFailed(SlotStatus slot) => slot.Outcome?.State == SlotState.Failed;
+
+    private static bool Follows(SimProcess next, SimProcess cut) => next.StartedAt > cut.StartedAt
+        && (next.Workflow.LoadPart?.Index, next.Attempt.Workflow)
+            == (cut.Workflow.LoadPart?.Index, cut.Attempt.Workflow);
+
+    private static long RequestsOf(SlotOutcome? outcome) =>
+        outcome?.Workflows.Sum(result => result.Stats.Requests) ?? 0;
+
+    /// <param name="all">Of one worker's share of one part, as they started.</param>
+    private void GoesOn(WorkflowSpec workflow, List<SimProcess> all)
+    {
+        var reached = Duration.Zero;
+        foreach (var (last, next) in all.Zip(all.Skip(1)))
+        {
+            reached = Duration.Longer(reached, PlaceOf(last) + (last.EndedAt - last.StartedAt));
+            if (last.Attempt.Slot == next.Attempt.Slot || next.Workflow.LoadPart is null) continue;
+            World.Coverage.Sometimes(Probe.PartMoved);
+            // A worker's clock can be a little fast.
+            Require(PlaceOf(next) <= (workflow.Resumes ? reached + (reached / 1000) : Duration.Zero),
+                $"{next.Attempt} goes on at {PlaceOf(next)}; its part had only reached {reached}");
+            if (OnlyLossAt is not { } loss || !workflow.Resumes || workflow.WarmUp is not null) continue;
+            var reported = Instant.Sooner(loss, last.EndedAt) - last.StartedAt - ReportsWithin;
+            Require(PlaceOf(next) >= reported,
+                $"{next.Attempt} goes on at {PlaceOf(next)}; its part had reported {reported}");
+        }
+
+        Duration PlaceOf(SimProcess process) => workflow.Duration - process.Workflow.Duration;
+    }
+
+    private void CountsOnce(AcceptedJob accepted)
+    {
+        var copies = World.Hosts.Select(host => host.Node).OfType<GateNode>()
+            .SelectMany(gate => gate.Ledger.All).Where(job => job.Id == accepted.Id);
+        if (copies.MaxBy(copy => copy.ChangedOp) is not { } job) return;
+        var moves = job.Slots.Count - job.Spec.Datacenters.Count;
+        var retries = job.Slots.Sum(slot => slot.Outcome?.RetriesGranted ?? 0);
+        Require(moves + retries <= job.Terms.RetryBudget,
+            $"{job.Id} had {moves} moves and {retries} retries; its budget is {job.Terms.RetryBudget}");
+        foreach (var slot in job.Slots.Where(slot => slot.Outcome is not null))
+        {
+            var (key, counted) = (slot.KeyIn(job.Id), RequestsOf(slot.Outcome));
+            var sent = World.Processes.Of(job.Id, slot.Datacenter).Select(one => one.Attempt).Distinct()
+                .Where(attempt => attempt.Slot == key).Sum(one => World.Targets.CountOf(one).Requests);
+            var told = _finished.GetValueOrDefault(key);
+            Require(told <= counted && counted <= sent,
+                $"{key} counts {counted} requests; {slot.Datacenter} sent {sent} and told {told}");
+            if (moves > 0 && told > 0 && slot.Outcome!.State == SlotState.Cancelled)
+                World.Coverage.Sometimes(Probe.LateNumbersOfMovedPart);
+        }
+    }
+}

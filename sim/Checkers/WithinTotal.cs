@@ -1,0 +1,97 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Processes;
+
+namespace Hyperscale.Det.Sim.Checkers;
+
+/// <summary>A target never gets more than a job's total: no higher rate, no more users, no more iterations.
+/// If nothing was lost, it gets exactly the total, and from each datacenter its share.</summary>
+/// <remarks>It counts what the load machines sent, and knows nothing of how a total is divided.</remarks>
+public sealed class WithinTotal() : Checker("within-total", CheckerViews.None)
+{
+    private static readonly Duration Window = Duration.FromSeconds(5);
+
+    private readonly List<SimProcess> _loads = [];
+
+    public override void OnProcessEnded(SimProcess process)
+    {
+        if (process.Machine is not null) _loads.Add(process);
+    }
+
+    public override void OnEnd()
+    {
+        foreach (var same in _loads.GroupBy(load => (load.Attempt.Slot.Job, load.Workflow.Name)))
+        {
+            if (!World.Clients.Accepted.TryGetValue(same.Key.Job, out var job)) continue;
+            if (!job.Spec.Datacenters.HasParts) continue;
+            var workflow = job.Spec.Workflows.First(one => one.Name == same.Key.Name);
+            var copies = job.Spec.Datacenters.IsTotal ? 1 : job.Spec.Datacenters.Count;
+            var (what, loads) = ($"workflow '{workflow.Name}' of {job.Id}", same.ToList());
+            if (workflow.Rate is { } rate) KeepsRate(what, loads, rate.Thousandths * copies);
+            else KeepsUsers(what, loads, workflow.Vus!.Value * copies);
+            // The retry of a worker repeats the iterations after its last report.
+            if (loads.Exists(load => load.Attempt.Attempt > 1)) continue;
+            Require(!(loads.Sum(RunsOf) > workflow.Iterations * copies),
+                $"{what} made {loads.Sum(RunsOf)} iterations of {workflow.Iterations * copies}");
+            if (job.Ended is { } ended && IsWhole(ended)) AddsUp(what, loads, workflow, job.Spec.Datacenters);
+        }
+    }
+
+    private static bool IsWhole(JobStatus job) => job.Slots.All(slot =>
+        slot.Outcome is { State: SlotState.Completed } outcome
+        && outcome.Workflows.All(one =>
+            one is { Attempts: 1, Stats: { Dropped: 0, Unsent: null or { Runs: 0, HeldBack: 0 } } }));
+
+    private static long RunsOf(SimProcess load) => load.Machine!.Runs.Count;
+
+    private static long UsersOf(SimProcess load) => load.Machine!.Runs.DistinctBy(run => run.User).Count();
+
+    private void KeepsRate(string what, List<SimProcess> loads, long thousandths)
+    {
+        var runs = loads.SelectMany(load => load.Machine!.Runs.Select(run => (run.At, Load: load)))
+            .OrderBy(run => run.At).ToList();
+        var most = (int)(thousandths * Window.Milliseconds / 1_000_000);
+        for (var (first, last) = (0, 0); last < runs.Count; last++)
+        {
+            while (runs[last].At - runs[first].At >= Window) first++;
+            var count = last - first + 1;
+            // Workers begin at different times, so each can have one more run in a window.
+            var workers = count > most ? runs[first..(last + 1)].DistinctBy(run => run.Load).Count() : 0;
+            Require(count <= most + workers,
+                $"{what} began {count} runs in the {Window} up to {runs[last].At}; its total is {most}");
+        }
+    }
+
+    private void KeepsUsers(string what, List<SimProcess> loads, int most)
+    {
+        var users = loads.SelectMany(load => load.Machine!.Runs.GroupBy(run => run.User, run => run.At))
+            .Select(user => (From: user.First(), To: user.Last())).ToList();
+        foreach (var (at, _) in users)
+        {
+            var count = users.Count(user => user.From <= at && at <= user.To);
+            Require(count <= most, $"{what} has {count} users at {at}; its total is {most}");
+        }
+    }
+
+    private void AddsUp(string what, List<SimProcess> loads, WorkflowSpec workflow, DatacenterChoice places)
+    {
+        if (!places.IsTotal) return;
+        Func<SimProcess, long> count = workflow is { Rate: null, Iterations: null } ? UsersOf : RunsOf;
+        var total = workflow.Iterations ?? workflow.Vus ?? (long)Math.Ceiling(AreaOf(workflow));
+        Require(loads.Sum(count) == total, $"the parts of {what} add up to {loads.Sum(count)}, not {total}");
+        var rest = 1_000_000m - places.Shares.Sum(share => share.Millionths);
+        foreach (var there in loads.GroupBy(load => load.Host.Place.Datacenter))
+        {
+            var share = places.Shares.FirstOrDefault(one => one.Datacenter == there.Key)?.Millionths
+                ?? (rest / Math.Max(1, places.Count - places.Shares.Count));
+            Require(Math.Abs(there.Sum(count) - (total * share / 1_000_000)) < 2,
+                $"{there.Key} has {there.Sum(count)} of the {total} of {what}, not {share / 10_000}%");
+        }
+    }
+
+    private static decimal AreaOf(WorkflowSpec workflow) => workflow.Stages.Count == 0
+        ? workflow.Rate!.Value.Thousandths * workflow.Duration.Milliseconds / 1_000_000m
+        : workflow.Stages.Zip(workflow.Stages.Prepend(default))
+            .Sum(two => (two.First.Level + two.Second.Level) * two.First.Duration.Milliseconds / 2_000_000m);
+}

@@ -1,0 +1,56 @@
+using System.Text;
+using Hyperscale.Det.Declarations;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Tests.Core.Jobs;
+
+namespace Hyperscale.Det.Tests.Core.JobFile;
+
+public sealed class DatacentersReaderTests
+{
+    private const string Rate = "'rate': 100";
+
+    [Theory]
+    [InlineData("'count': 2", 1000, 1000)]
+    [InlineData("'count': 2, 'onLoss': 'move'", 1000, 1000)]
+    [InlineData("'count': 3, 'load': 'total'", 334, 333, 333)]
+    [InlineData("'shares': { 'c': '20%', 'a': 50, 'b': '30 %' }", 500, 300, 200)]
+    [InlineData("'count': 3, 'shares': { 'east': '50%' }", 500, 250, 250)]
+    public void Each_datacenter_plans_its_share(string datacenters, params int[] requests)
+    {
+        var job = TestJob.ReadValid(Job(datacenters, Rate));
+        var written = TestJob.ReadValid(Encoding.UTF8.GetString(BlockWriter.ToJson(job)));
+
+        Assert.Equal(Content.Of(job), Content.Of(written));
+        Assert.Equal(
+            requests,
+            Enumerable.Range(0, job.Datacenters.Count)
+                .Select(slot => (int)MovedPart.WorkflowsOf(job, slot, null)[0].PlannedRequests!.Value));
+    }
+
+    [Theory]
+    [InlineData("'shares': { 'a': '50%', 'b': '30%' }", Rate, "add up to 80%")]
+    [InlineData("'shares': { 'a': '80%', 'b': '30%' }", Rate, "add up to 110%")]
+    [InlineData("'count': 2, 'shares': { 'a': '100%' }", Rate, "leave too little")]
+    [InlineData("'count': 1, 'shares': { 'a': 50, 'b': 50 }", Rate, "names 2 datacenters, and count is 1")]
+    [InlineData("'shares': { 'a': 'half' }", Rate, "a percentage from 0.1% to 100%")]
+    [InlineData("'only': ['b'], 'shares': { 'a': 100 }", Rate, "is not in only")]
+    [InlineData("'load': 'each', 'shares': { 'a': 100 }", Rate, "total, because the job has shares")]
+    [InlineData("'count': 3, 'load': 'total'", "'vus': 2", "use at least 3 vus")]
+    [InlineData("'onLoss': 'move'", "'vus': 2, 'iterations': 9", "Give it a rate, a pace or a think time")]
+    public void A_mistake_gets_one_fault(string datacenters, string load, string words)
+    {
+        var fault = Assert.Single(TestJob.FaultsOf(Job(datacenters, load)));
+
+        Assert.Contains(words, fault.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_job_that_moves_stops_soon_without_a_gate() => Assert.Equal(
+        Duration.FromSeconds(15), TestJob.ReadValid(Job("'onLoss': 'move'", Rate)).StopWithoutGate);
+
+    private static string Job(string datacenters, string load) => $$"""
+        { 'name': 'j', 'datacenters': { {{datacenters}} }, 'workflows': [
+          { 'name': 'w', 'kind': 'http', 'duration': '10s', {{load}}, 'http': { 'url': 'http://h/' } } ] }
+        """.Replace('\'', '"');
+}
