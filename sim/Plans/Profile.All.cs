@@ -175,7 +175,7 @@ public sealed partial record Profile
     {
         Name = "rollback",
         About = "upgrades from a release with the same data format; some nodes go back to it",
-        Build = "16572555",
+        Build = "441395b1",
         HasArchive = true,
     };
 
