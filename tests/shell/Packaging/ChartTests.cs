@@ -65,6 +65,7 @@ public sealed class ChartTests : IDisposable
 
     [Theory]
     [InlineData("--namespace=other", "add --namespace hyperscale")]
+    [InlineData("--set=image.repository=host:5000/hyperscale:1", "use image.tag")]
     [InlineData("--set=workers.replica=3", "replica")]
     [InlineData("--set=bundles.datacenters.west.managers.pods=1", "east and west in different namespaces")]
     public async Task Helm_refuses_values_that_cannot_work(string option, string fault)

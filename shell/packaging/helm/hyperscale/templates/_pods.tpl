@@ -1,7 +1,9 @@
 {{/* What the pods of all roles share. Each template takes the chart's context with 'role' added. */}}
 
 {{- define "hyperscale.image" -}}
-{{ .repository | default .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+{{- $name := .repository | default .Values.image.repository }}
+{{- if regexMatch "[:@][^/]*$" $name }}{{ fail (print "the repository " $name " has a tag; use image.tag for it") }}{{ end -}}
+{{ $name }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}
 
 {{- define "hyperscale.restricted" -}}

@@ -13,6 +13,12 @@ metadata:
 {{- if not $bundles }}
 {{- fail "no gates and no datacenter: run 'hyperscale setup' on a cluster file with 'pods', and name the files in bundles/helm with --values" }}
 {{- end }}
+{{- range $role := list "gate" "manager" }}
+{{- $owner := lookup "apps/v1" "StatefulSet" $.Release.Namespace $role | dig "metadata" "annotations" "meta.helm.sh/release-name" "" }}
+{{- if and (eq $owner $.Release.Name) (not (hasKey $bundles $role)) }}
+{{- fail (printf "this would remove the %ss: name their file in bundles/helm with --values, or first run 'kubectl delete statefulset %[1]s'" $role) }}
+{{- end }}
+{{- end }}
 {{- $roles := keys $bundles | sortAlpha }}
 {{- if not .Values.plainManifests -}}
 apiVersion: v1
