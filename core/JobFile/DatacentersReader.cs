@@ -85,7 +85,8 @@ internal static class DatacentersReader
             : others < 0 ? $"names {choice.Shares.Count} datacenters, and count is {choice.Count}"
             : choice.Unnamed < 0 ? $"add up to {sum}; use 100% in all"
             : others == 0 && choice.Unnamed > 0
-                ? $"add up to {sum}; use 100% in all, or a higher count so that others make the rest"
+                ? $"add up to {sum}; use 100% in all, or a higher count so that others make the rest. "
+                    + "For even shares, use only count and load: total"
             : choice.Unnamed < others * PercentMin * 10_000
                 ? $"add up to {sum}, and leave too little for the others of {choice.Count} datacenters"
             : null;

@@ -18,6 +18,7 @@ public enum MissingCause : byte
     FailedRuns,
     Unknown,
     NeverRan,
+    Late,
 }
 
 /// <summary>How much of a workflow's load was not sent or is unknown.</summary>
@@ -91,6 +92,7 @@ public sealed record MissingLoad(
         var steps = StepCounts.Of(workflow, runs);
         var unsent = runs.Select(run => run.Stats.Unsent).Aggregate(UnsentLoad.Merge);
         var (dropped, due) = (runs.Sum(run => run.Stats.Dropped), runs.Sum(run => run.DueIn(job)));
+        var (late, all) = LateLoad.In(job, workflow, runs);
         return
         [
             new(Share(dropped, due), MissingCause.Dropped, "requests were due and dropped")
@@ -102,6 +104,7 @@ public sealed record MissingLoad(
             OfRunsLeft(job, runs),
             .. steps is null ? [] : OfFailedRuns(steps, limits),
             OfUnknown(job, runs, isRestored),
+            new(Share(late, all), MissingCause.Late, "the part of a lost datacenter came only later"),
             .. NeverRan(workflow, runs, steps).Select(text => new Gap(Whole, MissingCause.NeverRan, text)),
         ];
     }

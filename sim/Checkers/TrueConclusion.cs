@@ -48,6 +48,7 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
                 $"{job.Id} passes with {known} ms of workflow '{workflow.Key}'; {lost} ms more were lost");
         }
 
+        if (TotalPlans.HasOneLoss(World.Plan) && report.Conclusion == JobConclusion.Passed) CameInTime(job);
         var isWhole = !job.IsRestored && job.Slots[^1].Moved is null
             && runs.TrueForAll(run => run is { Attempts: 1, Stats.Requests: > 0 });
         // A real load can lack runs for reasons of its own.
@@ -56,6 +57,21 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
             : report.Conclusion == JobConclusion.Inconclusive;
         Require(!isWhole || !isDoubted,
             $"{job.Id} lost no attempt, and is inconclusive: {string.Join("; ", report.Missing)}");
+    }
+
+    // A part that makes up for its pause after the others have ended is not the total.
+    private void CameInTime(JobStatus job)
+    {
+        var (places, workflow) = (job.Spec.Datacenters, job.Spec.Workflows[0]);
+        if (places.Count == 1 || job.Slots[^1].Moved is null || job.Spec.BestEffort is not null) return;
+        if (workflow is not { Rate: not null, Iterations: null, WarmUp: null }) return;
+        var times = job.Slots.Select(slot => slot.Datacenter).Distinct()
+            .SelectMany(datacenter => World.Processes.Of(job.Id, datacenter))
+            .Where(process => process.Workflow.Name == workflow.Name)
+            .SelectMany(process => process.Machine?.Runs.Select(run => run.At) ?? []).Order().ToList();
+        var planned = WithinTotal.AreaOf(workflow) * places.Copies;
+        var inTime = times.Count(at => at < times[0] + workflow.Duration);
+        Require(inTime * 10 >= planned * 9, $"{job.Id} passes with {inTime} of {planned} runs in its time");
     }
 
     private static int PartOf(JobStatus job, int slot) => job.Slots[slot].Moved?.Part ?? slot;

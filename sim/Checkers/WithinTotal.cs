@@ -90,7 +90,7 @@ public sealed class WithinTotal() : Checker("within-total", CheckerViews.None)
         }
     }
 
-    private static decimal AreaOf(WorkflowSpec workflow) => workflow.Stages.Count == 0
+    internal static decimal AreaOf(WorkflowSpec workflow) => workflow.Stages.Count == 0
         ? workflow.Rate!.Value.Thousandths * workflow.Duration.Milliseconds / 1_000_000m
         : workflow.Stages.Zip(workflow.Stages.Prepend(default))
             .Sum(two => (two.First.Level + two.Second.Level) * two.First.Duration.Milliseconds / 2_000_000m);
