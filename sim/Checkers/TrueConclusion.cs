@@ -71,7 +71,8 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
             .SelectMany(process => process.Machine?.Runs.Select(run => run.At) ?? []).Order().ToList();
         var planned = WithinTotal.AreaOf(workflow) * places.Copies;
         var inTime = times.Count(at => at < times[0] + workflow.Duration);
-        Require(inTime * 10 >= planned * 9, $"{job.Id} passes with {inTime} of {planned} runs in its time");
+        // A twentieth is tolerated, and workers begin at different times.
+        Require(inTime >= planned * 0.935m, $"{job.Id} passes with {inTime} of {planned} runs in its time");
     }
 
     private static int PartOf(JobStatus job, int slot) => job.Slots[slot].Moved?.Part ?? slot;
