@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Tests.Core.Jobs;
@@ -40,7 +41,13 @@ public sealed class LateLoadTests
 
     private static SlotStatus Slot(int slot, int second, Duration ran)
     {
-        var stats = RunStats.None with { Requests = 50, Ran = ran, Began = new WallTime(second * 1000) };
+        var stats = RunStats.None with
+        {
+            Requests = 50,
+            Succeeded = LatencyHistogram.From([(1000, 50)]),
+            Ran = ran,
+            Began = new WallTime(second * 1000),
+        };
         var result = new WorkflowResult(0, 1, "worker", new(AttemptState.Completed, "", 0, stats, default));
         return new(slot, $"dc-{slot}", SlotPhase.Reported, "", new(SlotState.Completed, "", [result]), []);
     }
