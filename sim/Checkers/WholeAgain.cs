@@ -23,6 +23,10 @@ public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
 
     private readonly List<SimProcess> _processes = [];
     private readonly SortedMap<SlotKey, long> _finished = [];
+    private readonly SortedMap<SlotKey, Instant> _unanswered = [];
+
+    // A world would end with its jobs, before a datacenter has repeated its late numbers.
+    public override bool IsAtRest => _unanswered.Values.All(sentAt => sentAt + Within < World.Now);
 
     private Instant? OnlyLossAt => TotalPlans.HasOneLoss(World.Plan) && World.Plan.Faults is [var loss, ..]
         ? Instant.Zero + loss.At
@@ -32,11 +36,11 @@ public sealed class WholeAgain() : Checker("whole-again", CheckerViews.Sent)
 
     public override void OnSent(SimHost host, NodeId to, Message message)
     {
-        if (message is not Message.SlotFinished finished) return;
-        // A world ends with its jobs, so other faults can keep the last numbers from a gate.
-        var mayArrive = OnlyLossAt is not null
-            || World.Now < Instant.Zero + World.Plan.FaultsEnd - TotalPlans.LastLossEndsBefore;
-        _finished[finished.Slot] = mayArrive ? RequestsOf(finished.Outcome) : 0;
+        if (message is Message.SlotResultCommitted committed) _unanswered.Remove(committed.Slot);
+        if (message is not Message.SlotFinished(var slot, var outcome)) return;
+        _finished[slot] = RequestsOf(outcome);
+        if (World.Clients.Accepted.TryGetValue(slot.Job, out var job) && job.Spec.Datacenters.MovesOnLoss)
+            _unanswered[slot] = World.Now;
     }
 
     public override void OnEnd()

@@ -15,9 +15,6 @@ internal static class TotalPlans
 
     private static readonly Duration Second = Duration.FromSeconds(1);
 
-    /// <summary>So long before the end of all faults, so that late numbers can come.</summary>
-    public static readonly Duration LastLossEndsBefore = Second * 15;
-
     public static readonly Profile Profile = Profile.Smoke with
     {
         Name = Name,
@@ -152,8 +149,7 @@ internal static class TotalPlans
         var nodes = all.FindAll(node => node.StartsWith($"{datacenter}/", StringComparison.Ordinal));
         var workers = nodes.FindAll(node => node.Contains("/worker-", StringComparison.Ordinal));
         var at = isQuiet ? rng.Between(Second * 12, Second * 50) : rng.Between(Second * 7, Second * 65);
-        var longest = plan.FaultsEnd - LastLossEndsBefore - at;
-        var length = Duration.Shorter(Second * rng.Pick([14, 18, 26, 40, 90]), longest);
+        var length = Duration.Shorter(Second * rng.Pick([14, 18, 26, 40, 90]), plan.FaultsEnd - at);
         // A gate often stands in a datacenter.
         if (!isQuiet && rng.Chance(1, 3)) nodes.Add($"gate-{rng.Between(1, plan.Topology.Gates)}");
         var cut = new PlannedFault.Partition(at, at + length, nodes, [.. all.Except(nodes)], OneWay: false);
