@@ -13,11 +13,12 @@ VARIABLES term,        \* how long the datacenter may still send
           wait,        \* how long the leader still waits before it gives the datacenter up
           bound,       \* in the ledger: the most numbers that the datacenter may use
           stage,       \* "runs", "leaves" while the entry is proposed, or "moved"
+          ended,       \* the datacenter has ended the slot, and says so
           counted      \* the datacenter's requests in the result
-vars == <<term, used, question, answer, wait, bound, stage, counted>>
+vars == <<term, used, question, answer, wait, bound, stage, ended, counted>>
 
 Init == /\ term = 0 /\ used = 0 /\ question = <<0, 0>> /\ answer = <<FALSE, 0>>
-        /\ wait = Term /\ bound = 0 /\ stage = "runs" /\ counted = 0
+        /\ wait = Term /\ bound = 0 /\ stage = "runs" /\ ended = FALSE /\ counted = 0
 
 Less(lt) == IF lt > 0 THEN lt - 1 ELSE 0
 Max(ma, mb) == IF ma > mb THEN ma ELSE mb
@@ -25,40 +26,43 @@ Max(ma, mb) == IF ma > mb THEN ma ELSE mb
 Tick == /\ term' = Less(term) /\ wait' = Less(wait)
         /\ used' = (IF term > 0 /\ used < MaxRuns THEN used + 1 ELSE used)
         /\ question' = <<Less(question[1]), question[2]>> /\ answer' = <<answer[1], Less(answer[2])>>
-        /\ UNCHANGED <<bound, stage, counted>>
+        /\ UNCHANGED <<bound, stage, counted, ended>>
 
 Asks == /\ question' = <<Term, used + Term>>
-        /\ UNCHANGED <<term, used, answer, wait, bound, stage, counted>>
+        /\ UNCHANGED <<term, used, answer, wait, bound, stage, counted, ended>>
 
 Saves == /\ stage = "runs" /\ question[2] > bound /\ bound' = question[2]
-         /\ UNCHANGED <<term, used, question, answer, wait, stage, counted>>
+         /\ UNCHANGED <<term, used, question, answer, wait, stage, counted, ended>>
 
 Confirms == /\ (stage = "runs" \/ (Bug = "ConfirmsWhatLeaves" /\ stage = "leaves"))
             /\ (question[2] <= bound \/ Bug = "ConfirmsBeforeSaving")
             /\ answer' = <<TRUE, question[1]>> /\ wait' = Term
-            /\ UNCHANGED <<term, used, question, bound, stage, counted>>
+            /\ UNCHANGED <<term, used, question, bound, stage, counted, ended>>
 
-Hears == /\ answer[1]
+Hears == /\ answer[1] /\ ~ended
          /\ term' = Max(term, IF Bug = "TermFromAnswer" THEN Term ELSE answer[2])
-         /\ UNCHANGED <<used, question, answer, wait, bound, stage, counted>>
+         /\ UNCHANGED <<used, question, answer, wait, bound, stage, counted, ended>>
 
-GivesUp == /\ stage = "runs" /\ wait <= (IF Bug = "GivesUpEarly" THEN 1 ELSE 0) /\ stage' = "leaves"
-           /\ UNCHANGED <<term, used, question, answer, wait, bound, counted>>
+Ends == /\ term = 0 /\ ended' = TRUE
+        /\ UNCHANGED <<term, used, question, answer, wait, bound, stage, counted>>
+
+GivesUp == /\ stage = "runs" /\ (ended \/ wait <= (IF Bug = "GivesUpEarly" THEN 1 ELSE 0)) /\ stage' = "leaves"
+           /\ UNCHANGED <<term, used, question, answer, wait, bound, counted, ended>>
 
 \* The part goes on above the bound. The last report that the gate has heard counts.
 Moves == /\ stage = "leaves" /\ stage' = "moved" /\ counted' \in 0..used
-         /\ UNCHANGED <<term, used, question, answer, wait, bound>>
+         /\ UNCHANGED <<term, used, question, answer, wait, bound, ended>>
 
 \* An entry that survives a change of leader is a Moves before it.
 ViewChange == /\ stage # "moved" /\ stage' = "runs"
               /\ wait' = (IF Bug = "NewLeaderDoesNotWait" THEN 0 ELSE Term)
-              /\ UNCHANGED <<term, used, question, answer, bound, counted>>
+              /\ UNCHANGED <<term, used, question, answer, bound, counted, ended>>
 
 ReportsLate == /\ stage = "moved" /\ counted <= used
                /\ counted' = (IF Bug = "LateNumbersAdd" THEN counted + used ELSE used)
-               /\ UNCHANGED <<term, used, question, answer, wait, bound, stage>>
+               /\ UNCHANGED <<term, used, question, answer, wait, bound, stage, ended>>
 
-Next == Tick \/ Asks \/ Saves \/ Confirms \/ Hears \/ GivesUp \/ Moves \/ ViewChange \/ ReportsLate
+Next == Tick \/ Asks \/ Saves \/ Confirms \/ Hears \/ Ends \/ GivesUp \/ Moves \/ ViewChange \/ ReportsLate
 Spec == Init /\ [][Next]_vars
 
 \* ---- invariants

@@ -133,7 +133,7 @@ public sealed record WorkflowRun(
             Order = workflow.LoadPart is null ? null : workflow,
             Kill = result.Outcome.Kill,
             Earlier = result.Earlier,
-            Unknown = result.Earlier.Aggregate(result.Outcome.Unknown, (sum, one) => sum + one.Unknown),
+            Unknown = result.Unknown,
             NextRun = workflow.Scenario is null
                 ? null
                 : workflow.FirstRun + (result.Earlier is [.., var last] ? last.Next?.FirstRun ?? 0 : 0)

@@ -110,6 +110,9 @@ public sealed partial record WorkflowResult(
 
     /// <summary>The numbers of the earlier attempts whose load was made again.</summary>
     public RunStats Repeated => EarlierAttempt.Repeated(Earlier);
+
+    /// <summary>For how long its attempts may have made load that their numbers lack.</summary>
+    internal Duration Unknown => Earlier.Aggregate(Outcome.Unknown, (sum, one) => sum + one.Unknown);
 }
 
 /// <summary>An attempt that another one followed.</summary>

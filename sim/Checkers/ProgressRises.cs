@@ -1,4 +1,5 @@
 using Hyperscale.Det.Durability;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
@@ -11,12 +12,13 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// <summary>The progress that a client sees of a running workflow never falls, unless a gate or manager
 /// restarts or a leader changes, because progress is only in memory. Wrong numbers of workers are not
 /// checked.</summary>
-public sealed class ProgressRises() : Checker("progress-rises", CheckerViews.Effects)
+public sealed class ProgressRises() : Checker("progress-rises", CheckerViews.Effects | CheckerViews.Received)
 {
     // After this time, every running workflow has reported again.
     private static readonly Duration Settling = Duration.FromSeconds(5);
 
     private readonly SortedMap<(JobId Job, int Slot, int Workflow), Seen> _seen = [];
+    private readonly SortedMap<SlotKey, long?> _views = [];
     private Instant _lastRestart = Instant.Zero;
 
     public override void OnStarted(SimHost host, RecoveredLog recovered)
@@ -32,6 +34,13 @@ public sealed class ProgressRises() : Checker("progress-rises", CheckerViews.Eff
     public override void OnEffect(SimHost host, NodeEffect effect)
     {
         if (effect is NodeEffect.Emit { Event: TelemetryEvent.GroupLed }) _lastRestart = World.Now;
+    }
+
+    // A gate that was cut off hears of a new primary only later.
+    public override void OnReceived(SimHost host, NodeId from, Message message)
+    {
+        if (message is not Message.SlotProgressed told || _views.TryAdd(told.Slot, told.View)) return;
+        if (told.View > _views[told.Slot]) (_views[told.Slot], _lastRestart) = (told.View, World.Now);
     }
 
     public override void OnAnswer(

@@ -42,7 +42,7 @@ public sealed class SpecificationTests
         { Budget, Grant, 4_032 },
         { Effort, Race, 3_952 },
         { Effort, Late, 4_889 },
-        { Total, Part, 396 },
+        { Total, Part, 1_230 },
     };
 
     /// <summary>Module, configuration, the broken rule, the invariant that notices, and constants that make

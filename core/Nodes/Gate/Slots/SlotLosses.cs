@@ -45,7 +45,7 @@ internal sealed partial class SlotLosses(
     {
         if (!IsWatched(job, slot)) return true;
         var (work, known) = (works.Of(job, slot), slot.Saved?.Bounds ?? []);
-        if (work.Proposed == SlotProposal.Lose) return false;
+        if (work.Proposed == SlotProposal.Lose || work.Stopped is not null) return false;
         // Without workers it is as good as lost.
         if (board.View(slot.Datacenter, turn.Now) is { IsFresh: true, IsGathering: false, Workers: 0 }
             && WhyStays(job, slot, work) is null)
@@ -80,7 +80,10 @@ internal sealed partial class SlotLosses(
     {
         if (!IsWatched(job, slot) || outcome.Reason != SlotTerm.ReasonOf(slot.Datacenter)) return false;
         if (LostSlots.WhyStays(job, outcome) is not null) return false;
-        works.Of(job, slot).Stopped = outcome with { Reason = Reason };
+        var work = works.Of(job, slot);
+        work.Stopped = outcome with { Reason = Reason };
+        // Each workload has told its end, and a slot that has ended never starts again.
+        if (outcome.Workflows.All(result => result.Unknown == Duration.Zero)) work.StoppedAt = now;
         Watch(job, slot, now);
         return true;
     }
