@@ -12,7 +12,7 @@ internal static class LateLoad
     /// <param name="runs">Of one workflow.</param>
     public static (Int128 Late, Int128 All) In(JobSpec job, WorkflowSpec workflow, List<WorkflowRun> runs)
     {
-        var hasTimes = workflow is { Iterations: null } and not { Rate: null, Vus: null };
+        var hasTimes = workflow is { Rate: not null } or { Vus: not null, Iterations: null };
         if (!hasTimes || job.Datacenters.Count == 1 || !runs.Exists(HasMoved)) return default;
         var began = runs.Min(run => run.Stats.Began?.UnixMilliseconds);
         var (late, all) = (Int128.Zero, Int128.Zero);
@@ -30,14 +30,13 @@ internal static class LateLoad
 
     private static long StartOf(WorkflowSpec workflow) => workflow.WarmUp?.Milliseconds ?? 0;
 
-    // Unknown time is missing load already, so it counts as sent here.
     private static IEnumerable<Span> SpansOf(WorkflowSpec workflow, IEnumerable<WorkflowRun> all, long? began)
     {
         var place = StartOf(workflow);
         foreach (var run in all.OrderBy(run => run.Slot))
         {
             var from = (StartOf(workflow) + run.Stats.Began?.UnixMilliseconds - began) ?? place;
-            yield return new Span(from, from + (run.Stats.Ran + run.Unknown).Milliseconds, from - place);
+            yield return new Span(from, from + run.Stats.Ran.Milliseconds, from - place);
             place = Math.Max(StartOf(workflow), run.Moved?.Start.Place?.Milliseconds ?? 0);
         }
     }
@@ -57,10 +56,12 @@ internal static class LateLoad
         return lacking;
     }
 
-    private static Int128 Between(WorkflowSpec workflow, long from, long to) => to <= from
-        ? 0
-        : PlannedLoad.Until(workflow, Duration.FromMilliseconds(to))
-            - PlannedLoad.Until(workflow, Duration.FromMilliseconds(from));
+    private static Int128 Between(WorkflowSpec workflow, long from, long to) =>
+        to <= from ? 0 : Until(workflow, to) - Until(workflow, from);
+
+    private static Int128 Until(WorkflowSpec workflow, long time) => Int128.Min(
+        PlannedLoad.Until(workflow, Duration.FromMilliseconds(time)),
+        (Int128)(workflow.Iterations ?? long.MaxValue) * PlannedLoad.OfOneRun);
 
     /// <summary>When a slot made load, in milliseconds of the plan, and how far it was behind.</summary>
     private readonly record struct Span(long From, long To, long Lag);

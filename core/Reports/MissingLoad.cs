@@ -93,6 +93,9 @@ public sealed record MissingLoad(
         var unsent = runs.Select(run => run.Stats.Unsent).Aggregate(UnsentLoad.Merge);
         var (dropped, due) = (runs.Sum(run => run.Stats.Dropped), runs.Sum(run => run.DueIn(job)));
         var (late, all) = LateLoad.In(job, workflow, runs);
+        // A lost datacenter's silence is unknown time, skipped iterations and late load, and counts once.
+        var (silence, left) = (UnknownIn(job, runs, run => run.Moved is not null), OfRunsLeft(job, runs));
+        var skipped = workflow.Iterations is null ? 0 : left.Millionths;
         return
         [
             new(Share(dropped, due), MissingCause.Dropped, "requests were due and dropped")
@@ -101,10 +104,11 @@ public sealed record MissingLoad(
             },
             .. OfUsers(unsent),
             OfSlowSetups(workflow, unsent),
-            OfRunsLeft(job, runs),
+            left with { Millionths = left.Millionths - Math.Min(silence, skipped) },
             .. steps is null ? [] : OfFailedRuns(steps, limits),
             OfUnknown(job, runs, isRestored),
-            new(Share(late, all), MissingCause.Late, "the part of a lost datacenter came only later"),
+            new(Math.Max(0, Share(late, all) - Math.Max(silence, skipped)), MissingCause.Late,
+                "the part of a lost datacenter came only later"),
             .. NeverRan(workflow, runs, steps).Select(text => new Gap(Whole, MissingCause.NeverRan, text)),
         ];
     }
@@ -137,7 +141,7 @@ public sealed record MissingLoad(
             var own = workflow.PlannedRuns ?? iterations ?? 0;
             // A move leaves out the iterations that the lost datacenter may have done.
             var undone = iterations is { } wanted && same.Any(run => run.Moved is not null)
-                ? wanted - same.Sum(run => run.Stats.Runs ?? 0)
+                ? wanted - same.SelectMany(run => run.Parts).Sum(attempt => attempt.Stats.Runs ?? 0)
                 : same.Sum(run => run.Stats.Unsent?.Runs ?? 0);
             // A rate may have no time for all its iterations. Then the job does not describe the others.
             left += Math.Max(0, undone - ((iterations ?? own) - own));
@@ -166,21 +170,26 @@ public sealed record MissingLoad(
         }
     }
 
-    private static Gap OfUnknown(JobSpec job, List<WorkflowRun> runs, bool isRestored)
+    private static int UnknownIn(JobSpec job, List<WorkflowRun> runs, Func<WorkflowRun, bool> counts)
     {
-        var (known, unknown) = (Int128.Zero, Int128.Zero);
+        var (all, unknown) = (Int128.Zero, Int128.Zero);
         foreach (var run in runs)
         {
             // A second of a larger share is more load.
             Int128 weight = run.Order?.LoadPart is { } part ? job.Datacenters.MillionthsOf(part.Index) : 1;
-            known += weight * run.Stats.Ran.Milliseconds;
-            unknown += weight * run.Unknown.Milliseconds;
+            all += weight * (run.Stats.Ran.Milliseconds + run.Unknown.Milliseconds);
+            if (counts(run)) unknown += weight * run.Unknown.Milliseconds;
         }
 
+        return Share(unknown, all);
+    }
+
+    private static Gap OfUnknown(JobSpec job, List<WorkflowRun> runs, bool isRestored)
+    {
         // The earlier cluster may have made the whole load.
         var (share, text) = isRestored
             ? (Whole / 2, "it may have run before the cluster was restored")
-            : (Share(unknown, known + unknown), "an attempt was lost with requests that it had not reported");
+            : (UnknownIn(job, runs, _ => true), "an attempt was lost with requests that it had not reported");
         return new Gap(share, MissingCause.Unknown, text);
     }
 

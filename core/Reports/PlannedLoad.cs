@@ -8,6 +8,9 @@ namespace Hyperscale.Det.Reports;
 /// <summary>The load that a workflow was to make at each time, from all its datacenters.</summary>
 internal static class PlannedLoad
 {
+    /// <summary>What each run of a rate adds to <see cref="Until"/>.</summary>
+    public const int OfOneRun = 2 * 1000 * 1000;
+
     /// <summary>Twice the load of one datacenter up to a time: its level, added up over the milliseconds.
     /// </summary>
     public static Int128 Until(WorkflowSpec workflow, Duration time)

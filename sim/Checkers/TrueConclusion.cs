@@ -19,6 +19,9 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
     private static readonly Threshold Any =
         new(ThresholdMetric.Requests, ThresholdOperator.AtLeast, 0, "requests >= 0");
 
+    // Shorter than the pause of a part, and no window ends in a spike.
+    private static readonly Duration Window = Duration.FromSeconds(20);
+
     private readonly SortedKeys<JobId> _judged = [];
 
     // A manager takes the age of an attempt that it inherits from the wall clock.
@@ -49,6 +52,7 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
         }
 
         if (TotalPlans.HasOneLoss(World.Plan) && report.Conclusion == JobConclusion.Passed) CameInTime(job);
+        if (runs.TrueForAll(run => run.Attempts == 1)) LacksNoMore(job, report);
         var isWhole = !job.IsRestored && job.Slots[^1].Moved is null
             && runs.TrueForAll(run => run is { Attempts: 1, Stats.Requests: > 0 });
         // A real load can lack runs for reasons of its own.
@@ -59,20 +63,40 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
             $"{job.Id} lost no attempt, and is inconclusive: {string.Join("; ", report.Missing)}");
     }
 
-    // A part that makes up for its pause after the others have ended is not the total.
+    // A move must not call the iterations missing that the result has.
+    private void LacksNoMore(JobStatus job, JobReport report)
+    {
+        if (!TotalPlans.HasOneLoss(World.Plan) || job.Spec.BestEffort is not null) return;
+        foreach (var missing in report.Missing.Where(one => one.Cause == MissingCause.Unfinished))
+        {
+            var workflow = job.Spec.Workflows.First(one => one.Name == missing.Workflow);
+            if (workflow is not { Rate: null, Iterations: { } each }) continue;
+            var made = report.Workflows.First(row => row.Workflow == workflow.Name).Requests;
+            Require(missing.Millionths <= 1_000_001 - (made * 1_000_000 / each / job.Spec.Datacenters.Copies),
+                $"{job.Id} has {made} iterations, and says that {missing.Text}");
+        }
+    }
+
+    // A part that makes up for its pause later is not the total.
     private void CameInTime(JobStatus job)
     {
         var (places, workflow) = (job.Spec.Datacenters, job.Spec.Workflows[0]);
         if (places.Count == 1 || job.Slots[^1].Moved is null || job.Spec.BestEffort is not null) return;
-        if (workflow is not { Rate: not null, Iterations: null, WarmUp: null }) return;
+        if (workflow is not { Rate: not null, WarmUp: null }) return;
         var times = job.Slots.Select(slot => slot.Datacenter).Distinct()
             .SelectMany(datacenter => World.Processes.Of(job.Id, datacenter))
             .Where(process => process.Workflow.Name == workflow.Name)
             .SelectMany(process => process.Machine?.Runs.Select(run => run.At) ?? []).Order().ToList();
-        var planned = WithinTotal.AreaOf(workflow) * places.Copies;
-        var inTime = times.Count(at => at < times[0] + workflow.Duration);
+        var began = World.Processes.Of(job.Id, job.Slots[0].Datacenter)
+            .Select(process => process.StartedAt).Append(times[0]).Min();
+        var windows = times.CountBy(at => (at - began).Milliseconds / Window.Milliseconds);
+        var inTime = windows.Sum(one => Math.Min(one.Value, DueBefore(one.Key + 1) - DueBefore(one.Key)));
+        var planned = DueBefore(workflow.Duration.Milliseconds);
         // A twentieth is tolerated, and workers begin at different times.
-        Require(inTime >= planned * 0.935m, $"{job.Id} passes with {inTime} of {planned} runs in its time");
+        Require(inTime >= planned * 0.935m, $"{job.Id} passes with {inTime} of {planned} runs in their time");
+
+        decimal DueBefore(long window) => places.Copies * Math.Min(
+            Math.Ceiling(WithinTotal.AreaOf(workflow, Window * window)), workflow.Iterations ?? int.MaxValue);
     }
 
     private static int PartOf(JobStatus job, int slot) => job.Slots[slot].Moved?.Part ?? slot;

@@ -78,7 +78,8 @@ public sealed class WithinTotal() : Checker("within-total", CheckerViews.None)
     {
         if (!places.IsTotal) return;
         Func<SimProcess, long> count = workflow is { Rate: null, Iterations: null } ? UsersOf : RunsOf;
-        var total = workflow.Iterations ?? workflow.Vus ?? (long)Math.Ceiling(AreaOf(workflow));
+        var total = workflow.Iterations ?? workflow.Vus
+            ?? (long)Math.Ceiling(AreaOf(workflow, workflow.Duration));
         Require(loads.Sum(count) == total, $"the parts of {what} add up to {loads.Sum(count)}, not {total}");
         var rest = 1_000_000m - places.Shares.Sum(share => share.Millionths);
         foreach (var there in loads.GroupBy(load => load.Host.Place.Datacenter))
@@ -90,8 +91,18 @@ public sealed class WithinTotal() : Checker("within-total", CheckerViews.None)
         }
     }
 
-    internal static decimal AreaOf(WorkflowSpec workflow) => workflow.Stages.Count == 0
-        ? workflow.Rate!.Value.Thousandths * workflow.Duration.Milliseconds / 1_000_000m
-        : workflow.Stages.Zip(workflow.Stages.Prepend(default))
-            .Sum(two => (two.First.Level + two.Second.Level) * two.First.Duration.Milliseconds / 2_000_000m);
+    /// <summary>How many runs a rate plans up to a time.</summary>
+    internal static decimal AreaOf(WorkflowSpec workflow, Duration until)
+    {
+        var (area, level, left) = (0m, 0L, Duration.Shorter(until, workflow.Duration).Milliseconds);
+        if (workflow.Stages.Count == 0) return workflow.Rate!.Value.Thousandths * left / 1_000_000m;
+        foreach (var stage in workflow.Stages)
+        {
+            var time = Math.Min(left, stage.Duration.Milliseconds);
+            var rise = (decimal)(stage.Level - level) * time / Math.Max(1, stage.Duration.Milliseconds);
+            (area, level, left) = (area + ((level + (rise / 2)) * time), stage.Level, left - time);
+        }
+
+        return area / 1_000_000m;
+    }
 }

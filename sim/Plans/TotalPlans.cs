@@ -46,7 +46,7 @@ internal static class TotalPlans
         {
             var job = new PlannedJob($"total-{left}", 1, [], [], null, null, null, Workflows: [])
             {
-                Written = Job(names, new Dice(rng.Next())),
+                Written = Job(names, new Dice(rng.Next()), hasSpike: HasOneLoss(plan) && left == 2),
                 Target = plan.Targets[0].Host,
             };
             var (index, key) = (operations.Count, rng.Chance(1, 2) ? job.Name : null);
@@ -82,17 +82,17 @@ internal static class TotalPlans
 
     private static Duration Later(Rng rng) => rng.Between(Second * 10, Second * 95);
 
-    private static LoadJob Job(List<string> datacenters, Dice dice)
+    private static LoadJob Job(List<string> datacenters, Dice dice, bool hasSpike)
     {
         var job = dice.Json("""
             {'name':'total','seed':1,'variables':{'serial':{'counter':1},'uuid':{'uuid':true}}}
             """);
         job["datacenters"] = Places(datacenters, dice);
-        var workflows = job["workflows"] = new JsonArray(Workflow("first", dice));
+        var workflows = job["workflows"] = new JsonArray(Workflow("first", dice, hasSpike));
         if (dice.Pick(true, false)) workflows.AsArray().Add(Another(dice));
         if (dice.Between(1, 6) == 1) job["retryBudget"] = 1;
         if (dice.Between(1, 8) == 1)
-            job["bestEffort"] = dice.Json("{'minDcs':1,'waitForAll':true,'deadline':'4m'}");
+            job["bestEffort"] = dice.Json("{'minDcs':1,'waitForAll':true,'deadline':'8m'}");
         if (dice.Between(1, 8) == 1) job["after"] = dice.Json("[{'url':'${TARGET}/reset'}]");
         Dictionary<string, string> files = [];
         if (job.ToJsonString().Contains("${rows", StringComparison.Ordinal))
@@ -127,9 +127,9 @@ internal static class TotalPlans
         return places;
     }
 
-    private static JsonNode Workflow(string name, Dice dice)
+    private static JsonNode Workflow(string name, Dice dice, bool hasSpike = false)
     {
-        var workflow = dice.Json(
+        var workflow = hasSpike ? Spike(dice) : dice.Json(
             "{'rate':10,'duration':'60s'}", "{'rate':7.5,'duration':'12s'}",
             "{'rate':10,'duration':'50s','warmUp':'8s'}", "{'rate':10,'duration':'70s','iterations':601}",
             "{'rate':10,'duration':'40s','onRetry':'restart'}",
@@ -142,6 +142,12 @@ internal static class TotalPlans
         workflow["http"] = new JsonObject { ["url"] = "${TARGET}/" + value, ["timeout"] = "1s" };
         return workflow;
     }
+
+    // The pause of a part is little of this time, and can be much of this load.
+    private static JsonNode Spike(Dice dice) => dice.Json($$"""
+        { {{dice.Pick("", "", "'iterations':300,")}} 'stages':[{'duration':'45s','rate':0.2},
+          {'duration':'4s','rate':70},{'duration':'4s','rate':0.2},{'duration':'250s','rate':0.2}]}
+        """);
 
     private static IEnumerable<PlannedFault> Loss(Plan plan, string datacenter, Rng rng)
     {

@@ -43,6 +43,10 @@ internal sealed class ProgressReports(
         // All workflows keep the latencies of the same intervals. Else some sums would lack the widest one.
         var parts = slot.Spec.Workflows.Max(one => one.Part.Count);
         var stats = ProgressPace.Thinned(RunStats.Sum([workflow.Done with { Users = null }, running]), parts);
+        // A sum has no runs. Without them, all that a lost datacenter has made would count as skipped.
+        var last = (workflow.Failure ?? workflow.Outcome)?.Stats ?? running;
+        if (slot.MayMove)
+            stats = stats with { Runs = workflow.Earlier.Sum(one => one.Stats.Runs) + last.Runs };
         return new WorkflowProgress(index, PhaseOf(slot, index), workflow.Worker.Name, stats)
         {
             Attempt = workflow.Attempts,

@@ -19,6 +19,22 @@ public sealed class LateLoadTests
     [InlineData(Spike, 500_000, JobConclusion.Inconclusive)]
     public void Load_that_comes_after_its_time_is_missing(string load, int millionths, JobConclusion expected)
     {
+        var report = ReportOf(load, silence: default);
+
+        var missing = Assert.Single(report.Missing);
+        Assert.Equal((MissingCause.Late, millionths), (missing.Cause, missing.Millionths));
+        Assert.Equal(expected, report.Conclusion);
+    }
+
+    [Theory]
+    [InlineData("'rate': 10, 'duration': '100s'", 20, 100_000)]
+    [InlineData("'rate': 10, 'duration': '100s', 'iterations': 1000", 20, 400_000)]
+    [InlineData(Spike, 40, 500_000)]
+    public void Silence_counts_once_with_the_load_that_was_due_in_it(string load, int seconds, int missing) =>
+        Assert.Equal(missing, ReportOf(load, Duration.FromSeconds(seconds)).Missing.Single().Millionths);
+
+    private static JobReport ReportOf(string load, Duration silence)
+    {
         var job = TestJob.ReadValid($$"""
             { 'name': 'j', 'datacenters': { 'count': 2, 'load': 'total', 'onLoss': 'move' },
               'thresholds': ['requests > 0'],
@@ -27,28 +43,26 @@ public sealed class LateLoadTests
         var (whole, place) = (job.Workflows[0].Duration, Duration.FromSeconds(10));
         var moved = new MovedPart(1, 1, [new(ResumePoint.Start with { Place = place }, false, 50)]);
         SlotStatus[] slots =
-            [Slot(0, 0, whole), Slot(1, 0, place), Slot(2, 30, whole - place) with { Moved = moved }];
+            [Slot(0, 0, whole), Slot(1, 0, place, silence), Slot(2, 30, whole - place) with { Moved = moved }];
 
-        var report = JobReport.Of(new JobStatus(default, job, JobState.Completed, "", 0, default, null, slots)
+        return JobReport.Of(new JobStatus(default, job, JobState.Completed, "", 0, default, null, slots)
         {
             MaxMissingLoad = 50_000,
         });
-
-        var missing = Assert.Single(report.Missing);
-        Assert.Equal((MissingCause.Late, millionths), (missing.Cause, missing.Millionths));
-        Assert.Equal(expected, report.Conclusion);
     }
 
-    private static SlotStatus Slot(int slot, int second, Duration ran)
+    private static SlotStatus Slot(int slot, int second, Duration ran, Duration silence = default)
     {
         var stats = RunStats.None with
         {
             Requests = 50,
+            Runs = 50,
             Succeeded = LatencyHistogram.From([(1000, 50)]),
             Ran = ran,
             Began = new WallTime(second * 1000),
         };
-        var result = new WorkflowResult(0, 1, "worker", new(AttemptState.Completed, "", 0, stats, default));
+        var outcome = new AttemptOutcome(AttemptState.Completed, "", 0, stats, default) { Unknown = silence };
+        var result = new WorkflowResult(0, 1, "worker", outcome);
         return new(slot, $"dc-{slot}", SlotPhase.Reported, "", new(SlotState.Completed, "", [result]), []);
     }
 }
