@@ -97,6 +97,7 @@ internal static class DatacentersReader
     {
         var shares = new List<DatacenterShare>();
         var entries = map.Entries("datacenters and their shares, such as east: 50%").ToList();
+        if (entries.Count == 0) map.Note("is empty, and has no effect; for even shares, use load: total");
         foreach (var (name, at) in entries.OrderBy(entry => entry.Name, StringComparer.Ordinal))
         {
             if (name.Length is 0 or > JobLimits.NameLengthMax) at.Fault("is not the name of a datacenter");

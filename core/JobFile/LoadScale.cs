@@ -16,7 +16,11 @@ internal static class LoadScale
         foreach (var threshold in job.Thresholds)
             if (threshold.Metric is ThresholdMetric.Requests or ThresholdMetric.Rate or ThresholdMetric.Sum)
                 at.Note($"does not change the threshold {threshold.Text}");
-        return job with { Workflows = [.. job.Workflows.Select(one => Scaled(one, job.Datacenters, share))] };
+        List<WorkflowSpec> scaled = [.. job.Workflows.Select(one => Scaled(one, job.Datacenters, share))];
+        foreach (var (whole, one) in job.Workflows.Zip(scaled).Where(two => two.First.Part.Index == 0))
+            if ((one.Vus - 1L) * JobLimits.MillionthsMax >= whole.Vus * (long)share)
+                at.Note($"leaves workflow '{one.Name}' {one.Vus} users, so that each worker has one");
+        return job with { Workflows = scaled };
     }
 
     private static WorkflowSpec Scaled(WorkflowSpec workflow, DatacenterChoice datacenters, int millionths)

@@ -155,7 +155,7 @@ internal sealed class ResultDigest(StatusJson status, JobPlan plan, DigestLimits
             .. SlotLines.Shares(_report.Shares?.Where(share => share.IsLost || share.From is not null))
                 .Select(text => new ShownLine(text)),
         ];
-        if (!SlotLines.IsWhole(_report.Coverage)) lines.Add(new(SlotLines.Coverage(_report.Coverage)));
+        if (!SlotLines.IsWhole(_report.Coverage)) lines.Add(new(SlotLines.Coverage(_report)));
         return lines;
 
         static OnceJson? Unless(OnceJson? steps) => steps?.State == OnceState.Completed ? null : steps;

@@ -14,8 +14,12 @@ internal static class SlotLines
     private const int PlacesMax = 3;
 
     /// <summary>A slot's datacenter, or the slot's number as long as it has none.</summary>
-    public static string Place(SlotJson slot) =>
-        slot.Datacenter.Length > 0 ? slot.Datacenter : $"slot {Figures.Count(slot.Slot)}";
+    public static string Place(SlotJson slot) => Place(slot.Slot, slot.Datacenter, slot.Share);
+
+    /// <param name="share">Tells the parts of a datacenter apart that has taken one over.</param>
+    public static string Place(int slot, string datacenter, ShareJson? share = null) =>
+        (datacenter.Length > 0 ? datacenter : $"slot {Figures.Count(slot)}")
+        + (share?.From is { } lost ? $" (for {lost})" : "");
 
     /// <summary>The first few datacenters, and how many more there are.</summary>
     public static string Places(IEnumerable<SlotJson> slots)
@@ -78,11 +82,13 @@ internal static class SlotLines
         && coverage is { RepeatedRequests: 0, IsPartlyUnknown: false, Missing.Count: 0 }
         && (coverage.PlannedRequests is null or 0 || coverage.DoneRequests == coverage.PlannedRequests);
 
-    public static string Coverage(CoverageJson coverage)
+    public static string Coverage(ReportJson report)
     {
+        var coverage = report.Coverage;
+        var what = report.Shares?.Any(share => share.IsLost) == true ? "parts" : "datacenters";
         var parts = new List<string>
         {
-            $"{Figures.Count(coverage.Completed)} of {Figures.Count(coverage.Slots)} datacenters completed",
+            $"{Figures.Count(coverage.Completed)} of {Figures.Count(coverage.Slots)} {what} completed",
         };
         if (coverage.Failed > 0) parts.Add($"{Figures.Count(coverage.Failed)} failed");
         if (coverage.Cancelled > 0) parts.Add($"{Figures.Count(coverage.Cancelled)} cancelled");
@@ -95,7 +101,7 @@ internal static class SlotLines
         }
 
         if (coverage.RepeatedRequests > 0)
-            parts.Add($"{Figures.Count(coverage.RepeatedRequests)} more in attempts that were repeated");
+            parts.Add($"{Figures.Counted(coverage.RepeatedRequests, "more request")} in repeated load");
         return $"coverage: {string.Join(", ", parts)}";
     }
 

@@ -32,7 +32,7 @@ internal static class ExplanationView
         if (workflows.Count > 0) Screen.Draw(Workflows(workflows), context);
         foreach (var (slot, workflow) in workflows)
         {
-            var place = Place(slot.Slot, slot.Datacenter);
+            var place = Place(slot);
             foreach (var (attempt, _, earlier) in workflow.EarlierKills ?? [])
                 DrawKill($"attempt {attempt} of {workflow.Workflow} in {place}", earlier, context);
             if (workflow.Kill is { } kill) DrawKill($"{workflow.Workflow} in {place}", kill, context);
@@ -80,8 +80,8 @@ internal static class ExplanationView
         [new("slot"), new("phase"), new("retries", IsNumber: true), new("why")],
         slots.Select(slot => (IReadOnlyList<string>)
         [
-            Place(slot.Slot, slot.Datacenter),
-            Figures.Word(slot.Phase),
+            Place(slot),
+            slot.Share is { IsLost: true } ? "lost" : Figures.Word(slot.Phase),
             Figures.Count(slot.RetriesGranted),
             slot.Reason.Length > 0 ? slot.Reason : Figures.None,
         ]));
@@ -99,7 +99,7 @@ internal static class ExplanationView
         ],
         workflows.Select(each => (IReadOnlyList<string>)
         [
-            Place(each.Slot.Slot, each.Slot.Datacenter),
+            Place(each.Slot),
             each.Workflow.Workflow,
             Figures.Count(each.Workflow.Attempts),
             Figures.Count(each.Workflow.RetriesGranted),
@@ -148,7 +148,7 @@ internal static class ExplanationView
         [new("slot"), new("workflow"), new("waits for"), new("since"), new("until"), new("reason")],
         waits.Select(wait => (IReadOnlyList<string>)
         [
-            Place(wait.Slot, wait.Datacenter),
+            SlotLines.Place(wait.Slot, wait.Datacenter),
             wait.Workflow ?? Figures.None,
             wait.For,
             wait.Since is { } since ? Since(since, now) : Figures.None,
@@ -160,11 +160,12 @@ internal static class ExplanationView
         [new("retry granted to"), new("workflow"), new("attempt", IsNumber: true), new("cause")],
         grants.Select(grant => (IReadOnlyList<string>)
         [
-            Place(grant.Slot, grant.Datacenter), grant.Workflow, Figures.Count(grant.Attempt), grant.Cause,
+            SlotLines.Place(grant.Slot, grant.Datacenter), grant.Workflow, Figures.Count(grant.Attempt),
+            grant.Cause,
         ]));
 
-    private static string Place(int slot, string datacenter) =>
-        datacenter.Length > 0 ? datacenter : $"slot {Figures.Count(slot)}";
+    private static string Place(SlotExplanationJson slot) =>
+        SlotLines.Place(slot.Slot, slot.Datacenter, slot.Share);
 
     // Clocks differ: what began a moment ahead of this one began now.
     private static string Since(WallTime since, WallTime now) =>

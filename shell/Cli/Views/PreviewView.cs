@@ -27,13 +27,14 @@ internal static class PreviewView
     private static IEnumerable<string> Shares(JobSpec job, JobPreview preview)
     {
         var (places, load) = (job.Datacenters, preview.Workflows.Skip(job.Before is null ? 0 : 1));
-        var requests = load.SkipLast(job.After is null ? 0 : 1).Sum(workflow => workflow.Requests);
+        load = load.SkipLast(job.After is null ? 0 : 1);
         for (var part = 0; places.IsTotal && part < Math.Min(places.Count, places.Shares.Count + 1); part++)
         {
             var where = places.Shares.ElementAtOrDefault(part)?.Datacenter
                 ?? (part == 0 ? "each datacenter" : "each other datacenter");
+            var requests = load.Sum(workflow => RequestsOf(places.PartOf(part)!, workflow, job));
             yield return $"{DatacenterShare.Percent(places.MillionthsOf(part))} of the load in {where}: "
-                + $"about {Figures.Counted(places.PartOf(part)!.Of(requests), "request")}";
+                + $"about {Figures.Counted(requests, "request")}";
         }
 
         if (!places.MovesOnLoss) yield break;
@@ -42,6 +43,12 @@ internal static class PreviewView
             + (places.Only.Count > 0 ? $"another of {string.Join(", ", places.Only)}" : "another one")
             + ", and ends that much later";
     }
+
+    // A datacenter gets whole users, so with few of them its share can be far from the planned one.
+    private static long RequestsOf(LoadPart part, WorkflowPreview workflow, JobSpec job) =>
+        job.Workflows.First(one => one.Name == workflow.Name) is { Vus: { } users, Iterations: null }
+            ? (long)((decimal)workflow.Requests * part.Of(users) / users)
+            : part.Of(workflow.Requests);
 
     private static void Show(WorkflowPreview workflow, CliContext context)
     {

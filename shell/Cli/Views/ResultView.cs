@@ -67,7 +67,7 @@ internal static class ResultView
             foreach (var line in SlotLines.Failures([slot], SlotLines.OutputLinesMax))
                 Screen.Line(line, context);
         foreach (var line in SlotLines.Shares(report.Shares)) context.Out.WriteLine(Figures.Clean(line));
-        context.Out.WriteLine(Figures.Clean(SlotLines.Coverage(report.Coverage)));
+        context.Out.WriteLine(Figures.Clean(SlotLines.Coverage(report)));
         foreach (var note in report.Notes) context.Out.WriteLine(Figures.Clean($"note: {note}"));
         DrawEnd(status, context);
         ComparisonView.DrawBaseline(report, context);

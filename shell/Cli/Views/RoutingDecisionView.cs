@@ -1,4 +1,5 @@
 using System.Globalization;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Json;
 using Hyperscale.Det.Shell.Terminal;
 
@@ -7,7 +8,7 @@ namespace Hyperscale.Det.Shell.Cli.Views;
 /// <summary>Where a job would go, and why.</summary>
 internal static class RoutingDecisionView
 {
-    public static void Draw(RoutingJson routing, CliContext context)
+    public static void Draw(RoutingJson routing, DatacenterChoice places, CliContext context)
     {
         var outcome = Figures.Word(routing.Outcome);
         Screen.Line($"{outcome}: {routing.Reason}", outcome, context);
@@ -17,6 +18,9 @@ internal static class RoutingDecisionView
             context.Out.WriteLine(Figures.Clean($"{excluded.Datacenter} is excluded: {excluded.Reason}"));
         foreach (var line in routing.Instead.Concat(routing.Signals ?? []))
             context.Out.WriteLine(Figures.Clean(line));
+        if (places.IsTotal) context.Out.WriteLine(Figures.Clean($"load: {places.Split}"));
+        foreach (var name in places.Named.Intersect(routing.Excluded.Select(one => one.Datacenter)))
+            context.Out.WriteLine(Figures.Clean($"the job cannot start without {name}, which has a share"));
     }
 
     private static Sheet Candidates(IReadOnlyList<CandidateJson> candidates) => new(

@@ -6,7 +6,7 @@ function datacentersSection({ report, isTerminal }, plots, partsTable) {
     ...cells.filter(cell => hasCells && cell.datacenter === name).map(cell =>
       ({ key: `cell ${JSON.stringify([name, cell.workflow])}`, name: cell.workflow, numbers: cell.numbers, isMember: true }))]);
   return section('datacenters', 'Datacenters', 'Datacenters',
-    isTerminal ? el('p', {}, coverageText(report.coverage)) : null,
+    isTerminal ? el('p', {}, coverageText(report)) : null,
     report.shares ? sharesTable(report.shares) : null,
     plotRow(plots.compared('datacenter', report.timeline, datacenters.filter(part => part.timeline))),
     parts.length === 0 ? null : partsTable.of(parts), generators(report.workers));
@@ -19,8 +19,9 @@ function sharesTable(shares) {
   return table('The shares of the load, in requests', ['datacenter', '#share', '#planned', '#sent', 'move'], rows);
 }
 
-function coverageText(coverage) {
-  const parts = [`${coverage.completed} of ${coverage.slots} datacenters completed`];
+function coverageText({ coverage, shares }) {
+  const what = shares?.some(share => share.isLost) ? 'parts' : 'datacenters';
+  const parts = [`${coverage.completed} of ${coverage.slots} ${what} completed`];
   if (coverage.missing.length > 0) parts.push(`no report from ${coverage.missing.join(', ')}`);
   const done = coverage.doneRequests === null ? 'an unknown number'
     : `${coverage.isPartlyUnknown ? 'at least ' : ''}${numberText(coverage.doneRequests)}`;

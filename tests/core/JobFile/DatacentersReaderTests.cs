@@ -45,6 +45,14 @@ public sealed class DatacentersReaderTests
         Assert.Contains(words, fault.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("'shares': {}", "is empty, and has no effect")]
+    [InlineData("'shares': { 'a': 90, 'b': 10 }", "leaves workflow 'w' 10 users")]
+    public void What_has_less_effect_than_it_seems_gets_a_note(string datacenters, string words) =>
+        Assert.Contains(
+            TestJob.NotesOf(Job(datacenters, "'vus': 10").Insert(1, "\"scale\": \"10%\",")),
+            note => note.Message.Contains(words, StringComparison.Ordinal));
+
     [Fact]
     public void A_job_that_moves_stops_soon_without_a_gate() => Assert.Equal(
         Duration.FromSeconds(15), TestJob.ReadValid(Job("'onLoss': 'move'", Rate)).StopWithoutGate);

@@ -46,12 +46,15 @@ public sealed partial class DatacenterRouting
 
     /// <inheritdoc cref="RequestOf(JobSpec)"/>
     /// <param name="cores">Needed at once, in each of the job's datacenters.</param>
-    private static RoutingRequest RequestOf(JobSpec spec, int cores) => new(
-        spec.Datacenters.Count, cores, spec.Datacenters.AtStart().Preferred, spec.Datacenters.AtStart().Only,
-        [.. RequestsOf(spec.Workflows).Select(RequestName.TargetOf).Distinct(StringComparer.Ordinal)])
+    private static RoutingRequest RequestOf(JobSpec spec, int cores)
     {
-        HasSlo = spec.Slo is not null,
-    };
+        var (count, preferred, only) = spec.Datacenters.AtStart();
+        var targets = RequestsOf(spec.Workflows).Select(RequestName.TargetOf);
+        return new(count, cores, preferred, only, [.. targets.Distinct(StringComparer.Ordinal)])
+        {
+            HasSlo = spec.Slo is not null,
+        };
+    }
 
     /// <summary>The health signals of a datacenter now. Changes nothing.</summary>
     public HealthSignals SignalsOf(string datacenter, Instant now)

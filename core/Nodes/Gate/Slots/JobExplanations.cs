@@ -64,7 +64,7 @@ internal sealed class JobExplanations(
             .Select(slot => slot.Datacenter.Length == 0 ? $"slot {slot.Slot}"
                 : board.View(slot.Datacenter, now).IsFresh ? slot.Datacenter
                 : $"{slot.Datacenter} (does not answer)");
-        var waited = $"waiting for {string.Join(", ", open)}";
+        var waited = $"waiting for {string.Join(", ", open.Distinct())}";
         if (job.AwaitsAfter) return $"ends when its after steps are over; {job.Reason}";
         if (job is { AwaitsBefore: true, IsHeld: false })
             return job.IsCancelling

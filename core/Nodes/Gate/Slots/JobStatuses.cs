@@ -107,6 +107,7 @@ internal sealed class JobStatuses(
         {
             if (PhaseOf(job, job.Slots[slot], work?.Slots[slot]) != SlotPhase.Queued) continue;
             var reason = PhaseOf(job, job.Slots[slot], work?.Slots[slot], now).Reason;
+            if (work?.Slots[slot].Phase is Phase.Holding) reason = $"{job.Slots[slot].Datacenter} {reason}";
             reasons = reasons is null ? reason : $"{reasons}; {reason}";
         }
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Cli.Views;
@@ -40,13 +41,26 @@ internal static class RouteCommand
             var job = LocalJob.Open(parsed.GetRequiredValue(file), parsed.GetValue(variables));
             var spec = job.CheckOrThrow(parsed.GetValue(target));
             using var client = parsed.Client(gates, context);
+            await CheckSharesAsync(client, spec.Datacenters, cancellation);
             var routing = await AskAsync(client, RoutingJson.RequestOf(spec), cancellation);
             if (parsed.GetValue(json))
                 context.Out.WriteLine(JsonSerializer.Serialize(routing, ApiJson.Indented.RoutingJson));
-            else RoutingDecisionView.Draw(routing, context);
+            else RoutingDecisionView.Draw(routing, spec.Datacenters, context);
             return (int)ExitCode.Ok;
         });
         return command;
+    }
+
+    // The gate gets shares as 'only' or 'prefer', and would blame a field that the job file does not have.
+    private static async Task CheckSharesAsync(
+        GateClient client, DatacenterChoice places, CancellationToken cancellation)
+    {
+        if (places.Shares.Count == 0) return;
+        var known = (await client.ClusterAsync(cancellation)).Datacenters.Select(one => one.Name).ToList();
+        if (places.Named.Except(known).FirstOrDefault() is { } name)
+            throw new CliException(
+                ExitCode.Usage,
+                $"$.datacenters.shares: unknown datacenter '{name}'; use one of {string.Join(", ", known)}");
     }
 
     private static async Task<RoutingJson> AskAsync(
