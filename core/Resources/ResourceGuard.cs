@@ -41,8 +41,8 @@ public sealed partial class ResourceGuard : IMachine<GuardInput, GuardEffect, Gu
     private Instant _throttledAt = Instant.Zero;
     private bool _isRampHeld;
 
-    /// <param name="generatesLoad">Whether the tree is a load generator, which can stop starting
-    /// users.</param>
+    /// <param name="generatesLoad">Whether the tree is a load generator or tool. A pause would look like
+    /// latency, so it is only asked to start no more users.</param>
     public ResourceGuard(
         ResourceLimits limits, ResourceConfig config, Instant startedAt, bool generatesLoad = false)
     {

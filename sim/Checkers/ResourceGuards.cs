@@ -112,13 +112,15 @@ public sealed class ResourceGuards(Func<SimHost, AttemptKey, AttemptState?> last
     {
         var (process, all) = (watched.Process, Enum.GetValues<GuardDimension>());
         var (isHeld, isLoad) =
-            (process.HeldSince != Instant.Never, process.Workflow.Kind == WorkflowKind.Http);
+            (process.HeldSince != Instant.Never, process.Workflow.Kind != WorkflowKind.Exec);
+        // Nobody can hold the users of a tool.
+        var isRampHeld = process.IsRampHeld || process.Workflow.Tool is not null;
         var within = Config.GracePeriod + (Config.SampleInterval * KillSamples);
         foreach (var dimension in all)
         {
             var over = watched.UnbrokenOf(dimension, GuardLevel.Throttle);
             Require(
-                over < within || (isLoad && dimension != GuardDimension.Cpu ? process.IsRampHeld : isHeld),
+                over < within || (isLoad && dimension != GuardDimension.Cpu ? isRampHeld : isHeld),
                 $"{process.Attempt} has been near its budget of {dimension} for {over}, and runs freely");
             over = watched.UnbrokenOf(dimension, GuardLevel.Warn);
             Require(over < within || watched.Levels.GetValueOrDefault(dimension) >= GuardLevel.Warn,

@@ -36,7 +36,7 @@ internal sealed partial class Workload(
     /// <summary>Null if guards are turned off.</summary>
     public ResourceGuard? Guard { get; } = config.Resources.IsEnabled
         ? new ResourceGuard(LimitsOf(spec, workerBytes), config.Resources, now,
-            generatesLoad: spec.Kind == WorkflowKind.Http)
+            generatesLoad: spec.Kind != WorkflowKind.Exec)
         : null;
 
     public ProgressReports Reports { get; } = new(attempt, spec.Part.Count, config.Slo);
@@ -193,6 +193,8 @@ internal sealed partial class Workload(
                 Throttle(null, turn);
                 break;
             case GuardEffect.HoldRamp hold:
+                // A tool takes no orders.
+                if (Spec.Kind != WorkflowKind.Http) break;
                 turn.Tell(new TelemetryEvent.RampHeld(Attempt, hold.IsHeld));
                 turn.Outbox.Emit(new NodeEffect.HoldRamp(Attempt, hold.IsHeld));
                 break;

@@ -171,6 +171,15 @@ public sealed class WorkerGuardTests
     }
 
     [Fact]
+    public void A_tool_near_its_memory_budget_is_not_paused()
+    {
+        _bench.Start(Attempt(), Small with { Kind = WorkflowKind.Tool });
+        _bench.Use(Attempt(), seconds: 7, gib: 0.93);
+
+        Assert.IsType<NodeEffect.StartWorkload>(Assert.Single(_bench.Workloads));
+    }
+
+    [Fact]
     public void A_machine_that_cannot_be_read_puts_no_guard_off()
     {
         _bench.Start(Attempt(), Small);
