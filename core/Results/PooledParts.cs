@@ -36,10 +36,12 @@ internal static class PooledParts
         foreach (var workflow in parts.GroupBy(part => FirstPartOf(spec, read(part).Index)))
         {
             Invariant.Holds(spec.Workflows[workflow.Key].Part.Index == 0);
-            var first = workflow.Select(part => read(part).Stats).Aggregate((a, b) => a.WithPartsOf(b));
+            // A part that completed before it moved is in no report, so it must not be the first.
+            var all = workflow.Select(read).OrderBy(one => spec.Workflows[one.Index].IsDone).ToList();
+            var first = all.Select(one => one.Stats).Aggregate((a, b) => a.WithPartsOf(b));
             if (!IsWithinLimits(first)) return parts;
-            foreach (var (i, part) in workflow.Index())
-                pooled.Add(change(part, i == 0 ? first : read(part).Stats.WithoutParts()));
+            pooled.AddRange(workflow.Select(part =>
+                change(part, read(part).Index == all[0].Index ? first : read(part).Stats.WithoutParts())));
         }
 
         Invariant.Holds(pooled.Count == parts.Count);

@@ -82,8 +82,9 @@ internal sealed partial class SlotLosses(
         if (LostSlots.WhyStays(job, outcome) is not null) return false;
         var work = works.Of(job, slot);
         work.Stopped = outcome with { Reason = Reason };
-        // Each workload has told its end, and a slot that has ended never starts again.
-        if (outcome.Workflows.All(result => result.Unknown == Duration.Zero)) work.StoppedAt = now;
+        // Each worker has told its end, and a slot that has ended never starts again.
+        if (outcome.Workflows.All(one => one.Outcome.State != AttemptState.Lost || one.Unknown == default))
+            work.StoppedAt = now;
         Watch(job, slot, now);
         return true;
     }

@@ -53,6 +53,8 @@ public static class SubmissionCheck
             new JobCommand.JobCreated(spec, reserved, terms) { Datacenters = datacenters, Owner = owner });
         if (bytes.Length > JobBytesMax)
             faults = [new JobFault("$", $"takes {bytes.Length} bytes; at most {JobBytesMax} are allowed")];
+        else if (spec.Datacenters.MovesOnLoss && terms.RetryBudget == 0)
+            faults = [new JobFault("$.retryBudget", "is 0 on this cluster; onLoss: move needs at least 1")];
         // An entry that cannot be read back would make the ledger unusable.
         else if (JobCommandCodec.Decode(bytes, out var unreadable) is null)
             faults = [new JobFault("$", JobLimits.Clip(unreadable))];

@@ -1,0 +1,23 @@
+using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Runs;
+
+namespace Hyperscale.Det.Tests.Sim.Runs;
+
+/// <summary>Worlds with a total load that are too rare for the seeds of CI.</summary>
+public sealed class TotalSeedsTests
+{
+    [Fact]
+    public void A_long_job_does_not_pass_without_a_part_of_its_spike() => Passes(34);
+
+    [Fact]
+    public void A_late_question_does_not_delay_a_part_that_has_stopped() => Passes(700_921);
+
+    [Fact]
+    public void A_moved_part_keeps_its_steps_if_its_first_worker_had_completed() => Passes(700_752);
+
+    [Fact]
+    public void A_cluster_without_retries_accepts_no_job_that_must_move() => Passes(700_830);
+
+    private static void Passes(ulong seed) =>
+        Assert.Null(PlanRunner.Run(PlanGenerator.Generate(seed, Profile.Named("totals")!)).Failure);
+}
