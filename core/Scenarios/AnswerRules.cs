@@ -42,14 +42,14 @@ public abstract partial record AnswerSource
 {
     private AnswerSource() { }
 
-    [JobField(0, Seen.ByOwner, "The value at this [JSON path](answers.md#json-paths)", Example = "'$.token'")]
+    [JobField(0, Seen.ByOwner, "The value at this [JSON path](responses.md#json-paths)", Example = "'$.token'")]
     private string? WrittenJson => this is Json or JsonQuery ? Written : null;
 
-    [JobField(5, Seen.ByOwner, "The text of the element for this [CSS selector](answers.md#css-selectors)",
+    [JobField(5, Seen.ByOwner, "The text of the element for this [CSS selector](responses.md#css-selectors)",
         Max = QueryText.LengthMax, Example = "'h1'")]
     private TextTemplate? WrittenCss => (this as Css)?.Selector;
 
-    [JobField(8, Seen.ByOwner, "The text at this [XPath](answers.md#xpath) of an XML body",
+    [JobField(8, Seen.ByOwner, "The text at this [XPath](responses.md#xpath) of an XML body",
         Max = QueryText.LengthMax, Example = "'//Order/@id'")]
     private TextTemplate? WrittenXpath => (this as XPath)?.Path;
 
@@ -60,7 +60,7 @@ public abstract partial record AnswerSource
         Rule = "no look-arounds, no back-references", Example = "'id=([0-9]+)'")]
     internal string? WrittenRegex => (this as Regex)?.Pattern ?? (this as Header)?.Pattern;
 
-    [JobField(0, Seen.ByOwner, "The value of this [cookie](answers.md#cookies)", Is = Forms.Name,
+    [JobField(0, Seen.ByOwner, "The value of this [cookie](responses.md#cookies)", Is = Forms.Name,
         Example = "'session'")]
     private string? WrittenCookie => (this as Cookie)?.Name;
 
@@ -158,7 +158,7 @@ public abstract partial record AnswerTest
     private AnswerSource? WrittenSource => (this as Value)?.Source;
 
     [JobField(0, Seen.ByOwner,
-        "What the part must be: a text, a number, true, false or [null](answers.md#null-lists-and-numbers)",
+        "What the part must be: a text, a number, true, false or [null](responses.md#null-lists-and-numbers)",
         Is = Forms.Scalar, Example = "'paid'")]
     private object? WrittenIs =>
         this is Value { IsNull: true } ? new RawJson("null") : (this as Value)?.Is?.Written;

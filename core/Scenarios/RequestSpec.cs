@@ -49,7 +49,7 @@ public sealed partial record RequestSpec(
         Default = "`10s`, or the workflow's `timeout` if shorter", Example = "'2s'")]
     public Duration Timeout { get; init; } = Timeout;
 
-    [JobField(0, Seen.ByAll, "How many [redirects](answers.md#redirects) are followed; one more is an error",
+    [JobField(0, Seen.ByAll, "How many [redirects](responses.md#redirects) are followed; one more is an error",
         Max = FieldLimits.RedirectsMax, Default = "0", IsPlain = false, Example = "5")]
     public int Redirects { get; init; }
 

@@ -22,7 +22,7 @@ public sealed partial record StepSpec(
     [JobField]
     private RequestSpec? WrittenRequest => WebSocket is null ? Request : null;
 
-    [JobField(5, Seen.ByAll, "Reads the answer as [events](answers.md#streams), while they come",
+    [JobField(5, Seen.ByAll, "Reads the answer as [events](responses.md#streams), while they come",
         Is = Forms.Flag | Forms.Block, Rule = "not with `webSocket`", Example = "{ 'events': 10 }")]
     public StreamSpec? Stream { get; init; }
 

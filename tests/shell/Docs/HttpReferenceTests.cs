@@ -4,10 +4,10 @@ using Hyperscale.Det.Shell.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 
-/// <summary><c>shell/Http/README.md</c> has all errors of the HTTP API.</summary>
+/// <summary><c>shell/docs/http-api.md</c> has all errors of the HTTP API.</summary>
 public sealed class HttpReferenceTests
 {
-    private static readonly ReferencePage Page = new("Http/README.md");
+    private static readonly ReferencePage Page = new("docs/http-api.md");
 
     [Fact]
     public void Every_error_is_in_the_table_with_its_status()

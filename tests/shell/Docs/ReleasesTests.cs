@@ -8,7 +8,7 @@ namespace Hyperscale.Det.Tests.Shell.Docs;
 /// </summary>
 public sealed class ReleasesTests
 {
-    private static readonly ReferencePage Page = new("docs/releases.md");
+    private static readonly ReferencePage Page = new("docs/upgrades.md");
 
     private static readonly Release[] Listed =
     [
