@@ -11,17 +11,17 @@ namespace Hyperscale.Det.Jobs;
 /// its size is checked again.</remarks>
 [JobBlock("Job")]
 public sealed partial record JobSpec(
-    [JobField(0, Seen.ByAll, "The job's name in lists and reports", Is = Forms.Name,
+    [JobField(0, Seen.ByAll, "The job's name", Is = Forms.Name,
         Required = "a name for the job", Example = "'checkout'")]
     [Field(1, Max = JobLimits.NameLengthMax)] string Name,
     [JobField(0, Seen.ByAll, "How many datacenters run the job, and which", Default = "1 datacenter",
         Example = "{ 'count': 2 }")]
     [Field(2)] DatacenterChoice Datacenters,
-    [JobField(0, Seen.ByAll, "Retries of the whole job, over all its datacenters", Default = "20",
-        Max = int.MaxValue, Rule = "lowered to 50", Example = "20")]
+    [JobField(0, Seen.ByAll, "Retries of the job, over all datacenters", Default = "20",
+        Max = int.MaxValue, Rule = "capped at 50", Example = "20")]
     [Field(3, Max = JobLimits.RetryBudgetMax)] int? RetryBudget,
     [JobField(0, Seen.ByAll, "Retries of one workflow, over all datacenters", Default = "3",
-        Max = int.MaxValue, Rule = "lowered to 5", Example = "3")]
+        Max = int.MaxValue, Rule = "capped at 5", Example = "3")]
     [Field(4, Max = JobLimits.RetryBudgetPerWorkflowMax)] int? RetryBudgetPerWorkflow,
     [JobField(0, Seen.ByAll, "Lets the job complete without its slow datacenters", Default = "waits for all",
         Example = "{ 'minDcs': 1 }")]
@@ -51,15 +51,15 @@ public sealed partial record JobSpec(
     [Field(6)]
     public SloSpec? Slo { get; init; } = Slo;
 
-    [JobField(0, Seen.ByAll, "Conditions on the result. A crossed one gives exit code 6",
+    [JobField(0, Seen.ByAll, "Conditions that the result must meet",
         Each = Forms.Text | Forms.Block, Max = JobLimits.ThresholdLengthMax, IsAlwaysWritten = true,
         Example = "['p95Ms < 200']")]
     [Field(7, CountMax = JobLimits.ThresholdsMax)]
     public IReadOnlyList<Threshold> Thresholds { get; init; } = Thresholds;
 
     // The reader applies it to the workflows.
-    [JobField(0, Seen.ByAll, "Runs [this share](variables.md#another-load) of every `vus`, `rate`, stage "
-        + "and `iterations`. `--scale` sets it", Max = 16, Default = "100%", Example = "'10%'")]
+    [JobField(0, Seen.ByAll, "Sends only [this share](variables.md#another-load) of the load",
+        Max = 16, Default = "100%", Example = "'10%'")]
     private static string? Scale => null;
 
     [JobField]
@@ -67,7 +67,7 @@ public sealed partial record JobSpec(
         ScenarioValues.OfJob([.. AllWorkflows.Select(one => one.Scenario).OfType<ScenarioSpec>()]);
 
     [JobField(0, Seen.ByAll,
-        "Whether the result keeps [samples of failed requests](result.md#samples-of-failures)",
+        "Keeps [samples of failed requests](result.md#samples-of-failures)",
         Default = "true", Example = "false")]
     private bool FailureSamples => Workflows.All(workflow => workflow.KeepsFailures);
 
@@ -78,18 +78,18 @@ public sealed partial record JobSpec(
         ? [.. AllWorkflows.SelectMany(workflow => workflow.Files).DistinctBy(file => file.Name)]
         : [];
 
-    [JobField(5, Seen.ByAll, "Steps that run [once for the whole job](before-and-after.md), before its load",
+    [JobField(5, Seen.ByAll, "Steps that run [once, before the load](before-and-after.md)",
         Is = Forms.List, Each = Forms.Block, Of = typeof(StepSpec), CountMin = 1,
         Example = "[{ 'url': '${TARGET}/fill' }]")]
     [Field(11)]
     public WorkflowSpec? Before { get; init; }
 
-    [JobField(0, Seen.ByAll, "The parts of the job, each with its own load and duration", CountMin = 1,
+    [JobField(0, Seen.ByAll, "The job's parts, each with its own load", CountMin = 1,
         Required = "a list of 1 to 256 workflows")]
     [Field(8, Presence.Required, CountMax = JobLimits.WorkflowsMax)]
     public IReadOnlyList<WorkflowSpec> Workflows { get; init; } = Workflows;
 
-    [JobField(5, Seen.ByAll, "Steps that run once for the whole job, after its load", Is = Forms.List,
+    [JobField(5, Seen.ByAll, "Steps that run once, after the load", Is = Forms.List,
         Each = Forms.Block, Of = typeof(StepSpec), CountMin = 1, Example = "[{ 'url': '${TARGET}/reset' }]")]
     [Field(12)]
     public WorkflowSpec? After { get; init; }
@@ -167,7 +167,7 @@ public sealed partial record BestEffortSpec(
         Max = int.MaxValue, Rule = "1 to `count`", Example = "1")]
     [Field(2, Max = JobLimits.DatacentersMax)] int? MinDcs,
     [JobField(0, Seen.ByAll, "How long the job may run once `minDcs` datacenters have started",
-        Default = "1.5 times the longest time that the workflows may take, plus `1m`", Example = "'5m'")]
+        Default = "1.5 times the workflows' longest possible time, plus `1m`", Example = "'5m'")]
     [Field(3, Max = JobLimits.NanosecondsMax)] Duration? Deadline,
     [JobField(0, Seen.ByAll, "Waits for the other datacenters until the deadline", IsAlwaysWritten = true,
         Example = "true")]

@@ -8,8 +8,8 @@ namespace Hyperscale.Det.Jobs;
 /// <param name="Level">Virtual users, or requests in 1000 seconds.</param>
 [Encoded, JobBlock("stages")]
 public readonly partial record struct LoadStage(
-    [JobField(0, Seen.ByAll, "How long the stage lasts; `0` jumps to the new value at once",
-        Required = "a duration such as 30s", Rule = "for all stages together", IsPlain = false,
+    [JobField(0, Seen.ByAll, "How long the stage lasts; `0` jumps to the new value",
+        Required = "a duration such as 30s", Rule = "at most `30d` in all", IsPlain = false,
         Example = "'1m'")]
     [Field(1, Max = JobLimits.NanosecondsMax)] Duration Duration,
     [Field(2, Max = RequestRate.ThousandthsMax)] long Level)
@@ -18,7 +18,7 @@ public readonly partial record struct LoadStage(
         Default = "required without `rate`", Example = "100")]
     private long? Vus(WorkflowSpec workflow) => workflow.Rate is null ? Level : null;
 
-    [JobField(0, Seen.ByAll, "Requests or runs a second at the end of the stage", Max = JobLimits.RateMax,
+    [JobField(0, Seen.ByAll, "Iterations per second at the end of the stage", Max = JobLimits.RateMax,
         Default = "required without `vus`", Rule = "three decimals", Example = "50")]
     private decimal? Rate(WorkflowSpec workflow) =>
         workflow.Rate is null ? null : new RequestRate(Level).Number;

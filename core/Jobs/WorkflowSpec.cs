@@ -16,11 +16,11 @@ public sealed partial record WorkflowSpec(
     [JobField(0, Seen.ByAll, "The workflow's name, unique in the job", Is = Forms.Name,
         Required = "a name of its own", IsPlain = false, Example = "'search'")]
     [Field(1, Max = JobLimits.NameLengthMax)] string Name,
-    [JobField(0, Seen.ByAll, "What makes the load: our generator, a command, or a [load tool](load-tools.md)",
+    [JobField(0, Seen.ByAll, "The built-in HTTP client, a command, or a [load tool](load-tools.md)",
         Choices = "http exec wrk hey ab siege jmeter locust artillery autocannon k6",
         Required = "http, exec, or a load tool such as k6", Example = "'http'")]
     [Field(2)] WorkflowKind Kind,
-    [JobField(0, Seen.ByAll, "Cores that the workflow takes on each of its workers", Default = "1",
+    [JobField(0, Seen.ByAll, "Cores on each of its workers", Default = "1",
         IsAlwaysWritten = true, Example = "1")]
     [Field(3, Min = 1, Max = JobLimits.CoresMax)] int Cores,
     Duration Duration,
@@ -34,7 +34,7 @@ public sealed partial record WorkflowSpec(
 {
     /// <summary>Which part of a workflow that several workers share.</summary>
     [JobField(0, Seen.ByAll, "Workers in each datacenter that share the load", Name = "workers",
-        Is = Forms.Whole, Min = 1, Max = JobLimits.WorkflowsMax, Default = "1", Rule = "in the whole job too",
+        Is = Forms.Whole, Min = 1, Max = JobLimits.WorkflowsMax, Default = "1", Rule = "also the job's limit",
         Example = "2")]
     [Field(19, IsByHand = true, After = 41)]
     public WorkflowPart Part { get; init; } = WorkflowPart.Whole;
@@ -49,7 +49,7 @@ public sealed partial record WorkflowSpec(
     [Field(5, Max = JobLimits.NanosecondsMax)]
     public Duration Timeout { get; init; } = Timeout;
 
-    [JobField(0, Seen.ByAll, "Virtual users in each datacenter, or [in all](total-load.md)", Min = 0,
+    [JobField(0, Seen.ByAll, "Virtual users in each datacenter", Min = 0,
         Default = "`http` requires `vus`, `rate` or `stages`", Rule = "0 only with `stages`", Example = "20")]
     [Field(6, Min = 1, Max = JobLimits.VusMax)]
     public int? Vus { get; init; } = Vus;
@@ -59,7 +59,7 @@ public sealed partial record WorkflowSpec(
     [Field(12, Max = JobLimits.NanosecondsMax)]
     public Duration? Ramp { get; init; }
 
-    [JobField(0, Seen.ByAll, "Requests, or runs through `steps`, a second in each datacenter, or in all",
+    [JobField(0, Seen.ByAll, "Iterations per second in each datacenter",
         Max = JobLimits.RateMax, Rule = "three decimals; 0 only with `stages`", Example = "0.5")]
     [Field(7, IsByHand = true)]
     public RequestRate? Rate { get; init; } = Rate;
@@ -70,39 +70,39 @@ public sealed partial record WorkflowSpec(
     [Field(15, CountMax = JobLimits.StagesMax)]
     public IReadOnlyList<LoadStage> Stages { get; init; } = [];
 
-    [JobField(5, Seen.ByAll, "It [ends after so many runs](sessions.md) in each datacenter, or in all",
+    [JobField(5, Seen.ByAll, "Ends the workflow after [this many](sessions.md) in each datacenter",
         Min = 1, Max = JobLimits.IterationsMax, Rule = "at least `vus`; not with `warmUp`", Example = "100")]
     [Field(31, Max = JobLimits.CountMax)]
     public long? Iterations { get; init; }
 
-    [JobField(0, Seen.ByAll, "The most users at once with `rate`; further requests are dropped",
+    [JobField(0, Seen.ByAll, "The most users at once with `rate`; further iterations are dropped",
         Default = "4096", Example = "1000")]
     [Field(16, Min = 1, Max = JobLimits.VusMax)]
     public int? MaxVus { get; init; }
 
-    [JobField(8, Seen.ByAll, "A user begins a run every so long, or as soon as a longer run has ended",
+    [JobField(8, Seen.ByAll, "[Interval](flow.md#pacing) at which each user starts iterations",
         Rule = "only with `vus`", Example = "'2s'")]
     [Field(32, Max = JobLimits.NanosecondsMax)]
     public Duration? Pace { get; init; }
 
-    [JobField(0, Seen.ByAll, "Time at the beginning that does not count in the result",
+    [JobField(0, Seen.ByAll, "Initial time that the result leaves out",
         Rule = "shorter than the workflow", Example = "'5s'")]
     [Field(17, Max = JobLimits.NanosecondsMax)]
     public Duration? WarmUp { get; init; }
 
     [JobField(0, Seen.ByAll, "Workflows that must complete first", Each = Forms.Name,
-        Max = JobLimits.NameLengthMax, Rule = "no circles", IsAlwaysWritten = true, Example = "['plain']")]
+        Max = JobLimits.NameLengthMax, Rule = "no cycles", IsAlwaysWritten = true, Example = "['plain']")]
     [Field(8, CountMax = JobLimits.WorkflowsMax, Max = JobLimits.WorkflowsMax - 1)]
     public IReadOnlyList<int> DependsOn { get; init; } = DependsOn;
 
-    [JobField(0, Seen.ByAll, "Time to wait after the workflows in `dependsOn` have completed",
+    [JobField(0, Seen.ByAll, "Delay after the workflows in `dependsOn`",
         Example = "'10s'")]
     [Field(18, Max = JobLimits.NanosecondsMax)]
     public Duration? Pause { get; init; }
 
     /// <summary>For a retry, the manager adds the runs of the earlier attempts.</summary>
-    [JobField(6, Seen.ByAll, "Each worker skips the counter values, rows and random values of so many runs. "
-        + "With `nextRun` of an earlier report, the job sends none of that job's values", Default = "0",
+    [JobField(6, Seen.ByAll, "Each worker skips the counters, rows and random values of this many "
+        + "iterations. Use an earlier result's `nextRun` to repeat none of its values", Default = "0",
         Max = JobLimits.FirstRunMax, Rule = "only for kind `http`", Example = "5000")]
     [Field(28, Max = JobLimits.CountMax)]
     public long FirstRun { get; init; }
@@ -151,8 +151,8 @@ public sealed partial record WorkflowSpec(
     [Field(43)]
     public bool IsDone { get; init; }
 
-    /// <summary>Its shares of the values that other workflows use too. Only its worker gets them
-    /// (<c>SharedValues</c>).</summary>
+    /// <summary>Its share of each counter or unique file that several workflows use. Only its worker gets
+    /// this (<c>SharedValues</c>).</summary>
     [Field(26, CountMax = 2 * JobLimits.VariablesMax)]
     public IReadOnlyList<ValueLane> Lanes { get; init; } = [];
 
@@ -317,7 +317,7 @@ public sealed partial record ResourceBudget(
     [JobField(0, Seen.ByAll, "Limit of open files and sockets", Default = "10000",
         Max = JobLimits.FileDescriptorsMax, Example = "5000")]
     [Field(3, Min = 1)] int? FileDescriptors,
-    [JobField(0, Seen.ByAll, "Whether a workflow is tried again after its guard killed it", Example = "true")]
+    [JobField(0, Seen.ByAll, "Retries the workflow after such a kill", Example = "true")]
     [Field(4, Presence.Optional)] bool RetryKilled = false)
 {
     /// <summary>Fills in the defaults.</summary>

@@ -37,7 +37,7 @@ public enum MatchChoice : byte
 }
 
 /// <summary>A part of an answer.</summary>
-[JobBlock("Parts of an answer")]
+[JobBlock("Parts of a response")]
 public abstract partial record AnswerSource
 {
     private AnswerSource() { }
@@ -68,7 +68,7 @@ public abstract partial record AnswerSource
         Rule = "only with `css`", Example = "'href'")]
     private string? WrittenAttribute => (this as Css)?.Attribute;
 
-    [JobField(5, Seen.ByOwner, "The data of events of this type. Beside another part, the events to look at",
+    [JobField(5, Seen.ByOwner, "The data of events of this type. With another part, it selects the events",
         Is = Forms.Name, Rule = "only with `stream`", Example = "'done'")]
     public string? Event { get; init; }
 
@@ -143,14 +143,14 @@ public abstract partial record AnswerTest
 
     private AnswerTest() { }
 
-    [JobField(0, Seen.ByOwner, "The answer has this status, or one of this list",
+    [JobField(0, Seen.ByOwner, "The allowed status codes",
         Is = Forms.Whole | Forms.List, Min = 100, Max = 599, Example = "200")]
     private IReadOnlyList<int>? WrittenStatus => (this as Status)?.Allowed;
 
-    [JobField(0, Seen.ByOwner, "The body, message or event contains this text", Example = "'Welcome'")]
+    [JobField(0, Seen.ByOwner, "The body, message or event contains this", Example = "'Welcome'")]
     private TextTemplate? WrittenText => (this as BodyText)?.Text;
 
-    [JobField(0, Seen.ByOwner, "The answer takes at most this long", Max = FieldLimits.DaySeconds,
+    [JobField(0, Seen.ByOwner, "The longest allowed response time", Max = FieldLimits.DaySeconds,
         Example = "'500ms'")]
     private Duration? WrittenLatency => (this as Latency)?.Most;
 
@@ -158,19 +158,19 @@ public abstract partial record AnswerTest
     private AnswerSource? WrittenSource => (this as Value)?.Source;
 
     [JobField(0, Seen.ByOwner,
-        "What the part must be: a text, a number, true, false or [null](responses.md#null-lists-and-numbers)",
+        "The part equals this string, number, boolean or [null](responses.md#null-lists-and-numbers)",
         Is = Forms.Scalar, Example = "'paid'")]
     private object? WrittenIs =>
         this is Value { IsNull: true } ? new RawJson("null") : (this as Value)?.Is?.Written;
 
-    [JobField(0, Seen.ByOwner, "The part contains this text", Is = Forms.Scalar, Example = "'pai'")]
+    [JobField(0, Seen.ByOwner, "The part contains this", Is = Forms.Scalar, Example = "'pai'")]
     private TextTemplate? WrittenContains => (this as Value)?.Contains;
 
     [JobField]
     private NumberBounds? WrittenBounds => this is Value value ? new(value.Bounds) : null;
 
     [JobField(5, Seen.ByOwner,
-        "How many matches, or elements of a list, fit: a number, or its [bounds](#bounds)",
+        "How many matches, or items of a list, must fit",
         Is = Forms.Scalar | Forms.Block, Of = typeof(NumberBounds), Example = "{ 'atLeast': 1 }")]
     private object? WrittenCount => (this as Value)?.Count switch
     {
@@ -179,15 +179,15 @@ public abstract partial record AnswerTest
         var bounds => new NumberBounds(bounds),
     };
 
-    [JobField(5, Seen.ByOwner, "Which matches must fit", Choices = "any all first last",
-        Default = "mostly `any`", Rule = "not with `count`", Example = "'all'")]
+    [JobField(5, Seen.ByOwner, "[Which matches](responses.md#checks) must fit",
+        Choices = "any all first last", Default = "mostly `any`", Rule = "not with `count`",
+        Example = "'all'")]
     private string? WrittenMatch => (this as Value)?.Match?.ToString().ToLowerInvariant();
 
-    [JobField(5, Seen.ByOwner, "Holds exactly when the condition does not", Name = "not", Example = "true")]
+    [JobField(5, Seen.ByOwner, "Negates the check", Name = "not", Example = "true")]
     public bool IsNegated { get; init; }
 
-    [JobField(8, Seen.ByOwner, "If it fails, that [counts and is no "
-        + "error](flow.md#a-check-that-lets-the-run-go-on), and the run goes on", Name = "soft",
+    [JobField(8, Seen.ByOwner, "A failure is [not an error](flow.md#soft-checks)", Name = "soft",
         Example = "true")]
     public bool IsSoft { get; init; }
 
@@ -236,16 +236,16 @@ public sealed record NumberBound(NumberRelation Relation, TextTemplate Number);
 [JobBlock("Bounds")]
 internal sealed partial record NumberBounds(IReadOnlyList<NumberBound> Bounds)
 {
-    [JobField(5, Seen.ByOwner, "The number is above this one", Is = Forms.Scalar, Example = "5")]
+    [JobField(5, Seen.ByOwner, "Exclusive minimum", Is = Forms.Scalar, Example = "5")]
     private TextTemplate? Above => Of(NumberRelation.Above);
 
-    [JobField(5, Seen.ByOwner, "The number is at least this one", Is = Forms.Scalar, Example = "'${vu}'")]
+    [JobField(5, Seen.ByOwner, "Minimum", Is = Forms.Scalar, Example = "'${vu}'")]
     private TextTemplate? AtLeast => Of(NumberRelation.AtLeast);
 
-    [JobField(5, Seen.ByOwner, "The number is below this one", Is = Forms.Scalar, Example = "5")]
+    [JobField(5, Seen.ByOwner, "Exclusive maximum", Is = Forms.Scalar, Example = "5")]
     private TextTemplate? Below => Of(NumberRelation.Below);
 
-    [JobField(5, Seen.ByOwner, "The number is at most this one", Is = Forms.Scalar, Example = "5")]
+    [JobField(5, Seen.ByOwner, "Maximum", Is = Forms.Scalar, Example = "5")]
     private TextTemplate? AtMost => Of(NumberRelation.AtMost);
 
     private TextTemplate? Of(NumberRelation relation) =>
@@ -261,9 +261,9 @@ public sealed partial record StreamSpec(
     [JobField(5, Seen.ByAll, "What an event is; `events` are server-sent events",
         Choices = "events lines chunks", Default = "events", IsAlwaysWritten = true, Example = "'lines'")]
     StreamFormat Format,
-    [JobField(5, Seen.ByAll, "Ends the step after so many events", Min = 1, Example = "10")]
+    [JobField(5, Seen.ByAll, "Ends the step after this many events", Min = 1, Example = "10")]
     int? Events,
-    [JobField(5, Seen.ByOwner, "Ends the step at an event: a text that it contains, true for any, or a "
+    [JobField(5, Seen.ByOwner, "Ends the step at an event: a string that it contains, true for any, or a "
         + "condition as in [`check`](#check)", Is = Forms.Text | Forms.Flag | Forms.Block,
         Except = AnswerTest.OnlyOfChecks, Rule = "not with `chunks`", Example = "'[DONE]'")]
     AnswerTest? Until,

@@ -5,14 +5,14 @@ namespace Hyperscale.Det.Scenarios;
 
 [JobBlock("Requests")]
 public sealed partial record RequestSpec(
-    [JobField(0, Seen.ByAll, "The method of HTTP", Max = FieldLimits.MethodLengthMax,
-        Default = "`GET`, or `POST` with a body, unless it is a plain request", Rule = "not `CONNECT`",
-        IsPlain = false, Example = "'POST'")]
+    [JobField(0, Seen.ByAll, "The HTTP method", Max = FieldLimits.MethodLengthMax,
+        Default = "`GET`; with a body `POST`, except in [plain requests](#plain-requests)",
+        Rule = "not `CONNECT`", IsPlain = false, Example = "'POST'")]
     string Method,
-    [JobField(0, Seen.ByAll, "Begins with `http` or `https`; `--target` replaces `${TARGET}`", Is = Forms.Url,
+    [JobField(0, Seen.ByAll, "Begins with `http` or `https`", Is = Forms.Url,
         Default = "required for a request", Example = "'${TARGET}/items'")]
     TextTemplate Url,
-    [JobField(0, Seen.ByOwner, "Names and values of the request's headers", Is = Forms.Map,
+    [JobField(0, Seen.ByOwner, "The request's headers", Is = Forms.Map,
         Max = FieldLimits.HeaderLengthMax, Example = "{ 'Accept': '*/*' }")]
     IReadOnlyList<TemplateField> Headers,
     [JobField(0, Seen.ByOwner, "The request's body. An object or a list is sent as JSON",
@@ -21,16 +21,16 @@ public sealed partial record RequestSpec(
     IReadOnlyList<int> Expect,
     Duration Timeout)
 {
-    [JobField(0, Seen.ByAll, "It is sent as the body", Is = Forms.File, Example = "'order.json'")]
+    [JobField(0, Seen.ByAll, "A body, sent unchanged", Is = Forms.File, Example = "'order.json'")]
     private string? BodyFile => (Body as RequestBody.File)?.Name;
 
     // It is stored as a body.
-    [JobField(0, Seen.ByOwner, "Its text is the body, with its placeholders filled in", Is = Forms.File,
+    [JobField(0, Seen.ByOwner, "A body with placeholders", Is = Forms.File,
         Rule = "as large as `body`; the API refuses it")]
     private static string? BodyTemplate => null;
 
     [JobField(0, Seen.ByOwner,
-        "Names and values that are sent as a web form. A list sends its name for each value",
+        "A URL-encoded form. A list repeats the field",
         Each = Forms.Scalar | Forms.List, Example = "{ 'user': 'anna', 'rights': ['read', 'write'] }")]
     private IEnumerable<MapEntry> Form => TemplateField.Entries((Body as RequestBody.Form)?.Fields ?? []);
 
@@ -49,7 +49,7 @@ public sealed partial record RequestSpec(
         Default = "`10s`, or the workflow's `timeout` if shorter", Example = "'2s'")]
     public Duration Timeout { get; init; } = Timeout;
 
-    [JobField(0, Seen.ByAll, "How many [redirects](responses.md#redirects) are followed; one more is an error",
+    [JobField(0, Seen.ByAll, "How many [redirects](responses.md#redirects) to follow",
         Max = FieldLimits.RedirectsMax, Default = "0", IsPlain = false, Example = "5")]
     public int Redirects { get; init; }
 
@@ -119,13 +119,13 @@ public abstract record RequestBody
 /// <summary>A part of a multipart form: a text or a file.</summary>
 [JobBlock("multipart")]
 public sealed partial record FormPart(
-    [JobField(0, Seen.ByOwner, "The name of the form's field", Is = Forms.Name,
+    [JobField(0, Seen.ByOwner, "The form field's name", Is = Forms.Name,
         Required = "the name of the part", Example = "'photo'")]
     string Name,
-    [JobField(0, Seen.ByOwner, "The text of the part", Default = "required without `file`",
+    [JobField(0, Seen.ByOwner, "The part's value", Default = "required without `file`",
         Example = "'Anna'")]
     TextTemplate? Text,
-    [JobField(0, Seen.ByOwner, "It is sent as the part", Is = Forms.File, Example = "'photo.png'")]
+    [JobField(0, Seen.ByOwner, "The file to upload", Is = Forms.File, Example = "'photo.png'")]
     string? File,
     [JobField(0, Seen.ByOwner, "The part's media type", Name = "type", Is = Forms.Name,
         Default = "`application/octet-stream` for a file", Example = "'image/png'")]

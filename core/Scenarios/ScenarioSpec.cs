@@ -22,11 +22,11 @@ public sealed partial record ScenarioSpec(
     private MapEntry? Headers =>
         SharedHeaders.Count == 0 ? null : new("headers", TemplateField.Entries(SharedHeaders));
 
-    [JobField(0, Seen.ByAll, "The [version of HTTP](http2.md); with `auto` the server chooses",
+    [JobField(0, Seen.ByAll, "The [HTTP version](http2.md)",
         Choices = "1.1 2 auto", Default = "1.1", Example = "'2'")]
     public HttpVersion Version { get; init; }
 
-    [JobField(5, Seen.ByAll, "How many users share one connection of HTTP/2", Min = 1, Max = 1000,
+    [JobField(5, Seen.ByAll, "How many users share one HTTP/2 connection", Min = 1, Max = 1000,
         Default = "1", Rule = "not with version `1.1`", Example = "10")]
     public int Streams { get; init; } = 1;
 
@@ -38,21 +38,21 @@ public sealed partial record ScenarioSpec(
         Example = "'http://proxy.example:3128'")]
     public TextTemplate? Proxy { get; init; }
 
-    [JobField(8, Seen.ByAll, "Each run [opens new connections](connections.md#new-connections)",
+    [JobField(8, Seen.ByAll, "Each iteration [opens new connections](connections.md#new-connections)",
         Rule = "not with `streams`", Example = "true")]
     public bool ConnectionPerRun { get; init; }
 
-    [JobField(8, Seen.ByAll, "A connection that is older gets no further request", Example = "'30s'")]
+    [JobField(8, Seen.ByAll, "Older connections are replaced", Example = "'30s'")]
     public Duration? MaxConnectionAge { get; init; }
 
     [JobField(8, Seen.ByOwner,
-        "IP addresses of the workers, from which [connections come in turn](connections.md#source-addresses)",
+        "The workers' IP addresses to [connect from](connections.md#source-addresses)",
         Each = Forms.Name, CountMin = 1, CountMax = 256, Default = "the system chooses",
         Example = "['192.0.2.1', '192.0.2.2']")]
     public IReadOnlyList<string> SourceAddresses { get; init; } = [];
 
-    [JobField(9, Seen.ByAll, "This share of the runs [sends `traceparent`](dashboards.md#traces)", Max = 16,
-        Default = "0%", Example = "'1%'")]
+    [JobField(9, Seen.ByAll, "This share of the iterations [sends `traceparent`](dashboards.md#traces)",
+        Max = 16, Default = "0%", Example = "'1%'")]
     private string? WrittenTrace =>
         Trace == 0 ? null : string.Create(CultureInfo.InvariantCulture, $"{Trace / 10_000m:0.####}%");
 
@@ -117,7 +117,7 @@ public sealed partial record ScenarioSpec(
 public sealed partial record SetupAgain(
     [JobField(5, Seen.ByAll, "Repeats the setup when it is this old", Example = "'10m'")]
     Duration? After,
-    [JobField(5, Seen.ByAll, "Repeats the setup after an answer with one of these statuses", Name = "status",
+    [JobField(5, Seen.ByAll, "Repeats the setup after one of these statuses", Name = "status",
         Min = 100, Max = 599, Example = "[401]")]
     IReadOnlyList<int> Statuses);
 

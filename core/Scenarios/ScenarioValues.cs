@@ -8,7 +8,7 @@ public sealed partial record ScenarioValues(
     [JobField(0, Seen.ByOwner, "Names and values for `${name}`", Is = Forms.Map,
         Each = Forms.Scalar | Forms.Block, Of = typeof(VariableSource), Example = "{ 'tenant': 'acme' }")]
     IEnumerable<VariableSpec> Variables,
-    [JobField(0, Seen.ByAll, "Names and files with rows for `${name.column}`", Is = Forms.Map,
+    [JobField(0, Seen.ByAll, "Files with rows for `${name.column}`", Is = Forms.Map,
         Each = Forms.File | Forms.Block, Example = "{ 'accounts': 'accounts.csv' }")]
     IEnumerable<DataSpec> Data,
     [JobField(0, Seen.ByOwner, "The same seed draws the same [random values](variables.md#random-values)",

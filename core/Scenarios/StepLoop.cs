@@ -7,19 +7,19 @@ namespace Hyperscale.Det.Scenarios;
 [JobBlock]
 public sealed partial record StepLoop(int Number)
 {
-    [JobField(8, Seen.ByOwner, "A list. The step is done [once for each item](flow.md#each-item-of-a-list)",
+    [JobField(8, Seen.ByOwner, "Repeats the step [for each item](flow.md#each-item-of-a-list) of this list",
         Is = Forms.Text | Forms.Json, Example = "[1, 2]")]
     public TextTemplate? ForEach { get; init; }
 
-    [JobField(8, Seen.ByAll, "What the steps call the item of `forEach`", Is = Forms.Name, Default = "item",
+    [JobField(8, Seen.ByAll, "The item's name in `forEach`", Is = Forms.Name, Default = "item",
         Example = "'product'")]
     public string? As { get; init; }
 
-    [JobField(8, Seen.ByOwner, "A condition. The step is [repeated until it holds](flow.md#polling)",
+    [JobField(8, Seen.ByOwner, "Repeats the step [until this condition holds](flow.md#polling)",
         Example = "'${run} > 1'")]
     public StepCondition? Until { get; init; }
 
-    [JobField(8, Seen.ByAll, "The run fails if `forEach` or `until` needs more rounds", Min = 1, Max = 1000,
+    [JobField(8, Seen.ByAll, "The most rounds of `forEach` or `until`", Min = 1, Max = 1000,
         Default = "100", Example = "30")]
     public int MaxRounds { get; init; } = 100;
 
@@ -34,6 +34,6 @@ public sealed partial record StepLoop(int Number)
 internal sealed partial record LoopedSteps(
     [JobField] StepLoop Loop,
     [JobField(8, Seen.ByAll, "Several steps for `forEach` or `until`, in place of a request",
-        Of = typeof(StepSpec), CountMin = 1, Rule = "at most two loops in each other",
+        Of = typeof(StepSpec), CountMin = 1, Rule = "at most two loops deep",
         Example = "[{ 'url': '${TARGET}/' }]")]
     IEnumerable<IJobBlock> Steps);

@@ -11,7 +11,7 @@ public sealed partial record StepSpec(
     string Name,
     RequestSpec Request)
 {
-    [JobField(0, Seen.ByOwner, "A [condition](#conditions). If it does not hold, the step is left out",
+    [JobField(0, Seen.ByOwner, "Skips the step unless this [condition](#conditions) holds",
         Name = "if", Example = "'${vu} == 1'")]
     public StepCondition? Condition { get; init; }
 
@@ -22,30 +22,30 @@ public sealed partial record StepSpec(
     [JobField]
     private RequestSpec? WrittenRequest => WebSocket is null ? Request : null;
 
-    [JobField(5, Seen.ByAll, "Reads the answer as [events](responses.md#streams), while they come",
+    [JobField(5, Seen.ByAll, "Reads the response as [events](responses.md#streams)",
         Is = Forms.Flag | Forms.Block, Rule = "not with `webSocket`", Example = "{ 'events': 10 }")]
     public StreamSpec? Stream { get; init; }
 
-    [JobField(0, Seen.ByOwner, "Names and conditions on the answer. A failed check is an error",
+    [JobField(0, Seen.ByOwner, "Named conditions on the response",
         Name = "check", Is = Forms.Map, Of = typeof(AnswerTest),
         Example = "{ 'is fast': { 'latency': '500ms' } }")]
     public IReadOnlyList<CheckSpec> Checks { get; init; } = [];
 
-    [JobField(0, Seen.ByOwner, "Names for later steps, and where their values are in the answer",
+    [JobField(0, Seen.ByOwner, "Values from the response, for later steps",
         Name = "extract", Is = Forms.Map, Each = Forms.Text | Forms.Block,
         Example = "{ 'token': '$.token' }")]
     public IReadOnlyList<ExtractSpec> Extracts { get; init; } = [];
 
-    [JobField(0, Seen.ByAll, "Time to wait after the step, or the shortest and the longest time",
+    [JobField(0, Seen.ByAll, "Think time after the step, or its range",
         Is = Forms.Duration | Forms.List, Each = Forms.Duration, CountMin = 2, CountMax = 2,
         Example = "['1s', '3s']")]
     public ThinkTime? Think { get; init; }
 
-    [JobField(0, Seen.ByAll, "How often the step is done", Min = 1, Max = 1000, Default = "1", Example = "3")]
+    [JobField(0, Seen.ByAll, "How often the step is sent", Min = 1, Max = 1000, Default = "1", Example = "3")]
     public int Repeat { get; init; } = 1;
 
     [JobField(8, Seen.ByAll,
-        "The step is also sent [after an earlier one has failed](flow.md#clean-up-after-a-failure)",
+        "Sends the step even [after a failure](flow.md#clean-up-after-a-failure)",
         Rule = "not in `setup`", Example = "true")]
     public bool Always { get; init; }
 

@@ -23,22 +23,22 @@ public abstract partial record VariableSource
         _ => null,
     };
 
-    [JobField(0, Seen.ByOwner, "Draws a whole number from the first to the second of these", CountMin = 2,
+    [JobField(0, Seen.ByOwner, "Draws from this range, including both ends", CountMin = 2,
         CountMax = 2, Min = long.MinValue / 2, Max = long.MaxValue / 2, Example = "[1, 100]")]
     private IReadOnlyList<long> WrittenRandom => this is Random(var from, var to) ? [from, to] : [];
 
-    [JobField(0, Seen.ByOwner, "Draws one of these texts", Each = Forms.Scalar, CountMin = 1, CountMax = 1000,
+    [JobField(0, Seen.ByOwner, "Draws one of these", Each = Forms.Scalar, CountMin = 1, CountMax = 1000,
         Example = "['basic', 'premium']")]
     private IReadOnlyList<string>? WrittenOneOf => (this as OneOf)?.Values;
 
-    [JobField(0, Seen.ByOwner, "Counts up from this number; each run of the job gets another one",
+    [JobField(0, Seen.ByOwner, "Counts up from this number with each iteration",
         Max = int.MaxValue, Example = "1")]
     private long? WrittenCounter => (this as Counter)?.First;
 
     [JobField(0, Seen.ByOwner, "Draws a random UUID", Example = "true")]
     private bool WrittenUuid => this is Uuid;
 
-    [JobField(5, Seen.ByOwner, "The time at which a run begins, in UTC: `unix`, `unixMs`, `iso`, `date`, "
+    [JobField(5, Seen.ByOwner, "The iteration's start as `unix`, `unixMs`, `iso`, `date`, "
         + "`http` or a [pattern](variables.md#time-and-date)", Max = FieldLimits.NameLengthMax,
         Example = "'iso'")]
     private string? WrittenTime => (this as Time)?.Format.Written;
@@ -51,18 +51,18 @@ public abstract partial record VariableSource
 
     // It is written right before the value: see JobSecrets.Mark.
     [JobField(5, Seen.ByOwner,
-        "Whether the value is [never shown](variables.md#secrets), and erased when the job ends",
+        "The value is [never shown](variables.md#secrets)",
         Example = "true")]
     private bool WrittenSecret => this is Secret;
 
     [JobField(5, Seen.ByOwner, "The value itself", Is = Forms.Scalar, Example = "'s3cret'")]
     private string? WrittenValue => (this as Secret)?.Value;
 
-    [JobField(0, Seen.ByOwner, "The environment variable of the command `hyperscale` that has the value",
+    [JobField(0, Seen.ByOwner, "Takes the value from this environment variable",
         Is = Forms.Name, Rule = "the API refuses it")]
     private static string? Env => null;
 
-    [JobField(0, Seen.ByOwner, "The value if the variable in `env` is empty or not set", Is = Forms.Scalar)]
+    [JobField(0, Seen.ByOwner, "The value if `env` is empty or unset", Is = Forms.Scalar)]
     private static string? Default => null;
 
     [JobField(5, Seen.ByOwner, "Whether the job's `before` extracts it", IsInternal = true)]
@@ -109,7 +109,7 @@ public sealed partial record DataSpec(
     [JobField(0, Seen.ByAll, "The rows, as CSV or JSON Lines", Is = Forms.File,
         Required = "the name of a CSV or JSON Lines file", Example = "'accounts.csv'")]
     string File,
-    [JobField(0, Seen.ByAll, "Which row a run gets; `unique` uses each row at most once",
+    [JobField(0, Seen.ByAll, "Which row an iteration gets",
         Choices = "inOrder random unique", Default = "inOrder", IsAlwaysWritten = true, Example = "'unique'")]
     RowPick Pick)
 {

@@ -19,13 +19,13 @@ public sealed partial record WebSocketSpec(
         Is = Forms.Url, Default = "uses the open one", Example = "'${TARGET}/chat'")]
     private TextTemplate? Url(StepSpec step) => Opens ? step.Request.Url : null;
 
-    [JobField(1, Seen.ByOwner, "Headers that are sent when the WebSocket opens",
-        Max = FieldLimits.HeaderLengthMax, Default = "those that steps share", Rule = "only with `url`",
+    [JobField(1, Seen.ByOwner, "Headers of the handshake",
+        Max = FieldLimits.HeaderLengthMax, Default = "from `http`", Rule = "only with `url`",
         Example = "{ 'Origin': 'https://shop.example' }")]
     private static IEnumerable<MapEntry> Headers(StepSpec step) =>
         TemplateField.Entries(step.Request.Headers);
 
-    [JobField(1, Seen.ByAll, "A user and password, or a token", Default = "the one that steps share",
+    [JobField(1, Seen.ByAll, "A user and password, or a token", Default = "from `http`",
         Rule = "only with `url`", Example = "{ 'bearer': 'abc' }")]
     private static AuthSpec? Auth(StepSpec step) => step.Request.Auth;
 
@@ -38,12 +38,12 @@ public sealed partial record WebSocketSpec(
         Example = "'chat.v1'")]
     private static string? Subprotocol => null;
 
-    [JobField(1, Seen.ByOwner, "A message, or a list of messages. An object is sent as JSON",
+    [JobField(1, Seen.ByOwner, "One or more messages. An object is sent as JSON",
         Is = Forms.Text | Forms.Json | Forms.List, Each = Forms.Text | Forms.Json, CountMin = 1,
         Max = FieldLimits.BodyLengthMax, Example = "['hello', { 'type': 'ping' }]")]
     private IEnumerable<object> Send => Sends.Select(text => text.ToValue());
 
-    [JobField(1, Seen.ByOwner, "A text that the awaited message contains, true for any message, or a "
+    [JobField(1, Seen.ByOwner, "A string that the awaited message contains, true for any message, or a "
         + "condition as in [`check`](#check)", Is = Forms.Text | Forms.Flag | Forms.Block,
         Except = AnswerTest.OnlyOfChecks + " event", Default = "true if `check` or `extract` need a message",
         Example = "'welcome'")]

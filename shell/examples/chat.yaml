@@ -1,4 +1,4 @@
-# Guests of a chat. 'hyperscale run shell/examples/chat.yaml' starts a target that returns each message.
+# Guests of a chat. 'hyperscale run chat.yaml' starts a target that returns each message.
 name: chat
 thresholds: [p95Ms < 200, errorRate < 0.01]
 

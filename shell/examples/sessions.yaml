@@ -1,4 +1,4 @@
-# Eight customers log in once each and then shop. 'hyperscale run shell/examples/sessions.yaml' starts a
+# Eight customers log in once each and then shop. 'hyperscale run sessions.yaml' starts a
 # target that has this shop.
 name: sessions
 datacenters: { count: 2 }
@@ -13,7 +13,7 @@ workflows:
   - name: shop
     kind: http
     vus: 4
-    iterations: 100 # runs in each datacenter; its users share them
+    iterations: 100 # in each datacenter; its users share them
     setup:
       - name: log in
         method: POST

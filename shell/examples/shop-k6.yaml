@@ -1,4 +1,4 @@
-# The customers of shop.yaml as a script of k6, which the workers must have.
+# The customers of shop.yaml as a k6 script. The workers must have k6.
 name: shop-k6
 datacenters: { count: 2 }
 files: [accounts.csv] # the script reads it

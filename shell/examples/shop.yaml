@@ -1,10 +1,10 @@
-# Customers of a shop. 'hyperscale run shell/examples/shop.yaml' starts a target that has this shop.
+# Customers of a shop. 'hyperscale run shop.yaml' starts a target that has this shop.
 name: shop
 datacenters: { count: 2 }
 thresholds: [p95Ms < 500, errorRate < 0.01]
 
 data:
-  accounts: accounts.csv # each run through the steps gets the next row
+  accounts: accounts.csv # each iteration gets the next row
 variables:
   product: { random: [1, 10] }
 
@@ -12,7 +12,7 @@ workflows:
   - name: browse
     kind: http
     duration: 3s
-    rate: 20 # runs through the steps that start in a second, in each datacenter
+    rate: 20 # iterations per second in each datacenter
     steps:
       - url: ${TARGET}/products
         check: { has products: { json: "$.items[0].id" } }

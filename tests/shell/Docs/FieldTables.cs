@@ -45,29 +45,30 @@ internal static class FieldTables
         return $"| `{field.Name}` | {field.Text} | {value} | {usual} | {example} |\n";
     }
 
-    private static string Described(JobFileShape shape)
+    private static string Described(JobFileShape shape, bool isPlural = false)
     {
         if (shape.Choices.Count > 0) return string.Join(", ", shape.Choices.Select(word => $"`{word}`"));
-        var field = shape.Declared;
+        var (field, s) = (shape.Declared, isPlural ? "s" : "");
         var range = field.Min < 0 ? ""
-            : shape.Max < int.MaxValue ? $" from {field.Min} to {shape.Max}" : $" from {field.Min}";
-        var count = field.CountMin == field.CountMax ? "" : $"{field.CountMin} to ";
+            : shape.Max < int.MaxValue ? $" {field.Min}–{shape.Max}" : $" from {field.Min}";
+        var count = field.CountMin == field.CountMax ? "" : $"{field.CountMin}–";
+        var length = shape.Max == FieldLimits.TextLengthMax ? "" : $" (max. {shape.Max})";
+        var longest = shape.Max == FieldLimits.DaySeconds ? " up to `1d`" : "";
         var table = field.Inner?.Invoke().Table.ToLowerInvariant();
         (Forms Form, Func<string> Words)[] all =
         [
-            (Forms.Flag, () => "true or false"),
-            (Forms.Whole, () => $"whole number{range}"),
-            (Forms.Number, () => $"number{range}"),
-            (Forms.Duration, () => shape.Max == FieldLimits.DaySeconds ? "duration up to `1d`" : "duration"),
-            (Forms.Text, () => shape.Has(Forms.Name) ? "name" : shape.Has(Forms.File) ? "file"
-                : shape.Has(Forms.Url) ? "URL"
-                : shape.Max == FieldLimits.TextLengthMax ? "text" : $"text up to {shape.Max} characters"),
+            (Forms.Flag, () => $"boolean{s}"),
+            (Forms.Whole, () => $"integer{s}{range}"),
+            (Forms.Number, () => $"number{s}{range}"),
+            (Forms.Duration, () => $"duration{s}{longest}"),
+            (Forms.Text, () => shape.Has(Forms.Name) ? $"name{s}" : shape.Has(Forms.File) ? $"file{s}"
+                : shape.Has(Forms.Url) ? $"URL{s}" : $"string{s}{length}"),
             (Forms.Json, () => "JSON"),
-            (Forms.Block, () => $"[object](#{table})"),
-            (Forms.List, () => $"list of {count}{field.CountMax}"
-                + (shape.Has(shape.Each.Forms) ? "" : $", each: {Described(shape.Each)}")),
-            (Forms.Map, () => $"up to {field.CountMax} names, each: {Described(shape.Each)}"),
+            (Forms.Block, () => $"[object{s}](#{table})"),
+            (Forms.List, () => $"list{s} of {count}{field.CountMax}"
+                + (shape.Has(shape.Each.Forms) ? "" : $" {Described(shape.Each, isPlural: true)}")),
+            (Forms.Map, () => $"map of 0–{field.CountMax} {Described(shape.Each, isPlural: true)}"),
         ];
-        return string.Join(", or ", all.Where(one => shape.Has(one.Form)).Select(one => one.Words()));
+        return string.Join(" or ", all.Where(one => shape.Has(one.Form)).Select(one => one.Words()));
     }
 }
