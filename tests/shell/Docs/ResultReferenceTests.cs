@@ -5,7 +5,7 @@ using Hyperscale.Det.Shell.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 
-/// <summary><c>shell/docs/result.md</c> has all fields of <c>report.json</c>.</summary>
+/// <summary><c>shell/docs/report-files.md</c> has all fields of <c>report.json</c>.</summary>
 public sealed partial class ResultReferenceTests
 {
     private static readonly (string Table, Type Type)[] Objects =
@@ -25,7 +25,7 @@ public sealed partial class ResultReferenceTests
         ("kill", typeof(KillJson)),
     ];
 
-    private static readonly ReferencePage Page = new("docs/result.md");
+    private static readonly ReferencePage Page = new("docs/report-files.md");
 
     public static TheoryData<string> Tables => [.. Objects.Select(known => known.Table)];
 
