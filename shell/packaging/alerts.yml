@@ -19,7 +19,7 @@ groups:
         expr: max(hyperscale_certificates_ending) > 0
         for: 5m
         labels: { severity: warning }
-        annotations: { summary: "A certificate or an authority ends soon. 'hyperscale status --cluster' says which." }
+        annotations: { summary: "A certificate or a CA expires soon. 'hyperscale status --cluster' says which." }
       - alert: HyperscaleJobsWait
         expr: sum(hyperscale_jobs_waiting) > 0
         for: 15m

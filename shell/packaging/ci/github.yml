@@ -1,4 +1,4 @@
-# Copy this file to .github/workflows/load-test.yml. shell/docs/ci.md says which variables it needs.
+# Copy this file to .github/workflows/load-test.yml. The manual's ci.md says which variables it needs.
 name: load test
 
 on:

@@ -1,4 +1,4 @@
-# Add this job to your .gitlab-ci.yml. shell/docs/ci.md says which variables it needs.
+# Add this job to your .gitlab-ci.yml. The manual's ci.md says which variables it needs.
 load-test:
   # Debian with curl and OpenSSL. The program does not start on Alpine.
   image: buildpack-deps:bookworm-curl

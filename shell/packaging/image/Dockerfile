@@ -1,6 +1,6 @@
-# Two images from the folder that 'dotnet publish shell -r linux-x64 -o out' makes:
-#   docker build -f shell/packaging/image/Dockerfile -t hyperscale out
-#   docker build -f shell/packaging/image/Dockerfile -t hyperscale-k6 --target with-k6 out
+# Two images from a folder with the native file. In the unpacked archive for Linux:
+#   docker build -f packaging/image/Dockerfile -t hyperscale .
+#   docker build -f packaging/image/Dockerfile -t hyperscale-k6 --target with-k6 .
 ARG BASE=debian:12-slim
 ARG K6=grafana/k6:1.2.3
 

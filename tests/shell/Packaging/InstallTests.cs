@@ -38,6 +38,7 @@ public sealed class InstallTests : IDisposable
         out/renamed run "$ROOT/shell/examples/http.json"
         "$ROOT/shell/packaging/deb/build" out/renamed
         dpkg-deb -x hyperscale_*.deb files
+        test -f "files$(sed -n 's/^Documentation=file://p' files/usr/lib/systemd/system/*.service | uniq)"
         sed -i "s|ExecStart=|ExecStart=$PWD/files|" files/usr/lib/systemd/system/*.service
         systemd-analyze verify files/usr/lib/systemd/system/*.service
         """);
