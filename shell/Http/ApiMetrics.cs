@@ -21,10 +21,10 @@ internal sealed class ApiMetrics : IDisposable
         _requests = meter.CreateCounter<long>(
             "hyperscale.http.requests", null, "HTTP requests, by route and status");
         _seconds = meter.CreateCounter<double>(
-            "hyperscale.http.request.time", "s", "Total time to answer requests, without event streams");
+            "hyperscale.http.request.time", "s", "Total time to respond to requests, without event streams");
         meter.CreateObservableGauge(
             "hyperscale.node.ready", () => Of(node.WhyNotServing is null ? 1 : 0), null,
-            "1 if the node answers /readyz with 200, else 0");
+            "1 if /readyz responds with 200, else 0");
         AddProcess(meter);
         if (node is not IGateApi gate) return;
         meter.CreateObservableGauge(

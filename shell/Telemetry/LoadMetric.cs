@@ -27,15 +27,15 @@ internal sealed record LoadMetric(
     public static readonly IReadOnlyList<LoadMetric> All =
     [
         new("hyperscale.load.requests", "{request}", LoadMetricKind.Counter,
-            "Requests of a job that have ended, with errors", OfSteps(step => step.Requests)),
+            "Requests of a job that have ended, including errors", OfSteps(step => step.Requests)),
         new("hyperscale.load.errors", "{request}", LoadMetricKind.Counter,
             "Requests of a job that failed", OfSteps(step => step.Errors)),
         new("hyperscale.load.request.duration", "s", LoadMetricKind.Histogram,
-            "Latencies of a job's answers and timeouts", OfSteps(step => step.UpTo[^1])),
+            "Latencies of a job's responses and timeouts", OfSteps(step => step.UpTo[^1])),
         new("hyperscale.load.dropped", "{run}", LoadMetricKind.Counter,
-            "Runs or requests of a job that were due and not sent", one => [new(one, null, one.Dropped)]),
+            "Iterations or requests that were due and not sent", one => [new(one, null, one.Dropped)]),
         new("hyperscale.load.users", "{user}", LoadMetricKind.Gauge,
-            "Virtual users of a job; with a rate, those in a run",
+            "Virtual users of a job; with a rate, those in an iteration",
             one => one.Users is { } users ? [new(one, null, users)] : []),
     ];
 

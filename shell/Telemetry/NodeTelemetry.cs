@@ -66,7 +66,7 @@ public sealed class NodeTelemetry : ITelemetrySink
         _groupsLed = meter.CreateUpDownCounter<long>(
             "hyperscale.groups.led", null, "Ledger groups that the node leads");
         _submissionsRepeated = meter.CreateCounter<long>(
-            "hyperscale.submissions.repeated", null, "Submissions with a known idempotency key, by answer");
+            "hyperscale.submissions.repeated", null, "Submissions with a known idempotency key, by outcome");
         _snapshotsTooLarge = meter.CreateCounter<long>(
             "hyperscale.snapshots.too_large", null, "Snapshots not taken because the ledgers were too large");
         _keysEvicted = meter.CreateCounter<long>(

@@ -12,7 +12,7 @@ public sealed class ReleasesTests
 
     private static readonly Release[] Listed =
     [
-        .. Page.RowsBelow("Releases").Select(row => new Release(
+        .. Page.RowsBelow("Versions").Select(row => new Release(
             new(row.Name), int.Parse(row.Cells[0], CultureInfo.InvariantCulture), new(row.Cells[1]))),
     ];
 
@@ -22,6 +22,10 @@ public sealed class ReleasesTests
 
     [Fact]
     public void The_first_row_is_this_program_and_versions_rise() => Page.HasNo(Faults(Own, Listed));
+
+    [Fact]
+    public void Every_data_format_has_a_row() =>
+        Page.Names("Data formats", Enumerable.Range(1, Own.Format).Select(format => $"{format}"));
 
     [Fact]
     public void A_new_format_or_protocol_passes_only_with_a_higher_version()

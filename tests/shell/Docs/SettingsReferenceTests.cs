@@ -9,6 +9,7 @@ public sealed class SettingsReferenceTests
     private const string Older = "Old settings";
 
     private static readonly ReferencePage Page = new("docs/settings.md");
+    private static readonly ReferencePage Upgrades = new("docs/upgrades.md");
 
     /// <summary>By name: default, what is allowed, and meaning. Other tables have fewer columns.</summary>
     private static readonly SortedDictionary<string, ReferenceRow> Table = new(
@@ -18,7 +19,7 @@ public sealed class SettingsReferenceTests
     public void Every_setting_is_in_a_table()
     {
         var known = Prefixes().SelectMany(KnownWith).Distinct().ToList();
-        var older = Page.RowsBelow(Older).Select(row => row.Name).ToList();
+        var older = Upgrades.RowsBelow(Older).Select(row => row.Name).ToList();
 
         Page.HasNo([
             .. known.Except([.. Table.Keys, .. older]).Select(name => $"{name} needs a row"),
@@ -46,8 +47,8 @@ public sealed class SettingsReferenceTests
         select $"{row.Name} allows {allowed}, not {row.Cells[1]}");
 
     [Fact]
-    public void An_old_setting_warns_of_what_its_table_says() => Page.HasNo(
-        from row in Page.RowsBelow(Older)
+    public void An_old_setting_warns_of_what_its_table_says() => Upgrades.HasNo(
+        from row in Upgrades.RowsBelow(Older)
         let instead = row.Cells[0].StartsWith('`') ? $"use {row.Cells[0].Trim('`')}" : "has no effect"
         let settings = new GivenSettings([new GivenSetting(row.Name, "1")]).Read(faults: [])
         where !settings.Warnings.Any(warning => warning.Contains(instead, StringComparison.Ordinal))
