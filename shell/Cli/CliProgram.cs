@@ -1,12 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
-using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli.Commands;
-using Hyperscale.Det.Shell.Cli.Commands.Authoring;
-using Hyperscale.Det.Shell.Cli.Commands.Jobs;
-using Hyperscale.Det.Shell.Cli.Commands.Operations;
-using Hyperscale.Det.Shell.Cli.Options;
 using Hyperscale.Det.Shell.Config;
 using Hyperscale.Det.Shell.Http;
 using Hyperscale.Det.Shell.Platform;
@@ -19,26 +14,6 @@ namespace Hyperscale.Det.Shell.Cli;
 /// <summary>The commands of <c>hyperscale</c>, and how their errors are reported.</summary>
 public static class CliProgram
 {
-    internal const string More = """
-        Run a first job. This starts a small cluster and a test server for it:
-          hyperscale run shell/examples/http.json
-
-        Start a cluster, a test server and a job, each in its own terminal:
-          hyperscale dev
-          hyperscale target --port 8080
-          hyperscale submit job.yaml --target http://127.0.0.1:8080 --wait
-
-        Exit codes:
-          0 ok   1 internal error   2 wrong usage or invalid job   3 job failed   4 job cancelled
-          5 no cluster reachable   6 the result crossed a threshold of the job
-          7 inconclusive: too much of the load was not sent or is unknown
-
-        Environment variables:
-          NO_COLOR         if set, there are no colors
-          XDG_STATE_HOME   where 'submit' and 'limit' remember their keys; ~/.local/state by default
-          Nodes also read settings, such as RETRY_BUDGET_DEFAULT: see shell/docs/settings.md
-        """;
-
     /// <summary>Runs a command line; the result is the process's exit code.</summary>
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments, CliContext context)
     {
@@ -109,60 +84,15 @@ public static class CliProgram
 
     private static RootCommand CreateRoot(CliContext context, Option<bool> verbose)
     {
-        var root = new RootCommand("Run load tests in several datacenters and get one merged result.")
-        {
-            RunCommand.Create(context, verbose),
-            SubmitCommand.Create(context, verbose),
-            LimitCommand.Create(context, verbose),
-            StatusCommand.Create(context, verbose),
-            ExplainCommand.Create(context),
-            RouteCommand.Create(context),
-            WatchCommand.Create(context, verbose),
-            JobsCommand.Create(context),
-            CancelCommand.Create(context),
-            ResumeCommand.Create(context),
-            ReportCommand.Create(context),
-            CompareCommand.Create(context),
-            NewCommand.Create(context),
-            ConvertCommand.Create(context),
-            ValidateCommand.Create(context),
-            PreviewCommand.Create(context),
-            TryCommand.Create(context, verbose),
-            SchemaCommand.Create(context),
-            DoctorCommand.Create(context),
-            CompletionCommand.Create(context),
-            ConfigCommand.Create(context),
-            TargetCommand.Create(context),
-            DevCommand.Create(context, verbose),
-            SetupCommand.Create(context),
-            UpCommand.Create(context, verbose),
-            TokenCommand.Create(context),
-            JoinTokenCommand.Create(context),
-            DiskCommands.CreateInit(context),
-            DiskCommands.CreateRecover(context),
-            CertsCommand.Create(context),
-            BackupCommands.CreateBackup(context),
-            BackupCommands.CreateRestore(context),
-            ResizeCommand.Create(context),
-            DrainCommand.Create(context),
-            StopLoadCommand.Create(context),
-            NodeCommand.Create(NodeRole.Gate, context, verbose),
-            NodeCommand.Create(NodeRole.Manager, context, verbose),
-            NodeCommand.Create(NodeRole.Worker, context, verbose),
-            verbose,
-        };
-        AddWhatAllShare(root, context);
-        return root;
-    }
-
-    private static void AddWhatAllShare(RootCommand root, CliContext context)
-    {
-        foreach (var asking in root.Subcommands.Where(SharedOptions.HasGates))
-            asking.Add(SharedOptions.Authority);
+        var root = new RootCommand("Run load tests in several datacenters and get one merged result.");
+        var groups = CommandGroup.All(context, verbose);
+        foreach (var command in groups.SelectMany(group => group.Commands)) root.Add(command);
+        root.Add(verbose);
         foreach (var help in root.Options.OfType<HelpOption>())
-            help.Action = new FullHelp((HelpAction)help.Action!);
+            help.Action = new FullHelp((HelpAction)help.Action!, groups);
         VersionCommand.AddTo(root, context);
         Offers.AddTo(root);
+        return root;
     }
 
     private static int RefuseArguments(ParseResult parsed, CliContext context)
@@ -185,7 +115,7 @@ public static class CliProgram
             var hidden = errors.RemoveAll(error => parsed.UnmatchedTokens.Any(word =>
                 !word.StartsWith('-') && error.Contains($"'{word}'", StringComparison.Ordinal)));
             if (hidden > 0)
-                errors.Add("the command has a word too many; write --var NAME=VALUE, in quotes with blanks");
+                errors.Add("the command has a word too many; write --var NAME=VALUE, in quotes with spaces");
         }
 
         foreach (var error in errors) context.WriteError(error.ReplaceLineEndings(" "));

@@ -6,21 +6,62 @@ using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli;
 
-/// <summary>The usual help, then what a command has to say beyond it.</summary>
-internal sealed class FullHelp(HelpAction usual) : SynchronousCommandLineAction
+/// <summary>Lists the commands in their groups. For one command, it adds its explanation to the usual help.
+/// </summary>
+internal sealed class FullHelp(HelpAction usual, IReadOnlyList<CommandGroup> groups)
+    : SynchronousCommandLineAction
 {
+    internal const string ExitCodes = """
+        Exit codes:
+          0 ok   1 internal error   2 wrong usage or invalid job   3 job failed   4 job cancelled
+          5 no cluster reachable   6 the result crossed a threshold of the job
+          7 inconclusive: too much of the load was not sent or is unknown
+        """;
+
+    internal static readonly IReadOnlyList<(string Name, string? Meaning)> Variables =
+    [
+        ("HYPERSCALE_GATE", "URLs of gates, with commas between them; 'run' and 'limit' need --gate"),
+        ("HYPERSCALE_TOKEN", "Your token, if the gates ask for one"),
+        ("HYPERSCALE_CA", "File with the certificate authority of the gates"),
+        ("NO_COLOR", "If set, there are no colors"),
+        ("XDG_STATE_HOME", "Where 'submit' and 'limit' keep their keys; ~/.local/state by default"),
+    ];
+
+    private const string Start = """
+        Usage:
+          hyperscale COMMAND [options]
+          hyperscale COMMAND --help
+
+        A first job, which needs no cluster and no server of yours:
+          hyperscale new
+          hyperscale run job.yaml
+        """;
+
     public override bool ClearsParseErrors => true;
 
     public override int Invoke(ParseResult parseResult)
     {
-        usual.Invoke(parseResult);
-        var more = parseResult.CommandResult.Command switch
-        {
-            DescribedCommand command => command.More,
-            RootCommand => CliProgram.More,
-            _ => "",
-        };
-        if (more.Length > 0) parseResult.InvocationConfiguration.Output.WriteLine(more);
+        var command = parseResult.CommandResult.Command;
+        var output = parseResult.InvocationConfiguration.Output;
+        if (command is RootCommand) WriteOverview(command, output);
+        else usual.Invoke(parseResult);
+        if (command is DescribedCommand described) output.WriteLine(described.More);
         return (int)ExitCode.Ok;
+    }
+
+    private void WriteOverview(Command root, TextWriter output)
+    {
+        output.WriteLine($"{root.Description}\n\n{Start}");
+        foreach (var (title, commands) in groups)
+            Write(title, commands.Select(one => (CommandGroup.UsageOf(one), one.Description)));
+        Write("Options", root.Options.Select(option => (option.Name, option.Description)));
+        Write("Environment variables", Variables);
+        output.WriteLine($"\n{ExitCodes}");
+
+        void Write(string title, IEnumerable<(string Name, string? Meaning)> rows)
+        {
+            output.WriteLine($"\n{title}:");
+            foreach (var (name, meaning) in rows) output.WriteLine($"  {name,-19}  {meaning}");
+        }
     }
 }

@@ -10,12 +10,12 @@ internal sealed class BaselineOptions
     private const int PercentMax = 1000;
 
     private readonly Option<decimal?> _tolerance = Tolerance(
-        $"By how much the run may be worse than its baseline [default: {UsualPercent}%]");
+        $"By how much the result may be worse than its baseline [default: {UsualPercent}%]");
 
     public Option<string?> Run { get; } = new("--baseline")
     {
         HelpName = "REPORT",
-        Description = "End with exit code 6 if the run is worse than this earlier one: a report.json, or the "
+        Description = "End with exit code 6 if the result is worse than this one: a report.json, or the "
             + "id of an ended job",
     };
 

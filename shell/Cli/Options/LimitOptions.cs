@@ -14,16 +14,16 @@ internal sealed class LimitOptions
     private static readonly Duration UsualPause = Duration.FromSeconds(5);
 
     private readonly Option<decimal?> _max = Load(
-        "--max", "The highest load that a step may put on the target: a rate, or users. Required");
+        "--max", "The highest load that a trial may put on the target: a rate, or users. Required");
 
     private readonly Option<decimal?> _min = Load(
-        "--min", $"The load of the first step [default: --max divided by {LimitConfig.UsualRange}]");
+        "--min", $"The load of the first trial [default: --max divided by {LimitConfig.UsualRange}]");
 
     private readonly Option<Duration?> _step = Time(
-        "--step", Duration.FromSeconds(1), $"How long each step measures [default: {UsualStep}]");
+        "--step", Duration.FromSeconds(1), $"How long each trial measures [default: {UsualStep}]");
 
     private readonly Option<Duration?> _pause = Time(
-        "--pause", Duration.Zero, $"Time without load between two steps [default: {UsualPause}]");
+        "--pause", Duration.Zero, $"Time without load between two trials [default: {UsualPause}]");
 
     public void AddTo(Command command)
     {

@@ -26,8 +26,8 @@ internal static class SharedOptions
     public static readonly Option<string?> Authority = new("--ca")
     {
         HelpName = "FILE",
-        Description = "Trust gates at https:// URLs whose certificate is from this authority, such as ca.crt "
-            + $"[default: {GateTrust.Variable}, or the authorities of this system]",
+        Description = "Certificate authority of the gates; that of a target is http.tls.ca in the job file "
+            + $"[default: {GateTrust.Variable}, or those of this system]",
     };
 
     public static bool HasGates(Command command) => command.Options.Any(option => option.Name == "--gate");

@@ -33,7 +33,7 @@ public sealed class AuthorityChangeTests : IAsyncDisposable
 
         for (var step = 1; step <= 3; step++)
         {
-            Says($"step {step} of 3", SetupFolder.Passed(await _folder.ReplaceAsync("--force")));
+            Says($"round {step} of 3", SetupFolder.Passed(await _folder.ReplaceAsync("--force")));
             Says("unchanged", await _folder.SetUpAsync(_folder.Local(1, 1, 1)));
             steps.Add(Gate());
             Assert.True(Accepts(steps[^1], steps[^2]) && Accepts(steps[^2], steps[^1]));
@@ -53,7 +53,7 @@ public sealed class AuthorityChangeTests : IAsyncDisposable
         File.WriteAllText(_folder.PathOf("private/next/step"), "3");
         File.Move(_folder.PathOf("private/next/ca.crt"), _folder.PathOf("private/ca.crt"), overwrite: true);
 
-        Says("step 3 of 3", await _folder.SetUpAsync(_folder.Local(1, 1, 0)));
+        Says("round 3 of 3", await _folder.SetUpAsync(_folder.Local(1, 1, 0)));
 
         Assert.Equal(before.Certificate, Gate().Certificate);
         Assert.Single(Gate().Authorities);
@@ -65,9 +65,9 @@ public sealed class AuthorityChangeTests : IAsyncDisposable
         var cluster = _folder.Local(1, 1, 0);
         await _folder.SetUpAsync(cluster, new LaterTime(days: -3660));
 
-        Says("warning: an authority is valid only", await _folder.SetUpAsync(cluster, new LaterTime(-60)));
+        Says("warning: a CA is valid only", await _folder.SetUpAsync(cluster, new LaterTime(-60)));
         Says("--replace-authority", (await _folder.TrySetUpAsync(cluster)).Error);
-        Says("step 3 of 3", SetupFolder.Passed(await _folder.ReplaceAsync()));
+        Says("round 3 of 3", SetupFolder.Passed(await _folder.ReplaceAsync()));
 
         Assert.True(Accepts(Gate(), Gate()));
     }

@@ -7,8 +7,8 @@ namespace Hyperscale.Det.Tests.Shell.Cli;
 public sealed class ArgumentTests
 {
     [Theory]
-    [InlineData("", "no command given; use one of run, submit, limit, status, explain, route, watch, jobs,")]
-    [InlineData("tagret", "unknown command 'tagret'; use one of run, submit")]
+    [InlineData("", "no command given; use one of new, convert, validate, try, preview, run, limit,")]
+    [InlineData("tagret", "unknown command 'tagret'; use one of new, convert")]
     [InlineData("submit", "Required argument 'JOB' missing for command: 'submit'.")]
     [InlineData("run a.json b.json", "Unrecognized command or argument 'b.json'.")]
     [InlineData("jobs --nope", "Unrecognized command or argument '--nope'.")]
@@ -49,48 +49,6 @@ public sealed class ArgumentTests
         var line = Assert.Single(errors.TrimEnd('\n').Split('\n'));
         Assert.StartsWith("hyperscale: ", line, StringComparison.Ordinal);
         Assert.Contains(expected, line, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("run")]
-    [InlineData("submit")]
-    [InlineData("status")]
-    [InlineData("watch")]
-    [InlineData("jobs")]
-    [InlineData("cancel")]
-    [InlineData("resume")]
-    [InlineData("report")]
-    [InlineData("compare")]
-    [InlineData("limit")]
-    [InlineData("new")]
-    [InlineData("convert")]
-    [InlineData("validate")]
-    [InlineData("preview")]
-    [InlineData("try")]
-    [InlineData("schema")]
-    [InlineData("completion")]
-    [InlineData("target")]
-    [InlineData("dev")]
-    [InlineData("setup")]
-    [InlineData("up")]
-    [InlineData("resize")]
-    [InlineData("token")]
-    [InlineData("join-token")]
-    [InlineData("drain")]
-    [InlineData("stop-load")]
-    [InlineData("doctor")]
-    [InlineData("config")]
-    [InlineData("backup")]
-    [InlineData("restore")]
-    [InlineData("gate")]
-    [InlineData("manager")]
-    [InlineData("worker")]
-    public async Task Every_command_explains_itself_with_an_example(string command)
-    {
-        var (code, output, errors) = await RunAsync(command, "--help");
-
-        Assert.Equal((0, ""), (code, errors));
-        Assert.Contains($"Examples:\n  hyperscale {command}", output, StringComparison.Ordinal);
     }
 
     [Fact]

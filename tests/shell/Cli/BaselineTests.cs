@@ -57,7 +57,7 @@ public sealed class BaselineTests : IDisposable
     [InlineData("job.yaml", 20, "is not a report.json")]
     [InlineData(".", 20, "is a folder")]
     [InlineData("good.json", 40, "it had 20 requests/s, and this job has 40 requests/s")]
-    [InlineData("new.json", 20, "this run would write its result over it")]
+    [InlineData("new.json", 20, "this job would write its result over it")]
     public async Task An_unfit_baseline_is_refused_before_a_gate_is_asked(
         string name, int rate, string expected)
     {

@@ -29,7 +29,7 @@ public sealed class LimitTests : IDisposable
     [InlineData("[]", "rate: 5", "--max 100", "the job has no threshold on latency, errors or checks")]
     [InlineData(Errors, "rate: 5", "--max 100 --min 200", "--min is above --max")]
     [InlineData(Errors, "vus: 8, workers: 4", "--max 3", "--max is too low; this job needs at least 4 users")]
-    [InlineData(Errors, "vus: 8", "--max 200000", "a step with 200000 users is not a valid job")]
+    [InlineData(Errors, "vus: 8", "--max 200000", "a trial with 200000 users is not a valid job")]
     [InlineData(Errors, "vus: 8", "--max 20 --report a.csv", "use a name that ends with .html or .json")]
     public async Task A_search_that_cannot_work_is_refused_before_any_load(
         string thresholds, string load, string options, string expected)

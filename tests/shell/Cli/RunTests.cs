@@ -90,7 +90,8 @@ public sealed partial class RunTests : IDisposable
             @"(?m)^job \d+-\d+ 'early' cancelled: threshold crossed after \ds: requests < 9 in step 'home', ",
             result.Out);
         Assert.Matches(
-            @"^load: .*\ncluster: started for this run, with a test target; .*\n\S+ running\n", result.Out);
+            @"^load: .*\ncluster: started for this command, with a test target; .*\n\S+ running\n",
+            result.Out);
         var report = await ReportAsync();
         Assert.Equal(JobConclusion.ThresholdCrossed, report.Conclusion);
         Assert.Equal(report.Totals.Requests, report.Workflows[0].Steps!.Sum(step => step.Requests));

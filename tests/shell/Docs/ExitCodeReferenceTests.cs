@@ -19,7 +19,7 @@ public sealed class ExitCodeReferenceTests
     public void Every_exit_code_has_the_words_of_the_help()
     {
         const string Gap = "   ";
-        var help = $"{CliProgram.More.ReplaceLineEndings(Gap)}{Gap}";
+        var help = $"{FullHelp.ExitCodes.ReplaceLineEndings(Gap)}{Gap}";
 
         Page.Names("Exit codes", Enum.GetValues<ExitCode>().Select(code => $"{(int)code}"));
         Page.HasNo(

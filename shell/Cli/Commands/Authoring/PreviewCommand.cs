@@ -20,14 +20,14 @@ internal static class PreviewCommand
         var (variables, scale) = (SharedOptions.Variables(), SharedOptions.Scale());
         var latency = OptionParsers.Time(
             "--latency", TimeSpan.FromSeconds(JobLimits.RequestTimeoutSecondsMax),
-            "How long the target takes for each answer",
+            "How long the target takes for each response",
             PreviewSetting.UsualLatency);
         var json = SharedOptions.Json("Print the preview as JSON");
         var command = new DescribedCommand("preview", "Show what a job would send, without sending it", """
             Runs the job in virtual time, with the code that makes the load. It shows the requests over time
             by step, the users and rows that the job needs, and the steps that would never run.
 
-            The made-up target answers every request well, after --latency, and never with a redirect. A
+            The made-up target responds with a success after --latency, never a redirect. A
             large load is previewed by a sample, and then the numbers say "about".
 
             Examples:
@@ -55,7 +55,7 @@ internal static class PreviewCommand
                 ExitCode.Usage, "only workflows of kind http can be previewed; this job has none");
         if (setting.Latency == Duration.Zero)
             throw new CliException(
-                ExitCode.Usage, "--latency: no target answers in no time; use 1ms or more");
+                ExitCode.Usage, "--latency: no target responds in no time; use 1ms or more");
         if (SlowerThanAllowed(spec, setting.Latency) is { } fault)
             throw new CliException(ExitCode.Usage, fault);
 

@@ -14,16 +14,16 @@ internal static class TargetCommand
     {
         var port = OptionParsers.Whole(
             "--port", 0, ushort.MaxValue, 8080, "Port on 127.0.0.1; 0 picks a free port");
-        var latency = OptionParsers.Time("--latency", WaitMax, "Time to wait before each answer");
+        var latency = OptionParsers.Time("--latency", WaitMax, "Time to wait before each response");
         var jitter = OptionParsers.Time("--jitter", WaitMax, "Random extra wait, up to this long");
-        var errorRate = OptionParsers.PerMille("--error-rate", "Share of requests to answer with status 503");
+        var errorRate = OptionParsers.PerMille("--error-rate", "Share of requests that get the status 503");
         var command = new DescribedCommand("target", "Run a small HTTP server to try load tests on", """
-            It has a small shop for jobs with several steps, and answers 'ok' on every other path:
+            It has a small shop for jobs with several steps, and returns 'ok' on every other path:
               POST /login          needs a user, as JSON or as a form; returns a token, also as a cookie
               GET  /products       returns a list of items
               GET  /products/ID    returns one of them
               POST /cart           needs the token and a product
-              POST /pay            needs the token; without any login it answers 'ok'
+              POST /pay            needs the token; without any login it returns 'ok'
 
             Every other path also takes a WebSocket, and returns each of its messages.
 

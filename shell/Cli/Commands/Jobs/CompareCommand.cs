@@ -12,19 +12,19 @@ internal static class CompareCommand
 {
     public static Command Create(CliContext context)
     {
-        var first = Run("A", "The first run: the id of an ended job, or a report.json");
-        var second = Run("B", "The second run");
+        var first = Run("A", "The first result: the id of an ended job, or a report.json");
+        var second = Run("B", "The second result");
         var gates = SharedOptions.Gates();
         var tolerance = BaselineOptions.Tolerance(
             "End with exit code 6 if B is worse than A by more than this share, such as 10%");
         var json = SharedOptions.Json("Print the comparison as JSON");
-        const string summary = "Show how two runs differ, and if that is more than noise";
+        const string summary = "Show how two results differ, and if that is more than noise";
         var command = new DescribedCommand("compare", summary, """
             Compares requests a second, errors and latencies: of the whole job, and of each datacenter,
             workflow, step and stage. A difference counts if it is more than chance and the ups and downs of
-            A explain. Runs need about 10 seconds for that.
+            A explain. Jobs need about 10 seconds for that.
 
-            Two runs at different times can differ because other programs used the machines or the network.
+            Two jobs at different times can differ because other programs used the machines or the network.
             Repeat both to be sure.
 
             Examples:

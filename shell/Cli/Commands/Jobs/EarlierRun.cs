@@ -27,7 +27,7 @@ internal static class EarlierRun
         var before = await ReadAsync(order.Run, client, CancellationToken.None);
         var isReplaced = files.Any(file => Path.GetFullPath(file.Path) == Path.GetFullPath(order.Run));
         var fault = isReplaced
-            ? "this run would write its result over it; copy it to another place first"
+            ? "this job would write its result over it; copy it to another place first"
             : Baseline.FaultOf(before, job);
         return fault is null
             ? new Baseline(before, order.Tolerance)

@@ -74,7 +74,7 @@ internal sealed class JobCluster
             if (use.IsBrief)
             {
                 use.Context.Out.WriteLine(
-                    $"cluster: started for this run{(_isTargetOurs ? ", with a test target" : "")}; "
+                    $"cluster: started for this command{(_isTargetOurs ? ", with a test target" : "")}; "
                     + $"live page at {GateClient.Name(cluster.Gates[0])}");
                 return cluster;
             }

@@ -22,12 +22,12 @@ internal sealed class LimitCommand
     private const int KeyLengthMax = 200;
 
     private const string More = """
-        Runs the job in short steps of rising load, narrows the boundary down to 5%, and confirms it. A load
-        is the job's rate, or its vus if it has no rate, in all workflows and datacenters together. No step
+        Runs the job in short trials of rising load, narrows the boundary down to 5%, and confirms it. A load
+        is the job's rate, or its vus if it has no rate, in all workflows and datacenters together. No trial
         has more than --max. After a crossed threshold, it waits until the target takes a low load again.
 
         Without --gate it starts a cluster in this process, like 'run'. With --gate, repeat the command after
-        a lost client: it takes up the finished steps and goes on. Ctrl-C cancels the step and the search.
+        a lost client: it takes up the finished trials and goes on. Ctrl-C cancels the trial and the search.
 
         The exit code is 0 if it found the limit or --max holds, 6 if not even --min holds, and 3 if it could
         not find out, for example because the load generators reached their own limit.

@@ -43,7 +43,7 @@ internal sealed record LimitPlan(
     private JobSpec Check(long level)
     {
         var faults = new List<JobFault>();
-        var step = $"a step with {Jobs.Described(Jobs.LoadOf(level))} is not a valid job";
+        var step = $"a trial with {Jobs.Described(Jobs.LoadOf(level))} is not a valid job";
         return JobSpecReader.Read(FileAt(level), Target, faults) ?? throw new CliException(
             ExitCode.Usage, [.. faults.Select(fault => $"{step}: {fault.Path}: {fault.Message}")]);
     }

@@ -20,7 +20,7 @@ internal static class ReportCommand
         var gates = SharedOptions.Gates();
         var command = new DescribedCommand("report", "Write the result of an ended job to a file", """
             An HTML report is one file that loads nothing else, to open in a browser or to send to others. It
-            does not have the job file, but it has the URLs, headers and answers of some failed requests.
+            does not have the job file, but it has the URLs, headers and responses of some failed requests.
             A file that ends with .md gets a short summary for a pull request.
 
             Examples:

@@ -35,7 +35,7 @@ internal static class RunCommand
             load was made. --verbose shows every change of the job, all tables, and the log of the cluster.
 
             Examples:
-              hyperscale run shell/examples/http.json
+              hyperscale run job.yaml
               hyperscale run job.yaml --target http://127.0.0.1:8080 --workers 4 --out results
               hyperscale run job.yaml --gate http://gate-1:8400 --gate http://gate-2:8400
               hyperscale run job.yaml --baseline good/report.json --tolerance 20%

@@ -25,7 +25,7 @@ internal static class SubmitCommand
         var wait = new Option<bool>("--wait") { Description = "Wait for the job and show its result" };
         var reports = SharedOptions.Reports();
         var baseline = new BaselineOptions();
-        var json = SharedOptions.Json("Print the answer as JSON; with --wait, the report");
+        var json = SharedOptions.Json("Print the accepted job as JSON; with --wait, the report");
         var command = new DescribedCommand("submit", "Submit a job to a running cluster", """
             Prints the job's id once the cluster has stored the job. With --wait, Ctrl-C cancels the job, and
             the exit code says how it ended. The result fits on one screen; --verbose shows all of it.

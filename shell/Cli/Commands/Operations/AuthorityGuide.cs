@@ -12,7 +12,7 @@ internal sealed class AuthorityGuide(ClusterFile cluster, string folder, CliCont
 {
     private const int NamedMax = 20;
     private const string Again = "run this command with --replace-authority";
-    private const string Unchecked = "--force takes the step unchecked; nodes that are behind are shut out";
+    private const string Unchecked = "--force goes on unchecked; nodes that are behind are shut out";
 
     /// <summary>Asks the gates whether every node has the last step.</summary>
     /// <exception cref="CliException">The next step could shut a node out.</exception>
@@ -26,7 +26,7 @@ internal sealed class AuthorityGuide(ClusterFile cluster, string folder, CliCont
         var behind = step == AuthorityStep.TrustBoth ? next.NotTrustedBy(seen) : next.NotUsedBy(seen);
         if (behind.Count == 0) return;
         throw new CliException(ExitCode.Usage, [
-            $"step {(int)step} has not reached every node, so nothing was changed",
+            $"round {(int)step} has not reached every node, so nothing was changed",
             .. behind.Take(NamedMax),
             .. behind.Count > NamedMax ? [$"and {behind.Count - NamedMax} more"] : (string[])[],
             "copy the bundles to their hosts, and try again after 15 s. A joined worker follows when it "
@@ -40,7 +40,7 @@ internal sealed class AuthorityGuide(ClusterFile cluster, string folder, CliCont
     {
         if (changes.AuthorityEndsSoon is { } end)
             context.Out.WriteLine(
-                $"warning: an authority is valid only until {CertificateFaults.Date(end.UtcDateTime)}, and "
+                $"warning: a CA is valid only until {CertificateFaults.Date(end.UtcDateTime)}, and "
                 + $"so are its certificates{(changes.Step == AuthorityStep.None ? $"; {Again}" : "")}");
         if (changes.Step == AuthorityStep.None) return;
         const string Copy = "copy the bundles to all hosts";
@@ -52,14 +52,14 @@ internal sealed class AuthorityGuide(ClusterFile cluster, string folder, CliCont
         ];
         var (state, tasks) = changes.Step switch
         {
-            AuthorityStep.TrustBoth => ("the bundles trust the old and the new authority",
+            AuthorityStep.TrustBoth => ("the bundles trust the old and the new CA",
                 (string[])[Copy, .. handOut, $"{Again}. It checks the nodes, but it cannot check clients"]),
-            AuthorityStep.UseNew => ("the bundles have new keys, and certificates of the new authority",
+            AuthorityStep.UseNew => ("the bundles have new keys, and certificates of the new CA",
                 [Copy, Again]),
-            _ => ("the bundles trust only the new authority",
+            _ => ("the bundles trust only the new CA",
                 [Copy, .. handOut, "if a key was stolen, restart the nodes to end the open connections"]),
         };
-        context.Out.WriteLine($"\nreplacing the authority, step {(int)changes.Step} of 3: {state}. Now:");
+        context.Out.WriteLine($"\nreplacing the CA, round {(int)changes.Step} of 3: {state}. Now:");
         foreach (var (index, task) in tasks.Index()) context.Out.WriteLine($"  {index + 1}. {task}");
     }
 

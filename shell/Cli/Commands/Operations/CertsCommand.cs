@@ -11,7 +11,7 @@ internal static class CertsCommand
     private const int DaysMax = 3650;
 
     private const string More = """
-        Makes one certificate for each node file, and the authority that signs them, ca.crt and ca.key. The
+        Makes one certificate for each node file, and a certificate authority, ca.crt and ca.key. The
         files go where "tls" in the node file says. Without "tls" they go beside the node file; then add
         the line that the command prints, or let --edit do it.
 
@@ -104,7 +104,7 @@ internal static class CertsCommand
                     + $"'{first.Cluster}'; make the certificates of each cluster by themselves");
             if (node.Tls.Authority != first.Tls.Authority)
                 throw new CliException(
-                    ExitCode.Usage, $"{node.File} uses the authority {node.Tls.Authority}, {first.File} uses "
+                    ExitCode.Usage, $"{node.File} uses the CA {node.Tls.Authority}, {first.File} uses "
                     + $"{first.Tls.Authority}; all nodes of a cluster need the same one");
         }
 
@@ -123,14 +123,14 @@ internal static class CertsCommand
         {
             if (File.Exists(keyFile)) return ClusterAuthority.Read(file, keyFile);
             throw new CliException(
-                ExitCode.Usage, $"{keyFile} does not exist; copy the key of the authority {file} there, or "
-                + $"delete {file} to start with a new authority");
+                ExitCode.Usage, $"{keyFile} does not exist; copy the key of the CA {file} there, or "
+                + $"delete {file} to start with a new certificate authority");
         }
 
         var authority = ClusterAuthority.New(node.Cluster, context.Time.GetUtcNow());
         authority.Write(file, keyFile);
         context.Out.WriteLine(
-            $"created the authority {Shown(file)}; keep its key {Shown(keyFile)} off the nodes");
+            $"created the certificate authority {Shown(file)}; keep {Shown(keyFile)} off the nodes");
         return authority;
     }
 

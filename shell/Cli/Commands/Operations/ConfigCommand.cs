@@ -27,7 +27,7 @@ internal static class ConfigCommand
 
             Examples:
               hyperscale config check gate-1.json
-              hyperscale config check shell/examples/cluster/{gate,manager,worker}-*.json
+              hyperscale config check {gate,manager,worker}-*.json
             """)
         {
             files,

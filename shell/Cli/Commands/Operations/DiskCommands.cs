@@ -25,7 +25,7 @@ internal static class DiskCommands
 
             Examples:
               hyperscale init --config gate-1.json --config manager-1.json
-              hyperscale init --config shell/examples/cluster/{gate,manager}-*.json
+              hyperscale init --config {gate,manager}-*.json
             """)
         {
             config, keep,

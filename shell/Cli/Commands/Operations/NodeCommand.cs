@@ -67,7 +67,7 @@ internal static class NodeCommand
         Environment variables count before the settings in the file.
 
         Examples:
-          hyperscale {{name}} --config shell/examples/cluster/{{name}}-1.json
+          hyperscale {{name}} --config {{name}}-1.json
         """ + (role == NodeRole.Worker
             ? "\n  hyperscale worker --join https://gate-1.example:8400 --token hsj_..."
             : "");

@@ -22,11 +22,11 @@ internal static class SetupCommand
         Copy bundles/hosts/HOST to each host, and start it there with 'hyperscale up'. Clients read
         bundles/clients/NAME/env. Keep bundles/private safe, and off the nodes.
 
-        Run it again after each change. It keeps the authority, all keys and all tokens, renews certificates
-        that end within 90 days, and says which bundles changed.
+        Run it again after each change. It keeps the certificate authority (CA), all keys and all tokens,
+        renews certificates that end within 90 days, and says which bundles changed.
 
-        --replace-authority replaces the authority in three steps, while jobs go on. Each run takes one step
-        and says what to do next. It first asks the gates whether all nodes have the last step.
+        --replace-authority replaces the CA in three rounds, while jobs go on. Each call does one round
+        and says what to do next. It first asks the gates whether all nodes have the last round.
 
         Examples:
           hyperscale setup cluster.yaml
@@ -43,9 +43,9 @@ internal static class SetupCommand
         };
         var replace = new Option<bool>("--replace-authority")
         {
-            Description = "Take the next step of replacing the authority and the keys of all nodes",
+            Description = "Do the next round of replacing the certificate authority and all nodes' keys",
         };
-        var force = new Option<bool>("--force") { Description = "Take that step without asking the gates" };
+        var force = new Option<bool>("--force") { Description = "Do that round without asking the gates" };
         var command = new DescribedCommand("setup", "Make a bundle for each host of a cluster", More)
         {
             file, into, replace, force,
