@@ -19,11 +19,11 @@ public sealed class Baseline(ReportJson before, decimal tolerance)
     /// <summary>Why a job cannot be compared with a run; null if it can.</summary>
     public static string? FaultOf(ReportJson before, JobSpec? job)
     {
-        var shortest = $"runs need at least {ComparisonJson.SecondsMin} s of load to show their noise";
-        if (before.State != JobState.Completed) return "its job did not complete; use a run that did";
+        var shortest = $"jobs need at least {ComparisonJson.SecondsMin} s of load to show their noise";
+        if (before.State != JobState.Completed) return "its job did not complete; use a job that did";
         if (before.Totals.Requests == before.Totals.Errors) return "it has no successful request";
         if (before.Untolerated().FirstOrDefault() is { } missing)
-            return $"{missing.Text}; use a run with its whole load";
+            return $"{missing.Text}; use a job with its whole load";
         if (!ComparisonJson.IsLongEnough(before)) return $"it is too short, or has no timeline; {shortest}";
         if (job is null) return null;
         if (!job.Workflows.Any(workflow => workflow.MakesLoad)) return "this job makes no requests";
@@ -31,7 +31,7 @@ public sealed class Baseline(ReportJson before, decimal tolerance)
         if (measured < Duration.FromSeconds(ComparisonJson.SecondsMin))
             return $"this job measures for only {measured}; {shortest}";
         return before.Load?.DifferenceTo(LoadJson.Of(job)) is var (was, now)
-            ? $"it had {was}, and this job has {now}; use a run with the same load"
+            ? $"it had {was}, and this job has {now}; use a job with the same load"
             : null;
     }
 
@@ -53,7 +53,7 @@ public sealed class Baseline(ReportJson before, decimal tolerance)
     {
         if (report.State != JobState.Completed)
         {
-            var note = "the run is not compared with its baseline, because it did not complete";
+            var note = "the job is not compared with its baseline, because it did not complete";
             return report with { Notes = [.. report.Notes, note] };
         }
 

@@ -9,13 +9,13 @@ public sealed record NewAuthorities(string OfNodes, string OfWorkers, IReadOnlyL
     /// <summary>The nodes that may refuse a certificate of the new authorities, each with the
     /// reason.</summary>
     public IReadOnlyList<string> NotTrustedBy(ClusterJson cluster) => Behind(
-        cluster, "does not trust the new authority yet",
+        cluster, "does not trust the new CA yet",
         (role, held) => held.Trusts.Contains(OfNodes)
             && (role != "manager" || held.Trusts.Contains(OfWorkers)));
 
     /// <summary>The nodes that may still need the old authorities, each with the reason.</summary>
     public IReadOnlyList<string> NotUsedBy(ClusterJson cluster) => Behind(
-        cluster, "still has a certificate of the old authority",
+        cluster, "still has a certificate of the old CA",
         (_, held) => held.Authority == OfNodes || held.Authority == OfWorkers);
 
     private IReadOnlyList<string> Behind(

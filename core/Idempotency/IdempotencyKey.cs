@@ -16,7 +16,7 @@ public readonly partial record struct IdempotencyKey : IComparable<IdempotencyKe
 
     /// <summary>What <see cref="TryParse"/> accepts, for error messages.</summary>
     public const string Grammar =
-        "1 to 255 printable ASCII characters, the first and the last of them no blank";
+        "1 to 255 printable ASCII characters, with no space at the start or end";
 
     private const int NonceDigits = 16;
 

@@ -10,7 +10,7 @@ internal static class CommandPart
     {
         if (at.Text() is not { } part) return null;
         if (isProgram && part.Trim().Length == 0) at.Refuse("the name or path of a program");
-        if (part.Contains('\0', StringComparison.Ordinal)) at.Refuse("a text without the character 0");
+        if (part.Contains('\0', StringComparison.Ordinal)) at.Refuse("a string without a NUL character");
         return target.Fill(at, part, JobLimits.CommandPartLengthMax, TextUse.Command);
     }
 }

@@ -242,7 +242,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
     {
         var headers = new List<TemplateField>();
         var names = new SortedSet<string>(StringComparer.OrdinalIgnoreCase);
-        foreach (var (name, value) in block.Entries("header names and their texts", "headers"))
+        foreach (var (name, value) in block.Entries("header names and their values", "headers"))
         {
             if (name.Length > JobLimits.HeaderLengthMax || !HttpToken.Is(name))
                 value.Unreadable($"is not a header name; use letters, digits and {HttpToken.Marks}");
@@ -263,7 +263,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
             at.Fault($"uses ${{{name}}}, which has a line break; remove it from the value");
         if (text.Parts.All(part => part.IsName || part.Text.All(c => c is (>= ' ' and <= '~') or '\t')))
             return text;
-        at.Expect("a text of printable ASCII characters, blanks and tabs, without line breaks");
+        at.Expect("a string of printable ASCII characters, spaces and tabs, without line breaks");
         return null;
     }
 
@@ -307,7 +307,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
             "bodyTemplate" => Template(at),
             "form" => Form(at),
             _ => new RequestBody.Multipart([.. at
-                .Items("parts with a name and a text or a file")
+                .Items("parts with a name and either text or file")
                 .Select(Part).OfType<FormPart>()]),
         };
         texts.RefuseBody(at, body?.Texts.SelectMany(text => text?.Names ?? []) ?? []);
@@ -366,8 +366,8 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
 
     private RequestBody.Form Form(JsonValue at) => new(
     [
-        .. from field in at.Entries("names and texts", "fields")
-           from value in field.Value.IsList ? field.Value.Items("texts") : [field.Value]
+        .. from field in at.Entries("names and strings", "fields")
+           from value in field.Value.IsList ? field.Value.Items("strings") : [field.Value]
            let text = texts.Scalar(value)
            where text is not null
            select new TemplateField(field.Name, text),
@@ -378,7 +378,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
         if (at.Fields() is not { } fields) return null;
         var text = fields.Find("text") is { } given ? texts.Text(given) : null;
         if (fields.Find("text") is null == fields.Find("file") is null)
-            at.Unreadable("needs either a text or a file");
+            at.Unreadable("needs either text or file");
         return fields.Plain(new FormPart("", text, null, null));
     }
 }

@@ -110,11 +110,11 @@ internal sealed class ScenarioReader(JobValues values, TargetPlaceholder target)
         foreach (var name in names)
         {
             if (scenario.Data.Any(data => data.Name == name))
-                headers.Note($"sends a row of {name} in the setup, and draws a row for each run again; to "
-                    + "keep one row for each user, name it in a setup step, or move the header to steps");
+                headers.Note($"sends a row of {name} in the setup, and draws a new row for each iteration; "
+                    + "to keep one row for each user, name it in a setup step, or move the header to steps");
             else if (scenario.UniqueValues.Any(unique => unique.Name == name))
-                headers.Note($"sends the counter ${{{name}}} in the setup too, with a number that a run also "
-                    + "gets; use a uuid, or move the header to the steps");
+                headers.Note($"sends the counter ${{{name}}} in the setup too, with a number that an "
+                    + "iteration also gets; use a uuid, or move the header to the steps");
         }
 
         return names.Count > 0 ? sharing : scenario;

@@ -20,7 +20,7 @@ internal sealed partial class StepReader
     private List<ExtractSpec> Extracts(JsonValue block)
     {
         var names = new List<string>();
-        var extracts = Named(block, "variables and where they are in the answer", (name, at) =>
+        var extracts = Named(block, "variables and where they are in the response", (name, at) =>
         {
             if (!JobValues.IsName(name) || JobValues.BuiltIn.Contains(name))
                 at.Fault("is not a name for a variable; use letters, digits, _ and -");
@@ -86,7 +86,7 @@ internal sealed partial class StepReader
 
         if (Test(at) is not { } test) return null;
         if (test is AnswerTest.BodyText { Text.Written: "" } or AnswerTest.Value { Contains.Written: "" })
-            at.Note("looks for an empty text, which every text contains; for an empty value, use is: \"\"");
+            at.Note("looks for an empty string, which is always found; for an empty value, use is: \"\"");
         return new CheckSpec(name, test);
     }
 
@@ -113,7 +113,7 @@ internal sealed partial class StepReader
         switch (kind)
         {
             case "status" when at.IsList:
-                if (at.IsEmptyList) at.Fault("is empty, so no answer has it; list at least one status");
+                if (at.IsEmptyList) at.Fault("is empty, so no response has it; list at least one status");
                 return new AnswerTest.Status(RequestReader.Statuses(at));
             case "status":
                 return at.Integer() is { } status ? new AnswerTest.Status([status]) : null;

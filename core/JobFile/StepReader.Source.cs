@@ -78,7 +78,7 @@ internal sealed partial class StepReader
                 new SlotPart(part.IsName ? texts.ConstantOf(part.Text) ?? "" : part.Text, -1, part.IsName)),
         ]);
         if (QueryText.DepthOf(query.Fill(_ => "")) > QueryText.DepthMax)
-            at.Fault($"has more than {QueryText.DepthMax} brackets in each other; make it simpler");
+            at.Fault($"has more than {QueryText.DepthMax} levels of nested brackets; make it simpler");
         else if (QueryText.Fill(known, language, []) is null)
             at.Fault("has a placeholder whose value is neither a word nor a number; put it in quotes");
         // Nobody knows yet whether a placeholder will be a number or a word.

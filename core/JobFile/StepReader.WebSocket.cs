@@ -91,7 +91,7 @@ internal sealed partial class StepReader
     private List<RequestBody.Text> Sends(JsonValue at)
     {
         var messages = at.IsList
-            ? at.Items("messages: texts, or objects that are sent as JSON")
+            ? at.Items("messages: strings, or objects that are sent as JSON")
             : [at];
         return [.. messages.Select(message => requests.TextBody(message)).OfType<RequestBody.Text>()];
     }
@@ -101,7 +101,7 @@ internal sealed partial class StepReader
         if (at.IsText(out _)) return texts.Text(at) is { } text ? new AnswerTest.BodyText(text) : null;
         if (at.IsObject) return Test(at);
         if (at.IsFlag) return at.Flag() == true ? WebSocketSpec.Any : null;
-        at.Refuse("""a text that the message contains, true for any message, or { "json": "$.type" }""");
+        at.Refuse("""a string that the message contains, true for any message, or { "json": "$.type" }""");
         return null;
     }
 
@@ -123,7 +123,7 @@ internal sealed partial class StepReader
             if (!rule.IsObject) continue;
             foreach (var (name, value) in rule.AnyFields("")!.InOrder)
                 if (OfAnswers.Contains(name))
-                    value.Fault("is no part of a WebSocket's message; use text, json, regex or latency");
+                    value.Fault("is not part of a WebSocket message; use text, json, regex or latency");
         }
     }
 }

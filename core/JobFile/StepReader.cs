@@ -23,7 +23,8 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
         };
         if (step.Request.Expect is []
             && step.Checks.Any(one => one.Test is AnswerTest.Status { IsSoft: true }))
-            fields.Find("check")?.Note("is soft, but a status from 400 still ends the run; put it in expect");
+            fields.Find("check")
+                ?.Note("is soft, but a status from 400 still ends the iteration; put it in expect");
         texts.RefuseBody(fields.Find("webSocket"), step.WebSocket is null ? [] : step.Placeholders);
         return step.WebSocket is null ? step : Awaiting(step);
     }
@@ -62,12 +63,12 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
         }
 
         foreach (var side in condition.Doubtful)
-            at.Note($"takes {FoundText.Quoted(side)} as one text; put it in quotes if that is meant. "
+            at.Note($"takes {FoundText.Quoted(side)} as one string; put it in quotes if that is meant. "
                 + "Both sides of 'and' and 'or' need a placeholder, and ${a + 1} calculates");
         if (IsOnlyForFirstRun(condition))
-            at.Note("holds in a user's first run only, but each run begins as a new visitor: later runs "
-                + "have neither the cookies nor the values of this step. To log in once, move the step to "
-                + "the workflow's setup");
+            at.Note("holds in a user's first iteration only, but each iteration begins as a new visitor: "
+                + "later ones have neither the cookies nor the values of this step. To log in once, move the "
+                + "step to the workflow's setup");
         return condition;
     }
 

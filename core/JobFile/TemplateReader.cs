@@ -150,7 +150,7 @@ internal sealed class TemplateReader(JobValues values, TargetPlaceholder target,
             at.Fault($"uses ${{{FoundText.Shown(name)}}}, which has no value here; "
                 + $"use one of {FoundText.Listed(known)}"
                 + (name.Split('-') is [var first, _, ..] && Has(first)
-                    ? "; a minus needs blanks around it"
+                    ? "; a minus needs spaces around it"
                     : NearestName.Hint(name, known)));
         }
         else if (dot < 0)

@@ -36,7 +36,7 @@ internal sealed class ThresholdReader
                 if (!named.Exists(workflow => workflow.Tool?.Tool is LoadTool.K6 or LoadTool.JMeter))
                     fields!.Find("metric")!.Value.Fault("needs a k6 or jmeter workflow, and there is none");
                 if (threshold is { Abort: true, StaysCrossed: false })
-                    condition.Note("cannot end the job early, since later values can mend it; remove abort");
+                    condition.Note("cannot end the job early, as later values can meet it; remove abort");
                 continue;
             }
 
@@ -72,7 +72,8 @@ internal sealed class ThresholdReader
             condition.Fault("needs a step with stream, and there is none");
         else if (phase == Phase.WithRedirects && steps.All(known => known.Request.Redirects == 0))
             condition.Fault("needs a step with redirects, and there is none");
-        else if (phase == Phase.Run && step is not null) condition.Fault("is about whole runs; remove step");
+        else if (phase == Phase.Run && step is not null)
+            condition.Fault("is about whole iterations; remove step");
         else if (phase == Phase.Run && named.Find(w => w.MakesLoad && w.Scenario is null) is { } plain)
             condition.Fault($"is also about workflow '{plain.Name}', which has no steps; use its latency");
     }
@@ -138,7 +139,7 @@ internal sealed class ThresholdReader
         else if (check is not null && threshold.Metric != ThresholdMetric.CheckRate)
             at!.Value.Fault("is not about checks; use checkRate or remove check");
         if (step is not null && threshold.Metric is ThresholdMetric.Dropped or ThresholdMetric.DropRate)
-            at!.Value.Fault("is about whole runs through the steps; remove step");
+            at!.Value.Fault("is about whole iterations; remove step");
         _read.Add((at!.Value, fields, threshold));
         return threshold;
     }

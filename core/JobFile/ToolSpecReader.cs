@@ -80,7 +80,7 @@ internal sealed class ToolSpecReader(LoadTool tool, TargetPlaceholder target)
 
     private List<string> Arguments(JsonValue list) =>
     [
-        .. list.Items("texts")
+        .. list.Items("strings")
             .Select(item => CommandPart.Read(item, target) ?? ""),
     ];
 }

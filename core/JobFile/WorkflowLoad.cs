@@ -28,7 +28,7 @@ internal static class WorkflowLoad
         if (load.WarmUp >= load.Duration)
             fields.Find("warmUp")?.Fault($"is not shorter than the workflow, which takes {load.Duration}");
         if (load.Vus is not null) fields.Find("maxVus")?.Fault("is only for rates; remove it");
-        else fields.Find("pace")?.Fault("is only for vus, because a rate says when runs begin; remove it");
+        else fields.Find("pace")?.Fault("is only for vus, because a rate starts the iterations; remove it");
         return load;
     }
 
@@ -62,7 +62,7 @@ internal static class WorkflowLoad
         if (kind == WorkflowKind.Http && vus is null == rate is null)
         {
             var found = vus is null ? "neither vus nor rate" : "both vus and rate";
-            fields.Fault($"has {found}; use one of them: vus for users who wait for each answer, "
+            fields.Fault($"has {found}; use one of them: vus for users who wait for each response, "
                 + "rate for requests per second");
         }
 

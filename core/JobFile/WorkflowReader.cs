@@ -182,7 +182,7 @@ internal sealed class WorkflowReader(
     {
         if (block.Fields() is not { } fields) return null;
         if (fields.Require("command") is not { } list) return null;
-        var items = list.Items("texts (the program and its arguments)");
+        var items = list.Items("strings (the program and its arguments)");
         return fields.Plain(new ExecSpec(
             [.. items.Select((item, at) => CommandPart.Read(item, target, isProgram: at == 0) ?? "")],
             fields.Find("results") is { } results ? JobValues.PathBelow(results) : null));
@@ -195,7 +195,7 @@ internal sealed class WorkflowReader(
             var names = circle.Append(circle[0]).Select(i => FoundText.Shown(workflows[i].Name));
             var text = FoundText.Shown(string.Join(" -> ", names), JobLimits.ReasonLengthMax / 2);
             fields[circle[0]]!.Find("dependsOn")?.Fault(
-                $"makes a circle: {text}; remove one of these dependencies");
+                $"makes a cycle: {text}; remove one of these dependencies");
         }
     }
 }

@@ -109,10 +109,10 @@ public sealed record TargetLoad(RequestRate Rate, long Vus, string Text)
         {
             var end = level == (IsUsers ? 1 : 1000) ? "" : "s";
             if (IsUsers) return $"{Number(level)} virtual user{end}";
-            if (HasLoops) return $"{Number(level)} run{end}/s with loops";
+            if (HasLoops) return $"{Number(level)} iteration{end}/s with loops";
             return Steps == 1
                 ? $"{Number(level)} request{end}/s"
-                : $"{Number(level)} run{end}/s of {Steps} steps";
+                : $"{Number(level)} iteration{end}/s of {Steps} steps";
         }
 
         public int CompareTo(Unit other) =>

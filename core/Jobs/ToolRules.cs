@@ -17,7 +17,7 @@ public sealed record LoadToolTraits(
 /// <summary>The traits of all load tools.</summary>
 public static class ToolRules
 {
-    private const string Percentiles = "which tells only percentiles";
+    private const string Percentiles = "which reports only percentiles";
 
     // The exit code of a process that a signal has ended is 128 plus the signal.
     private const int SignalCodeMin = 129;
@@ -26,18 +26,18 @@ public static class ToolRules
     private static readonly ImmutableArray<LoadToolTraits> All =
     [
         new("wrk", "a Lua file", false, HasVus: true, HasRate: false, HasRamp: false,
-            "which leaves out requests that are never answered"),
+            "which leaves out requests that get no response"),
         new("hey", null, false, HasVus: true, HasRate: true, HasRamp: false, ""),
         new("ab", null, false, HasVus: true, HasRate: false, HasRamp: false, Percentiles),
         new("siege", "a file of URLs", false, HasVus: true, HasRate: false, HasRamp: false,
-            "which tells latencies in steps of 10 ms"),
+            "which reports latencies with a resolution of 10 ms"),
         new("jmeter", "a test plan (.jmx)", true, HasVus: true, HasRate: true, HasRamp: true,
-            "which tells latencies in steps of 1 ms"),
+            "which reports latencies with a resolution of 1 ms"),
         new("locust", "a locustfile (.py)", true, HasVus: true, HasRate: false, HasRamp: true, ""),
         new("artillery", "a test script (.yml or .json)", true, HasVus: false, HasRate: true, HasRamp: false,
             Percentiles),
         new("autocannon", null, false, HasVus: true, HasRate: true, HasRamp: false,
-            $"{Percentiles}, in steps of 1 ms"),
+            $"{Percentiles}, with a resolution of 1 ms"),
         new("k6", "a test script (.js)", true, HasVus: true, HasRate: false, HasRamp: true, ""),
     ];
 

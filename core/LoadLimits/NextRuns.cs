@@ -16,7 +16,7 @@ public sealed class NextRuns
         where part is { NextRun: null, Numbers.Requests: > 0 } && job.Workflows.Any(workflow =>
             workflow.Name == part.Name && workflow.Scenario is { } scenario
             && (scenario.Data.Count > 0 || scenario.Variables.Any(one => one.Source.Fixed is null)))
-        select $"workflow '{part.Name}' sends the same values in each step, because a node runs an older "
+        select $"workflow '{part.Name}' sends the same values in each trial, because a node runs an older "
             + "release; a cache of the target can make the limit too high";
 
     /// <summary>The first run whose values no earlier step has sent; null if none has said so.</summary>

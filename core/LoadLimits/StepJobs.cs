@@ -65,9 +65,9 @@ public sealed class StepJobs
     public IEnumerable<string> Notes()
     {
         foreach (var threshold in _spec.Thresholds.Where(threshold => !IsKept(threshold)))
-            yield return $"steps leave out the threshold {threshold.Described}, because they set the load";
+            yield return $"trials leave out the threshold {threshold.Described}, because they set the load";
         if (_spec.MaxMissingLoad is not null)
-            yield return "steps leave out maxMissingLoad, because a load holds only if it was made";
+            yield return "trials leave out maxMissingLoad, because a load holds only if it was made";
         foreach (var workflow in _workflows.Where(IsScaled))
         {
             var name = $"workflow '{workflow.Name}'";
@@ -75,11 +75,11 @@ public sealed class StepJobs
                 yield return $"{name} runs without its stages; their highest load sets its share";
             if (workflow.Iterations is not null) yield return $"{name} runs without its iterations";
             if (ThinkingOf(workflow) > _length)
-                yield return $"{name} warms up for {WarmUpOf(workflow)} in each step, because one run takes "
-                    + "that long";
+                yield return $"{name} warms up for {WarmUpOf(workflow)} in each trial, because one iteration "
+                    + "takes that long";
             if (workflow.Scenario is { } scenario
                 && scenario.UniqueValues.Any(one => scenario.IsPerUser(one.Name)))
-                yield return $"{name} has the same users in each step, with the same values in their setup";
+                yield return $"{name} has the same users in each trial, with the same values in their setup";
             if (IsRate && workflow.Vus is not null)
                 yield return $"{name} has vus; they change in proportion to the rate of the other workflows";
         }
@@ -124,7 +124,7 @@ public sealed class StepJobs
             var share = (Int128)late.Nanoseconds * JobLimits.MillionthsMax / LengthOf(workflow).Nanoseconds;
             if (share <= JobDefaults.MaxMissingLoadMillionths) continue;
             var needed = Duration.FromSeconds((run.Milliseconds + 999) / 1000);
-            return $"a run of workflow '{workflow.Name}' took longer than its warm-up of "
+            return $"an iteration of workflow '{workflow.Name}' took longer than its warm-up of "
                 + $"{WarmUpOf(workflow)}, so its later steps got less load. Give it a warmUp of {needed}";
         }
 
@@ -170,10 +170,13 @@ public sealed class StepJobs
 
     /// <summary>A load in words, such as <c>250 requests/s</c>.</summary>
     public string Described(decimal load) => load == 1
-        ? $"1 {Unit.Split('/')[0][..^1]}{(IsRate ? "/s" : "")}"
-        : $"{load.ToString("0.###", CultureInfo.InvariantCulture)} {Unit}";
+        ? $"1 {ShownUnit.Split('/')[0][..^1]}{(IsRate ? "/s" : "")}"
+        : $"{load.ToString("0.###", CultureInfo.InvariantCulture)} {ShownUnit}";
 
-    /// <summary>What loads are counted in.</summary>
+    /// <summary>The unit as users read it.</summary>
+    public string ShownUnit => Unit == "runs/s" ? "iterations/s" : Unit;
+
+    /// <summary>What loads are counted in, as the JSON result names it.</summary>
     public string Unit => !IsRate ? "users"
         : _workflows.Exists(workflow => workflow is { Rate: not null, Kind: WorkflowKind.Http }
             && workflow.PlannedRequests is null) ? "runs/s"

@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Loads;
 public sealed partial class LoadUser
 {
     private const string FailedNote = "a user's setup failed, so that user waited and sent no load";
-    private const string RefusedNote = "an answer with a status of setupAgain ended a user's session";
+    private const string RefusedNote = "a response with a status of setupAgain ended a user's session";
 
     private static readonly string GaveUpNote =
         $"a user gave up and made no load, because its setup failed {UserSession.TriesMax} times";

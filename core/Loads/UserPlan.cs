@@ -12,7 +12,8 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
     // A load that ends early looks at so many places in the rest of its ramp or stages.
     private const int PlacesOfRest = 1000;
 
-    private const string SlowNote = "a run took longer than the pace, so the user's next run began late";
+    private const string SlowNote =
+        "an iteration took longer than the pace, so the user's next one began late";
 
     private static readonly Duration RefusedPause = Duration.FromSeconds(1);
 

@@ -15,7 +15,7 @@ internal static class PreviewNotes
         var (scenario, sum) = (run.Workflow.ToScenario(), RunStats.Sum(run.Stats));
         if (!run.IsWhole)
             yield return $"this is only the first {Duration.FromSeconds(run.Ran.Milliseconds / 1000)} of "
-                + $"{run.Workflow.Duration}, because the load has too many runs for a preview";
+                + $"{run.Workflow.Duration}, because the load has too many iterations for a preview";
         if (run.Stride > 1)
             yield return $"the numbers come from a sample of 1 in {Scaled(1)}; "
                 + "those of a rare step can be wrong";
@@ -23,7 +23,7 @@ internal static class PreviewNotes
         foreach (var kind in sum.ErrorKinds.Concat(sum.Apart.SelectMany(apart => apart.ErrorKinds)))
             yield return kind.IsAboutRows ? kind.Kind
                 : kind.Kind == RequestErrors.AllBusy(run.Workflow.MaxVus ?? RatePlan.UsersMax)
-                    ? $"{Scaled(kind.Count)} runs are dropped, because no user is free; raise maxVus"
+                    ? $"{Scaled(kind.Count)} iterations are dropped, because no user is free; raise maxVus"
                     : new NoteCount(kind.Kind, Scaled(kind.Count)).Sentence;
         foreach (var note in run.IsWhole ? sum.Notes : [])
             yield return (note with { Count = Scaled(note.Count) }).Sentence;
@@ -32,13 +32,14 @@ internal static class PreviewNotes
             yield return note;
         var assumed = scenario.Steps.Where(step => AssumedAnswers.DependsOnAnswers(scenario, step));
         if (assumed.Select(step => step.Name).ToList() is [_, ..] names)
-            yield return $"the 'if' of {UnusedSteps.Named(names)} depends on the target; it is taken to hold";
+            yield return $"the 'if' of {UnusedSteps.Named(names)} depends on the target; "
+                + "it is assumed to hold";
         var looped = scenario.Steps.Where(step => step.Loops.Any(l => AssumedAnswers.IsAssumed(scenario, l)));
         if (looped.Select(step => step.Name).ToList() is [_, ..] rounds)
             yield return $"the loop of {UnusedSteps.Named(rounds)} depends on the target; it gets one round";
         if (scenario.Steps.Where(IsTooSlow).Select(step => step.Name).ToList() is [_, ..] slow)
-            yield return $"{UnusedSteps.Named(slow)} would fail a check of the latency and end the run; "
-                + "it is taken to pass";
+            yield return $"{UnusedSteps.Named(slow)} would fail a latency check and end the iteration; "
+                + "it is assumed to pass";
         var ofUser = scenario.Steps.Where(step => step.Condition?.Names.Contains("vu") == true);
         if (run.Stride > 1 && ofUser.Select(step => step.Name).ToList() is [_, ..] chosen)
             yield return $"the 'if' of {UnusedSteps.Named(chosen)} names ${{vu}}, so a sample can be far off";

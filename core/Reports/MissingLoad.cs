@@ -149,9 +149,9 @@ public sealed record MissingLoad(
         }
 
         var (cause, text) = runs.Exists(run => run.Stats.ErrorKinds.Any(kind => kind.IsAboutRows))
-            ? (MissingCause.NoRows, "a data file had no rows left for runs")
+            ? (MissingCause.NoRows, "a data file had no rows left for iterations")
             : job.Workflows[runs[0].Index].Iterations is null
-                ? (MissingCause.NoSession, "no user had a session for the last runs")
+                ? (MissingCause.NoSession, "no user had a session for the last iterations")
                 : (MissingCause.Unfinished, "it ended before all its iterations were done");
         return new Gap(Share(left, planned), cause, text);
     }
@@ -165,7 +165,7 @@ public sealed record MissingLoad(
         {
             var most = same.MaxBy(one => one.Requests).Step.Name;
             var requests = same.Aggregate(Int128.Zero, (sum, one) => sum + one.Requests);
-            var text = $"runs ended early when step '{most}' failed";
+            var text = $"iterations ended early when step '{most}' failed";
             yield return new Gap(Share(requests, all), MissingCause.FailedRuns, text) { IsJudged = same.Key };
         }
     }

@@ -109,7 +109,7 @@ internal static class ReportNotes
                     : starts.Min(start => start.Place) is { } place ? $"goes on at {Seconds(place)}"
                     : "starts again")
                 + (repeated > 0 ? $". The load of {repeated} requests is made a second time" : "")
-                + (skipped > 0 ? $". It skips {values}{skipped} runs that may have been made" : "")
+                + (skipped > 0 ? $". It skips {values}{skipped} iterations that may have been made" : "")
                 + (unknown > Duration.Zero ? $". Requests of up to {Seconds(unknown)} may be missing" : "");
         }
     }
@@ -123,8 +123,8 @@ internal static class ReportNotes
         else if (!hasPlace) yield return SilentRepeat(run);
         foreach (var note in Unknown(run)) yield return note;
         if (run.Earlier.Sum(earlier => earlier.Next?.Skipped ?? 0) is > 0 and var skipped)
-            yield return $"{Place(run)} skipped the counter values and unique rows of up to {skipped} runs, "
-                + "because a lost attempt may have used them";
+            yield return $"{Place(run)} skipped the counter values and unique rows of up to {skipped} "
+                + "iterations, because a lost attempt may have used them";
     }
 
     private static IEnumerable<string> Unknown(WorkflowRun run)

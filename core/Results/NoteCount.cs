@@ -17,6 +17,7 @@ public sealed partial record NoteCount(
 
     public const int LengthMax = 512;
 
+    /// <summary>Nodes of all releases know the note by this text. Users read other words.</summary>
     public const string CutRun = "the load ended in the middle of a run, whose later steps were not sent";
 
     // Sorts after every other text, so that it is always the one that takes the surplus.
@@ -24,9 +25,13 @@ public sealed partial record NoteCount(
 
     /// <summary>The note as users read it.</summary>
     public string Sentence => Text == Surplus ? "there were more notes than a result keeps"
-        : Count == 0 ? Text
-        : Count == 1 ? $"{Text} (once)"
-        : string.Create(CultureInfo.InvariantCulture, $"{Text} ({Count} times)");
+        : Count == 0 ? Shown
+        : Count == 1 ? $"{Shown} (once)"
+        : string.Create(CultureInfo.InvariantCulture, $"{Shown} ({Count} times)");
+
+    private string Shown => Text == CutRun
+        ? "the load ended in the middle of an iteration, whose later steps were not sent"
+        : Text;
 
     /// <summary>Adds the counts of equal notes and sorts them. The order of merges does not matter.</summary>
     public static IReadOnlyList<NoteCount> Merge(IEnumerable<NoteCount> a, IEnumerable<NoteCount> b)

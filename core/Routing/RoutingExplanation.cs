@@ -54,7 +54,7 @@ public readonly record struct RoutingAlternative(
         AlternativeKind.CoresInTime => string.Create(
             CultureInfo.InvariantCulture,
             $"{Wanted} with {Needed:F0} free cores; its wait for them: {Detail}"),
-        AlternativeKind.NotSlow => $"{Wanted} if the target answered it as fast as others",
+        AlternativeKind.NotSlow => $"{Wanted} if the target responded to it as fast as others",
         AlternativeKind.Compared => $"{Wanted} if its latencies were compared with others already",
         AlternativeKind.LessPressure => $"{Wanted} if its workers were under less pressure",
         AlternativeKind.Preferred => $"{Wanted} if the job preferred it",

@@ -20,7 +20,8 @@ public static class RoutingTexts
         RoutingReason.Probe => "another datacenter this time, to compare latencies",
         RoutingReason.NoneEligible => "no datacenter can run the job",
         RoutingReason.FullDetour => "another datacenter this time; the usual one has no free cores",
-        RoutingReason.SloForced => "another datacenter this time; the target answers the usual one slowly",
+        RoutingReason.SloForced =>
+            "another datacenter this time; the target responds to the usual one slowly",
         RoutingReason.SloPredicted => "another datacenter this time; its workers are under less pressure",
         RoutingReason.Preferred => "the job prefers this datacenter, and it has free cores",
         _ => throw new UnreachableException($"unhandled {reason}"),
@@ -56,10 +57,10 @@ public static class RoutingTexts
     public static string Of(SloRule broken) => broken switch
     {
         SloRule.None => "",
-        SloRule.P50Busy => "all targets answer it slower than others, at p50",
-        SloRule.P95Degraded => "all targets answer it slower than others, at p95",
-        SloRule.P99Degraded => "all targets answer it slower than others, at p99",
-        SloRule.P99Unhealthy => "all targets answer it much slower than others, at p99",
+        SloRule.P50Busy => "all targets respond to it slower than others, at p50",
+        SloRule.P95Degraded => "all targets respond to it slower than others, at p95",
+        SloRule.P99Degraded => "all targets respond to it slower than others, at p99",
+        SloRule.P99Unhealthy => "all targets respond to it much slower than others, at p99",
     };
 
     /// <summary>Why a job leaves its primary datacenter, or stays.</summary>

@@ -106,7 +106,7 @@ internal sealed class ConditionParser
 
         if (at >= 0) return Comparison(text.Part(0, at), relation, text.Part(after, text.Length));
         if (Text(text.Written) is not { Parts.Length: 1 } name)
-            return Refuse($"is no comparison in \"{Shown(text)}\"; {Allowed}");
+            return Refuse($"is not a comparison in \"{Shown(text)}\"; {Allowed}");
         var alone = new ConditionSide(name) { IsQuoted = IsQuoted(text.Written) };
         return new ConditionTerm.Comparison(alone, Relation.Unequal, new(TextTemplate.Literal("")))
         {

@@ -205,8 +205,8 @@ public sealed class ProgramStep
         var sent = scope.Behind(step.SentTexts.SelectMany(text => text.Names));
         Needs = [.. scope.Behind(step.Texts.SelectMany(text => text.Names)).Where(program.IsOnlyExtracted)
             .Select(name => (program.SlotOf(name), sent.Contains(name),
-                $"step '{step.Name}' used ${{{name}}} empty, because that run had skipped the step that "
-                    + "extracts it"))];
+                $"step '{step.Name}' used ${{{name}}} empty, because that iteration had skipped the step "
+                    + "that extracts it"))];
         NeedsBody = AnswerSyntax.NeedsBody(step);
         Segments = [.. SegmentsIn(Request.Url.Parts).Except(Sent.FromBody)];
     }

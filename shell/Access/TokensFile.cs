@@ -15,7 +15,7 @@ internal static class TokensFile
 
     /// <summary>What <see cref="IsName"/> accepts, for error messages.</summary>
     public const string NameGrammar =
-        "a name of 1 to 64 printable ASCII characters without blanks and quotes";
+        "a name of 1 to 64 printable ASCII characters without spaces and quotes";
 
     private const int JobsPerMinuteMax = 100_000;
     private const int OpenJobsMax = 1000;

@@ -33,7 +33,7 @@ internal sealed class AuthorityChange(string folder)
     public AuthorityStep Step => !File.Exists(PathOf(StepFile)) ? AuthorityStep.None
         : int.TryParse(TlsTexts.Read(PathOf(StepFile)), CultureInfo.InvariantCulture, out var step)
             && step is >= 1 and <= 3 ? (AuthorityStep)step
-        : throw new ConfigException($"{PathOf(StepFile)} is damaged; write the last step into it, 1 or 2");
+        : throw new ConfigException($"{PathOf(StepFile)} is damaged; write the last round into it, 1 or 2");
 
     /// <summary>Whether the old authority has ended. Then no node can connect, and there is nothing to wait
     /// for.</summary>

@@ -68,7 +68,7 @@ internal sealed class ClusterFileReader
     private ClusterFile? ReadCluster(JsonElement root)
     {
         if (StrictObject.Open(root, "$", _faults) is not { } fields) return null;
-        var name = fields.Text("clusterId", isRequired: true, "a text of 1 to 64 characters");
+        var name = fields.Text("clusterId", isRequired: true, "a string of 1 to 64 characters");
         var topology = Taken(fields, "ledgerGroups", "replicasPerGroup");
         topology["gates"] = Nodes(fields, "gates", NodeRole.Gate, "");
         var datacenters = Names(fields, "datacenters", isRequired: true, "each datacenter by its name");

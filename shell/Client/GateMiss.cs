@@ -83,9 +83,9 @@ internal sealed record GateMiss(TryFault Fault, CliException Error, Duration Ret
     // A proxy also answers 503 when its connection to the gate breaks, so only a gate's own 503 is certain.
     private static GateMiss OfOtherServer(Uri gate, HttpStatusCode status) => (int)status switch
     {
-        429 => Of(gate, TryFault.Busy, "a proxy answered with status 429"),
-        409 or >= 500 => Of(gate, TryFault.Unanswered, $"a proxy answered with status {(int)status}"),
-        _ => NoGate(gate, TryFault.Refused, $"; it answered with status {(int)status}"),
+        429 => Of(gate, TryFault.Busy, "a proxy responded with status 429"),
+        409 or >= 500 => Of(gate, TryFault.Unanswered, $"a proxy responded with status {(int)status}"),
+        _ => NoGate(gate, TryFault.Refused, $"; it responded with status {(int)status}"),
     };
 
     private static GateMiss NoGate(Uri gate, TryFault fault, string detail) => new(

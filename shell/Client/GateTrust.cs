@@ -67,7 +67,7 @@ internal sealed class GateTrust
 
     private string Advise(string fault)
     {
-        if (!fault.Contains("another authority", StringComparison.Ordinal)) return fault;
+        if (!fault.Contains("another CA", StringComparison.Ordinal)) return fault;
         return _authorities is null
             ? $"{fault}; name the ca.crt of the cluster with --ca FILE or {Variable}"
             : $"{fault}, not from {_source}";

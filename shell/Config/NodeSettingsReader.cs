@@ -71,7 +71,7 @@ public sealed class NodeSettingsReader
     private NodeSettings? ReadNode(JsonElement root, string directory)
     {
         if (StrictObject.Open(root, "$", _faults) is not { } fields) return null;
-        var cluster = fields.Text("clusterId", isRequired: true, "a text of 1 to 64 characters");
+        var cluster = fields.Text("clusterId", isRequired: true, "a string of 1 to 64 characters");
         if (cluster.Length > ClusterIdMax) fields.Fault("clusterId", "is longer than 64 characters");
         var id = Name(fields, "nodeId");
         var role = Role(fields);
@@ -245,7 +245,7 @@ public sealed class NodeSettingsReader
 
     private static AllowedTargets? Targets(StrictObject fields)
     {
-        if (fields.Texts("allowedTargets", "a list of texts") is not { } entries) return null;
+        if (fields.Texts("allowedTargets", "a list of strings") is not { } entries) return null;
         if (AllowedTargets.TryParse(entries, out var wrong) is { } targets) return targets;
         fields.Fault("allowedTargets", $"has '{wrong}'; use {AllowedTargets.Grammar}");
         return null;

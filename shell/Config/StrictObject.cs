@@ -135,7 +135,7 @@ internal sealed class StrictObject
     {
         JsonValueKind.Object => "an object",
         JsonValueKind.Array => element.GetArrayLength() == 0 ? "an empty list" : "a list",
-        JsonValueKind.String => $"the text '{element.GetString()}'",
+        JsonValueKind.String => $"the string '{element.GetString()}'",
         JsonValueKind.Number => $"the number {element.GetRawText()}",
         JsonValueKind.True => "true",
         JsonValueKind.False => "false",

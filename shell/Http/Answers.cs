@@ -31,7 +31,7 @@ internal static class BoundedWrite
 
 /// <summary>A client did not take its answer in time, and its connection was cut.</summary>
 internal sealed class ClientTooSlowException(TimeSpan within, Exception cause)
-    : Exception($"the client did not read the answer within {within.TotalSeconds:0.###} s", cause);
+    : Exception($"the client did not read the response within {within.TotalSeconds:0.###} s", cause);
 
 /// <summary>Answers in JSON, written piece by piece: a long one for a slow reader does not fill the memory.
 /// </summary>

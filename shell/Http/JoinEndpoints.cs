@@ -22,7 +22,7 @@ internal sealed class JoinEndpoints(WorkerAdmission admission, ILogger logger)
         var own = new JoinEndpoints(admission, logger);
         return
         [
-            new("GET", JoinClient.Path, "the cluster's authority", [], own.Guarded(own.OfferAsync))
+            new("GET", JoinClient.Path, "the cluster's CA", [], own.Guarded(own.OfferAsync))
             {
                 Needs = null,
             },

@@ -127,7 +127,7 @@ internal static class Problems
 
     public static ProblemJson SubmissionPending() => Of(
         "submission-pending", StatusCodes.Status409Conflict, "The first submission is still in progress",
-        "a submission with this Idempotency-Key has no answer yet; wait as long as Retry-After says, then "
+        "a submission with this Idempotency-Key has no response yet; wait as long as Retry-After says, then "
         + "submit it again with the same key, which does not start a second job");
 
     public static ProblemJson KeyReused(ClientResponse.KeyReused reused) => Of(

@@ -64,7 +64,7 @@ internal static class DataFileCheck
         $"has {Figures.Counted(rows.Rows, "row")}, and workflow '{workflow.Name}' needs "
         + $"{(workflow.IsExact && !rows.DependsOnLatency ? "" : "about ")}{rows.Needed}"
         + (rows.IsShared ? " with the shares of others" : "")
-        + (rows.DependsOnLatency ? $" if answers take {PreviewSetting.UsualLatency}" : "")
+        + (rows.DependsOnLatency ? $" if responses take {PreviewSetting.UsualLatency}" : "")
         + "; without a row, nothing is sent. 'hyperscale preview' shows more";
 
     // In JSON Lines, a value that is null or missing is empty too.
@@ -73,8 +73,8 @@ internal static class DataFileCheck
         let index = table.IndexOf(column.Column)
         let rows = table.Rows.Count(row => row[index] == "")
         where rows > 0
-        select $"has no value for {column.Column} in {Figures.Counted(rows, "row")}; such a run uses an "
-            + "empty text";
+        select $"has no value for {column.Column} in {Figures.Counted(rows, "row")}; such an iteration uses "
+            + "an empty string";
 
     private static void ReadBodies(
         JobSpec spec, IReadOnlyList<LocalFile> local, List<JobFault> faults, List<JobNote> notes)

@@ -18,7 +18,7 @@ internal static class FirstJob
           - p95Ms < 500
           - errorRate < 0.01
 
-        # Each run through the steps draws one of these users.
+        # Each iteration draws one of these users.
         variables:
           user: { oneOf: [anna, ben, chloe] }
 
@@ -69,7 +69,7 @@ internal static class FirstJob
           // If the result does not meet these conditions, the exit code is 6.
           "thresholds": ["p95Ms < 500", "errorRate < 0.01"],
 
-          // Each run through the steps draws one of these users.
+          // Each iteration draws one of these users.
           "variables": { "user": { "oneOf": ["anna", "ben", "chloe"] } },
 
           "workflows": [

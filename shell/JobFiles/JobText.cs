@@ -23,7 +23,7 @@ internal sealed record JobText(ReadOnlyMemory<byte> Json, string? Fault)
         if (YamlReader.Read(text, out var fault) is { } node)
         {
             if (node is YamlNode.Scalar)
-                fault = "is a text, not a job; write a field on each line, such as name: checkout";
+                fault = "is a string, not a job; write a field on each line, such as name: checkout";
             else if (YamlJson.Of(node, JobSpecReader.Shape, out fault) is { } json)
                 return new JobText(json, null);
         }

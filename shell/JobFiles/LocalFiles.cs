@@ -58,7 +58,7 @@ internal sealed class LocalFiles(string folder)
         foreach (var file in Found.Where(file => words.Count > 0 && file.IsScriptWithCarriageReturns))
             yield return new JobNote(
                 "$",
-                $"the script {file.Description.Name} has the line ends of Windows (CRLF), so Linux and macOS "
+                $"the script {file.Description.Name} has Windows line endings (CRLF), so Linux and macOS "
                     + "cannot run it; save it with LF");
         foreach (var word in words.Distinct().Where(word => word.Contains('\\', StringComparison.Ordinal)))
         {

@@ -73,7 +73,7 @@ internal sealed class YamlReader
             case AnchorAlias alias:
                 return _anchors.GetValueOrDefault(alias.Value) ?? throw Fault(
                     start,
-                    $"no &{alias.Value} stands before *{alias.Value}; a text that begins with * needs "
+                    $"no &{alias.Value} stands before *{alias.Value}; a string that begins with * needs "
                     + "quotes");
             case Scalar scalar:
                 var isPlain = scalar.Style == ScalarStyle.Plain && scalar.Tag != TextTag;

@@ -40,7 +40,7 @@ internal static partial class YamlSyntax
         OddField().Match(plain) is { Success: true } found ? NoBlank(found) : null;
 
     private static string NoBlank(Match found) =>
-        $"here is a no-break space or the like (U+{(int)found.Value[^1]:X4}); type a plain blank";
+        $"here is a no-break space or the like (U+{(int)found.Value[^1]:X4}); type a plain space";
 
     [GeneratedRegex(@"^[\w$.-]+(:[\p{Zs}-[ ]]|[\p{Zs}-[ ]]$)")]
     private static partial Regex OddField();
@@ -54,13 +54,13 @@ internal static partial class YamlSyntax
 
     private static string Told(string message, string line, char found)
     {
-        if (Has("cannot start any token")) return $"a text that begins with {found} needs quotes";
+        if (Has("cannot start any token")) return $"a string that begins with {found} needs quotes";
         if (Has("found invalid mapping"))
-            return "a text with a colon and a blank needs quotes; if this is a field, correct its "
+            return "a string with a colon and a space needs quotes; if this is a field, correct its "
                 + "indentation";
         if (Has("flow") && line.Contains("${", StringComparison.Ordinal))
-            return "within [ ] and { }, a text with ${...} needs quotes";
-        if (Has("quoted scalar, found unexpected end")) return "this text has no closing quote";
+            return "within [ ] and { }, a string with ${...} needs quotes";
+        if (Has("quoted scalar, found unexpected end")) return "this string has no closing quote";
         if (Has("unknown escape")) return "\\ needs another \\ before it, or ' as quotes";
         var plain = $"{char.ToLowerInvariant(message[0])}{message[1..].TrimEnd('.')}";
         return $"{plain}; check indentation and quotes";

@@ -27,7 +27,7 @@ internal static class JoinClient
         {
             var trusted = known is null
                 ? await PinnedAsync(gate, token, cancellation)
-                : LoadedCertificate.Certificates(known, "the gate's authority");
+                : LoadedCertificate.Certificates(known, "the gate's CA");
             using var client = ClientOf(CertificateFaults.PolicyOf(trusted), IsGate);
             client.DefaultRequestHeaders.Authorization = new("Bearer", token.Secret);
             using var answer = await client.PostAsJsonAsync(
@@ -50,7 +50,7 @@ internal static class JoinClient
         }
         catch (Exception e) when (e is JsonException or ConfigException or InvalidOperationException)
         {
-            throw new JoinException($"the answer is not that of a gate: {e.Message}", isRefusal: true);
+            throw new JoinException($"the response is not from a gate: {e.Message}", isRefusal: true);
         }
     }
 
@@ -63,10 +63,10 @@ internal static class JoinClient
         using var answer = await client.GetAsync(new Uri(gate, Path), cancellation);
         await CheckAsync(answer, cancellation);
         var offer = await answer.Content.ReadFromJsonAsync(JoinJson.Default.JoinOffer, cancellation);
-        var offered = LoadedCertificate.Certificates(offer?.Authority ?? "", "the answer");
+        var offered = LoadedCertificate.Certificates(offer?.Authority ?? "", "the response");
         return offered.Any(token.Pins)
             ? [.. offered.Where(token.Pins)]
-            : throw Untrusted("the token is for a cluster with another authority");
+            : throw Untrusted("the token is for a cluster with another certificate authority");
     }
 
     private static bool IsGate(object tls, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)

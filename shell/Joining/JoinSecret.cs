@@ -31,7 +31,7 @@ internal sealed partial record JoinSecret(string Pin, string Secret)
         : null;
 
     // Keeps the secret out of logs.
-    public override string ToString() => $"join token for the authority {Pin}";
+    public override string ToString() => $"join token for the CA {Pin}";
 
     [GeneratedRegex(@"\Ahsj_([0-9a-f]{64}(?:_[0-9a-f]{64})?)_([0-9a-f]{32})\z")]
     private static partial Regex Form();

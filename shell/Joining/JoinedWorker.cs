@@ -17,8 +17,8 @@ internal sealed class JoinedWorker
 {
     private const string Certificate = "from the gates";
     private const string Key = "the worker's key";
-    private const string Authority = "the cluster's authority";
-    private const string WorkerAuthority = "the authority for workers";
+    private const string Authority = "the cluster's CA";
+    private const string WorkerAuthority = "the CA for workers";
 
     // Renewing after a quarter of the time leaves three quarters for gates that are out of reach.
     private const int RenewalsInLife = 4;

@@ -93,8 +93,8 @@ internal sealed class WorkerAdmission
         using var own = X509Certificate2.CreateFromPem(signer.CertificatePem);
         return Authorities(_gate.Tls!.Authority).Contains(own)
             ? throw new ConfigException(
-                $"{_join.Key} is the key of the cluster's authority, which can make gates and managers. Keep "
-                + "it off the nodes; 'hyperscale certs' makes a separate authority for workers")
+                $"{_join.Key} is the key of the cluster's CA, which can make gates and managers. Keep "
+                + "it off the nodes; 'hyperscale certs' makes a separate CA for workers")
             : signer;
     }
 

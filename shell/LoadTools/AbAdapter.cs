@@ -36,7 +36,7 @@ internal sealed class AbAdapter : ToolAdapter
 internal sealed class AbReader(double? timeoutMilliseconds) : ResultReader
 {
     private const string OtherLength =
-        "an answer had another length than the first, or the connection closed without one; ab cannot tell "
+        "a response had another length than the first, or the connection closed without one; ab cannot tell "
         + "which. If lengths may vary, add the argument -l";
 
     private readonly List<(double Percent, double Milliseconds)> _percentiles = [];
@@ -84,7 +84,7 @@ internal sealed class AbReader(double? timeoutMilliseconds) : ResultReader
     {
         if (text.Split(' ') is not [_, _, var total, "requests", _] || !Number(total, out var count)) return;
         results.Count((long)count);
-        results.Note("ab ended early, and did not tell the statuses and latencies of its requests");
+        results.Note("ab ended early, and did not report the statuses and latencies of its requests");
     }
 
     private void Sum(string name, string value, ToolResults results)

@@ -64,7 +64,7 @@ internal sealed class AutocannonReader(ToolRun? run) : JsonDocumentReader
         // Requests are open at the end. With a rate, it also counts those of the first second twice.
         var open = (Number(root, "connections") * Number(root, "pipelining")) + (double)(run.Rate ?? 0);
         results.Note(
-            "the target closed a connection without an answer; autocannon does not count such a request",
+            "the target closed a connection without a response; autocannon does not count such a request",
             (long)Math.Max(0, Number(root, "requests", "sent") - open - answers - errors));
         if (run.Rate % 1 > 0) results.Note("autocannon has rounded the rate to whole requests a second");
     }

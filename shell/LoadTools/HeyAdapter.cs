@@ -66,7 +66,7 @@ internal sealed class HeyReader(double? timeoutMilliseconds) : ResultReader
                 when Number(requests, out var all) && Number(bytes, out var size):
                 results.Count((long)all - _told);
                 results.Note(
-                    "hey did not tell the status and latency of an answer, which counts as a success",
+                    "hey did not report the status and latency of a response, which counts as a success",
                     (long)all - _told);
                 results.AddBytes((long)size);
                 return true;

@@ -36,7 +36,7 @@ internal static class ResultFile
         while (lines.TryRead(out var line))
         {
             reader ??= ReaderOf(line);
-            if (!reader.Read(line, results)) results.Refuse("it has lines that are no results");
+            if (!reader.Read(line, results)) results.Refuse("it has lines that are not results");
         }
 
         if (lines.IsBroken) results.Refuse($"a line has over {lines.LengthMax} bytes");

@@ -32,7 +32,7 @@ internal sealed class ToolReview(ToolRun run, ToolResults results, Duration elap
         {
             if (results.Fault is { } found) return $"{run.Name}: {found}";
             if (results.Script.ErrorOfEveryRun is { } error)
-                return $"every run of the script ended with an error, such as {error}";
+                return $"every iteration of the script ended with an error, such as {error}";
             // A script can have less to do than there are workers.
             if (!results.IsEmpty || WorksWithoutRequests || (!run.HasLoad && run.Part.Count > 1)) return null;
             return $"{run.Name} made no requests, or none of them ended; see its output";
@@ -62,7 +62,7 @@ internal sealed class ToolReview(ToolRun run, ToolResults results, Duration elap
             results.Note($"the argument {option} of {run.Name} overrides the load of the job file");
         if (IsTooLong)
             results.Note($"the load took longer than the duration of {Planned}: the script overrides the "
-                + "duration, or its last runs ended late");
+                + "duration, or its last iterations ended late");
         if (isWhole && IsTooShort && (!results.IsEmpty || WorksWithoutRequests))
             results.Note($"{run.Name} ended the load before the duration of {Planned} was over");
         if (isWhole && _tool.SkipsLateRequests && !Overrides.Any()) DropShortfall();

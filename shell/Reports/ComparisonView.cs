@@ -22,7 +22,7 @@ internal static class ComparisonView
     public static void DrawBaseline(ReportJson report, CliContext context)
     {
         if (report.Baseline is not { } baseline) return;
-        Draw("baseline", "this run", baseline.Differences, baseline.Parts ?? [], context);
+        Draw("baseline", "this job", baseline.Differences, baseline.Parts ?? [], context);
         Screen.Line(Verdict(report)!, context);
     }
 
@@ -32,7 +32,7 @@ internal static class ComparisonView
     {
         var rows = baseline.Differences.Concat(baseline.Parts ?? [])
             .Where(one => one.Place() == "" || one.Verdict == DifferenceVerdict.Different);
-        return SheetOf("part", "baseline", "this run", leftOut.Keep(
+        return SheetOf("part", "baseline", "this job", leftOut.Keep(
             rows, rowsMax, "baseline row", one => (one.Change == ChangeVerdict.Worse, one.Place() == "")));
     }
 

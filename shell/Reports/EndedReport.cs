@@ -10,5 +10,5 @@ internal static class EndedReport
     /// <exception cref="CliException">The gate's answer has no report.</exception>
     public static ReportJson Of(StatusJson status) => status.Report
         ?? throw new CliException(
-            ExitCode.InternalError, $"the gate's answer has no report for job {status.Id}");
+            ExitCode.InternalError, $"the gate's response has no report for job {status.Id}");
 }

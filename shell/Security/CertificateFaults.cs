@@ -43,13 +43,13 @@ internal static class CertificateFaults
     {
         var all = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (sum, next) => sum | next.Status);
         if ((all & Foreign) != 0)
-            return $"its certificate is from another authority, '{certificate.Issuer}'";
+            return $"its certificate is from another CA, '{certificate.Issuer}'";
         if (!all.HasFlag(X509ChainStatusFlags.NotTimeValid))
             return $"its certificate is not valid: {all}";
         var now = DateTime.Now;
         var late = chain.ChainElements.Select(element => element.Certificate)
             .FirstOrDefault(link => link.NotAfter < now || link.NotBefore > now, certificate);
-        var whose = late.Equals(certificate) ? "its certificate" : $"the authority '{late.Subject}'";
+        var whose = late.Equals(certificate) ? "its certificate" : $"the CA '{late.Subject}'";
         return late.NotAfter < now
             ? $"{whose} expired on {Date(late.NotAfter)}"
             : $"{whose} is valid only from {Date(late.NotBefore)}; check the clocks";

@@ -64,7 +64,7 @@ internal sealed class ClusterAuthority
         {
             throw new ConfigException(
                 $"{keyFile} is not an ECDSA key without password; make the certificates with the tools of "
-                + "your authority");
+                + "your CA");
         }
 
         foreach (var found in LoadedCertificate.Certificates(TlsTexts.Read(certificateFile), certificateFile))
@@ -124,7 +124,7 @@ internal sealed class ClusterAuthority
     {
         if (End <= now)
             throw new ConfigException(
-                $"the authority '{_certificate.Subject}' expired on "
+                $"the certificate authority '{_certificate.Subject}' expired on "
                 + $"{CertificateFaults.Date(End.UtcDateTime)}; replace it. With a cluster file, run "
                 + "'hyperscale setup FILE --replace-authority'");
         var request = new CertificateRequest(SubjectOf(name, datacenter), key, HashAlgorithmName.SHA256);

@@ -54,7 +54,7 @@ internal sealed record LoadedCertificate(
         };
         if (result.Workers?.Authorities.Any(authorities.Contains) == true)
             throw new ConfigException(
-                $"{files.Workers!.Certificate} and {files.Authority} have the same authority; workers that "
+                $"{files.Workers!.Certificate} and {files.Authority} have the same CA; workers that "
                 + "join need their own, which 'hyperscale certs' makes");
         using var chain = new X509Chain { ChainPolicy = result.PeerPolicy() };
         chain.ChainPolicy.ExtraStore.AddRange(given);

@@ -14,7 +14,7 @@ internal sealed record WorkerTrust(X509Certificate2Collection Authorities, strin
         if (!Authorities.Any(known => known.RawDataMemory.Span.SequenceEqual(root.RawDataMemory.Span)))
             return null;
         if (CertificateNames.NodesOf(certificate) is not [var name] || !CertificateNames.IsWorker(name))
-            return "its certificate is from the authority for workers, but is not for one worker";
+            return "its certificate is from the CA for workers, but is not for one worker";
         var home = CertificateNames.DatacenterOf(certificate);
         return home == Datacenter ? null : $"it joined datacenter '{home}', not '{Datacenter}'";
     }

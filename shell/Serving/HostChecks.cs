@@ -144,7 +144,7 @@ internal static class HostChecks
             return Of(
                 "certificate", $"{node.Tls!.Certificate} is valid until {CertificateFaults.Date(held.End)}",
                 held.Problem == CertificateJson.AuthorityEnds
-                    ? $"an authority ends on {CertificateFaults.Date(held.AuthorityEnd)}; replace it"
+                    ? $"a CA certificate expires on {CertificateFaults.Date(held.AuthorityEnd)}; replace it"
                     : held.Problem is null ? null : renew);
         }
         catch (ConfigException e)
@@ -164,7 +164,7 @@ internal static class HostChecks
         {
             using var answer = await http.GetAsync(new Uri(gate, "/livez"), cancellation);
             if (answer.Headers.Date is not { } date)
-                return Of("clock", $"{gate} tells no time", "check that the URL is that of a gate");
+                return Of("clock", $"{gate} reports no time", "check that the URL is that of a gate");
             // The answer has whole seconds, so the middle of the second is meant.
             var ahead = (DateTimeOffset.UtcNow - date).TotalSeconds - 0.5;
             return Of(

@@ -105,12 +105,12 @@ internal static partial class NodeLog
     public static partial void StaleObservationsDecayed(ILogger logger, NodeId node, string datacenter);
 
     [LoggerMessage(148, LogLevel.Warning,
-        "{Node}: {Target} answers {Datacenter} slower than other datacenters; jobs on this target prefer "
+        "{Node}: {Target} responds to {Datacenter} slower than other datacenters; jobs on this target prefer "
         + "the others while they have free cores")]
     public static partial void TargetSlow(ILogger logger, NodeId node, string datacenter, string target);
 
     [LoggerMessage(149, LogLevel.Information,
-        "{Node}: {Target} no longer answers {Datacenter} slower than other datacenters")]
+        "{Node}: {Target} no longer responds to {Datacenter} slower than other datacenters")]
     public static partial void TargetAlike(ILogger logger, NodeId node, string datacenter, string target);
 
     [LoggerMessage(159, LogLevel.Warning,
@@ -196,7 +196,7 @@ internal static partial class NodeLog
     public static partial void MemberAnswered(ILogger logger, NodeId node, NodeId member, Duration rtt);
 
     [LoggerMessage(115, LogLevel.Warning,
-        "{Node}: ledger group {Group} has too many idempotency keys: deleted {Evicted} answers and "
+        "{Node}: ledger group {Group} has too many idempotency keys: deleted {Evicted} responses and "
         + "{Forgotten} expired keys early")]
     public static partial void KeysEvicted(
         ILogger logger, NodeId node, int group, long evicted, long forgotten);

@@ -31,7 +31,7 @@ internal sealed class OtlpCollector(Func<string, string?>? variable = null) : ID
         IReadOnlyList<LoadSeries> series, WallTime at, CancellationToken cancellation)
     {
         if (!Uri.TryCreate(Url, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
-            return "OTEL_EXPORTER_OTLP_ENDPOINT is no URL; use one such as http://collector:4317";
+            return "OTEL_EXPORTER_OTLP_ENDPOINT is not a URL; use one such as http://collector:4317";
         var fault = await TrySendAsync(url, OtlpMessage.Of(Resource(), series, at), cancellation);
         return fault is null ? null : $"{url.Authority} over {(IsGrpc ? "gRPC" : "HTTP")}: {fault}";
     }
@@ -57,9 +57,9 @@ internal sealed class OtlpCollector(Func<string, string?>? variable = null) : ID
             _http ??= new OtlpExporterOptions().HttpClientFactory();
             using var request = RequestOf(url, message);
             using var response = await _http.SendAsync(request, cancellation);
-            if (!response.IsSuccessStatusCode) return $"it answered with status {(int)response.StatusCode}";
+            if (!response.IsSuccessStatusCode) return $"it responded with status {(int)response.StatusCode}";
             if (IsGrpc && GrpcField(response, "grpc-status") is not "0" and var status)
-                return $"it answered with the gRPC status {status} {GrpcField(response, "grpc-message")}";
+                return $"it responded with the gRPC status {status} {GrpcField(response, "grpc-message")}";
             var answer = await response.Content.ReadAsByteArrayAsync(cancellation);
             return OtlpMessage.RefusalIn([.. answer.Skip(IsGrpc ? GrpcHeadBytes : 0).Take(AnswerBytesMax)]);
         }
@@ -69,7 +69,7 @@ internal sealed class OtlpCollector(Func<string, string?>? variable = null) : ID
         }
         catch (InvalidProtocolBufferException)
         {
-            return "its answer is no OTLP";
+            return "its response is not OTLP";
         }
         catch (Exception e) when (e is HttpRequestException or IOException or FormatException
             or InvalidOperationException or System.Security.Cryptography.CryptographicException)

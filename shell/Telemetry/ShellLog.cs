@@ -54,7 +54,7 @@ public static partial class ShellLog
 
     [LoggerMessage(310, LogLevel.Warning,
         "{Node}: a certificate authority that it needs is valid only until {End}; replace it before that "
-        + "time, as shell/docs/security.md says")]
+        + "time, as security.md in the manual says")]
     public static partial void AuthorityEnds(ILogger logger, NodeId node, string end);
 
     [LoggerMessage(13, LogLevel.Warning, "{Node}: {Warning}")]

@@ -129,6 +129,6 @@ internal sealed partial class PeerAcceptor(
     }
 
     [LoggerMessage(72, LogLevel.Information,
-        "{Node}: the certificate that {Peer} connected with has ended; it must connect with a new one")]
+        "{Node}: the certificate that {Peer} connected with has expired; it must connect with a new one")]
     private static partial void CertificateEnded(ILogger logger, NodeId node, NodeId peer);
 }

@@ -43,7 +43,7 @@ public sealed class ClientValues(
         // A lone surrogate is valid JSON but not valid text.
         catch (InvalidOperationException)
         {
-            findings.Fault("$", "has a text that is invalid Unicode; correct it");
+            findings.Fault("$", "has a string that is invalid Unicode; correct it");
             return job;
         }
     }
@@ -91,7 +91,7 @@ public sealed class ClientValues(
         if (fields.Find("default") is { } fallback)
         {
             if (fallback.Scalar(int.MaxValue) is { } text) return new Value(text, isSecret);
-            findings.Fault($"{path}.default", "is not a text; use a text, a number, true or false");
+            findings.Fault($"{path}.default", "is not a string; use a string, a number, true or false");
         }
         else if (source is not null)
             findings.Fault(path, $"needs the environment variable {source}, which is empty or not set; "

@@ -86,10 +86,10 @@ internal sealed class JsonSyntax
         if (Rest.StartsWith("/*", StringComparison.Ordinal))
             return At(_at, "this comment does not end; write */ after it");
         if (char.IsWhiteSpace(c) || c is '\u200B' or '\uFEFF')
-            return At(_at, $"this blank is U+{(int)c:X4}, not a space; replace it with a space");
+            return At(_at, $"this character is U+{(int)c:X4}, not a space; replace it with a space");
         return c switch
         {
-            '\'' => At(_at, "' is not a quote in JSON; write \" around names and texts"),
+            '\'' => At(_at, "' is not a quote in JSON; write \" around names and strings"),
             '#' => At(_at, "a comment begins with //, not with #"),
             '"' => Quoted(),
             _ => Unquoted(c),
@@ -108,7 +108,7 @@ internal sealed class JsonSyntax
         while (end < _text.Length && _text[end] is not ('"' or '\n'))
         {
             if (_text[end] == '\\' && BadEscape(end) is { } escape) return escape;
-            if (_text[end] == '\t') return At(end, "this text holds a tab; write \\t");
+            if (_text[end] == '\t') return At(end, "this string contains a tab; write \\t");
             end += _text[end] == '\\' ? 2 : 1;
         }
 
@@ -118,7 +118,7 @@ internal sealed class JsonSyntax
         if (!isClosed)
             return typographic >= 0
                 ? Typographic(_at + typographic)
-                : At(_at, "this text has no closing \" on its line"
+                : At(_at, "this string has no closing \" on its line"
                     + (end == _text.Length ? "; is the file cut off?" : ""));
         if (_need == Need.Comma) return At(_at, $"a comma is missing before {Shown(_text[_at..(end + 1)])}");
         if (_need == Need.End) return TooMuch();

@@ -140,7 +140,7 @@ internal readonly struct JsonValue(
     {
         var lengthMax = most ?? Max;
         if (element.ValueKind != JsonValueKind.String || !TryText(out var text))
-            Expect("a text");
+            Expect("a string");
         else if (text.Length > lengthMax)
             Unreadable($"has {text.Length} characters; at most {lengthMax} are allowed");
         else
@@ -173,7 +173,7 @@ internal readonly struct JsonValue(
         // A lone surrogate is valid JSON but not valid text.
         catch (InvalidOperationException)
         {
-            Unreadable("has a text that is invalid Unicode; correct it");
+            Unreadable("has a string that is invalid Unicode; correct it");
             return null;
         }
 

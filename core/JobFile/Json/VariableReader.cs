@@ -43,7 +43,7 @@ internal static class VariableReader
         {
             "random" => Range(value),
             "oneOf" => new VariableSource.OneOf(
-                [.. value.Items("texts")
+                [.. value.Items("strings")
                     .Select(one => OneText(one, target) ?? "")]),
             "counter" => value.Whole() is { } first ? new VariableSource.Counter(first) : null,
             "time" => Time(value, fields.Find("shift")),
@@ -104,7 +104,7 @@ internal static class VariableReader
         if (at.Scalar() is not { } written) return null;
         var text = target.Fill(at, written, JobLimits.VariableLengthMax);
         if (text?.Contains("${", StringComparison.Ordinal) == true)
-            at.Fault($"has a placeholder; the texts of oneOf can only have {TargetPlaceholder.Written}");
+            at.Fault($"has a placeholder; the strings of oneOf can only have {TargetPlaceholder.Written}");
         return text;
     }
 

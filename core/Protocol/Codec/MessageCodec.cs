@@ -46,7 +46,7 @@ public static class MessageCodec
 
     private static Message.ClientAnswer TooLarge(Message.ClientAnswer answer, int length)
     {
-        var reason = $"the answer has {length} bytes; at most {Frame.PayloadBytesMax} fit into a message";
+        var reason = $"the response has {length} bytes; at most {Frame.PayloadBytesMax} fit into a message";
         return answer with
         {
             Response = answer.Response is ClientResponse.CancelAccepted

@@ -69,7 +69,7 @@ internal sealed class FormulaParser(string text, Func<string, bool> isData)
         while (Take(',')) arguments.Add(Sum());
         Closed(Nothing, ')');
         if (Function.Find(name) is not { } function)
-            return Refuse($"'{name}' is no function; use body, {string.Join(", ", Function.Names)}");
+            return Refuse($"'{name}' is not a function; use body, {string.Join(", ", Function.Names)}");
         return function.Takes(arguments.Count)
             ? new Formula.Call(function, [.. arguments])
             : Refuse($"write {function.Name}({function.Parameters})");
@@ -91,7 +91,7 @@ internal sealed class FormulaParser(string text, Func<string, bool> isData)
 
     private string Name()
     {
-        if (!Formula.IsOfName(Peek())) Miss("a name, a number or a text in quotes");
+        if (!Formula.IsOfName(Peek())) Miss("a name, a number or a string in quotes");
         return While(Formula.IsOfName);
     }
 

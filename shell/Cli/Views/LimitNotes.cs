@@ -14,7 +14,7 @@ internal sealed partial class LimitNotes
     /// <param name="step">Null for a check of recovery.</param>
     public void Add(int? step, IEnumerable<string> notes)
     {
-        var place = step is { } number ? $"step {Figures.Count(number)}" : "a recovery check";
+        var place = step is { } number ? $"trial {Figures.Count(number)}" : "a recovery check";
         foreach (var note in notes)
             if (_seen.Add(HowOften().Replace(note, ""))) _notes.Add($"first in {place}: {note}");
     }

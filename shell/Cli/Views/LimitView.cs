@@ -12,12 +12,12 @@ internal sealed class LimitView(StepJobs jobs, CliContext context)
 {
     public void Begin(LimitConfig config, Duration length) => context.Out.WriteLine(
         $"search: {Load(jobs.LoadOf(config.LevelMin))} to {Load(jobs.LoadOf(config.LevelMax))} on the "
-        + $"target, in steps of {length}");
+        + $"target, in trials of {length}");
 
     /// <param name="step">Null for a check of recovery.</param>
     public void JobBegan(int? step, StepPurpose purpose, decimal load, StatusJson job) =>
         context.Out.WriteLine(
-            (step is { } n ? $"step {Figures.Count(n)} ({Figures.Word(purpose)})" : "recovery check")
+            (step is { } n ? $"trial {Figures.Count(n)} ({Figures.Word(purpose)})" : "recovery check")
             + $": {Load(load)}, job {job.Id}{(job.IsTerminal ? ", which has ended" : "")}");
 
     public void JobEnded(LimitJobJson job) =>
@@ -51,7 +51,7 @@ internal sealed class LimitView(StepJobs jobs, CliContext context)
             LimitOutcome.NotRecovered => "unknown; the target did not recover, and still "
                 + $"{Deed(result.Jobs[^1])} at {Load(result.Jobs[^1].Load)}. Before that, {soFar}. Check "
                 + "the target, or raise --pause",
-            LimitOutcome.Unsteady => $"unknown; the same loads held in some of {result.Steps} steps, and "
+            LimitOutcome.Unsteady => $"unknown; the same loads held in some of {result.Steps} trials, and "
                 + $"not in others. At the end, {soFar}. Raise --step",
             LimitOutcome.Failed => $"unknown; job {result.Jobs[^1].Id} failed, and 'hyperscale explain' says "
                 + $"why. Before that, {soFar}",
@@ -75,9 +75,9 @@ internal sealed class LimitView(StepJobs jobs, CliContext context)
             + (crossed is null ? "" : $". The target crossed a threshold at {Load(crossed.Load)}");
     }
 
-    private static Sheet SheetOf(LimitJson result) => new(
+    private Sheet SheetOf(LimitJson result) => new(
         [
-            new("step", true), new(result.Unit, true), new("successes/s", true), new("errors", true),
+            new("trial", true), new(jobs.ShownUnit, true), new("successes/s", true), new("errors", true),
             new("dropped", true), new("p50 ms", true), new("p95 ms", true), new("p99 ms", true),
             new("result"),
         ],

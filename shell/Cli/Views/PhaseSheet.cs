@@ -37,7 +37,7 @@ internal static class PhaseSheet
         from part in report.Workflows
         let runs = part.Numbers.Phases?.Run
         where runs?.Count < part.Numbers.Requests
-        select $"whole runs of {Figures.Clean(part.Name)}: {Figures.Count(runs.Count)}; "
+        select $"whole iterations of {Figures.Clean(part.Name)}: {Figures.Count(runs.Count)}; "
             + $"p50 {Figures.Milliseconds(runs.P50Ms)} ms, p95 {Figures.Milliseconds(runs.P95Ms)} ms";
 
     /// <summary>Statuses, connections and bytes; none where they were not counted.</summary>

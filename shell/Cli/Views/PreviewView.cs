@@ -16,7 +16,7 @@ internal static class PreviewView
             : "at least ";
         context.Out.WriteLine(Figures.Clean(
             $"'{job.Name}' would send {about}{Figures.Counted(preview.Requests, "request")} in "
-            + $"{Rounded(preview.Length)}, if the target answers each one well after {latency}"));
+            + $"{Rounded(preview.Length)}, if the target responds to each one successfully after {latency}"));
         foreach (var line in Shares(job, preview)) context.Out.WriteLine(Figures.Clean(line));
         foreach (var workflow in preview.Workflows) Show(workflow, context);
         var programs = job.Workflows.Where(one => one is { Kind: not WorkflowKind.Http, Part.Index: 0 });

@@ -82,7 +82,8 @@ internal static class StepTexts
             report.Thresholds.Where(one => one is { Passed: false, Value: not null })
                 .Select(one => $"{one.Described()} (measured {Figures.Exact(Short(one.Value))})"));
         if (IsOnlyThresholds(result)) return crossed;
-        if (result.SetupErrors == 0) return $"failed too many runs: {StepReport.FailedRuns(report)!.Text}";
+        if (result.SetupErrors == 0)
+            return $"failed too many iterations: {StepReport.FailedRuns(report)!.Text}";
         var kinds = StepReport.SetupsOf(report).SelectMany(setup => setup.ErrorKinds)
             .Select(error => error.Kind);
         return $"failed the setup of users ({Figures.Counted(result.SetupErrors, "error")}: "

@@ -149,8 +149,8 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         step.Loops.Any(loop => loop.ForEach is not null)
             ? "forEach had no item" + (step.Condition is null ? "" : $" with: if {step.Condition.Written}")
         : step.Branch is null ? $"if {step.Condition?.Written}"
-        : step.Condition is null ? "this run chose another list"
-        : $"this run chose another list, or because of: if {step.Condition.Written}";
+        : step.Condition is null ? "this iteration chose another list"
+        : $"this iteration chose another list, or because of: if {step.Condition.Written}";
 
     private void ShowRequest(SeenRequest seen)
     {
@@ -159,7 +159,7 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         var body = seen.RequestBody.Span;
         if (!body.IsEmpty) Line("  >");
         if (Utf8.IsValid(body)) Body("  > ", Encoding.UTF8.GetString(body), body.Length);
-        else Line($"  > ({body.Length} bytes that are no text)");
+        else Line($"  > ({body.Length} bytes that are not text)");
         foreach (var message in seen.Messages) Body("  > message: ", message, message.Length);
     }
 
@@ -175,7 +175,7 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         foreach (var header in seen.Headers) Line($"  < {header}");
         if (seen.Body != "" && seen.Status is not null) Line("  <");
         if (seen.Body.Contains('\0', StringComparison.Ordinal))
-            Line($"  < ({seen.BodyBytes} bytes that are no text)");
+            Line($"  < ({seen.BodyBytes} bytes that are not text)");
         else Body("  < ", seen.Body, seen.BodyBytes);
     }
 

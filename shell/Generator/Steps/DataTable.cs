@@ -143,7 +143,7 @@ internal sealed class DataTable
         void Add(JsonElement element, int number)
         {
             if (element.ValueKind != JsonValueKind.Object)
-                throw new InvalidDataException($"{file}: row {number} is no JSON object");
+                throw new InvalidDataException($"{file}: row {number} is not a JSON object");
             var row = new Dictionary<string, string>();
             foreach (var member in element.EnumerateObject())
             {

@@ -79,7 +79,7 @@ internal sealed partial class BashWords(string text, ConvertedJob job) : ShellWo
         ReadQuoted("'", () => part.Append(Skip(Escape()) is { } escape ? Meaning(escape) : $"{Text[At++]}"));
         var pieces = part.ToString().Split('\0', 2);
         if (pieces.Length > 1)
-            Note("the shell cuts a text off at its first zero byte, and so does the job; for binary data, "
+            Note("the shell cuts a string off at its first zero byte, and so does the job; for binary data, "
                 + "name a file in bodyFile");
         Add(pieces[0]);
     }

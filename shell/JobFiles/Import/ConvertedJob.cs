@@ -34,7 +34,7 @@ internal sealed class ConvertedJob(JobFolder folder)
 
     /// <summary>What holds for nearly every job, so that it is told only in the job file.</summary>
     public IReadOnlyList<string> Remarks => HasNewTimeout
-        ? ["curl has no time limit without -m, but a request of the job fails after "
+        ? ["curl has no timeout without -m, but a request of the job fails after "
             + $"{JobDefaults.RequestTimeout}; for a slower server, set timeout in the step"]
         : [];
 

@@ -277,6 +277,6 @@ internal sealed class CurlCommand
             _job.Note($"left out the cookies in the file {file}; write them into the header Cookie");
         if (_options.Last("cookie-jar") is { } jar) jars.Add(jar);
         else if (files.Count == 0 && (_job.StepCount > 1 || FollowsRedirects()))
-            _job.Note("unlike curl, the job sends back the cookies that answers set");
+            _job.Note("unlike curl, the job sends back the cookies that responses set");
     }
 }

@@ -42,7 +42,7 @@ internal sealed class HarCookies(ConvertedJob job)
                 + "because no earlier step gets them; they may expire");
         if (_changed.Count > 0)
             job.Note($"the browser changed the cookies {string.Join(", ", _changed)}; the job sends them as "
-                + "its answers set them");
+                + "its responses set them");
     }
 
     private static string NameOf(string cookie) => cookie.Split('=')[0].Trim();

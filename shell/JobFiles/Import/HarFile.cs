@@ -72,8 +72,8 @@ internal sealed class HarFile
         { Method: "CONNECT" } => "for a tunnel through a proxy",
         { Url: var url } when _job.TargetHost is { } target && !url.Has(target) && !_choice.Hosts.Any(url.Has)
             => ToOtherHosts,
-        { Status: 0 } => "that got no answer",
-        { IsCached: true } => "that the browser answered from its cache",
+        { Status: 0 } => "that got no response",
+        { IsCached: true } => "that the browser served from its cache",
         { IsEventStream: true } => "for a stream of events, which does not end",
         { IsWebSocket: true, Status: not 101 } => "for a WebSocket that did not open",
         { IsStatic: true } when _choice.IsStaticLeftOut => "for static files",

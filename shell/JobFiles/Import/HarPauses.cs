@@ -43,8 +43,8 @@ internal sealed class HarPauses(ConvertedJob job)
 
         foreach (var (entry, _, _, _) in _open.Where(open => open.IsStep && IsInBackground(open)))
             job.Note($"{new RecordedRequest(entry.Method, entry.Url!)}: the browser sent further requests "
-                + "while this one was open, but the job waits for its answer; if it is a long poll, move it "
-                + "to a workflow of its own");
+                + "while this one was open, but the job waits for its response; if it is a long poll, move "
+                + "it to a workflow of its own");
         _open.RemoveAll(IsInBackground);
         // The job spends the time of the last step on waiting for it.
         var idleSince = quietSince > _endOfStep ? quietSince : _endOfStep;

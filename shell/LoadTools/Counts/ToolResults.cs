@@ -12,7 +12,7 @@ internal enum DropReason { NoFreeUser, InvalidRequest, OutOfTime }
 internal sealed class ToolResults
 {
     public const string UntimedTimeouts =
-        "timeouts are not in the latencies: the tool does not tell how long it waited";
+        "timeouts are not in the latencies: the tool does not report how long it waited";
 
     private const string OtherError = "other";
     private const string NotSent = RequestErrors.NotSent;

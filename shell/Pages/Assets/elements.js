@@ -64,6 +64,9 @@ const timeText = iso => iso ? new Date(iso).toLocaleString('sv-SE') : '–';
 // 'thresholdCrossed' as 'threshold crossed'.
 const wordText = name => name.replace(/[A-Z]/g, letter => ` ${letter.toLowerCase()}`);
 
+// JSON keeps the name that programs rely on.
+const unitText = unit => unit === 'runs/s' ? 'iterations/s' : unit;
+
 // Writes out control characters, and those that turn the direction of text.
 function visibleText(text) {
   const short = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };

@@ -34,7 +34,7 @@ function failureSample(failure) {
   return el('dl', { class: 'pairs' }, row('at', `${numberText(failure.afterMs / 1000, 1)} s`),
     row('trace id', failure.traceId ? traceId(failure.traceId) : null),
     row('request', failure.request === '' ? 'none' : folded(line(failure.request), failure.requestHeaders)),
-    row('answer', folded(answer, failure.headers)),
+    row('response', folded(answer, failure.headers)),
     row('body', failure.body === '' ? null : lines(failure.body.trimEnd().split(/\r?\n/))),
     row('expected', line(failure.expected)), row('actual', line(failure.actual)));
 }

@@ -3,7 +3,7 @@ class JobPage {
   static #tickMs = 500;
   #view = new ReportView(place => `#/jobs/${this.id}/${place}`);
   #progress = new ProgressView(() => this.#cancel());
-  #runs = el('a', { hidden: true }, 'Runs of this name');
+  #runs = el('a', { hidden: true }, 'History of this name');
   #signal;
   #status = null;
   #explanation = null;

@@ -1,6 +1,6 @@
 // The result of a search for a limit: the answer, plots against load, and each job.
 const search = JSON.parse(document.getElementById('data').textContent);
-const loadText = load => load === null ? '–' : `${load.toLocaleString('en-US')} ${search.unit}`;
+const loadText = load => load === null ? '–' : `${load.toLocaleString('en-US')} ${unitText(search.unit)}`;
 
 // One point for each load. The last step at a load counts, as it does in the search.
 const measured = search.jobs.filter(job => job.step !== null && !['failed', 'cancelled'].includes(job.verdict));
@@ -16,7 +16,7 @@ function plotOf(title, unit, format, series) {
   const plot = new Plot(title, format, { unit });
   plot.show({
     axis: {
-      title: `load (${search.unit})`,
+      title: `load (${unitText(search.unit)})`,
       positions: points.map(job => job.load),
       text: i => `${loadText(points[i].load)}: ${wordText(points[i].verdict)}`,
     },
@@ -53,7 +53,7 @@ function figures() {
     ['lowest load that did not', loadText(search.missed)],
     ['successes/s where it held', figureText(best?.throughput)],
     ['p95 where it held', msText(best?.numbers.p95Ms)],
-    ['steps', numberText(search.steps)],
+    ['trials', numberText(search.steps)],
   ];
   return el('dl', { class: 'figures' },
     entries.map(([name, value]) => el('div', {}, el('dt', {}, name), el('dd', {}, value))));
@@ -68,9 +68,9 @@ document.querySelector('main').append(
     `Searched from ${loadText(search.min)} to ${loadText(search.max)}. Thresholds: ${search.thresholds.join(', ')}.`),
   figures(),
   el('section', { class: 'plots' }, points.length > 0 ? plots() : []),
-  el('h2', {}, 'Steps'),
-  table('In their order. A check of recovery repeats a low load, and is no step.',
-    ['#step', 'purpose', `#${search.unit}`, '#successes/s', '#errors', '#not sent', '#p50', '#p95', '#p99',
+  el('h2', {}, 'Trials'),
+  table('In their order. A recovery check repeats a low load, and is not a trial.',
+    ['#trial', 'purpose', `#${unitText(search.unit)}`, '#successes/s', '#errors', '#not sent', '#p50', '#p95', '#p99',
       'result', '~reason', '#job'],
     search.jobs.map(job => [
       numberText(job.step), job.purpose, job.load.toLocaleString('en-US'), figureText(job.throughput),

@@ -25,7 +25,7 @@ async function ask(path, options = {}, isStream = false) {
   }
   if (response.ok) return response;
   const problem = await response.json().catch(() => null);
-  throw new ApiError(problem?.detail ?? `The gate answered with status ${response.status}.`);
+  throw new ApiError(problem?.detail ?? `The gate responded with status ${response.status}.`);
 }
 
 const read = async (path, signal) => (await ask(path, { signal })).json();
@@ -181,7 +181,7 @@ function datacenterPanel(datacenter, wait, nodes) {
     (health?.signals ?? []).filter(signal => signal.state !== 'healthy').map(signal =>
       el('p', { class: 'warn' }, `${signal.name}: ${signal.state}${signal.reason && `; ${signal.reason}`}`)),
     isOlder ? el('p', { class: 'faint' }, 'Its workers are not listed: its leader runs an older release.') : null,
-    (latencies?.slowTargets ?? []).map(target => el('p', { class: 'warn' }, `${target} answers slower here than elsewhere`)));
+    (latencies?.slowTargets ?? []).map(target => el('p', { class: 'warn' }, `${target} responds slower here than elsewhere`)));
 }
 
 async function showCluster(main, signal) {
@@ -215,7 +215,7 @@ function jobsTable({ jobs, missing }) {
   const rows = jobs.map(job => [el('a', { href: `#/jobs/${job.id}` }, job.name),
     badge(job.conclusion ?? job.state, job.errors), errorShareText(job),
     job.reason === job.state ? '' : job.reason, job.owner ?? '–', timeText(job.submitted), job.id,
-    el('a', { href: runsLink(job.name), 'aria-label': `runs of ${job.name}` }, 'runs')]);
+    el('a', { href: runsLink(job.name), 'aria-label': `history of ${job.name}` }, 'history')]);
   const note = missing.length > 0 ? `Without the jobs of ${missing.join(', ')}, which did not answer` : 'Newest first';
   return table(note, ['job', 'conclusion', '#errors', '~why', 'owner', 'submitted', 'id', 'history'], rows);
 }

@@ -35,7 +35,7 @@ function timesTable(numbers) {
   const times = [['request', { ...numbers, count: requests }, sumOf(averages)],
     ...phaseKinds.map(({ key, name, colour }, i) => [[swatch(colour), name], phases[key], averages[i]]),
     ['to the first event', phases.firstEvent], ['between events', phases.betweenEvents],
-    ['step with its redirects', overSeveral(numbers, 'withRedirects')], ['whole run', overSeveral(numbers, 'run')]];
+    ['step with its redirects', overSeveral(numbers, 'withRedirects')], ['whole iteration', overSeveral(numbers, 'run')]];
   const rows = times.filter(([, timing]) => timing).map(([name, timing, share]) => [name, numberText(timing.count),
     ...[...latencyFields.map(field => timing[field]), ...hasPhases ? [timing.avgMs, share] : []].map(figureText)]);
   return bareTable('Times', ['time in ms', '#count', '#p50', '#p95', '#p99', '#longest',
@@ -47,7 +47,7 @@ function trafficList({ statuses = [], errorKinds = [], connections, bytesSent, b
   const times = (name, count, isBad) => el('span', { class: 'status' },
     el('b', { class: isBad ? 'bad' : null }, name), ` × ${numberText(count)} `);
   return el('dl', { class: 'pairs' },
-    row('answers', statuses.map(({ status, count }) => times(String(status ?? 'other'), count, status >= 400))),
+    row('responses', statuses.map(({ status, count }) => times(String(status ?? 'other'), count, status >= 400))),
     row('errors', errorKinds.map(({ kind, count }) => times(visibleText(kind), count, true))),
     row('connections', connections === undefined ? '' : `${numberText(connections)} new`),
     row('sent', bytesSent === undefined ? '' : bytesText(bytesSent)), row('received', bytesText(bytesReceived)));

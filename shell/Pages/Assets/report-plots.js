@@ -56,7 +56,7 @@ class ReportPlots {
   #load({ name, sentLoad }, isOnly) {
     if (!sentLoad) return null;
     const timeline = loadTimeline(sentLoad), grid = this.frame.grid([timeline]);
-    return this.#draw(`Planned and sent load${isOnly ? '' : `: ${visibleText(name)}`}`, sentLoad.unit, { ...grid.time, series: [
+    return this.#draw(`Planned and sent load${isOnly ? '' : `: ${visibleText(name)}`}`, unitText(sentLoad.unit), { ...grid.time, series: [
       { name: 'sent', values: grid.levels(timeline, 'sent'), shape: 'area' },
       { name: 'planned', values: grid.levels(timeline, 'planned'), shape: 'dashes', colour: 'ink' }] });
   }

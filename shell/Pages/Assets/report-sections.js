@@ -56,7 +56,7 @@ function baselineSection({ baseline }) {
   });
   return section('baseline', 'Baseline', 'Baseline',
     table(`Compared with job ${baseline.id}; up to ${+(100 * baseline.tolerance).toFixed(2)}% worse is tolerated`,
-      ['verdict', 'part', 'metric', '#baseline', '#this run'], rows));
+      ['verdict', 'part', 'metric', '#baseline', '#this job'], rows));
 }
 
 function metricsSection({ workflows }) {

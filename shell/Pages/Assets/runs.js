@@ -41,14 +41,14 @@ class RunsView {
     this.#verdicts.replaceChildren(el('span', { class: 'faint' }, 'Verdicts, oldest first:'), ...this.#ended.map(RunsView.#verdict));
     this.#draw(this.#ended);
     this.#table.replaceChildren(runs.length === 0 ? el('p', {}, 'No job has this name.') : RunsView.#rows(runs),
-      list.missing.length === 0 ? '' : el('p', { class: 'warn' }, `Runs may be missing: no full answer from ${list.missing.join(', ')}.`),
-      !list.unsearchedUntil ? '' : el('p', { class: 'faint' }, `Runs that ended by ${timeText(list.unsearchedUntil)} may be missing.`));
+      list.missing.length === 0 ? '' : el('p', { class: 'warn' }, `Jobs may be missing: no full response from ${list.missing.join(', ')}.`),
+      !list.unsearchedUntil ? '' : el('p', { class: 'faint' }, `Jobs that ended by ${timeText(list.unsearchedUntil)} may be missing.`));
   }
 
   #draw(runs) {
     const times = runs.map(run => timeText(run.submitted)), isOneDay = times.every(time => time.startsWith(times[0].slice(0, 10)));
     const ticks = times.map((time, at) => ({ at, text: isOneDay ? time.slice(11) : time.slice(5, 16) })).reverse();
-    const axis = { title: `runs, by time of submission (${isOneDay ? 'h:min:s' : 'month-day h:min'})`,
+    const axis = { title: `jobs, by time of submission (${isOneDay ? 'h:min:s' : 'month-day h:min'})`,
       positions: [...runs.keys()], ticks, text: i => `${times[i]}, ${wordText(runs[i].conclusion ?? runs[i].state)}` };
     for (const { plot, fields } of this.#plots)
       plot.show({ axis, hasDots: true, series: Object.entries(fields).map(([name, field]) =>
@@ -63,7 +63,7 @@ class RunsView {
   }
 
   static #rows(runs) {
-    return table(runs.length === runsMax ? `The newest ${runsMax} runs` : 'Newest first',
+    return table(runs.length === runsMax ? `The newest ${runsMax} jobs` : 'Newest first',
       ['submitted', 'conclusion', '#requests/s', '#errors', '#p50 ms', '#p95 ms', '#p99 ms', '~planned load', 'owner'],
       runs.map(run => [el('a', { href: `#/jobs/${run.id}`, class: 'time' }, timeText(run.submitted)),
         badge(run.conclusion ?? run.state, run.errors), figureText(run.rate), errorShareText(run),
@@ -79,8 +79,8 @@ const runKey = job => `${job.id} ${job.requests}`;
 
 async function showRuns(main, name, signal) {
   const view = new RunsView();
-  document.title = `Runs of ${name} – Hyperscale`;
-  main.replaceChildren(el('nav', {}, el('a', { href: '#/' }, '← All jobs')), el('h1', {}, `Runs of ${name}`), trouble, view.element);
+  document.title = `History of ${name} – Hyperscale`;
+  main.replaceChildren(el('nav', {}, el('a', { href: '#/' }, '← All jobs')), el('h1', {}, `History of ${name}`), trouble, view.element);
   await repeat(signal, async () => {
     const list = await read(`/v1/jobs?limit=${runsMax}&name=${encodeURIComponent(name)}`, signal);
     const show = () => view.show(list, job => knownRuns.get(runKey(job)));

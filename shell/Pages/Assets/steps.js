@@ -24,7 +24,7 @@ function notableSteps(steps) {
 function workflowParts({ name, numbers, steps = [], checks = [], timeline }, report) {
   const isOnly = report.workflows.length === 1, run = overSeveral(numbers, 'run');
   const whole = { key: JSON.stringify([name]), name, numbers, checks, timeline: isOnly ? report.timeline : timeline,
-    remark: run && `whole run: p95 ${msText(run.p95Ms)}` };
+    remark: run && `whole iteration: p95 ${msText(run.p95Ms)}` };
   if (steps.length === 0) return [{ ...whole, longName: name }];
   // A second row would repeat every number.
   if (steps.length === 1 && steps[0].requests === numbers.requests) {

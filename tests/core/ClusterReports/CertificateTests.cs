@@ -41,11 +41,11 @@ public sealed class CertificateTests
 
     [Fact]
     public void A_manager_must_also_trust_the_new_authority_for_workers() => Assert.Equal(
-        ["a/manager-1 does not trust the new authority yet"],
+        ["a/manager-1 does not trust the new CA yet"],
         Next.NotTrustedBy(ClusterSamples.Of(With(Held(99, 99) with { Trusts = ["old", "new"] }))));
 
     [Theory]
-    [InlineData(NodeState.Up, "a/worker-1 still has a certificate of the old authority")]
+    [InlineData(NodeState.Up, "a/worker-1 still has a certificate of the old CA")]
     [InlineData(NodeState.Silent, "a/worker-1 does not answer")]
     public void One_joined_worker_keeps_the_old_authority_in_use(NodeState state, string reason)
     {

@@ -28,7 +28,7 @@ public sealed class JobSpecFaultTests
     [Theory]
     [InlineData("$.name", null, "is missing; add a name for the job")]
     [InlineData("$.name", "null", "is missing; add a name for the job")]
-    [InlineData("$.name", "7", "is 7; use a text")]
+    [InlineData("$.name", "7", "is 7; use a string")]
     [InlineData("$.name", "''", "is \"\"; " + Name)]
     [InlineData("$.name", "'a\\nb'", "is \"a\\u000ab\"; " + Name)]
     [InlineData(
@@ -118,10 +118,10 @@ public sealed class JobSpecFaultTests
         "is missing; add a list of the program and its arguments")]
     [InlineData("$.workflows[2].exec.command", "[]", "has 0 elements; 1 to 256 are allowed")]
     [InlineData("$.workflows[2].exec.command", "'ls'",
-        "is \"ls\"; use a list of texts (the program and its arguments)")]
+        "is \"ls\"; use a list of strings (the program and its arguments)")]
     [InlineData("$.workflows[2].exec.command[0]", "''", "is \"\"; use the name or path of a program")]
     [InlineData("$.workflows[2].exec.command[2]", "'a\\u0000'",
-        "is \"a\\u0000\"; use a text without the character 0")]
+        "is \"a\\u0000\"; use a string without a NUL character")]
     [InlineData("$.workflows[2].budget.cpuPercent", "0", "is 0; use a whole number from 1 to 409600")]
     [InlineData("$.workflows[2].budget.memoryBytes", "0",
         "is 0; use a whole number from 1 to 9223372036854775807")]
@@ -160,14 +160,14 @@ public sealed class JobSpecFaultTests
     [InlineData("$.workflows[0].http.url", "'http://h/#a'",
         "has a part after #, which is never sent: \"http://h/#a\"")]
     [InlineData("$.workflows[0].http.headers", "[]",
-        "is a list; use an object of header names and their texts")]
-    [InlineData("$.workflows[0].http.headers.Accept", "1", "is 1; use a text")]
+        "is a list; use an object of header names and their values")]
+    [InlineData("$.workflows[0].http.headers.Accept", "1", "is 1; use a string")]
     [InlineData("$.workflows[0].http.headers.Accept", "'a\\r\\nb'",
-        "is \"a\\u000d\\u000ab\"; use a text of printable ASCII characters, blanks and tabs, without line "
+        "is \"a\\u000d\\u000ab\"; use a string of printable ASCII characters, spaces and tabs, without line "
         + "breaks")]
     [InlineData("$.workflows[0].http.headers.accept", "'a'",
         "appears more than once (letter case does not count); keep one")]
-    [InlineData("$.workflows[0].http.body", "7", "is 7; use a text")]
+    [InlineData("$.workflows[0].http.body", "7", "is 7; use a string")]
     [InlineData("$.workflows[0].http.expect", "200", "is 200; use a list of statuses from 100 to 599")]
     [InlineData("$.workflows[0].http.expect[0]", "99", "is 99; use a whole number from 100 to 599")]
     [InlineData("$.workflows[0].http.expect[0]", "600", "is 600; use a whole number from 100 to 599")]
@@ -180,7 +180,7 @@ public sealed class JobSpecFaultTests
     [InlineData("$.datacenters.only", "['a', 'b', 'a']", "$.datacenters.only[2]",
         "repeats \"a\"; list it once")]
     [InlineData("$.datacenters.preferred", "['', 'dc-a']", "$.datacenters.preferred[0]", "is \"\"; " + Name)]
-    [InlineData("$.thresholds", "['p95Ms < 1', 7]", "$.thresholds[1]", "is 7; use a text")]
+    [InlineData("$.thresholds", "['p95Ms < 1', 7]", "$.thresholds[1]", "is 7; use a string")]
     [InlineData("$.nmae", "1", "$.nmae",
         $"is an unknown field; use one of {OfJob}; did you mean name?")]
     [InlineData("$.workflows[1].dependson", "[]", "$.workflows[1].dependson",
@@ -189,10 +189,10 @@ public sealed class JobSpecFaultTests
         "is an unknown field; use one of command and results")]
     [InlineData("$.workflows[1]", "3", "$.workflows[1]", $"is 3; use an object with {OfWorkflow}")]
     [InlineData("$.workflows[0].rate", "5", "$.workflows[0]",
-        "has both vus and rate; use one of them: vus for users who wait for each answer, rate for "
+        "has both vus and rate; use one of them: vus for users who wait for each response, rate for "
         + "requests per second")]
     [InlineData("$.workflows[0].vus", null, "$.workflows[0]",
-        "has neither vus nor rate; use one of them: vus for users who wait for each answer, rate for "
+        "has neither vus nor rate; use one of them: vus for users who wait for each response, rate for "
         + "requests per second")]
     [InlineData("$.workflows[1].dependsOn", "['brows']", "$.workflows[1].dependsOn[0]",
         "is \"brows\"; use the name of another workflow; did you mean browse?")]
@@ -201,7 +201,7 @@ public sealed class JobSpecFaultTests
     [InlineData("$.workflows[1].dependsOn", "['browse', 'browse']", "$.workflows[1].dependsOn[1]",
         "repeats \"browse\"; list each name once")]
     [InlineData("$.workflows[0].dependsOn", "['pay']", "$.workflows[0].dependsOn",
-        "makes a circle: browse -> pay -> browse; remove one of these dependencies")]
+        "makes a cycle: browse -> pay -> browse; remove one of these dependencies")]
     [InlineData("$.workflows[0].http.expect", "[200, 200]", "$.workflows[0].http.expect[1]",
         "repeats 200; list each status once")]
     [InlineData("$.workflows[0].http.headers", "{'a:b': 'x'}", "$.workflows[0].http.headers['a:b']",
@@ -245,7 +245,7 @@ public sealed class JobSpecFaultTests
     public void Half_a_character_is_told()
     {
         var value = TestJob.Valid.Replace("\"checkout\"", "\"\\ud800\"");
-        AssertFault(value, "$.name", "is invalid Unicode; use a text");
+        AssertFault(value, "$.name", "is invalid Unicode; use a string");
 
         var name = TestJob.Valid.Replace("\"count\"", "\"\\udc00\": 1, \"count\"");
         AssertFault(
@@ -304,8 +304,8 @@ public sealed class JobSpecFaultTests
 
         Assert.Equal(
             [
-                ("$.workflows[0].dependsOn", "makes a circle: a -> b -> c -> a"),
-                ("$.workflows[3].dependsOn", "makes a circle: d -> e -> d"),
+                ("$.workflows[0].dependsOn", "makes a cycle: a -> b -> c -> a"),
+                ("$.workflows[3].dependsOn", "makes a cycle: d -> e -> d"),
             ],
             TestJob.FaultsOf(TestJob.With("$.workflows", $"[{workflows}]"))
                 .Select(fault => (fault.Path, fault.Message.Split(';')[0])));

@@ -21,11 +21,11 @@ public sealed class ScenarioRulesTests
     [InlineData(""" "steps": [{ "url": "http://h/", "form": { "${vu}": "a" } }] """, "${vu} in its name")]
     [InlineData(""" "steps": [{ "url": "http://h/", "name": "a ${vu}" }] """, "name: keeps ${vu}")]
     [InlineData(""" "steps": [{ "url": "http://h/", "check": { "a": { "status": 200, "soft": true } } }] """,
-        "still ends the run")]
+        "still ends the iteration")]
     [InlineData(""" "steps": [{ "url": "http://h/", "if": "${vu} == 1 or 2" }] """, "takes \"1 or 2\" as")]
     [InlineData(""" "steps": [{ "url": "http://h/", "if": "${vu}+1 == 2" }] """, "takes \"${vu}+1\" as")]
-    [InlineData(""" "steps": [{ "url": "http://h/", "if": "${run} < 2" }] """, "first run only")]
-    [InlineData(""" "steps": [{ "url": "http://h/", "if": "${vu}.length != 0" }] """, "as one text")]
+    [InlineData(""" "steps": [{ "url": "http://h/", "if": "${run} < 2" }] """, "first iteration only")]
+    [InlineData(""" "steps": [{ "url": "http://h/", "if": "${vu}.length != 0" }] """, "as one string")]
     [InlineData(""" "steps": [{ "url": "http://h/", "body": "a {{token}}" }] """, "keeps {{token}}")]
     [InlineData(""" "http": { "url": "http://h/", "headers": { "Content-Type": "a/b" }, "form": {} } """,
         "sends a form with the Content-Type \"a/b\"")]

@@ -45,7 +45,7 @@ public sealed class ThresholdReaderTests
     [InlineData("{ 'condition': 'p95Ms < 5', 'check': 'welcome' }",
         "$.thresholds[0].condition", "is not about checks; use checkRate or remove check")]
     [InlineData("{ 'condition': 'dropped < 5', 'step': 'login' }",
-        "$.thresholds[0].condition", "is about whole runs through the steps; remove step")]
+        "$.thresholds[0].condition", "is about whole iterations; remove step")]
     [InlineData("{ 'workflow': 'buy' }",
         "$.thresholds[0].condition", "is missing; add a condition such as p95Ms < 200")]
     public void A_name_that_is_not_in_the_job_is_a_fault(string threshold, string path, string message) =>

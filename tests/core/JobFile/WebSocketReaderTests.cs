@@ -64,8 +64,8 @@ public sealed class WebSocketReaderTests
     [InlineData("""{ "webSocket": { "url": "ws://h h/" } }""", "webSocket.url", "must be percent-encoded")]
     [InlineData(
         """{ "webSocket": { "url": "ws://h/", "await": 5 } }""", "webSocket.await",
-        "is 5; use a text that the message contains")]
-    [InlineData("""{ "webSocket": { "url": "ws://h/", "send": 5 } }""", "webSocket.send", "use a text")]
+        "is 5; use a string that the message contains")]
+    [InlineData("""{ "webSocket": { "url": "ws://h/", "send": 5 } }""", "webSocket.send", "use a string")]
     [InlineData("""{ "webSocket": { "url": "ws://h/", "sent": 5 } }""", "webSocket.sent", "did you mean")]
     [InlineData("""{ "webSocket": { "url": "ws://h/" }, "timeout": "1s" }""", "timeout", "move it there")]
     [InlineData("""{ "webSocket": { "url": "ws://h/" }, "body": "a" }""", "body", "does not belong to")]
@@ -74,7 +74,7 @@ public sealed class WebSocketReaderTests
         "webSocket.headers.upgrade", "is set by the client")]
     [InlineData(
         """{ "webSocket": { "url": "ws://h/" }, "check": { "ok": { "status": 101 } } }""", "check.ok.status",
-        "is no part of a WebSocket's message")]
+        "is not part of a WebSocket message")]
     [InlineData("""{ "url": "ws://h/" }""", "url", "write it in a step, as { \"webSocket\"")]
     public void A_wrong_field_is_reported_with_its_place(string step, string place, string message)
     {

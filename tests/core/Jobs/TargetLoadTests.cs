@@ -90,13 +90,13 @@ public sealed class TargetLoadTests
         var steps = new ScenarioSpec(three, [], [], Seed: 1);
 
         AssertTold(
-            "20 runs/s of 3 steps on the target in all (10 in each of 2 datacenters)",
+            "20 iterations/s of 3 steps on the target in all (10 in each of 2 datacenters)",
             datacenters: 2, Open(10_000) with { Scenario = steps });
         AssertTold(
-            "1 request/s and 1 run/s of 3 steps on the target",
+            "1 request/s and 1 iteration/s of 3 steps on the target",
             datacenters: 1, Open(1_000) with { Scenario = steps }, Open(1_000));
         AssertTold(
-            "1 run/s of 4 steps on the target",
+            "1 iteration/s of 4 steps on the target",
             datacenters: 1,
             Open(1_000) with { Scenario = steps with { Steps = [three[0] with { Repeat = 4 }] } });
     }

@@ -31,7 +31,7 @@ public sealed class JobPreviewTests
         var workflow = Preview($""" "rate": 100, "maxVus": 5, "duration": "2s", {Plain} """);
 
         Assert.Equal((100, 10), (workflow.Requests, workflow.Users));
-        Assert.Equal(["100 runs are dropped, because no user is free; raise maxVus"], workflow.Notes);
+        Assert.Equal(["100 iterations are dropped, because no user is free; raise maxVus"], workflow.Notes);
     }
 
     [Theory]
@@ -54,7 +54,8 @@ public sealed class JobPreviewTests
     [InlineData(""" "repeat": 1 """, "9s",
         "step 'b' would never run, because the load ends before a user comes to it")]
     [InlineData(
-        """ "if": "${id} == 9" """, "1s", "the 'if' of step 'b' depends on the target; it is taken to hold")]
+        """ "if": "${id} == 9" """, "1s",
+        "the 'if' of step 'b' depends on the target; it is assumed to hold")]
     public void A_step_that_may_never_run_is_named(string field, string think, string note)
     {
         var workflow = Preview($$"""
@@ -108,7 +109,7 @@ public sealed class JobPreviewTests
 
     [Fact]
     public void Drops_of_the_warm_up_count_as_its_requests_do() => Assert.Contains(
-        "160 runs are dropped, because no user is free; raise maxVus",
+        "160 iterations are dropped, because no user is free; raise maxVus",
         Preview($""" "rate": 100, "maxVus": 2, "duration": "2s", "warmUp": "1s", {Plain} """).Notes);
 
     [Fact]
@@ -127,7 +128,7 @@ public sealed class JobPreviewTests
 
     [Fact]
     public void A_check_that_the_latency_would_fail_is_named() => Assert.Equal(
-        ["step 'a' would fail a check of the latency and end the run; it is taken to pass"],
+        ["step 'a' would fail a latency check and end the iteration; it is assumed to pass"],
         Preview("""
             "vus": 1, "iterations": 1,
             "steps": [{ "name": "a", "url": "${TARGET}/", "check": { "quick": { "latency": "99ms" } } }]

@@ -101,10 +101,10 @@ public sealed class MessageSizeTests
         var cancelled = ResponseIn(Encoded.Of(cancel));
 
         Assert.Matches(
-            "^the answer has [0-9]+ bytes; at most 16777216 fit into a message$",
+            "^the response has [0-9]+ bytes; at most 16777216 fit into a message$",
             Assert.IsType<ClientResponse.Unavailable>(unavailable).Reason);
         Assert.Matches(
-            "^the job is being cancelled, but the answer has [0-9]+ bytes; at most 16777216 fit into a ",
+            "^the job is being cancelled, but the response has [0-9]+ bytes; at most 16777216 fit into a ",
             Assert.IsType<ClientResponse.OutcomeUnknown>(cancelled).Reason);
     }
 

@@ -53,13 +53,15 @@ public sealed class LoadOverTimeTests
         var whole = new PhaseStats(Phase.Run, LatencyHistogram.From([(5000, 100)]));
         var stats = RunStats.None with
         {
-            Notes = [new NoteCount(NoteCount.CutRun, cut)],
+            // As workers of every release send it.
+            Notes = [new("the load ended in the middle of a run, whose later steps were not sent", cut)],
             Traffic = new TrafficStats(0, 0, 0, [], []) { Spans = [whole] },
         };
 
         var notes = JobReport.Of(Ended(OneUser, stats)).Notes;
 
-        Assert.Equal(isNoted, notes.Any(note => note.Contains(NoteCount.CutRun, StringComparison.Ordinal)));
+        Assert.Equal(
+            isNoted, notes.Any(note => note.Contains("middle of an iteration", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -65,8 +65,9 @@ public sealed class DetourTests
         var decision = Decide(Request(), Predicted(Broken(A, SloRule.P50Busy), 1.2));
 
         Assert.Equal(
-            "a: managers healthy; resources healthy; latency busy (all targets answer it slower than others, "
-            + "at p50); predicted score 1.20 (its workers use 50% of their CPU and 25% of their memory)",
+            "a: managers healthy; resources healthy; latency busy (all targets respond to it slower than "
+            + "others, at p50); predicted score 1.20 (its workers use 50% of their CPU and 25% of their "
+            + "memory)",
             RoutingExplanation.Lines(decision)[^1]);
     }
 

@@ -291,7 +291,7 @@ public sealed class GateJobRouterTests
         Assert.Equal(RoutingReason.SloForced, decision.Reason);
         Assert.Equal(["b", "a", "c"], decision.Ranking.Select(score => score.Datacenter));
         Assert.Equal(
-            "a would get the job if the target answered it as fast as others",
+            "a would get the job if the target responded to it as fast as others",
             RoutingExplanation.Alternatives(decision)[0].Text);
         Assert.Equal(["a"], Route(Request(), Dc("a", 10), Dc("b", 50), Dc("c", 90)).Primaries);
     }

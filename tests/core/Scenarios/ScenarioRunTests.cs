@@ -120,7 +120,7 @@ public sealed class ScenarioRunTests
         Assert.Equal(["b"], Names(run));
         Assert.Equal(
             [
-                "step 'b' used ${n} empty, because that run had skipped the step that extracts it",
+                "step 'b' used ${n} empty, because that iteration had skipped the step that extracts it",
                 "step 'c' was skipped, because its 'if' needs a number and got another value",
             ],
             notes);

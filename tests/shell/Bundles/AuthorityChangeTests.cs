@@ -99,8 +99,8 @@ public sealed class AuthorityChangeTests : IAsyncDisposable
 
         SetupFolder.Passed(await _folder.ReplaceAsync());
         var forBoth = Token;
-        await CopyAndStepAsync(nodes!, "east/worker-1 does not trust the new authority yet");
-        await CopyAndStepAsync(nodes!, "east/worker-1 still has a certificate of the old authority");
+        await CopyAndStepAsync(nodes!, "east/worker-1 does not trust the new CA yet");
+        await CopyAndStepAsync(nodes!, "east/worker-1 still has a certificate of the old CA");
         foreach (var node in nodes) Copy(node!);
         await JoinAsync("second", forBoth);
         var servedMeanwhile = target.Requests.Count;
@@ -134,14 +134,14 @@ public sealed class AuthorityChangeTests : IAsyncDisposable
     {
         var oldAuthority = At("old", Bundle.Authority);
         var client = await SetupFolder.RunAsync("jobs", "--gate", _folder.Url, "--ca", oldAuthority);
-        Says("another authority", client.Error);
+        Says("another CA", client.Error);
         var joined = await CliProcess.RunAsync("worker", "--join", _folder.Url, "--token", token);
-        Says("the token is for a cluster with another authority", joined.Error);
+        Says("the token is for a cluster with another certificate authority", joined.Error);
 
         // It trusts the managers, so it is they who refuse it.
         File.AppendAllText(oldAuthority, _folder.TextOf("clients/admin/ca.crt"));
         await using var old = CliProcess.Start("worker", "--config", At("old", "east.worker-1.json"));
-        await _running["east.manager-1.json"].ErrorAsync("its certificate is from another authority");
+        await _running["east.manager-1.json"].ErrorAsync("its certificate is from another CA");
     }
 
     private Task WaitUntilWellAsync(int workers) => SlowlyAsync(async () =>

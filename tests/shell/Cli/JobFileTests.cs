@@ -136,7 +136,7 @@ public sealed class JobFileTests : IDisposable
     [InlineData("name\n", 2, "cannot be used: DATA has no rows")]
     [InlineData("PK\u0003\u0004", 2, "cannot be used: DATA is a workbook or an archive; save it as CSV")]
     [InlineData("Name\nanna\n", 0,
-        "has 1 row, and workflow 'a' needs about 80 if answers take 50ms; without a row, nothing is sent. "
+        "has 1 row, and workflow 'a' needs about 80 if responses take 50ms; without a row, nothing is sent. "
         + "'hyperscale preview' shows more")]
     public async Task A_data_file_that_does_not_fit_the_job_is_told(string rows, int code, string message)
     {

@@ -72,8 +72,8 @@ public sealed class LimitTests : IDisposable
 
         Assert.Equal(
             [
-                "first in step 1: the after steps failed", "first in step 1: a setup failed (once)",
-                "first in step 2: late",
+                "first in trial 1: the after steps failed", "first in trial 1: a setup failed (once)",
+                "first in trial 2: late",
             ],
             notes.All);
     }
@@ -97,7 +97,7 @@ public sealed class LimitTests : IDisposable
             "--pause", "0", "--gate", cluster.Url, "--target", target.Url, "--report", page,
         ];
         await using var lost = CliProcess.StartWith(("XDG_STATE_HOME", _folder), command);
-        var running = await lost.LineAsync("step 2");
+        var running = await lost.LineAsync("trial 2");
         await lost.KillAsync();
 
         await using var next = CliProcess.StartWith(("XDG_STATE_HOME", _folder), [.. command, "--json"]);

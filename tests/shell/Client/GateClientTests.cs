@@ -159,7 +159,7 @@ public sealed class GateClientTests
 
         Assert.Equal(ExitCode.Unreachable, fault.Code);
         Assert.Contains(advice, fault.Messages[0], StringComparison.Ordinal);
-        Assert.EndsWith("a proxy answered with status 503", fault.Messages[1], StringComparison.Ordinal);
+        Assert.EndsWith("a proxy responded with status 503", fault.Messages[1], StringComparison.Ordinal);
         Assert.Contains("does not know this token", fault.Messages[2], StringComparison.Ordinal);
     }
 

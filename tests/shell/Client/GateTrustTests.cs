@@ -21,7 +21,7 @@ public sealed class GateTrustTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("127.0.0.1", "foreign", "from another authority, 'CN=hyperscale authority of test'")]
+    [InlineData("127.0.0.1", "foreign", "from another CA, 'CN=hyperscale authority of test'")]
     [InlineData("127.0.0.1", "expired", "its certificate expired on 20")]
     [InlineData("localhost", "good", "its certificate is not for 'localhost'; it is for 127.0.0.1")]
     [InlineData("127.0.0.1", "worker", "it is not a gate; its certificate is for hyperscale:test/worker/a")]

@@ -106,8 +106,9 @@ public class NodeSettingsReaderTests
     [InlineData("$.nodeId", "\"Gate 1\"", "$.nodeId: 'Gate 1' is not allowed; use a node name of 1 to 64")]
     [InlineData("$.nodeId", "\"gate-9\"", "$.nodeId: gate 'gate-9' is not in $.topology.gates")]
     [InlineData("$.nodeId", "7", "$.nodeId: is the number 7; a node name")]
-    [InlineData("$.clusterId", null, "$.clusterId: is missing; a text of 1 to 64 characters is needed")]
-    [InlineData("$.clusterId", "\"\"", "$.clusterId: is the text ''; a text of 1 to 64 characters is needed")]
+    [InlineData("$.clusterId", null, "$.clusterId: is missing; a string of 1 to 64 characters is needed")]
+    [InlineData("$.clusterId", "\"\"",
+        "$.clusterId: is the string ''; a string of 1 to 64 characters is needed")]
     [InlineData("$.role", "\"boss\"", "$.role: 'boss' is not a role; use gate, manager or worker")]
     [InlineData("$.role", null, "$.role: is missing; gate, manager or worker is needed")]
     [InlineData(
@@ -121,7 +122,7 @@ public class NodeSettingsReaderTests
     [InlineData("$.cores", "2", "$.cores: is unknown")]
     [InlineData("$.commands", "{}", "$.commands: only workers run commands; remove this field")]
     [InlineData("$.allowedTargets", "[\"a.example\", \"10.*\"]", "$.allowedTargets: has '10.*'; use a host")]
-    [InlineData("$.allowedTargets", "[1]", "$.allowedTargets: is a list; a list of texts is needed")]
+    [InlineData("$.allowedTargets", "[1]", "$.allowedTargets: is a list; a list of strings is needed")]
     [InlineData("$.topology", null, "$.topology: is missing; an object with gates and datacenters is needed")]
     [InlineData("$.topology", "[1]", "$.topology: is a list; an object is needed")]
     [InlineData("$.topology.gates", "[]", "$.topology.gates: is an empty list; a list of {id, address}")]

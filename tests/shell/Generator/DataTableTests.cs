@@ -43,7 +43,7 @@ public sealed class DataTableTests
     [InlineData("id,name\n1,Ann,3\n", "f, line 2: 3 values for 2 columns")]
     [InlineData("id,name\n", "f has no rows")]
     [InlineData("id\n\"a\"b\n", "f, line 2: a quote is not closed or not doubled")]
-    [InlineData("{ \"a\": 1 }\n7\n", "f: row 2 is no JSON object")]
+    [InlineData("{ \"a\": 1 }\n7\n", "f: row 2 is not a JSON object")]
     [InlineData("{ \"a\": ", "f is not valid JSON")]
     public void A_mistake_is_told_with_its_place(string text, string message)
     {

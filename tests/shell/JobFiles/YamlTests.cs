@@ -79,20 +79,21 @@ public sealed class YamlTests
     [InlineData("a: 1\n\tb: 1", "line 2, column 1: the line begins with a tab; indent with spaces")]
     [InlineData(
         "Accept: */*",
-        "line 1, column 9: no &/* stands before */*; a text that begins with * needs quotes")]
+        "line 1, column 9: no &/* stands before */*; a string that begins with * needs quotes")]
     [InlineData(
         "a: 1\nb:\u00a02\nc: 3",
-        "line 2, column 3: here is a no-break space or the like (U+00A0); type a plain blank")]
+        "line 2, column 3: here is a no-break space or the like (U+00A0); type a plain space")]
     [InlineData(
         "a: { b:\u00a02 }",
-        "line 1, column 6: here is a no-break space or the like (U+00A0); type a plain blank")]
-    [InlineData("a: @b", "line 1, column 4: a text that begins with @ needs quotes")]
+        "line 1, column 6: here is a no-break space or the like (U+00A0); type a plain space")]
+    [InlineData("a: @b", "line 1, column 4: a string that begins with @ needs quotes")]
     [InlineData(
         "a: b: c",
-        "line 1, column 5: a text with a colon and a blank needs quotes; if this is a field, correct its "
+        "line 1, column 5: a string with a colon and a space needs quotes; if this is a field, correct its "
             + "indentation")]
-    [InlineData("a: { b: ${T}/c }", "line 1, column 10: within [ ] and { }, a text with ${...} needs quotes")]
-    [InlineData("a: \"b", "line 1, column 4: this text has no closing quote")]
+    [InlineData("a: { b: ${T}/c }",
+        "line 1, column 10: within [ ] and { }, a string with ${...} needs quotes")]
+    [InlineData("a: \"b", "line 1, column 4: this string has no closing quote")]
     [InlineData("a: \"\\d\"", "line 1, column 4: \\ needs another \\ before it, or ' as quotes")]
     [InlineData(
         "a: [1,\n2\nb: 3\n",

@@ -38,7 +38,7 @@ public sealed class AdmissionTests : IAsyncLifetime
         Assert.Equal([$"hyperscale:test/worker/{granted.Id}"], CertificateNames.NodesOf(certificate));
         Assert.Equal([NodeHosts.OfJoined], CertificateNames.HostsOf(certificate));
         Assert.Null(Refusal("east.manager-1", certificate));
-        Assert.Contains("another authority", Refusal("gate-1", certificate), StringComparison.Ordinal);
+        Assert.Contains("another CA", Refusal("gate-1", certificate), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -85,7 +85,7 @@ internal static class ToolSituations
         LoadTool.Autocannon =>
         [
             Healthy, Status500, Timeouts with { Arguments = ["-t", "1"] }, Refused, Redirects, OtherUsers,
-            Closed with { Fails = true, Says = "without an answer", OpenMax = 100 },
+            Closed with { Fails = true, Says = "without a response", OpenMax = 100 },
             Dropped,
             OwnVerdict with { Arguments = ["--expectBody", "no"], Fails = false, Failed = _ => true },
         ],

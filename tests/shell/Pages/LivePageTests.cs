@@ -92,7 +92,7 @@ public sealed class LivePageTests
 
         await browser.Page.ClickAsync("nav a + a");
         await browser.Page.WaitForFunctionAsync("() => document.querySelector('.dots[d^=M]')");
-        Assert.Equal($"Runs of {Name}", await browser.TextAsync("h1"));
+        Assert.Equal($"History of {Name}", await browser.TextAsync("h1"));
         Assert.Equal("✗", await browser.TextAsync(".verdicts a.bad"));
         await browser.Page.ClickAsync(".plot");
         await browser.WaitForTextAsync("Failed requests");

@@ -18,7 +18,7 @@ public sealed class MarkdownReportTests
         Assert.Subset(lines.ToHashSet(), new HashSet<string>
         {
             @"* sent: 6000 requests in 20s to http\://127.0.0.1:43465, from 2 datacenters",
-            "* load: at most 200 runs/s of 2 steps on the target in all (100 in each of 2 datacenters)",
+            "* load: at most 200 iterations/s of 2 steps on the target in all (100 in each of 2 datacenters)",
             "| errorRate &lt; 0.01 | 0.1 | crossed |",
             "| browse | list | 3000 | 300 | 150.0 | 10.00 | 10.00 | 10.00 | 10.00 |",
             "* baseline: worse than job 012-0000000042 by more than 10% and noise",

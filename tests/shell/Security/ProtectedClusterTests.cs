@@ -49,7 +49,7 @@ public sealed class ProtectedClusterTests
 
         Assert.True(ended.Code == 0, ended.Error);
         Assert.NotEqual(0, target.Served);
-        await FailsAsync(5, "its certificate is from another authority", "--gate", url);
+        await FailsAsync(5, "its certificate is from another CA", "--gate", url);
         await FailsAsync(2, "use a URL that begins with https://", "--gate", cluster.Url);
     }
 

@@ -54,7 +54,7 @@ public sealed class LoadMetricsTests
     [InlineData("http/protobuf", "200", "", null)]
     [InlineData("http/protobuf", "401", "", "status 401")]
     [InlineData("http/protobuf", "200", "0A07080312036F6C64", "it refused 3 values: old")]
-    [InlineData("http/protobuf", "200", "0A7F", "its answer is no OTLP")]
+    [InlineData("http/protobuf", "200", "0A7F", "its response is not OTLP")]
     public async Task What_a_collector_does_not_take_is_told(
         string protocol, string status, string answer, string? fault)
     {

@@ -23,11 +23,11 @@ public sealed class SloTelemetryTests
             new AttemptKey(new SlotKey(new JobId(1, 2), 0, 1), 3, 1)));
 
         Assert.Equal(
-            "manager-1: http://shop.test:80 answers dc-a slower than other datacenters; jobs on this "
+            "manager-1: http://shop.test:80 responds to dc-a slower than other datacenters; jobs on this "
             + "target prefer the others while they have free cores",
             await lines.NextAsync(""));
         Assert.Equal(
-            "manager-1: http://shop.test:80 no longer answers dc-a slower than other datacenters",
+            "manager-1: http://shop.test:80 no longer responds to dc-a slower than other datacenters",
             await lines.NextAsync(""));
         Assert.EndsWith(
             ": too many workflows report theirs", await lines.NextAsync(""), StringComparison.Ordinal);

@@ -51,7 +51,7 @@ public sealed class PeerTlsTests : IAsyncLifetime
     [InlineData("role", "is for hyperscale:test/gate/gate-1, not for hyperscale:test/worker/worker-1")]
     [InlineData("node", "is for hyperscale:test/worker/worker-2, not for hyperscale:test/worker/worker-1")]
     [InlineData("cluster", "is for hyperscale:other/worker/worker-1, not for hyperscale:test/worker/")]
-    [InlineData("authority", "its certificate is from another authority, 'CN=hyperscale authority of test'")]
+    [InlineData("authority", "its certificate is from another CA, 'CN=hyperscale authority of test'")]
     [InlineData("expired", "its certificate expired on 20")]
     public async Task A_peer_with_the_wrong_certificate_is_refused(string what, string reason)
     {

@@ -33,7 +33,7 @@ public sealed partial class DatacenterRouting
                     lines.Add($"{datacenter}: {Describe(known)}");
             foreach (var target in requests.Select(RequestName.TargetOf).Distinct(StringComparer.Ordinal))
                 if (_slo.StandingOf(datacenter, [target], now) == TargetStanding.Slow)
-                    lines.Add($"{datacenter}: {target} answers slower here than in other datacenters");
+                    lines.Add($"{datacenter}: {target} responds slower here than in other datacenters");
         }
 
         return lines;

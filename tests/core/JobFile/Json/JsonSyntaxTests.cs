@@ -24,7 +24,7 @@ public sealed class JsonSyntaxTests
     [InlineData("\"rate\"", "\"rate\u201D", 41, "\u201D" + Typographic)]
     [InlineData("\"http\"", "\u201Ehttp\u201C", 28, "\u201E" + Typographic)]
     [InlineData("\"http\"", "\"http\u201D", 33, "\u201D" + Typographic)]
-    [InlineData("\"http\"", "'http'", 28, "' is not a quote in JSON; write \" around names and texts")]
+    [InlineData("\"http\"", "'http'", 28, "' is not a quote in JSON; write \" around names and strings")]
     [InlineData("20", "0,5", 44, "0,5 has a decimal comma; write 0.5")]
     [InlineData("\"rate\"", "rate", 36, "rate has no quotes; write \"rate\"")]
     [InlineData("\"http\"", "http", 28, "http has no quotes; write \"http\"")]
@@ -39,10 +39,10 @@ public sealed class JsonSyntaxTests
     [InlineData("20", "NaN", 44, "NaN is not a value; write a number, or leave the field out")]
     [InlineData("20", "True", 44, "write true instead of True")]
     [InlineData("\"http\"", "\"a\\d\"", 30, "\\d is not an escape; write \\\\ for a backslash")]
-    [InlineData("\"http\"", "\"a\tb\"", 30, "this text holds a tab; write \\t")]
-    [InlineData("\"2s\" }", "\"2s }", 60, "this text has no closing \" on its line")]
+    [InlineData("\"http\"", "\"a\tb\"", 30, "this string contains a tab; write \\t")]
+    [InlineData("\"2s\" }", "\"2s }", 60, "this string has no closing \" on its line")]
     [InlineData("20", "/* 20", 44, "this comment does not end; write */ after it")]
-    [InlineData("20", "\u00A020", 44, "this blank is U+00A0, not a space; replace it with a space")]
+    [InlineData("20", "\u00A020", 44, "this character is U+00A0, not a space; replace it with a space")]
     [InlineData("}\n", "]\n", 65, "} is needed here, not ]")]
     public void A_slip_is_told_with_its_column_and_what_to_write(
         string written, string slip, int column, string message) =>
@@ -59,7 +59,7 @@ public sealed class JsonSyntaxTests
     [InlineData("{\"name\": \"a\"", 13, "the file ends here, but } is missing; is it cut off?")]
     [InlineData("{\"name\": [1,", 13, "the file ends here, but ] is missing; is it cut off?")]
     [InlineData("{\"name\": ", 10, "the file ends here, but a value is missing; is it cut off?")]
-    [InlineData("{\"name\": \"a", 10, "this text has no closing \" on its line; is the file cut off?")]
+    [InlineData("{\"name\": \"a", 10, "this string has no closing \" on its line; is the file cut off?")]
     public void A_file_with_more_or_less_than_one_object_is_told(string json, int column, string message) =>
         AssertFault(json, $"is not valid JSON at line 1, column {column}: {message}");
 

@@ -106,7 +106,7 @@ public sealed class AnswerRuleTests
     [InlineData("extract: { a: '$.a[?@.b = 1]' }", "extract.a", "use a JSON path (at character")]
     [InlineData("extract: { a: $. }", "extract.a", "it is not complete")]
     [InlineData("extract: { a: items }", "extract.a", "use a JSON path, such as")]
-    [InlineData("extract: { a: '$[?((((((@))))))]' }", "extract.a", "brackets in each other")]
+    [InlineData("extract: { a: '$[?((((((@))))))]' }", "extract.a", "levels of nested brackets")]
     [InlineData("extract: { a: '$[${odd}]' }", "extract.a", "put it in quotes")]
     [InlineData("extract: { a: { css: 'a[' } }", "extract.a.css", "use a CSS selector")]
     [InlineData("extract: { a: { json: $.a, attribute: b } }", "extract.a.attribute", "belongs to css")]

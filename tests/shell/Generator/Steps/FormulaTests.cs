@@ -49,11 +49,11 @@ public sealed class FormulaTests
     }
 
     [Theory]
-    [InlineData("md5(n)", "'md5' is no function; use body, base64,")]
+    [InlineData("md5(n)", "'md5' is not a function; use body, base64,")]
     [InlineData("slice(n)", "write slice(value, from, to?)")]
     [InlineData("(n + 1", "character 7 must be a closing )")]
     [InlineData("n > 1", "compare outside of the placeholder")]
-    [InlineData("n-1", "a minus needs blanks")]
+    [InlineData("n-1", "a minus needs spaces")]
     [InlineData("hex(wort)", "did you mean word?")]
     [InlineData("hex(${n})", "write names without ${}")]
     [InlineData("word * 2", "'*' needs two numbers")]

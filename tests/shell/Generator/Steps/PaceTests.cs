@@ -85,7 +85,7 @@ public sealed class PaceTests
         var stats = target.RunJob(Job("2s", steps, vus: 3));
 
         Assert.Equal(
-            ["the load ended in the middle of a run, whose later steps were not sent (3 times)"],
+            ["the load ended in the middle of an iteration, whose later steps were not sent (3 times)"],
             stats.Notes.Select(note => note.Sentence));
     }
 

@@ -168,7 +168,7 @@ public sealed class CurlCommandTests
 
         Assert.Equal(0, converted.Code);
         Assert.Contains("# left out --retry, which a job file does not have", File.ReadLines(output));
-        Assert.Contains(File.ReadLines(output), line => line.Contains("# curl has no time limit"));
+        Assert.Contains(File.ReadLines(output), line => line.Contains("# curl has no timeout"));
         Assert.Equal([0xFF], File.ReadAllBytes(Path.Combine(replays.Folder, "a-body-1.bin")));
         Assert.Equal(0, (await CliProcess.RunAsync("validate", output)).Code);
     }

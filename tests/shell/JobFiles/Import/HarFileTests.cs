@@ -31,7 +31,7 @@ public sealed class HarFileTests
             [
                 "left out 1 request for static files (/logo.png)",
                 "left out 1 request to other hosts (http://ads.test); add --host HOST to keep those of one",
-                "left out 1 request that got no answer (/late)",
+                "left out 1 request that got no response (/late)",
                 "requests to http://shop.test go to ${TARGET}: run the job with --target URL",
             ],
             job.Notes);

@@ -67,7 +67,7 @@ public sealed class GateSloTests
         Assert.Equal(
             [
                 $"east: {Pay}: p50 1.0 ms, p95 900.0 ms, p99 900.0 ms of 100 requests",
-                "east: http://shop.test:80 answers slower here than in other datacenters",
+                "east: http://shop.test:80 responds slower here than in other datacenters",
             ],
             status.Job.Slo);
         Assert.Equal(status.Job.Slo, explained.Job.Status.Slo);
