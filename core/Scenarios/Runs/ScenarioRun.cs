@@ -187,7 +187,8 @@ public sealed class ScenarioRun
 
     private void NoteEmptyValues()
     {
-        var isNoted = false;
+        // A preview extracts nothing.
+        var isNoted = _program.Scenario.StandInValue is not null;
         foreach (var (slot, _, missing) in Current.Needs)
         {
             if (_known.ExtractedAt[slot] > 0) continue;

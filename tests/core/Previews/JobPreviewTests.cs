@@ -26,6 +26,13 @@ public sealed class JobPreviewTests
     }
 
     [Fact]
+    public void An_extracted_value_is_not_called_empty() => Assert.Empty(Preview(
+        """
+        "vus": 1, "iterations": 2,
+        "steps": [{ "url": "${TARGET}/", "extract": { "id": "$.id" } }, { "url": "${TARGET}/${id}" }]
+        """).Notes);
+
+    [Fact]
     public void A_rate_needs_more_users_than_maxVus_allows()
     {
         var workflow = Preview($""" "rate": 100, "maxVus": 5, "duration": "2s", {Plain} """);
