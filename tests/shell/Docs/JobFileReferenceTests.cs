@@ -6,7 +6,6 @@ using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.JobFiles;
 using Hyperscale.Det.Shell.Workloads;
-using Hyperscale.Det.Tests.Shell.Cli;
 using Hyperscale.Det.Tests.Shell.JobFiles;
 using Hyperscale.Det.Tests.Shell.Json;
 using Hyperscale.Det.Wire;
@@ -27,15 +26,8 @@ public sealed class JobFileReferenceTests
     [Fact]
     public void The_tables_and_the_schema_are_those_of_the_declarations()
     {
-        IsWritten("job-file.md", FieldTables.In(Page.Text));
-        IsWritten("job-file.schema.json", JobSchema.Write());
-
-        static void IsWritten(string name, string text)
-        {
-            var path = Path.Combine(Examples.Directory, "../docs", name);
-            if (Environment.GetEnvironmentVariable("UPDATE_MANUAL") == "1") File.WriteAllText(path, text);
-            Assert.True(File.ReadAllText(path) == text, $"Run this test with UPDATE_MANUAL=1 for {name}");
-        }
+        Manual.Has("job-file.md", FieldTables.In(Page.Text));
+        Manual.Has("job-file.schema.json", JobSchema.Write());
     }
 
     [Fact]
