@@ -40,9 +40,13 @@ internal static partial class BriefResult
         .. Enumerable.Range(4, 13).Reverse().Select(steps => Narrow with { StepsMax = steps }),
     ];
 
-    /// <summary>The planned load. The share of each datacenter goes if the line is too long.</summary>
-    public static string LoadLine(string load) =>
-        $"load: {load}" is { Length: <= WidthMax } line ? line : $"load: {ShareOfEach().Replace(load, "")}";
+    /// <summary>The planned load. A line that is too long loses the words that say least.</summary>
+    public static string LoadLine(string load)
+    {
+        var line = $"load: {load}";
+        if (line.Length > WidthMax) line = ShareOfEach().Replace(line, "");
+        return line.Length > WidthMax ? line.Replace(" on the target", "", StringComparison.Ordinal) : line;
+    }
 
     /// <param name="linesAfter">How many lines the caller adds before the conclusion.</param>
     /// <param name="isLoadTold">Whether the command has printed the planned load before the job.</param>

@@ -167,7 +167,7 @@ public sealed class PortableTests : IDisposable
         List<JobNote> notes = [];
 
         Assert.NotNull(LocalJob.Open(job).Check(null, [], notes));
-        Assert.Equal(hasNote, notes.Any(note => note.Message.Contains($"{name} has the line ends")));
+        Assert.Equal(hasNote, notes.Any(note => note.Message.Contains($"{name} has Windows line endings")));
     }
 
     [Fact]
