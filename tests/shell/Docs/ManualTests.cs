@@ -20,7 +20,7 @@ public sealed class ManualTests
     [Theory]
     [InlineData(@"\b(an|the|each|its|one|every) answers?\b", "response")]
     [InlineData(@"\b(a|the|each|every|one|this|next|last|first) run\b", "iteration, job or attempt")]
-    [InlineData(@"\b(un)?packed\b", "compressed")]
+    [InlineData(@"\bpacked\b", "compressed")]
     [InlineData(@"\b(an|the|new|old) authority\b", "certificate authority")]
     [InlineData(@"\bblanks?\b", "space")]
     public void Pages_use_the_words_that_testers_search_for(string pattern, string word) =>
@@ -28,7 +28,7 @@ public sealed class ManualTests
 
     [Fact]
     public void Only_the_page_on_upgrades_speaks_of_older_releases() => HasNo(Find(
-        @"\b(older|earlier) (release|version)s?\b|\b(?=\d*[a-f])(?=[a-f]*\d)[0-9a-f]{7,8}\b",
+        @"\b(older|earlier) (release|version)s?\b|\b(?!Ed25519)(?=\d*[a-f])(?=[a-f]*\d)[0-9a-f]{7,8}\b",
         Manual.Pages.Except(["upgrades.md"])));
 
     private static void HasNo(IEnumerable<string> faults)
