@@ -37,6 +37,15 @@ public sealed class StepJobsTests
             (users.Vus, users.Ramp, users.Duration));
     }
 
+    [Fact]
+    public void Users_read_iterations_where_the_JSON_has_runs()
+    {
+        var jobs = new StepJobs(Read(Scenario("'rate': 5", "'think': 1", "'think': 1")), Length);
+
+        Assert.Equal(
+            ("runs/s", "1 iteration/s", "2 iterations/s"), (jobs.Unit, jobs.Described(1), jobs.Described(2)));
+    }
+
     [Theory]
     [InlineData("'rate': 5", 32, 42)]
     [InlineData("'vus': 5", 37, 72)]
