@@ -8,6 +8,9 @@ namespace Hyperscale.Det.Nodes.Manager;
 [Fingerprinted]
 internal sealed partial class AttemptTrack
 {
+    // A process that a signal ends has this exit code plus the signal's number.
+    private const int SignalExitCode = 128;
+
     /// <summary>Whether the worker is known to have it.</summary>
     public bool IsAccepted { get; set; }
 
@@ -64,7 +67,10 @@ internal sealed partial class AttemptTrack
             return !isTold || outcome is { State: not AttemptState.Failed, ExitCode: not null }
                 ? Duration.Shorter(now - StartedAt, order.Duration)
                 : Duration.Zero;
-        if (isTold && (!isHttp || stats.Ran == Duration.Zero)) return Duration.Zero;
+        // A load without numbers has not begun, unless it was killed before its first report.
+        var isKilled = outcome is { State: AttemptState.KilledByGuard }
+            or { State: AttemptState.Failed, ExitCode: > SignalExitCode };
+        if (isTold && (!isHttp || (stats.Ran == Duration.Zero && !isKilled))) return Duration.Zero;
         // Numbers are up to one interval old when they are sent.
         var silence = ProgressPace.IntervalOf(order.Part.Count) + (isTold ? Duration.Zero : now - ReportedAt);
         var covered = (order.WarmUp ?? Duration.Zero) + stats.Ran;

@@ -220,7 +220,7 @@ public sealed record MissingLoadJson(
 /// <param name="Missing">Datacenters that were chosen and have not reported.</param>
 /// <param name="PlannedRequests">Arrivals that the job's open models are to start; null when it has
 /// none.</param>
-/// <param name="DoneRequests">Requests that the last attempts of these workflows made; null if that is
+/// <param name="DoneRequests">Requests of these workflows, without the repeated ones; null if that is
 /// unknown.</param>
 public sealed record CoverageJson(
     int Slots,

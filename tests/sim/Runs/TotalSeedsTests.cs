@@ -18,6 +18,9 @@ public sealed class TotalSeedsTests
     [Fact]
     public void A_cluster_without_retries_accepts_no_job_that_must_move() => Passes(700_830);
 
+    [Fact]
+    public void A_load_that_is_killed_before_its_first_report_is_unknown() => Passes(810_479);
+
     private static void Passes(ulong seed) =>
         Assert.Null(PlanRunner.Run(PlanGenerator.Generate(seed, Profile.Named("totals")!)).Failure);
 }
