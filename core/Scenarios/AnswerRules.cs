@@ -42,7 +42,8 @@ public abstract partial record AnswerSource
 {
     private AnswerSource() { }
 
-    [JobField(0, Seen.ByOwner, "The value at this [JSON path](responses.md#json-paths)", Example = "'$.token'")]
+    [JobField(0, Seen.ByOwner, "The value at this [JSON path](responses.md#json-paths)",
+        Example = "'$.token'")]
     private string? WrittenJson => this is Json or JsonQuery ? Written : null;
 
     [JobField(5, Seen.ByOwner, "The text of the element for this [CSS selector](responses.md#css-selectors)",

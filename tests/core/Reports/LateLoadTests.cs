@@ -43,7 +43,9 @@ public sealed class LateLoadTests
         var (whole, place) = (job.Workflows[0].Duration, Duration.FromSeconds(10));
         var moved = new MovedPart(1, 1, [new(ResumePoint.Start with { Place = place }, false, 50)]);
         SlotStatus[] slots =
-            [Slot(0, 0, whole), Slot(1, 0, place, silence), Slot(2, 30, whole - place) with { Moved = moved }];
+        [
+            Slot(0, 0, whole), Slot(1, 0, place, silence), Slot(2, 30, whole - place) with { Moved = moved },
+        ];
 
         return JobReport.Of(new JobStatus(default, job, JobState.Completed, "", 0, default, null, slots)
         {

@@ -49,11 +49,8 @@ public sealed partial class DatacenterRouting
     private static RoutingRequest RequestOf(JobSpec spec, int cores)
     {
         var (count, preferred, only) = spec.Datacenters.AtStart();
-        var targets = RequestsOf(spec.Workflows).Select(RequestName.TargetOf);
-        return new(count, cores, preferred, only, [.. targets.Distinct(StringComparer.Ordinal)])
-        {
-            HasSlo = spec.Slo is not null,
-        };
+        var hosts = RequestsOf(spec.Workflows).Select(RequestName.TargetOf).Distinct(StringComparer.Ordinal);
+        return new(count, cores, preferred, only, [.. hosts]) { HasSlo = spec.Slo is not null };
     }
 
     /// <summary>The health signals of a datacenter now. Changes nothing.</summary>

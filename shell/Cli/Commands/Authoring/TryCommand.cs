@@ -30,9 +30,9 @@ internal static class TryCommand
         var command = new DescribedCommand("try", "Send a job's requests once and show each step", """
             One user goes once through the steps of each workflow of kind http, with the code that makes the
             load, and without a cluster. The command prints one line for each step. For a step that fails, it
-            prints the request, the response, each check and a curl command. --verbose prints every request and
-            response in full, and what was extracted. The job's before steps come first, and its after steps
-            last.
+            prints the request, the response, each check and a curl command. --verbose prints every request
+            and response in full, and what was extracted. The job's before steps come first, and its after
+            steps last.
 
             The output has passwords and cookies as they were sent; only secret variables are shown as ***.
             The exit code is 6 if a step failed. If the job uses ${TARGET} and there is no --target, the
