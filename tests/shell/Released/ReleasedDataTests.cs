@@ -203,16 +203,19 @@ public sealed class ReleasedDataTests : IDisposable
     }
 
     [Fact]
-    public async Task Data_of_format_12_opens_with_the_shares_of_a_total_that_may_move()
+    public async Task Data_of_format_12_opens_with_the_shares_of_a_total_and_a_moved_part()
     {
         await using var cluster = await OpenAsync(
             "data-format-12.tgz", TestCluster.Small with { Gates = 1, Datacenters = 2 });
 
         var jobs = Assert.IsType<ClientResponse.Jobs>(
             await cluster.AskAsync(new ClientRequest.ListJobs(10, false))).List;
-        var status = await cluster.EndOf(Assert.Single(jobs).Id);
+        var status = await cluster.EndOf(jobs[1].Id);
+        var moved = await cluster.EndOf(jobs[0].Id);
 
         Assert.True(status.Spec.Datacenters.MovesOnLoss);
+        Assert.Equal(new ShareJson("dc-a", 50, "dc-b", IsLost: false, 24, 24), ShareJson.In(moved)![2]);
+        Assert.Equal(80, JobReport.Of(moved).Totals.Requests);
         Assert.Equal(
             [("dc-a", 70m, 14L), ("dc-b", 30m, 6L)],
             ShareJson.In(status)!.Select(share => (share.Datacenter, share.Percent, share.Requests)));
