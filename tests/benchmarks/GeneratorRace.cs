@@ -43,7 +43,7 @@ internal sealed class GeneratorRace(OwnGenerator own, Nginx nginx, Goals goals, 
         new("https", "HTTPS", server => server.Tls),
         new("many", "HTTPS, 1,000 connections", server => server.Tls, Users: 1000, TurnMs: 250, Start: 6),
         new("http2", "HTTP/2 with TLS", server => server.Http2, Peer: "h2load"),
-        new("large", "HTTPS, answers of 100 kB", server => $"{server.Tls}large"),
+        new("large", "HTTPS, responses of 100 kB", server => $"{server.Tls}large"),
         new("new", "new TLS connections", server => $"{server.TlsWithoutTickets}close", TurnMs: 500),
         new("resumed", "the same with session tickets", server => $"{server.Tls}close", TurnMs: 500),
     ];

@@ -30,13 +30,16 @@ internal sealed class JoinOptions
     };
 
     private readonly Option<int> _cores = OptionParsers.Whole(
-        "--cores", 1, JobLimits.CoresMax, Environment.ProcessorCount, "Cores that a joined worker offers");
+        "--cores", 1, JobLimits.CoresMax, 0, "Cores that a joined worker offers [default: all of the host]");
 
     private readonly Option<string?> _http = new("--http")
     {
         HelpName = "ADDRESS",
         Description = "Where a joined worker serves /metrics and /readyz, such as 0.0.0.0:8401",
     };
+
+    // The manual is made from the help, so that must not name the cores of one machine.
+    public JoinOptions() => _cores.DefaultValueFactory = null;
 
     public IReadOnlyList<Option> All => [_gates, _token, _name, _cores, _http];
 
@@ -60,7 +63,8 @@ internal sealed class JoinOptions
             ?? throw Usage("the join token is not valid; use one of 101 characters that begins with hsj_");
         // Commands of jobs can have the worker's user. Its key and its token are only in its memory.
         Os.Process.HideMemory();
-        var fields = new JsonObject { ["cores"] = parsed.GetValue(_cores) };
+        var cores = parsed.GetResult(_cores) is null ? Environment.ProcessorCount : parsed.GetValue(_cores);
+        var fields = new JsonObject { ["cores"] = cores };
         if (parsed.GetValue(_http) is { } http) fields["httpListen"] = http;
         return new JoinWish(gates, token, parsed.GetValue(_name) ?? Environment.MachineName, fields);
     }

@@ -26,7 +26,7 @@ internal static class NodeCommand
         var journal = new Option<string?>("--journal")
         {
             HelpName = "FILE",
-            Description = "Record the node's inputs for a bug report; they contain the secrets of jobs",
+            Description = "Record the node's inputs for a bug report; they contain whole jobs",
         };
         var journalMax = OptionParsers.Whole(
             "--journal-max", 1, 1_000_000, 1024, "Stop recording when the journal has this many MiB");
