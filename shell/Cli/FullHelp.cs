@@ -20,11 +20,11 @@ internal sealed class FullHelp(HelpAction usual, IReadOnlyList<CommandGroup> gro
 
     internal static readonly IReadOnlyList<(string Name, string? Meaning)> Variables =
     [
-        ("HYPERSCALE_GATE", "URLs of gates, with commas between them; 'run' and 'limit' need --gate"),
+        ("HYPERSCALE_GATE", "A cluster's gates, which take jobs: URL,URL. 'run' and 'limit' ignore it"),
         ("HYPERSCALE_TOKEN", "Your token, if the gates ask for one"),
         ("HYPERSCALE_CA", "File with the certificate authority of the gates"),
         ("NO_COLOR", "If set, there are no colors"),
-        ("XDG_STATE_HOME", "Where 'submit' and 'limit' keep their keys; ~/.local/state by default"),
+        ("XDG_STATE_HOME", "Where idempotency keys are kept; ~/.local/state by default"),
     ];
 
     private const string Start = """

@@ -83,7 +83,7 @@ internal static class ComparisonView
     private static string Word(ChangeVerdict verdict) => verdict switch
     {
         ChangeVerdict.Worse => "different: worse",
-        ChangeVerdict.Tolerated => "different: within tolerance and noise",
+        ChangeVerdict.Tolerated => "different: tolerated",
         ChangeVerdict.Better => "different: better",
         ChangeVerdict.WithinNoise => "within noise",
         ChangeVerdict.Unknown => "too short to tell",

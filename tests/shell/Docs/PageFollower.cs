@@ -56,6 +56,7 @@ internal sealed class PageFollower : IAsyncDisposable
     private void Save(string text)
     {
         text = Regex.Replace(text, @"duration: \d+[smh]", "duration: 3s");
+        text = Regex.Replace(text, @"warmUp: \w+", "warmUp: 1s");
         text = Regex.Replace(text, @"Ms < \d+", "Ms < 60000") + "\n";
         var words = text.Split('\n')[0].Split(' ');
         if (words is [_, "add", "to", var name]) File.AppendAllText(Path.Combine(Folder, name), text);

@@ -27,8 +27,8 @@ internal sealed class RecipeTarget : IAsyncDisposable
     /// <summary>The bodies of its responses.</summary>
     public ConcurrentQueue<string> Log { get; } = new();
 
-    /// <summary>Whether it fails as such APIs do: within a response of status 200.</summary>
-    public bool IsBroken { get; init; }
+    /// <summary>Replaces a part of its responses, which keep the status 200.</summary>
+    public (string Good, string Bad)? Fault { get; init; }
 
     public async Task<string> StartAsync()
     {
@@ -48,6 +48,7 @@ internal sealed class RecipeTarget : IAsyncDisposable
     private async Task RespondAsync(HttpContext context)
     {
         var body = await BodyForAsync(context.Request);
+        if (Fault is var (good, bad)) body = body?.Replace(good, bad, StringComparison.Ordinal);
         context.Response.StatusCode = body is null ? 400 : 200;
         context.Response.ContentType = body is ['{', ..] ? "application/json" : "text/event-stream";
         Log.Enqueue(body ?? "refused");
@@ -73,13 +74,13 @@ internal sealed class RecipeTarget : IAsyncDisposable
             ["PUT", "photos", _] when await IsPhotoAsync(request.Body) => """{"stored":true}""",
             ["POST", "graphql"] when json!["variables"] is null => """{"data":{"products":[{"id":"p7"}]}}""",
             ["POST", "graphql"] when (string?)json["variables"]!["id"] == "p7" =>
-                IsBroken ? """{"errors":[{"message":"no"}]}""" : """{"data":{"addToCart":{"total":1}}}""",
+                """{"data":{"addToCart":{"total":1}}}""",
             ["POST", "v1", "chat", "completions"] when auth == "Bearer your-key" && (bool)json!["stream"]! =>
-                Token + Token + (IsBroken ? "" : "data: [DONE]\n\n"),
+                Token + Token + "data: [DONE]\n\n",
             _ => null,
         };
     }
 
     private string StateOf(string export) =>
-        _polls.AddOrUpdate(export, 1, (_, polls) => polls + 1) < 2 ? "running" : IsBroken ? "failed" : "done";
+        _polls.AddOrUpdate(export, 1, (_, polls) => polls + 1) < 2 ? "running" : "done";
 }

@@ -56,12 +56,14 @@ public sealed class RecipeTests
     }
 
     [Theory]
-    [InlineData("polling", "failed")]
-    [InlineData("graphql", "errors")]
-    [InlineData("llm-streams", "delta")]
-    public async Task A_recipe_notices_a_failure_with_status_200(string recipe, string last)
+    [InlineData("polling", "done", "failed")]
+    [InlineData("graphql", "1}}", "1}},\"errors\":[{}]")]
+    [InlineData("graphql", "{\"data\":{\"addToCart", "<html>")]
+    [InlineData("llm-streams", "[DONE]", "{}")]
+    [InlineData("llm-streams", "\"a\"", "\"\"")]
+    public async Task A_recipe_notices_a_failure_with_status_200(string recipe, string good, string bad)
     {
-        await using var target = new RecipeTarget { IsBroken = true };
+        await using var target = new RecipeTarget { Fault = (good, bad) };
         await using var reader = new PageFollower();
         reader.Target = await target.StartAsync();
 
@@ -69,6 +71,6 @@ public sealed class RecipeTests
             .Replace("hyperscale run", "hyperscale try", StringComparison.Ordinal)
             .Replace("api.example", "api.example # exit code 6", StringComparison.Ordinal));
 
-        Assert.Contains(last, target.Log.Last(), StringComparison.Ordinal);
+        Assert.Contains(bad, target.Log.Last(), StringComparison.Ordinal);
     }
 }
