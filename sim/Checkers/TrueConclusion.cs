@@ -52,7 +52,7 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
         }
 
         if (TotalPlans.HasOneLoss(World.Plan) && report.Conclusion == JobConclusion.Passed) CameInTime(job);
-        if (runs.TrueForAll(run => run.Attempts == 1)) LacksNoMore(job, report);
+        if (TotalPlans.HasOneLoss(World.Plan)) SkipsNothingKnown(job);
         var isWhole = !job.IsRestored && job.Slots[^1].Moved is null
             && runs.TrueForAll(run => run is { Attempts: 1, Stats.Requests: > 0 });
         // A real load can lack runs for reasons of its own.
@@ -64,17 +64,12 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
     }
 
     // A move must not call the iterations missing that the result has.
-    private void LacksNoMore(JobStatus job, JobReport report)
+    private void SkipsNothingKnown(JobStatus job)
     {
-        if (!TotalPlans.HasOneLoss(World.Plan) || job.Spec.BestEffort is not null) return;
-        foreach (var missing in report.Missing.Where(one => one.Cause == MissingCause.Unfinished))
-        {
-            var workflow = job.Spec.Workflows.First(one => one.Name == missing.Workflow);
-            if (workflow is not { Rate: null, Iterations: { } each }) continue;
-            var made = report.Workflows.First(row => row.Workflow == workflow.Name).Requests;
-            Require(missing.Millionths <= 1_000_001 - (made * 1_000_000 / each / job.Spec.Datacenters.Copies),
-                $"{job.Id} has {made} iterations, and says that {missing.Text}");
-        }
+        foreach (var (workflow, moved) in job.Spec.Workflows.Zip(job.Slots[^1].Moved?.Workflows ?? []))
+            Require(workflow.Iterations is null || moved.Start.Done - moved.Start.Skipped >= moved.Requests,
+                $"{job.Id} skips {moved.Start.Skipped} of {moved.Start.Done} iterations, and has "
+                + $"{moved.Requests} of them");
     }
 
     // A part that makes up for its pause later is not the total.

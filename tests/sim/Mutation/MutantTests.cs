@@ -1,6 +1,7 @@
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Load.Runs;
 using Hyperscale.Det.Sim.Mutation;
+using Hyperscale.Det.Sim.Profiles;
 using Hyperscale.Det.Sim.Runs;
 using Hyperscale.Det.Sim.Small;
 using Microsoft.CodeAnalysis;
@@ -44,6 +45,11 @@ public sealed class MutantTests
             MutantShelf.All,
             mutant => Assert.All(mutant.Checkers, checker => Assert.Contains(checker, names)));
     }
+
+    [Fact]
+    public void Every_mutant_names_a_profile_that_exists() => Assert.All(
+        MutantShelf.All.Select(mutant => mutant.Profile).OfType<string>(),
+        profile => Assert.NotNull(AllProfiles.Named(profile)));
 
     [Fact(Explicit = true)]
     public void Nearly_all_mutants_compile_into_one_core_whose_switches_work()
