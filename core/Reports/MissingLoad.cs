@@ -71,8 +71,9 @@ public sealed record MissingLoad(
         }
 
         var unknown = main.Count(gap => gap.Cause == MissingCause.Unknown);
-        var (upTo, what) = unknown == 0 ? ("", "was not sent")
-            : ("up to ", unknown == main.Count ? "is unknown" : "was not sent or is unknown");
+        var unsent = main.Exists(gap => gap.Cause == MissingCause.Late) ? "not sent on time" : "not sent";
+        var (upTo, what) = unknown == 0 ? ("", $"was {unsent}")
+            : ("up to ", unknown == main.Count ? "is unknown" : $"was {unsent} or is unknown");
         var text = $"{upTo}{Percent(share)} of the load of workflow '{workflow}' {what}: "
             + string.Join(", and ", main.Select(gap => gap.Text));
         return new MissingLoad(workflow, share, main[0].Cause, text, isTolerated);
@@ -108,7 +109,7 @@ public sealed record MissingLoad(
             .. steps is null ? [] : OfFailedRuns(steps, limits),
             OfUnknown(job, runs, isRestored),
             new(Math.Max(0, Share(late, all) - Math.Max(silence, skipped)), MissingCause.Late,
-                "the part of a lost datacenter came only later"),
+                "the part of a lost datacenter came later"),
             .. NeverRan(workflow, runs, steps).Select(text => new Gap(Whole, MissingCause.NeverRan, text)),
         ];
     }

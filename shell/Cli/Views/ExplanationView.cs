@@ -25,7 +25,7 @@ internal static class ExplanationView
         Screen.Draw(Slots(job.Slots), context);
         foreach (var line in SlotLines.Shares(job.Slots.Select(slot => slot.Share)))
             context.Out.WriteLine(Figures.Clean(line));
-        if (job.Waits.Count > 0) Screen.Draw(Waits(job.Waits, now), context);
+        if (job.Waits.Count > 0) Screen.Draw(Waits(job, now), context);
         var workflows = job.Slots
             .SelectMany(slot => slot.Workflows.Where(IsWorthTelling).Select(workflow => (slot, workflow)))
             .ToList();
@@ -38,7 +38,7 @@ internal static class ExplanationView
             if (workflow.Kill is { } kill) DrawKill($"{workflow.Workflow} in {place}", kill, context);
         }
 
-        if (job.RetryBudget.Grants.Count > 0) Screen.Draw(Grants(job.RetryBudget.Grants), context);
+        if (job.RetryBudget.Grants.Count > 0) Screen.Draw(Grants(job), context);
         if (job.Routing.Count > 0) context.Out.WriteLine("datacenters: as they were at the submission");
         foreach (var line in job.Routing) context.Out.WriteLine(Figures.Clean($"  {line}"));
         DrawSlo(job.Slo, context);
@@ -144,11 +144,11 @@ internal static class ExplanationView
         _ => "descriptors",
     };
 
-    private static Sheet Waits(IReadOnlyList<WaitJson> waits, WallTime now) => new(
+    private static Sheet Waits(ExplanationJson job, WallTime now) => new(
         [new("slot"), new("workflow"), new("waits for"), new("since"), new("until"), new("reason")],
-        waits.Select(wait => (IReadOnlyList<string>)
+        job.Waits.Select(wait => (IReadOnlyList<string>)
         [
-            SlotLines.Place(wait.Slot, wait.Datacenter),
+            Place(job, wait.Slot, wait.Datacenter),
             wait.Workflow ?? Figures.None,
             wait.For,
             wait.Since is { } since ? Since(since, now) : Figures.None,
@@ -156,16 +156,19 @@ internal static class ExplanationView
             wait.Reason.Length > 0 ? wait.Reason : Figures.None,
         ]));
 
-    private static Sheet Grants(IReadOnlyList<GrantJson> grants) => new(
+    private static Sheet Grants(ExplanationJson job) => new(
         [new("retry granted to"), new("workflow"), new("attempt", IsNumber: true), new("cause")],
-        grants.Select(grant => (IReadOnlyList<string>)
+        job.RetryBudget.Grants.Select(grant => (IReadOnlyList<string>)
         [
-            SlotLines.Place(grant.Slot, grant.Datacenter), grant.Workflow, Figures.Count(grant.Attempt),
+            Place(job, grant.Slot, grant.Datacenter), grant.Workflow, Figures.Count(grant.Attempt),
             grant.Cause,
         ]));
 
     private static string Place(SlotExplanationJson slot) =>
         SlotLines.Place(slot.Slot, slot.Datacenter, slot.Share);
+
+    private static string Place(ExplanationJson job, int slot, string datacenter) =>
+        SlotLines.Place(slot, datacenter, job.Slots.FirstOrDefault(one => one.Slot == slot)?.Share);
 
     // Clocks differ: what began a moment ahead of this one began now.
     private static string Since(WallTime since, WallTime now) =>

@@ -23,6 +23,7 @@ public sealed class LateLoadTests
 
         var missing = Assert.Single(report.Missing);
         Assert.Equal((MissingCause.Late, millionths), (missing.Cause, missing.Millionths));
+        Assert.Contains("was not sent on time", missing.Text, StringComparison.Ordinal);
         Assert.Equal(expected, report.Conclusion);
     }
 

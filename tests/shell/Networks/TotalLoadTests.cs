@@ -32,7 +32,9 @@ public sealed class TotalLoadTests(ITestOutputHelper output)
             await node.KillAsync();
         await Task.Delay(TimeSpan.FromSeconds(38), TestContext.Current.CancellationToken);
         await cluster.Network.HealAsync();
-        output.WriteLine((await cluster.RunAsync("explain", job)).Out);
+        var explained = (await cluster.RunAsync("explain", job)).Out;
+        output.WriteLine(explained);
+        Assert.Matches(@"\(for dc-b\) +get +running", explained);
         await WaitFor.TrueAsync(() => target.SilentFor > TimeSpan.FromSeconds(3));
         output.WriteLine((await cluster.RunAsync("watch", job)).Out);
 
