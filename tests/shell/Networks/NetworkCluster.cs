@@ -15,9 +15,11 @@ internal sealed class NetworkCluster : IAsyncDisposable
     public const int Rate = 10;
 
     private readonly List<NetworkNode> _nodes = [];
+    private readonly string? _firstProgram;
     private string _token = "";
 
-    private NetworkCluster(TestNetwork network) => Network = network;
+    private NetworkCluster(TestNetwork network, string? firstProgram) =>
+        (Network, _firstProgram) = (network, firstProgram);
 
     public TestNetwork Network { get; }
 
@@ -37,9 +39,15 @@ internal sealed class NetworkCluster : IAsyncDisposable
 
     /// <summary>Makes the hosts, files and data directories. No node runs yet.</summary>
     /// <param name="managers">In each datacenter.</param>
-    public static async Task<NetworkCluster> CreateAsync(int gates, int managers, params string[] datacenters)
+    public static Task<NetworkCluster> CreateAsync(int gates, int managers, params string[] datacenters) =>
+        CreateOfBuildAsync(program: null, gates, managers, datacenters);
+
+    /// <param name="program">The build that makes the files and first runs the nodes; null for this one.
+    /// </param>
+    public static async Task<NetworkCluster> CreateOfBuildAsync(
+        string? program, int gates, int managers, params string[] datacenters)
     {
-        var cluster = new NetworkCluster(await TestNetwork.CreateAsync());
+        var cluster = new NetworkCluster(await TestNetwork.CreateAsync(), program);
         try
         {
             for (var i = 1; i <= gates; i++) await cluster.AddAsync($"gate-{i}", "gate", "");
@@ -71,7 +79,7 @@ internal sealed class NetworkCluster : IAsyncDisposable
     /// <param name="variables">Settings of every node, each as NAME=VALUE.</param>
     public async Task StartAsync(params string[] variables)
     {
-        await Task.WhenAll(_nodes.Select(node => node.StartAsync(variables)));
+        await Task.WhenAll(_nodes.Select(node => node.StartAsync(variables, _firstProgram)));
         await WaitForCoresAsync();
     }
 
@@ -125,11 +133,17 @@ internal sealed class NetworkCluster : IAsyncDisposable
     /// <summary>Submits a job whose files are in <see cref="Folder"/>, and gives its id.</summary>
     public async Task<string> SubmitAsync(string job)
     {
-        var file = Path.Combine(Folder, "job.json");
-        await File.WriteAllTextAsync(file, job);
-        var submitted = await RunAsync("submit", file, "--target", Target.Url);
+        await using var process = StartSubmitting(job);
+        var submitted = await process.EndAsync();
         Assert.True(submitted.Code == 0, submitted.Error);
         return submitted.Out.Trim();
+    }
+
+    public CliProcess StartSubmitting(string job)
+    {
+        var file = Path.Combine(Folder, "job.json");
+        File.WriteAllText(file, job);
+        return Start("submit", file, "--target", Target.Url);
     }
 
     /// <summary>Waits until a job has completed. Each request of its result must be in the target's log
@@ -173,9 +187,10 @@ internal sealed class NetworkCluster : IAsyncDisposable
         await SucceedAsync(["init", "--config", .. _nodes.Select(node => node.File)]);
     }
 
-    private static async Task<string> SucceedAsync(params string[] arguments)
+    private async Task<string> SucceedAsync(params string[] arguments)
     {
-        var ended = await CliProcess.RunAsync(arguments);
+        await using var process = Operator.Start([], arguments, _firstProgram);
+        var ended = await process.EndAsync();
         Assert.True(ended.Code == 0, ended.Error);
         return ended.Out;
     }

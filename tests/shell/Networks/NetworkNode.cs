@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Hyperscale.Det.Tests.Shell.Cli;
 
 namespace Hyperscale.Det.Tests.Shell.Networks;
@@ -19,6 +20,14 @@ internal sealed record NetworkNode(string Id, string Role, string Datacenter, Te
         await KillAsync();
         _process = Host.Start(variables ?? [], [Role, "--config", File], program);
         await _process.LineAsync("ready");
+    }
+
+    /// <summary>Asks it to end, and starts this build.</summary>
+    public async Task ReplaceAsync()
+    {
+        Process.Signal(PosixSignal.SIGTERM);
+        await Process.EndAsync();
+        await StartAsync();
     }
 
     /// <summary>Ends its processes at once, and gives their log to the test's output.</summary>
