@@ -33,5 +33,5 @@ export default function () {
 
   http.post(`${shop}/cart`, { product }, { headers });
   const payment = http.post(`${shop}/pay`, null, { headers });
-  check(payment, { 'is paid': (answer) => answer.json('account') === user });
+  check(payment, { 'is paid': (response) => response.json('account') === user });
 }
