@@ -5,25 +5,54 @@ namespace Hyperscale.Det.Reports;
 
 /// <summary>The load that the target lacked at its planned time, because a part that moved lags behind the
 /// others. Two halves of a spike that come one after the other are no spike.</summary>
-internal static class LateLoad
+/// <param name="Millionths">Its share of the plan.</param>
+/// <param name="IsOfPeak">Whether the share is that of the highest stages.</param>
+internal readonly record struct LateLoad(int Millionths, bool IsOfPeak)
 {
-    private const int Steps = 1000;
+    // The plan is compared in so many pieces, and each stage in some at least.
+    private const int Pieces = 1000;
+    private const int PiecesOfStageMin = 8;
 
+    /// <summary>The highest stages are also judged by themselves, so that a long test cannot hide the loss of
+    /// a short spike.</summary>
     /// <param name="runs">Of one workflow.</param>
-    public static (Int128 Late, Int128 All) In(JobSpec job, WorkflowSpec workflow, List<WorkflowRun> runs)
+    public static LateLoad In(JobSpec job, WorkflowSpec workflow, List<WorkflowRun> runs)
     {
         var hasTimes = workflow is { Rate: not null } or { Vus: not null, Iterations: null };
         if (!hasTimes || job.Datacenters.Count == 1 || !runs.Exists(HasMoved)) return default;
         var began = runs.Min(run => run.Stats.Began?.UnixMilliseconds);
-        var (late, all) = (Int128.Zero, Int128.Zero);
-        foreach (var same in runs.GroupBy(run => (Part: run.Order!.LoadPart!.Index, run.Index)))
+        var parts = runs.GroupBy(run => (Part: run.Order!.LoadPart!.Index, run.Index)).ToList();
+        var weight = parts.Sum(part => (long)job.Datacenters.MillionthsOf(part.Key.Part));
+        var moved = parts.Where(part => part.Any(HasMoved)).Select(part => (
+            Weight: job.Datacenters.MillionthsOf(part.Key.Part),
+            Spans: SpansOf(workflow, part, began).ToList())).ToList();
+        var (late, due, share, worst) = (Int128.Zero, Int128.Zero, 0, 0);
+        foreach (var level in StagesOf(workflow).GroupBy(MeanOf).OrderByDescending(same => same.Key))
         {
-            var weight = job.Datacenters.MillionthsOf(same.Key.Part);
-            all += weight * Between(workflow, StartOf(workflow), workflow.Duration.Milliseconds);
-            if (same.Any(HasMoved)) late += weight * Lacking(workflow, [.. SpansOf(workflow, same, began)]);
+            foreach (var stage in level)
+            {
+                due += weight * Between(workflow, stage.From, stage.To);
+                foreach (var part in moved) late += part.Weight * Lacking(workflow, stage, part.Spans);
+            }
+
+            share = MissingLoad.Share(late, due);
+            worst = Math.Max(worst, share);
         }
 
-        return (late, all);
+        return new LateLoad(worst, IsOfPeak: worst > share);
+
+        Int128 MeanOf(Span stage) => Between(workflow, stage.From, stage.To) / (stage.To - stage.From);
+    }
+
+    private static IEnumerable<Span> StagesOf(WorkflowSpec workflow)
+    {
+        var (from, to) = (StartOf(workflow), 0L);
+        foreach (var length in workflow.Stages.Select(one => one.Duration).DefaultIfEmpty(workflow.Duration))
+        {
+            to += length.Milliseconds;
+            if (to > from) yield return new Span(from, to, Lag: 0);
+            from = Math.Max(from, to);
+        }
     }
 
     private static bool HasMoved(WorkflowRun run) => run.Order?.LoadPart is { HasMoved: true };
@@ -32,6 +61,8 @@ internal static class LateLoad
 
     private static IEnumerable<Span> SpansOf(WorkflowSpec workflow, IEnumerable<WorkflowRun> all, long? began)
     {
+        // Datacenters never begin at the same moment, and only the lag of a move counts.
+        began = all.Where(run => !HasMoved(run)).Min(run => run.Stats.Began?.UnixMilliseconds) ?? began;
         var place = StartOf(workflow);
         foreach (var run in all.OrderBy(run => run.Slot))
         {
@@ -41,12 +72,13 @@ internal static class LateLoad
         }
     }
 
-    private static Int128 Lacking(WorkflowSpec workflow, List<Span> spans)
+    private static Int128 Lacking(WorkflowSpec workflow, Span stage, List<Span> spans)
     {
-        var (end, lacking) = (workflow.Duration.Milliseconds, Int128.Zero);
-        for (var (from, step) = (StartOf(workflow), (end / Steps) + 1); from < end; from += step)
+        var pieces = Math.Max(PiecesOfStageMin, Pieces / Math.Max(1, workflow.Stages.Count));
+        var (step, lacking) = (((stage.To - stage.From) / pieces) + 1, Int128.Zero);
+        for (var from = stage.From; from < stage.To; from += step)
         {
-            var to = Math.Min(end, from + step);
+            var to = Math.Min(stage.To, from + step);
             var due = Between(workflow, from, to);
             foreach (var (first, last, lag) in spans)
                 due -= Between(workflow, Math.Max(from, first) - lag, Math.Min(to, last) - lag);

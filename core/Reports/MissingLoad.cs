@@ -74,7 +74,8 @@ public sealed record MissingLoad(
         var unsent = main.Exists(gap => gap.Cause == MissingCause.Late) ? "not sent on time" : "not sent";
         var (upTo, what) = unknown == 0 ? ("", $"was {unsent}")
             : ("up to ", unknown == main.Count ? "is unknown" : $"was {unsent} or is unknown");
-        var text = $"{upTo}{Percent(share)} of the load of workflow '{workflow}' {what}: "
+        var load = main.Exists(gap => gap.IsOfPeak) ? "peak load" : "load";
+        var text = $"{upTo}{Percent(share)} of the {load} of workflow '{workflow}' {what}: "
             + string.Join(", and ", main.Select(gap => gap.Text));
         return new MissingLoad(workflow, share, main[0].Cause, text, isTolerated);
     }
@@ -93,7 +94,7 @@ public sealed record MissingLoad(
         var steps = StepCounts.Of(workflow, runs);
         var unsent = runs.Select(run => run.Stats.Unsent).Aggregate(UnsentLoad.Merge);
         var (dropped, due) = (runs.Sum(run => run.Stats.Dropped), runs.Sum(run => run.DueIn(job)));
-        var (late, all) = LateLoad.In(job, workflow, runs);
+        var late = LateLoad.In(job, workflow, runs);
         // A lost datacenter's silence is unknown time, skipped iterations and late load, and counts once.
         var (silence, left) = (UnknownIn(job, runs, run => run.Moved is not null), OfRunsLeft(job, runs));
         var skipped = workflow.Iterations is null ? 0 : left.Millionths;
@@ -108,8 +109,8 @@ public sealed record MissingLoad(
             left with { Millionths = left.Millionths - Math.Min(silence, skipped) },
             .. steps is null ? [] : OfFailedRuns(steps, limits),
             OfUnknown(job, runs, isRestored),
-            new(Math.Max(0, Share(late, all) - Math.Max(silence, skipped)), MissingCause.Late,
-                "the part of a lost datacenter came later"),
+            new(Math.Max(0, late.Millionths - Math.Max(silence, skipped)), MissingCause.Late,
+                "the part of a lost datacenter came later") { IsOfPeak = late.IsOfPeak },
             .. NeverRan(workflow, runs, steps).Select(text => new Gap(Whole, MissingCause.NeverRan, text)),
         ];
     }
@@ -220,7 +221,7 @@ public sealed record MissingLoad(
                 && step.Checks.Count > 0));
 
     // Rounded up, so that a tolerance of 0% tolerates nothing.
-    private static int Share(Int128 part, Int128 all) =>
+    internal static int Share(Int128 part, Int128 all) =>
         part <= 0 || all <= 0 ? 0 : (int)Int128.Min(Whole, ((part * Whole) + all - 1) / all);
 
     private static string Percent(int millionths) => millionths < 1000
@@ -231,5 +232,7 @@ public sealed record MissingLoad(
     {
         /// <summary>Whether a threshold says how much of it the job accepts.</summary>
         public bool IsJudged { get; init; }
+
+        public bool IsOfPeak { get; init; }
     }
 }

@@ -22,6 +22,8 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
     // Shorter than the pause of a part, and no window ends in a spike.
     private static readonly Duration Window = Duration.FromSeconds(20);
 
+    private static readonly Duration Peak = Duration.FromSeconds(3);
+
     private readonly SortedKeys<JobId> _judged = [];
 
     // A manager takes the age of an attempt that it inherits from the wall clock.
@@ -72,7 +74,7 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
                 + $"{moved.Requests} of them");
     }
 
-    // A part that makes up for its pause later is not the total.
+    // A part that makes up for its pause later is not the total, and two halves of a spike are no spike.
     private void CameInTime(JobStatus job)
     {
         var (places, workflow) = (job.Spec.Datacenters, job.Spec.Workflows[0]);
@@ -85,13 +87,20 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
         var began = World.Processes.Of(job.Id, job.Slots[0].Datacenter)
             .Select(process => process.StartedAt).Append(times[0]).Min();
         var windows = times.CountBy(at => (at - began).Milliseconds / Window.Milliseconds);
-        var inTime = windows.Sum(one => Math.Min(one.Value, DueBefore(one.Key + 1) - DueBefore(one.Key)));
-        var planned = DueBefore(workflow.Duration.Milliseconds);
+        var inTime = windows.Sum(one => Math.Min(one.Value, DueIn(Window * one.Key, Window)));
+        var planned = DueIn(Duration.Zero, workflow.Duration);
         // A twentieth is tolerated, and workers begin at different times.
         Require(inTime >= planned * 0.935m, $"{job.Id} passes with {inTime} of {planned} runs in their time");
+        var peak = Enumerable.Range(0, (int)(workflow.Duration.Milliseconds / 1000))
+            .Max(second => DueIn(Duration.FromSeconds(second), Peak));
+        var busiest = times.Index().Max(first =>
+            times.Skip(first.Index).TakeWhile(at => at < first.Item + Peak).Count());
+        Require(busiest >= (peak * 0.9m) - 1, $"{job.Id} passes with {busiest} of {peak} runs at its peak");
 
-        decimal DueBefore(long window) => places.Copies * Math.Min(
-            Math.Ceiling(WithinTotal.AreaOf(workflow, Window * window)), workflow.Iterations ?? int.MaxValue);
+        decimal DueIn(Duration from, Duration length) => DueBefore(from + length) - DueBefore(from);
+
+        decimal DueBefore(Duration time) => places.Copies * Math.Min(
+            Math.Ceiling(WithinTotal.AreaOf(workflow, time)), workflow.Iterations ?? int.MaxValue);
     }
 
     private static int PartOf(JobStatus job, int slot) => job.Slots[slot].Moved?.Part ?? slot;

@@ -42,11 +42,13 @@ internal static class TotalPlans
         var rng = Rng.Stream(plan.Seed, "totals");
         List<string> names = [.. plan.Topology.Datacenters.Select(datacenter => datacenter.Name)];
         List<PlannedOperation> operations = [];
+        var isSmall = Rng.Stream(plan.Seed, "small spike").Chance(1, 2);
         for (var left = rng.Between(1, 2); left > 0; left--)
         {
+            Func<Dice, JsonNode> load = !HasOneLoss(plan) || left < 2 ? Load : isSmall ? SmallSpike : Spike;
             var job = new PlannedJob($"total-{left}", 1, [], [], null, null, null, Workflows: [])
             {
-                Written = Job(names, new Dice(rng.Next()), hasSpike: HasOneLoss(plan) && left == 2),
+                Written = Job(names, new Dice(rng.Next()), load),
                 Target = plan.Targets[0].Host,
             };
             var (index, key) = (operations.Count, rng.Chance(1, 2) ? job.Name : null);
@@ -82,17 +84,22 @@ internal static class TotalPlans
 
     private static Duration Later(Rng rng) => rng.Between(Second * 10, Second * 95);
 
-    private static LoadJob Job(List<string> datacenters, Dice dice, bool hasSpike)
+    private static LoadJob Job(List<string> datacenters, Dice dice, Func<Dice, JsonNode> load)
     {
         var job = dice.Json("""
             {'name':'total','seed':1,'variables':{'serial':{'counter':1},'uuid':{'uuid':true}}}
             """);
         job["datacenters"] = Places(datacenters, dice);
-        var workflows = job["workflows"] = new JsonArray(Workflow("first", dice, hasSpike));
+        var workflows = job["workflows"] = new JsonArray(Workflow("first", dice, load));
         if (dice.Pick(true, false)) workflows.AsArray().Add(Another(dice));
         if (dice.Between(1, 6) == 1) job["retryBudget"] = 1;
         if (dice.Between(1, 8) == 1)
-            job["bestEffort"] = dice.Json("{'minDcs':1,'waitForAll':true,'deadline':'8m'}");
+        {
+            var bestEffort = job["bestEffort"] = dice.Json("{'minDcs':1,'deadline':'8m'}");
+            // A job that moves must wait by itself.
+            if (job["datacenters"]!["onLoss"] is null) bestEffort["waitForAll"] = true;
+        }
+
         if (dice.Between(1, 8) == 1) job["after"] = dice.Json("[{'url':'${TARGET}/reset'}]");
         Dictionary<string, string> files = [];
         if (job.ToJsonString().Contains("${rows", StringComparison.Ordinal))
@@ -106,7 +113,7 @@ internal static class TotalPlans
 
         static JsonNode Another(Dice dice)
         {
-            var second = dice.Between(1, 3) > 1 ? Workflow("second", dice) : dice.Json(
+            var second = dice.Between(1, 3) > 1 ? Workflow("second", dice, Load) : dice.Json(
                 "{'name':'second','kind':'exec','duration':'5s','exec':{'command':['run']}}",
                 "{'name':'second','kind':'wrk','duration':'40s','vus':20,'tool':{'url':'${TARGET}/'}}");
             if (dice.Pick(true, false)) second["dependsOn"] = new JsonArray("first");
@@ -127,21 +134,29 @@ internal static class TotalPlans
         return places;
     }
 
-    private static JsonNode Workflow(string name, Dice dice, bool hasSpike = false)
+    private static JsonNode Workflow(string name, Dice dice, Func<Dice, JsonNode> load)
     {
-        var workflow = hasSpike ? Spike(dice) : dice.Json(
-            "{'rate':10,'duration':'60s'}", "{'rate':7.5,'duration':'12s'}",
-            "{'rate':10,'duration':'50s','warmUp':'8s'}", "{'rate':10,'duration':'70s','iterations':601}",
-            "{'rate':10,'duration':'40s','onRetry':'restart'}",
-            "{'stages':[{'duration':'20s','rate':12},{'duration':'40s','rate':3}]}",
-            "{'vus':17,'pace':'2s','duration':'60s','ramp':'20s'}",
-            "{'vus':13,'pace':'2s','duration':'90s','iterations':333}",
-            "{'pace':'2s','stages':[{'duration':'15s','vus':19},{'duration':'35s','vus':19}]}");
+        var workflow = load(dice);
         (workflow["name"], workflow["kind"], workflow["workers"]) = (name, "http", dice.Pick(1, 1, 2));
         var value = dice.Pick("", "${serial}", "${serial}", "${uuid}", "${rows.id}");
         workflow["http"] = new JsonObject { ["url"] = "${TARGET}/" + value, ["timeout"] = "1s" };
         return workflow;
     }
+
+    private static JsonNode Load(Dice dice) => dice.Json(
+        "{'rate':10,'duration':'60s'}", "{'rate':7.5,'duration':'12s'}",
+        "{'rate':10,'duration':'50s','warmUp':'8s'}", "{'rate':10,'duration':'70s','iterations':601}",
+        "{'rate':10,'duration':'40s','onRetry':'restart'}",
+        "{'stages':[{'duration':'20s','rate':12},{'duration':'40s','rate':3}]}",
+        "{'vus':17,'pace':'2s','duration':'60s','ramp':'20s'}",
+        "{'vus':13,'pace':'2s','duration':'90s','iterations':333}",
+        "{'pace':'2s','stages':[{'duration':'15s','vus':19},{'duration':'35s','vus':19}]}");
+
+    // The spike is little of this load, too.
+    private static JsonNode SmallSpike(Dice dice) => dice.Json("""
+        {'stages':[{'duration':'45s','rate':0.2},{'duration':0,'rate':20},{'duration':'3s','rate':20},
+          {'duration':0,'rate':0.2},{'duration':'40s','rate':0.2},{'duration':'320s','rate':8}]}
+        """);
 
     // The pause of a part is little of this time, and can be much of this load.
     private static JsonNode Spike(Dice dice) => dice.Json($$"""

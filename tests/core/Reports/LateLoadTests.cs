@@ -6,7 +6,8 @@ using Hyperscale.Det.Tests.Core.Jobs;
 
 namespace Hyperscale.Det.Tests.Core.Reports;
 
-/// <summary>One of two datacenters stops after 10 s, and its part goes on 20 s later.</summary>
+/// <summary>One of two datacenters begins a second after the other and stops after 10 s. Its part goes on
+/// 20 s later.</summary>
 public sealed class LateLoadTests
 {
     private const string Spike = "'stages': [{ 'duration': '40s', 'rate': 0 }, "
@@ -28,6 +29,33 @@ public sealed class LateLoadTests
     }
 
     [Theory]
+    [InlineData(40, "42.9% of the peak load", JobConclusion.Inconclusive)]
+    [InlineData(5, "less than 0.1% of the load", JobConclusion.Passed)]
+    public void A_long_test_does_not_hide_a_split_spike(int second, string words, JobConclusion expected)
+    {
+        var report = ReportOf(
+            $$"""
+            'stages': [{ 'duration': 0, 'rate': 10 }, { 'duration': '{{second}}s', 'rate': 10 },
+              { 'duration': 0, 'rate': 70 }, { 'duration': '2s', 'rate': 70 },
+              { 'duration': 0, 'rate': 10 }, { 'duration': '8h', 'rate': 10 }]
+            """,
+            silence: default);
+
+        Assert.StartsWith(words, report.Missing.Single().Text, StringComparison.Ordinal);
+        Assert.Equal(expected, report.Conclusion);
+    }
+
+    [Fact]
+    public void Short_ramps_do_not_make_a_long_test_inconclusive() => Assert.Equal(
+        JobConclusion.Passed,
+        ReportOf(
+            """
+            'stages': [{ 'duration': '20s', 'rate': 100 }, { 'duration': '10m', 'rate': 100 },
+              { 'duration': '20s', 'rate': 0 }]
+            """,
+            silence: default).Conclusion);
+
+    [Theory]
     [InlineData("'rate': 10, 'duration': '100s'", 20, 100_000)]
     [InlineData("'rate': 10, 'duration': '100s', 'iterations': 1000", 20, 400_000)]
     [InlineData(Spike, 40, 500_000)]
@@ -45,7 +73,7 @@ public sealed class LateLoadTests
         var moved = new MovedPart(1, 1, [new(ResumePoint.Start with { Place = place }, false, 50)]);
         SlotStatus[] slots =
         [
-            Slot(0, 0, whole), Slot(1, 0, place, silence), Slot(2, 30, whole - place) with { Moved = moved },
+            Slot(0, 0, whole), Slot(1, 1, place, silence), Slot(2, 31, whole - place) with { Moved = moved },
         ];
 
         return JobReport.Of(new JobStatus(default, job, JobState.Completed, "", 0, default, null, slots)
