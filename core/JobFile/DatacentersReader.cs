@@ -42,9 +42,11 @@ internal static class DatacentersReader
         return choice with { Shares = [] };
     }
 
-    /// <summary>The job, with the shortest <c>stopWithoutGate</c> if it moves and has none.</summary>
+    /// <summary>The job, with its shares in their order, and with the shortest <c>stopWithoutGate</c> if it
+    /// moves and has none.</summary>
     public static JobSpec Check(JobSpec job, JsonValue block)
     {
+        job = WithLargestShareFirst(job);
         var choice = job.Datacenters;
         foreach (var workflow in job.Workflows.Where(one => one is { Part.Index: 0, MakesLoad: true }))
         {
@@ -65,10 +67,23 @@ internal static class DatacentersReader
         return job with { StopWithoutGate = job.StopWithoutGate ?? shortest };
     }
 
+    // Each part in turn rounds up, so in this order a smaller share never gets more users than a larger one.
+    // With very few users, it can leave the last part none.
+    private static JobSpec WithLargestShareFirst(JobSpec job)
+    {
+        var choice = job.Datacenters;
+        choice = choice with { Shares = [.. choice.Shares.OrderByDescending(share => share.Millionths)] };
+        return job.Workflows.All(one => !one.MakesLoad || WhyNotShared(one, choice) is null)
+            ? job with { Datacenters = choice }
+            : job;
+    }
+
     private static string? WhyNotShared(WorkflowSpec workflow, DatacenterChoice choice)
     {
         if (workflow.Kind == WorkflowKind.Exec) return "a command makes a load of its own";
         if (workflow is { Vus: null, Rate: null }) return "it has neither vus nor rate";
+        if (workflow.Tool?.Among(ToolRules.Of(workflow.Tool.Tool).LoadOptions).FirstOrDefault() is { } option)
+            return $"with the argument {option}, each worker would make the whole load; use only vus or rate";
         var least = choice.UsersMin(workflow.Part.Count);
         if (workflow.Tool is not null && workflow.Rate?.Thousandths < least)
             return $"a worker would have no load; use a rate of at least {new RequestRate(least)}";

@@ -83,7 +83,7 @@ public static class JobSpecReader
         IReadOnlyList<JobFileRef> files = [];
         job = WithRetryBudgets(job, fields) with
         {
-            BestEffort = fields.Find("bestEffort") is { } block ? BestEffort(block, datacenters.Count) : null,
+            BestEffort = fields.Find("bestEffort") is { } block ? BestEffort(block, datacenters) : null,
             Slo = fields.Find("slo") is { } slo ? Slo(slo) : null,
             Thresholds = fields.Find("thresholds") is { } conditions ? thresholds.Read(conditions) : [],
             Workflows = fields.Require("workflows") is { } workflows
@@ -119,12 +119,18 @@ public static class JobSpecReader
         return ceiling;
     }
 
-    private static BestEffortSpec? BestEffort(JsonValue block, int count)
+    private static BestEffortSpec? BestEffort(JsonValue block, DatacenterChoice places)
     {
         if (block.Fields() is not { } fields) return null;
         var spec = fields.Plain(new BestEffortSpec(default, null, null, default));
+        if (places.MovesOnLoss && !spec.WaitForAll)
+        {
+            fields.Find("waitForAll")?.Note("is false; set to true, because a part that moves ends last");
+            spec = spec with { WaitForAll = true };
+        }
+
         if (spec.MinDcs is not { } asked) return spec;
-        var (at, effective) = (fields.Find("minDcs"), BestEffortManager.MinDcs(asked, count));
+        var (at, effective) = (fields.Find("minDcs"), BestEffortManager.MinDcs(asked, places.Count));
         if (asked < effective) at?.Note($"is {asked}; raised to {effective}, the minimum");
         if (asked > effective) at?.Note($"is {asked}; lowered to {effective}, the number of datacenters");
         return spec with { MinDcs = effective };

@@ -25,7 +25,7 @@ public sealed partial record DatacenterChoice(
     [Field(4)]
     public bool IsTotal { get; init; }
 
-    /// <summary>Of the first parts, by name. The other parts share the rest evenly.</summary>
+    /// <summary>Of the first parts. The other parts share the rest evenly.</summary>
     [JobField(11, Seen.ByAll, "Shares of the total. Other datacenters split the rest evenly",
         Is = Forms.Map, Each = Forms.Scalar, Max = 16, Default = "even shares",
         Example = "{ 'dc-a': '60%', 'dc-b': '40%' }")]
@@ -56,14 +56,15 @@ public sealed partial record DatacenterChoice(
 
     /// <summary>The shares of a total in words.</summary>
     public string Split => Shares.Count == 0 ? $"even shares from {Count} datacenters"
-        : string.Join(", ", WrittenShares.Select(share => $"{share.Value} from {share.Name}"))
+        : string.Join(", ", Shares.Select(one => $"{one.Text} from {one.Datacenter}"))
             + (Unnamed == 0 ? "" : $", the rest from {Count - Shares.Count} more");
 
     /// <summary>The millionths of the total that <see cref="Shares"/> leaves.</summary>
     internal int Unnamed => JobLimits.MillionthsMax - Shares.Sum(share => share.Millionths);
 
-    private IEnumerable<MapEntry> WrittenShares =>
-        Shares.Select(share => new MapEntry(share.Datacenter, DatacenterShare.Percent(share.Millionths)));
+    private IEnumerable<MapEntry> WrittenShares => Shares
+        .OrderBy(share => share.Datacenter, StringComparer.Ordinal)
+        .Select(share => new MapEntry(share.Datacenter, share.Text));
 
     public LoadPart? PartOf(int index) => !HasParts
         ? null
@@ -95,6 +96,8 @@ public sealed partial record DatacenterShare(
     [Field(1, Max = JobLimits.NameLengthMax)] string Datacenter,
     [Field(2, Min = 1, Max = JobLimits.MillionthsMax)] int Millionths)
 {
+    public string Text => Percent(Millionths);
+
     public static string Percent(int millionths) =>
         string.Create(CultureInfo.InvariantCulture, $"{millionths / 10_000m:0.####}%");
 }

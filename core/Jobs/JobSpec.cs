@@ -170,7 +170,7 @@ public sealed partial record BestEffortSpec(
         Default = "1.5 times the workflows' longest possible time, plus `1m`", Example = "'5m'")]
     [Field(3, Max = JobLimits.NanosecondsMax)] Duration? Deadline,
     [JobField(0, Seen.ByAll, "Waits for the other datacenters until the deadline", IsAlwaysWritten = true,
-        Example = "true")]
+        Rule = "always true with `onLoss: move`", Example = "true")]
     [Field(4)] bool WaitForAll);
 
 [Encoded, JobBlock("slo")]

@@ -9,10 +9,13 @@ namespace Hyperscale.Det.Jobs;
 /// <param name="Script">What its script is; null if it has none.</param>
 /// <param name="NeedsScript">Whether it makes no request without a script. Then the script can have its own
 /// load and URL, too.</param>
+/// <param name="LoadOptions">Its options that replace the users, rate or iterations of the job file.</param>
+/// <param name="TimeOptions">Those that replace only its times.</param>
 /// <param name="Latencies">How exact its latencies are, as the rest of a sentence; empty if each is
 /// known.</param>
 public sealed record LoadToolTraits(
-    string Name, string? Script, bool NeedsScript, bool HasVus, bool HasRate, bool HasRamp, string Latencies);
+    string Name, string? Script, bool NeedsScript, bool HasVus, bool HasRate, bool HasRamp,
+    string LoadOptions, string TimeOptions, string Latencies);
 
 /// <summary>The traits of all load tools.</summary>
 public static class ToolRules
@@ -26,19 +29,22 @@ public static class ToolRules
     private static readonly ImmutableArray<LoadToolTraits> All =
     [
         new("wrk", "a Lua file", false, HasVus: true, HasRate: false, HasRamp: false,
-            "which leaves out requests that get no response"),
-        new("hey", null, false, HasVus: true, HasRate: true, HasRamp: false, ""),
-        new("ab", null, false, HasVus: true, HasRate: false, HasRamp: false, Percentiles),
+            "-c --connections", "-d --duration", "which leaves out requests that get no response"),
+        new("hey", null, false, HasVus: true, HasRate: true, HasRamp: false, "-c -q", "-z", ""),
+        new("ab", null, false, HasVus: true, HasRate: false, HasRamp: false, "-c -n", "-t", Percentiles),
         new("siege", "a file of URLs", false, HasVus: true, HasRate: false, HasRamp: false,
-            "which reports latencies with a resolution of 10 ms"),
+            "-c --concurrent", "-t --time -r --reps", "which reports latencies with a resolution of 10 ms"),
         new("jmeter", "a test plan (.jmx)", true, HasVus: true, HasRate: true, HasRamp: true,
-            "which reports latencies with a resolution of 1 ms"),
-        new("locust", "a locustfile (.py)", true, HasVus: true, HasRate: false, HasRamp: true, ""),
+            "-Jvus -Jrate", "-Jramp -Jduration", "which reports latencies with a resolution of 1 ms"),
+        new("locust", "a locustfile (.py)", true, HasVus: true, HasRate: false, HasRamp: true,
+            "-u --users", "-r --spawn-rate -t --run-time", ""),
         new("artillery", "a test script (.yml or .json)", true, HasVus: false, HasRate: true, HasRamp: false,
-            Percentiles),
+            "--overrides --solo", "", Percentiles),
         new("autocannon", null, false, HasVus: true, HasRate: true, HasRamp: false,
+            "-c --connections -a --amount -r --connectionRate -R --overallRate", "-d --duration",
             $"{Percentiles}, with a resolution of 1 ms"),
-        new("k6", "a test script (.js)", true, HasVus: true, HasRate: false, HasRamp: true, ""),
+        new("k6", "a test script (.js)", true, HasVus: true, HasRate: false, HasRamp: true,
+            "-u --vus -i --iterations -s --stage", "-d --duration", ""),
     ];
 
     public static LoadToolTraits Of(LoadTool tool) => All[(int)tool];

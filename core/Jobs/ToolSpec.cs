@@ -19,4 +19,29 @@ public sealed partial record ToolSpec(
     [JobField(0, Seen.ByOwner, "Further arguments of the tool", IsAlwaysWritten = true,
         Example = "['--timeout', '5s']")]
     [Field(4, CountMax = JobLimits.CommandPartsMax, Max = JobLimits.CommandPartLengthMax)]
-    IReadOnlyList<string> Arguments);
+    IReadOnlyList<string> Arguments)
+{
+    /// <summary>The value that the user's arguments give an option; null if they do not have it. The last one
+    /// counts, as in the tools.</summary>
+    public string? Option(params ReadOnlySpan<string> names)
+    {
+        for (var i = Arguments.Count - 1; i >= 0; i--)
+        {
+            foreach (var name in names)
+            {
+                if (!Arguments[i].StartsWith(name, StringComparison.Ordinal)) continue;
+                var rest = Arguments[i][name.Length..];
+                if (rest == "") return i + 1 < Arguments.Count ? Arguments[i + 1] : "";
+                if (rest[0] == '=') return rest[1..];
+                if (name.Length == 2 && char.IsAsciiDigit(rest[0])) return rest;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Those of the options that the user's arguments have.</summary>
+    /// <param name="options">With spaces between them.</param>
+    public IEnumerable<string> Among(string options) =>
+        options.Split(' ', StringSplitOptions.RemoveEmptyEntries).Where(name => Option(name) is not null);
+}

@@ -15,8 +15,6 @@ internal sealed class AbAdapter : ToolAdapter
 
     public override bool UsesOutput => true;
 
-    public override IEnumerable<string> LoadOptions => ["-c", "-t", "-n"];
-
     public override IEnumerable<string> Arguments(ToolRun run) =>
     [
         // One lost connection does not end the run (-r).

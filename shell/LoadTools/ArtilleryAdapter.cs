@@ -11,8 +11,6 @@ internal sealed class ArtilleryAdapter : ToolAdapter
 {
     public override string Install => "npm install --global artillery";
 
-    public override IEnumerable<string> LoadOptions => ["--overrides", "--solo"];
-
     public override IEnumerable<string> Arguments(ToolRun run) =>
     [
         "run", "--output", run.Paths.Results,

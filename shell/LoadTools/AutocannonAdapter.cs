@@ -11,12 +11,6 @@ internal sealed class AutocannonAdapter : ToolAdapter
 
     public override bool UsesOutput => true;
 
-    public override IEnumerable<string> LoadOptions =>
-    [
-        "-c", "--connections", "-d", "--duration", "-a", "--amount", "-r", "--connectionRate",
-        "-R", "--overallRate",
-    ];
-
     public override bool SkipsLateRequests => true;
 
     public override IEnumerable<string> Arguments(ToolRun run) =>
@@ -34,7 +28,7 @@ internal sealed class AutocannonAdapter : ToolAdapter
 
     // It takes an option that is given twice as a list, and then makes no load.
     private static string[] Unless(ToolRun run, string letter, string name, string value) =>
-        run.Option(letter, name) is null ? [name, value] : [];
+        run.Spec.Option(letter, name) is null ? [name, value] : [];
 }
 
 /// <param name="run">Null for the file of a command.</param>

@@ -21,8 +21,6 @@ internal sealed class HeyAdapter : ToolAdapter
 
     public override bool UsesOutput => true;
 
-    public override IEnumerable<string> LoadOptions => ["-c", "-q", "-z"];
-
     public override bool SkipsLateRequests => true;
 
     public override IEnumerable<string> Arguments(ToolRun run) =>
@@ -35,7 +33,7 @@ internal sealed class HeyAdapter : ToolAdapter
         .. run.Spec.Arguments, run.Spec.Url!,
     ];
 
-    public override IEnumerable<string> Notes(ToolRun run) => run.Option("-n") is null
+    public override IEnumerable<string> Notes(ToolRun run) => run.Spec.Option("-n") is null
         ? []
         : ["the argument -n has no effect: hey sends requests until the duration is over"];
 

@@ -23,8 +23,6 @@ internal sealed class JMeterAdapter : ToolAdapter
 
     public override string Install => "see https://jmeter.apache.org";
 
-    public override IEnumerable<string> LoadOptions => ["-Jvus", "-Jramp", "-Jrate", "-Jduration"];
-
     public override IEnumerable<string> Arguments(ToolRun run) =>
     [
         "-n", "-t", run.Spec.Script!, "-l", run.Paths.Results, "-j", run.Paths.Messages,

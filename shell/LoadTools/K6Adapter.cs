@@ -7,9 +7,6 @@ internal sealed class K6Adapter : ToolAdapter
 {
     public override string Install => "see https://grafana.com/docs/k6";
 
-    public override IEnumerable<string> LoadOptions =>
-        ["-u", "--vus", "-d", "--duration", "-i", "--iterations", "-s", "--stage"];
-
     public override IEnumerable<string> Arguments(ToolRun run) =>
     [
         // Not quiet: only its progress tells of iterations that were cut off.
@@ -33,8 +30,9 @@ internal sealed class K6Adapter : ToolAdapter
 
     private static IEnumerable<string> OptionsAgainstLog(ToolRun run)
     {
-        if (run.Option("--log-output") is not (null or "stderr" or "stdout")) yield return "--log-output";
-        if (run.Option("--log-format") == "raw") yield return "--log-format";
+        if (run.Spec.Option("--log-output") is not (null or "stderr" or "stdout"))
+            yield return "--log-output";
+        if (run.Spec.Option("--log-format") == "raw") yield return "--log-format";
     }
 
     private static string NoLog(string option) =>

@@ -8,9 +8,6 @@ internal sealed class LocustAdapter : ToolAdapter
 {
     public override string Install => "pip install locust";
 
-    public override IEnumerable<string> LoadOptions =>
-        ["-u", "--users", "-r", "--spawn-rate", "-t", "--run-time"];
-
     public override IEnumerable<string> Arguments(ToolRun run) =>
     [
         "--locustfile", $"{run.Spec.Script},{OwnScripts.PathOf("locust_results.py")}",

@@ -13,8 +13,6 @@ internal sealed class SiegeAdapter : ToolAdapter
 
     public override bool UsesOutput => true;
 
-    public override IEnumerable<string> LoadOptions => ["-c", "--concurrent", "-t", "--time", "-r", "--reps"];
-
     public override IEnumerable<string> Arguments(ToolRun run) =>
     [
         $"--rc={OwnScripts.PathOf("siegerc")}", "--benchmark",

@@ -23,9 +23,6 @@ internal abstract class ToolAdapter
     /// </summary>
     public virtual bool UsesOutput => false;
 
-    /// <summary>Its options that replace the load or the duration of the job file.</summary>
-    public abstract IEnumerable<string> LoadOptions { get; }
-
     /// <summary>Whether it sends less than its rate when all connections are busy, and does not say
     /// so.</summary>
     public virtual bool SkipsLateRequests => false;

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.LoadTools.Counts;
@@ -50,8 +51,9 @@ internal sealed class ToolReview(ToolRun run, ToolResults results, Duration elap
 
     private bool IsTooShort => (results.SecondsMax ?? elapsed.Milliseconds / 1000.0) < run.Seconds - Slack;
 
-    private IEnumerable<string> Overrides =>
-        run.HasLoad ? _tool.LoadOptions.Where(option => run.Option(option) is not null) : [];
+    private IEnumerable<string> Overrides => run.HasLoad && ToolRules.Of(run.Spec.Tool) is var traits
+        ? run.Spec.Among($"{traits.LoadOptions} {traits.TimeOptions}")
+        : [];
 
     /// <param name="isWhole">Whether the tool ended well, and by itself.</param>
     public void AddNotes(bool isWhole)

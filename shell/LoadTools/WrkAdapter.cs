@@ -7,8 +7,6 @@ internal sealed class WrkAdapter : ToolAdapter
 {
     public override string Install => "apt install wrk";
 
-    public override IEnumerable<string> LoadOptions => ["-c", "--connections", "-d", "--duration"];
-
     public override IEnumerable<string> Arguments(ToolRun run) =>
     [
         "--threads", ToolRun.Text(Math.Min(run.Cores, run.Vus!.Value)),
@@ -20,7 +18,7 @@ internal sealed class WrkAdapter : ToolAdapter
     public override IEnumerable<string> Environment(ToolRun run) =>
     [
         $"HYPERSCALE_RESULTS={run.Paths.Results}",
-        $"HYPERSCALE_VUS={run.Option("-c", "--connections") ?? ToolRun.Text(run.Vus!.Value)}",
+        $"HYPERSCALE_VUS={run.Spec.Option("-c", "--connections") ?? ToolRun.Text(run.Vus!.Value)}",
         .. run.Spec.Script is { } script ? [$"HYPERSCALE_SCRIPT={script}"] : (string[])[],
     ];
 

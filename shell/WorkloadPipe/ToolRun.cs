@@ -55,31 +55,11 @@ internal sealed record ToolRun(
             workflow.Part);
     }
 
-    /// <summary>The value that the user's arguments give an option; null if they do not have it. The last one
-    /// counts, as in the tools.</summary>
-    public string? Option(params ReadOnlySpan<string> names)
-    {
-        var arguments = Spec.Arguments;
-        for (var i = arguments.Count - 1; i >= 0; i--)
-        {
-            foreach (var name in names)
-            {
-                if (!arguments[i].StartsWith(name, StringComparison.Ordinal)) continue;
-                var rest = arguments[i][name.Length..];
-                if (rest == "") return i + 1 < arguments.Count ? arguments[i + 1] : "";
-                if (rest[0] == '=') return rest[1..];
-                if (name.Length == 2 && char.IsAsciiDigit(rest[0])) return rest;
-            }
-        }
-
-        return null;
-    }
-
     /// <summary>The timeout of a request that an option sets in seconds, or in minutes as <c>2m</c>; null if
     /// its value is something else.</summary>
     public double? TimeoutMilliseconds(int defaultSeconds, params ReadOnlySpan<string> names)
     {
-        if (Option(names) is not { } text) return defaultSeconds * 1000;
+        if (Spec.Option(names) is not { } text) return defaultSeconds * 1000;
         var digits = text.TrimEnd('s', 'm');
         return double.TryParse(
             digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var time)

@@ -53,9 +53,48 @@ public sealed class DatacentersReaderTests
             TestJob.NotesOf(Job(datacenters, "'vus': 10").Insert(1, "\"scale\": \"10%\",")),
             note => note.Message.Contains(words, StringComparison.Ordinal));
 
+    [Theory]
+    [InlineData(4, 2, 1, 1)]
+    [InlineData(6, 3, 2, 1)]
+    [InlineData(7, 4, 2, 1)]
+    [InlineData(97, 49, 29, 19)]
+    public void Users_follow_the_shares_whatever_the_names_are(int total, params int[] users)
+    {
+        const string shares = "'shares': { 'east': 50, 'west': 30, 'south': 20 }";
+        var job = TestJob.ReadValid(Job(shares, $"'vus': {total}"));
+        var written = TestJob.ReadValid(Encoding.UTF8.GetString(BlockWriter.ToJson(job)));
+
+        var parts = job.Datacenters.Shares.Index().OrderByDescending(share => share.Item.Millionths);
+        Assert.Equal(users, parts.Select(part => (int)job.Datacenters.PartOf(part.Index)!.Of(total)));
+        Assert.Equal(Content.Of(job), Content.Of(written));
+    }
+
+    [Theory]
+    [InlineData("'-c6'")]
+    [InlineData("'--connections', '6'")]
+    public void The_arguments_of_a_tool_cannot_replace_a_total(string arguments)
+    {
+        var fault = Assert.Single(TestJob.FaultsOf(Wrk("total", arguments)));
+
+        Assert.Contains("each worker would make the whole load", fault.Message, StringComparison.Ordinal);
+        TestJob.ReadValid(Wrk("each", arguments));
+        TestJob.ReadValid(Wrk("total", "'-d', '5'"));
+    }
+
+    [Fact]
+    public void Best_effort_waits_for_a_moved_part() => Assert.True(
+        TestJob.ReadValid(Job("'onLoss': 'move'", Rate).Insert(1, "\"bestEffort\": {},"))
+            .BestEffort!.WaitForAll);
+
     [Fact]
     public void A_job_that_moves_stops_soon_without_a_gate() => Assert.Equal(
         Duration.FromSeconds(15), TestJob.ReadValid(Job("'onLoss': 'move'", Rate)).StopWithoutGate);
+
+    private static string Wrk(string load, string arguments) => $$"""
+        { 'name': 'j', 'datacenters': { 'count': 3, 'load': '{{load}}' }, 'workflows': [
+          { 'name': 'w', 'kind': 'wrk', 'duration': '10s', 'vus': 6,
+            'tool': { 'url': 'http://h/', 'arguments': [{{arguments}}] } } ] }
+        """.Replace('\'', '"');
 
     private static string Job(string datacenters, string load) => $$"""
         { 'name': 'j', 'datacenters': { {{datacenters}} }, 'workflows': [

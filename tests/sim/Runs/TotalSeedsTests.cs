@@ -10,6 +10,12 @@ public sealed class TotalSeedsTests
     public void A_long_job_does_not_pass_without_a_part_of_its_spike() => Passes(34);
 
     [Fact]
+    public void A_job_with_much_load_does_not_pass_with_half_of_its_peak() => Passes(109);
+
+    [Fact]
+    public void Best_effort_does_not_end_a_part_that_has_moved() => Passes(173);
+
+    [Fact]
     public void A_late_question_does_not_delay_a_part_that_has_stopped() => Passes(700_921);
 
     [Fact]
