@@ -9,7 +9,7 @@ public readonly record struct RunPlace(int Datacenter, int Datacenters, int Part
     public static readonly RunPlace Only = new(0, 1, 0, 1);
 
     /// <summary>Its datacenter's part of a total; null if that makes the whole load.</summary>
-    public LoadPart? OfTotal { get; private init; }
+    public LoadPart? OfTotal { get; internal init; }
 
     /// <summary>The place of a workflow that a slot runs. A part keeps its numbers when it moves.</summary>
     public static RunPlace Of(WorkflowSpec workflow, int slot) =>

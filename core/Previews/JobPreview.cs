@@ -15,6 +15,10 @@ public sealed record PreviewSetting(Duration Latency, Func<ProgramTable, string[
     /// <summary>Bounds the work for a whole job; a request takes one or two. A larger load is sampled.
     /// </summary>
     public long TicksMax { get; init; } = 1_500_000;
+
+    /// <summary>Of the job. Each part of a total has its own users and iterations, so one can end long after
+    /// the others.</summary>
+    public DatacenterChoice? Datacenters { get; init; }
 }
 
 /// <summary>What a job would send if its target answered everything well and equally fast.</summary>
@@ -30,7 +34,8 @@ public sealed record JobPreview(Duration Length, IReadOnlyList<WorkflowPreview> 
         var own = job.Workflows.Index().Where(one => one.Item is { Kind: WorkflowKind.Http, Part.Index: 0 })
             .ToList();
         setting = setting with { TicksMax = setting.TicksMax / Math.Max(1, own.Count) };
-        var loads = own.Select(one => WorkflowPreview.Of(SharedValues.WholeOf(job, one.Index), setting))
+        var shared = setting with { Datacenters = job.Datacenters };
+        var loads = own.Select(one => WorkflowPreview.Of(SharedValues.WholeOf(job, one.Index), shared))
             .ToList();
         var (before, after) = (Once(job.Before, setting), Once(job.After, setting));
 

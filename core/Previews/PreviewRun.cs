@@ -93,16 +93,18 @@ internal sealed class PreviewRun
     private double WeightAmong(int users) =>
         (double)Workflow.Datacenters * users / new LoopShare(0, Stride).Of(users);
 
-    private List<RunPlace> Places()
+    private List<RunPlace> Places(DatacenterChoice? choice)
     {
         var (datacenters, parts) = (Workflow.Datacenters, Workflow.Part.Count);
         // With the first user, a sample has load whenever the whole has some.
         if (Stride > 1) return [new RunPlace(0, datacenters, 0, Stride)];
+        var total = choice is { IsTotal: true } ? choice : null;
         return
         [
-            .. from datacenter in Enumerable.Range(0, datacenters)
+            .. from datacenter in Enumerable.Range(0, total?.Count ?? datacenters)
                from part in Enumerable.Range(0, parts)
-               select new RunPlace(datacenter, datacenters, part, parts),
+               let place = new RunPlace(datacenter, datacenters, part, parts)
+               select place with { OfTotal = total?.PartOf(datacenter) },
         ];
     }
 
@@ -112,13 +114,14 @@ internal sealed class PreviewRun
         var rows = program.Tables.Select(setting.RowsOf).ToList();
         List<Duration> latencies =
             [.. Workflow.ToScenario().Steps.Select(step => TimeOf(step, setting.Latency))];
-        var places = Places();
+        var places = Places(setting.Datacenters);
         foreach (var place in places)
         {
             var load = new SharedLoad(
                 LoadOrder.Of(Workflow, program, place), table => rows[program.Tables.IndexOf(table)]);
             var host = new MadeUpHost(load, latencies, WeightAt);
-            var isWhole = host.TryRun(Series, ticksMax / places.Count);
+            var byShare = (place.OfTotal?.Of(ticksMax) ?? 0) / place.Parts;
+            var isWhole = host.TryRun(Series, Math.Max(byShare, ticksMax / places.Count));
             // After the first part that was left, the sums lack its load.
             Ran = !isWhole ? (IsWhole ? host.Ran : Duration.Shorter(Ran, host.Ran))
                 : IsWhole ? Duration.Longer(Ran, host.Ran)

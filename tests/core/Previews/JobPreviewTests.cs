@@ -167,6 +167,17 @@ public sealed class JobPreviewTests
         Assert.Equal((32, 4200), (preview.Requests, preview.Length.Milliseconds));
     }
 
+    [Fact]
+    public void A_part_of_a_total_has_only_its_own_users_for_its_iterations()
+    {
+        // The second part has 42 iterations and 2 users, and the third one 28 and 1.
+        var preview = Preview(
+            $$""" "vus": 7, "pace": "1s", "iterations": 140, "duration": "25s", {{Plain}} """,
+            """ "datacenters": { "shares": { "a": 50, "b": 30, "c": 20 } }, """);
+
+        Assert.Equal((70 + 42 + 25, 7), (preview.Requests, preview.Users));
+    }
+
     private static WorkflowPreview Preview(
         string workflow, string job = "", int rows = 25, int ticksMax = 1_000_000)
     {
