@@ -32,17 +32,18 @@ public sealed class TotalUpgradeTests(ITestOutputHelper output)
         var (each, log) = (await cluster.SubmitAsync(Each), cluster.Target.Log);
         await WaitFor.TrueAsync(() => log.Count > 100);
 
-        await ReplaceAsync("gate");
-        await IsRefusedAsync("manager-1 runs an older release");
-        await ReplaceAsync("manager");
-        await IsRefusedAsync("worker-1 runs an older release");
+        await ReplaceAsync(cluster, "gate");
+        await IsRefusedAsync(cluster, "manager-1 runs an older release");
+        await ReplaceAsync(cluster, "manager");
+        await IsRefusedAsync(cluster, "worker-1 runs an older release");
         Assert.True(cluster.Target.SilentFor < TimeSpan.FromSeconds(2), "the load has ended too early");
-        await ReplaceAsync("worker");
+        await ReplaceAsync(cluster, "worker");
 
         var total = await cluster.SubmitAsync(Total);
-        await WatchAsync(total);
+        await WatchAsync(cluster, total);
+        var result = await WatchAsync(cluster, each);
         // The oldest workers hand nothing over, so their last second can be unknown.
-        var unknownMax = (await WatchAsync(each)).Contains("at least", StringComparison.Ordinal) ? 30 : 0;
+        var unknownMax = result.Contains("at least", StringComparison.Ordinal) ? 30 : 0;
 
         output.WriteLine($"the target got {log.Count} requests");
         Assert.Distinct(OfTotal().Select(request => request.Path));
@@ -53,24 +54,24 @@ public sealed class TotalUpgradeTests(ITestOutputHelper output)
         Assert.InRange(log.Count - 1000 - await cluster.RequestsOfAsync(each), 0, unknownMax);
 
         List<LoggedRequest> OfTotal() => [.. log.Where(request => request.Path != "/each")];
+    }
 
-        async Task<string> WatchAsync(string job)
-        {
-            var ended = await cluster.RunAsync("watch", job);
-            output.WriteLine(ended.Out);
-            Assert.True(ended.Code == 0, ended.Error);
-            return ended.Out;
-        }
+    private static async Task ReplaceAsync(NetworkCluster cluster, string role)
+    {
+        foreach (var node in cluster.Nodes.Where(node => node.Role == role)) await node.ReplaceAsync();
+    }
 
-        async Task IsRefusedAsync(string why)
-        {
-            await using var submitting = cluster.StartSubmitting(Total);
-            output.WriteLine(await submitting.ErrorAsync(why));
-        }
+    private async Task IsRefusedAsync(NetworkCluster cluster, string why)
+    {
+        await using var submitting = cluster.StartSubmitting(Total);
+        output.WriteLine(await submitting.ErrorAsync(why));
+    }
 
-        async Task ReplaceAsync(string role)
-        {
-            foreach (var node in cluster.Nodes.Where(node => node.Role == role)) await node.ReplaceAsync();
-        }
+    private async Task<string> WatchAsync(NetworkCluster cluster, string job)
+    {
+        var ended = await cluster.RunAsync("watch", job);
+        output.WriteLine(ended.Out);
+        Assert.True(ended.Code == 0, ended.Error);
+        return ended.Out;
     }
 }
