@@ -21,7 +21,7 @@ internal static class ReportNotes
                     : status.State == JobState.Cancelled ? "was cancelled" : "failed"));
         if (status.IsTerminal)
             notes.AddRange(status.Slots.Where(slot => slot.Outcome is null && slot.Datacenter != "")
-                .Select(slot => $"{slot.Datacenter} did not report: its requests are not in the result"));
+                .Select(slot => NotReported(status, slot)));
         notes.AddRange(status.Slots.SelectMany(slot => Moves(status, slot)));
         foreach (var run in runs.Where(run => run is { Counts: true, Moved: null }))
         {
@@ -92,11 +92,21 @@ internal static class ReportNotes
         $"workflow '{workflow}' was measured by {tool.Name}"
         + (tool.Latencies == "" ? "" : $", {tool.Latencies}");
 
+    private static string NotReported(JobStatus status, SlotStatus slot)
+    {
+        var places = status.Spec.Datacenters;
+        var share = DatacenterShare.Percent(places.MillionthsOf(slot.Part) / 1000 * 1000);
+        return $"{slot.Datacenter} did not report: its requests are not in the result"
+            + (places.IsTotal ? $". It had {share} of the total" : "");
+    }
+
     private static IEnumerable<string> Moves(JobStatus status, SlotStatus lost)
     {
         if (status.HeirOf(lost) is not { } heir) yield break;
-        var who = heir.Datacenter == "" ? "no datacenter has taken" : $"{heir.Datacenter} took";
-        yield return $"{lost.Datacenter} was lost, and {who} its part over";
+        var what = heir.Datacenter == "" ? "no datacenter has taken its part over"
+            : heir.Datacenter == lost.Datacenter ? "came back in time to go on with its part"
+            : $"{heir.Datacenter} took its part over";
+        yield return $"{lost.Datacenter} was lost, and {what}";
         foreach (var runs in SlotRuns.Of(status, lost).GroupBy(run => run.Workflow))
         {
             var starts = runs.Where(run => !run.Moved!.IsDone).Select(run => run.Moved!.Start).ToList();

@@ -73,6 +73,9 @@ public sealed partial record SlotStatus(
     [Field(5)] SlotOutcome? Outcome,
     [Field(6, CountMax = JobLimits.WorkflowsMax)] IReadOnlyList<WorkflowProgress> Workflows)
 {
+    /// <summary>The slot that had its part of the load at the job's start.</summary>
+    public int Part => Moved?.Part ?? Slot;
+
     /// <summary>What the slot waits for; null at its end, or if its workflows run or wait by
     /// themselves.</summary>
     [Field(7)]

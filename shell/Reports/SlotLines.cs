@@ -68,14 +68,20 @@ internal static class SlotLines
     public static IEnumerable<string> Shares(IEnumerable<ShareJson?>? shares) =>
         from share in shares?.OfType<ShareJson>() ?? []
         let planned = share.PlannedRequests is { } all ? $" of {Figures.Count(all)} planned" : ""
-        select $"{Share(share)}: sent {Figures.Count(share.Requests)}{planned} requests"
+        let sent = $"sent {Figures.Count(share.Requests)}{planned} requests"
+        select $"{Share(share)}: {(share.IsUnreported ? "did not report" : sent)}"
             + (share.IsLost ? ", and was lost" : "");
 
     /// <summary>Who has which share, and from whom.</summary>
     public static string Share(ShareJson share) =>
         string.Create(CultureInfo.InvariantCulture, $"{share.Percent:0.##}% of the load")
-        + (share.From is { } from ? $" {(share.Datacenter == "" ? "moves" : "moved")} from {from}" : "")
-        + (share.Datacenter == "" ? "" : $" {(share.From is null ? "in" : "to")} {share.Datacenter}");
+        + (share.From, share.Datacenter) switch
+        {
+            (null, "") => "",
+            (null, var here) => $" in {here}",
+            (var from, "") => $" moves from {from}",
+            var (from, to) => from == to ? $" goes on in {to}" : $" moved from {from} to {to}",
+        };
 
     /// <summary>Whether every datacenter completed, and sent each planned request once.</summary>
     public static bool IsWhole(CoverageJson coverage) => coverage.Completed == coverage.Slots

@@ -12,7 +12,7 @@ internal static class JobReasons
     public const string AfterRuns = "running its after steps";
 
     public static string WaitingFor(List<string> datacenters) =>
-        JobLimits.Clip($"waiting for {string.Join(", ", datacenters)} to stop");
+        JobLimits.Clip($"waiting for {string.Join(", ", datacenters.Distinct())} to stop");
 
     public static string Of(LedgerJob job, CompletionCheck check)
     {

@@ -11,6 +11,9 @@ namespace Hyperscale.Det.Reports.Json;
 public sealed record ShareJson(
     string Datacenter, decimal Percent, string? From, bool IsLost, long? PlannedRequests, long Requests)
 {
+    /// <summary>Whether the job ended without its numbers.</summary>
+    public bool IsUnreported { get; init; }
+
     /// <summary>One for each slot; null for other jobs.</summary>
     public static IReadOnlyList<ShareJson>? In(JobStatus job) =>
         job.Spec.Datacenters.HasParts ? [.. job.Slots.Select(slot => Of(job, slot)!)] : null;
@@ -21,10 +24,13 @@ public sealed record ShareJson(
         var loads = job.WorkflowsOf(slot).Where(one => one is { MakesLoad: true, IsDone: false }).ToList();
         return new ShareJson(
             slot.Datacenter,
-            job.Spec.Datacenters.MillionthsOf(slot.Moved?.Part ?? slot.Slot) / 10_000m,
+            job.Spec.Datacenters.MillionthsOf(slot.Part) / 10_000m,
             slot.Moved is { } moved ? job.Slots[moved.From].Datacenter : null,
             job.HeirOf(slot) is not null,
             loads.Exists(one => one.PlannedRequests is null) ? null : loads.Sum(one => one.PlannedRequests),
-            SlotRuns.Of(job, slot).Where(run => run.Counts).Sum(run => run.Stats.Requests));
+            SlotRuns.Of(job, slot).Where(run => run.Counts).Sum(run => run.Stats.Requests))
+        {
+            IsUnreported = job.IsTerminal && slot is { Outcome: null, Datacenter: not "" },
+        };
     }
 }

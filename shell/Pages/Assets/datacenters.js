@@ -13,10 +13,12 @@ function datacentersSection({ report, isTerminal }, plots, partsTable) {
 }
 
 function sharesTable(shares) {
-  const rows = shares.map(({ datacenter, percent, from, isLost, plannedRequests, requests }) => [
+  const rows = shares.map(({ datacenter, percent, from, isLost, isUnreported, plannedRequests, requests }) => [
     datacenter || '–', `${Number(percent.toFixed(2))}%`, plannedRequests === null ? '–' : numberText(plannedRequests),
-    numberText(requests), [from && `took over from ${from}`, isLost && 'was lost'].filter(Boolean).join('; ')]);
-  return table('The shares of the load, in requests', ['datacenter', '#share', '#planned', '#sent', 'move'], rows);
+    isUnreported ? 'unknown' : numberText(requests),
+    [from && `took over the rest from ${from}`, isLost && 'was lost'].filter(Boolean).join('; ')]);
+  return el('div', { class: 'tight shares' },
+    table('The shares of the load, in requests', ['datacenter', '#share', '#planned', '#sent', 'move'], rows));
 }
 
 function coverageText({ coverage, shares }) {

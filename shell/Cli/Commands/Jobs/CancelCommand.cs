@@ -50,6 +50,7 @@ internal static class CancelCommand
     private static string? AfterOf(StatusJson status) => status.After switch
     {
         { State: OnceState.Running } => "its after steps run; the job ends with them",
+        { State: OnceState.Waiting, Reason: "" } => "its after steps have not started yet",
         { State: OnceState.Waiting } after =>
             $"its after steps still wait ({after.Reason}); without any worker, cancel ends them",
         { State: OnceState.Failed } after => $"its after steps did not complete: {after.Reason}",
