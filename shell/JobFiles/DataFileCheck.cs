@@ -34,8 +34,12 @@ internal static class DataFileCheck
             var readable = used.Count(table => TryRead(table, tables, faults, notes));
             if (readable < used.Length || used.All(table => table.Data.Pick != RowPick.Unique)) continue;
 
-            var setting = new PreviewSetting(PreviewSetting.UsualLatency, tables.RowsOf);
-            var preview = WorkflowPreview.Of(workflow, setting with { TicksMax = TicksMax });
+            var setting = new PreviewSetting(PreviewSetting.UsualLatency, tables.RowsOf)
+            {
+                TicksMax = TicksMax,
+                Datacenters = spec.Datacenters,
+            };
+            var preview = WorkflowPreview.Of(workflow, setting);
             foreach (var rows in preview.Rows.Where(one => one.Rows < one.Needed))
                 Add(notes, new JobNote(PathOf(rows.Data), Shortage(preview, rows)));
         }

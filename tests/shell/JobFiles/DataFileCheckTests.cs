@@ -34,4 +34,24 @@ public sealed class DataFileCheckTests : IDisposable
             (string told) => Assert.Single(notes, note => note.Message.Contains(told)));
         Assert.StartsWith("sends body.txt, which cannot be read", Assert.Single(faults).Message);
     }
+
+    [Fact]
+    public void A_part_with_more_than_its_share_of_users_needs_more_rows()
+    {
+        File.WriteAllText(Path.Combine(_folder, "rows.csv"), $"id\n{string.Join('\n', new int[150])}\n");
+        File.WriteAllText(Path.Combine(_folder, "job.yaml"), """
+            name: a
+            datacenters: { shares: { a: 50%, b: 30%, c: 20% } }
+            data: { rows: { file: rows.csv, pick: unique } }
+            workflows:
+              - { name: a, kind: http, duration: 20s, vus: 7, pace: 1s,
+                  steps: [{ url: "http://a.test/${rows.id}" }] }
+            """);
+        var notes = new List<JobNote>();
+
+        LocalJob.Open(Path.Combine(_folder, "job.yaml")).Check(null, [], notes);
+
+        // The first part has every other row, and its 4 users make 80 of the 140 iterations.
+        Assert.Contains("needs about 159 ", Assert.Single(notes).Message, StringComparison.Ordinal);
+    }
 }
