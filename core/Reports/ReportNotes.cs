@@ -19,9 +19,7 @@ internal static class ReportNotes
             notes.Add("the result is partial: the job "
                 + (status.IsAborted ? "ended when a threshold was crossed"
                     : status.State == JobState.Cancelled ? "was cancelled" : "failed"));
-        if (status.IsTerminal)
-            notes.AddRange(status.Slots.Where(slot => slot.Outcome is null && slot.Datacenter != "")
-                .Select(slot => NotReported(status, slot)));
+        notes.AddRange(status.Slots.Where(status.IsUnreported).Select(slot => NotReported(status, slot)));
         notes.AddRange(status.Slots.SelectMany(slot => Moves(status, slot)));
         foreach (var run in runs.Where(run => run is { Counts: true, Moved: null }))
         {

@@ -30,7 +30,7 @@ public sealed record ShareJson(
             loads.Exists(one => one.PlannedRequests is null) ? null : loads.Sum(one => one.PlannedRequests),
             SlotRuns.Of(job, slot).Where(run => run.Counts).Sum(run => run.Stats.Requests))
         {
-            IsUnreported = job.IsTerminal && slot is { Outcome: null, Datacenter: not "" },
+            IsUnreported = job.IsUnreported(slot),
         };
     }
 }
