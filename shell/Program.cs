@@ -1,6 +1,6 @@
 using Hyperscale.Det.Shell.Cli;
+using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Platform;
-using Hyperscale.Det.Shell.Terminal;
 using Hyperscale.Det.Shell.Workloads;
 
 Os.Process.ResetSignals();

@@ -1,5 +1,5 @@
-using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Jobs;
 

@@ -1,5 +1,5 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Reliability;
 
 namespace Hyperscale.Det.Jobs;
 

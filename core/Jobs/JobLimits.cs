@@ -1,5 +1,7 @@
-using Hyperscale.Det.Declarations;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Declarations;
 
 namespace Hyperscale.Det.Jobs;
 
@@ -41,9 +43,9 @@ public static class JobLimits
     public const int ErrorKindsMax = 32;
     public const int CpuPercentMax = 100 * CoresMax;
     public const int FileDescriptorsMax = 1_000_000_000;
-    public const int SloMillisecondsMax = Slo.LatencySlo.TargetMsMax;
-    public const int RetryBudgetMax = Reliability.RetryBudgetConfig.CeilingMax;
-    public const int RetryBudgetPerWorkflowMax = Reliability.RetryBudgetConfig.PerWorkflowCeilingMax;
+    public const int SloMillisecondsMax = LatencySlo.TargetMsMax;
+    public const int RetryBudgetMax = RetryBudgetConfig.CeilingMax;
+    public const int RetryBudgetPerWorkflowMax = RetryBudgetConfig.PerWorkflowCeilingMax;
     public const int MethodLengthMax = FieldLimits.MethodLengthMax;
     public const int StatusCodeMax = 999;
     public const int ThresholdLengthMax = 256;

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios;
 
 namespace Hyperscale.Det.Jobs;
 

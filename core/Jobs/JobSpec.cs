@@ -1,8 +1,8 @@
-using Hyperscale.Det.Declarations;
-using Hyperscale.Det.Files;
+using Hyperscale.Det.Foundations.Files;
+using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Kernel.Declarations;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Jobs;
 

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Jobs;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios;
 
 namespace Hyperscale.Det.Jobs;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.Jobs;
 

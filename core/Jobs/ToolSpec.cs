@@ -1,5 +1,5 @@
-using Hyperscale.Det.Declarations;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Kernel.Declarations;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Jobs;
 

@@ -1,5 +1,5 @@
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Replication;
 
 namespace Hyperscale.Det.Nodes;
 

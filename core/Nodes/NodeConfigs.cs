@@ -1,14 +1,14 @@
-using Hyperscale.Det.Capacity;
-using Hyperscale.Det.Files;
-using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Foundations.Files;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
-using Hyperscale.Det.Reliability;
-using Hyperscale.Det.Replication;
-using Hyperscale.Det.Resources;
-using Hyperscale.Det.Routing;
-using Hyperscale.Det.Slo;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 
 namespace Hyperscale.Det.Nodes;
 
@@ -41,7 +41,7 @@ public sealed record GateConfig(
     /// <inheritdoc cref="LedgerReplicas.SnapshotStepBytesDefault"/>
     public int SnapshotStepBytes { get; init; } = LedgerReplicas.SnapshotStepBytesDefault;
 
-    /// <inheritdoc cref="Replication.ReplicaLimits"/>
+    /// <inheritdoc cref="Foundations.Replication.ReplicaLimits"/>
     public ReplicaLimits ReplicaLimits { get; init; } = ReplicaLimits.Default;
 
     /// <summary>While a gate works on so many submissions, its own and those of other gates, it refuses new
@@ -137,7 +137,7 @@ public sealed record ManagerConfig(
     /// <inheritdoc cref="LedgerReplicas.LogBytesMaxDefault"/>
     public long LogBytesMax { get; init; } = LedgerReplicas.LogBytesMaxDefault;
 
-    /// <inheritdoc cref="Replication.ReplicaLimits"/>
+    /// <inheritdoc cref="Foundations.Replication.ReplicaLimits"/>
     public ReplicaLimits ReplicaLimits { get; init; } = ReplicaLimits.Default;
 
     /// <summary>How many items of the queue the forecast plays. Each further one adds its share of all

@@ -1,10 +1,10 @@
-using Hyperscale.Det.Durability;
-using Hyperscale.Det.Files;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.Codec;
-using Hyperscale.Det.Resources;
 
 namespace Hyperscale.Det.Nodes;
 

@@ -1,11 +1,11 @@
-using Hyperscale.Det.Durability;
-using Hyperscale.Det.Files;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Nodes;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Membership;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Resources;
 
 namespace Hyperscale.Det.Nodes;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Replication;
 
 namespace Hyperscale.Det.Nodes;
 

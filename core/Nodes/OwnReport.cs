@@ -1,6 +1,6 @@
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Resources;
 
 namespace Hyperscale.Det.Nodes;
 

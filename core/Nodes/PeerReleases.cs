@@ -1,7 +1,7 @@
-using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.JobCodec;
 
 namespace Hyperscale.Det.Nodes;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Replication;
 
 namespace Hyperscale.Det.Nodes;
 

@@ -1,9 +1,9 @@
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Reliability;
-using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Routing;
 
 namespace Hyperscale.Det.Nodes;
 

@@ -1,11 +1,11 @@
-using Hyperscale.Det.Files;
-using Hyperscale.Det.Idempotency;
-using Hyperscale.Det.JobCodec;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Routing;
-using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Protocol;
 

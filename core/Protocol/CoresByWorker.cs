@@ -1,5 +1,5 @@
-using Hyperscale.Det.Capacity;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Protocol;
 

@@ -1,6 +1,6 @@
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Replication;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Protocol;
 

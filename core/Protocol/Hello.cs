@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Protocol;
 

@@ -1,10 +1,10 @@
-using Hyperscale.Det.JobCodec;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Resources;
+using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Slo;
-using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Protocol;
 

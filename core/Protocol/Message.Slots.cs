@@ -1,14 +1,14 @@
-using Hyperscale.Det.Capacity;
-using Hyperscale.Det.Idempotency;
-using Hyperscale.Det.JobCodec;
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Membership;
-using Hyperscale.Det.Reliability;
-using Hyperscale.Det.Resources;
+using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Slo;
-using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Protocol;
 

@@ -1,10 +1,10 @@
-using Hyperscale.Det.Files;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Foundations.Files;
+using Hyperscale.Det.Foundations.Membership;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Membership;
-using Hyperscale.Det.Replication;
-using Hyperscale.Det.Resources;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Protocol;
 

@@ -1,6 +1,6 @@
-using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Protocol.JobCodec;
 
 namespace Hyperscale.Det.Protocol;
 

@@ -1,3 +1,7 @@
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Foundations.Replication;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
+
 namespace Hyperscale.Det.Protocol;
 
 /// <summary>Limits for messages, besides those of jobs.</summary>
@@ -7,12 +11,12 @@ public static class ProtocolLimits
     public const int HopsMax = 255;
 
     /// <summary>Jobs in one list.</summary>
-    public const int JobsListMax = Ledgers.Gate.ArchiveIndex.ListedMax;
+    public const int JobsListMax = ArchiveIndex.ListedMax;
 
     public const int GatesMax = 256;
 
     /// <summary>Ledger groups of a cluster.</summary>
-    public const int GroupsMax = Replication.GroupMessage.GroupsMax;
+    public const int GroupsMax = GroupMessage.GroupsMax;
 
     /// <summary>Attempts that a worker can know.</summary>
     public const int InventoryMax = 16_384;
@@ -20,7 +24,7 @@ public static class ProtocolLimits
     public const int WorkersMax = 1_000_000;
 
     /// <summary>Cores of a datacenter, or workflows that wait for them.</summary>
-    public const int DatacenterCoresMax = Capacity.CapacityLimits.CoresMax;
+    public const int DatacenterCoresMax = CapacityLimits.CoresMax;
 
     /// <summary>The longest time in a message: ten years.</summary>
     public const long SecondsMax = 10L * 366 * 24 * 3600;

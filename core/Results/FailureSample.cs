@@ -1,7 +1,7 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Results;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Results.Measurement;
 
 namespace Hyperscale.Det.Results;
 

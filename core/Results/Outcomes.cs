@@ -1,7 +1,7 @@
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Resources;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Results;
 

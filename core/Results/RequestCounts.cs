@@ -1,4 +1,4 @@
-using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Results.Measurement;
 
 namespace Hyperscale.Det.Results;
 

@@ -1,5 +1,5 @@
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Results;
 

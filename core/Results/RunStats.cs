@@ -1,10 +1,10 @@
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Measurement;
-using Hyperscale.Det.Resources;
-using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Slo;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Results.Measurement;
 
 namespace Hyperscale.Det.Results;
 

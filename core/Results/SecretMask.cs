@@ -1,5 +1,5 @@
 using System.Text;
-using Hyperscale.Det.Scenarios.Http;
+using Hyperscale.Det.Jobs.Scenarios.Http;
 
 namespace Hyperscale.Det.Results;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.Results;
 

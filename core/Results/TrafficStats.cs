@@ -1,7 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Measurement;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Results.Measurement;
 
 namespace Hyperscale.Det.Results;
 

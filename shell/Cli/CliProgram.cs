@@ -2,12 +2,12 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using Hyperscale.Det.Shell.Cli.Commands;
-using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Http;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Io.Transport;
+using Hyperscale.Det.Shell.Node.Http;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
-using Hyperscale.Det.Shell.Terminal;
-using Hyperscale.Det.Shell.Transport;
 
 namespace Hyperscale.Det.Shell.Cli;
 

@@ -5,7 +5,7 @@ using Hyperscale.Det.Shell.Cli.Commands.Authoring;
 using Hyperscale.Det.Shell.Cli.Commands.Jobs;
 using Hyperscale.Det.Shell.Cli.Commands.Operations;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli;
 

@@ -1,8 +1,8 @@
-using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.LoadTools;
+using Hyperscale.Det.Shell.Io.Disk;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Ports;
-using Hyperscale.Det.Shell.WorkloadPipe;
+using Hyperscale.Det.Shell.Workloads.LoadTools;
 
 namespace Hyperscale.Det.Shell.Workloads;
 

@@ -1,11 +1,11 @@
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Resources;
-using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Ports;
-using Hyperscale.Det.Shell.Resources;
-using Hyperscale.Det.Shell.WorkloadPipe;
+using Hyperscale.Det.Shell.Io.Disk;
+using Hyperscale.Det.Shell.Io.Ports;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
+using Hyperscale.Det.Shell.Workloads.Resources;
 
 namespace Hyperscale.Det.Shell.Workloads;
 

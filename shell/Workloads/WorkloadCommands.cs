@@ -1,4 +1,4 @@
-using Hyperscale.Det.Shell.Generator;
+using Hyperscale.Det.Shell.Load.Generator;
 using Hyperscale.Det.Shell.Platform.Linux;
 
 namespace Hyperscale.Det.Shell.Workloads;

@@ -3,8 +3,8 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.LoadTools;
-using Hyperscale.Det.Shell.WorkloadPipe;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
+using Hyperscale.Det.Shell.Workloads.LoadTools;
 
 namespace Hyperscale.Det.Shell.Workloads;
 

@@ -1,17 +1,17 @@
 using System.Diagnostics;
 using System.Text;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Disk;
+using Hyperscale.Det.Shell.Io.Disk;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Platform.Ports;
-using Hyperscale.Det.Shell.Resources;
-using Hyperscale.Det.Shell.WorkloadPipe;
-using Hyperscale.Det.Slo;
+using Hyperscale.Det.Shell.Workloads.Resources;
 
 namespace Hyperscale.Det.Shell.Workloads;
 

@@ -1,12 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Generator.Sockets;
+using Hyperscale.Det.Jobs.Targets;
+using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Load.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Platform.Ports;
-using Hyperscale.Det.Targets;
 
 namespace Hyperscale.Det.Shell.Workloads;
 

@@ -1,8 +1,8 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Plans;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

@@ -1,5 +1,5 @@
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

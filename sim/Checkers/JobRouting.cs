@@ -1,12 +1,12 @@
-using Hyperscale.Det.Capacity;
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Routing;
-using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Slo;
+using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

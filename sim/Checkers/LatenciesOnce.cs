@@ -1,14 +1,14 @@
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Sim.Coverage;
-using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Plans;
-using Hyperscale.Det.Sim.Processes;
-using Hyperscale.Det.Slo;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

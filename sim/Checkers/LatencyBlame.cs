@@ -1,10 +1,10 @@
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
-using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Targets;
-using Hyperscale.Det.Slo;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Targets;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

@@ -1,10 +1,10 @@
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Resources;
-using Hyperscale.Det.Sim.Coverage;
-using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Processes;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

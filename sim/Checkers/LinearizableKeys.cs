@@ -1,9 +1,9 @@
-using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Histories;
+using Hyperscale.Det.Sim.Checkers.Histories;
+using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

@@ -1,9 +1,9 @@
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Replication;
-using Hyperscale.Det.Sim.Coverage;
-using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Coverage;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

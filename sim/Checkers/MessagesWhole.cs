@@ -1,8 +1,8 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.Codec;
-using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

@@ -3,7 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

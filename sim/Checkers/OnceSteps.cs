@@ -3,9 +3,9 @@ using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Sim.Coverage;
-using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Processes;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
-using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

@@ -1,11 +1,11 @@
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Plans;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

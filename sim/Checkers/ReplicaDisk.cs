@@ -1,6 +1,6 @@
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Replication;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

@@ -1,9 +1,9 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

@@ -1,16 +1,16 @@
 using System.Text;
-using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Jobs.JobFile;
+using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Network;
-using Hyperscale.Det.Sim.Processes;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Network;
+using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

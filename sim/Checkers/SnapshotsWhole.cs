@@ -1,10 +1,10 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
-using Hyperscale.Det.Ledgers.Manager;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Ledgers.Manager;
 using Hyperscale.Det.Nodes.Manager;
-using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

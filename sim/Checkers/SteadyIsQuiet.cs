@@ -1,10 +1,10 @@
+using Hyperscale.Det.Foundations.Membership;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Membership;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Replication;
-using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Values;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

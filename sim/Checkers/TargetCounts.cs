@@ -3,11 +3,11 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Sim.Coverage;
-using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Targets;
+using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Cluster.Targets;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

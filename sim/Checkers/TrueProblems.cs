@@ -1,11 +1,11 @@
-using Hyperscale.Det.ClusterReports;
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.ClusterReports;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Plans;
-using Hyperscale.Det.Sim.Processes;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

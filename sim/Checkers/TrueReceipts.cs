@@ -1,9 +1,9 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

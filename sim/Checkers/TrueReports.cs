@@ -1,11 +1,11 @@
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Processes;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

@@ -1,4 +1,5 @@
-using Hyperscale.Det.Sim.Processes;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

@@ -1,7 +1,7 @@
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Manager;
-using Hyperscale.Det.Resources;
-using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

@@ -1,9 +1,10 @@
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Checkers.Specs;
+using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Specs;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

@@ -1,6 +1,6 @@
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Resources;
-using Hyperscale.Det.Sim.Processes;
+using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

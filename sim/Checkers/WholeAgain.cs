@@ -3,11 +3,11 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Sim.Clients;
-using Hyperscale.Det.Sim.Coverage;
-using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Plans;
-using Hyperscale.Det.Sim.Processes;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Clients;
+using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Cluster.Processes;
 
 namespace Hyperscale.Det.Sim.Checkers;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Diagnostics;
-using Hyperscale.Det.Sim.Coyote;
-using Hyperscale.Det.Sim.Profiles;
-using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Search.Coyote;
+using Hyperscale.Det.Sim.Search.Profiles;
+using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
 

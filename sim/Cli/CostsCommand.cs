@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Hyperscale.Det.Sim.Checkers;
-using Hyperscale.Det.Sim.Costs;
+using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Studies.Costs;
 
 namespace Hyperscale.Det.Sim.Cli;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Hyperscale.Det.Sim.Coyote;
-using Hyperscale.Det.Sim.Small;
+using Hyperscale.Det.Sim.Search.Coyote;
+using Hyperscale.Det.Sim.Search.Small;
 
 namespace Hyperscale.Det.Sim.Cli;
 

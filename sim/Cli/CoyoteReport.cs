@@ -1,4 +1,4 @@
-using Hyperscale.Det.Sim.Coyote;
+using Hyperscale.Det.Sim.Search.Coyote;
 
 namespace Hyperscale.Det.Sim.Cli;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Sim.Checkers;
-using Hyperscale.Det.Sim.Crowds;
-using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Engine;
+using Hyperscale.Det.Sim.Studies.Crowds;
 
 namespace Hyperscale.Det.Sim.Cli;
 

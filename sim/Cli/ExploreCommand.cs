@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Hyperscale.Det.Sim.Exhaustive;
+using Hyperscale.Det.Sim.Search.Exhaustive;
 
 namespace Hyperscale.Det.Sim.Cli;
 

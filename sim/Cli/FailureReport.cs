@@ -1,4 +1,4 @@
-using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.CommandLine;
-using Hyperscale.Det.Sim.Profiles;
-using Hyperscale.Det.Sim.Runs;
-using Hyperscale.Det.Sim.Versions;
+using Hyperscale.Det.Sim.Cluster.Versions;
+using Hyperscale.Det.Sim.Search.Profiles;
+using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
 

@@ -1,7 +1,7 @@
 using System.Reflection;
-using Hyperscale.Det.Sim.Journals;
-using Hyperscale.Det.Sim.Pages;
-using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Cli.Journals;
+using Hyperscale.Det.Sim.Cli.Pages;
+using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
 

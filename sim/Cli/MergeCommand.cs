@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Hyperscale.Det.Sim.Results;
+using Hyperscale.Det.Sim.Search.Fleet;
 
 namespace Hyperscale.Det.Sim.Cli;
 

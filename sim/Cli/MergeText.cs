@@ -1,4 +1,4 @@
-using Hyperscale.Det.Sim.Results;
+using Hyperscale.Det.Sim.Search.Fleet;
 
 namespace Hyperscale.Det.Sim.Cli;
 

@@ -1,5 +1,5 @@
 using Hyperscale.Det.Sim.Mutation;
-using Hyperscale.Det.Sim.Shrinking;
+using Hyperscale.Det.Sim.Search.Shrinking;
 using Spectre.Console;
 
 namespace Hyperscale.Det.Sim.Cli;

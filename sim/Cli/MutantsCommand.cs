@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Diagnostics;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Mutation;
-using Hyperscale.Det.Sim.Plans;
-using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
 

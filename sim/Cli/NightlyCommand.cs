@@ -1,9 +1,9 @@
 using System.CommandLine;
-using Hyperscale.Det.Sim.Plans;
-using Hyperscale.Det.Sim.Profiles;
-using Hyperscale.Det.Sim.Results;
-using Hyperscale.Det.Sim.Runs;
-using Hyperscale.Det.Sim.Versions;
+using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Cluster.Versions;
+using Hyperscale.Det.Sim.Search.Fleet;
+using Hyperscale.Det.Sim.Search.Profiles;
+using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
 

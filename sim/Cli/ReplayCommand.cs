@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Sim.Pages;
-using Hyperscale.Det.Sim.Plans;
-using Hyperscale.Det.Sim.Profiles;
-using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Cli.Pages;
+using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Search.Profiles;
+using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
 

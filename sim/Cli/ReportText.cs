@@ -1,5 +1,5 @@
 using System.Globalization;
-using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Search.Runs;
 using Spectre.Console;
 
 namespace Hyperscale.Det.Sim.Cli;

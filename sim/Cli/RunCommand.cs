@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
-using Hyperscale.Det.Sim.Profiles;
-using Hyperscale.Det.Sim.Results;
-using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Search.Fleet;
+using Hyperscale.Det.Sim.Search.Profiles;
+using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
 

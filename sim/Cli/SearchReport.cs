@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using Hyperscale.Det.Sim.Exhaustive;
+using Hyperscale.Det.Sim.Search.Exhaustive;
 
 namespace Hyperscale.Det.Sim.Cli;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.Reflection;
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Sim.Cli;

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;
 
@@ -15,7 +15,7 @@ internal static class ShrinkCommand
         };
         var test = new Option<FileInfo?>("--test")
         {
-            Description = "Where to write a test for tests/sim/Runs, for example OldLeaseTests.cs.",
+            Description = "Where to write a test for tests/sim/Search/Runs, for example OldLeaseTests.cs.",
         };
         var within = SimCommands.NumberOption("--within", 60, "How many seconds it may take.", 1, 86_400);
         var mutant = SimCommands.MutantOption();

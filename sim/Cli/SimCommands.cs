@@ -2,10 +2,10 @@ using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Cluster.Versions;
 using Hyperscale.Det.Sim.Mutation;
-using Hyperscale.Det.Sim.Plans;
-using Hyperscale.Det.Sim.Profiles;
-using Hyperscale.Det.Sim.Versions;
+using Hyperscale.Det.Sim.Search.Profiles;
 
 namespace Hyperscale.Det.Sim.Cli;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
-using Hyperscale.Det.Sim.Studies;
+using Hyperscale.Det.Sim.Studies.Routing;
 
 namespace Hyperscale.Det.Sim.Cli;
 

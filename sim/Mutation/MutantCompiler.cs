@@ -1,4 +1,4 @@
-using Hyperscale.Det.Sim.Versions;
+using Hyperscale.Det.Sim.Cluster.Versions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;

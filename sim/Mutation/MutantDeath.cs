@@ -1,5 +1,5 @@
 using System.Globalization;
-using Hyperscale.Det.Sim.Profiles;
+using Hyperscale.Det.Sim.Search.Profiles;
 
 namespace Hyperscale.Det.Sim.Mutation;
 

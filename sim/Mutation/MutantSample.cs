@@ -1,5 +1,5 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Sim.Versions;
+using Hyperscale.Det.Sim.Cluster.Versions;
 
 namespace Hyperscale.Det.Sim.Mutation;
 

@@ -4,8 +4,8 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
 using Hyperscale.Det.Sim.Cli;
-using Hyperscale.Det.Sim.Profiles;
-using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Search.Profiles;
+using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Mutation;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
-using Hyperscale.Det.Sim.Coyote;
-using Hyperscale.Det.Sim.Profiles;
+using Hyperscale.Det.Sim.Search.Coyote;
+using Hyperscale.Det.Sim.Search.Profiles;
 
 namespace Hyperscale.Det.Sim.Mutation;
 

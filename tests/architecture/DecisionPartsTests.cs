@@ -1,3 +1,4 @@
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Nodes.Worker;
@@ -55,7 +56,7 @@ public sealed class DecisionPartsTests
 
     [Fact]
     public void A_type_that_exists_and_is_not_reached_does_not_count() =>
-        Assert.DoesNotContain("SloHealthClassifier", UsedBy(typeof(Slo.TDigest)));
+        Assert.DoesNotContain("SloHealthClassifier", UsedBy(typeof(TDigest)));
 
     /// <summary>The names of all types of core that these use, directly or through others.</summary>
     private static HashSet<string> UsedBy(params Type[] nodes)

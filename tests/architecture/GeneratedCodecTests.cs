@@ -1,13 +1,13 @@
 using System.Globalization;
 using System.Reflection;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Tests.Architecture;
 
 /// <summary>What the generator makes of a record that is marked <c>[Encoded]</c>.</summary>
 public sealed class GeneratedCodecTests
 {
-    private const string Usings = "using Hyperscale.Det.Wire;";
+    private const string Usings = "using Hyperscale.Det.Kernel.Wire;";
 
     private static readonly Lazy<Type> Sample = new(() => Assembly.Load(Snippet.Compile(Usings + """
         [Encoded]

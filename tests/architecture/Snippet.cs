@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Hyperscale.Det.Generators;
+using Hyperscale.Det.Kernel.Generators;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 

@@ -1,16 +1,16 @@
 using System.Diagnostics;
 using System.Net;
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Replication;
-using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Hosting;
-using Hyperscale.Det.Shell.Telemetry;
-using Hyperscale.Det.Shell.Transport;
+using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Io.Disk;
+using Hyperscale.Det.Shell.Io.Telemetry;
+using Hyperscale.Det.Shell.Io.Transport;
+using Hyperscale.Det.Shell.Node.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Hyperscale.Det.Benchmarks;

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Net;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Shell.Node.Hosting;
 
 namespace Hyperscale.Det.Benchmarks;
 

@@ -3,10 +3,10 @@ using System.Net;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Hosting;
-using Hyperscale.Det.Shell.Telemetry;
-using Hyperscale.Det.Shell.Transport;
+using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Io.Telemetry;
+using Hyperscale.Det.Shell.Io.Transport;
+using Hyperscale.Det.Shell.Node.Hosting;
 using Hyperscale.Det.Shell.Workloads;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Text;
-using Hyperscale.Det.Idempotency;
-using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Shell.Node.Hosting;
 
 namespace Hyperscale.Det.Benchmarks;
 

@@ -1,13 +1,13 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Hosting;
-using Hyperscale.Det.Shell.Telemetry;
-using Hyperscale.Det.Tests.Core.Measurement;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Io.Telemetry;
+using Hyperscale.Det.Shell.Node.Hosting;
+using Hyperscale.Det.Tests.Core.Results.Measurement;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Hyperscale.Det.Benchmarks;

@@ -1,7 +1,7 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.Codec;
-using Hyperscale.Det.Wire;
 using Nerdbank.MessagePack;
 
 namespace Hyperscale.Det.Benchmarks;

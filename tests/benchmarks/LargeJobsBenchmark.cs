@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Shell.Node.Hosting;
 
 namespace Hyperscale.Det.Benchmarks;
 

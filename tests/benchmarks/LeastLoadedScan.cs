@@ -1,4 +1,4 @@
-using Hyperscale.Det.Routing;
+using Hyperscale.Det.Decisions.RouteLearning;
 
 namespace Hyperscale.Det.Benchmarks;
 

@@ -1,11 +1,11 @@
 using System.Text;
-using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Resources;
 using Hyperscale.Det.Shell.Workloads;
+using Hyperscale.Det.Shell.Workloads.Resources;
 
 namespace Hyperscale.Det.Benchmarks;
 

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Benchmarks;

@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Globalization;
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Replication;
-using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Shell.Io.Disk;
 
 namespace Hyperscale.Det.Benchmarks;
 

@@ -1,9 +1,9 @@
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Ports;
+using Hyperscale.Det.Shell.Io.Ports;
 
 namespace Hyperscale.Det.Benchmarks;
 

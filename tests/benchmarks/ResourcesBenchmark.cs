@@ -1,9 +1,10 @@
 using System.Diagnostics;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Resources;
-using Hyperscale.Det.Shell.Resources;
 using Hyperscale.Det.Shell.Workloads;
+using Hyperscale.Det.Shell.Workloads.Resources;
 
 namespace Hyperscale.Det.Benchmarks;
 

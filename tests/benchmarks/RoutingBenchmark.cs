@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Hyperscale.Det.Capacity;
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Routing;
 
 namespace Hyperscale.Det.Benchmarks;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using HdrHistogram;
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Slo;
-using Hyperscale.Det.Tests.Core.Slo;
+using Hyperscale.Det.Tests.Core.Decisions.SloHealth;
 
 namespace Hyperscale.Det.Benchmarks;
 

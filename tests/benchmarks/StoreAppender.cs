@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Disk;
+using Hyperscale.Det.Shell.Io.Disk;
 
 namespace Hyperscale.Det.Benchmarks;
 

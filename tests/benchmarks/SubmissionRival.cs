@@ -1,4 +1,4 @@
-using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Shell.Node.Hosting;
 
 namespace Hyperscale.Det.Benchmarks;
 

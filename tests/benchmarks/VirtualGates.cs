@@ -1,14 +1,14 @@
-using Hyperscale.Det.Durability;
-using Hyperscale.Det.Files;
+using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Benchmarks;
 

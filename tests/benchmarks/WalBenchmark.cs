@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
 
 namespace Hyperscale.Det.Benchmarks;
 

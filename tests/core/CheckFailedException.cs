@@ -1,4 +1,4 @@
-namespace Hyperscale.Det.Sim.Checkers;
+namespace Hyperscale.Det.Sim.Engine;
 
 /// <summary>
 /// What the linked small worlds throw. The simulator's own is public, and its tests would see it twice.

@@ -1,6 +1,6 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Tests.Core;

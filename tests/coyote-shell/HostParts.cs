@@ -1,10 +1,10 @@
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Hosting;
-using Hyperscale.Det.Shell.Ports;
+using Hyperscale.Det.Shell.Io.Disk;
+using Hyperscale.Det.Shell.Io.Ports;
+using Hyperscale.Det.Shell.Node.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Hyperscale.Det.Tests.CoyoteShell;

@@ -1,7 +1,7 @@
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Tests.Core.Durability;
+using Hyperscale.Det.Shell.Io.Disk;
+using Hyperscale.Det.Tests.Core.Foundations.Durability;
 using CoyoteRandom = Microsoft.Coyote.Random.Generator;
 
 namespace Hyperscale.Det.Tests.CoyoteShell;

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Shell.Ports;
+using Hyperscale.Det.Shell.Io.Ports;
 
 namespace Hyperscale.Det.Tests.CoyoteShell;
 

@@ -1,7 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Shell.Io.Disk;
+using Hyperscale.Det.Shell.Node.Hosting;
 using CoyoteRandom = Microsoft.Coyote.Random.Generator;
 
 namespace Hyperscale.Det.Tests.CoyoteShell;

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Shell.Transport;
+using Hyperscale.Det.Shell.Io.Transport;
 
 namespace Hyperscale.Det.Tests.CoyoteShell;
 

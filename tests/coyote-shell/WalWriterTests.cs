@@ -1,6 +1,6 @@
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Disk;
+using Hyperscale.Det.Shell.Io.Disk;
 using CoyoteRandom = Microsoft.Coyote.Random.Generator;
 
 namespace Hyperscale.Det.Tests.CoyoteShell;

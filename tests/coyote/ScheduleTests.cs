@@ -1,6 +1,6 @@
-using Hyperscale.Det.Sim.Coyote;
-using Hyperscale.Det.Sim.Profiles;
-using Hyperscale.Det.Sim.Small;
+using Hyperscale.Det.Sim.Search.Coyote;
+using Hyperscale.Det.Sim.Search.Profiles;
+using Hyperscale.Det.Sim.Search.Small;
 
 namespace Hyperscale.Det.Tests.Exploration;
 

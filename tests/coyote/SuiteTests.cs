@@ -1,7 +1,7 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Sim.Coyote;
-using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Small;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Search.Coyote;
+using Hyperscale.Det.Sim.Search.Small;
 
 namespace Hyperscale.Det.Tests.Exploration;
 

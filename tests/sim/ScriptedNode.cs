@@ -1,9 +1,8 @@
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Replication;
-using Hyperscale.Det.Sim.Checkers;
-using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Plans;
 
 namespace Hyperscale.Det.Tests.Sim;
 

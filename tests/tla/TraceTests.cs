@@ -1,9 +1,9 @@
 using System.Text.RegularExpressions;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Checkers;
-using Hyperscale.Det.Sim.Plans;
-using Hyperscale.Det.Sim.Runs;
-using Hyperscale.Det.Sim.Specs;
+using Hyperscale.Det.Sim.Checkers.Specs;
+using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Search.Runs;
 using Hyperscale.Det.Tests.Sim;
 
 namespace Hyperscale.Det.Tests.Tla;

@@ -1,9 +1,9 @@
-using Hyperscale.Det.Files;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes.Gate.Calls;
 using Hyperscale.Det.Nodes.Gate.Requests;
 using Hyperscale.Det.Nodes.Gate.Submissions;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Gate;

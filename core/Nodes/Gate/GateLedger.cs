@@ -1,10 +1,10 @@
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes.Gate.Archive;
 using Hyperscale.Det.Nodes.Gate.Requests;
 using Hyperscale.Det.Nodes.Gate.Slots;
 using Hyperscale.Det.Nodes.Gate.Submissions;
-using Hyperscale.Det.Replication;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 
 namespace Hyperscale.Det.Nodes.Gate;
 

@@ -1,8 +1,8 @@
+using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Membership;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Reports;
 
 namespace Hyperscale.Det.Nodes.Gate;
 

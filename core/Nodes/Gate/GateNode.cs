@@ -1,18 +1,18 @@
 using System.Diagnostics;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Foundations.Membership;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
-using Hyperscale.Det.Membership;
 using Hyperscale.Det.Nodes.Gate.Archive;
 using Hyperscale.Det.Nodes.Gate.Calls;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Nodes.Gate.Requests;
 using Hyperscale.Det.Nodes.Gate.Slots;
 using Hyperscale.Det.Nodes.Gate.Submissions;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Replication;
-using Hyperscale.Det.Resources;
-using Hyperscale.Det.Routing;
-using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Nodes.Gate;
 

@@ -1,8 +1,8 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
-using Hyperscale.Det.Reliability;
-using Hyperscale.Det.Replication;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Gate;

@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Nodes.Layouts;
 

@@ -1,6 +1,6 @@
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Nodes.Manager;
 

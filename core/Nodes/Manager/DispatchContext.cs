@@ -1,5 +1,5 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Manager;
+using Hyperscale.Det.Nodes.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Manager;

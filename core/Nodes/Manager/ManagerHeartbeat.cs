@@ -1,6 +1,6 @@
+using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Manager;
-using Hyperscale.Det.Membership;
+using Hyperscale.Det.Nodes.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Nodes.Manager;

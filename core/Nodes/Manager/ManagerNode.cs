@@ -1,12 +1,12 @@
 using System.Diagnostics;
-using Hyperscale.Det.Files;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Foundations.Files;
+using Hyperscale.Det.Foundations.Membership;
+using Hyperscale.Det.Foundations.Replication;
+using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Manager;
-using Hyperscale.Det.Membership;
+using Hyperscale.Det.Nodes.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Replication;
-using Hyperscale.Det.Resources;
-using Hyperscale.Det.Scheduling;
 
 namespace Hyperscale.Det.Nodes.Manager;
 

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Manager;
+using Hyperscale.Det.Nodes.Ledgers.Manager;
 
 namespace Hyperscale.Det.Nodes.Manager;
 

@@ -1,7 +1,7 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Manager;
-using Hyperscale.Det.Scheduling;
+using Hyperscale.Det.Nodes.Ledgers.Manager;
 
 namespace Hyperscale.Det.Nodes.Manager;
 

@@ -1,8 +1,8 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Manager;
+using Hyperscale.Det.Nodes.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Manager;

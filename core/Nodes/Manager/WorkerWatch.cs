@@ -1,8 +1,8 @@
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Resources;
-using Hyperscale.Det.Scheduling;
 
 namespace Hyperscale.Det.Nodes.Manager;
 

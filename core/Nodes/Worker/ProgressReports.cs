@@ -1,8 +1,8 @@
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Nodes.Worker;
 

@@ -1,10 +1,10 @@
-using Hyperscale.Det.Files;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Nodes.Worker;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Worker;

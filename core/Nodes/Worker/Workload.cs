@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Hyperscale.Det.Files;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Worker;

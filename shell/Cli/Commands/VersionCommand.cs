@@ -2,8 +2,8 @@ using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.Text.Json;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Commands;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Net;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Shell.Cluster;
-using Hyperscale.Det.Shell.Serving;
+using Hyperscale.Det.Shell.Cli.Serving;
+using Hyperscale.Det.Shell.Node.Cluster;
 
 namespace Hyperscale.Det.Shell.Cli.Options;
 

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.LoadLimits;
+using Hyperscale.Det.Results.LoadLimits;
 
 namespace Hyperscale.Det.Shell.Cli.Options;
 

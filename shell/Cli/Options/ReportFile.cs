@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Pages;
-using Hyperscale.Det.Shell.Reports;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Reports;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Node.Json;
+using Hyperscale.Det.Shell.Node.Pages;
 
 namespace Hyperscale.Det.Shell.Cli.Options;
 

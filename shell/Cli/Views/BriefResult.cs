@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
-using Hyperscale.Det.Reports.Json;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Reports;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Results.Reports.Json;
+using Hyperscale.Det.Shell.Cli.Reports;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
 

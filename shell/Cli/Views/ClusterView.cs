@@ -1,5 +1,5 @@
-using Hyperscale.Det.ClusterReports;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Nodes.ClusterReports;
+using Hyperscale.Det.Shell.Cli.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
 

@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Unicode;
-using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Jobs.JobFile;
+using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Loads.Meters;
+using Hyperscale.Det.Load.Meters;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
 

@@ -1,7 +1,7 @@
-using Hyperscale.Det.Capacity;
-using Hyperscale.Det.ClusterReports;
+using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Nodes.ClusterReports;
+using Hyperscale.Det.Shell.Cli.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
 

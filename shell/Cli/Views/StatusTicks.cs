@@ -1,4 +1,4 @@
-using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
 

@@ -1,11 +1,11 @@
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.LoadLimits;
-using Hyperscale.Det.Loads.Meters;
-using Hyperscale.Det.Reports.Json;
+using Hyperscale.Det.Load.Meters;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Reports;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Results.LoadLimits;
+using Hyperscale.Det.Results.Reports.Json;
+using Hyperscale.Det.Shell.Cli.Reports;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
 

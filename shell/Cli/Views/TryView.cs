@@ -1,13 +1,13 @@
 using System.Text;
 using System.Text.Unicode;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Iterations;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Loads.Meters;
+using Hyperscale.Det.Load.Meters;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Scenarios.Runs;
-using Hyperscale.Det.Shell.Generator.Sockets;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Load.Generator.Sockets;
 
 namespace Hyperscale.Det.Shell.Cli.Views;
 

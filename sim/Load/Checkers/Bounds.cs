@@ -1,4 +1,4 @@
-using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Sim.Load.Checkers.Traffic;
 using Hyperscale.Det.Sim.Load.Jobs;
 using Hyperscale.Det.Sim.Load.Log;

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Results.Measurement;
 using Hyperscale.Det.Sim.Load.Checkers.Traffic;
 using Hyperscale.Det.Sim.Load.Log;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Load.Log;
-using Hyperscale.Det.Sim.Plans;
 
 namespace Hyperscale.Det.Sim.Load.Jobs;
 

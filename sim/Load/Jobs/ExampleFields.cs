@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Hyperscale.Det.Declarations;
-using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Jobs.JobFile;
+using Hyperscale.Det.Kernel.Declarations;
 
 namespace Hyperscale.Det.Sim.Load.Jobs;
 

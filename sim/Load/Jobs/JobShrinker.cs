@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Sim.Load.Log;
 
 namespace Hyperscale.Det.Sim.Load.Jobs;

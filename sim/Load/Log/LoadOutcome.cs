@@ -1,7 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Reports;
 
 namespace Hyperscale.Det.Sim.Load.Log;
 

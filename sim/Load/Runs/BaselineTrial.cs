@@ -1,7 +1,7 @@
-using Hyperscale.Det.Baselines;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Baselines;
+using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.Verdicts;
 

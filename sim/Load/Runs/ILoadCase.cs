@@ -30,7 +30,7 @@ internal interface ILoadCase
     /// <summary>What the job meets, for a person.</summary>
     IEnumerable<string> Troubles();
 
-    /// <exception cref="Sim.Checkers.CheckFailedException">A rule is broken.</exception>
+    /// <exception cref="Sim.Engine.CheckFailedException">A rule is broken.</exception>
     void Run(LoadRunner runner);
 
     /// <summary>Cases that differ from it by one simplification, the largest first.</summary>

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Text;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.LoadLimits;
-using Hyperscale.Det.Reports.Json;
+using Hyperscale.Det.Results.LoadLimits;
+using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.Verdicts;
 using Hyperscale.Det.Sim.Load.World;

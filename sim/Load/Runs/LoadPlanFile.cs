@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Load.Jobs;
 using Hyperscale.Det.Sim.Load.Log;
-using Hyperscale.Det.Sim.Plans;
 
 namespace Hyperscale.Det.Sim.Load.Runs;
 

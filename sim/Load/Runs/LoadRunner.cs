@@ -1,9 +1,9 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Sim.Checkers;
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Load.Checkers;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.World;
-using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Load.Runs;
 

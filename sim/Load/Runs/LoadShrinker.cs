@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Load.Runs;
 

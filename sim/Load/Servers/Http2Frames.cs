@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
-using Hyperscale.Det.Shell.Generator.Http;
-using Hyperscale.Det.Shell.Generator.Http2.Hpack;
+using Hyperscale.Det.Shell.Load.Generator.Http;
+using Hyperscale.Det.Shell.Load.Generator.Http2.Hpack;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.Network;
 

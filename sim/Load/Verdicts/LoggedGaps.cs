@@ -1,6 +1,6 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Sim.Load.Jobs;
 
 namespace Hyperscale.Det.Sim.Load.Verdicts;

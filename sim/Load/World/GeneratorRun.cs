@@ -2,9 +2,9 @@ using System.Text.Json;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Generator;
-using Hyperscale.Det.Shell.Generator.Loop;
-using Hyperscale.Det.Shell.WorkloadPipe;
+using Hyperscale.Det.Shell.Load.Generator;
+using Hyperscale.Det.Shell.Load.Generator.Loop;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.Network;
 

@@ -1,10 +1,10 @@
-using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.Network;
-using Hyperscale.Det.Sim.Plans;
 
 namespace Hyperscale.Det.Sim.Load.World;
 

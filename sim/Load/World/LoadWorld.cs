@@ -1,12 +1,12 @@
+using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Reports;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.Network;
 using Hyperscale.Det.Sim.Load.Servers;
 using Hyperscale.Det.Sim.Load.Sites;
-using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Sim.Load.World;
 

@@ -1,5 +1,5 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Generator.Loop;
+using Hyperscale.Det.Shell.Load.Generator.Loop;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.Network;
 

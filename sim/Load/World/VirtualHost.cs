@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Generator.Sockets;
+using Hyperscale.Det.Shell.Load.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform.Ports;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.Network;

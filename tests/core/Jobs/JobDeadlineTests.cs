@@ -1,6 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 
 namespace Hyperscale.Det.Tests.Core.Jobs;
 

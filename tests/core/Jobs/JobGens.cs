@@ -1,12 +1,12 @@
 using CsCheck;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Measurement;
-using Hyperscale.Det.Reliability;
-using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Slo;
-using Hyperscale.Det.Tests.Core.Resources;
+using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Tests.Core.Decisions.ResourceGuards;
 
 namespace Hyperscale.Det.Tests.Core.Jobs;
 
@@ -92,7 +92,7 @@ internal static partial class JobGens
         from intervals in Interval.List[0, 4]
         from kinds in Gen.Int[0, 40].Select(number => $"status {number}").List[0, intervals.Count * 8]
         let errors = kinds.Select(kind => new TimelineErrors(kind, [.. intervals.Select(i => i.Errors / 32)]))
-        select Det.Measurement.Timeline.TryCreate(1 << shift, first, [.. intervals], out var timeline)
+        select Det.Results.Measurement.Timeline.TryCreate(1 << shift, first, [.. intervals], out var timeline)
             ? timeline.WithErrorKinds([.. errors])!
             : throw new InvalidOperationException("no timeline");
 
@@ -111,7 +111,7 @@ internal static partial class JobGens
         from memory in Gen.Long[0, ResourceFields.BytesMax].Nullable()
         from steps in Step.List[0, 3]
         from checks in Check.List[0, 3]
-        from timeline in Gen.Frequency((3, Gen.Const(Det.Measurement.Timeline.Empty)), (1, Timeline))
+        from timeline in Gen.Frequency((3, Gen.Const(Det.Results.Measurement.Timeline.Empty)), (1, Timeline))
         from notes in SampleGens.Notes
         from failures in SampleGens.Failures
         select new RunStats(requests, errors, dropped, bytes, succeeded, kinds)

@@ -1,8 +1,8 @@
 using System.Text;
-using Hyperscale.Det.Declarations;
-using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Kernel.Declarations;
+using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Protocol.JobCodec;
 
 namespace Hyperscale.Det.Tests.Core.Jobs;
 

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Scenarios;
 
 namespace Hyperscale.Det.Tests.Core.Jobs;
 

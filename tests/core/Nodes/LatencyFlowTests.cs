@@ -1,12 +1,12 @@
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.Codec;
-using Hyperscale.Det.Slo;
+using Hyperscale.Det.Results.Measurement;
 using Hyperscale.Det.Tests.Core.Nodes.Managers;
 using Hyperscale.Det.Tests.Core.Nodes.Workers;
-using Hyperscale.Det.Wire;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
 
 namespace Hyperscale.Det.Tests.Core.Nodes;

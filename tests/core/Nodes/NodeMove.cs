@@ -1,12 +1,12 @@
 using CsCheck;
-using Hyperscale.Det.Files;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Tests.Core.Files;
+using Hyperscale.Det.Tests.Core.Foundations.Files;
 using Hyperscale.Det.Tests.Core.Nodes.Managers;
 using Hyperscale.Det.Tests.Core.Nodes.Workers;
 using Hyperscale.Det.Tests.Core.Protocol;

@@ -1,12 +1,12 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Tests.Core.Measurement;
+using Hyperscale.Det.Results.Measurement;
 using Hyperscale.Det.Tests.Core.Nodes.Managers;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Tests.Core.Results.Measurement;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
 
 namespace Hyperscale.Det.Tests.Core.Nodes;

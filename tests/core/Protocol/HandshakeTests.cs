@@ -1,8 +1,8 @@
 using CsCheck;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Tests.Core.Protocol;
 

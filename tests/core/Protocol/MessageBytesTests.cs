@@ -1,9 +1,9 @@
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Slo;
+using Hyperscale.Det.Results.Measurement;
 
 namespace Hyperscale.Det.Tests.Core.Protocol;
 

@@ -1,8 +1,8 @@
 using CsCheck;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.Codec;
-using Hyperscale.Det.Tests.Core.Wire;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Tests.Core.Kernel.Wire;
 
 namespace Hyperscale.Det.Tests.Core.Protocol;
 

@@ -1,20 +1,20 @@
 using CsCheck;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Reliability;
-using Hyperscale.Det.Replication;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Slo;
-using Hyperscale.Det.Tests.Core.Capacity;
-using Hyperscale.Det.Tests.Core.Files;
-using Hyperscale.Det.Tests.Core.Idempotency;
+using Hyperscale.Det.Tests.Core.Decisions.CapacitySpillover;
+using Hyperscale.Det.Tests.Core.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Tests.Core.Decisions.ResourceGuards;
+using Hyperscale.Det.Tests.Core.Decisions.RouteLearning;
+using Hyperscale.Det.Tests.Core.Decisions.SloHealth;
+using Hyperscale.Det.Tests.Core.Foundations.Files;
+using Hyperscale.Det.Tests.Core.Foundations.Membership;
+using Hyperscale.Det.Tests.Core.Foundations.Replication;
 using Hyperscale.Det.Tests.Core.Jobs;
-using Hyperscale.Det.Tests.Core.Membership;
-using Hyperscale.Det.Tests.Core.Replication;
-using Hyperscale.Det.Tests.Core.Resources;
-using Hyperscale.Det.Tests.Core.Routing;
-using Hyperscale.Det.Tests.Core.Slo;
 
 namespace Hyperscale.Det.Tests.Core.Protocol;
 

@@ -1,12 +1,12 @@
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
-using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.Codec;
-using Hyperscale.Det.Replication;
-using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Measurement;
 
 namespace Hyperscale.Det.Tests.Core.Protocol;
 

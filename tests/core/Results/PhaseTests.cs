@@ -1,14 +1,14 @@
 using CsCheck;
-using Hyperscale.Det.JobCodec;
-using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Measurement;
-using Hyperscale.Det.Reports;
+using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Tests.Core.Jobs;
-using Hyperscale.Det.Tests.Core.Reports;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Tests.Core.Results.Reports;
 
 namespace Hyperscale.Det.Tests.Core.Results;
 

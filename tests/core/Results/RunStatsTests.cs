@@ -1,9 +1,9 @@
 using CsCheck;
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Slo;
+using Hyperscale.Det.Results.Measurement;
 using Hyperscale.Det.Tests.Core.Jobs;
 
 namespace Hyperscale.Det.Tests.Core.Results;

@@ -1,9 +1,9 @@
 using System.Text;
 using CsCheck;
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Scenarios.Bodies;
-using Hyperscale.Det.Wire;
 
 namespace Hyperscale.Det.Tests.Core.Results;
 

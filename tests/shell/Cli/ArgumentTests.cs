@@ -1,5 +1,5 @@
 using Hyperscale.Det.Shell.Cli;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Terminal;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

@@ -1,17 +1,17 @@
 using System.Text.Json;
-using Hyperscale.Det.Baselines;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Measurement;
-using Hyperscale.Det.Reports;
-using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Baselines;
+using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Shell.Cli;
 using Hyperscale.Det.Shell.Cli.Commands.Jobs;
+using Hyperscale.Det.Shell.Cli.Reports;
+using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Cli.Views;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Reports;
-using Hyperscale.Det.Shell.Terminal;
-using Hyperscale.Det.Tests.Shell.Json;
+using Hyperscale.Det.Shell.Node.Json;
+using Hyperscale.Det.Tests.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

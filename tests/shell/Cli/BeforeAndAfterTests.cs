@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Hyperscale.Det.Shell.Cli;
-using Hyperscale.Det.Shell.Terminal;
-using Hyperscale.Det.Tests.Shell.Targets;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Tests.Shell.Load.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Net;
 using System.Text;
-using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Shell.Cli.Options;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;

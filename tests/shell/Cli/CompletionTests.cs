@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Hyperscale.Det.Shell.Cli;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Workloads;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;

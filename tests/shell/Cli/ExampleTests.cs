@@ -1,7 +1,7 @@
-using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Shell.Config;
+using Hyperscale.Det.Shell.Io.Config;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

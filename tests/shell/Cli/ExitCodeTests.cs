@@ -4,9 +4,10 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Http;
-using Hyperscale.Det.Tests.Shell.Http;
-using Hyperscale.Det.Tests.Shell.Json;
+using Hyperscale.Det.Shell.Cli.TestTarget;
+using Hyperscale.Det.Shell.Node.Http;
+using Hyperscale.Det.Tests.Shell.Node.Http;
+using Hyperscale.Det.Tests.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 
@@ -82,8 +83,8 @@ public sealed class ExitCodeTests : IDisposable
     [Fact]
     public async Task What_is_no_gate_is_no_cluster()
     {
-        await using var target = await Hyperscale.Det.Shell.Target.TargetServer.StartAsync(
-            Hyperscale.Det.Shell.Target.TargetOptions.Default, TestContext.Current.CancellationToken);
+        await using var target = await TargetServer.StartAsync(
+            TargetOptions.Default, TestContext.Current.CancellationToken);
         var result = await CliProcess.RunAsync("jobs", "--gate", target.Url);
 
         Assert.Equal(5, result.Code);

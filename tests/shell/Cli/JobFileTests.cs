@@ -1,12 +1,12 @@
 using System.Text;
 using System.Text.Json;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Reports.Json;
+using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Shell.Cli;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Terminal;
-using Hyperscale.Det.Tests.Shell.Http;
-using Hyperscale.Det.Tests.Shell.Json;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Node.Json;
+using Hyperscale.Det.Tests.Shell.Node.Http;
+using Hyperscale.Det.Tests.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

@@ -1,17 +1,17 @@
 using System.Text.Json;
-using Hyperscale.Det.Idempotency;
-using Hyperscale.Det.LoadLimits;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.LoadLimits;
 using Hyperscale.Det.Shell.Cli;
+using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Cli.Commands.Jobs;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Cli.TestTarget;
 using Hyperscale.Det.Shell.Cli.Views;
-using Hyperscale.Det.Shell.Client;
-using Hyperscale.Det.Shell.Http;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Target;
-using Hyperscale.Det.Shell.Terminal;
-using Hyperscale.Det.Tests.Shell.Json;
-using Hyperscale.Det.Tests.Shell.Pages;
+using Hyperscale.Det.Shell.Node.Http;
+using Hyperscale.Det.Shell.Node.Json;
+using Hyperscale.Det.Tests.Shell.Node.Json;
+using Hyperscale.Det.Tests.Shell.Node.Pages;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

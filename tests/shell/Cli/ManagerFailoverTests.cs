@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Target;
+using Hyperscale.Det.Results.Reports.Json;
+using Hyperscale.Det.Shell.Cli.TestTarget;
+using Hyperscale.Det.Shell.Node.Json;
 using Hyperscale.Det.Tests.Shell.Workloads;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;

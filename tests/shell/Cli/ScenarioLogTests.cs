@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Tests.Shell.Generator.Http;
-using Hyperscale.Det.Tests.Shell.Targets;
+using Hyperscale.Det.Shell.Node.Json;
+using Hyperscale.Det.Tests.Shell.Load.Generator.Http;
+using Hyperscale.Det.Tests.Shell.Load.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Target;
+using Hyperscale.Det.Shell.Cli.TestTarget;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json;
-using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Tests.Shell.Targets;
+using Hyperscale.Det.Results.Reports.Json;
+using Hyperscale.Det.Shell.Node.Json;
+using Hyperscale.Det.Tests.Shell.Load.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using Hyperscale.Det.Tests.Shell.Targets;
+using Hyperscale.Det.Tests.Shell.Load.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

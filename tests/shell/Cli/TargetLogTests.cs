@@ -1,11 +1,11 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using Hyperscale.Det.Reports.Json;
-using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Results.Reports.Json;
+using Hyperscale.Det.Shell.Node.Json;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Linux;
-using Hyperscale.Det.Tests.Shell.Targets;
+using Hyperscale.Det.Tests.Shell.Load.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
 using System.Text.Json;
-using Hyperscale.Det.ClusterReports;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Nodes.ClusterReports;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

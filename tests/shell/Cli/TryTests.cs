@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Hyperscale.Det.Shell.Cli;
-using Hyperscale.Det.Shell.Terminal;
-using Hyperscale.Det.Tests.Shell.Generator.Http;
-using Hyperscale.Det.Tests.Shell.Targets;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Tests.Shell.Load.Generator.Http;
+using Hyperscale.Det.Tests.Shell.Load.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Shell.Cli;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Cli;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Hyperscale.Det.Shell.Access;
-using Hyperscale.Det.Shell.Config;
+using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Node.Access;
 using Hyperscale.Det.Tests.Shell.Cli;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Hyperscale.Det.Shell.Cli;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Terminal;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 

@@ -1,11 +1,11 @@
-using Hyperscale.Det.Capacity;
-using Hyperscale.Det.Reliability;
-using Hyperscale.Det.Resources;
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Routing;
 using Hyperscale.Det.Shell.Cli;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using Hyperscale.Det.Declarations;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel.Declarations;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 

@@ -1,6 +1,6 @@
 using System.Reflection;
-using Hyperscale.Det.Shell.Http;
-using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Node.Http;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 

@@ -1,14 +1,14 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Hyperscale.Det.Declarations;
-using Hyperscale.Det.JobCodec;
-using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Shell.JobFiles;
+using Hyperscale.Det.Jobs.JobFile;
+using Hyperscale.Det.Kernel.Declarations;
+using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Protocol.JobCodec;
+using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Workloads;
-using Hyperscale.Det.Tests.Shell.JobFiles;
-using Hyperscale.Det.Tests.Shell.Json;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Tests.Shell.Cli.JobFiles;
+using Hyperscale.Det.Tests.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 

@@ -1,11 +1,11 @@
 using System.Text.RegularExpressions;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Http;
-using Hyperscale.Det.Shell.Telemetry;
-using Hyperscale.Det.Shell.Transport;
-using Hyperscale.Det.Tests.Shell.Http;
-using Hyperscale.Det.Tests.Shell.Telemetry;
+using Hyperscale.Det.Shell.Io.Telemetry;
+using Hyperscale.Det.Shell.Io.Transport;
+using Hyperscale.Det.Shell.Node.Http;
+using Hyperscale.Det.Tests.Shell.Io.Telemetry;
+using Hyperscale.Det.Tests.Shell.Node.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Hyperscale.Det.Shell.Config;
+using Hyperscale.Det.Shell.Io.Config;
 using Hyperscale.Det.Tests.Shell.Cli;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;

@@ -1,5 +1,5 @@
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Shell.LoadTools;
+using Hyperscale.Det.Shell.Workloads.LoadTools;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 

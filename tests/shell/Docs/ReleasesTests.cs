@@ -1,5 +1,5 @@
 using System.Globalization;
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;

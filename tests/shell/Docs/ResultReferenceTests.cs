@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization.Metadata;
 using System.Text.RegularExpressions;
-using Hyperscale.Det.Reports.Json;
-using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Results.Reports.Json;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 

@@ -1,5 +1,5 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Config;
+using Hyperscale.Det.Shell.Io.Config;
 
 namespace Hyperscale.Det.Tests.Shell.Docs;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Node.Json;
 using Hyperscale.Det.Tests.Shell.Cli;
 
 namespace Hyperscale.Det.Tests.Shell.Networks;

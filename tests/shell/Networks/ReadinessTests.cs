@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Hyperscale.Det.Shell.Client;
+using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Tests.Shell.Cli;
 
 namespace Hyperscale.Det.Tests.Shell.Networks;

@@ -1,8 +1,8 @@
-using Hyperscale.Det.Shell.Config;
+using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Io.Security;
 using Hyperscale.Det.Shell.Platform.Ports;
-using Hyperscale.Det.Shell.Security;
-using Hyperscale.Det.Tests.Shell.Bundles;
 using Hyperscale.Det.Tests.Shell.Cli;
+using Hyperscale.Det.Tests.Shell.Cli.Bundles;
 using k8s;
 using k8s.Models;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -25,7 +25,7 @@ public sealed class InstallTests : IDisposable
     [Fact(Explicit = true)]
     public Task The_example_of_the_simulator_passes() => RunAsync("""
         export NUGET_PACKAGES=$PWD/cache
-        dotnet pack "$ROOT/sim/Machines" -o packages
+        dotnet pack "$ROOT/sim/Engine/Machines" -o packages
         cp -r "$ROOT/sim/examples/own-machine" .
         cd own-machine
         dotnet test -p:RestoreAdditionalProjectSources="$PWD/../packages"

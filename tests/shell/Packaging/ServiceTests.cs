@@ -1,8 +1,8 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
-using Hyperscale.Det.Tests.Shell.Bundles;
 using Hyperscale.Det.Tests.Shell.Cli;
+using Hyperscale.Det.Tests.Shell.Cli.Bundles;
 
 namespace Hyperscale.Det.Tests.Shell.Packaging;
 

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Shell.WorkloadPipe;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
 
 namespace Hyperscale.Det.Tests.Shell.Platform;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
-using Hyperscale.Det.Shell.Generator.Sockets;
+using Hyperscale.Det.Shell.Load.Generator.Sockets;
 using Hyperscale.Det.Shell.Platform.Portable;
 using Hyperscale.Det.Shell.Platform.Ports;
 

@@ -1,12 +1,12 @@
 using System.Formats.Tar;
 using System.IO.Compression;
+using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Reports;
-using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Scenarios;
-using Hyperscale.Det.Shell.Cluster;
-using Hyperscale.Det.Tests.Shell.Cluster;
+using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Reports.Json;
+using Hyperscale.Det.Shell.Node.Cluster;
+using Hyperscale.Det.Tests.Shell.Node.Cluster;
 
 namespace Hyperscale.Det.Tests.Shell.Released;
 

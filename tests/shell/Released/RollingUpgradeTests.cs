@@ -4,7 +4,7 @@ using System.Text;
 using System.Text.Json;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Node.Json;
 using Hyperscale.Det.Tests.Shell.Cli;
 
 namespace Hyperscale.Det.Tests.Shell.Released;

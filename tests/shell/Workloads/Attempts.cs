@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 using System.Text;
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Resources;
-using Hyperscale.Det.Shell.Disk;
+using Hyperscale.Det.Shell.Io.Disk;
 using Hyperscale.Det.Shell.Platform;
-using Hyperscale.Det.Shell.Resources;
 using Hyperscale.Det.Shell.Workloads;
+using Hyperscale.Det.Shell.Workloads.Resources;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;
 

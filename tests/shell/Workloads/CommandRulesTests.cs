@@ -1,6 +1,6 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Shell.Config;
+using Hyperscale.Det.Shell.Io.Config;
 using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Workloads;
 

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Shell.Target;
+using Hyperscale.Det.Shell.Cli.TestTarget;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;
 

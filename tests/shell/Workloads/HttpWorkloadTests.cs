@@ -1,8 +1,8 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Target;
-using Hyperscale.Det.Tests.Shell.Targets;
+using Hyperscale.Det.Shell.Cli.TestTarget;
+using Hyperscale.Det.Tests.Shell.Load.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;
 

@@ -1,8 +1,8 @@
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Resources;
 using Hyperscale.Det.Shell.Platform.Linux;
-using Hyperscale.Det.Shell.Resources;
+using Hyperscale.Det.Shell.Workloads.Resources;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;
 

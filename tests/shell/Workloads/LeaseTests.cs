@@ -1,4 +1,4 @@
-using Hyperscale.Det.Tests.Shell.Targets;
+using Hyperscale.Det.Tests.Shell.Load.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;
 

@@ -1,5 +1,5 @@
 using CsCheck;
-using Hyperscale.Det.Shell.WorkloadPipe;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Shell.Workloads;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;

@@ -1,8 +1,8 @@
+using Hyperscale.Det.Shell.Cli.TestTarget;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Shell.Platform.Linux;
-using Hyperscale.Det.Shell.Target;
-using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Shell.Workloads;
-using Hyperscale.Det.Tests.Shell.Generator;
+using Hyperscale.Det.Tests.Shell.Load.Generator;
 using Microsoft.Win32.SafeHandles;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;

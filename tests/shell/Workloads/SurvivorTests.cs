@@ -1,7 +1,7 @@
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Resources;
-using Hyperscale.Det.Shell.Resources;
+using Hyperscale.Det.Shell.Workloads.Resources;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;
 

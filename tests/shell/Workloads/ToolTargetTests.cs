@@ -1,6 +1,6 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Targets;
 using Hyperscale.Det.Shell.Workloads;
-using Hyperscale.Det.Targets;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;
 

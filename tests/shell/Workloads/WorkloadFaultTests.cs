@@ -1,12 +1,12 @@
 using System.Runtime.Versioning;
 using System.Text;
-using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
 using Hyperscale.Det.Shell.Platform;
-using Hyperscale.Det.Shell.WorkloadPipe;
 using Hyperscale.Det.Shell.Workloads;
-using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Tests.Shell.Workloads;
 

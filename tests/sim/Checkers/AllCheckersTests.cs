@@ -1,4 +1,5 @@
 using Hyperscale.Det.Sim.Checkers;
+using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Tests.Sim.Checkers;
 

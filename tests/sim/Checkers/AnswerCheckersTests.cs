@@ -4,6 +4,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Checkers;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using Barrier = Hyperscale.Det.Nodes.Barrier;
 
 namespace Hyperscale.Det.Tests.Sim.Checkers;
@@ -153,7 +154,7 @@ public sealed class AnswerCheckersTests
             "answers request 1, which is not open", bench.BreaksWhenRun(), StringComparison.Ordinal);
     }
 
-    private static CheckerBench WithOneAttempt(out RunStats told, Hyperscale.Det.Sim.Plans.Plan? plan = null)
+    private static CheckerBench WithOneAttempt(out RunStats told, Plan? plan = null)
     {
         var bench = new CheckerBench(new ResultsConserved(), plan);
         bench.Nodes.Answer<NodeInput.Started>(CheckerBench.Worker, CheckerBench.Start());

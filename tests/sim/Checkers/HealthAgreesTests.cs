@@ -1,8 +1,8 @@
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Membership;
-using Hyperscale.Det.Resources;
 using Hyperscale.Det.Sim.Checkers;
-using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Cluster.Plans;
 
 namespace Hyperscale.Det.Tests.Sim.Checkers;
 

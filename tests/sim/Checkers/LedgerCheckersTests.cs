@@ -1,11 +1,11 @@
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Replication;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Checkers;
-using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using Barrier = Hyperscale.Det.Nodes.Barrier;
 
 namespace Hyperscale.Det.Tests.Sim.Checkers;

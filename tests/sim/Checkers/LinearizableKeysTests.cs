@@ -1,8 +1,8 @@
-using Hyperscale.Det.Idempotency;
-using Hyperscale.Det.JobCodec;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Sim.Checkers;
 
 namespace Hyperscale.Det.Tests.Sim.Checkers;

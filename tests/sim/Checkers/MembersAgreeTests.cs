@@ -1,5 +1,5 @@
+using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Membership;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Sim.Checkers;
 

@@ -1,8 +1,8 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Reliability;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Checkers;
 

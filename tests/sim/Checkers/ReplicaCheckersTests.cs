@@ -1,9 +1,10 @@
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
-using Hyperscale.Det.Replication;
 using Hyperscale.Det.Sim.Checkers;
-using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Plans;
 
 namespace Hyperscale.Det.Tests.Sim.Checkers;
 

@@ -1,12 +1,12 @@
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Checkers;
-using Hyperscale.Det.Sim.Plans;
-using Hyperscale.Det.Sim.Processes;
+using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Cluster.Processes;
 using Barrier = Hyperscale.Det.Nodes.Barrier;
 
 namespace Hyperscale.Det.Tests.Sim.Checkers;

@@ -1,10 +1,10 @@
-using Hyperscale.Det.Capacity;
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Routing;
-using Hyperscale.Det.Scheduling;
 using Hyperscale.Det.Sim.Checkers;
 using Barrier = Hyperscale.Det.Nodes.Barrier;
 

@@ -1,6 +1,6 @@
-using Hyperscale.Det.Measurement;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Measurement;
 using Hyperscale.Det.Sim.Checkers;
 
 namespace Hyperscale.Det.Tests.Sim.Checkers;

@@ -3,8 +3,8 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Sim.Checkers;
-using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Plans;
 
 namespace Hyperscale.Det.Tests.Sim.Checkers;
 

@@ -1,11 +1,11 @@
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Replication;
 using Hyperscale.Det.Sim.Checkers;
-using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Wire;
+using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Tests.Sim.Checkers;
 

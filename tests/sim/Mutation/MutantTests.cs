@@ -1,9 +1,9 @@
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Load.Runs;
 using Hyperscale.Det.Sim.Mutation;
-using Hyperscale.Det.Sim.Profiles;
-using Hyperscale.Det.Sim.Runs;
-using Hyperscale.Det.Sim.Small;
+using Hyperscale.Det.Sim.Search.Profiles;
+using Hyperscale.Det.Sim.Search.Runs;
+using Hyperscale.Det.Sim.Search.Small;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 
@@ -104,7 +104,7 @@ public sealed class MutantTests
 
     [Fact]
     public void There_are_mutants_of_ledgers_nodes_replica_and_log() => Assert.All(
-        new[] { "core/Jobs/", "core/Nodes/", "core/Replication/", "core/Durability/" },
+        new[] { "core/Jobs/", "core/Nodes/", "core/Foundations/", "core/Decisions/" },
         folder => Assert.Contains(
             MutantShelf.All, mutant => mutant.File.StartsWith(folder, StringComparison.Ordinal)));
 

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using static Hyperscale.Det.Tests.Sim.Transcripts.Cluster;
 
 namespace Hyperscale.Det.Tests.Sim.Transcripts;

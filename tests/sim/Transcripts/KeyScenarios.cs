@@ -1,5 +1,5 @@
-using Hyperscale.Det.Idempotency;
-using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using static Hyperscale.Det.Tests.Sim.Transcripts.Cluster;
 
 namespace Hyperscale.Det.Tests.Sim.Transcripts;

@@ -1,9 +1,9 @@
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
-using Hyperscale.Det.Ledgers.Manager;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
-using Hyperscale.Det.Replication;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Ledgers.Manager;
 
 namespace Hyperscale.Det.Tests.Sim.Transcripts;
 

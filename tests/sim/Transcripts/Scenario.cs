@@ -1,5 +1,5 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Sim.Plans;
+using Hyperscale.Det.Sim.Cluster.Plans;
 
 namespace Hyperscale.Det.Tests.Sim.Transcripts;
 

@@ -2,8 +2,9 @@ using System.Globalization;
 using System.Text;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Plans;
 
 namespace Hyperscale.Det.Tests.Sim.Transcripts;
 

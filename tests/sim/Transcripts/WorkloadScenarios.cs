@@ -1,7 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Sim.Plans;
-using Hyperscale.Det.Sim.Processes;
+using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Cluster.Processes;
 using static Hyperscale.Det.Tests.Sim.Transcripts.Cluster;
 
 namespace Hyperscale.Det.Tests.Sim.Transcripts;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Hyperscale.Det.Files;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 

@@ -1,6 +1,6 @@
-using Hyperscale.Det.Files;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 
 namespace Hyperscale.Det.Nodes.Gate.Archive;
 

@@ -1,6 +1,6 @@
-using Hyperscale.Det.Files;
-using Hyperscale.Det.Ledgers.Gate;
-using Hyperscale.Det.Replication;
+using Hyperscale.Det.Foundations.Files;
+using Hyperscale.Det.Foundations.Replication;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Gate.Archive;

@@ -1,5 +1,5 @@
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Resources;
 
 namespace Hyperscale.Det.Nodes.Gate.Datacenters;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Nodes.Gate.Datacenters;
 

@@ -1,10 +1,10 @@
-using Hyperscale.Det.Capacity;
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Resources;
-using Hyperscale.Det.Routing;
-using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Nodes.Gate.Datacenters;
 

@@ -1,11 +1,11 @@
-using Hyperscale.Det.Capacity;
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Membership;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Routing;
-using Hyperscale.Det.Slo;
 
 namespace Hyperscale.Det.Nodes.Gate.Datacenters;
 

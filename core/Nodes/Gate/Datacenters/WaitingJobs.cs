@@ -1,6 +1,6 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Scheduling;
 
 namespace Hyperscale.Det.Nodes.Gate.Datacenters;
 

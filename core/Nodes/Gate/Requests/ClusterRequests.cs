@@ -1,10 +1,10 @@
+using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes.Gate.Calls;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Replication;
-using Hyperscale.Det.Routing;
 
 namespace Hyperscale.Det.Nodes.Gate.Requests;
 

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Files;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate.Calls;
 using Hyperscale.Det.Protocol;

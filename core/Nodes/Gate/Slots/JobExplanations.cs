@@ -1,9 +1,9 @@
+using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Routing;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 

@@ -1,7 +1,7 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
-using Hyperscale.Det.Scheduling;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 

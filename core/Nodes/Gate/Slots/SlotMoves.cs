@@ -1,9 +1,9 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Scheduling;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 

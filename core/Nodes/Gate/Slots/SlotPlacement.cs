@@ -1,8 +1,8 @@
 using Hyperscale.Det.Jobs;
-using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Scheduling;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 

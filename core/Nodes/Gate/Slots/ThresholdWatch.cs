@@ -1,7 +1,7 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
-using Hyperscale.Det.Reports;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Reports;
 
 namespace Hyperscale.Det.Nodes.Gate.Slots;
 

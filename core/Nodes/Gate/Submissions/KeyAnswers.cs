@@ -1,11 +1,11 @@
 using System.Diagnostics;
-using Hyperscale.Det.Idempotency;
-using Hyperscale.Det.JobCodec;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate.Calls;
 using Hyperscale.Det.Nodes.Gate.Slots;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.JobCodec;
 
 namespace Hyperscale.Det.Nodes.Gate.Submissions;
 

@@ -1,6 +1,6 @@
-using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 
 namespace Hyperscale.Det.Nodes.Gate.Submissions;
 

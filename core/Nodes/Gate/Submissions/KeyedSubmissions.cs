@@ -1,11 +1,11 @@
-using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes.Gate.Calls;
 using Hyperscale.Det.Nodes.Gate.Slots;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Replication;
 
 namespace Hyperscale.Det.Nodes.Gate.Submissions;
 

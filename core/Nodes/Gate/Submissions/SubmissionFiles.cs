@@ -1,8 +1,8 @@
-using Hyperscale.Det.Files;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes.Gate.Calls;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 
 namespace Hyperscale.Det.Nodes.Gate.Submissions;
 

@@ -3,14 +3,14 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Hyperscale.Det.JobFile;
-using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.JobFile;
+using Hyperscale.Det.Jobs.JobFile.Json;
+using Hyperscale.Det.Shell.Cli.JobFiles;
+using Hyperscale.Det.Shell.Cli.JobFiles.Import;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.JobFiles;
-using Hyperscale.Det.Shell.JobFiles.Import;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Authoring;
 

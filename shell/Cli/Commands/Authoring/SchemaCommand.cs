@@ -1,7 +1,7 @@
 using System.CommandLine;
+using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.JobFiles;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Authoring;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Target;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Cli.TestTarget;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Authoring;
 

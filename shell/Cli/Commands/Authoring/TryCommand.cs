@@ -1,15 +1,15 @@
 using System.CommandLine;
-using Hyperscale.Det.JobCodec;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Scenarios;
+using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Cli.TestTarget;
 using Hyperscale.Det.Shell.Cli.Views;
-using Hyperscale.Det.Shell.Generator;
-using Hyperscale.Det.Shell.Generator.Sockets;
-using Hyperscale.Det.Shell.JobFiles;
-using Hyperscale.Det.Shell.Target;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Load.Generator;
+using Hyperscale.Det.Shell.Load.Generator.Sockets;
 using Hyperscale.Det.Shell.Workloads;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Authoring;

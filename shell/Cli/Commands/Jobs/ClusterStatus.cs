@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
-using Hyperscale.Det.ClusterReports;
+using Hyperscale.Det.Nodes.ClusterReports;
+using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Cli.Views;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 

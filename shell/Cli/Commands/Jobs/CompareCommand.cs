@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.Text.Json;
-using Hyperscale.Det.Baselines;
+using Hyperscale.Det.Results.Baselines;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Reports;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Reports;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 

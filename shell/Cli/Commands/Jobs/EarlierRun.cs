@@ -1,14 +1,14 @@
 using System.Text.Json;
-using Hyperscale.Det.Baselines;
-using Hyperscale.Det.JobFile.Json;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Reports.Json;
+using Hyperscale.Det.Results.Baselines;
+using Hyperscale.Det.Results.Reports.Json;
+using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Client;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Reports;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Reports;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 

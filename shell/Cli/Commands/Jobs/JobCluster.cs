@@ -1,13 +1,13 @@
 using System.CommandLine;
 using System.Net;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Cli.Commands.Authoring;
+using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Client;
-using Hyperscale.Det.Shell.JobFiles;
-using Hyperscale.Det.Shell.Serving;
-using Hyperscale.Det.Shell.Target;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Serving;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Cli.TestTarget;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 

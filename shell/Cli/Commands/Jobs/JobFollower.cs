@@ -1,16 +1,16 @@
 using System.Text.Json;
-using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Cli.Client;
+using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Cli.Reports;
+using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Cli.Views;
-using Hyperscale.Det.Shell.Client;
-using Hyperscale.Det.Shell.JobFiles;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Reports;
-using Hyperscale.Det.Shell.Telemetry;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Io.Telemetry;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 

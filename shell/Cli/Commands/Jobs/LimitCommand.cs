@@ -1,16 +1,16 @@
 using System.CommandLine;
 using System.Text;
 using System.Text.Json;
-using Hyperscale.Det.Idempotency;
-using Hyperscale.Det.JobFile;
-using Hyperscale.Det.LoadLimits;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Jobs.JobFile;
+using Hyperscale.Det.Results.LoadLimits;
+using Hyperscale.Det.Shell.Cli.Client;
+using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Cli.Views;
-using Hyperscale.Det.Shell.Client;
-using Hyperscale.Det.Shell.JobFiles;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Pages;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Node.Json;
+using Hyperscale.Det.Shell.Node.Pages;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 

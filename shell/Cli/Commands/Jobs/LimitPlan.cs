@@ -1,10 +1,10 @@
-using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.LoadLimits;
+using Hyperscale.Det.Results.LoadLimits;
+using Hyperscale.Det.Shell.Cli.JobFiles;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.JobFiles;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 

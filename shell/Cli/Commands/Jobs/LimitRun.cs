@@ -1,14 +1,14 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.LoadLimits;
+using Hyperscale.Det.Results.LoadLimits;
+using Hyperscale.Det.Shell.Cli.Client;
+using Hyperscale.Det.Shell.Cli.Reports;
+using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Cli.Views;
-using Hyperscale.Det.Shell.Client;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Reports;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 

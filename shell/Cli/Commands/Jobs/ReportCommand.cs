@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Cli.Views;
-using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 

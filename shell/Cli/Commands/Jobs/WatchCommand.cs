@@ -1,11 +1,11 @@
 using System.CommandLine;
 using System.Text.Json;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Cli.Views;
-using Hyperscale.Det.Shell.Client;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 

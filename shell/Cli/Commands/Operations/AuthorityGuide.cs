@@ -1,8 +1,8 @@
-using Hyperscale.Det.ClusterReports;
-using Hyperscale.Det.Shell.Bundles;
-using Hyperscale.Det.Shell.Client;
-using Hyperscale.Det.Shell.Security;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Nodes.ClusterReports;
+using Hyperscale.Det.Shell.Cli.Bundles;
+using Hyperscale.Det.Shell.Cli.Client;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Io.Security;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 

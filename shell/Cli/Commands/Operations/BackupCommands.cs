@@ -2,9 +2,9 @@ using System.CommandLine;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Hosting;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Node.Hosting;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 

@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Hyperscale.Det.JobFile.Json;
+using Hyperscale.Det.Jobs.JobFile.Json;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Security;
+using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Io.Security;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Security;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Io.Security;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Net;
+using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Client;
-using Hyperscale.Det.Shell.Serving;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Serving;
+using Hyperscale.Det.Shell.Cli.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 

@@ -1,18 +1,18 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
+using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Resources;
+using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Client;
-using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.LoadTools;
-using Hyperscale.Det.Shell.Resources;
-using Hyperscale.Det.Shell.Security;
-using Hyperscale.Det.Shell.Serving;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Serving;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Io.Security;
+using Hyperscale.Det.Shell.Node.Json;
+using Hyperscale.Det.Shell.Workloads.LoadTools;
+using Hyperscale.Det.Shell.Workloads.Resources;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 

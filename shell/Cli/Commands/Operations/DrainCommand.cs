@@ -1,11 +1,11 @@
 using System.CommandLine;
-using Hyperscale.Det.ClusterReports;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.ClusterReports;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Shell.Cli.Client;
 using Hyperscale.Det.Shell.Cli.Options;
+using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Cli.Views;
-using Hyperscale.Det.Shell.Client;
-using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 

@@ -2,9 +2,9 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Joining;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Node.Joining;
 using Hyperscale.Det.Shell.Platform;
-using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 

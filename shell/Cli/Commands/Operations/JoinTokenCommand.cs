@@ -1,12 +1,12 @@
 using System.CommandLine;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Shell.Access;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Joining;
-using Hyperscale.Det.Shell.Security;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Io.Security;
+using Hyperscale.Det.Shell.Node.Access;
+using Hyperscale.Det.Shell.Node.Joining;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 

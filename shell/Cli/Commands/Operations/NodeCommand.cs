@@ -1,13 +1,13 @@
 using System.CommandLine;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Joining;
-using Hyperscale.Det.Shell.Journals;
-using Hyperscale.Det.Shell.Security;
-using Hyperscale.Det.Shell.Serving;
-using Hyperscale.Det.Shell.Terminal;
-using Hyperscale.Det.Shell.Transport;
+using Hyperscale.Det.Shell.Cli.Serving;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Io.Journals;
+using Hyperscale.Det.Shell.Io.Security;
+using Hyperscale.Det.Shell.Io.Transport;
+using Hyperscale.Det.Shell.Node.Joining;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 

@@ -3,10 +3,10 @@ using System.Net.Sockets;
 using Hyperscale.Det.Nodes.Layouts;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Hosting;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Node.Hosting;
 using Hyperscale.Det.Shell.Platform.Ports;
-using Hyperscale.Det.Shell.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 

@@ -3,8 +3,8 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Serving;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Serving;
+using Hyperscale.Det.Shell.Cli.Terminal;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 

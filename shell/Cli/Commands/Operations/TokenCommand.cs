@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Hyperscale.Det.Shell.Access;
 using Hyperscale.Det.Shell.Cli.Options;
-using Hyperscale.Det.Shell.Terminal;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Node.Access;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Operations;
 

@@ -1,7 +1,7 @@
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Scenarios;
 using Hyperscale.Det.Sim.Load.Log;
 
 namespace Hyperscale.Det.Sim.Load.Checkers.Traffic;

@@ -1,5 +1,5 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Results.Measurement;
 
 namespace Hyperscale.Det.Sim.Load.Checkers.Traffic;
 

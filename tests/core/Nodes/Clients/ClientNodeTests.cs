@@ -1,10 +1,11 @@
 using CsCheck;
-using Hyperscale.Det.Files;
+using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Client;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Tests.Core.Idempotency;
+using Hyperscale.Det.Tests.Core.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Tests.Core.Nodes.Gates;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Clients;
@@ -309,7 +310,7 @@ public sealed class ClientNodeTests
     {
         _client = new ClientNode(GateBench.Client, topology, _config);
         When(new NodeInput.Started(
-            Det.Durability.RecoveredLog.Nothing, 3, new BootId(1), new WallTime(1)));
+            RecoveredLog.Nothing, 3, new BootId(1), new WallTime(1)));
         return _client;
     }
 

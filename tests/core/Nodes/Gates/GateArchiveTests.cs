@@ -1,11 +1,11 @@
-using Hyperscale.Det.Files;
+using Hyperscale.Det.Foundations.Files;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate.Archive;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Replication;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates;
 

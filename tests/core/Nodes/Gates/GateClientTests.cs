@@ -1,5 +1,5 @@
-using Hyperscale.Det.Capacity;
-using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;

@@ -1,8 +1,9 @@
-using Hyperscale.Det.Files;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Tests.Core.Files;
+using Hyperscale.Det.Tests.Core.Foundations.Files;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates;
 
@@ -60,7 +61,7 @@ public sealed class GateFilesTests
     [Fact]
     public void A_submission_whose_file_no_gate_has_is_refused_and_leaves_its_key_free()
     {
-        var key = Det.Idempotency.IdempotencyKey.Of("client", 1, 1);
+        var key = IdempotencyKey.Of("client", 1, 1);
         var refused = _gates.Submit(Gates[0], key, Job);
         _gates.Pass(Duration.FromSeconds(1));
 

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 

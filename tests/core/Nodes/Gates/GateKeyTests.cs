@@ -1,11 +1,11 @@
-using Hyperscale.Det.Idempotency;
-using Hyperscale.Det.JobCodec;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Tests.Core.Idempotency;
+using Hyperscale.Det.Tests.Core.Decisions.IdempotentSubmissions;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates;
 

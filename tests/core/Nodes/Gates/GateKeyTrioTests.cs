@@ -1,8 +1,8 @@
-using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Tests.Core.Idempotency;
+using Hyperscale.Det.Tests.Core.Decisions.IdempotentSubmissions;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates;
 

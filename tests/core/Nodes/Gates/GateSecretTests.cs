@@ -1,7 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Tests.Core.Idempotency;
-using Hyperscale.Det.Tests.Core.JobFile;
+using Hyperscale.Det.Tests.Core.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Tests.Core.Jobs.JobFile;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates;
 

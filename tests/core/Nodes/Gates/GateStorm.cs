@@ -1,10 +1,10 @@
-using Hyperscale.Det.Capacity;
-using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates;

@@ -1,14 +1,14 @@
-using Hyperscale.Det.Capacity;
-using Hyperscale.Det.Durability;
-using Hyperscale.Det.Files;
-using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Tests.Core.Files;
+using Hyperscale.Det.Tests.Core.Foundations.Files;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates;
 

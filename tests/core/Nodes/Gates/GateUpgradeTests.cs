@@ -1,11 +1,11 @@
 using System.Text;
-using Hyperscale.Det.JobFile;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Tests.Core.Idempotency;
+using Hyperscale.Det.Tests.Core.Decisions.IdempotentSubmissions;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates;
 

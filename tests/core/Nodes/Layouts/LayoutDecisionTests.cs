@@ -1,11 +1,11 @@
 using CsCheck;
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Layouts;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Replication;
-using Hyperscale.Det.Tests.Core.Durability;
+using Hyperscale.Det.Tests.Core.Foundations.Durability;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Layouts;
 

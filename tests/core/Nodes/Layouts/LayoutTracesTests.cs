@@ -1,8 +1,8 @@
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Layouts;
-using Hyperscale.Det.Replication;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Layouts;
 

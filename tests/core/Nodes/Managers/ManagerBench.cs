@@ -1,11 +1,11 @@
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Reliability;
-using Hyperscale.Det.Resources;
 using Hyperscale.Det.Results;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
 

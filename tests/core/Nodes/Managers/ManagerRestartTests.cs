@@ -1,12 +1,12 @@
-using Hyperscale.Det.Durability;
+using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Foundations.Replication;
+using Hyperscale.Det.Jobs.Scheduling;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Manager;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Ledgers.Manager;
 using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Replication;
-using Hyperscale.Det.Scheduling;
-using Hyperscale.Det.Wire;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Managers;

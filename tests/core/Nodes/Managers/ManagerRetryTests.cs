@@ -1,11 +1,11 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Manager;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Ledgers.Manager;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Reliability;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Scenarios;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Managers;

@@ -1,4 +1,4 @@
-using Hyperscale.Det.Files;
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;

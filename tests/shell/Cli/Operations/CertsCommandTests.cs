@@ -1,7 +1,7 @@
 using System.Runtime.Versioning;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
-using Hyperscale.Det.Shell.Security;
+using Hyperscale.Det.Shell.Io.Security;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.Operations;
 

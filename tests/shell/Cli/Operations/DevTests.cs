@@ -1,4 +1,6 @@
 using System.Runtime.InteropServices;
+using Hyperscale.Det.Shell.Cli.TestTarget;
+using Hyperscale.Det.Tests.Shell.Node.Http;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.Operations;
 
@@ -52,7 +54,7 @@ public sealed class DevTests
                 await first.LineAsync("ready in");
                 var file = Path.Combine(data, "job.json");
                 await File.WriteAllTextAsync(
-                    file, Http.Api.JobFile, TestContext.Current.CancellationToken);
+                    file, Api.JobFile, TestContext.Current.CancellationToken);
                 var submitted = await CliProcess.RunAsync("submit", file, "--gate", GateOf(first), "--wait");
                 Assert.Equal(0, submitted.Code);
                 id = submitted.Out.Split(' ')[0];
@@ -74,8 +76,8 @@ public sealed class DevTests
     [Fact]
     public async Task An_address_in_use_is_named()
     {
-        await using var target = await Det.Shell.Target.TargetServer.StartAsync(
-            Det.Shell.Target.TargetOptions.Default, TestContext.Current.CancellationToken);
+        await using var target = await TargetServer.StartAsync(
+            TargetOptions.Default, TestContext.Current.CancellationToken);
         var result = await CliProcess.RunAsync([.. Small, "--http", new Uri(target.Url).Authority]);
 
         Assert.Equal((2, ""), (result.Code, result.Out));

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Tests.Shell.Transport;
+using Hyperscale.Det.Tests.Shell.Io.Transport;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.Operations;
 

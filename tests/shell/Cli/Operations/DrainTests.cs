@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using Hyperscale.Det.ClusterReports;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.ClusterReports;
 using Hyperscale.Det.Shell.Cli.Commands.Operations;
-using Hyperscale.Det.Shell.Json;
+using Hyperscale.Det.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.Operations;
 

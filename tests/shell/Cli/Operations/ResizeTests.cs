@@ -1,11 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
-using Hyperscale.Det.Shell.Bundles;
-using Hyperscale.Det.Shell.Config;
-using Hyperscale.Det.Shell.Disk;
-using Hyperscale.Det.Shell.Hosting;
-using Hyperscale.Det.Tests.Shell.Bundles;
+using Hyperscale.Det.Shell.Cli.Bundles;
+using Hyperscale.Det.Shell.Io.Config;
+using Hyperscale.Det.Shell.Io.Disk;
+using Hyperscale.Det.Shell.Node.Hosting;
+using Hyperscale.Det.Tests.Shell.Cli.Bundles;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.Operations;
 

@@ -1,7 +1,7 @@
-using Hyperscale.Det.Shell.Access;
 using Hyperscale.Det.Shell.Cli;
-using Hyperscale.Det.Shell.Terminal;
-using Hyperscale.Det.Tests.Shell.Access;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Node.Access;
+using Hyperscale.Det.Tests.Shell.Node.Access;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.Operations;
 

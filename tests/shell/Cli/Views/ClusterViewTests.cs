@@ -1,8 +1,8 @@
-using Hyperscale.Det.ClusterReports;
+using Hyperscale.Det.Nodes.ClusterReports;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Cli.Views;
-using Hyperscale.Det.Shell.Terminal;
-using Hyperscale.Det.Tests.Core.ClusterReports;
+using Hyperscale.Det.Tests.Core.Nodes.ClusterReports;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.Views;
 

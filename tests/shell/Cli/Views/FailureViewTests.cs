@@ -5,9 +5,9 @@ using CsCheck;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Shell.Cli.Commands.Jobs;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Reports;
-using Hyperscale.Det.Tests.Shell.Json;
+using Hyperscale.Det.Shell.Cli.Reports;
+using Hyperscale.Det.Shell.Node.Json;
+using Hyperscale.Det.Tests.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.Views;
 

@@ -1,10 +1,10 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Measurement;
-using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Terminal;
-using Hyperscale.Det.Tests.Shell.Json;
+using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Reports.Json;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Node.Json;
+using Hyperscale.Det.Tests.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.Views;
 

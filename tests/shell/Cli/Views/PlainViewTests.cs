@@ -1,10 +1,10 @@
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Reports.Json;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Reports.Json;
 using Hyperscale.Det.Shell.Cli.Commands.Jobs;
 using Hyperscale.Det.Shell.Cli.Views;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Tests.Shell.Json;
+using Hyperscale.Det.Shell.Node.Json;
+using Hyperscale.Det.Tests.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.Views;
 

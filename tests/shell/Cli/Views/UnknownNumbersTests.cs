@@ -1,11 +1,11 @@
-using Hyperscale.Det.Baselines;
-using Hyperscale.Det.JobFile;
+using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Baselines;
+using Hyperscale.Det.Shell.Cli.Reports;
 using Hyperscale.Det.Shell.Cli.Views;
-using Hyperscale.Det.Shell.Json;
-using Hyperscale.Det.Shell.Reports;
-using Hyperscale.Det.Tests.Shell.Json;
+using Hyperscale.Det.Shell.Node.Json;
+using Hyperscale.Det.Tests.Shell.Node.Json;
 
 namespace Hyperscale.Det.Tests.Shell.Cli.Views;
 

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
+using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Load.Jobs;
 using Hyperscale.Det.Sim.Load.World;
-using Hyperscale.Det.Sim.Plans;
-using Hyperscale.Det.Sim.Profiles;
+using Hyperscale.Det.Sim.Search.Profiles;
 
 namespace Hyperscale.Det.Tests.Sim.Load.Jobs;
 

@@ -1,6 +1,6 @@
-using Hyperscale.Det.Baselines;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Baselines;
 using Hyperscale.Det.Sim.Load.Runs;
 
 namespace Hyperscale.Det.Tests.Sim.Load.Runs;

@@ -12,7 +12,7 @@ public sealed class LoadMutantTests
         var (exitCode, output) = await SimProcess.Run(
             "run", "--profile", "load", "--seeds", "20", "--twice-every", "0", "--mutant", mutant.Name);
 
-        Assert.StartsWith("shell/Generator/", mutant.File, StringComparison.Ordinal);
+        Assert.StartsWith("shell/Load/Generator/", mutant.File, StringComparison.Ordinal);
         Assert.Equal(1, exitCode);
         Assert.Matches(
             $@"(?m)^shape: .*\nhyperscale-sim replay --seed \d+ --profile load --mutant {mutant.Name}\r?\n"

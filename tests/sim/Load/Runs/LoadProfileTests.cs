@@ -1,6 +1,6 @@
 using Hyperscale.Det.Sim.Load.Runs;
-using Hyperscale.Det.Sim.Profiles;
-using Hyperscale.Det.Sim.Runs;
+using Hyperscale.Det.Sim.Search.Profiles;
+using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Tests.Sim.Load.Runs;
 

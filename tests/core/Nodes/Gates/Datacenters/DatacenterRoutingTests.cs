@@ -1,11 +1,12 @@
-using Hyperscale.Det.Capacity;
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate.Datacenters;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Resources;
-using Hyperscale.Det.Routing;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates.Datacenters;
 

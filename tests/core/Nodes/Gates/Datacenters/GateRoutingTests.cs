@@ -1,14 +1,14 @@
 using System.Collections.Immutable;
-using Hyperscale.Det.Capacity;
-using Hyperscale.Det.Idempotency;
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Membership;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Routing;
-using Hyperscale.Det.Tests.Core.Idempotency;
+using Hyperscale.Det.Tests.Core.Decisions.IdempotentSubmissions;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates.Datacenters;
 

@@ -1,18 +1,18 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Hyperscale.Det.Decisions.SloHealth;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Measurement;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.Codec;
-using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Slo;
+using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Tests.Core.Decisions.SloHealth;
 using Hyperscale.Det.Tests.Core.Nodes.Managers;
 using Hyperscale.Det.Tests.Core.Nodes.Workers;
-using Hyperscale.Det.Tests.Core.Slo;
-using Hyperscale.Det.Wire;
 using static Hyperscale.Det.Tests.Core.Nodes.Dispatch;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates.Datacenters;

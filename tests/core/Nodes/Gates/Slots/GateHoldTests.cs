@@ -1,8 +1,8 @@
+using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Nodes.Gate.Archive;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Replication;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates.Slots;

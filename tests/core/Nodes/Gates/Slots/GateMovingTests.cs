@@ -1,7 +1,7 @@
-using Hyperscale.Det.Capacity;
+using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Ledgers.Gate;
+using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates.Slots;

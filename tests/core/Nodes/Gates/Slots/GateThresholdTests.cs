@@ -1,8 +1,9 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Reports;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Tests.Core.Jobs;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates.Slots;
 
@@ -13,7 +14,7 @@ public sealed class GateThresholdTests
 
     private static readonly NodeId East = GateBench.East;
 
-    private static readonly JobSpec Spec = Jobs.TestJob.ReadValid("""
+    private static readonly JobSpec Spec = TestJob.ReadValid("""
         { "name": "j", "thresholds": [{ "condition": "requests < 50", "workflow": "load", "abort": true }],
           "workflows": [
             { "name": "load", "kind": "http", "duration": "10s", "rate": 20,

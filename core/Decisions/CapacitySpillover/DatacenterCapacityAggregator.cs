@@ -1,0 +1,281 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Decisions.CapacitySpillover;
+
+/// <summary>The free cores of all datacenters: the managers' reports minus the gates' newer
+/// dispatches.</summary>
+/// <remarks>It only improves placement; managers decide what they admit. All times use this gate's
+/// clock.</remarks>
+[Fingerprinted]
+public sealed partial class DatacenterCapacityAggregator(CapacityConfig config)
+{
+    private const int Fresh = 0;
+    private const int Silent = 1;
+
+    /// <summary>How long a silent manager is remembered, in multiples of the staleness threshold.</summary>
+    private const int GoneAfter = 10;
+
+    // Joining the schedules of many managers takes long, so it is done less often.
+    private static readonly Duration JoinPerManager = Duration.FromMicroseconds(100);
+
+    // Ordered by their last report. Silent managers have their own lane.
+    private readonly LaneTable<NodeId, Entry> _managers = new(lanes: 2);
+    private readonly LaneTable<DatacenterName, Datacenter> _datacenters = new(lanes: 1);
+
+    /// <summary>Managers with a report; at most <see cref="CapacityLimits.ManagersMax"/>.</summary>
+    public int Managers => _managers.Count;
+
+    /// <summary>Takes a manager's report.</summary>
+    public CapacityVerdict Accept(ManagerCapacity report, Instant now)
+    {
+        ForgetSilent(now);
+        var slot = _managers.Find(report.Manager);
+        if (slot >= 0 && !report.IsNewerThan(_managers.ValueAt(slot).Report)) return CapacityVerdict.Stale;
+        if (slot >= 0 && _managers.ValueAt(slot).Report.Datacenter != report.Datacenter)
+        {
+            Forget(slot);
+            slot = -1;
+        }
+
+        var datacenter = Of(report.Datacenter);
+        if (report.View < datacenter.View) return CapacityVerdict.Superseded;
+        var isOtherView = report.View > datacenter.View;
+        if (isOtherView) BeginView(datacenter, report.View);
+        if (slot < 0)
+        {
+            if (_managers.Count == CapacityLimits.ManagersMax) ForgetOldest();
+            slot = _managers.Add(report.Manager, new Entry(datacenter, report, now), Fresh);
+            // The datacenter may have been dropped with its last manager.
+            if (!_datacenters.Contains(datacenter.Name)) _datacenters.Add(datacenter.Name, datacenter, 0);
+            datacenter.Members.Add(report.Manager);
+        }
+        else
+        {
+            Uncount(_managers.ValueAt(slot), _managers.LaneOf(slot));
+            _managers.ValueAt(slot) = new Entry(datacenter, report, now);
+            _managers.Move(slot, Fresh);
+        }
+
+        Count(_managers.ValueAt(slot), Fresh);
+        datacenter.HeardAt = now;
+        datacenter.IsJoined = false;
+        if (isOtherView) DropShownIn(report.Datacenter);
+        DropShown(report.Manager);
+        return CapacityVerdict.Accepted;
+    }
+
+    /// <summary>The capacity of a datacenter.</summary>
+    /// <param name="cores">Cores that the job needs at once. The estimated wait is for these.</param>
+    /// <param name="health">The datacenter's health, passed through.</param>
+    /// <param name="isKept">Whether to keep joined schedules for later calls. If not, the call changes no
+    /// later answer.</param>
+    public DatacenterCapacity View(
+        DatacenterName name, int cores, DatacenterHealth health, Instant now, bool isKept = true)
+    {
+        // Reports also become outdated without a call, so this changes no result.
+        ForgetSilent(now);
+        var slot = _datacenters.Find(name);
+        if (slot < 0 || _datacenters.ValueAt(slot) is not { HeardAt: { } heardAt } datacenter)
+            return new(name.Text, 0, 0, 0, default, default, null, 1, health, null, IsFresh: false);
+        var debited = DebitedIn(name, now);
+        var available = (int)Math.Clamp(datacenter.Free - debited, 0, CapacityLimits.CoresMax);
+        var age = now - heardAt;
+        return new DatacenterCapacity(
+            name.Text,
+            (int)Math.Min(datacenter.Total, CapacityLimits.CoresMax),
+            available,
+            datacenter.Pending,
+            Seconds(datacenter.PendingSeconds),
+            Seconds(datacenter.ActiveSeconds),
+            available >= cores ? Duration.Zero : WaitIn(datacenter, cores, debited, now, isKept),
+            datacenter.Total == 0 ? 1 : 1 - ((double)available / datacenter.Total),
+            health,
+            age,
+            age <= config.StalenessThreshold);
+    }
+
+    /// <summary>Throws if sums and reports do not match.</summary>
+    public void CheckInvariants()
+    {
+        _managers.CheckInvariants();
+        _datacenters.CheckInvariants();
+        Invariant.Holds(_managers.Count <= CapacityLimits.ManagersMax);
+        foreach (var (_, datacenter) in _datacenters.In(0))
+        {
+            Invariant.Holds(datacenter.Members.Count > 0);
+            long total = 0, free = 0, pending = 0;
+            foreach (var manager in datacenter.Members)
+            {
+                var slot = _managers.Find(manager);
+                var report = _managers.ValueAt(slot).Report;
+                if (report.View < datacenter.View) continue;
+                total += report.TotalCores;
+                if (_managers.LaneOf(slot) == Silent) continue;
+                free += report.AvailableCores;
+                pending += report.Details?.PendingWorkflowCount ?? 0;
+            }
+
+            Invariant.Holds(datacenter.Total == total);
+            Invariant.Holds(datacenter.Free == free);
+            Invariant.Holds(datacenter.Pending == pending);
+        }
+
+        CheckDebits();
+    }
+
+    private Datacenter Of(DatacenterName name)
+    {
+        var slot = _datacenters.Find(name);
+        if (slot >= 0) return _datacenters.ValueAt(slot);
+        var datacenter = new Datacenter(name);
+        _datacenters.Add(name, datacenter, 0);
+        return datacenter;
+    }
+
+    /// <summary>Drops reports of lower views.</summary>
+    private static void BeginView(Datacenter datacenter, long view)
+    {
+        datacenter.View = view;
+        datacenter.Total = datacenter.Free = datacenter.Pending = 0;
+        datacenter.PendingSeconds = datacenter.ActiveSeconds = 0;
+    }
+
+    private void ForgetSilent(Instant now)
+    {
+        for (var slot = _managers.OldestIn(Fresh);
+            slot >= 0 && now - _managers.ValueAt(slot).At > config.StalenessThreshold;
+            slot = _managers.OldestIn(Fresh))
+        {
+            var entry = _managers.ValueAt(slot);
+            Uncount(entry, Fresh);
+            _managers.Move(slot, Silent);
+            Count(entry, Silent);
+            entry.Datacenter.IsJoined = false;
+        }
+
+        for (var slot = _managers.OldestIn(Silent);
+            slot >= 0 && now - _managers.ValueAt(slot).At > config.StalenessThreshold * GoneAfter;
+            slot = _managers.OldestIn(Silent))
+            Forget(slot);
+    }
+
+    private void ForgetOldest() =>
+        Forget(_managers.CountIn(Silent) > 0 ? _managers.OldestIn(Silent) : _managers.OldestIn(Fresh));
+
+    private void Forget(int slot)
+    {
+        var entry = _managers.ValueAt(slot);
+        Uncount(entry, _managers.LaneOf(slot));
+        entry.Datacenter.Members.Remove(entry.Report.Manager);
+        entry.Datacenter.IsJoined = false;
+        if (entry.Datacenter.Members.Count == 0) _datacenters.Remove(entry.Datacenter.Name);
+        _managers.Remove(slot);
+    }
+
+    private static void Count(in Entry entry, int lane) => Count(entry, lane, 1);
+
+    private static void Uncount(in Entry entry, int lane) => Count(entry, lane, -1);
+
+    private static void Count(in Entry entry, int lane, int sign)
+    {
+        var (datacenter, report) = (entry.Datacenter, entry.Report);
+        if (report.View < datacenter.View) return;
+        datacenter.Total += sign * report.TotalCores;
+        if (lane == Silent) return;
+        datacenter.Free += sign * report.AvailableCores;
+        if (report.Details is not { } details) return;
+        datacenter.Pending += sign * details.PendingWorkflowCount;
+        datacenter.PendingSeconds += sign * (Int128)details.PendingDurationSeconds;
+        datacenter.ActiveSeconds += sign * (Int128)details.ActiveRemainingSeconds;
+    }
+
+    private Duration? WaitIn(Datacenter datacenter, int cores, long debited, Instant now, bool isKept)
+    {
+        var isDue = datacenter.Schedule.Total == 0
+            || now - datacenter.JoinedAt >= JoinPerManager * (datacenter.Members.Count - 1);
+        var (schedule, joinedAt) = (datacenter.Schedule, datacenter.JoinedAt);
+        if (!datacenter.IsJoined && isDue)
+        {
+            (schedule, joinedAt) = (Joined(datacenter, now), now);
+            if (isKept)
+                (datacenter.Schedule, datacenter.JoinedAt, datacenter.IsJoined) = (schedule, now, true);
+        }
+
+        if (cores > schedule.Total) return null;
+        // Debits take their cores first. After the last step the wait is unknown, but not shorter.
+        return schedule.WaitFor((int)Math.Min(cores + debited, schedule.Total), now - joinedAt);
+    }
+
+    private FreeingSchedule Joined(Datacenter datacenter, Instant now)
+    {
+        var steps = new List<FreeingStep>();
+        foreach (var manager in datacenter.Members)
+        {
+            var slot = _managers.Find(manager);
+            var entry = _managers.ValueAt(slot);
+            if (_managers.LaneOf(slot) == Silent || entry.Report.View < datacenter.View) continue;
+            if (entry.Report.Details is not { } details) continue;
+            foreach (var step in details.Freeing.Steps)
+            {
+                var offset = Duration.Longer(step.Offset - (now - entry.At), Duration.Zero);
+                steps.Add(new FreeingStep(offset, step.Cores));
+            }
+        }
+
+        if (datacenter.Members.Count > 1) steps.Sort((a, b) => a.Offset.CompareTo(b.Offset));
+        return FreeingSchedule.Of(Bounded(steps));
+    }
+
+    private static IEnumerable<FreeingStep> Bounded(List<FreeingStep> steps)
+    {
+        var room = CapacityLimits.CoresMax;
+        foreach (var step in steps)
+        {
+            yield return step with { Cores = Math.Min(step.Cores, room) };
+            room -= Math.Min(step.Cores, room);
+        }
+    }
+
+    private static Duration Seconds(Int128 seconds) => Duration.FromSeconds(
+        (long)Int128.Min(seconds, CapacityLimits.WaitMax.Nanoseconds / 1_000_000_000));
+
+    private readonly record struct Entry(
+        [field: NotInFingerprint("follows from Report")] Datacenter Datacenter,
+        ManagerCapacity Report,
+        Instant At);
+
+    /// <summary>Sums of the valid reports: those of the highest view. Free cores count only for managers that
+    /// are not silent.</summary>
+    private sealed class Datacenter(DatacenterName name)
+    {
+        public DatacenterName Name { get; } = name;
+
+        [field: NotInFingerprint("follows from _managers")]
+        public SortedKeys<NodeId> Members { get; } = [];
+
+        public long View { get; set; }
+
+        public Instant? HeardAt { get; set; }
+
+        [field: NotInFingerprint("follows from _managers")]
+        public long Total { get; set; }
+
+        [field: NotInFingerprint("follows from _managers")]
+        public long Free { get; set; }
+
+        [field: NotInFingerprint("follows from _managers")]
+        public long Pending { get; set; }
+
+        [field: NotInFingerprint("follows from _managers")]
+        public Int128 PendingSeconds { get; set; }
+
+        [field: NotInFingerprint("follows from _managers")]
+        public Int128 ActiveSeconds { get; set; }
+
+        public FreeingSchedule Schedule { get; set; } = FreeingSchedule.Empty;
+
+        public Instant JoinedAt { get; set; } = Instant.Zero;
+
+        public bool IsJoined { get; set; }
+    }
+}

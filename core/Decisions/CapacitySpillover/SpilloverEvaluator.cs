@@ -1,0 +1,96 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Decisions.CapacitySpillover;
+
+/// <summary>A datacenter that spillover considers.</summary>
+/// <param name="Capacity">Its estimated wait is for the cores that the job needs.</param>
+/// <param name="RttMs">Predicted round trip from the gate.</param>
+public readonly record struct SpilloverCandidate(DatacenterCapacity Capacity, double RttMs);
+
+/// <summary>Decides whether a job leaves its primary for a shorter wait.</summary>
+public static class SpilloverEvaluator
+{
+    /// <param name="cores">Cores that the job needs at once in a datacenter.</param>
+    /// <param name="candidates">The other datacenters that the job may use, in any order.</param>
+    public static SpilloverDecision Evaluate(
+        CapacityConfig config,
+        int cores,
+        in SpilloverCandidate primary,
+        ReadOnlySpan<SpilloverCandidate> candidates)
+    {
+        var home = primary.Capacity;
+        if (!config.IsSpilloverEnabled) return Stay(SpilloverReason.Disabled, home);
+        if (!home.IsFresh) return Stay(SpilloverReason.CapacityStale, home);
+        if (home.AvailableCores >= cores) return Stay(SpilloverReason.PrimaryHasCapacity, home);
+        if (home.EstimatedWait <= config.MaxWait) return Stay(SpilloverReason.PrimaryWaitAcceptable, home);
+
+        var best = Best(config, cores, primary, candidates);
+        if (best < 0) return Stay(SpilloverReason.NoSpilloverWithCapacity, home);
+        ref readonly var found = ref candidates[best];
+        var wait = WaitOf(found.Capacity, cores)!.Value;
+        Invariant.Holds(found.Capacity.IsFresh);
+        Invariant.Holds(found.Capacity.Health <= home.Health);
+        Invariant.Holds(!(wait > home.EstimatedWait));
+        var isEnough = Saved(home.EstimatedWait, wait) >= config.MinImprovementRatio;
+        return new SpilloverDecision(
+            isEnough,
+            isEnough ? SpilloverReason.ImprovesWaitTime : SpilloverReason.ImprovementInsufficient,
+            home.Datacenter,
+            found.Capacity.Datacenter,
+            home.EstimatedWait,
+            wait,
+            found.RttMs - primary.RttMs);
+    }
+
+    /// <summary>The candidate with the shortest wait, then the shortest round trip, then the first name; -1
+    /// if none qualifies.</summary>
+    private static int Best(
+        CapacityConfig config,
+        int cores,
+        in SpilloverCandidate primary,
+        ReadOnlySpan<SpilloverCandidate> candidates)
+    {
+        var home = primary.Capacity;
+        var longest = home.EstimatedWait is { } wait ? wait / 2 : CapacityLimits.WaitMax;
+        var (best, bestWait, bestPenalty) = (-1, Duration.Zero, 0.0);
+        for (var i = 0; i < candidates.Length; i++)
+        {
+            ref readonly var candidate = ref candidates[i];
+            var there = candidate.Capacity;
+            if (!there.IsFresh || there.Health > home.Health) continue;
+            var penalty = candidate.RttMs - primary.RttMs;
+            if (penalty > config.MaxLatencyPenaltyMs) continue;
+            if (WaitOf(there, cores) is not { } its || its > longest) continue;
+            if (best >= 0 && !IsBetter(its, penalty, there, bestWait, bestPenalty, candidates[best].Capacity))
+                continue;
+            (best, bestWait, bestPenalty) = (i, its, penalty);
+        }
+
+        return best;
+    }
+
+    private static bool IsBetter(
+        Duration wait,
+        double penalty,
+        DatacenterCapacity there,
+        Duration bestWait,
+        double bestPenalty,
+        DatacenterCapacity best)
+    {
+        if (wait != bestWait) return wait < bestWait;
+        if (penalty < bestPenalty) return true;
+        return !(penalty > bestPenalty) && string.CompareOrdinal(there.Datacenter, best.Datacenter) < 0;
+    }
+
+    private static Duration? WaitOf(DatacenterCapacity there, int cores) =>
+        there.AvailableCores >= cores ? Duration.Zero : there.EstimatedWait;
+
+    /// <summary>The share of the wait that is saved; all of it if the wait would never end.</summary>
+    private static double Saved(Duration? wait, Duration instead) =>
+        wait is { Nanoseconds: > 0 } whole
+            ? (double)(whole.Nanoseconds - instead.Nanoseconds) / whole.Nanoseconds
+            : 1;
+
+    private static SpilloverDecision Stay(SpilloverReason reason, DatacenterCapacity home) =>
+        new(false, reason, home.Datacenter, null, home.EstimatedWait, null, 0);
+}

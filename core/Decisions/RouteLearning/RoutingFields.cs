@@ -1,0 +1,134 @@
+using System.Buffers.Binary;
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
+
+namespace Hyperscale.Det.Decisions.RouteLearning;
+
+/// <summary>Encodes the parts of a routing report that need more than a declaration.</summary>
+internal static class RoutingFields
+{
+    // How many numbers a score has.
+    private const int Parts = 12;
+
+    // Written for factors that scores no longer have.
+    private const double NoFactor = 1;
+    private const double NoQueue = 0;
+
+    public static void Write(FieldWriter writer, int field, Duration? wait) =>
+        writer.Number(field, wait?.Nanoseconds ?? -1);
+
+    public static Duration? ReadWait(ref FieldReader reader, string name) =>
+        reader.Number(name, -1) is >= 0 and var wait ? new Duration(wait) : null;
+
+    public static void Write(FieldWriter writer, DatacenterRoutingScore score)
+    {
+        writer.Text(1, score.Datacenter);
+        writer.Number(2, (long)score.Bucket);
+        double[] parts =
+        [
+            score.BlendedLatencyMs, score.ObservedLatencyMs, score.ObservedConfidence, score.PredictedRttMs,
+            score.Utilization, NoQueue, score.CircuitPressure, score.LoadFactor,
+            NoFactor, score.PreferenceFactor, NoFactor, score.Score,
+        ];
+        WriteReals(writer, 3, parts);
+        writer.Number(4, (long)score.Reason);
+        if (score.SloLevel is { } level) writer.Number(5, (long)level);
+    }
+
+    public static DatacenterRoutingScore ReadScore(ref FieldReader reader)
+    {
+        var (datacenter, bucket, reason) = ("", DatacenterHealth.Unhealthy, HealthReason.None);
+        SloLevel? level = null;
+        var parts = new double[Parts];
+        while (reader.Next(out var field))
+        {
+            switch (field)
+            {
+                case 1: datacenter = reader.Text("datacenter", CapacityLimits.NameLengthMax); break;
+                case 2: bucket = reader.Choice("bucket", DatacenterHealth.Unhealthy); break;
+                case 3: ReadReals(ref reader, parts); break;
+                case 4: reason = reader.Choice("reason", HealthReason.Resources); break;
+                case 5: level = reader.Choice("level", SloLevel.Critical); break;
+                default: break;
+            }
+        }
+
+        for (var field = 1; field <= 3; field++) reader.Require(field, $"field {field}");
+        return new DatacenterRoutingScore(
+            datacenter, bucket, parts[0], parts[1], parts[2], parts[3], parts[4], parts[6], parts[7],
+            parts[9], parts[11])
+        {
+            Reason = reason,
+            SloLevel = level,
+        };
+    }
+
+    public static void Write(FieldWriter writer, SpilloverDecision spillover)
+    {
+        writer.Flag(1, spillover.ShouldSpill);
+        writer.Number(2, (long)spillover.Reason);
+        writer.Text(3, spillover.PrimaryDatacenter);
+        if (spillover.SpilloverDatacenter is { } other) writer.Text(4, other);
+        if (spillover.PrimaryWait is { } wait) writer.Number(5, wait.Nanoseconds);
+        if (spillover.SpilloverWait is { } there) writer.Number(6, there.Nanoseconds);
+        WriteReals(writer, 7, [spillover.LatencyPenaltyMs]);
+    }
+
+    public static SpilloverDecision ReadSpillover(ref FieldReader reader)
+    {
+        var (shouldSpill, reason, primary) = (false, SpilloverReason.Disabled, "");
+        string? other = null;
+        Duration? wait = null, there = null;
+        var penalty = new double[1];
+        while (reader.Next(out var field))
+        {
+            switch (field)
+            {
+                case 1: shouldSpill = reader.Flag("shouldSpill"); break;
+                case 2: reason = reader.Choice("reason", SpilloverReason.ImprovesWaitTime); break;
+                case 3: primary = reader.Text("primary", CapacityLimits.NameLengthMax); break;
+                case 4: other = reader.Text("spillover", CapacityLimits.NameLengthMax); break;
+                case 5: wait = ReadWait(ref reader); break;
+                case 6: there = ReadWait(ref reader); break;
+                case 7: ReadReals(ref reader, penalty); break;
+                default: break;
+            }
+        }
+
+        reader.Require(1, "shouldSpill");
+        reader.Require(2, "reason");
+        reader.Require(3, "primary");
+        reader.Require(7, "penalty");
+        return new SpilloverDecision(shouldSpill, reason, primary, other, wait, there, penalty[0]);
+    }
+
+    private static Duration ReadWait(ref FieldReader reader) =>
+        new(reader.Number("wait", 0, CapacityLimits.WaitMax.Nanoseconds));
+
+    private static void WriteReals(FieldWriter writer, int field, ReadOnlySpan<double> values)
+    {
+        Span<byte> packed = stackalloc byte[Parts * sizeof(double)];
+        for (var i = 0; i < values.Length; i++)
+            BinaryPrimitives.WriteDoubleLittleEndian(packed[(i * sizeof(double))..], values[i]);
+        writer.Bytes(field, packed[..(values.Length * sizeof(double))]);
+    }
+
+    private static void ReadReals(ref FieldReader reader, double[] values)
+    {
+        var packed = reader.Bytes("values", values.Length * sizeof(double));
+        if (reader.Fault is not null) return;
+        if (packed.Length != values.Length * sizeof(double))
+        {
+            reader.Fail($"values has {packed.Length} bytes; {values.Length * sizeof(double)} are needed");
+            return;
+        }
+
+        for (var i = 0; i < values.Length; i++)
+        {
+            values[i] = BinaryPrimitives.ReadDoubleLittleEndian(packed[(i * sizeof(double))..]);
+            if (!double.IsFinite(values[i])) reader.Fail("a value is not finite");
+        }
+    }
+}

@@ -1,0 +1,67 @@
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
+
+namespace Hyperscale.Det.Decisions.RouteLearning;
+
+/// <summary>A routing decision as clients get it, with all parts of every score.</summary>
+/// <param name="Ranking">Primaries, then fallbacks.</param>
+/// <param name="Alternatives">For every other datacenter, what would have made it a primary.</param>
+[Encoded]
+public sealed partial record RoutingReport(
+    [Field(1)] RoutingOutcome Outcome,
+    [Field(2)] RoutingReason Reason,
+    [Field(4, CountMax = RoutingReport.DatacentersMax, Codec = typeof(RoutingFields))]
+    IReadOnlyList<DatacenterRoutingScore> Ranking,
+    [Field(3, Max = RoutingReport.DatacentersMax)] int PrimaryCount,
+    [Field(5, CountMax = RoutingReport.DatacentersMax)] IReadOnlyList<Exclusion> Excluded,
+    [Field(6, CountMax = RoutingReport.DatacentersMax, Codec = typeof(RoutingFields))]
+    IReadOnlyList<SpilloverDecision> Spillovers,
+    [Field(7, CountMax = RoutingReport.DatacentersMax, Max = RoutingReport.TextLengthMax)]
+    IReadOnlyList<string> Alternatives)
+{
+    /// <summary>The wait for cores in each datacenter of the ranking; null if unknown.</summary>
+    [Field(8, CountMax = DatacentersMax, Codec = typeof(RoutingFields))]
+    public IReadOnlyList<Duration?> Waits { get; init; } = [];
+
+    /// <summary>The health signals and the prediction of each datacenter, in words.</summary>
+    [Field(9, CountMax = DatacentersMax, Max = TextLengthMax)]
+    public IReadOnlyList<string> Signals { get; init; } = [];
+
+    public const int DatacentersMax = 1024;
+
+    public const int TextLengthMax = 1024;
+
+    public static RoutingReport Of(RoutingDecision decision) => new(
+        decision.Outcome,
+        decision.Reason,
+        [.. decision.Ranking.Take(DatacentersMax)],
+        Math.Min(decision.PrimaryCount, DatacentersMax),
+        [.. decision.Excluded.Take(DatacentersMax)],
+        [.. decision.Spillovers.Take(DatacentersMax)],
+        [
+            .. RoutingExplanation.Alternatives(decision).Take(DatacentersMax)
+                .Select(alternative => ClippedText.Of(alternative.Text, TextLengthMax)),
+        ])
+    {
+        Waits =
+        [
+            .. decision.Ranking.Take(DatacentersMax).Select(score => WaitIn(decision, score.Datacenter)),
+        ],
+        Signals = [.. RoutingExplanation.Signals(decision).Take(DatacentersMax)],
+    };
+
+    private void AfterRead(ref FieldReader reader)
+    {
+        if (PrimaryCount > Ranking.Count)
+            reader.Fail($"{PrimaryCount} primaries of {Ranking.Count} datacenters");
+    }
+
+    private static Duration? WaitIn(RoutingDecision decision, string datacenter)
+    {
+        var capacity = decision.View.Datacenters.First(there => there.Name.Text == datacenter).Capacity;
+        return capacity.AvailableCores >= decision.Request.CoresRequired
+            ? Duration.Zero
+            : capacity.EstimatedWait;
+    }
+}

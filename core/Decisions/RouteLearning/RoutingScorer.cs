@@ -1,0 +1,54 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Decisions.RouteLearning;
+
+/// <summary>Weights of the parts of a score besides the latency.</summary>
+/// <param name="Utilization">Weight of the utilization in the load factor; the circuits have one too.</param>
+/// <param name="Preferred">Factor for preferred datacenters.</param>
+public sealed record ScoreWeights(double Utilization, double Circuits, double Preferred)
+{
+    public static readonly ScoreWeights Default = new(0.5, 0.2, 0.9);
+}
+
+/// <summary>Computes scores: latency x load x preference.</summary>
+public sealed class RoutingScorer(IBlendedLatencies latencies, ScoreWeights weights)
+{
+    /// <summary>Shorter round trips count as this, or only latency would matter.</summary>
+    public const double LatencyMinMs = 1;
+
+    /// <summary>Computes the score of a candidate. Asks for its latency only once.</summary>
+    /// <param name="isBootstrap">Whether the gate has no coordinate yet. Then only load counts.</param>
+    public DatacenterRoutingScore Score(
+        DatacenterCandidate candidate,
+        RoutingRequest request,
+        bool isBootstrap,
+        Instant now)
+    {
+        var latency = GetBlendedLatency(candidate, now);
+        var capacity = candidate.Capacity;
+        var circuits = candidate.Managers == 0 ? 1 : (double)candidate.OpenCircuits / candidate.Managers;
+        var load = 1 + (weights.Utilization * capacity.Utilization) + (weights.Circuits * circuits);
+        var preference = request.Prefers(candidate.Name) ? weights.Preferred : 1;
+        var score = load * preference;
+        if (!isBootstrap) score *= Math.Max(LatencyMinMs, latency.BlendedMs);
+        return new DatacenterRoutingScore(
+            candidate.Name.Text,
+            CandidateFilter.BucketOf(candidate),
+            latency.BlendedMs,
+            latency.ObservedMs,
+            latency.Confidence,
+            candidate.RttMs,
+            capacity.Utilization,
+            circuits,
+            load,
+            preference,
+            score)
+        {
+            Reason = CandidateFilter.ReasonOf(candidate),
+            SloLevel = candidate.SloLevel,
+        };
+    }
+
+    public BlendedLatency GetBlendedLatency(DatacenterCandidate candidate, Instant now) =>
+        latencies.GetBlendedLatency(candidate.Name, candidate.RttMs, now);
+}

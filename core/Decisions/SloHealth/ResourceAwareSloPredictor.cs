@@ -1,0 +1,41 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Decisions.SloHealth;
+
+/// <summary>Predicts from the pressure on a datacenter's workers the score that they will cause, before any
+/// latency shows it (AD-42).</summary>
+public static class ResourceAwareSloPredictor
+{
+    /// <summary>A job changes its datacenter only for a prediction that is this much better. By default that
+    /// is 18% of all cores.</summary>
+    public const double Margin = 0.05;
+
+    /// <summary>1 for idle workers; lower is better. Null if prediction is turned off.</summary>
+    /// <param name="blamed">How many times slower the datacenter is for all targets. The latencies of a slow
+    /// target say nothing about workers, so only these count.</param>
+    public static double? Predict(
+        SloConfig config, SlowRatios blamed, ResourcePressure cpu, ResourcePressure memory)
+    {
+        if (!config.IsEnabled || !config.Prediction.IsEnabled) return null;
+        var score = (config.P50Weight * Math.Max(1, blamed.P50))
+            + (config.P95Weight * Math.Max(1, blamed.P95)) + (config.P99Weight * Math.Max(1, blamed.P99));
+        var (_, ofCpu, ofMemory, blend) = config.Prediction;
+        var risk = 1 + (ofCpu * cpu.Trusted) + (ofMemory * memory.Trusted);
+        return ((1 - blend) * score) + (blend * risk);
+    }
+}
+
+/// <summary>The estimated use of a resource, as shares of all that there is.</summary>
+/// <param name="Deviation">The standard deviation of the estimate.</param>
+public readonly record struct ResourcePressure(double Share, double Deviation)
+{
+    /// <summary>The share times its confidence, which is 1 / (1 + relative uncertainty).</summary>
+    public double Trusted
+    {
+        get
+        {
+            Invariant.Holds(Share is >= 0 and <= 1);
+            return Share == 0 ? 0 : Share * Share / (Share + Deviation);
+        }
+    }
+}

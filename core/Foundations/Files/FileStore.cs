@@ -1,0 +1,350 @@
+using System.Diagnostics;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Foundations.Files;
+
+/// <summary>Decides which files of jobs a node keeps, from whom it gets them, and which it drops.</summary>
+/// <remarks>A file arrives in pieces and in order. A file that an open job needs is never dropped; of the
+/// others, those go first that were unused for longest.</remarks>
+/// <param name="sources">Who is asked for a file, in this order.</param>
+/// <param name="needed">The files of open jobs.</param>
+[Fingerprinted]
+public sealed partial class FileStore(
+    FileConfig config, IReadOnlyList<NodeId> sources, Func<IEnumerable<FileId>> needed)
+    : IMachine<FileInput, FileEffect, FileVerdict>
+{
+    // When each file was last used.
+    private readonly SortedMap<FileId, Instant> _kept = [];
+    private readonly SortedMap<FileId, FileArrival> _arriving = [];
+    private readonly DeadlineQueue<FileId> _deadlines = new();
+    private long _bytes;
+    private int _reads;
+
+    /// <inheritdoc/>
+    public Instant NextDeadline => _deadlines.NextDeadline;
+
+    /// <summary>The files on disk.</summary>
+    public IReadOnlyCollection<FileId> Kept => _kept.Keys;
+
+    /// <summary>Bytes of all files, also of those that arrive.</summary>
+    public long Bytes => _bytes;
+
+    /// <summary>Whether the file is there. That counts as a use.</summary>
+    public bool Has(FileId file, Instant now)
+    {
+        if (!_kept.ContainsKey(file)) return false;
+        _kept[file] = now;
+        return true;
+    }
+
+    /// <summary>How much of a file is there.</summary>
+    public long BytesOf(FileId file) =>
+        _kept.ContainsKey(file) ? file.Bytes : _arriving.GetValueOrDefault(file)?.Next ?? 0;
+
+    /// <inheritdoc/>
+    public FileVerdict Step(FileInput input, Instant now, Outbox<FileEffect> outbox) => input switch
+    {
+        FileInput.Tick => OnTick(now, outbox),
+        FileInput.Found found => OnFound(found, now),
+        FileInput.Wanted wanted => OnWanted(wanted.File, wanted.First, now, outbox),
+        FileInput.Brought brought => OnBrought(brought, now, outbox),
+        FileInput.Received received => OnReceived(received.From, received.Message, now, outbox),
+        FileInput.Stored stored => OnStored(stored.File, now, outbox),
+        FileInput.Lost lost => OnLost(lost, now, outbox),
+        FileInput.PieceRead read => OnPieceRead(read, outbox),
+        _ => throw new UnreachableException($"unhandled {input}"),
+    };
+
+    /// <inheritdoc/>
+    public void CheckInvariants()
+    {
+        Invariant.Holds(_bytes == _kept.Keys.Sum(f => f.Bytes) + _arriving.Keys.Sum(f => f.Bytes));
+        Invariant.Holds(_deadlines.Count == _arriving.Values.Count(arrival => !arrival.IsWhole));
+        Invariant.Holds(_reads is >= 0 and <= FileLimits.ReadsMax);
+        foreach (var (file, arrival) in _arriving)
+        {
+            Invariant.Holds(!_kept.ContainsKey(file));
+            Invariant.Holds(arrival.Next <= file.Bytes);
+        }
+    }
+
+    private FileVerdict OnFound(FileInput.Found found, Instant now)
+    {
+        foreach (var file in found.Files)
+            if (!file.IsArchive && _kept.TryAdd(file, now)) _bytes += file.Bytes;
+        return FileVerdict.Accepted;
+    }
+
+    private FileVerdict OnWanted(FileId file, NodeId first, Instant now, Outbox<FileEffect> outbox)
+    {
+        if (Has(file, now)) return FileVerdict.Kept;
+        if (!_arriving.TryGetValue(file, out var arrival))
+        {
+            if (sources.Count == 0)
+            {
+                outbox.Emit(new FileEffect.Settle(file, "no other node can have it"));
+                return FileVerdict.Unknown;
+            }
+
+            if (Expect(file, now, outbox) is not { } expected)
+            {
+                outbox.Emit(new FileEffect.Settle(file, "there is no room for more files")
+                {
+                    Lack = FileLack.NoRoom,
+                });
+                return FileVerdict.Full;
+            }
+
+            arrival = expected;
+        }
+
+        if (arrival.IsFetched || sources.Count == 0) return FileVerdict.Accepted;
+        arrival.FetchFrom(Math.Max(0, IndexOf(first)));
+        Ask(file, arrival, now, outbox);
+        return FileVerdict.Accepted;
+    }
+
+    private FileVerdict OnBrought(FileInput.Brought brought, Instant now, Outbox<FileEffect> outbox)
+    {
+        var file = brought.File;
+        if (Has(file, now)) return FileVerdict.Kept;
+        // The disk failed. If the client began again by itself, it would do so until the disk has room.
+        if (brought.Offset > 0 && !_arriving.ContainsKey(file)) return FileVerdict.Unknown;
+        var arrival = _arriving.GetValueOrDefault(file) ?? Expect(file, now, outbox);
+        return arrival is null
+            ? FileVerdict.Full
+            : Take(file, arrival, brought.Offset, brought.Piece, now, outbox);
+    }
+
+    private FileVerdict OnReceived(NodeId from, FileMessage told, Instant now, Outbox<FileEffect> outbox)
+    {
+        var file = told.File;
+        switch (told.Word)
+        {
+            case FileWord.Asked:
+                return OnAsked(from, told, now, outbox);
+            case FileWord.Offered:
+                if (OnWanted(file, from, now, outbox) == FileVerdict.Kept)
+                    outbox.Emit(new FileEffect.Send(from, new FileMessage(FileWord.Kept, file)));
+                else
+                    _arriving.GetValueOrDefault(file)?.Offerers.Add(from);
+                return FileVerdict.Accepted;
+            case FileWord.Sent when _arriving.TryGetValue(file, out var arrival):
+                var verdict = Take(file, arrival, told.Offset, told.Piece, now, outbox);
+                if (verdict != FileVerdict.Accepted) return verdict;
+                // Who was too slow before may have it now, unlike the node that was asked since.
+                if (arrival.IsFetched && sources[arrival.Source] != from && sources.Contains(from))
+                    arrival.FetchFrom(IndexOf(from));
+                Ask(file, arrival, now, outbox);
+                return verdict;
+            case FileWord.Missing when _arriving.TryGetValue(file, out var arrival):
+                return OnMissing(from, file, arrival, now, outbox);
+            case FileWord.Sent or FileWord.Missing or FileWord.Kept:
+                return FileVerdict.Stale;
+            default:
+                throw new UnreachableException($"unhandled {told.Word}");
+        }
+    }
+
+    private FileVerdict OnAsked(NodeId from, FileMessage asked, Instant now, Outbox<FileEffect> outbox)
+    {
+        var file = asked.File;
+        if (asked.Offset > file.Bytes) return FileVerdict.Stale;
+        if (Has(file, now))
+        {
+            if (_reads == FileLimits.ReadsMax) return FileVerdict.Stale;
+            _reads++;
+            outbox.Emit(new FileEffect.ReadPiece(from, file, asked.Offset));
+            return FileVerdict.Accepted;
+        }
+
+        // Nodes that ask each other would wait for each other.
+        if (!sources.Contains(from)
+            && OnWanted(file, default, now, outbox) == FileVerdict.Accepted
+            && _arriving.TryGetValue(file, out var arrival))
+        {
+            arrival.Readers.Add((from, asked.Offset));
+            return FileVerdict.Accepted;
+        }
+
+        outbox.Emit(new FileEffect.Send(from, new FileMessage(FileWord.Missing, file)));
+        return FileVerdict.Unknown;
+    }
+
+    private FileVerdict OnMissing(
+        NodeId from, FileId file, FileArrival arrival, Instant now, Outbox<FileEffect> outbox)
+    {
+        if (!arrival.IsFetched || sources[arrival.Source] != from || arrival.IsWhole)
+            return FileVerdict.Stale;
+        TryNext(file, arrival, "no other node has it", now, outbox);
+        return FileVerdict.Accepted;
+    }
+
+    private FileVerdict OnStored(FileId file, Instant now, Outbox<FileEffect> outbox)
+    {
+        if (!_arriving.TryGetValue(file, out var arrival) || !arrival.IsWhole) return FileVerdict.Stale;
+        _arriving.Remove(file);
+        _kept.Add(file, now);
+        foreach (var node in arrival.Offerers)
+            outbox.Emit(new FileEffect.Send(node, new FileMessage(FileWord.Kept, file)));
+        // The others ask again.
+        foreach (var (reader, offset) in arrival.Readers.Take(FileLimits.ReadsMax - _reads))
+        {
+            _reads++;
+            outbox.Emit(new FileEffect.ReadPiece(reader, file, offset));
+        }
+
+        outbox.Emit(new FileEffect.Settle(file, null));
+        return FileVerdict.Accepted;
+    }
+
+    private FileVerdict OnLost(FileInput.Lost lost, Instant now, Outbox<FileEffect> outbox)
+    {
+        if (!_arriving.TryGetValue(lost.File, out var arrival)) return FileVerdict.Stale;
+        if (arrival.IsFetched && lost.IsDiskFault) Drop(lost.File, lost.Reason, outbox, FileLack.NotStored);
+        else if (arrival.IsFetched)
+        {
+            // Another node may have it undamaged.
+            arrival.Restart();
+            TryNext(lost.File, arrival, lost.Reason, now, outbox);
+        }
+        else Drop(lost.File, lost.Reason, outbox);
+
+        return FileVerdict.Accepted;
+    }
+
+    private FileVerdict OnPieceRead(FileInput.PieceRead read, Outbox<FileEffect> outbox)
+    {
+        Invariant.Holds(_reads > 0);
+        _reads--;
+        if (read.Piece is { } piece)
+        {
+            outbox.Emit(new FileEffect.Send(
+                read.Reader, new FileMessage(FileWord.Sent, read.File, read.Offset, piece)));
+            return FileVerdict.Accepted;
+        }
+
+        if (_kept.Remove(read.File))
+        {
+            _bytes -= read.File.Bytes;
+            outbox.Emit(new FileEffect.Delete(read.File));
+        }
+
+        outbox.Emit(new FileEffect.Send(read.Reader, new FileMessage(FileWord.Missing, read.File)));
+        return FileVerdict.Unknown;
+    }
+
+    private FileVerdict OnTick(Instant now, Outbox<FileEffect> outbox)
+    {
+        while (_deadlines.TryPop(now, out var file))
+        {
+            var arrival = _arriving[file];
+            if (arrival.GiveUpAt <= now)
+            {
+                var from = arrival.IsFetched ? $"{sources[arrival.Source]}" : "the client";
+                Drop(file, $"{from} sent nothing of it for {FileConfig.GiveUpAfter}", outbox);
+                continue;
+            }
+
+            if (arrival.IsFetched) arrival.FetchFrom((arrival.Source + 1) % sources.Count);
+            Ask(file, arrival, now, outbox);
+        }
+
+        return FileVerdict.Accepted;
+    }
+
+    private FileVerdict Take(
+        FileId file, FileArrival arrival, long offset, ReadOnlyMemory<byte> piece, Instant now,
+        Outbox<FileEffect> outbox)
+    {
+        var isNext = offset == arrival.Next && !arrival.IsWhole
+            && piece.Length == Math.Min(FileLimits.PieceBytes, file.Bytes - offset);
+        if (!isNext) return FileVerdict.Stale;
+        arrival.Next += piece.Length;
+        arrival.IsWhole = arrival.Next == file.Bytes;
+        arrival.GiveUpAt = now + FileConfig.GiveUpAfter;
+        _deadlines.Set(file, arrival.NextLook(now));
+        outbox.Emit(new FileEffect.WritePiece(file, offset, piece));
+        return FileVerdict.Accepted;
+    }
+
+    /// <summary>Asks for the next pieces that were not asked for.</summary>
+    private void Ask(FileId file, FileArrival arrival, Instant now, Outbox<FileEffect> outbox)
+    {
+        _deadlines.Set(file, arrival.NextLook(now));
+        if (!arrival.IsFetched || arrival.IsWhole) return;
+        var end = Math.Min(file.Bytes, arrival.Next + (FileLimits.PiecesAhead * FileLimits.PieceBytes));
+        var isFirst = arrival.AskedTo == arrival.Next;
+        for (var at = arrival.AskedTo; at < end || isFirst; at += FileLimits.PieceBytes)
+        {
+            // An empty file has one empty piece.
+            isFirst = false;
+            arrival.AskedTo = at + FileLimits.PieceBytes;
+            outbox.Emit(new FileEffect.Send(
+                sources[arrival.Source], new FileMessage(FileWord.Asked, file, at)));
+        }
+    }
+
+    private int IndexOf(NodeId source) => sources.ToList().IndexOf(source);
+
+    private FileArrival? Expect(FileId file, Instant now, Outbox<FileEffect> outbox)
+    {
+        if (!MakeRoom(file.Bytes, now, outbox)) return null;
+        var arrival = new FileArrival { GiveUpAt = now + FileConfig.GiveUpAfter };
+        _arriving.Add(file, arrival);
+        _deadlines.Set(file, arrival.NextLook(now));
+        _bytes += file.Bytes;
+        return arrival;
+    }
+
+    private bool MakeRoom(long bytes, Instant now, Outbox<FileEffect> outbox)
+    {
+        if (HasRoom(bytes)) return true;
+        var open = new SortedKeys<FileId>(needed());
+        var unused = _kept
+            .Where(kept => kept.Value + FileConfig.UnusedTerm <= now && !open.Contains(kept.Key))
+            .OrderBy(kept => kept.Value).Select(kept => kept.Key).ToList();
+        foreach (var file in unused)
+        {
+            _kept.Remove(file);
+            _bytes -= file.Bytes;
+            outbox.Emit(new FileEffect.Delete(file));
+            if (HasRoom(bytes)) return true;
+        }
+
+        return false;
+    }
+
+    private bool HasRoom(long bytes) =>
+        _bytes + bytes <= config.StoreBytesMax && _kept.Count + _arriving.Count < FileLimits.StoredMax;
+
+    /// <summary>Asks the next node, unless all have failed.</summary>
+    private void TryNext(
+        FileId file, FileArrival arrival, string reason, Instant now, Outbox<FileEffect> outbox)
+    {
+        // Nobody is asked for a file that is whole.
+        Invariant.Holds(!arrival.IsWhole);
+        arrival.MissingAt.Add(sources[arrival.Source]);
+        if (arrival.MissingAt.Count == sources.Count)
+        {
+            Drop(file, reason, outbox);
+            return;
+        }
+
+        arrival.FetchFrom((arrival.Source + 1) % sources.Count);
+        Ask(file, arrival, now, outbox);
+    }
+
+    /// <summary>Gives up a file that arrives.</summary>
+    private void Drop(
+        FileId file, string reason, Outbox<FileEffect> outbox, FileLack lack = FileLack.NotFound)
+    {
+        Invariant.Holds(_arriving.Remove(file, out var arrival));
+        _deadlines.Remove(file);
+        _bytes -= file.Bytes;
+        outbox.Emit(new FileEffect.Delete(file));
+        foreach (var reader in arrival!.Readers.Select(reader => reader.Node).Distinct())
+            outbox.Emit(new FileEffect.Send(reader, new FileMessage(FileWord.Missing, file)));
+        outbox.Emit(new FileEffect.Settle(file, reason) { Lack = lack });
+    }
+}

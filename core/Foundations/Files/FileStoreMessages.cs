@@ -1,0 +1,91 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Foundations.Files;
+
+/// <summary>What a <see cref="FileStore"/> learns.</summary>
+public abstract record FileInput
+{
+    private FileInput() { }
+
+    public sealed record Tick : FileInput;
+
+    /// <summary>These files were on disk when the node started.</summary>
+    public sealed record Found(IReadOnlyList<FileId> Files) : FileInput;
+
+    /// <summary>The node needs a file.</summary>
+    /// <param name="First">Who is asked first; the default for the usual order.</param>
+    public sealed record Wanted(FileId File, NodeId First = default) : FileInput;
+
+    /// <summary>A client brought a piece of a file.</summary>
+    public sealed record Brought(FileId File, long Offset, ReadOnlyMemory<byte> Piece) : FileInput;
+
+    public sealed record Received(NodeId From, FileMessage Message) : FileInput;
+
+    /// <summary>The disk has the whole file, and its content is right.</summary>
+    public sealed record Stored(FileId File) : FileInput;
+
+    /// <summary>The file is not on disk: its content was wrong, or it could not be written.</summary>
+    public sealed record Lost(FileId File, string Reason) : FileInput
+    {
+        public bool IsDiskFault { get; init; }
+    }
+
+    /// <summary>The disk read a piece for another node.</summary>
+    /// <param name="Piece">Null if the file cannot be read.</param>
+    public sealed record PieceRead(NodeId Reader, FileId File, long Offset, ReadOnlyMemory<byte>? Piece)
+        : FileInput;
+}
+
+/// <summary>What a <see cref="FileStore"/> wants done.</summary>
+public abstract record FileEffect
+{
+    private FileEffect() { }
+
+    public sealed record Send(NodeId To, FileMessage Message) : FileEffect;
+
+    /// <summary>Writes a piece. Pieces come in order. After the last one the disk checks the content, and
+    /// answers with <see cref="FileInput.Stored"/> or <see cref="FileInput.Lost"/>.</summary>
+    public sealed record WritePiece(FileId File, long Offset, ReadOnlyMemory<byte> Piece) : FileEffect;
+
+    /// <summary><see cref="FileInput.PieceRead"/> answers.</summary>
+    public sealed record ReadPiece(NodeId Reader, FileId File, long Offset) : FileEffect;
+
+    /// <summary>Deletes a file, also an incomplete one.</summary>
+    public sealed record Delete(FileId File) : FileEffect;
+
+    /// <summary>Tells the node that a file is there, or why it is not.</summary>
+    public sealed record Settle(FileId File, string? Fault) : FileEffect
+    {
+        public FileLack Lack { get; init; }
+    }
+}
+
+/// <summary>Why a file has not come.</summary>
+public enum FileLack : byte
+{
+    /// <summary>Nobody has sent it.</summary>
+    NotFound,
+
+    /// <summary>The store is at its limit, so nobody was asked.</summary>
+    NoRoom,
+
+    /// <summary>Another node has sent it, and this node's disk has not taken it.</summary>
+    NotStored,
+}
+
+public enum FileVerdict : byte
+{
+    Accepted,
+
+    /// <summary>The file is there.</summary>
+    Kept,
+
+    /// <summary>Not the next piece, or nothing that is waited for.</summary>
+    Stale,
+
+    /// <summary>There is no room, and no file that may be dropped.</summary>
+    Full,
+
+    /// <summary>The file is not there and does not come.</summary>
+    Unknown,
+}

@@ -1,0 +1,70 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
+
+namespace Hyperscale.Det.Foundations.Replication;
+
+/// <summary>Encodes a group's state as it was when it was frozen, however it has changed since.</summary>
+public delegate ReadOnlyMemory<byte> FrozenState();
+
+/// <summary>A snapshot that is encoded a little at a time, so that its node goes on working.</summary>
+/// <remarks>First it encodes each group, then it joins them.</remarks>
+/// <param name="lsn">The last record that it covers.</param>
+[Fingerprinted]
+internal sealed partial class SnapshotDraft(long lsn)
+{
+    // Copying a byte takes far less time than encoding it.
+    private const int CopiedPerEncoded = 8;
+
+    [NotInFingerprint("the replicas at Lsn")]
+    private readonly Queue<Frozen> _frozen = new();
+    private readonly Queue<ReadOnlyMemory<byte>> _encoded = new();
+    [NotInFingerprint("the replicas at Lsn")]
+    private byte[]? _whole;
+    private long _bytes;
+    private int _joined;
+
+    public long Lsn => lsn;
+
+    /// <summary>The size of the states that are encoded so far.</summary>
+    public long StateBytes { get; private set; }
+
+    public bool IsTooLarge =>
+        StateBytes > LedgerReplicas.SnapshotBytesMax || _bytes > LedgerReplicas.SnapshotFileBytesMax;
+
+    public void Add(VsrReplica replica, FrozenState state)
+    {
+        var (head, tail) = replica.Capture();
+        _frozen.Enqueue(new Frozen(replica.Group, head, state, [.. tail]));
+    }
+
+    /// <summary>Encodes whole groups until it has so many more bytes. Returns the snapshot once it is
+    /// complete.</summary>
+    public byte[]? Continue(long bytes, FieldWriter writer)
+    {
+        while (bytes > 0 && !IsTooLarge && _frozen.TryDequeue(out var group)) bytes -= Encode(group, writer);
+        if (IsTooLarge || _frozen.Count > 0) return null;
+        _whole ??= new byte[_bytes];
+        while (bytes > 0 && _encoded.TryDequeue(out var part))
+        {
+            part.Span.CopyTo(_whole.AsSpan(_joined));
+            _joined += part.Length;
+            bytes -= part.Length / CopiedPerEncoded;
+        }
+
+        return _encoded.Count == 0 ? _whole : null;
+    }
+
+    private int Encode(Frozen group, FieldWriter writer)
+    {
+        var state = group.State();
+        StateBytes += state.Length;
+        if (IsTooLarge) return 0;
+        writer.Clear();
+        ReplicaSnapshot.WriteGroup(writer, group.Number, group.Head, state.Span, group.Tail);
+        _encoded.Enqueue(writer.ToArray());
+        _bytes += writer.Length;
+        return writer.Length;
+    }
+
+    private sealed record Frozen(int Number, VsrSnapshotHead Head, FrozenState State, VsrEntry[] Tail);
+}

@@ -1,0 +1,169 @@
+using System.Buffers;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Jobs.JobFile.Json;
+
+/// <summary>Writes the values of <c>--var</c> and of the client's environment into a job file, so that a gate
+/// gets plain values.</summary>
+/// <remarks>No fault quotes a value, because it can be a secret.</remarks>
+/// <param name="options">Names and values of <c>--var</c>. The last one of a name counts.</param>
+/// <param name="environment">The value of an environment variable; null if it is not set.</param>
+public sealed class ClientValues(
+    IReadOnlyList<(string Name, string Value)> options, Func<string, string?> environment)
+{
+    private readonly SortedKeys<string> _secretSources = [];
+
+    /// <summary>The environment variables that the secrets of the filled jobs name.</summary>
+    public IEnumerable<string> SecretSources => _secretSources;
+
+    /// <summary>The job with the values in it. What is wrong with the job itself stays for its
+    /// reader.</summary>
+    public ReadOnlyMemory<byte> Fill(ReadOnlyMemory<byte> job, List<JobFault> faults)
+    {
+        using var document = JsonText.Parse(job, out _);
+        if (document?.RootElement is not { ValueKind: JsonValueKind.Object } root) return job;
+        // The job's reader reports the faults of these fields.
+        var fields = new JsonFields(root, "$", new JobFileFindings([], []));
+        var variables = fields.Find("variables")?.AnyFields("")?.InOrder ?? [];
+        var findings = new JobFileFindings(faults, []);
+        RefuseUnknown([.. variables.Select(variable => variable.Name)], findings);
+        var values = new SortedMap<string, Value>();
+        foreach (var (name, at) in variables)
+            if (ValueOf(name, at.IsObject ? at.AnyFields("") : null, findings) is { } value)
+                values[name] = value;
+        if (values.Count == 0) return job;
+        try
+        {
+            return Rewritten(root, values);
+        }
+        // A lone surrogate is valid JSON but not valid text.
+        catch (InvalidOperationException)
+        {
+            findings.Fault("$", "has a string that is invalid Unicode; correct it");
+            return job;
+        }
+    }
+
+    private void RefuseUnknown(List<string> known, JobFileFindings findings)
+    {
+        foreach (var name in options.Select(option => option.Name).Where(name => !known.Contains(name)))
+            findings.Fault("$.variables", $"has no variable {FoundText.Quoted(name)} for --var; "
+                + (known.Count == 0
+                    ? "add it to the job's variables"
+                    : $"use one of {FoundText.Listed(known)}{NearestName.Hint(name, known)}"));
+    }
+
+    /// <summary>Null for a variable that stays as it is written.</summary>
+    private Value? ValueOf(string name, JsonFields? fields, JobFileFindings findings)
+    {
+        var path = JsonFields.PathOf("$.variables", name);
+        var flag = fields?.Find("secret") is { } secret ? secret.Flag() : false;
+        if (flag is null)
+        {
+            findings.Fault($"{path}.secret", "is neither true nor false; use secret: true");
+            return Value.Missing;
+        }
+
+        var isSecret = flag.Value;
+        var source = fields?.Find("env") is { } env ? SourceOf(env, path, findings) : null;
+        if (isSecret && source is not null) _secretSources.Add(source);
+        var sources = VariableReader.Sources.Where(field => fields?.Find(field) is not null).ToList();
+        if (sources.Count > 1)
+        {
+            findings.Fault(path, $"has {FoundText.Listed(sources)}; use one of them");
+            return Value.Missing;
+        }
+
+        var given = options.LastOrDefault(option => option.Name == name).Value;
+        if (given is "" && isSecret)
+            findings.Fault(path, $"is a secret, and --var {name}= is empty; is the shell's variable set?");
+        if (given is not null) return new Value(given, isSecret);
+        if (fields is null || sources is not ([] or ["env"])) return null;
+        // An object without these fields is more likely a mistake, which the reader names.
+        if (sources is [] && fields.InOrder.Any(field => field.Name != "secret")) return null;
+        // A CI system sets a variable to the empty text if it does not have the secret.
+        if (source is not null && environment(source) is { Length: > 0 } set) return new Value(set, isSecret);
+        if (source is not null && fields.FindNull("default") is not null) return new Value("", isSecret);
+        if (fields.Find("default") is { } fallback)
+        {
+            if (fallback.Scalar(int.MaxValue) is { } text) return new Value(text, isSecret);
+            findings.Fault($"{path}.default", "is not a string; use a string, a number, true or false");
+        }
+        else if (source is not null)
+            findings.Fault(path, $"needs the environment variable {source}, which is empty or not set; "
+                + $"set it, use --var {name}=VALUE, or add a default");
+        else if (sources is [])
+            findings.Fault(path, $"has no value; use --var {name}=VALUE, or add env: NAME");
+        return Value.Missing;
+    }
+
+    private static string? SourceOf(JsonValue env, string path, JobFileFindings findings)
+    {
+        if (env.IsText(out var name) && name.Length is > 0 and <= JobLimits.NameLengthMax
+            && name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_')) return name;
+        findings.Fault(
+            $"{path}.env",
+            "is not the name of an environment variable; use letters, digits and _, without a $");
+        return null;
+    }
+
+    private static byte[] Rewritten(JsonElement job, SortedMap<string, Value> values)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        using (var writer = new Utf8JsonWriter(
+            buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
+        {
+            writer.WriteStartObject();
+            foreach (var field in job.EnumerateObject())
+            {
+                if (field is not { Name: "variables", Value.ValueKind: JsonValueKind.Object })
+                {
+                    field.WriteTo(writer);
+                    continue;
+                }
+
+                writer.WriteStartObject(field.Name);
+                foreach (var variable in field.Value.EnumerateObject())
+                {
+                    if (values.TryGetValue(variable.Name, out var value)) Write(writer, variable, value);
+                    else variable.WriteTo(writer);
+                }
+
+                writer.WriteEndObject();
+            }
+
+            writer.WriteEndObject();
+        }
+
+        return buffer.WrittenSpan.ToArray();
+    }
+
+    private static void Write(Utf8JsonWriter writer, JsonProperty variable, Value value)
+    {
+        // A field that the reader refuses stays, so that a misspelled "secret" makes nothing public.
+        List<JsonProperty> kept = variable.Value.ValueKind == JsonValueKind.Object
+            ? [.. variable.Value.EnumerateObject().Where(field => !VariableSource.Declared.Has(field.Name))]
+            : [];
+        if (!value.IsSecret && kept.Count == 0)
+        {
+            // Gates of every release read this form.
+            writer.WriteString(variable.Name, value.Text);
+            return;
+        }
+
+        writer.WriteStartObject(variable.Name);
+        writer.WriteBoolean("secret", true);
+        writer.WriteString("value", value.Text);
+        foreach (var field in kept) field.WriteTo(writer);
+        writer.WriteEndObject();
+    }
+
+    private sealed record Value(string Text, bool IsSecret)
+    {
+        /// <summary>Stands in after a fault. The reader judges no text by the value of a secret.</summary>
+        public static readonly Value Missing = new("", IsSecret: true);
+    }
+}

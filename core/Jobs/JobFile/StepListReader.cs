@@ -1,0 +1,115 @@
+using Hyperscale.Det.Jobs.JobFile.Json;
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
+
+namespace Hyperscale.Det.Jobs.JobFile;
+
+/// <summary>Reads lists of steps. Those of a <c>choose</c> or a loop become steps of the list that it is in,
+/// each with its <see cref="StepBranch"/> or <see cref="StepLoop"/>.</summary>
+internal sealed class StepListReader(StepReader reader, TemplateReader texts)
+{
+    private const int DepthMax = 2;
+
+    private int _choices;
+    private int _loops;
+    private int _count;
+
+    /// <summary>The steps of each user's setup. They are read before the others.</summary>
+    public List<StepSpec> ReadSetup(JsonValue list)
+    {
+        var steps = ReadAll(list).Select(step => step with { IsSetup = true }).ToList();
+        if (steps.Exists(step => step.Always)) list.Fault("has a step with always; move that to steps");
+        // A WebSocket closes at the end of the setup, as it does at the end of a run.
+        reader.HasWebSocket = false;
+        return steps;
+    }
+
+    public List<StepSpec> ReadAll(JsonValue list)
+    {
+        var steps = Read(list, depth: 0, isChosen: false);
+        _count += steps.Count;
+        if (_count > JobLimits.StepsMax)
+            list.Unreadable($"makes {_count} steps with those in setup and choose; at most "
+                + $"{JobLimits.StepsMax} are allowed");
+        return steps;
+    }
+
+    private List<StepSpec> Read(JsonValue? list, int depth, bool isChosen)
+    {
+        var steps = new List<StepSpec>();
+        foreach (var item in list?.Items("requests in order") ?? [])
+        {
+            if (item.Fields() is not { } fields) continue;
+            if (fields.Find("choose") is not { } choose) steps.AddRange(Repeated(fields, depth));
+            else if (isChosen) choose.Unreadable("is inside another choose; use one choose with more lists");
+            else if (depth > 0) choose.Unreadable("is inside a loop; move the loop into its lists");
+            else steps.AddRange(Choice(fields, choose));
+        }
+
+        return steps;
+    }
+
+    private List<StepSpec> Repeated(JsonFields fields, int depth)
+    {
+        var (each, until, inner) = (fields.Find("forEach"), fields.Find("until"), fields.Find("steps"));
+        if (each is null) fields.Find("as")?.Fault("needs forEach; add it, or remove as");
+        if ((each ?? until) is not { } at)
+        {
+            (inner ?? fields.Find("maxRounds"))?.Unreadable("needs forEach or until; add one of them");
+            return inner is null ? [reader.Read(fields)] : [];
+        }
+
+        if (each is not null) until?.Fault("does not go with forEach; put one loop into the other's steps");
+        if (depth == DepthMax) at.Unreadable($"is inside {DepthMax} other loops; at most one is allowed");
+        foreach (var (name, value) in inner is null ? [] : fields.InOrder)
+            if (!LoopedSteps.Declared.Has(name)) value.Fault("belongs to a single step; move it there");
+        var loop = fields.Plain(new StepLoop(_loops++) { ForEach = each is null ? null : List(at) });
+        if (loop.Item is { } item)
+        {
+            if (texts.Has(item) || !JobValues.IsName(item))
+                at.Fault($"cannot call its item {FoundText.Quoted(item)}; give it a free name with as");
+            texts.Know(item);
+        }
+
+        var steps = inner is null ? [reader.Read(fields)] : Read(inner, depth + 1, isChosen: false);
+        if (loop.Item is { } over) texts.Forget(over);
+        else loop = loop with { Until = reader.Condition(at) };
+        return [.. steps.Select(step => step with { Loops = [loop, .. step.Loops] })];
+    }
+
+    private TextTemplate List(JsonValue at)
+    {
+        var written = at.IsList ? at.Json() : at.Trimmed();
+        if (written is null || texts.Of(at, written) is not { } list) return TextTemplate.Literal("");
+        texts.RefuseBody(at, list.Names);
+        if (list.HasNames ? list.Parts.Length > 1 : ValueParts.ItemsOf(list.Written) is null)
+            at.Refuse("one placeholder such as ${ids}, or a list without placeholders");
+        return list;
+    }
+
+    private List<StepSpec> Choice(JsonFields step, JsonValue choose)
+    {
+        foreach (var (name, value) in step.InOrder)
+            if (name != "choose") value.Fault("does not belong to choose; move it to the steps in its lists");
+        var lists = choose.Items("""lists such as { "weight": 70, "steps": [...] }""")
+            .Select(list => list.Fields()).OfType<JsonFields>().ToList();
+        var weights = lists.Select(list => list.Require("weight")?.Integer() ?? 1).ToList();
+        var steps = new List<StepSpec>();
+        var (hadWebSocket, isEmpty) = (reader.HasWebSocket, lists.Count > 0);
+        var hasWebSocket = hadWebSocket;
+        foreach (var (index, list) in lists.Index())
+        {
+            var branch = new StepBranch(_choices, index, weights);
+            // No run takes two of the lists.
+            reader.HasWebSocket = hadWebSocket;
+            steps.AddRange(
+                Read(list.Require("steps"), 0, isChosen: true).Select(one => one with { Branch = branch }));
+            hasWebSocket |= reader.HasWebSocket;
+            isEmpty &= list.Find("steps") is { IsEmptyList: true } || weights[index] == 0;
+        }
+
+        if (isEmpty) choose.Unreadable("never sends a step; give a list with steps a weight above 0");
+        (reader.HasWebSocket, _choices) = (hasWebSocket, _choices + 1);
+        return steps;
+    }
+}

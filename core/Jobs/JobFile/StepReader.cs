@@ -1,0 +1,95 @@
+using Hyperscale.Det.Jobs.JobFile.Json;
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Jobs.JobFile;
+
+/// <summary>Reads one step of a scenario.</summary>
+internal sealed partial class StepReader(TemplateReader texts, RequestReader requests, RequestSpec? shared)
+{
+    private readonly SortedKeys<string> _names = [];
+
+    public StepSpec Read(JsonFields fields)
+    {
+        var step = fields.Find("webSocket") is { } webSocket
+            ? WebSocketStep(fields, webSocket)
+            : RequestStep(fields);
+        step = fields.Plain(WithStream(step, fields)) with
+        {
+            Condition = fields.Find("if") is { } condition ? Condition(condition) : null,
+            Checks = fields.Find("check") is { } checks ? Named(checks, "names and conditions", Check) : [],
+            Extracts = fields.Find("extract") is { } extracts ? Extracts(extracts) : [],
+            Think = fields.Find("think") is { } think ? Think(think) : null,
+        };
+        if (step.Request.Expect is []
+            && step.Checks.Any(one => one.Test is AnswerTest.Status { IsSoft: true }))
+            fields.Find("check")
+                ?.Note("is soft, but a status from 400 still ends the iteration; put it in expect");
+        texts.RefuseBody(fields.Find("webSocket"), step.WebSocket is null ? [] : step.Placeholders);
+        return step.WebSocket is null ? step : Awaiting(step);
+    }
+
+    private StepSpec RequestStep(JsonFields fields)
+    {
+        var request = requests.Read(fields, shared);
+        return new StepSpec(Name(fields, StepNames.Of(request)), request);
+    }
+
+    private string Name(JsonFields fields, string made)
+    {
+        if (fields.Find("name") is { } at)
+        {
+            if (at.Name() is not { } name) return "";
+            if (!_names.Add(name)) at.Fault($"is {FoundText.Quoted(name)}, the name of an earlier step");
+            return name;
+        }
+
+        var unique = made;
+        for (var i = 2; !_names.Add(unique); i++) unique = $"{made} ({i})";
+        return unique;
+    }
+
+    public StepCondition? Condition(JsonValue at)
+    {
+        if (texts.Text(at) is not { } text) return null;
+        texts.RefuseBody(at, text.Names);
+        var condition = StepCondition.TryParse(text.Written, out var fault);
+        if (condition is null)
+        {
+            var plain = StepCondition.TryParsePlain(text.Written);
+            if (plain is null) at.Unreadable(fault);
+            else at.Fault(fault);
+            return plain;
+        }
+
+        foreach (var side in condition.Doubtful)
+            at.Note($"takes {FoundText.Quoted(side)} as one string; put it in quotes if that is meant. "
+                + "Both sides of 'and' and 'or' need a placeholder, and ${a + 1} calculates");
+        if (IsOnlyForFirstRun(condition))
+            at.Note("holds in a user's first iteration only, but each iteration begins as a new visitor: "
+                + "later ones have neither the cookies nor the values of this step. To log in once, move the "
+                + "step to the workflow's setup");
+        return condition;
+    }
+
+    private static bool IsOnlyForFirstRun(StepCondition condition) =>
+        condition.Names.All(name => name == "run") && condition.Holds(_ => "1") == true
+        && Enumerable.Range(2, 100).All(run => condition.Holds(_ => $"{run}") != true);
+
+    private static ThinkTime? Think(JsonValue at)
+    {
+        if (at.IsText(out var text) && text.Contains('-', StringComparison.Ordinal) && text[0] != '$')
+        {
+            at.Refuse("""a duration, or a list of the shortest and the longest one, such as ["1s", "3s"]""");
+            return null;
+        }
+
+        if (!at.IsList) return at.DurationOrZero() is { Nanoseconds: > 0 } time ? new(time, time) : null;
+        var ends = at.Items("two durations, the shorter one first")
+            .Select(end => end.Duration()).ToList();
+        if (ends is not [{ } from, { } to]) return null;
+        if (from <= to) return new ThinkTime(from, to);
+        at.Fault($"begins with {from}, which is longer than {to}; write the shorter time first");
+        return null;
+    }
+}

@@ -1,0 +1,42 @@
+using System.Collections.Immutable;
+
+namespace Hyperscale.Det.Jobs.Scenarios.Formulas;
+
+/// <summary>What a placeholder computes, such as <c>base64url(sha256(verifier))</c>.</summary>
+internal abstract record Formula
+{
+    /// <summary>Stands among the names for the body of the request as it is sent.</summary>
+    public const string Body = "body()";
+
+    private Formula() { }
+
+    /// <summary>The values that it uses itself.</summary>
+    public IEnumerable<string> Names => this switch
+    {
+        Named named => [named.Name],
+        Call call => call.Arguments.SelectMany(argument => argument.Names),
+        _ => [],
+    };
+
+    /// <summary>Whether the text can be the name of a variable.</summary>
+    public static bool IsName(string text) => text != "" && text.All(IsOfName);
+
+    public static bool IsOfName(char c) => char.IsLetterOrDigit(c) || c is '_' or '-';
+
+    public FormulaValue ValueOf(Func<string, FormulaValue> named)
+    {
+        if (this is not Call call) return this is Named(var name) ? named(name) : ((Literal)this).Text;
+        var arguments = new FormulaValue[call.Arguments.Length];
+        for (var i = 0; i < arguments.Length; i++)
+            if ((arguments[i] = call.Arguments[i].ValueOf(named)).Fault is not null)
+                return call.Function.IsPart ? arguments[i] : arguments[i] with { IsMissing = false };
+        return call.Function.Of(arguments);
+    }
+
+    public sealed record Literal(string Text) : Formula;
+
+    public sealed record Named(string Name) : Formula;
+
+    /// <summary>Also an operator, and the access to a part.</summary>
+    public sealed record Call(Function Function, ImmutableArray<Formula> Arguments) : Formula;
+}

@@ -1,0 +1,217 @@
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Jobs.Scenarios.Iterations;
+
+/// <summary>Finds the next step of a run: by its choices, conditions, repeats and loops.</summary>
+/// <remarks>After a failure only steps with <c>always</c> are left, and no loop that was under way has
+/// another round, unless it only cleans up the items of a list.</remarks>
+internal sealed class StepCursor(ScenarioProgram program, RunValues values, Func<IRunMeter>? meter)
+{
+    private static readonly Duration PauseMax = Duration.FromMinutes(30 * 24 * 60);
+
+    // The innermost loop under way.
+    private Round? _round;
+    private int _next;
+    private int _end;
+    private long _sent;
+    private bool _hasFailed;
+
+    // Why the last condition could not be computed.
+    private string? _unknown;
+
+    // Repetitions of the current step that are still to come.
+    private int _left;
+
+    /// <summary>The list that the run takes at each choice.</summary>
+    public int[] Chosen { get; } = new int[program.Choices.Length];
+
+    public int Index { get; private set; }
+
+    /// <summary>Why a loop has failed in the last <see cref="Advance"/>; null if none has.</summary>
+    public string? Fault { get; private set; }
+
+    /// <summary>Whether no step follows, not even one that may be skipped.</summary>
+    public bool IsAtEnd => _left == 0 && _next >= _end && _round is null;
+
+    /// <summary>Whether an <c>until</c> still waits for an answer of this round.</summary>
+    public bool IsPolling => _round?.Polls == true;
+
+    public void Begin(int first, int end) =>
+        (_next, _end, _left, _round, _hasFailed) = (first, end, 0, null, false);
+
+    public void Stop() => (_next, _left, _round) = (_end, 0, null);
+
+    /// <summary>False at the end of the run, and with a <see cref="Fault"/>.</summary>
+    public bool Advance()
+    {
+        Fault = null;
+        while (_left > 0 || (PassLoops() && _next < _end))
+        {
+            if (_left == 0) _left = program.Steps[Index = _next++].Step.Repeat;
+            _left--;
+            var step = program.Steps[Index];
+            var holds = _hasFailed && !CleansUp(step) ? false : Holds(step);
+            if (holds == true && _hasFailed && HasGapInUrl(step))
+            {
+                meter?.Invoke().Tell(
+                    $"step '{step.Step.Name}' did not clean up, because its URL had an empty value");
+            }
+            else if (holds == true)
+            {
+                _sent++;
+                return true;
+            }
+
+            if (holds is null)
+                meter?.Invoke().Tell($"step '{step.Step.Name}' was skipped, because its 'if' "
+                    + (_unknown is null ? "needs a number and got another value"
+                        : $"cannot be computed: {_unknown}"));
+            _left = 0;
+        }
+
+        return false;
+    }
+
+    /// <summary>The step that it has just found is not sent after all.</summary>
+    public void TakeBack() => _left++;
+
+    /// <returns>The think times of the steps that the run misses, and whether there are any.</returns>
+    public (Duration Thinking, bool HasSteps) Fail()
+    {
+        var (missed, hasSteps) = (Thinking(program.Steps[Index], _left), _left > 0);
+        foreach (var step in program.Steps.AsSpan()[_next.._end])
+        {
+            if (!IsChosen(step) || CleansUp(step)) continue;
+            missed = Duration.Shorter(missed + Thinking(step, step.Step.Repeat), PauseMax);
+            hasSteps = true;
+        }
+
+        (_hasFailed, _left) = (true, 0);
+        for (var round = _round; round is not null; round = round.Outer)
+            round.IsLast = round.Items is null || !round.Loop.OnlyCleansUp;
+        if (!program.CleansUp) Stop();
+        return (missed, hasSteps);
+    }
+
+    private bool CleansUp(ProgramStep step) =>
+        step.Step.Always && step.Needs.All(need => !need.IsSent || IsFresh(need.Slot, step));
+
+    // What an earlier round has made is cleaned up already.
+    private bool IsFresh(int slot, ProgramStep step)
+    {
+        for (var round = _round; round is not null; round = round.Outer)
+            if (round.Loop.Own.Contains(slot) && step.Step.Loops.Contains(round.Loop.Spec))
+                return values.ExtractedAt[slot] > round.ExtractedBefore;
+        return values.ExtractedAt[slot] > 0;
+    }
+
+    // With an empty id, a DELETE could hit a whole collection.
+    private bool HasGapInUrl(ProgramStep step) =>
+        values.Compute(step.Sent.AtOnce) is null && step.Request.Url.Parts.Any(part =>
+            part.Slot >= 0 && values.Texts[part.Slot] == "" && !step.Sent.FromBody.Contains(part.Slot));
+
+    private bool PassLoops()
+    {
+        while (program.HasLoops && Fault is null)
+        {
+            var depth = _round?.Depth ?? 0;
+            if (_round?.Loop.End == _next) EndRound(_round);
+            else if (_next < _end && program.Steps[_next].Loops.Length > depth)
+                Enter(program.Steps[_next].Loops[depth]);
+            else break;
+        }
+
+        return Fault is null;
+    }
+
+    private void Enter(ProgramLoop loop)
+    {
+        (Index, _next) = (loop.Start, loop.End);
+        if (!IsChosen(program.Steps[Index])) return;
+        var items = loop.Spec.ForEach is { } list ? ItemsOf(list, loop.Spec.MaxRounds) : null;
+        // The failure that kept the list from being made is counted already.
+        if (_hasFailed && !program.Steps[loop.Start..loop.End].Any(CleansUp)) (Fault, items) = (null, []);
+        if (items is not []) BeginRound(_round = new Round(loop, items, _round));
+    }
+
+    private List<FoundValue> ItemsOf(TextTemplate list, int most)
+    {
+        var text = values.Fill(list, out var fault);
+        var items = text == "" ? [] : ValueParts.ItemsOf(text);
+        Fault = fault is not null ? $"forEach: {fault}"
+            : items is null ? "forEach got no list"
+            : items.Count > most ? $"forEach got more than {most} items; raise maxRounds"
+            : null;
+        return Fault is null ? items! : [];
+    }
+
+    private void BeginRound(Round round)
+    {
+        if (round.Items is { } items) values.Put(round.Loop.Item, ValueParts.Of(items[round.Count]));
+        (_next, round.SentBefore, round.ExtractedBefore) = (round.Loop.Start, _sent, values.Extractions);
+        round.Count++;
+    }
+
+    private void EndRound(Round round)
+    {
+        if (!round.IsLast && (round.Items is { } items ? round.Count < items.Count : PollsAgain(round)))
+            BeginRound(round);
+        else _round = round.Outer;
+    }
+
+    private bool PollsAgain(Round round)
+    {
+        var loop = round.Loop;
+        // After a round without a request, nothing would ever change.
+        if (_sent == round.SentBefore)
+        {
+            if (round.Count > 1) Fault = "until did not hold, and 'if' left out the steps of the next round";
+            return false;
+        }
+
+        if (Holds(loop.Spec.Until!, isStrict: true) == true)
+        {
+            for (var i = loop.Start; i < loop.End && loop.IsOutermostPoll; i++) meter?.Invoke().UntilHeld(i);
+            return false;
+        }
+
+        if (round.Count < loop.Spec.MaxRounds) return true;
+        Fault = $"until did not hold after round {round.Count}{(_unknown is null ? "" : $": {_unknown}")}";
+        return false;
+    }
+
+    private bool IsChosen(ProgramStep step) =>
+        step.Step.Branch is not { } branch || Chosen[branch.Choice] == branch.List;
+
+    private bool? Holds(ProgramStep step) =>
+        step.Step.Condition is { } condition && IsChosen(step) ? Holds(condition) : IsChosen(step);
+
+    private bool? Holds(StepCondition condition, bool isStrict = false) =>
+        values.Holds(condition, isStrict, out _unknown);
+
+    // Nobody knows what the answers would have been, so a step that depends on them counts once.
+    private Duration Thinking(ProgramStep step, int times)
+    {
+        if (step.Step.Think is not { } think) return Duration.Zero;
+        times = step.DependsOnAnswers ? Math.Min(times, 1) : Holds(step) == true ? times : 0;
+        return (think.From + think.To) / 2 * times;
+    }
+
+    /// <param name="Items">Null for a loop with a condition.</param>
+    private sealed record Round(ProgramLoop Loop, List<FoundValue>? Items, Round? Outer)
+    {
+        public int Depth => 1 + (Outer?.Depth ?? 0);
+
+        public bool Polls => (Items is null && !IsLast) || Outer?.Polls == true;
+
+        public int Count { get; set; }
+
+        public long SentBefore { get; set; }
+
+        public long ExtractedBefore { get; set; }
+
+        public bool IsLast { get; set; }
+    }
+}

@@ -1,0 +1,56 @@
+using System.Collections.Immutable;
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Jobs.Scenarios;
+
+/// <summary>Takes the value of one extract out of an answer.</summary>
+internal sealed class PreparedExtract(ExtractSpec extract, ScenarioProgram program)
+{
+    private readonly PreparedSource _source = new(extract.Source, program, isOfCheck: false);
+    private readonly SlotText? _default = extract.Default is null ? null : program.Prepare(extract.Default);
+
+    public int Slot { get; } = program.SlotOf(extract.Variable);
+
+    public ImmutableArray<int> Computed { get; } = program.ComputedIn(extract.Texts);
+
+    public ExtractSpec Extract => extract;
+
+    public bool IsRandom => extract.Match == MatchChoice.Random;
+
+    private bool IsOfJson => extract.Source is AnswerSource.Json or AnswerSource.JsonQuery;
+
+    /// <summary>Null if nothing is found and it has no default.</summary>
+    /// <param name="rng">Needed if it <see cref="IsRandom"/>.</param>
+    public FormulaValue? Find(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values, Rng? rng)
+    {
+        var found = extract.Match == MatchChoice.First
+            ? _source.First(answer, parts, values)
+            : Pick(Matches(answer, parts, values), rng);
+        if (found is { } one) return new FormulaValue(one.Text) { IsString = IsOfJson && !one.IsJson };
+        if (_default is null) return null;
+        return _default.Value.Fill(values);
+    }
+
+    /// <summary>What it made of the answer, after its value was put into <paramref name="values"/>.
+    /// </summary>
+    public RuleOutcome Explain(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values)
+    {
+        var name = $"extract {extract.Variable}";
+        return _default is null && Matches(answer, parts, values).Count == 0
+            ? new RuleOutcome(name, Holds: false, _source.Wanted(), PreparedSource.Nothing(answer, parts))
+            : new RuleOutcome(name, Holds: true, Actual: values[Slot]);
+    }
+
+    private FoundValue? Pick(List<FoundValue> found, Rng? rng) =>
+        found.Count == 0 ? null
+        : extract.Match == MatchChoice.All ? new FoundValue(JsonValues.ListOf(found), IsJson: true)
+        : IsRandom ? rng!.Pick(found)
+        : found[^1];
+
+    private List<FoundValue> Matches(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values) =>
+        _source.All(
+            answer, parts, values,
+            keepsNulls: extract is { Match: MatchChoice.All, Source: AnswerSource.JsonQuery });
+}

@@ -1,0 +1,154 @@
+using System.Collections.Immutable;
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
+using static Hyperscale.Det.Jobs.Scenarios.Bodies.AnswerWords;
+
+namespace Hyperscale.Det.Jobs.Scenarios;
+
+/// <summary>Judges the matches of a check that looks at a part of the answer.</summary>
+internal sealed class PreparedValueCheck(AnswerTest.Value test, ScenarioProgram program)
+{
+    private readonly PreparedSource _source = new(test.Source, program, isOfCheck: true);
+    private readonly SlotText? _is = test.Is is null ? null : program.Prepare(test.Is);
+    private readonly SlotText? _contains = test.Contains is null ? null : program.Prepare(test.Contains);
+    private readonly PreparedBounds? _bounds = test.Bounds.Count == 0 ? null : new(test.Bounds, program);
+    private readonly PreparedBounds? _count = test.Count.Count == 0 ? null : new(test.Count, program);
+
+    private bool Compares => test.IsNull || _is is not null || _contains is not null || _bounds is not null;
+
+    // Elsewhere a null is no match. Here that would let it pass for one that fits.
+    private bool SeesNulls => test.IsNull || test.Match == MatchChoice.All;
+
+    /// <summary>Whether its condition holds, also if the check is negated.</summary>
+    public bool Holds(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values)
+    {
+        var choice = ChoiceFor(answer);
+        if (_count is null && !SeesNulls && (choice == MatchChoice.First || !Compares))
+            return _source.First(answer, parts, values) is { } first && Fits(first, values);
+        var found = Judged(choice, answer, parts, values);
+        // What is missing is neither null nor "not null".
+        if (test.IsNull && _count is null && found.Count == 0) return test.IsNegated;
+        var fitting = Fitting(found, values);
+        return _count?.Allow(fitting, values)
+            ?? (fitting > 0 && (choice != MatchChoice.All || fitting == found.Count));
+    }
+
+    public (string Expected, string Actual) Explain(
+        in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values)
+    {
+        var choice = ChoiceFor(answer);
+        var found = Judged(choice, answer, parts, values);
+        if (_count is not null)
+            return (
+                $"a count {(test.IsNegated ? "that is not" : "of")} {_count.Wanted(values)}"
+                    + (Compares ? $", counting only {Wanted(values)}" : ""),
+                found.Count == 0 ? PreparedSource.Nothing(answer, parts)
+                : Compares ? $"{Text(Fitting(found, values))} of {Counted(found.Count, "match", "matches")}"
+                : Counted(found.Count, "match", "matches"));
+        var wanted = choice == MatchChoice.All ? $"each match to be {Wanted(values)}" : Wanted(values);
+        if (test.IsNegated) wanted = Compares ? $"not {wanted}" : "no match";
+        if (found.Count == 0) return (wanted, PreparedSource.Nothing(answer, parts));
+        // The match to show is the first one that speaks against the check.
+        var at = Math.Max(0, found.FindIndex(one => Fits(one, values) == test.IsNegated));
+        var place = found.Count == 1 ? "" : $" (match {Text(at + 1)} of {Text(found.Count)})";
+        return (wanted, (found[at].IsNull ? "null" : Quoted(found[at].Text)) + place);
+    }
+
+    // A simple path and a cookie have one match in a whole body. A regex is judged by its first one there.
+    private MatchChoice ChoiceFor(in AnswerView answer) => test.Match
+        ?? (test.Source is AnswerSource.Json or AnswerSource.Regex or AnswerSource.Cookie
+            && answer.Events is null && _count is null
+            ? MatchChoice.First
+            : MatchChoice.Any);
+
+    private List<FoundValue> Judged(
+        MatchChoice choice, in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values)
+    {
+        var found = _source.All(answer, parts, values, keepsNulls: SeesNulls);
+        // A simple path has one match, so who counts a list means its elements.
+        if (_count is not null && test.Source is AnswerSource.Json && answer.Events is null
+            && found is [var only]) return JsonSearch.ElementsOf(only) ?? found;
+        return found.Count == 0 ? found
+            : choice == MatchChoice.First ? [found[0]]
+            : choice == MatchChoice.Last ? [found[^1]]
+            : found;
+    }
+
+    private int Fitting(List<FoundValue> found, IReadOnlyList<string> values)
+    {
+        var count = 0;
+        foreach (var one in found)
+            if (Fits(one, values)) count++;
+        return count;
+    }
+
+    private bool Fits(FoundValue found, IReadOnlyList<string> values) =>
+        ((!Compares && !SeesNulls) || found.IsNull == test.IsNull)
+        && (Compares || !IsFalseOfXPath(found))
+        && (_is is null || Is(found, _is.Value.Fill(values)))
+        && (_contains is null || found.Text.Contains(_contains.Value.Fill(values), StringComparison.Ordinal))
+        && (_bounds is null
+            || (ConditionSide.NumberOf(found.Text) is { } number && _bounds.Allow(number, values)));
+
+    // Otherwise a check of count(//x) alone would always hold.
+    private bool IsFalseOfXPath(FoundValue found) =>
+        test.Source is AnswerSource.XPath && found is { IsJson: true, Text: "0" or "false" };
+
+    private static bool Is(FoundValue found, string wanted) =>
+        found.IsJson ? JsonValues.AreEqual(found.Text, wanted) : found.Text == wanted;
+
+    private string Wanted(IReadOnlyList<string> values)
+    {
+        var text = (_is, _contains) switch
+        {
+            ({ } whole, null) => Quoted(whole.Fill(values)),
+            (null, { } part) => $"a value that contains {Quoted(part.Fill(values))}",
+            ({ } whole, { } part) => $"{Quoted(whole.Fill(values))}, containing {Quoted(part.Fill(values))}",
+            _ => test.IsNull ? "null" : null,
+        };
+        var number = _bounds is null ? null : $"a number {_bounds.Wanted(values)}";
+        return text is not null && number is not null ? $"{text}, {number}" : text ?? number ?? "any value";
+    }
+}
+
+/// <summary>Compares a number with the bounds of a check.</summary>
+internal sealed class PreparedBounds(IReadOnlyList<NumberBound> bounds, ScenarioProgram program)
+{
+    private readonly ImmutableArray<(NumberRelation Relation, SlotText Number)> _bounds =
+        [.. bounds.Select(bound => (bound.Relation, program.Prepare(bound.Number)))];
+
+    /// <summary>False also if a bound's value is no number.</summary>
+    public bool Allow(decimal number, IReadOnlyList<string> values)
+    {
+        foreach (var (relation, text) in _bounds)
+        {
+            var bound = ConditionSide.NumberOf(text.Fill(values));
+            var holds = relation switch
+            {
+                NumberRelation.Above => number > bound,
+                NumberRelation.AtLeast => number >= bound,
+                NumberRelation.Below => number < bound,
+                NumberRelation.AtMost => number <= bound,
+                NumberRelation.Exactly => number == bound,
+            };
+            if (!holds) return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>Such as <c>at least 1 and below 5</c>.</summary>
+    public string Wanted(IReadOnlyList<string> values) => string.Join(" and ", _bounds.Select(bound =>
+        WordsOf(bound.Relation) + Shown(bound.Number.Fill(values))));
+
+    private static string Shown(string bound) =>
+        ConditionSide.NumberOf(bound) is null ? $"{AnswerWords.Quoted(bound)} (not a number)" : bound;
+
+    private static string WordsOf(NumberRelation relation) => relation switch
+    {
+        NumberRelation.Above => "above ",
+        NumberRelation.AtLeast => "at least ",
+        NumberRelation.Below => "below ",
+        NumberRelation.AtMost => "at most ",
+        NumberRelation.Exactly => "",
+    };
+}

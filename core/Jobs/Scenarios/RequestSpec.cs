@@ -1,0 +1,132 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Declarations;
+
+namespace Hyperscale.Det.Jobs.Scenarios;
+
+[JobBlock("Requests")]
+public sealed partial record RequestSpec(
+    [JobField(0, Seen.ByAll, "The HTTP method", Max = FieldLimits.MethodLengthMax,
+        Default = "`GET`; with a body `POST`, except in [plain requests](#plain-requests)",
+        Rule = "not `CONNECT`", IsPlain = false, Example = "'POST'")]
+    string Method,
+    [JobField(0, Seen.ByAll, "Begins with `http` or `https`", Is = Forms.Url,
+        Default = "required for a request", Example = "'${TARGET}/items'")]
+    TextTemplate Url,
+    [JobField(0, Seen.ByOwner, "The request's headers", Is = Forms.Map,
+        Max = FieldLimits.HeaderLengthMax, Example = "{ 'Accept': '*/*' }")]
+    IReadOnlyList<TemplateField> Headers,
+    [JobField(0, Seen.ByOwner, "The request's body. An object or a list is sent as JSON",
+        Is = Forms.Text | Forms.Json, Max = FieldLimits.BodyLengthMax, Example = "{ 'id': 7 }")]
+    RequestBody? Body,
+    IReadOnlyList<int> Expect,
+    Duration Timeout)
+{
+    [JobField(0, Seen.ByAll, "A body, sent unchanged", Is = Forms.File, Example = "'order.json'")]
+    private string? BodyFile => (Body as RequestBody.File)?.Name;
+
+    // It is stored as a body.
+    [JobField(0, Seen.ByOwner, "A body with placeholders", Is = Forms.File,
+        Rule = "as large as `body`; the API refuses it")]
+    private static string? BodyTemplate => null;
+
+    [JobField(0, Seen.ByOwner,
+        "A URL-encoded form. A list repeats the field",
+        Each = Forms.Scalar | Forms.List, Example = "{ 'user': 'anna', 'rights': ['read', 'write'] }")]
+    private IEnumerable<MapEntry> Form => TemplateField.Entries((Body as RequestBody.Form)?.Fields ?? []);
+
+    [JobField(0, Seen.ByOwner, "The parts of a form with files", CountMin = 1,
+        Example = "[{ 'name': 'a', 'text': 'b' }]")]
+    private IReadOnlyList<FormPart>? Multipart => (Body as RequestBody.Multipart)?.Parts;
+
+    [JobField(0, Seen.ByAll, "A user and password, or a token", Example = "{ 'bearer': 'abc' }")]
+    public AuthSpec? Auth { get; init; }
+
+    [JobField(0, Seen.ByAll, "Statuses that count as success", Min = 100, Max = 599, Default = "200 to 399",
+        Example = "[200, 201]")]
+    public IReadOnlyList<int> Expect { get; init; } = Expect;
+
+    [JobField(0, Seen.ByAll, "Time limit of one request", Max = FieldLimits.DaySeconds,
+        Default = "`10s`, or the workflow's `timeout` if shorter", Example = "'2s'")]
+    public Duration Timeout { get; init; } = Timeout;
+
+    [JobField(0, Seen.ByAll, "How many [redirects](responses.md#redirects) to follow",
+        Max = FieldLimits.RedirectsMax, Default = "0", IsPlain = false, Example = "5")]
+    public int Redirects { get; init; }
+
+    private IEnumerable<MapEntry> WrittenHeaders => TemplateField.Entries(Headers);
+
+    private int SinceOfForm => Form.Any(one => one.Value is not string) ? 8 : 0;
+
+    private object? WrittenBody => (Body as RequestBody.Text)?.ToValue();
+}
+
+/// <summary>A named text, such as a header.</summary>
+public sealed record TemplateField(string Name, TextTemplate Value)
+{
+    internal static IEnumerable<MapEntry> Entries(IEnumerable<TemplateField> fields) =>
+        fields.GroupBy(one => one.Name, one => one.Value.Written)
+            .Select(same => new MapEntry(same.Key, same.Count() == 1 ? same.First() : same));
+}
+
+[JobBlock("auth")]
+public sealed partial record AuthSpec(bool IsBearer, TextTemplate Value)
+{
+    [JobField(0, Seen.ByOwner, "User name and password, joined by a colon", Max = FieldLimits.HeaderLengthMax,
+        Example = "'anna:secret'")]
+    private TextTemplate? Basic => IsBearer ? null : Value;
+
+    [JobField(0, Seen.ByOwner, "A bearer token", Max = FieldLimits.HeaderLengthMax, Rule = "not with `basic`",
+        Example = "'abc'")]
+    private TextTemplate? Bearer => IsBearer ? Value : null;
+}
+
+/// <summary>The body of a request.</summary>
+public abstract record RequestBody
+{
+    private RequestBody() { }
+
+    internal virtual IEnumerable<string> Files => [];
+
+    internal IEnumerable<TextTemplate?> Texts => this switch
+    {
+        Text text => [text.Value],
+        Form form => form.Fields.Select(one => one.Value),
+        Multipart multipart => multipart.Parts.Select(part => part.Text),
+        _ => [],
+    };
+
+    /// <param name="IsObject">Whether the job file has it as JSON. Then it brings its content type.</param>
+    public sealed record Text(TextTemplate Value, bool IsObject) : RequestBody
+    {
+        internal object ToValue() => IsObject ? new RawJson(Value.Written) : Value.Written;
+    }
+
+    public sealed record File(string Name) : RequestBody
+    {
+        internal override IEnumerable<string> Files => [Name];
+    }
+
+    /// <summary><c>application/x-www-form-urlencoded</c>.</summary>
+    public sealed record Form(IReadOnlyList<TemplateField> Fields) : RequestBody;
+
+    /// <summary><c>multipart/form-data</c>.</summary>
+    public sealed record Multipart(IReadOnlyList<FormPart> Parts) : RequestBody
+    {
+        internal override IEnumerable<string> Files => Parts.Select(part => part.File).OfType<string>();
+    }
+}
+
+/// <summary>A part of a multipart form: a text or a file.</summary>
+[JobBlock("multipart")]
+public sealed partial record FormPart(
+    [JobField(0, Seen.ByOwner, "The form field's name", Is = Forms.Name,
+        Required = "the name of the part", Example = "'photo'")]
+    string Name,
+    [JobField(0, Seen.ByOwner, "The part's value", Default = "required without `file`",
+        Example = "'Anna'")]
+    TextTemplate? Text,
+    [JobField(0, Seen.ByOwner, "The file to upload", Is = Forms.File, Example = "'photo.png'")]
+    string? File,
+    [JobField(0, Seen.ByOwner, "The part's media type", Name = "type", Is = Forms.Name,
+        Default = "`application/octet-stream` for a file", Example = "'image/png'")]
+    string? ContentType);

@@ -1,0 +1,342 @@
+using System.Collections.Immutable;
+using Hyperscale.Det.Jobs.Scenarios.Formulas;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Jobs.Scenarios;
+
+/// <summary>A scenario in which every value has a number, so that users need not look names up.</summary>
+public sealed class ScenarioProgram
+{
+    private readonly SortedMap<string, int> _slots = [];
+    private readonly SortedMap<string, string> _constants = [];
+    private readonly List<(string Name, Formula? Formula)> _bySlot = [];
+    private readonly IReadOnlyList<ValueLane> _lanes;
+
+    /// <param name="lanes">Its shares of values that other workflows use too.</param>
+    /// <param name="salt">Another one gives other random values.</param>
+    public ScenarioProgram(ScenarioSpec scenario, IReadOnlyList<ValueLane>? lanes = null, ulong salt = 0)
+    {
+        (Scenario, _lanes, Seed) = (scenario, lanes ?? [], (ulong)scenario.Seed ^ salt);
+        Scope = new ValueScope(scenario);
+        // What a step extracts replaces the variable of that name.
+        var extracted = scenario.Steps.SelectMany(step => step.Extracts)
+            .Select(extract => extract.Variable).ToList();
+        foreach (var variable in scenario.Variables)
+            if (variable.Source.Fixed is { } value && !extracted.Contains(variable.Name))
+                _constants.Add(variable.Name, value);
+        Drawn = [.. scenario.Variables
+            .Where(one => !_constants.ContainsKey(one.Name) && one.Source is not VariableSource.Computed)
+            .Select(one => (SlotOf(one.Name), one, LaneOf(one.Name), scenario.IsPerUser(one.Name)))];
+        Steps = [.. scenario.Steps.Select(step => new ProgramStep(step, this))];
+        User = _slots.TryGetValue("vu", out var user) ? user : null;
+        Run = _slots.TryGetValue("run", out var run) ? run : null;
+        Tables = [.. scenario.Data.Select(TableOf)];
+        SetupCount = scenario.Steps.Count(step => step.IsSetup);
+        OfRun = [.. _slots.Where(slot => Scope.FormulaOf(slot.Key) is null
+            && !scenario.IsPerUser(slot.Key.Split('.')[0])).Select(slot => slot.Value)];
+        FromSecrets = [.. _slots.Where(slot => slot.Key != Formula.Body && IsFromSecret(slot.Key))
+            .Select(slot => slot.Value)];
+        HasLoops = scenario.Steps.Any(step => step.Loops.Count > 0);
+        LooksAhead = HasLoops || Steps.Any(step => step.ComputesFromAnswers);
+        CleansUp = scenario.Steps.Any(step => step.Always);
+        Choices = [.. scenario.Steps.Select(step => step.Branch).OfType<StepBranch>()
+            .DistinctBy(branch => branch.Choice).Select(branch => branch.Weights)];
+    }
+
+    public ScenarioSpec Scenario { get; }
+
+    /// <summary>All its random values follow from this and from the number of a run.</summary>
+    public ulong Seed { get; }
+
+    public ImmutableArray<ProgramStep> Steps { get; }
+
+    /// <summary>So many of the first <see cref="Steps"/> are each user's setup.</summary>
+    public int SetupCount { get; }
+
+    /// <summary>The columns that texts use, of each data file.</summary>
+    public ImmutableArray<ProgramTable> Tables { get; }
+
+    /// <summary>How many values a run has.</summary>
+    public int ValueCount => _slots.Count;
+
+    internal ValueScope Scope { get; }
+
+    internal bool HasLoops { get; }
+
+    /// <summary>Whether an answer can be wrong because of the steps that follow it.</summary>
+    internal bool LooksAhead { get; }
+
+    /// <summary>Whether a step is also sent after a failure.</summary>
+    internal bool CleansUp { get; }
+
+    /// <summary>The values that are computed from a secret.</summary>
+    internal ImmutableArray<int> FromSecrets { get; }
+
+    /// <summary>The number of <c>${vu}</c>; null if no text names it.</summary>
+    internal int? User { get; }
+
+    /// <summary>The same for <c>${run}</c>.</summary>
+    internal int? Run { get; }
+
+    /// <summary>The variables that each run draws, or each user.</summary>
+    internal ImmutableArray<(int Slot, VariableSpec Variable, ValueLane? Lane, bool IsPerUser)> Drawn { get; }
+
+    /// <summary>The values that last for one run only.</summary>
+    internal ImmutableArray<int> OfRun { get; }
+
+    /// <summary>The weights of each choice between lists of steps.</summary>
+    internal ImmutableArray<IReadOnlyList<int>> Choices { get; }
+
+    /// <summary>The values of a run by their names, without constants.</summary>
+    public IEnumerable<(string Name, string Value)> Named(IReadOnlyList<string> values) =>
+        _slots.Select(slot => (slot.Key, values[slot.Value]));
+
+    /// <summary>What a run has extracted, and from where.</summary>
+    public IEnumerable<(AnswerSource Source, string Value)> Extracted(IReadOnlyList<string> values) =>
+        Steps.SelectMany(step => step.Extracts).Select(one => (one.Extract.Source, values[one.Slot]));
+
+    /// <summary>The variables that are the same in every run.</summary>
+    public IEnumerable<(string Name, string Value)> Constants =>
+        _constants.Select(constant => (constant.Key, constant.Value));
+
+    /// <summary>What a value is called, and how it is computed, if it is.</summary>
+    internal (string Name, Formula? Formula) At(int slot) => _bySlot[slot];
+
+    internal bool IsExtracted(string name) =>
+        Scenario.Steps.Any(step => step.Extracts.Any(extract => extract.Variable == name));
+
+    /// <summary>Whether a run has the value only after a step has extracted it.</summary>
+    internal bool IsOnlyExtracted(string name) =>
+        IsExtracted(name) && Scenario.Variables.All(variable => variable.Name != name);
+
+    /// <summary>The numbers of the values in these texts that are computed.</summary>
+    internal ImmutableArray<int> ComputedIn(IEnumerable<TextTemplate?> texts) =>
+    [
+        .. texts.SelectMany(text => text?.Names ?? []).Distinct()
+            .Where(name => name == Formula.Body || Scope.FormulaOf(name) is not null).Select(SlotOf),
+    ];
+
+    /// <summary>The template with constants filled in and a number for each other name.</summary>
+    internal SlotText Prepare(TextTemplate template) => new(
+    [
+        .. template.Parts.Select(part =>
+            part.IsName ? Prepare(part.Text) : new SlotPart(part.Text, -1, IsValue: false)),
+    ]);
+
+    /// <summary>In an object, a text that is one call of <c>json</c> loses its quotes.</summary>
+    internal SlotText Prepare(RequestBody.Text body)
+    {
+        var parts = Prepare(body.Value).Parts.ToArray();
+        for (var i = 1; body.IsObject && i < parts.Length - 1; i++)
+        {
+            if (parts[i].Slot < 0 || (At(parts[i].Slot).Formula as Formula.Call)?.Function != Function.Json
+                || parts[i - 1] is not { IsValue: false, Text: [.., ':' or '[' or ',', '"'] before }
+                || parts[i + 1] is not { IsValue: false, Text: ['"', not ':', ..] after }) continue;
+            parts[i - 1] = parts[i - 1] with { Text = before[..^1] };
+            parts[i + 1] = parts[i + 1] with { Text = after[1..] };
+        }
+
+        return new([.. parts]);
+    }
+
+    internal SlotPart Prepare(string name) => _constants.TryGetValue(name, out var value)
+        ? new SlotPart(value, -1, IsValue: true)
+        : new SlotPart(null, SlotOf(name), IsValue: true);
+
+    internal int SlotOf(string name)
+    {
+        if (_slots.TryGetValue(name, out var slot)) return slot;
+        _slots.Add(name, _slots.Count);
+        _bySlot.Add((name, Scope.FormulaOf(name)));
+        return _slots.Count - 1;
+    }
+
+    private bool IsFromSecret(string name)
+    {
+        var names = Scope.Behind([name], SourcesOf);
+        return names.Skip(1).Any(one => Scope.SourceOf(one) is VariableSource.Secret);
+
+        // A body is made of its texts, and an item comes from its list.
+        IEnumerable<string> SourcesOf(string value) => Scenario.Steps
+            .SelectMany(step => value == Formula.Body
+                ? step.Request.Body?.Texts ?? []
+                : step.Loops.Where(loop => loop.Item == value).Select(loop => loop.ForEach))
+            .SelectMany(text => text?.Names ?? []);
+    }
+
+    private ValueLane? LaneOf(string name) => _lanes.FirstOrDefault(lane => lane.Name == name);
+
+    private ProgramTable TableOf(DataSpec data)
+    {
+        var start = $"{data.Name}.";
+        return new ProgramTable(data,
+        [
+            .. _slots.Where(slot => slot.Key.StartsWith(start, StringComparison.Ordinal))
+                .Select(slot => (slot.Key[start.Length..], slot.Value)),
+        ],
+        LaneOf(data.Name),
+        Scenario.IsPerUser(data.Name));
+    }
+}
+
+/// <summary>A step with its texts prepared.</summary>
+public sealed class ProgramStep
+{
+    internal ProgramStep(StepSpec step, ScenarioProgram program)
+    {
+        Step = step;
+        var scope = program.Scope;
+        // Columns that only a condition or a formula names are read too.
+        foreach (var name in scope.Behind(step.Placeholders)) program.Prepare(name);
+        Loops = [.. step.Loops.Select(loop => new ProgramLoop(loop, program))];
+        DependsOnAnswers =
+            Loops.Length > 0 || scope.Behind(step.Condition?.Names ?? []).Exists(program.IsExtracted);
+        Sent = ComputedSlots.Of(step.SentTexts, program);
+        Judging = ComputedSlots.Of(step.RuleTexts, program);
+        ComputesFromAnswers = scope.Behind(Sent.AtOnce.Select(slot => program.At(slot).Name))
+            .Exists(name => program.IsExtracted(name) || step.Loops.Any(loop => loop.Item == name));
+        Checks = [.. step.Checks.Select(check => new PreparedCheck(check, program))];
+        Extracts = [.. step.Extracts.Select(extract => new PreparedExtract(extract, program))];
+        Request = PreparedRequest.Of(step.Request, program);
+        Messages = [.. (step.WebSocket?.Sends ?? []).Select(program.Prepare)];
+        Awaited = (step.WebSocket?.Awaits ?? step.Stream?.Until) is { } test
+            ? new PreparedCheck(new CheckSpec("await", test), program)
+            : null;
+        var sent = scope.Behind(step.SentTexts.SelectMany(text => text.Names));
+        Needs = [.. scope.Behind(step.Texts.SelectMany(text => text.Names)).Where(program.IsOnlyExtracted)
+            .Select(name => (program.SlotOf(name), sent.Contains(name),
+                $"step '{step.Name}' used ${{{name}}} empty, because that iteration had skipped the step "
+                    + "that extracts it"))];
+        NeedsBody = AnswerSyntax.NeedsBody(step);
+        Segments = [.. SegmentsIn(Request.Url.Parts).Except(Sent.FromBody)];
+    }
+
+    public StepSpec Step { get; }
+
+    public PreparedRequest Request { get; }
+
+    /// <summary>The texts that the step sends over a WebSocket.</summary>
+    public ImmutableArray<SlotText> Messages { get; }
+
+    /// <summary>Whether anything in the answer's body matters.</summary>
+    public bool NeedsBody { get; }
+
+    /// <summary>Whether its own rules can refuse an answer with a status of 200 to 299.</summary>
+    internal bool HasRules =>
+        Checks.Length + Extracts.Length + Step.Request.Expect.Count > 0 || Step.Stream is not null;
+
+    /// <summary>Whether a value needs the body of its request, as the host has written it.</summary>
+    public bool SignsBody => Sent.FromBody.Length + Judging.FromBody.Length > 0;
+
+    /// <summary>What it computes for its request.</summary>
+    internal ComputedSlots Sent { get; }
+
+    /// <summary>What it computes for its checks and extracts.</summary>
+    internal ComputedSlots Judging { get; }
+
+    /// <summary>Whether an answer or the item of a list can make its request impossible.</summary>
+    internal bool ComputesFromAnswers { get; }
+
+    internal ImmutableArray<ProgramLoop> Loops { get; }
+
+    /// <summary>Whether its condition looks at a value that a step extracts.</summary>
+    internal bool DependsOnAnswers { get; }
+
+    /// <summary>The extracted values that it uses, each with the note for when it is missing.</summary>
+    internal ImmutableArray<(int Slot, bool IsSent, string Note)> Needs { get; }
+
+    /// <summary>The values that each make a whole segment of its URL's path.</summary>
+    internal ImmutableArray<int> Segments { get; }
+
+    /// <summary>Which message of a WebSocket, or which event, the step waits for.</summary>
+    internal PreparedCheck? Awaited { get; }
+
+    internal ImmutableArray<PreparedCheck> Checks { get; }
+
+    internal ImmutableArray<PreparedExtract> Extracts { get; }
+
+    private static IEnumerable<int> SegmentsIn(ImmutableArray<SlotPart> url) => url.Index()
+        .TakeWhile(part => part.Item.IsValue || !part.Item.Text!.Contains('?', StringComparison.Ordinal))
+        .Where(part => part is { Index: > 0, Item.Slot: >= 0 } && url[part.Index - 1].Text is [.., '/']
+            && (part.Index == url.Length - 1 || url[part.Index + 1].Text is ['/' or '?', ..]))
+        .Select(part => part.Item.Slot);
+}
+
+/// <summary>The numbers of computed values: those that need the body of the request, and the others.
+/// </summary>
+internal sealed record ComputedSlots(ImmutableArray<int> AtOnce, ImmutableArray<int> FromBody)
+{
+    public static ComputedSlots Of(IEnumerable<TextTemplate> texts, ScenarioProgram program)
+    {
+        var slots = program.ComputedIn(texts)
+            .ToLookup(slot => program.Scope.Behind([program.At(slot).Name]).Contains(Formula.Body));
+        return new([.. slots[false]], [.. slots[true]]);
+    }
+}
+
+/// <summary>A loop over the steps from <see cref="Start"/> to the one before <see cref="End"/>.</summary>
+internal sealed class ProgramLoop
+{
+    public ProgramLoop(StepLoop loop, ScenarioProgram program)
+    {
+        var all = program.Scenario.Steps.Index()
+            .ToLookup(step => step.Item.Loops.Any(one => one.Number == loop.Number));
+        var steps = all[true].ToList();
+        (Spec, Start, End) = (loop, steps[0].Index, steps[^1].Index + 1);
+        OnlyCleansUp = steps.TrueForAll(step => step.Item.Always);
+        IsOutermostPoll = steps[0].Item.Poll?.Number == loop.Number;
+        Own = [.. ExtractedBy(steps).Except(ExtractedBy(all[false])).Select(program.SlotOf)];
+        Item = loop.Item is { } name ? program.SlotOf(name) : -1;
+    }
+
+    public StepLoop Spec { get; }
+
+    public bool OnlyCleansUp { get; }
+
+    public bool IsOutermostPoll { get; }
+
+    /// <summary>The values that only its steps extract.</summary>
+    public ImmutableArray<int> Own { get; }
+
+    public int Start { get; }
+
+    public int End { get; }
+
+    /// <summary>The number of the value that holds its item.</summary>
+    public int Item { get; }
+
+    private static IEnumerable<string> ExtractedBy(IEnumerable<(int Index, StepSpec Step)> steps) =>
+        steps.SelectMany(one => one.Step.Extracts).Select(extract => extract.Variable);
+}
+
+/// <summary>A data file, and which of its columns has which number.</summary>
+/// <param name="Lane">Null unless other workflows draw unique rows from it too.</param>
+/// <param name="IsPerUser">Whether each user has one row for all its runs.</param>
+public sealed record ProgramTable(
+    DataSpec Data, ImmutableArray<(string Column, int Slot)> Columns, ValueLane? Lane,
+    bool IsPerUser = false);
+
+/// <summary>The texts of a request.</summary>
+/// <param name="Body">Of a text body.</param>
+/// <param name="Fields">Of a form, or the texts of a multipart form.</param>
+public sealed record PreparedRequest(
+    SlotText Url,
+    ImmutableArray<(string Name, SlotText Value)> Headers,
+    SlotText? Auth,
+    SlotText? Body,
+    ImmutableArray<(string Name, SlotText Value)> Fields)
+{
+    internal static PreparedRequest Of(RequestSpec request, ScenarioProgram program) => new(
+        program.Prepare(request.Url),
+        [.. request.Headers.Select(header => (header.Name, program.Prepare(header.Value)))],
+        request.Auth is { } auth ? program.Prepare(auth.Value) : null,
+        request.Body is RequestBody.Text text ? program.Prepare(text) : null,
+        request.Body switch
+        {
+            RequestBody.Form form => [.. form.Fields.Select(f => (f.Name, program.Prepare(f.Value)))],
+            RequestBody.Multipart multipart =>
+                [.. multipart.Parts.Where(part => part.Text is not null)
+                    .Select(part => (part.Name, program.Prepare(part.Text!)))],
+            _ => [],
+        });
+}

@@ -1,0 +1,118 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Declarations;
+
+namespace Hyperscale.Det.Jobs.Scenarios;
+
+/// <summary>One request of a scenario, and what follows from its answer.</summary>
+[JobBlock("steps")]
+public sealed partial record StepSpec(
+    [JobField(0, Seen.ByAll, "The step's name, unique in the workflow", Is = Forms.Name,
+        Default = "method and path", IsPlain = false, Example = "'log in'")]
+    string Name,
+    RequestSpec Request)
+{
+    [JobField(0, Seen.ByOwner, "Skips the step unless this [condition](#conditions) holds",
+        Name = "if", Example = "'${vu} == 1'")]
+    public StepCondition? Condition { get; init; }
+
+    [JobField(1, Seen.ByAll, "Opens a WebSocket or uses it, in place of a request",
+        Example = "{ 'send': 'hello' }")]
+    public WebSocketSpec? WebSocket { get; init; }
+
+    [JobField]
+    private RequestSpec? WrittenRequest => WebSocket is null ? Request : null;
+
+    [JobField(5, Seen.ByAll, "Reads the response as [events](responses.md#streams)",
+        Is = Forms.Flag | Forms.Block, Rule = "not with `webSocket`", Example = "{ 'events': 10 }")]
+    public StreamSpec? Stream { get; init; }
+
+    [JobField(0, Seen.ByOwner, "Named conditions on the response",
+        Name = "check", Is = Forms.Map, Of = typeof(AnswerTest),
+        Example = "{ 'is fast': { 'latency': '500ms' } }")]
+    public IReadOnlyList<CheckSpec> Checks { get; init; } = [];
+
+    [JobField(0, Seen.ByOwner, "Values from the response, for later steps",
+        Name = "extract", Is = Forms.Map, Each = Forms.Text | Forms.Block,
+        Example = "{ 'token': '$.token' }")]
+    public IReadOnlyList<ExtractSpec> Extracts { get; init; } = [];
+
+    [JobField(0, Seen.ByAll, "Think time after the step, or its range",
+        Is = Forms.Duration | Forms.List, Each = Forms.Duration, CountMin = 2, CountMax = 2,
+        Example = "['1s', '3s']")]
+    public ThinkTime? Think { get; init; }
+
+    [JobField(0, Seen.ByAll, "How often the step is sent", Min = 1, Max = 1000, Default = "1", Example = "3")]
+    public int Repeat { get; init; } = 1;
+
+    [JobField(8, Seen.ByAll,
+        "Sends the step even [after a failure](flow.md#clean-up-after-a-failure)",
+        Rule = "not in `setup`", Example = "true")]
+    public bool Always { get; init; }
+
+    [JobField]
+    private static LoopedSteps? Loop => null;
+
+    [JobField]
+    private static StepChoice? Choice => null;
+
+    /// <summary>Whether a user sends it before its first run, apart from the load.</summary>
+    public bool IsSetup { get; init; }
+
+    /// <summary>Null unless it is in a list that a run takes by chance.</summary>
+    public StepBranch? Branch { get; init; }
+
+    /// <summary>The loops that it is in, the outer one first.</summary>
+    public IReadOnlyList<StepLoop> Loops { get; init; } = [];
+
+    /// <summary>The outermost loop with <c>until</c> that it is in; null if there is none.</summary>
+    public StepLoop? Poll => Loops.FirstOrDefault(loop => loop.Until is not null);
+
+    /// <summary>Whether a run that comes to it may send nothing for it.</summary>
+    public bool IsOptional => Condition is not null || Loops.Any(loop => loop.ForEach is not null);
+
+    /// <summary>Whether every run that comes to it sends exactly one request for it.</summary>
+    public bool IsOneRequest =>
+        this is { Repeat: 1, Condition: null, Branch: null, Loops: [], Request.Redirects: 0 };
+
+    /// <summary>Those of its texts, its condition and its loops.</summary>
+    public IEnumerable<string> Placeholders => Texts.SelectMany(text => text.Names)
+        .Concat(Condition?.Names ?? []).Concat(Loops.SelectMany(loop => loop.Placeholders));
+
+    /// <summary>The texts that it sends, and those that it compares an answer with.</summary>
+    public IEnumerable<TextTemplate> Texts => SentTexts.Concat(RuleTexts);
+
+    /// <summary>Those of its request, and of what it waits for.</summary>
+    internal IEnumerable<TextTemplate> SentTexts => ((IEnumerable<TextTemplate?>)
+    [
+        Request.Url, Request.Auth?.Value, .. Request.Headers.Select(header => header.Value),
+        .. Request.Body?.Texts ?? [], .. (WebSocket?.Sends ?? []).Select(message => message.Value),
+        .. (WebSocket?.Awaits ?? Stream?.Until)?.Texts ?? [],
+    ]).OfType<TextTemplate>();
+
+    internal IEnumerable<TextTemplate> RuleTexts => Checks.SelectMany(check => check.Test.Texts)
+        .Concat(Extracts.SelectMany(extract => extract.Texts)).OfType<TextTemplate>();
+
+    private int SinceOfCondition => Condition?.IsPlain == false ? 3 : 0;
+
+    private IEnumerable<MapEntry> WrittenChecks => Checks.Select(one => new MapEntry(one.Name, one.Test));
+
+    private IEnumerable<MapEntry> WrittenExtracts => Extracts.Select(one => new MapEntry(one.Variable, one));
+
+    private Duration[]? WrittenThink => Think is var (from, to) ? [from, to] : null;
+
+    /// <summary>The step without these objects among its headers. An equal header of its own stays.</summary>
+    public StepSpec Without(IEnumerable<TemplateField> headers) => !headers.Any() ? this : this with
+    {
+        Request = Request with
+        {
+            Headers = [.. Request.Headers.Where(own => !headers.Any(other => ReferenceEquals(own, other)))],
+        },
+    };
+}
+
+/// <summary>Which list of which <c>choose</c> a step is in, both from 0.</summary>
+/// <param name="Weights">Of all lists of that choice.</param>
+public sealed record StepBranch(int Choice, int List, IReadOnlyList<int> Weights);
+
+/// <summary>A pause after a step, evenly random between the two.</summary>
+public sealed record ThinkTime(Duration From, Duration To);

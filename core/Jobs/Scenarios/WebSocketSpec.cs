@@ -1,0 +1,51 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Declarations;
+
+namespace Hyperscale.Det.Jobs.Scenarios;
+
+/// <summary>What a step does with the WebSocket of its user. The request of the step is the handshake.
+/// </summary>
+/// <param name="Opens">Whether the step opens the WebSocket; otherwise an earlier step has done so.</param>
+/// <param name="Sends">Texts, sent one right after another.</param>
+/// <param name="Awaits">The message that the step waits for; null if it waits for none.</param>
+[JobBlock("webSocket")]
+public sealed partial record WebSocketSpec(
+    bool Opens, IReadOnlyList<RequestBody.Text> Sends, AnswerTest? Awaits)
+{
+    /// <summary>Holds for every message.</summary>
+    public static AnswerTest Any => new AnswerTest.BodyText(TextTemplate.Literal(""));
+
+    [JobField(1, Seen.ByAll, "Opens a new WebSocket. It begins with `ws`, `wss`, `http` or `https`",
+        Is = Forms.Url, Default = "uses the open one", Example = "'${TARGET}/chat'")]
+    private TextTemplate? Url(StepSpec step) => Opens ? step.Request.Url : null;
+
+    [JobField(1, Seen.ByOwner, "Headers of the handshake",
+        Max = FieldLimits.HeaderLengthMax, Default = "from `http`", Rule = "only with `url`",
+        Example = "{ 'Origin': 'https://shop.example' }")]
+    private static IEnumerable<MapEntry> Headers(StepSpec step) =>
+        TemplateField.Entries(step.Request.Headers);
+
+    [JobField(1, Seen.ByAll, "A user and password, or a token", Default = "from `http`",
+        Rule = "only with `url`", Example = "{ 'bearer': 'abc' }")]
+    private static AuthSpec? Auth(StepSpec step) => step.Request.Auth;
+
+    [JobField(1, Seen.ByAll, "Time limit to open the WebSocket, and then to get the awaited message",
+        Max = FieldLimits.DaySeconds, Default = "as for requests", Example = "'2s'")]
+    private static Duration Timeout(StepSpec step) => step.Request.Timeout;
+
+    // It is stored as a header.
+    [JobField(1, Seen.ByOwner, "The subprotocol to ask for", Is = Forms.Name, Rule = "only with `url`",
+        Example = "'chat.v1'")]
+    private static string? Subprotocol => null;
+
+    [JobField(1, Seen.ByOwner, "One or more messages. An object is sent as JSON",
+        Is = Forms.Text | Forms.Json | Forms.List, Each = Forms.Text | Forms.Json, CountMin = 1,
+        Max = FieldLimits.BodyLengthMax, Example = "['hello', { 'type': 'ping' }]")]
+    private IEnumerable<object> Send => Sends.Select(text => text.ToValue());
+
+    [JobField(1, Seen.ByOwner, "A string that the awaited message contains, true for any message, or a "
+        + "condition as in [`check`](#check)", Is = Forms.Text | Forms.Flag | Forms.Block,
+        Except = AnswerTest.OnlyOfChecks + " event", Default = "true if `check` or `extract` need a message",
+        Example = "'welcome'")]
+    private AnswerTest? Await => Awaits;
+}

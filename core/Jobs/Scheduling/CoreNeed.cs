@@ -1,0 +1,26 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Jobs.Scheduling;
+
+/// <summary>What a workflow needs to start: cores on one worker, or on several different ones for its
+/// parts.</summary>
+public readonly record struct CoreNeed(int Cores, int Workers = 1)
+{
+    /// <summary>The workflow's index in its job.</summary>
+    public int Workflow { get; init; }
+
+    /// <summary>How long the cores should stay in use.</summary>
+    public Duration Length { get; init; }
+
+    /// <summary>Workers that do not count, because other parts run there.</summary>
+    public IReadOnlyCollection<NodeId> Except { get; init; } = [];
+
+    /// <summary>What all parts of a workflow need together.</summary>
+    public static CoreNeed Of(WorkflowSpec workflow) => new(workflow.Cores, workflow.Part.Count);
+
+    public override string ToString() => Workers == 1
+        ? Counted(Cores, "core")
+        : $"{Workers} workers with {Counted(Cores, "core")} each";
+
+    private static string Counted(int count, string what) => $"{count} {what}{(count == 1 ? "" : "s")}";
+}

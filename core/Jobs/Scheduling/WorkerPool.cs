@@ -1,0 +1,149 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Jobs.Scheduling;
+
+/// <summary>A registered worker, read-only.</summary>
+/// <param name="FreeCores">Cores without a live or proposed attempt; 0 if the worker takes no work.</param>
+/// <param name="Standing">Whether it takes work, and with which priority.</param>
+public readonly record struct WorkerView(
+    NodeId Id,
+    BootId Boot,
+    int Cores,
+    int FreeCores,
+    WorkerStanding Standing = WorkerStanding.Well);
+
+/// <summary>How a worker's resources affect placement.</summary>
+public enum WorkerStanding : byte
+{
+    Well,
+
+    /// <summary>Under high pressure: other workers come first.</summary>
+    Pressed,
+
+    /// <summary>Over its own budget: it takes no work.</summary>
+    OverBudget,
+
+    /// <summary>It is about to stop: it takes no work.</summary>
+    Draining,
+}
+
+/// <summary>The workers of a primary manager and their free cores.</summary>
+/// <remarks>Workers that drain or are over their budget get no work.</remarks>
+[Fingerprinted]
+internal sealed partial class WorkerPool
+{
+    private readonly SortedMap<NodeId, Member> _members = [];
+    [NotInFingerprint("follows from _members")]
+    private readonly SortedMap<int, int> _bySize = [];
+
+    public int Count => _members.Count;
+
+    [field: NotInFingerprint("follows from _members")]
+    public int CoresTotal { get; private set; }
+
+    /// <summary>All cores of the workers that take work.</summary>
+    public int CoresOffered =>
+        CoresTotal - _members.Values.Where(m => !m.TakesWork).Sum(m => Math.Max(0, m.Cores - m.Used));
+
+    /// <summary>Cores of the largest worker; 0 without one.</summary>
+    public int LargestCores => _bySize.KeyMax;
+
+    /// <summary>The cores of each worker, largest first.</summary>
+    public IEnumerable<int> Sizes =>
+        _bySize.Reverse().SelectMany(size => Enumerable.Repeat(size.Key, size.Value));
+
+    public IEnumerable<WorkerView> Views =>
+        _members.Select(m => new WorkerView(
+            m.Key, m.Value.Boot, m.Value.Cores, m.Value.Free, m.Value.Standing));
+
+    /// <summary>Whether other workers are preferred to this one.</summary>
+    public bool StandsBack(NodeId worker) =>
+        _members.TryGetValue(worker, out var member) && member.Standing != WorkerStanding.Well;
+
+    public bool Contains(NodeId worker) => _members.ContainsKey(worker);
+
+    /// <summary>Whether the worker is registered and not over its budget.</summary>
+    public bool TakesWork(NodeId worker) =>
+        _members.TryGetValue(worker, out var member) && member.TakesWork;
+
+    public bool Contains(NodeId worker, BootId boot) =>
+        _members.TryGetValue(worker, out var member) && member.Boot == boot;
+
+    public int UsedOn(NodeId worker) => _members.TryGetValue(worker, out var member) ? member.Used : 0;
+
+    /// <summary>Registers a boot of a worker; replaces an earlier one.</summary>
+    /// <param name="used">Cores of the attempts that it already has, from any boot.</param>
+    public void Register(NodeId worker, BootId boot, int cores, int used)
+    {
+        Invariant.Holds(cores > 0);
+        Invariant.Holds(used >= 0);
+        Remove(worker);
+        _members.Add(worker, new Member(boot, cores) { Used = used });
+        _bySize[cores] = _bySize.GetValueOrDefault(cores) + 1;
+        CoresTotal += cores;
+    }
+
+    public void Remove(NodeId worker)
+    {
+        if (!_members.Remove(worker, out var member)) return;
+        if (--_bySize[member.Cores] == 0) _bySize.Remove(member.Cores);
+        CoresTotal -= member.Cores;
+        Invariant.Holds(CoresTotal == 0 == (Count == 0));
+    }
+
+    /// <summary>Marks cores as used, or as free with a negative number. Ignores unregistered
+    /// workers.</summary>
+    public void Use(NodeId worker, int cores)
+    {
+        if (!_members.TryGetValue(worker, out var member)) return;
+        member.Used += cores;
+        Invariant.Holds(member.Used >= 0);
+    }
+
+    /// <summary>Updates how a worker's resources affect placement. False if nothing changed.</summary>
+    public bool Judge(NodeId worker, WorkerStanding standing)
+    {
+        if (!_members.TryGetValue(worker, out var member) || member.Standing == standing) return false;
+        member.Standing = standing;
+        return true;
+    }
+
+    /// <summary>The boot of the worker that new attempts are for.</summary>
+    public BootId BootOf(NodeId worker) => _members[worker].Boot;
+
+    /// <summary>The cores that nothing runs on, of the workers that take work.</summary>
+    public FreeCores Free() => new(_members.Where(m => m.Value.TakesWork).Select(m =>
+        new WorkerCores(m.Key, m.Value.Cores, m.Value.Free, m.Value.Standing == WorkerStanding.Pressed)));
+
+    /// <summary>Whether there are enough workers that are large enough, however busy they are.</summary>
+    public bool IsLargeEnoughFor(CoreNeed need)
+    {
+        var large = 0;
+        foreach (var (cores, count) in _bySize)
+            if (cores >= need.Cores) large += count;
+        return large >= need.Workers;
+    }
+
+    public void CheckInvariants()
+    {
+        Invariant.Holds(CoresTotal == _members.Values.Sum(m => m.Cores));
+        Invariant.Holds(LargestCores == _members.Values.Select(m => m.Cores).DefaultIfEmpty(0).Max());
+        Invariant.Holds(_members.Values.All(member => member.Used >= 0));
+    }
+
+    private sealed class Member(BootId boot, int cores)
+    {
+        public BootId Boot { get; } = boot;
+
+        public int Cores { get; } = cores;
+
+        public int Used { get; set; }
+
+        public WorkerStanding Standing { get; set; }
+
+        // A worker that restarted with fewer cores may briefly have more work than cores.
+        public int Free => TakesWork ? Math.Max(0, Cores - Used) : 0;
+
+        public bool TakesWork => Standing < WorkerStanding.OverBudget;
+    }
+}

@@ -1,0 +1,46 @@
+using Microsoft.CodeAnalysis;
+
+namespace Hyperscale.Det.Kernel.Generators;
+
+/// <summary>Writes the mechanical parts of core while it compiles: fingerprints, codecs, and the fields of
+/// job files.</summary>
+[Generator(LanguageNames.CSharp)]
+public sealed class CoreGenerator : IIncrementalGenerator
+{
+    private static readonly DiagnosticDescriptor Refused = new(
+        "HYPERSCALE001", "Code cannot be generated", "{0}", "Generation", DiagnosticSeverity.Error, true);
+
+    public void Initialize(IncrementalGeneratorInitializationContext context)
+    {
+        Register(context, "Kernel", "Fingerprinted", FingerprintSource.Write);
+        Register(context, "Kernel.Wire", "Encoded", CodecSource.Write);
+        Register(context, "Kernel.Declarations", "JobBlock", JobBlockSource.Write);
+        // The simulator also compiles older releases, which have the markers in these folders.
+        Register(context, "Wire", "Encoded", CodecSource.Write);
+        Register(context, "Declarations", "JobBlock", JobBlockSource.Write);
+    }
+
+    private static void Register(
+        IncrementalGeneratorInitializationContext context, string folder, string marker, Action<Part> write)
+    {
+        var home = $"Hyperscale.Det.{folder}";
+        var results = context.SyntaxProvider.ForAttributeWithMetadataName(
+            $"{home}.{marker}Attribute",
+            (_, _) => true,
+            (marked, _) =>
+            {
+                var part = new Part(
+                    (INamedTypeSymbol)marked.TargetSymbol, marked.SemanticModel.Compilation, home);
+                write(part);
+                return new Result($"{part.FileName}.{marker}.g.cs", part.Finish(), part.Faults);
+            });
+        context.RegisterSourceOutput(results, (output, result) =>
+        {
+            foreach (var (place, text) in result.Faults)
+                output.ReportDiagnostic(Diagnostic.Create(Refused, place, text));
+            output.AddSource(result.FileName, result.Text);
+        });
+    }
+
+    private sealed record Result(string FileName, string Text, IReadOnlyList<(Location, string)> Faults);
+}

@@ -1,0 +1,32 @@
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Iterations;
+
+namespace Hyperscale.Det.Load;
+
+/// <summary>The rows of a data file, with the columns that a scenario uses.</summary>
+public sealed class DataRows
+{
+    private readonly ProgramTable _table;
+    private readonly ulong _seed;
+    private readonly string[][] _rows;
+
+    /// <param name="rows">Each has the columns of the table, in their order.</param>
+    public DataRows(ProgramTable table, ulong seed, string[][] rows) =>
+        (_table, _seed, _rows) = (table, seed, rows);
+
+    /// <summary>Where the workflow's rows are, for messages.</summary>
+    public string File => _table.Lane is null ? _table.Data.File : $"its share of {_table.Data.File}";
+
+    public bool IsPerUser => _table.IsPerUser;
+
+    /// <summary>How many rows the workflow has.</summary>
+    public long Count => _table is { Data.Pick: RowPick.Unique, Lane: { } lane }
+        ? Enumerable.Range(0, _rows.Length).TakeWhile(run => lane.NumberOf(run) < _rows.Length).Count()
+        : _rows.Length;
+
+    /// <summary>The row of a run; null if every row has been used.</summary>
+    public IReadOnlyList<string>? RowOf(RunNumber run) =>
+        RowDraw.RowOf(_table.Data, _seed, run.OfAll, _rows.Length, _table.Lane) is { } index
+            ? _rows[index]
+            : null;
+}

@@ -1,0 +1,176 @@
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Load.Meters;
+
+namespace Hyperscale.Det.Load;
+
+/// <summary>What a tick asks of its host.</summary>
+public enum TickVerdict : byte
+{
+    /// <summary>Tick again when <see cref="LoadMachine.NextDeadline"/> is due.</summary>
+    Done,
+
+    /// <summary>It has asked for a new connection. Read the answers that are there before the next tick: they
+    /// may free users, and a target that gets hundreds of connections at once refuses some for seconds.
+    /// </summary>
+    ReadFirst,
+}
+
+/// <summary>Makes a share of one worker's load: begins or drops each run, takes users through their steps,
+/// and counts. One loop of a host runs it.</summary>
+/// <remarks>Time comes in through <see cref="Tick"/>, and the end of each <see cref="LoadEffect"/> through
+/// its <see cref="LoadUser"/>. Inputs are methods, because an answer is a view of the host's memory.
+/// </remarks>
+public sealed class LoadMachine
+{
+    private readonly LoopShare _share;
+    private readonly VuRamp _ramp;
+    private readonly UserQueue _thinking = new();
+
+    // Takes what begins in the warm-up.
+    private readonly LoadMeter _ignored;
+    private ILoadPlan? _plan;
+    private Instant _planDeadline = Instant.Never;
+    private Instant _end;
+    private Instant? _endedAt;
+    private int _users;
+    private long _runs;
+    private long _lastRun = -1;
+    private bool _isCutOff;
+
+    /// <param name="loop">Its number among the <paramref name="loops"/> machines of the load.</param>
+    /// <param name="parts">Only for this machine.</param>
+    /// <param name="outbox">Gets the effects of all inputs.</param>
+    /// <param name="timerSlack">How late the host's timers are when it is idle.</param>
+    public LoadMachine(
+        SharedLoad load, int loop, int loops, AnswerParts parts, Outbox<LoadEffect> outbox,
+        Duration timerSlack = default)
+    {
+        (Load, Parts, Outbox, _share) = (load, parts, outbox, load.Order.Place.ShareOf(loop, loops));
+        var (order, steps) = (load.Order, load.Program.Scenario.Steps);
+        _ramp = new VuRamp(order.Ramp, order.Vus ?? 0, order.Curve);
+        var watch = order.IsOnce || order.KeepsFailures ? new RequestWatch(wantsAll: order.IsOnce) : null;
+        Meter = new LoadMeter(steps, watch) { TimerSlack = timerSlack };
+        _ignored = order.WarmUp > Duration.Zero ? new LoadMeter(steps) : Meter;
+        KeepsMessages = steps.Any(step => step.WebSocket is { Sends.Count: 0, Awaits: not null });
+    }
+
+    /// <summary>When it needs its next tick. An earlier one does no harm.</summary>
+    public Instant NextDeadline => Instant.Sooner(_planDeadline, new Instant(_thinking.KeyMin));
+
+    /// <summary>Whether it sends nothing more. The host calls <see cref="End"/> once its requests have ended.
+    /// </summary>
+    public bool IsOver => Plan.IsOver;
+
+    /// <inheritdoc cref="ILoadPlan.BusyUsers"/>
+    public int BusyUsers => Plan.BusyUsers;
+
+    internal SharedLoad Load { get; }
+
+    internal AnswerParts Parts { get; }
+
+    internal Outbox<LoadEffect> Outbox { get; }
+
+    internal LoadMeter Meter { get; }
+
+    internal ILoadPlan Plan => _plan!;
+
+    /// <summary>The latest instant of all inputs. An answer can have come before it.</summary>
+    internal Instant Now { get; private set; }
+
+    internal WallTime Wall { get; private set; }
+
+    /// <summary>What begins before does not count.</summary>
+    internal Instant CountsFrom { get; private set; }
+
+    /// <summary>Whether a step takes messages of a WebSocket that came before it.</summary>
+    internal bool KeepsMessages { get; }
+
+    internal bool HasSetupFailed { get; set; }
+
+    /// <summary>The load begins. All machines of a load get the same instant.</summary>
+    /// <param name="wall">Null records no timeline.</param>
+    public void Begin(Instant now, WallTime? wall)
+    {
+        var order = Load.Order;
+        (Now, _planDeadline, CountsFrom, _end) = (now, now, now + order.WarmUp, now + order.Duration);
+        Meter.Begin(wall + order.WarmUp, CountsFrom);
+        _ramp.Begin(now);
+        _plan = order.IsOnce ? new OncePlan(this)
+            : order.RateMillis is not { } rate ? new UserPlan(this, _ramp, PlannedShare, _end)
+            : new RatePlan(this, new ArrivalTimes(rate, now, order.Curve), PlannedShare, _end);
+    }
+
+    /// <summary>Lets one user go on and begins one run, if they are due. So the host can send each request
+    /// before it tells the time again.</summary>
+    /// <param name="wall">Only if the scenario needs the time.</param>
+    public TickVerdict Tick(Instant now, WallTime wall)
+    {
+        (Now, Wall) = (Instant.Later(Now, now), wall);
+        // Users whose runs end here come first, as the plan begins their next ones.
+        for (var effects = Outbox.Count; _thinking.KeyMin <= Now.Nanoseconds && Outbox.Count == effects;)
+            _thinking.Take().Wake();
+        (_planDeadline, var verdict) = Plan.Start(Now);
+        return verdict;
+    }
+
+    /// <summary>While the worker's guard holds the ramp, no further user starts.</summary>
+    public void Hold(bool isHeld, Instant now)
+    {
+        if (isHeld) _ramp.Hold(now);
+        else _ramp.Resume(now);
+    }
+
+    /// <summary>The host was so late in something that only depended on itself.</summary>
+    public void OnLag(Duration lag) => Meter.Lag(lag);
+
+    /// <summary>The host has a note for the result.</summary>
+    public void OnNote(string note) => Meter.Tell(note);
+
+    /// <summary>Cuts the load off. The host then stops each request under way.</summary>
+    public void Stop(Instant now)
+    {
+        OnInput(now);
+        _isCutOff = true;
+        Plan.Stop();
+    }
+
+    /// <summary>It <see cref="IsOver"/>, and no request is under way.</summary>
+    public void End(Instant now)
+    {
+        Invariant.Holds(IsOver);
+        Now = Instant.Later(Now, now);
+        while (_thinking.Count > 0) _thinking.Take().Abandon();
+        _endedAt = now;
+    }
+
+    /// <summary>What it has counted so far. The latencies that this tells as recent are not recent any more.
+    /// </summary>
+    public LoadNumbers Numbers(Instant now) => new(
+        Meter.Copy(now, _endedAt is null ? BusyUsers : null),
+        Duration.Longer(Duration.Zero, now - CountsFrom),
+        _lastRun < 0 ? 0 : (_lastRun / Load.Order.Place.Parts) + 1, HasSetupFailed,
+        _isCutOff || _endedAt is null ? null : _endedAt >= _end);
+
+    /// <summary>An input can free a user, so the plan is asked again.</summary>
+    internal void OnInput(Instant at) => _planDeadline = Now = Instant.Later(Now, at);
+
+    /// <summary>Takes what begins at an instant.</summary>
+    internal LoadMeter MeterAt(Instant at) => at >= CountsFrom ? Meter : _ignored;
+
+    private LoopShare PlannedShare => _share with { Within = Load.Order.Place.OfTotal };
+
+    internal LoadUser AddUser() =>
+        new(this, _users, Load.Order.Place.NumberOf(_share.NumberOf(_users++)));
+
+    /// <summary>Wakes the user at an instant, unless the load is over by then.</summary>
+    internal void Sleep(LoadUser user, Instant until) => _thinking.Add(user, until.Nanoseconds);
+
+    /// <summary>The number of a new run, unique in the job.</summary>
+    internal long NextRun()
+    {
+        var place = Load.Order.Place;
+        _lastRun = (Load.NextCounted() * place.Parts) + place.Part ?? _share.NumberOf(_runs++);
+        return place.NumberOf((Load.Order.FirstRun * place.Parts) + _lastRun);
+    }
+}

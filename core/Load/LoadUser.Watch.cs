@@ -1,0 +1,39 @@
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Load.Meters;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Load;
+
+/// <summary>Shows single requests, if the machine's <see cref="RequestWatch"/> wants them.</summary>
+public sealed partial class LoadUser
+{
+    /// <summary>Whether an answer to its step can be shown although its status is 200 to 299.</summary>
+    public bool MayShowSuccess => _meter.Watch is { } watch && (watch.WantsAll || _run.HasRules);
+
+    private SeenRequests Seen => new(_load.Load.Program, _run);
+
+    /// <summary>Whether it will show an answer with this status, if its step judges nothing else.</summary>
+    public bool WillShow(int status) => IsWatched(_run.ErrorOf(status));
+
+    private bool IsWatched(string? error) => _meter.Watch?.Wants(Step, error, Trace is not null) == true;
+
+    /// <param name="rules">Empty for a redirect and a handshake.</param>
+    private void ShowAnswer(string? error, Answer answer, IReadOnlyList<RuleOutcome> rules)
+    {
+        if (IsWatched(error)) Show(Seen.WithAnswer(error, answer, rules), answer.At);
+    }
+
+    private void Show(
+        SeenRequest seen, Instant at, bool wasWritten = true, IReadOnlyList<string>? sent = null)
+    {
+        _meter.Watch!.Count(seen, Trace is not null);
+        var shown = new ShownRequest(
+            seen, Duration.Longer(Duration.Zero, at - _load.CountsFrom),
+            wasWritten && _run.Current.Step.WebSocket is not { Opens: false })
+        {
+            MessageValues = wasWritten && _hasTalked ? sent ?? Values : null,
+        };
+        _load.Outbox.Emit(new LoadEffect(LoadAction.Show, this, shown));
+    }
+}

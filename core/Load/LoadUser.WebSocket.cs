@@ -1,0 +1,131 @@
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Iterations;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Load.Meters;
+
+namespace Hyperscale.Det.Load;
+
+/// <summary>Steps that use a WebSocket. A user has one, until its run ends or another step opens a new one.
+/// </summary>
+public sealed partial class LoadUser
+{
+    private EarlierMessages? _earlier;
+
+    // From the handshake to the end of the run, whatever becomes of it.
+    private bool _hasWebSocket;
+    private bool _isWebSocketOpen;
+
+    // Why the server or the network has ended it.
+    private string? _webSocketEnd;
+
+    // Whether the current step has sent its messages, and whether it waits for one.
+    private bool _hasTalked;
+    private bool _isListening;
+
+    // How long the current step took to open the WebSocket; null if an earlier one has done so.
+    private Duration? _handshake;
+
+    /// <summary>Since when the latency of the awaited message counts, if the step sends none.</summary>
+    public Instant? ListensFrom { get; private set; }
+
+    /// <summary>The server has answered the request for a WebSocket.</summary>
+    /// <param name="error">Null if the WebSocket is open.</param>
+    public void OnHandshake(Answer answer, string? error)
+    {
+        _load.OnInput(answer.At);
+        TellSession(answer.Status);
+        if (error is null)
+        {
+            _isWebSocketOpen = true;
+            Talk(answer.Latency, answer.At);
+            return;
+        }
+
+        Count(new StepVerdict(error, FailedChecks: ulong.MaxValue), answer.Latency, answer.Bytes, answer.At);
+        ShowAnswer(error, answer, []);
+        _run.Fail();
+        Think(answer.At);
+    }
+
+    /// <summary>The host has sent one of the step's messages.</summary>
+    public void OnMessageSent(int bytes) => _meter.TrafficOf(Step).Sent(bytes);
+
+    /// <summary>The system has taken all messages of a step that awaits none.</summary>
+    public void OnSent(Instant at)
+    {
+        _load.OnInput(at);
+        var verdict = Judge(AnswerView.OfMessage(default, _handshake ?? Duration.Zero), at);
+        if (_handshake is not null || verdict.Error is not null) Count(verdict, _handshake ?? default, 0, at);
+        else _meter.Unanswered(Step, bytes: 0, at);
+        Think(at);
+    }
+
+    /// <summary>A message has come. True if the step has waited for it, and so has ended.</summary>
+    /// <param name="latency">Since the step began to wait.</param>
+    /// <param name="isGreeting">Whether it came with the handshake, and so answers no message.</param>
+    public bool OnMessage(ReadOnlySpan<byte> message, Duration latency, Instant at, bool isGreeting)
+    {
+        if (isGreeting && ListensFrom is null) return false;
+        if (_isListening) return TryTake(message, latency, at);
+        if (_load.KeepsMessages) (_earlier ??= new EarlierMessages()).Add(message);
+        return false;
+    }
+
+    /// <summary>The server or the network has ended the WebSocket. The next step that needs it fails.
+    /// </summary>
+    public void OnWebSocketEnded(string reason) => (_isWebSocketOpen, _webSocketEnd) = (false, reason);
+
+    /// <summary>The WebSocket that the user wanted to close is closed.</summary>
+    public void OnWebSocketClosed(Instant now)
+    {
+        _load.OnInput(now);
+        (_hasWebSocket, _isWebSocketOpen) = (false, false);
+        EndRun();
+    }
+
+    private void ReplaceWebSocket()
+    {
+        _earlier?.Clear();
+        (_hasWebSocket, _isWebSocketOpen, _webSocketEnd) = (true, false, null);
+    }
+
+    private void UseWebSocket()
+    {
+        if (_isWebSocketOpen) Talk(null, _load.Now);
+        // Nothing is sent, so nothing takes time.
+        else if (_webSocketEnd is { } reason) OnFailed(reason, new RequestTiming(), _load.Now);
+        else OnUnsendable("no WebSocket is open", _load.Now);
+    }
+
+    private void Talk(Duration? handshake, Instant at)
+    {
+        var socket = _run.Current.Step.WebSocket!;
+        (_handshake, _hasTalked, _isListening) = (handshake, true, socket.Awaits is not null);
+        ListensFrom = socket.Sends.Count == 0 ? at - (handshake ?? Duration.Zero) : null;
+        // What came before is no answer to what is sent now.
+        if (socket.Sends.Count > 0) _earlier?.Clear();
+        while (_isListening && _earlier?.Take() is { } message)
+            if (TryTake(message, handshake ?? Duration.Zero, at)) return;
+        Emit(LoadAction.Talk);
+    }
+
+    private bool TryTake(ReadOnlySpan<byte> message, Duration latency, Instant at)
+    {
+        if (!_run.IsAwaited(AnswerView.OfMessage(message, default))) return false;
+
+        _load.OnInput(at);
+        _isListening = false;
+        Count(Judge(AnswerView.OfMessage(message, latency), at), latency, message.Length, at);
+        Think(at);
+        return true;
+    }
+
+    private StepVerdict Judge(in AnswerView message, Instant at)
+    {
+        // An extract can replace a value that the messages were made of.
+        IReadOnlyList<string>? sent = _meter.Watch?.WantsAll == true ? [.. Values] : null;
+        var verdict = _run.Take(message);
+        if (IsWatched(verdict.Error)) Show(Seen.WithMessage(verdict, message, _meter.Watch!), at, sent: sent);
+        return verdict;
+    }
+}

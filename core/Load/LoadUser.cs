@@ -1,0 +1,286 @@
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Iterations;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Load.Meters;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Load;
+
+/// <summary>Goes through the steps of a scenario, one request after another. Its plan says when a run begins,
+/// and its host tells how each <see cref="LoadEffect"/> has ended, exactly once.</summary>
+public sealed partial class LoadUser
+{
+    // A step that can never be sent must not keep a processor busy.
+    private static readonly Duration UnsentPause = Duration.FromMilliseconds(100);
+
+    private readonly LoadMachine _load;
+    private readonly long _numberInJob;
+    private readonly ScenarioRun _run;
+
+    // Takes the request under way.
+    private LoadMeter _meter;
+    private RunTimer _timer;
+    private long _runs;
+
+    // Runs in a row that had no step to send, the current one included.
+    private long _emptyRuns;
+    private bool _isNewVisitor;
+
+    // Whether a request of the current run has ended.
+    private bool _hasSent;
+
+    internal LoadUser(LoadMachine load, int number, long numberInJob)
+    {
+        (_load, Number, _numberInJob, _meter) = (load, number, numberInJob, load.Meter);
+        var program = load.Load.Program;
+        _run = new ScenarioRun(program, load.Parts, () => _meter);
+        if (program.SetupCount > 0) Session = new UserSession(program.Scenario.SetupAgain, numberInJob);
+    }
+
+    /// <summary>Among the users of its machine, from 0.</summary>
+    public int Number { get; }
+
+    public int Step => _run.Index;
+
+    public RunTrace? Trace => _run.Trace;
+
+    /// <summary>What the texts of that step are filled with.</summary>
+    public IReadOnlyList<string> Values => _run.Values;
+
+    /// <summary>Whether it could begin without a new connection when its last request ended.</summary>
+    internal bool IsOpen { get; private set; }
+
+    /// <summary>Whether its last run had no step to send.</summary>
+    internal bool WasRunEmpty => _emptyRuns > 0;
+
+    private ILoadPlan Plan => _load.Plan;
+
+    /// <summary>Its next request must not use a connection that was opened before this.</summary>
+    public Instant ConnectedSince(Instant now) => _load.Load.Order.ConnectedSince(_timer.Began, now);
+
+    public string? OnBodyWritten(byte[] body) => _run.TakeBody(body);
+
+    /// <summary>Where the time of a request went. This comes just before the input that ends it.</summary>
+    /// <param name="isOpen">Whether the user still has a connection.</param>
+    public void OnTimed(RequestTiming timing, bool isOpen)
+    {
+        IsOpen = isOpen;
+        _meter.Time(Step, timing, Trace);
+        _timer.Add(timing);
+    }
+
+    /// <summary>An event of a streamed answer has come.</summary>
+    public void OnEvent(RequestTiming timing, long at)
+    {
+        var (phase, nanoseconds) = timing.Event(at);
+        _meter.TrafficOf(Step).Record(phase, nanoseconds);
+    }
+
+    /// <summary>Whether its stream ends with this event.</summary>
+    public bool IsAwaited(in AnswerView one) => _run.IsAwaited(one);
+
+    /// <summary>The answer is a redirect that the step follows.</summary>
+    public void OnRedirected(Answer answer)
+    {
+        _load.OnInput(answer.At);
+        TellSession(answer.Status);
+        _meter.Answer(Step, answer.Latency, answer.Bytes, answer.At);
+        ShowAnswer(null, answer, []);
+        (_meter, _hasSent) = (MeterAt(answer.At), true);
+        if (Plan.MaySend(answer.At))
+        {
+            Emit(LoadAction.Follow);
+            return;
+        }
+
+        if (!IsInSetup) _load.Meter.Tell(NoteCount.CutRun);
+        Plan.Free(this);
+    }
+
+    /// <summary>The step has its last answer.</summary>
+    public void OnAnswer(Answer answer, in AnswerView view, AnswerFaults faults, RequestTiming timing)
+    {
+        _load.OnInput(answer.At);
+        TellSession(answer.Status);
+        // It has waited this long for its first event, and none came.
+        if (_run.Current.Step.Stream is not null && !timing.HasEvents)
+            OnEvent(timing, timing.From + answer.Latency.Nanoseconds);
+
+        var verdict = _run.Take(view, isSound: faults.ErrorWith(null) is null);
+        var error = faults.ErrorWith(verdict.Error);
+        if (IsWatched(error)) ShowAnswer(error, answer, _run.Explain(view, verdict));
+        Count(verdict with { Error = error }, answer.Latency, answer.Bytes, answer.At);
+        Think(answer.At);
+    }
+
+    /// <summary>The request got no whole answer.</summary>
+    public void OnFailed(string error, RequestTiming timing, Instant at)
+    {
+        _load.OnInput(at);
+        // Without a connection it has no latency: a target that is down must not look fast.
+        _meter.Fail(Step, error, timing.HadConnection ? new(timing.Elapsed) : null, timing.BodyBytes, at);
+        EndUnanswered(error, timing, at);
+    }
+
+    /// <summary>The request got no whole answer in time.</summary>
+    public void OnTimedOut(Duration waited, RequestTiming timing, Instant at)
+    {
+        _load.OnInput(at);
+        var error = _isListening ? RequestErrors.NoMessage : RequestErrors.TimedOut;
+        _meter.TimeOut(Step, error, waited, timing.BodyBytes, at);
+        EndUnanswered(error, timing, at);
+    }
+
+    /// <summary>A limit of the host kept the request from being sent.</summary>
+    public void OnRefused(string limit, Instant now)
+    {
+        _load.OnInput(now);
+        IsOpen = false;
+        // Waiting does not help against these, so they fail a setup and use up an iteration.
+        var isForbidden = limit is RequestErrors.NotAllowed or RequestErrors.ProxyNotAllowed;
+        if (IsInSetup && isForbidden)
+        {
+            _meter.Refuse(Step, limit, now);
+            _run.Fail();
+            Think(now);
+            return;
+        }
+
+        if (!IsInSetup)
+        {
+            if (_hasSent) Session?.OnRunEnded();
+            else if (!isForbidden) _load.Load.Budget?.GiveBack();
+        }
+
+        Plan.Refuse(this, limit);
+    }
+
+    /// <summary>The values make no request. What was not sent is none, and no target's log has it.</summary>
+    public void OnUnsendable(string fault, Instant now)
+    {
+        _load.OnInput(now);
+        var error = $"{RequestErrors.NotSent}{_run.Current.Step.Name}: {fault}";
+        _meter.Refuse(Step, error, now);
+        if (IsWatched(error)) Show(new SeenRequest(Step, error), now, wasWritten: false);
+        _run.Fail();
+        _load.Sleep(this, now + Duration.Longer(_run.Think(), UnsentPause));
+    }
+
+    /// <summary>The load was stopped in the middle of the request.</summary>
+    /// <param name="wasSent">Whether any of it may have left.</param>
+    public void OnStopped(bool wasSent, RequestTiming timing)
+    {
+        _isListening = false;
+        if (wasSent) _meter.Unanswered(Step, timing.BodyBytes, _load.Now);
+        else if (!IsInSetup) _meter.Drop(1, _load.Now);
+        _timer.EndRun(cutAt: _load.Now);
+        Abandon();
+        Plan.Free(this);
+    }
+
+    /// <param name="meter">Takes the first request of the run.</param>
+    internal void Begin(LoadMeter meter)
+    {
+        (_meter, _hasSent) = (meter, false);
+        _isNewVisitor |= Session is null;
+        var number = new RunNumber(_numberInJob, _runs++, _load.NextRun());
+        _emptyRuns++;
+        _run.Now = _load.Wall;
+        _timer.Begin(_load.Load.Order.IsPlain ? null : meter, _load.Now);
+        // The plan has just allowed the run, so its first step does not ask again.
+        if (_run.Begin(number, _load.Load.RowOf)) GoOn();
+        else Plan.Dismiss(this, _load.Load.NoRowFor(number, isPerUser: false));
+    }
+
+    /// <summary>The time that it wanted to wait is over.</summary>
+    internal void Wake()
+    {
+        (_meter, _hasSent) = (MeterAt(_load.Now), true);
+        if (!Plan.MaySend(_load.Now)) Abandon();
+        GoOn();
+    }
+
+    /// <summary>The load has ended before the run.</summary>
+    internal void Abandon()
+    {
+        var isCut = _run.Cut();
+        _timer.EndRun(cutAt: isCut ? _load.Now : null);
+        if (isCut && !IsInSetup) _load.Meter.Tell(NoteCount.CutRun);
+    }
+
+    private void GoOn()
+    {
+        if (!_run.MoveNext())
+        {
+            if (_hasWebSocket) Emit(LoadAction.CloseWebSocket);
+            else EndRun();
+            return;
+        }
+
+        (_emptyRuns, _hasTalked) = (0, false);
+        if (_run.Fault is { } fault)
+        {
+            OnUnsendable(fault, _load.Now);
+            return;
+        }
+
+        if (_run.Current.Step.WebSocket is { } socket)
+        {
+            if (!socket.Opens)
+            {
+                UseWebSocket();
+                return;
+            }
+
+            ReplaceWebSocket();
+        }
+
+        Emit(_isNewVisitor ? LoadAction.SendAsNewVisitor : LoadAction.Send);
+        _isNewVisitor = false;
+    }
+
+    private void EndRun()
+    {
+        if (IsInSetup)
+        {
+            EndSetup();
+            return;
+        }
+
+        _timer.EndRun(cutAt: null);
+        Session?.OnRunEnded();
+        if ((_run.MissedThinking ?? RunPace.AfterEmptyRuns(_emptyRuns)) is { } pause)
+            Plan.Delay(this, pause, _run.HasMissedSteps);
+        else Plan.Free(this);
+    }
+
+    private void EndUnanswered(string error, RequestTiming timing, Instant at)
+    {
+        // No check holds without an answer.
+        _meter.Check(Step, ulong.MaxValue);
+        if (_run.Current.Step.Stream is not null && timing.HadConnection) OnEvent(timing, timing.End);
+        if (IsWatched(error)) Show(Seen.Unanswered(error), at);
+        _isListening = false;
+        _run.Fail();
+        Think(at);
+    }
+
+    private void Count(StepVerdict verdict, Duration latency, long bytes, Instant at)
+    {
+        _meter.Check(Step, verdict.FailedChecks);
+        if (verdict.Error is null) _meter.Answer(Step, latency, bytes, at);
+        else _meter.Fail(Step, verdict.Error, latency, bytes, at);
+    }
+
+    private void Think(Instant from)
+    {
+        _timer.EndStep(_run.Current.Step.Request.Redirects > 0 ? _meter.TrafficOf(Step) : null, from);
+        // After a failed setup, the session says how long the user waits.
+        var think = IsInSetup && _run.MissedThinking is not null ? Duration.Zero : _run.Think();
+        // Whatever sends waits for a tick, also without a pause: the host first reads all that has come.
+        if (think == Duration.Zero && _run.IsAtEnd && !IsInSetup && !_hasWebSocket) EndRun();
+        else _load.Sleep(this, from + think);
+    }
+
+    private void Emit(LoadAction action) => _load.Outbox.Emit(new LoadEffect(action, this));
+}

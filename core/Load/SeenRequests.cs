@@ -1,0 +1,43 @@
+using System.Text;
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Iterations;
+using Hyperscale.Det.Load.Meters;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Load;
+
+/// <summary>Describes the current request of a run for a reader.</summary>
+internal readonly struct SeenRequests(ScenarioProgram program, ScenarioRun run)
+{
+    public SeenRequest Unanswered(string? error)
+    {
+        var values = run.Judged;
+        return new SeenRequest(run.Index, error)
+        {
+            Values = [.. program.Constants, .. program.Named(values)],
+            Extracted = [.. program.Extracted(values)],
+            FromSecrets = [.. program.FromSecrets.Select(slot => values[slot])],
+        };
+    }
+
+    public SeenRequest WithAnswer(string? error, Answer answer, IReadOnlyList<RuleOutcome> rules) =>
+        Unanswered(error) with
+        {
+            Status = answer.Status,
+            BodyBytes = answer.Bytes,
+            Latency = answer.Latency,
+            Rules = rules,
+        };
+
+    public SeenRequest WithMessage(StepVerdict verdict, in AnswerView message, RequestWatch watch)
+    {
+        var length = Math.Min(message.Body.Length, RequestWatch.TextLengthMax(watch.WantsAll));
+        return Unanswered(verdict.Error) with
+        {
+            Body = Encoding.UTF8.GetString(message.Body[..length]),
+            BodyBytes = message.Body.Length,
+            Latency = message.Latency,
+            Rules = run.Explain(message, verdict),
+        };
+    }
+}

@@ -1,0 +1,138 @@
+using System.Collections.Immutable;
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+
+namespace Hyperscale.Det.Nodes.ClusterReports;
+
+/// <summary>Sums a cluster up for operators: the state of each datacenter, and what is wrong.</summary>
+public static class ClusterProblems
+{
+    public const string Gone = "gone";
+    public const string NoLeader = "noLeader";
+    private const string NoWorkers = "noWorkers";
+    private const int NamedMax = 3;
+
+    private static readonly ImmutableArray<string> WorstFirst =
+        [Gone, NoLeader, NoWorkers, "unhealthy", "degraded"];
+
+    /// <summary>Also completes the answer of an older gate, as far as it can.</summary>
+    public static ClusterJson Add(ClusterJson cluster)
+    {
+        var nodes = cluster.Nodes is { Count: > 0 } told ? told : GatesOf(cluster);
+        var managers = nodes.Where(node => node.Role == "manager").ToLookup(node => node.Datacenter);
+        nodes = [.. nodes.Select(node => WithoutBlame(node, managers[node.Datacenter]))];
+        cluster = cluster with
+        {
+            Nodes = nodes,
+            Datacenters = [.. cluster.Datacenters.Select(one => WithState(one, [.. managers[one.Name]]))],
+        };
+        return cluster with { Problems = [.. ProblemsOf(cluster, nodes)] };
+    }
+
+    /// <summary>The datacenters, problems first. The JSON keeps the order of the topology.</summary>
+    public static IEnumerable<DatacenterJson> InOrder(ClusterJson cluster) => cluster.Datacenters
+        .OrderBy(one => one.IsProblem ? WorstFirst.IndexOf(one.State!) : int.MaxValue);
+
+    /// <summary>How many ledger groups there are, and how many have a leader. A gate without a quorum only
+    /// believes that it leads.</summary>
+    public static (int All, int Led) GroupsOf(ClusterJson cluster)
+    {
+        var groups = from gate in cluster.Replicas
+                     let isAlone = cluster.Nodes!.Any(n => n.Id == gate.Gate && n.State == NodeJson.NoQuorum)
+                     from replica in gate.Groups
+                     group replica.Fence is not null && !isAlone by replica.Group;
+        return (groups.Count(), groups.Count(leads => leads.Contains(true)));
+    }
+
+    private static IReadOnlyList<NodeJson> GatesOf(ClusterJson cluster) =>
+    [
+        .. from gate in cluster.Gates
+           let isMissing = cluster.Missing.Contains(gate)
+           orderby !isMissing
+           select new NodeJson(gate, "gate", isMissing ? NodeJson.Silent : "up")
+           {
+               IsProblem = isMissing,
+               Version = gate == cluster.Gate ? NodeJson.Older : null,
+               LastContact = isMissing ? null : Duration.Zero,
+           },
+    ];
+
+    /// <summary>A leader that is cut off from workers cannot tell whether they are well.</summary>
+    private static NodeJson WithoutBlame(NodeJson node, IEnumerable<NodeJson> managers) =>
+        node is { Role: "worker", State: NodeJson.Silent }
+        && managers.Any(manager => manager is { Leads: true, State: NodeReport.CutOff })
+            ? node with { State = NodeJson.Unknown, IsProblem = false }
+            : node;
+
+    private static DatacenterJson WithState(DatacenterJson datacenter, IReadOnlyList<NodeJson> managers)
+    {
+        var contact = managers.Min(manager => manager.LastContact) ?? datacenter.Heard?.Age;
+        var isHeard = managers.Count > 0
+            ? managers.Any(manager => manager.State != NodeJson.Silent)
+            : contact <= CapacityConfig.Default.HeartbeatInterval * 2;
+        var isLed = managers.Count == 0
+            || managers.Any(manager => manager is { Leads: true, State: not NodeJson.NoQuorum });
+        var state = !isHeard ? Gone
+            : !isLed ? NoLeader
+            : datacenter.Heard?.Workers == 0 ? NoWorkers
+            : datacenter.Health is { } health ? NodeJson.WordOf(health.State)
+            // An older gate tells no health.
+            : "up";
+        var isWell = state is "healthy" or "busy" or "up";
+        // The gate has just started, and what it has not heard yet may explain the rest.
+        var isOpen = !isWell && managers.Any(manager => manager.State == NodeJson.Unknown);
+        return datacenter with
+        {
+            State = isOpen ? NodeJson.Unknown : state,
+            IsProblem = !isWell && !isOpen,
+            LastContact = contact,
+        };
+    }
+
+    private static IEnumerable<string> ProblemsOf(ClusterJson cluster, IReadOnlyList<NodeJson> nodes)
+    {
+        // First, because then the other problems may only be what this gate cannot see.
+        var alone = nodes.FirstOrDefault(node => node.Id == cluster.Gate && node.State == NodeJson.NoQuorum);
+        if (alone is not null) yield return Sentence("", "", [alone.Id], alone.State);
+        foreach (var same in InOrder(cluster).Where(one => one.IsProblem).GroupBy(one => one.State!))
+            yield return Sentence("datacenter ", "datacenters", [.. same.Select(one => one.Name)], same.Key);
+
+        // The managers of a datacenter that is gone are no news.
+        var gone = cluster.Datacenters.Where(one => one.State == Gone).Select(one => one.Name).ToList();
+        var troubled = nodes.Where(node => node.IsProblem && node != alone)
+            .Where(node => !gone.Contains(node.Datacenter!) && node.State != node.Certificate?.Problem);
+        foreach (var same in troubled.GroupBy(node => (node.Role, node.State)))
+            yield return Sentence("", $"{same.Key.Role}s", [.. same.Select(node => node.Id)], same.Key.State);
+        var (groups, led) = GroupsOf(cluster);
+        if (groups - led is var leaderless and > 0)
+            yield return $"{leaderless} ledger {(leaderless == 1 ? "group has" : "groups have")} no leader";
+        var ending = nodes.Where(node => node.Certificate?.Problem is not null);
+        foreach (var same in ending.GroupBy(node => node.Certificate!.Problem!))
+            yield return Sentence("", "nodes", [.. same.Select(node => node.Id)], same.Key)
+                + $": {CertificateJson.Until(same.Select(node => node.Certificate!))}";
+    }
+
+    private static string Sentence(string one, string many, IReadOnlyList<string> names, string state)
+    {
+        var (singular, plural) = state switch
+        {
+            NoLeader => ("has no leader", "have no leader"),
+            NoWorkers => ("has no workers", "have no workers"),
+            NodeJson.NoQuorum => ("reaches no quorum", "reach no quorum"),
+            "diskFull" => ("has a full disk", "have a full disk"),
+            NodeReport.WrongClock => ("has a wrong clock", "have a wrong clock"),
+            NodeReport.CutOff => ("is cut off from workers", "are cut off from workers"),
+            CertificateJson.Ends => ("needs a new certificate", "need new certificates"),
+            CertificateJson.NotRenewed => ("cannot renew its certificate", "cannot renew their certificates"),
+            CertificateJson.AuthorityEnds =>
+                ("needs a new certificate authority", "need a new certificate authority"),
+            "overBudget" => ("is overloaded", "are overloaded"),
+            "pressed" => ("is short of CPU or memory", "are short of CPU or memory"),
+            _ => ($"is {state}", $"are {state}"),
+        };
+        if (names.Count == 1) return $"{one}{names[0]} {singular}";
+        var more = names.Count > NamedMax ? $" and {names.Count - NamedMax} more" : "";
+        return $"{names.Count} {many} {plural} ({string.Join(", ", names.Take(NamedMax))}{more})";
+    }
+}

@@ -1,0 +1,39 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Jobs;
+
+namespace Hyperscale.Det.Nodes.Ledgers.Gate;
+
+/// <summary>Counts the retries of a job over all its datacenters.</summary>
+internal static class CountedRetries
+{
+    public static JobVerdict OnRetryCounted(JobCommand.RetryCounted counted, GroupEntry entry)
+    {
+        var next = counted.Attempt;
+        if (LocateRunning(next.Slot, entry, out var job, out var slot) is { } fault) return fault;
+        if (next.Workflow < 0 || next.Workflow >= job.Spec.Workflows.Count) return JobVerdict.Conflict;
+        var decision = job.DecideRetry(next);
+        if (decision == RetryDecision.Granted) return JobVerdict.Duplicate;
+        if (decision is not null) return JobVerdict.Conflict;
+
+        entry.Group.Put(job.With(slot with { Share = slot.Share + 1 }, entry.Op) with
+        {
+            Retries =
+            [
+                .. job.Retries.Where(known => known.Slot != next.Slot || known.Workflow != next.Workflow),
+                next,
+            ],
+        });
+        return JobVerdict.Applied;
+    }
+
+    /// <summary>Finds a running slot; returns a verdict for any other.</summary>
+    public static JobVerdict? LocateRunning(
+        SlotKey key, GroupEntry entry, out LedgerJob job, out LedgerSlot slot)
+    {
+        if (entry.Group.Locate(key, out job, out slot) is { } fault) return fault;
+        if (key.Epoch > slot.Epoch) return JobVerdict.Conflict;
+        if (job.IsEnded) return JobVerdict.Late;
+        if (job.IsCancelling) return JobVerdict.Cancelling;
+        return slot.Stage == SlotStage.Starting ? null : JobVerdict.Conflict;
+    }
+}

@@ -1,0 +1,119 @@
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Nodes.Ledgers.Gate;
+
+/// <summary>What holds for a ledger group after every entry, and in every snapshot.</summary>
+internal static class GroupInvariants
+{
+    public static void Check(LedgerGroup group)
+    {
+        Invariant.Holds(group.Archive is not null || !group.IsOverfull);
+        Invariant.Holds(group.Archive is null || group.Ended.All(id => group.Archive.FileOf(id.Op) is null));
+        group.Archive?.CheckInvariants();
+        Invariant.Holds(group.EndedBytes == group.Ended.Sum(id => group.Jobs[id].Bytes));
+        Invariant.Holds(group.Ended.All(id => group.Jobs[id].IsEnded));
+        Invariant.Holds(group.Jobs.Keys.All(id => id.Group == group.Number));
+        Invariant.Holds(IsInOrder(group));
+        foreach (var job in group.Jobs.Values) CheckJob(job, group);
+        CheckKeys(group);
+    }
+
+    /// <summary>What no entry may do to a job, because others have acted on the earlier state.</summary>
+    public static void CheckChange(LedgerJob before, LedgerJob after)
+    {
+        // Clients were told how the job ended.
+        Invariant.Holds(!before.IsEnded || after.State == before.State);
+        Invariant.Holds(after.Parts.Count() == before.Parts.Count());
+        for (var i = 0; i < before.Slots.Count; i++)
+        {
+            var (was, slot) = (before.Slots[i], after.Slots[i]);
+            // Datacenters refuse an epoch below the newest that they have seen.
+            Invariant.Holds(slot.Epoch >= was.Epoch);
+            // The datacenter was told that it may forget the outcome.
+            Invariant.Holds(was.Stage != SlotStage.Reported || ReferenceEquals(slot.Outcome, was.Outcome));
+        }
+    }
+
+    /// <summary>Whether the group's jobs and keys match each other.</summary>
+    public static bool IsConsistent(LedgerGroup group) =>
+        group.Ended.All(id => group.Jobs.TryGetValue(id, out var job) && job.IsEnded)
+        && group.Ended.Distinct().Count() == group.Ended.Count
+        && IsInOrder(group)
+        && group.Jobs.Values.All(job => IsLinked(job, group))
+        && group.Jobs.Values.Count(job => job.IsEnded) == group.Ended.Count
+        && group.Jobs.Values.All(job => job.Id.Group == group.Number && job.ChangedOp <= group.AppliedOp)
+        && group.Keys.Entries.All(entry => entry is { Ended: not null } || IsLive(entry, group))
+        && group.Jobs.Values.All(job => job.IsEnded || job.Key is not { } key
+            || group.Keys.Look(key).Entry?.Job == job.Id);
+
+    private static void CheckJob(LedgerJob job, LedgerGroup group)
+    {
+        Invariant.Holds(job.IsEnded == job.Ended is not null);
+        Invariant.Holds(job.ChangedOp >= job.Id.Op && job.ChangedOp <= group.AppliedOp);
+        Invariant.Holds(job.State is not (JobState.Cancelling or JobState.Cancelled)
+            || job.CancelledAt is not null || job.Once?.Verdict is not null);
+        Invariant.Holds(job.State != JobState.Accepted
+            || job.Slots.All(slot => slot.Stage < SlotStage.Starting));
+        // A job that is being cancelled still waits for something; otherwise it would have ended.
+        Invariant.Holds(!job.IsCancelling || job.Slots.Any(slot => slot.IsOpen)
+            || job.OwesAfter || job.Once?.Child is not null);
+        Invariant.Holds(IsLinked(job, group));
+        CheckOnce(job);
+        Invariant.Holds(job.State != JobState.Completed
+            || job.Slots.Any(slot => slot.Outcome?.State == SlotState.Completed));
+        Invariant.Holds(!job.IsHeld || !job.Slots.Any(slot => slot.IsOpen));
+        // The slots' shares never exceed the job's retry budget.
+        Invariant.Holds(job.RetryReserve >= 0);
+        Invariant.Holds(job.Slots.All(slot => slot.Share >= 0));
+        Invariant.Holds(job.Retries.All(retry => job.RetriesOf(retry) <= job.Terms.RetryBudgetPerWorkflow));
+        Invariant.Holds(job.IsEnded || job.IsCancelling
+            || !JobCompletion.Check(job, isDeadlineReached: false).IsComplete);
+        var taken = job.RivalsOf(job.Slots[0]).Where(slot => slot.Datacenter.Length > 0)
+            .Select(slot => slot.Datacenter);
+        Invariant.Holds(taken.Distinct(StringComparer.Ordinal).Count() == taken.Count());
+        foreach (var slot in job.Slots)
+        {
+            Invariant.Holds(slot.Outcome is not null == (slot.Stage is SlotStage.Reported or SlotStage.Lost));
+            Invariant.Holds(slot.Saved is null || slot.Stage == SlotStage.Starting);
+            Invariant.Holds(slot.Datacenter.Length > 0 == (slot.Stage != SlotStage.Unassigned));
+            Invariant.Holds(slot.Epoch > 0 || slot.Stage == SlotStage.Unassigned);
+            Invariant.Holds(slot.Stage != SlotStage.Closed || job.IsEnded);
+        }
+    }
+
+    private static void CheckOnce(LedgerJob job)
+    {
+        if (job.Once is not { } once) return;
+        Invariant.Holds(!job.AwaitsBefore || job.Slots.All(slot => slot.Stage == SlotStage.Unassigned));
+        Invariant.Holds(!job.IsEnded || once.Given.Count == 0);
+        Invariant.Holds(!job.IsEnded || !(job.AwaitsBefore || once.After is { IsOpen: true }));
+    }
+
+    private static void CheckKeys(LedgerGroup group)
+    {
+        group.Keys.CheckInvariants();
+        var live = group.Keys.Entries.Where(entry => entry.Ended is null).ToList();
+        Invariant.Holds(live.Count == group.Jobs.Values.Count(job => !job.IsEnded && job.Key is not null));
+        foreach (var entry in live)
+        {
+            var job = group.Jobs[entry.Job!.Value];
+            Invariant.Holds(job.Key == entry.Key);
+            // Nothing may run before the client gets its answer.
+            Invariant.Holds(entry.Status != IdempotencyStatus.Pending || job.State != JobState.Running);
+        }
+    }
+
+    /// <summary>Whether a parent and its child name each other.</summary>
+    private static bool IsLinked(LedgerJob job, LedgerGroup group) =>
+        (job.Parent is not { } parent || group.Jobs.GetValueOrDefault(parent)?.Once?.Child == job.Id)
+        && (job.Once?.Child is not { } child || group.Jobs.GetValueOrDefault(child)?.Parent == job.Id);
+
+    private static bool IsInOrder(LedgerGroup group) =>
+        group.Jobs.Values.Zip(group.Jobs.Values.Skip(1)).All(pair =>
+            pair.First.Id < pair.Second.Id && pair.First.Submitted <= pair.Second.Submitted);
+
+    private static bool IsLive(IdempotencyEntry entry, LedgerGroup group) =>
+        group.Jobs.TryGetValue(entry.Job!.Value, out var job) && !job.IsEnded && job.Key == entry.Key;
+}

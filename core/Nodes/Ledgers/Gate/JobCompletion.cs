@@ -1,0 +1,173 @@
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Nodes.Ledgers.Gate;
+
+/// <summary>Ends a job that is complete, cancelled or out of time, once its <c>after</c> steps are
+/// over.</summary>
+internal sealed class JobCompletion(SpecCache specs)
+{
+    public JobVerdict OnCancelRequested(JobCommand.CancelRequested cancel, GroupEntry entry)
+    {
+        if (!entry.Group.TryGet(cancel.Job, out var job)) return JobVerdict.UnknownJob;
+        if (job.CancelledAt is not null) return JobVerdict.Duplicate;
+        if (job.IsEnded || job.Once?.Verdict is not null) return JobVerdict.Late;
+
+        Settle(
+            job.In(JobState.Cancelling, job.Reason, entry.Stamp) with
+            {
+                CancelledAt = entry.Stamp,
+                IsHeld = false,
+                Crossed = cancel.Crossed,
+                ChangedOp = entry.Op,
+            },
+            entry, isDeadlineReached: false);
+        if (job.Once?.Child is { } child) OnCancelRequested(new JobCommand.CancelRequested(child), entry);
+        return JobVerdict.Applied;
+    }
+
+    public JobVerdict OnDeadlineReached(JobCommand.DeadlineReached deadline, GroupEntry entry)
+    {
+        if (!entry.Group.TryGet(deadline.Job, out var job)) return JobVerdict.UnknownJob;
+        if (job.IsEnded) return JobVerdict.Late;
+        // A child has its own deadline.
+        if (job.Once?.Child is not null) return JobVerdict.Conflict;
+
+        Settle(job with { ChangedOp = entry.Op }, entry, isDeadlineReached: true);
+        Invariant.Holds(!entry.Group.TryGet(job.Id, out var after) || after.IsEnded || after.AwaitsAfter);
+        return JobVerdict.Applied;
+    }
+
+    public JobVerdict OnJobUnplaceable(JobCommand.JobUnplaceable unplaceable, GroupEntry entry)
+    {
+        if (!entry.Group.TryGet(unplaceable.Job, out var job)) return JobVerdict.UnknownJob;
+        if (job.IsEnded) return JobVerdict.Late;
+        if (job.IsCancelling) return JobVerdict.Cancelling;
+        if (job.Slots.Any(slot => slot.Stage > SlotStage.Assigned)) return JobVerdict.Conflict;
+        if (job.Once?.Child is not null) return JobVerdict.Conflict;
+
+        EndLoad(job, JobState.Failed, JobLimits.Clip(unplaceable.Reason), entry);
+        return JobVerdict.Applied;
+    }
+
+    public static CompletionCheck Check(LedgerJob job, bool isDeadlineReached) =>
+        BestEffortManager.CheckCompletion(job.BestEffort, isDeadlineReached);
+
+    /// <summary>Stores a changed job, and ends it if it is now complete.</summary>
+    public void Settle(LedgerJob job, GroupEntry entry, bool isDeadlineReached)
+    {
+        if (job.IsCancelling)
+        {
+            SettleCancelled(job, entry, isDeadlineReached);
+            return;
+        }
+
+        var check = Check(job, isDeadlineReached);
+        if (check.IsComplete)
+            EndLoad(
+                job with { Completion = check.Reason },
+                check.IsSuccess ? JobState.Completed : JobState.Failed,
+                JobReasons.Of(job, check),
+                entry);
+        else
+            entry.Group.Put(job);
+    }
+
+    public void End(LedgerJob job, JobState state, string reason, GroupEntry entry)
+    {
+        Invariant.Holds(!job.IsEnded);
+        if (job.Parent is not null)
+        {
+            EndChild(job, reason, entry);
+            return;
+        }
+
+        job = WithoutSecrets(OnceSteps.Ended(job, ref reason, entry));
+        entry.Group.PutEnded(job.In(state, reason, entry.Stamp) with
+        {
+            Ended = entry.Stamp,
+            IsHeld = false,
+            ChangedOp = entry.Op,
+        });
+    }
+
+    private void SettleCancelled(LedgerJob job, GroupEntry entry, bool isDeadlineReached)
+    {
+        var open = job.Slots.Where(slot => slot.IsOpen).Select(slot => slot.Datacenter).ToList();
+        var why = job.Crossed ?? "cancelled on request";
+        if (job.OwesAfter || job.Once?.Child is not null)
+            SettleOnce(job, open, entry, isDeadlineReached);
+        else if (job.Once?.Verdict is { } verdict)
+            End(job, verdict.State, verdict.Reason, entry);
+        else if (open.Count == 0)
+            End(job, JobState.Cancelled, why, entry);
+        else if (isDeadlineReached)
+            End(job, JobState.Cancelled,
+                $"{why}; {string.Join(", ", open)} did not confirm it", entry);
+        else
+            entry.Group.Put(job with { Reason = JobReasons.WaitingFor(open) });
+    }
+
+    /// <summary>Ends a job whose load is over, unless its <c>after</c> steps must run first. Then it stops
+    /// its open slots as a cancelled job does.</summary>
+    private void EndLoad(LedgerJob job, JobState state, string reason, GroupEntry entry)
+    {
+        if (!job.OwesAfter)
+        {
+            End(job, state, reason, entry);
+            return;
+        }
+
+        var unreported = job.Slots.Where(slot => slot.Outcome is null).Select(slot => slot.Slot);
+        var verdict = new LoadVerdict(state, JobLimits.Clip(reason), [.. unreported]);
+        var once = job.Once! with { Verdict = verdict };
+        Settle(job.With(once, entry.Op).In(JobState.Cancelling, reason, entry.Stamp), entry, false);
+    }
+
+    /// <summary>Settles a stopping job that has steps to run or to wait for.</summary>
+    /// <param name="open">The datacenters that have not stopped.</param>
+    private void SettleOnce(LedgerJob job, List<string> open, GroupEntry entry, bool isDeadlineReached)
+    {
+        var unconfirmed = $"{string.Join(", ", open)} did not confirm the end of the load";
+        if (job.Once!.Child is not null && job.AwaitsBefore)
+            entry.Group.Put(job with { Reason = "waiting for its before steps to stop" });
+        else if (job.Once.Child is not null || open.Count == 0)
+            entry.Group.Put(job with { Reason = JobReasons.AfterRuns });
+        else if (!isDeadlineReached)
+            entry.Group.Put(job with { Reason = JobReasons.WaitingFor(open) });
+        else
+            Settle(OnceSteps.WithoutAfter(job, unconfirmed, entry), entry, true);
+    }
+
+    /// <summary>Drops a child, and gives its result to the parent.</summary>
+    private void EndChild(LedgerJob child, string reason, GroupEntry entry)
+    {
+        var parent = entry.Group.Jobs[child.Parent!.Value];
+        entry.Group.Remove(child.Id);
+        var (status, given) = OnceSteps.ResultOf(child, reason, parent.AwaitsBefore);
+        var once = parent.Once!.With(status, child: null);
+        if (!parent.AwaitsBefore)
+        {
+            Settle(parent.With(once, entry.Op), entry, isDeadlineReached: true);
+            return;
+        }
+
+        var hasSucceeded = status.State == OnceState.Completed;
+        parent = parent.With(once with { Given = given, HasBegun = hasSucceeded }, entry.Op);
+        if (parent.IsCancelling) Settle(parent, entry, isDeadlineReached: false);
+        else if (hasSucceeded)
+            entry.Group.Put(parent with { Reason = JobReasons.Unplaced, ResumedAt = entry.Stamp });
+        else End(parent, JobState.Failed, $"its before steps failed: {status.Reason}", entry);
+    }
+
+    // Snapshots and archive files are made of what stays here.
+    private LedgerJob WithoutSecrets(LedgerJob job)
+    {
+        if (!JobSecrets.AreIn(job.Spec)) return job;
+        var erased = specs.Store(JobSecrets.Erased(job.Spec));
+        var saved = job.Stored.Bytes.Length - erased.Bytes.Length;
+        return job with { Stored = erased, Bytes = job.Bytes - saved };
+    }
+}

@@ -1,0 +1,125 @@
+using System.Diagnostics.CodeAnalysis;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Nodes.Ledgers.Gate;
+
+/// <summary>The entry that is being applied. It can only change jobs of its own group, because the group's
+/// replicas may not have the others.</summary>
+internal readonly record struct GroupEntry(LedgerGroup Group, long Op, WallTime Stamp)
+{
+    /// <summary>The id of a job that this entry creates.</summary>
+    public JobId NewJob => new(Group.Number, Op);
+}
+
+/// <summary>How many ended jobs a group may have in memory.</summary>
+[NotInFingerprint("a setting")]
+internal sealed record EndedLimits(int JobsMax, long BytesMax)
+{
+    public bool AreExceededBy(int jobs, long bytes) => jobs > JobsMax || (bytes > BytesMax && jobs > 1);
+}
+
+/// <summary>Stores the jobs and keys of one ledger group, and drops ended jobs beyond its limits.</summary>
+[Fingerprinted]
+internal sealed partial class LedgerGroup(int number, EndedLimits limits, JobTotals totals)
+{
+    public int Number => number;
+
+    public long AppliedOp { get; set; }
+
+    public long LateOutcomes { get; set; }
+
+    /// <summary>All jobs of the group, in the order of their ids.</summary>
+    public SortedMap<JobId, LedgerJob> Jobs { get; } = [];
+
+    /// <summary>Ended jobs, in the order of their ends.</summary>
+    public Queue<JobId> Ended { get; } = new();
+
+    [field: NotInFingerprint("follows from Ended")]
+    public long EndedBytes { get; private set; }
+
+    public KeyIndex Keys { get; set; } = new();
+
+    public ArchiveIndex? Archive { get; set; }
+
+    public bool IsOverfull => limits.AreExceededBy(Ended.Count, EndedBytes);
+
+    public bool TryGet(JobId id, [NotNullWhen(true)] out LedgerJob? job) => Jobs.TryGetValue(id, out job);
+
+    /// <summary>Finds the slot of a key; returns a verdict if the key is invalid or outdated. An entry is
+    /// judged here and not by its proposer, because others may be committed before it.</summary>
+    public JobVerdict? Locate(SlotKey key, out LedgerJob job, out LedgerSlot slot)
+    {
+        slot = null!;
+        if (!TryGet(key.Job, out job!)) return JobVerdict.UnknownJob;
+        if (job.Slot(key.Slot) is not { } found) return JobVerdict.UnknownSlot;
+        slot = found;
+        return key.Epoch < slot.Epoch ? JobVerdict.Stale : null;
+    }
+
+    /// <summary>Whether the job has a key, and its client has no answer yet.</summary>
+    public bool IsKeyPending(LedgerJob job) =>
+        job.Key is { } key && Keys.Look(key).Entry!.Status == IdempotencyStatus.Pending;
+
+    public void CommitKey(LedgerJob job, WallTime stamp)
+    {
+        if (job.Key is { } key) Keys.Commit(new IdempotencyCommittedEvent(key, job.Id), stamp);
+    }
+
+    /// <summary>Stores a new or changed job.</summary>
+    public void Put(LedgerJob job)
+    {
+        if (Jobs.TryGetValue(job.Id, out var before)) GroupInvariants.CheckChange(before, job);
+        totals.Replace(before, job);
+        Jobs[job.Id] = job;
+        if (before is not { IsEnded: true }) return;
+        // A late result makes an ended job larger.
+        EndedBytes += job.Bytes - before.Bytes;
+        Trim();
+    }
+
+    /// <summary>Stores a job that has just ended.</summary>
+    public void PutEnded(LedgerJob job)
+    {
+        Put(job);
+        if (job.Key is { } key) Keys.End(key, job.Id, job.Ended!.Value);
+        // A job that fits into no file is kept only until the next one ends.
+        if (Archive is not null && EndedBytes > JobArchive.JobBytesMax) RemoveEnded(JobArchive.IsTooLarge);
+        Ended.Enqueue(job.Id);
+        EndedBytes += job.Bytes;
+        Trim();
+    }
+
+    /// <summary>Removes a job that is not in <see cref="Ended"/>.</summary>
+    public void Remove(JobId id)
+    {
+        Jobs.Remove(id, out var job);
+        totals.Replace(job, null);
+        if (job!.IsEnded) EndedBytes -= job.Bytes;
+    }
+
+    public void RemoveEnded(Func<LedgerJob, bool> isRemoved)
+    {
+        for (var left = Ended.Count; left > 0; left--)
+        {
+            var id = Ended.Dequeue();
+            if (isRemoved(Jobs[id])) Remove(id);
+            else Ended.Enqueue(id);
+        }
+    }
+
+    /// <summary>Counts the jobs that were read from a snapshot.</summary>
+    public void OnRestored()
+    {
+        foreach (var job in Jobs.Values) totals.Replace(null, job);
+        EndedBytes = Ended.Sum(id => Jobs[id].Bytes);
+        // The limits may be lower than when the snapshot was taken.
+        Trim();
+    }
+
+    private void Trim()
+    {
+        while (Archive is null && IsOverfull) Remove(Ended.Dequeue());
+    }
+}

@@ -1,0 +1,39 @@
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Reports;
+
+namespace Hyperscale.Det.Nodes.Ledgers.Gate;
+
+/// <summary>Sums up a job of the ledger for a list of jobs.</summary>
+internal static class LedgerJobEnding
+{
+    /// <summary>Null while the job runs, and if a datacenter reported what no workload can measure.</summary>
+    /// <remarks>Replicas call this when they archive a job, so no outcome may make it throw.</remarks>
+    public static JobEnding? Of(LedgerJob job)
+    {
+        if (!job.IsEnded) return null;
+        var (spec, status) = (job.Spec, job.ToNumbers(_ => []));
+        var results = job.Slots.SelectMany(slot => slot.Outcome?.Workflows ?? []);
+        if (results.Any(result => result.Workflow >= spec.Workflows.Count)) return null;
+        try
+        {
+            List<WorkflowRun> runs = [.. status.Slots.SelectMany(slot => SlotRuns.Of(status, slot))];
+            var judgement = JobJudgement.Of(
+                spec, job.State, job.State == JobState.Completed ? runs : [], job.Terms.MaxMissingLoad,
+                isAborted: job.Crossed is not null, job.IsRestored);
+            return new JobEnding(
+                judgement.Conclusion!.Value,
+                runs.Sum(run => run.Stats.Requests),
+                runs.Sum(run => run.Stats.Errors))
+            {
+                IsUnknown = runs.All(run => run.Stats.Requests == 0)
+                    && spec.Workflows.Any(workflow => workflow.MakesLoad)
+                    && (job.IsRestored || job.Slots.Any(job.LacksNumbersOf)
+                        || runs.Any(run => run.IsUnheard)),
+            };
+        }
+        catch (OverflowException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,110 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Results;
+
+namespace Hyperscale.Det.Nodes.Ledgers.Gate;
+
+/// <summary>What any leader needs to move a slot's part.</summary>
+/// <param name="Bounds">A workflow without one has never run.</param>
+/// <param name="Numbers">Its outcome if it had been lost at <paramref name="At"/>.</param>
+[Encoded]
+public sealed partial record SavedSlot(
+    [Field(1, CountMax = JobLimits.WorkflowsMax)] IReadOnlyList<RunBound> Bounds,
+    [Field(2)] SlotOutcome? Numbers,
+    [Field(3, Min = long.MinValue)] WallTime At);
+
+/// <summary>Gives the part of a lost datacenter to a new slot. The lost slot stays with its numbers, so they
+/// count under the datacenter that sent them.</summary>
+internal static class LostSlots
+{
+    public static JobVerdict OnSlotSaved(JobCommand.SlotSaved saved, GroupEntry entry)
+    {
+        if (CountedRetries.LocateRunning(saved.Slot, entry, out var job, out var slot) is { } fault)
+            return fault;
+
+        var known = slot.Saved ?? new SavedSlot([], null, entry.Stamp);
+        known = known with { Bounds = RunBound.Highest(known.Bounds.Concat(saved.Bounds)) };
+        if (saved.Numbers is { } numbers) known = known with { Numbers = numbers, At = entry.Stamp };
+        entry.Group.Put(job.With(slot with { Saved = known }, entry.Op));
+        return JobVerdict.Applied;
+    }
+
+    public static JobVerdict OnSlotLost(JobCommand.SlotLost lost, GroupEntry entry)
+    {
+        if (CountedRetries.LocateRunning(lost.Slot, entry, out var job, out var slot) is { } fault)
+            return fault;
+        if (WhyStays(job, lost.Outcome) is not null) return JobVerdict.Conflict;
+
+        var rests = job.WorkflowsOf(slot).Select((order, index) => RestOf(slot, order, index, lost.Outcome));
+        var next = LedgerSlot.Fresh(job.Slots.Count, entry.Stamp) with
+        {
+            Moved = new MovedPart(slot.Moved?.Part ?? slot.Slot, slot.Slot, [.. rests]),
+            Refusals = [new SlotRefusal(slot.Datacenter, "the datacenter was lost with this part")],
+        };
+        var left = slot.Ended(SlotStage.Lost, lost.Outcome, job, entry.Stamp) with { Share = slot.Share + 1 };
+        job = job.With(left, entry.Op);
+        entry.Group.Put(job with { Slots = [.. job.Slots, next], ResumedAt = entry.Stamp });
+        return JobVerdict.Applied;
+    }
+
+    /// <summary>The datacenter's own numbers replace its last report. But one that has crashed can know
+    /// less than it had reported.</summary>
+    public static JobVerdict OnReported(LedgerJob job, LedgerSlot slot, SlotOutcome late, GroupEntry entry)
+    {
+        var (known, workflows) = (slot.Outcome!, job.Spec.Workflows);
+        if (late.Workflows.Any(result => result.Workflow >= workflows.Count)) return JobVerdict.Conflict;
+        // The first worker of a workflow carries the steps of all, so they stay together.
+        var results = workflows.Where(one => one.Part.Index == 0)
+            .SelectMany(first => Fuller(Of(known, first), Of(late, first)));
+        var whole = known with { Workflows = [.. results], RetriesGranted = late.RetriesGranted };
+        entry.Group.Put(job.With(slot.Ended(SlotStage.Reported, whole, job, entry.Stamp), entry.Op));
+        return job.IsEnded ? JobVerdict.Late : JobVerdict.Applied;
+
+        List<WorkflowResult> Of(SlotOutcome outcome, WorkflowSpec first) =>
+            [.. outcome.Workflows.Where(result => workflows[result.Workflow].Name == first.Name)];
+    }
+
+    /// <summary>Why the part of a slot with these numbers cannot move; null if it can.</summary>
+    public static string? WhyStays(LedgerJob job, SlotOutcome? numbers)
+    {
+        if (!job.Spec.Datacenters.MovesOnLoss) return "the job does not ask for it";
+        if (job.RetryReserve == 0) return "no retries are left";
+        if (job.Slots.Count == JobLimits.DatacentersMax) return $"the job has had {job.Slots.Count} slots";
+        var states = numbers?.Workflows.Select(result => result.Outcome.State) ?? [];
+        return states.Any(state => state is AttemptState.Failed or AttemptState.KilledByGuard)
+            ? "a workflow has failed there"
+            : null;
+    }
+
+    private static List<WorkflowResult> Fuller(List<WorkflowResult> known, List<WorkflowResult> late)
+    {
+        var more = late.Sum(one => one.Stats.Requests) - known.Sum(one => one.Stats.Requests);
+        var isSure = late.Count >= known.Count && late.TrueForAll(one => one.Outcome.Unknown == default);
+        return more > 0 || (more == 0 && isSure) ? late : known;
+    }
+
+    /// <param name="order">What the lost slot was to run.</param>
+    private static MovedWorkflow RestOf(LedgerSlot lost, WorkflowSpec order, int index, SlotOutcome outcome)
+    {
+        var began = lost.Moved?.Workflows[index].Start ?? ResumePoint.Start;
+        var result = outcome.Workflows.FirstOrDefault(one => one.Workflow == index);
+        var stats = result?.Stats ?? RunStats.None;
+        var reported = stats.Runs ?? 0;
+        // A load that ended in order has told all that it used.
+        var bound = result is { Earlier: [], Outcome.Stats.IsLast: true }
+            ? null
+            : lost.Saved?.Bounds.FirstOrDefault(one => one.Workflow == index);
+        var runs = order.Kind == WorkflowKind.Http ? Math.Max(reported, bound?.Runs ?? 0) : 0;
+        var done = order.Iterations is null ? 0 : Math.Max(reported, bound?.Iterations ?? 0);
+        var reached = Duration.Shorter(ResumePoint.Reached(order, stats), order.Duration);
+        var start = new ResumePoint(
+            order.Resumes ? (began.Place ?? default) + Duration.FromMilliseconds(reached.Milliseconds) : null,
+            Counted(began.FirstRun + runs), Counted(Math.Max(runs, done) - reported),
+            Counted(began.Done + done));
+        var isDone = order.IsDone || result?.Outcome.State == AttemptState.Completed;
+        return new MovedWorkflow(start, isDone, Counted(stats.Requests));
+    }
+
+    private static long Counted(long count) => Math.Clamp(count, 0, JobLimits.CountMax);
+}

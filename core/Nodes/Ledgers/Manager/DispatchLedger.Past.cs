@@ -1,0 +1,66 @@
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Decisions.RetriesAndBestEffort;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
+
+namespace Hyperscale.Det.Nodes.Ledgers.Manager;
+
+// All that the managers' ledger knows about entries of older releases. In data formats 1 and 2, the gates
+// raised a slot's share of retries with entries of their own. Older releases also kept a key with its first
+// job. Neither can be converted when it is decoded, because the effect depends on the ledger's state.
+
+public abstract partial record DispatchCommand
+{
+    public sealed partial record SlotReserved
+    {
+        /// <summary>Whether a job that has ended here still holds its key. Only old entries say so. Gates
+        /// decide about keys, and forget them early if there are too many.</summary>
+        public bool NeverReusesKey { get; init; }
+
+        // Every release reads an entry without this flag as an old one.
+        [Field(20)]
+        internal bool MayReuseKey
+        {
+            get => !NeverReusesKey;
+            init => NeverReusesKey = !value;
+        }
+    }
+
+    /// <summary>Gates gave the slot a larger share of the retry budget. Only old logs have it.</summary>
+    /// <param name="Share">Total retries that the slot may use.</param>
+    /// <param name="IsFinal">Whether the slot gets no more.</param>
+    public sealed record BudgetShared(
+        [Field(2)] SlotKey Slot,
+        [Field(3, Min = long.MinValue)] long Fence,
+        [Field(4)] NodeId Gate,
+        [Field(15, Max = JobLimits.RetryBudgetMax)] int Share,
+        [Field(17)] bool IsFinal) : DispatchCommand;
+}
+
+public sealed partial class DispatchLedger
+{
+    private DispatchVerdict OnBudgetShared(DispatchCommand.BudgetShared shared)
+    {
+        if (IsStale(shared.Slot, shared.Fence)) return DispatchVerdict.StaleFence;
+        if (!_slots.TryGetValue(shared.Slot, out var slot)) return DispatchVerdict.Unknown;
+        Raise(shared.Slot, shared.Fence, shared.Gate);
+        // The share of a running slot only grows, up to its limit.
+        var known = slot.Budget.Share;
+        var share = known with { Share = Math.Clamp(shared.Share, known.Share, known.Total) };
+        if (shared.IsFinal) share = share with { Total = share.Share };
+        if (share == known) return DispatchVerdict.Duplicate;
+        slot.Budget = slot.Budget with { Share = share };
+        return DispatchVerdict.Accepted;
+    }
+
+    /// <summary>Whether a larger share was committed between the proposal of a denial and its
+    /// entry.</summary>
+    private static bool IsOvertakenByShare(SlotRecord slot, DispatchCommand.RetryDenied denied) =>
+        RetryBudgetManager.Decide(slot.Budget, denied.Attempt.Workflow) == RetryDecision.Granted;
+
+    private bool IsKeyKeptByEndedJob(DispatchCommand.SlotReserved reserved) =>
+        reserved is { NeverReusesKey: true, Key: { } key }
+        && _keys.Check(key, reserved.Slot.Job) == DispatchStanding.Reserved
+        && _keys.GetByKey(key) is { Status: not IdempotencyStatus.Rejected };
+}

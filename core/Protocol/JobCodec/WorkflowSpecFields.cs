@@ -1,0 +1,123 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.JobFile;
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Kernel.Wire;
+
+namespace Hyperscale.Det.Protocol.JobCodec;
+
+/// <summary>Encodes a workflow. Its rate, scenario and part take several fields each.</summary>
+[Encoded(Of = typeof(WorkflowSpec))]
+public static partial class WorkflowSpecFields
+{
+    public static void Write(FieldWriter writer, WorkflowSpec workflow) => WriteFields(writer, workflow);
+
+    public static WorkflowSpec? Read(ref FieldReader reader)
+    {
+        var others = new OtherFields();
+        if (ReadFields(ref reader, ref others) is not { } declared) return null;
+        var workflow = others.AddTo(declared);
+        CheckKind(ref reader, workflow);
+        return reader.Fault is null ? workflow : null;
+    }
+
+    private static void WriteRate(FieldWriter writer, WorkflowSpec workflow)
+    {
+        if (workflow.Rate is { IsWhole: true } rate) writer.Number(7, rate.Thousandths / 1000);
+    }
+
+    // The scenario goes into the oldest field whose readers all understand the workflow: 14, 23, 29 or 33.
+    private static void WriteScenario(FieldWriter writer, WorkflowSpec workflow)
+    {
+        // Field 7 holds whole rates only, and the others come just before the scenario.
+        if (workflow.Rate is { IsWhole: false } rate) writer.Number(13, rate.Thousandths);
+        var (scenario, need) = (workflow.Scenario, workflow.ProtocolNeeded());
+        if (scenario is null && !need.Has(5) && need.Minor < 8) return;
+        var text = scenario is null ? [] : ScenarioText.Of(scenario);
+        var field = need.Minor >= 8 ? 33
+            : need.Has(5) ? 29
+            : need.Has(3) || ScenarioText.NamesTarget(text) ? 23
+            : 14;
+        if (field != 14) writer.Bytes(14, ScenarioText.ForOlderNodes);
+        writer.Bytes(field, text);
+        // Any other seed says so by itself.
+        if (scenario is { RepeatsValues: true, Seed: JobDefaults.Seed }) writer.Flag(24, true);
+    }
+
+    private static void WritePart(FieldWriter writer, WorkflowSpec workflow)
+    {
+        if (workflow.Part.Count == 1) return;
+        writer.Number(19, workflow.Part.Index);
+        writer.Number(20, workflow.Part.Count);
+    }
+
+    /// <summary>The oldest minor version whose workers run it as meant. Its manager sees to retries.
+    /// </summary>
+    internal static int MinorOfWorkers(WorkflowSpec workflow) => Math.Max(
+        (workflow with { FirstRun = 0, RestartsOnRetry = false }).ProtocolNeeded().Minor,
+        workflow.Scenario is { } scenario && ScenarioText.NamesTarget(ScenarioText.Of(scenario)) ? 3 : 0);
+
+    private static void CheckKind(ref FieldReader reader, WorkflowSpec workflow)
+    {
+        CheckBlock(ref reader, workflow, WorkflowKind.Http, "http", workflow.Http is not null);
+        CheckBlock(ref reader, workflow, WorkflowKind.Exec, "exec", workflow.Exec is not null);
+        CheckBlock(ref reader, workflow, WorkflowKind.Tool, "tool", workflow.Tool is not null);
+        var hasLoad = workflow.Vus is not null || workflow.Rate is not null;
+        reader.Require(workflow.Kind != WorkflowKind.Http || hasLoad, "vus or rate");
+        if (workflow.Kind != WorkflowKind.Exec && workflow.Vus is not null && workflow.Rate is not null)
+            reader.Fail("both vus and rate are there; one of them is allowed");
+        if (workflow.Ramp is null) return;
+        if (workflow.Vus is null) reader.Fail("ramp is there without vus");
+        if (workflow.Ramp > workflow.Duration) reader.Fail("ramp is longer than the duration");
+    }
+
+    private static void CheckBlock(
+        ref FieldReader reader, WorkflowSpec workflow, WorkflowKind kind, string name, bool isThere)
+    {
+        reader.Require(workflow.Kind != kind || isThere, name);
+        if (workflow.Kind != kind && isThere) reader.Fail($"{name} is there, but not for this kind");
+    }
+
+    private struct OtherFields()
+    {
+        private RequestRate? _rate;
+        private ScenarioSpec? _scenario;
+        private int _scenarioField;
+        private bool _hasSeed;
+        private int _part;
+        private int _parts = 1;
+
+        public void Read(ref FieldReader reader, int field)
+        {
+            switch (field)
+            {
+                case 7: _rate = RequestRate.PerSecond(reader.Integer("rate", 1, JobLimits.RateMax)); break;
+                case 13: _rate = new(reader.Number("rate", 1, RequestRate.ThousandthsMax)); break;
+                case 14 or 23 or 29 or 33: ReadScenario(ref reader, field); break;
+                case 19: _part = reader.Integer("part", 0, JobLimits.WorkflowsMax - 1); break;
+                case 20: _parts = reader.Integer("parts", 1, JobLimits.WorkflowsMax); break;
+                case 24: _hasSeed = reader.Flag("hasSeed"); break;
+                default: break;
+            }
+        }
+
+        public readonly WorkflowSpec AddTo(WorkflowSpec workflow) => workflow with
+        {
+            Rate = _rate,
+            Scenario = _hasSeed && _scenario is { IsRandom: true }
+                ? _scenario with { RepeatsValues = true }
+                : _scenario,
+            Part = new WorkflowPart(_part, _parts),
+        };
+
+        // The newest of the fields counts; the others are for older nodes. The newest can say "no scenario".
+        private void ReadScenario(ref FieldReader reader, int field)
+        {
+            var text = reader.Bytes("scenario", ScenarioText.BytesMax);
+            if (field < _scenarioField) return;
+            (_scenario, _scenarioField) = (null, field);
+            if (field >= 29 && text.IsEmpty) return;
+            _scenario = ScenarioText.Read(text, out var fault);
+            if (_scenario is null) reader.Fail($"scenario: {fault}");
+        }
+    }
+}

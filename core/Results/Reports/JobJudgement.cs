@@ -1,0 +1,42 @@
+using Hyperscale.Det.Jobs;
+
+namespace Hyperscale.Det.Results.Reports;
+
+/// <summary>Judges the numbers of a job, for its report and for lists of jobs alike.</summary>
+/// <param name="Thresholds">In the job's order, then <see cref="ThresholdVerdict.NoSuccess"/> if the job
+/// completed and no request succeeded.</param>
+/// <param name="Missing">Empty unless the job completed.</param>
+internal sealed record JobJudgement(
+    IReadOnlyList<ThresholdVerdict> Thresholds, IReadOnlyList<MissingLoad> Missing, JobConclusion? Conclusion)
+{
+    /// <param name="maxMissingLoad">Null for a job that was stored before its load counted. It keeps the
+    /// conclusion that it had.</param>
+    public static JobJudgement Of(
+        JobSpec spec, JobState state, List<WorkflowRun> runs, int? maxMissingLoad, bool isAborted,
+        bool isRestored)
+    {
+        List<ThresholdVerdict> verdicts =
+            [.. spec.Thresholds.Select(threshold => ThresholdVerdict.Of(threshold, spec, runs))];
+        var isCompleted = state == JobState.Completed;
+        // Data format 1 does not say which latencies were timeouts, so all count as successes.
+        if (isCompleted && spec.Workflows.Any(workflow => workflow.MakesLoad) && !NeedsNoRequests(spec, runs)
+            && !runs.Any(run => run.Counts && (run.Stats.Succeeded.Count > 0 || run.Stats.Digest.Count > 0)))
+            verdicts.Add(ThresholdVerdict.NoSuccess);
+        var missing = isCompleted
+            ? MissingLoad.In(spec, runs.Where(run => run.IsInCompletedSlot), maxMissingLoad, isRestored)
+            : [];
+        var findings = new JobFindings(
+            state,
+            isAborted,
+            IsJudged: spec.Thresholds.Count > 0 && maxMissingLoad is not null,
+            IsCrossed: verdicts.Exists(verdict => verdict.IsCrossed),
+            LacksLoad: missing.Exists(one => !one.IsTolerated));
+        return new JobJudgement(verdicts, missing, findings.Conclusion);
+    }
+
+    // One script without requests must not excuse a workflow whose requests all failed.
+    private static bool NeedsNoRequests(JobSpec spec, List<WorkflowRun> runs) =>
+        !runs.Exists(run => run.Counts && run.Stats.Requests > 0)
+        && spec.Workflows.Where(workflow => workflow.MakesLoad).All(workflow => runs.Exists(run =>
+            run.Counts && run.Workflow == workflow.Name && run.Stats.WorksWithoutRequests));
+}

@@ -1,0 +1,28 @@
+using Hyperscale.Det.Jobs;
+
+namespace Hyperscale.Det.Results.Reports;
+
+/// <summary>Where the load of a job goes, as far as its file says.</summary>
+internal static class JobTargets
+{
+    /// <summary>Scheme, host and port of each, in the order of the job file.</summary>
+    public static List<string> Of(JobStatus status) =>
+    [
+        .. status.Spec.Workflows.SelectMany(workflow => UrlsOf(workflow, status.IsMasked))
+            .Select(OriginOf).OfType<string>().Distinct(StringComparer.OrdinalIgnoreCase),
+    ];
+
+    // The first request of a scenario has its constants filled in, and only the owner may see these.
+    private static IEnumerable<string?> UrlsOf(WorkflowSpec workflow, bool isMasked) =>
+        workflow.Scenario is not { } scenario ? [workflow.Http?.Url ?? workflow.Tool?.Url]
+        : scenario.Steps.Where(step => !step.IsSetup).Select(step => step.Request.Url.Fill(_ => "*"))
+            .Prepend(isMasked ? null : workflow.Http?.Url);
+
+    // A value that follows the host is mostly the path.
+    private static string? OriginOf(string? url) =>
+        url?.Split("://", 2) is [var scheme, var rest]
+        && rest.Split('/', '?', '#')[0].Split('@')[^1].TrimEnd('*') is not "" and var host
+        && !$"{scheme}{host}".Contains('*', StringComparison.Ordinal) && host[^1] is not ('.' or ':' or '-')
+            ? $"{(scheme is ['w', 's', .. var secure] ? $"http{secure}" : scheme)}://{host}"
+            : null;
+}

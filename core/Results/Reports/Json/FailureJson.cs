@@ -1,0 +1,48 @@
+using System.Text.Json.Serialization;
+
+namespace Hyperscale.Det.Results.Reports.Json;
+
+/// <summary>One failed request as it was on the wire. All its texts can come from the target.</summary>
+/// <param name="Step">Null for a workflow without steps.</param>
+/// <param name="AfterMs">Since the load began.</param>
+/// <param name="Request">Method and URL; empty if no request could be made.</param>
+/// <param name="Status">Null without an answer.</param>
+/// <param name="Body">The beginning of the answer's body.</param>
+/// <param name="Expected">What the failed check or extract wanted; null if none failed.</param>
+public sealed record FailureJson(
+    string Workflow,
+    string? Step,
+    string Kind,
+    long AfterMs,
+    string Request,
+    IReadOnlyList<string> RequestHeaders,
+    int? Status,
+    IReadOnlyList<string> Headers,
+    string Body,
+    string? Expected,
+    string? Actual)
+{
+    /// <summary>Absent unless the request was traced.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TraceId { get; init; }
+
+    /// <summary>Null if there are none.</summary>
+    public static IReadOnlyList<FailureJson>? Of(IReadOnlyList<WorkflowFailure> failures) =>
+        failures.Count == 0 ? null : [.. failures.Select(failure => Of(failure.Workflow, failure.Sample))];
+
+    private static FailureJson Of(string workflow, FailureSample sample) => new(
+        workflow,
+        sample.Step == "" ? null : sample.Step,
+        sample.Kind,
+        sample.After.Milliseconds,
+        sample.Request,
+        sample.RequestHeaders.Split('\n', StringSplitOptions.RemoveEmptyEntries),
+        sample.Status,
+        sample.Headers.Split('\n', StringSplitOptions.RemoveEmptyEntries),
+        sample.Body,
+        sample.Expected,
+        sample.Actual)
+    {
+        TraceId = sample.TraceId,
+    };
+}

@@ -1,0 +1,199 @@
+using System.Globalization;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results.Measurement;
+
+namespace Hyperscale.Det.Results.Reports;
+
+/// <summary>Notes that help to read a result correctly.</summary>
+internal static class ReportNotes
+{
+    public static IReadOnlyList<string> Of(
+        JobStatus status, IReadOnlyList<WorkflowRun> runs, IReadOnlyList<ThresholdVerdict> thresholds)
+    {
+        var notes = new List<string>();
+        var isLoad = status.Spec.Workflows.Any(workflow => workflow.MakesLoad);
+        if (isLoad && status.State is JobState.Cancelled or JobState.Failed)
+            notes.Add("the result is partial: the job "
+                + (status.IsAborted ? "ended when a threshold was crossed"
+                    : status.State == JobState.Cancelled ? "was cancelled" : "failed"));
+        notes.AddRange(status.Slots.Where(status.IsUnreported).Select(slot => NotReported(status, slot)));
+        notes.AddRange(status.Slots.SelectMany(slot => Moves(status, slot)));
+        foreach (var run in runs.Where(run => run is { Counts: true, Moved: null }))
+        {
+            var makesLoad = status.Spec.Workflows[run.Index].MakesLoad;
+            if (makesLoad && run.Attempts > 1) notes.AddRange(Retries(run));
+            if (makesLoad && run.State == AttemptState.Lost) notes.Add(Loss(run));
+            else if (makesLoad && run.Attempts == 1) notes.AddRange(Unknown(run));
+        }
+
+        notes.AddRange(runs.Where(run => run.Counts).SelectMany(UsedUp).Distinct());
+        if (status.IsTerminal)
+            notes.AddRange(runs.Where(run => run.Counts).GroupBy(run => run.Index - run.Part.Index)
+                .SelectMany(same => UnusedSteps.NotesOn(status.Spec.Workflows[same.Key], [.. same])));
+        notes.AddRange(OfWorkloads(runs));
+        notes.AddRange(ScriptNames.NotesOn(status, runs));
+        notes.AddRange(
+            from run in runs.Where(run => run.Counts)
+            let judging = thresholds.Where(one => (one.Threshold.Workflow ?? run.Workflow) == run.Workflow)
+            from part in run.Parts
+            let effect = GeneratorDelay.EffectOf(part.Stats, judging)
+            where effect is not null
+            group (run, part.Worker, part.Stats.Lag, effect) by run.Workflow into late
+            select Lag([.. late]));
+
+        notes.AddRange(thresholds.Where(IsWithoutConnection).Select(one =>
+            $"threshold {one.Threshold.Described} measured nothing: no request of the load had this phase. "
+            + "Connections made in a setup or a warm-up do not count"));
+        if (runs.Where(run => run.Counts).Sum(run => run.Stats.Traffic?.Resent ?? 0) is > 0 and var resent)
+            notes.Add($"{resent} of the requests were sent a second time, because the server had not taken "
+                + "them; each counts once");
+        notes.AddRange(WithoutTraffic([.. runs.Where(run => run.Counts).Select(run => run.Stats)]));
+        notes.AddRange(status.Spec.Workflows.Where(workflow => workflow.Part.Index == 0)
+            .Where(workflow => workflow.Tool is not null)
+            .Select(workflow => Source(workflow.Name, ToolRules.Of(workflow.Tool!.Tool))));
+        return notes;
+    }
+
+    private static IEnumerable<string> OfWorkloads(IEnumerable<WorkflowRun> runs) =>
+        from run in runs.Where(run => run.Counts)
+        group run.Stats by run.Workflow into told
+        from note in told.Select(stats => stats.Notes).Aggregate(NoteCount.Merge)
+        where note.Text != NoteCount.CutRun || AreMany(note.Count, told)
+        select $"workflow '{told.Key}': {note.Sentence}";
+
+    // The end of a load always cuts some runs. With more than a tenth, later steps get clearly less load.
+    private static bool AreMany(long cutRuns, IEnumerable<RunStats> parts) =>
+        cutRuns > parts.Sum(part => part.Traffic?.Of(Phase.Run).Count ?? 0) / 10;
+
+    private static bool IsWithoutConnection(ThresholdVerdict verdict) => verdict.MeasuredMillionths is null
+        && verdict.Threshold.Phase is Phase.Lookup or Phase.Connecting or Phase.Tls;
+
+    private static IEnumerable<string> UsedUp(WorkflowRun run) =>
+        from part in run.Parts
+        from kind in part.Stats.ErrorKinds
+        where kind.IsAboutRows
+        select $"workflow '{run.Workflow}' ended early: it has used every row of "
+            + kind.Kind[DataSpec.NoRowLeftIn.Length..];
+
+    private static IEnumerable<string> WithoutTraffic(List<RunStats> parts)
+    {
+        var (known, all) = (parts.Sum(part => part.Traffic?.Requests ?? 0), parts.Sum(part => part.Requests));
+        if (known > 0 && known < all)
+            yield return $"phases, statuses, connections and bytes sent cover only {known} of {all} "
+                + "requests; load tools and older releases do not measure them";
+    }
+
+    private static string Source(string workflow, LoadToolTraits tool) =>
+        $"workflow '{workflow}' was measured by {tool.Name}"
+        + (tool.Latencies == "" ? "" : $", {tool.Latencies}");
+
+    private static string NotReported(JobStatus status, SlotStatus slot)
+    {
+        var places = status.Spec.Datacenters;
+        var share = DatacenterShare.Percent(places.MillionthsOf(slot.Part) / 1000 * 1000);
+        return $"{slot.Datacenter} did not report: its requests are not in the result"
+            + (places.IsTotal ? $". It had {share} of the total" : "");
+    }
+
+    private static IEnumerable<string> Moves(JobStatus status, SlotStatus lost)
+    {
+        if (status.HeirOf(lost) is not { } heir) yield break;
+        var what = heir.Datacenter == "" ? "no datacenter has taken its part over"
+            : heir.Datacenter == lost.Datacenter ? "came back in time to go on with its part"
+            : $"{heir.Datacenter} took its part over";
+        yield return $"{lost.Datacenter} was lost, and {what}";
+        foreach (var runs in SlotRuns.Of(status, lost).GroupBy(run => run.Workflow))
+        {
+            var starts = runs.Where(run => !run.Moved!.IsDone).Select(run => run.Moved!.Start).ToList();
+            var (repeated, unknown) = (runs.Sum(run => run.RepeatedRequests), runs.Max(run => run.Unknown));
+            var skipped = starts.Sum(start => start.Skipped);
+            var values = runs.First().Order!.Iterations is null ? "the counter values and rows of " : "";
+            if (starts.Count == 0 && unknown == Duration.Zero) continue;
+            yield return $"workflow '{runs.Key}' of {lost.Datacenter} "
+                + (starts.Count == 0 ? "had completed"
+                    : starts.Min(start => start.Place) is { } place ? $"goes on at {Seconds(place)}"
+                    : "starts again")
+                + (repeated > 0 ? $". The load of {repeated} requests is made a second time" : "")
+                + (skipped > 0 ? $". It skips {values}{skipped} iterations that may have been made" : "")
+                + (unknown > Duration.Zero ? $". Requests of up to {Seconds(unknown)} may be missing" : "");
+        }
+    }
+
+    private static IEnumerable<string> Retries(WorkflowRun run)
+    {
+        var repeated = EarlierAttempt.Repeated(run.Earlier);
+        var hasPlace = run.Earlier.Any(earlier => earlier.IsResumed);
+        if (hasPlace) yield return Resumption(run);
+        if (repeated.Ran > Duration.Zero) yield return Repeat(run, repeated);
+        else if (!hasPlace) yield return SilentRepeat(run);
+        foreach (var note in Unknown(run)) yield return note;
+        if (run.Earlier.Sum(earlier => earlier.Next?.Skipped ?? 0) is > 0 and var skipped)
+            yield return $"{Place(run)} skipped the counter values and unique rows of up to {skipped} "
+                + "iterations, because a lost attempt may have used them";
+    }
+
+    private static IEnumerable<string> Unknown(WorkflowRun run)
+    {
+        if (run.Unknown > Duration.Zero)
+            yield return $"{Place(run)}: up to {Seconds(run.Unknown)} of load are unknown. The target may "
+                + "have got and failed requests that are missing in the result";
+    }
+
+    private static string Resumption(WorkflowRun run)
+    {
+        var gaps = run.Earlier.Aggregate(Duration.Zero, (sum, earlier) => sum + earlier.Gap);
+        var ends = run.Earlier.Select((earlier, i) =>
+            (i == 0 && earlier.Attempt > 1 ? "Attempts 1 to" : "Attempt")
+            + $" {earlier.Attempt} on {earlier.Worker}"
+            + (earlier.IsStartedAgain ? " left no numbers"
+                : earlier.IsResumed ? $", gap of {Seconds(earlier.Gap)}" : "")
+            + $": {earlier.Reason}");
+        var how = run.Earlier.Any(earlier => earlier.IsStartedAgain)
+            || run.Earlier.All(earlier => earlier.Stats.Ran == Duration.Zero)
+            ? "started its load again"
+            : "went on where its load had stopped";
+        var isWhole = run.Earlier.All(earlier => earlier.IsHandedOver && earlier.Stats.IsLast);
+        return $"{Place(run)} took {run.Attempts} attempts and {how}, {Seconds(gaps)} later in all. "
+            + (isWhole ? "" : "Requests after an attempt's last report may be missing. ")
+            + string.Join(". ", ends);
+    }
+
+    private static string Repeat(WorkflowRun run, RunStats repeated) =>
+        $"{Place(run)} took {run.Attempts} attempts and repeated {Seconds(repeated.Ran)} of load. "
+        + string.Concat(run.Earlier.Select(earlier => $"Attempt {earlier.Attempt} ended: {earlier.Reason}. "))
+        + $"The result has {repeated.Requests} requests of earlier attempts; "
+        + "those after their last report may be missing";
+
+    private static string SilentRepeat(WorkflowRun run) =>
+        $"{Place(run)} took {run.Attempts} attempts. The earlier ones ended before their first report: "
+        + "their requests may be missing";
+
+    private static string Loss(WorkflowRun run) =>
+        $"{Place(run)} was lost with {run.Worker}: requests after its last report are missing";
+
+    private static string Lag(
+        List<(WorkflowRun Run, string Worker, LatencyHistogram Lag, string Effect)> late)
+    {
+        var (run, worker, _, effect) = late[0];
+        var who = late.Count == 1
+            ? $"{Place(run)}: the load generator on {worker} was short of CPU. It was"
+            : $"workflow '{run.Workflow}': {late.Count} load generators were short of CPU, such as the one "
+                + $"on {worker}. They were";
+        var count = late.Sum(one => one.Lag.CountAbove(GeneratorDelay.OnTime));
+        var (all, longest) = (late.Sum(one => one.Lag.Count), Milliseconds(late.Max(one => one.Lag.Max)));
+        return $"{who} late in {count} of {all} cases, by up to {longest}; "
+            + $"this can have changed {effect}. Use a lower rate or more workers";
+    }
+
+    private static string Place(WorkflowRun run) => run.Part.Count == 1
+        ? $"workflow '{run.Workflow}' in {run.Datacenter}"
+        : $"part {run.Part.Index + 1} of {run.Part.Count} of workflow '{run.Workflow}' in {run.Datacenter}";
+
+    private static string Seconds(Duration time) =>
+        string.Create(CultureInfo.InvariantCulture, $"{time.Milliseconds / 1000m:0.#} s");
+
+    private static string Milliseconds(Duration time) =>
+        string.Create(CultureInfo.InvariantCulture, $"{time.Nanoseconds / 1_000_000m:0.#} ms");
+}

@@ -1,0 +1,26 @@
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Results.Reports;
+
+/// <summary>Says that a datacenter is silent, and until when load may run there. Null if there is nothing to
+/// say.</summary>
+public static class SilenceText
+{
+    public static string? Of(SlotStatus slot, JobState state) =>
+        Of(slot.Datacenter, slot.SilentFor?.Milliseconds / 1000, slot.LoadUntil, state);
+
+    public static string? Of(string datacenter, long? seconds, WallTime? until, JobState state)
+    {
+        if (seconds is null && until is null) return null;
+        var silence = seconds is { } known
+            ? $"{datacenter} has been silent for {Duration.FromSeconds(known)}"
+            : $"{datacenter} has not confirmed the stop";
+        if (until is not { } end) return $"{silence}; its load has ended by itself";
+        var advice = state is JobState.Accepted or JobState.Running
+            ? ""
+            : ". It stops as soon as a gate reaches it";
+        var time = TimeFormat.TryParse("yyyy-MM-ddTHH:mm:ss.SSSZ")!.Of(end);
+        return $"{silence}; load may still run there until {time}{advice}";
+    }
+}

@@ -1,0 +1,111 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results.Measurement;
+
+namespace Hyperscale.Det.Results.Reports;
+
+/// <summary>The verdict on a threshold.</summary>
+/// <remarks>Comparisons are exact, with integers and fractions. A threshold on something that was not
+/// measured is crossed; otherwise, a target that is down would pass. The numbers of requests and of dropped
+/// requests are always measured, even if they are 0, unless they are about a name that a script lacks.
+/// </remarks>
+/// <param name="MeasuredMillionths">In millionths of the metric's unit, rounded down; null if nothing was
+/// measured.</param>
+public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMillionths, bool IsCrossed)
+{
+    /// <summary>For a completed job without one successful request.</summary>
+    public static readonly ThresholdVerdict NoSuccess = new(
+        new Threshold(ThresholdMetric.Requests, ThresholdOperator.Above, 0, "at least one request succeeds"),
+        MeasuredMillionths: 0, IsCrossed: true);
+
+    /// <param name="runs">Of the whole job.</param>
+    internal static ThresholdVerdict Of(Threshold threshold, JobSpec spec, IEnumerable<WorkflowRun> runs) =>
+        ScriptNames.GapOf(threshold, spec, runs) is null
+            ? Of(threshold, ThresholdScope.Sum(spec, [.. ThresholdScope.Of(threshold, runs)]))
+            : new ThresholdVerdict(threshold, null, IsCrossed: true);
+
+    public static ThresholdVerdict Of(Threshold threshold, ThresholdNumbers numbers)
+    {
+        if (Measure(threshold, numbers) is not { } measured)
+            return new ThresholdVerdict(threshold, null, IsCrossed: true);
+        var order = measured.Numerator.CompareTo(threshold.LimitMillionths * measured.Denominator);
+        var holds = threshold.Operator switch
+        {
+            ThresholdOperator.Below => order < 0,
+            ThresholdOperator.AtMost => order <= 0,
+            ThresholdOperator.Above => order > 0,
+            ThresholdOperator.AtLeast => order >= 0,
+        };
+        return new ThresholdVerdict(threshold, measured.Numerator / measured.Denominator, !holds);
+    }
+
+    /// <summary>The threshold's metric of these latencies; null if there are none, or if it is not about
+    /// latency.</summary>
+    internal static Duration? LatencyOf(Threshold threshold, LatencyHistogram latency) => latency.Count == 0
+        ? null
+        : threshold.Metric switch
+        {
+            ThresholdMetric.P50Ms => latency.Quantile(500_000),
+            ThresholdMetric.P95Ms => latency.Quantile(950_000),
+            ThresholdMetric.P99Ms => latency.Quantile(990_000),
+            ThresholdMetric.PercentileMs => latency.Quantile(threshold.PerMillion),
+            ThresholdMetric.MaxMs => latency.Max,
+            ThresholdMetric.MinMs => latency.Min,
+            ThresholdMetric.AvgMs => latency.Mean,
+            _ => null,
+        };
+
+    /// <summary>The metric in millionths of its unit, as a fraction.</summary>
+    private static (Int128 Numerator, Int128 Denominator)? Measure(
+        Threshold threshold, ThresholdNumbers numbers)
+    {
+        var stats = numbers.Stats;
+        if (threshold.OwnMetric is not null)
+            return stats.Metrics is [{ Values.Count: > 0 } metric] ? Measure(threshold, metric) : null;
+        return threshold.Metric switch
+        {
+            // A nanosecond is a millionth of a millisecond.
+            ThresholdMetric.P50Ms or ThresholdMetric.P95Ms or ThresholdMetric.P99Ms
+                or ThresholdMetric.PercentileMs or ThresholdMetric.MaxMs or ThresholdMetric.MinMs
+                or ThresholdMetric.AvgMs =>
+                LatencyOf(threshold, TimesOf(threshold, stats)) is { } latency
+                    ? (latency.Nanoseconds, Int128.One)
+                    : null,
+            ThresholdMetric.ErrorRate => Share(stats.Errors, stats.Requests),
+            ThresholdMetric.DropRate => Share(stats.Dropped, numbers.Due),
+            ThresholdMetric.CheckRate => Share(
+                stats.Checks.Sum(check => check.Passed),
+                stats.Checks.Sum(check => check.Passed + check.Failed)),
+            ThresholdMetric.Requests => (Millionths(stats.Requests), Int128.One),
+            ThresholdMetric.Dropped => (Millionths(stats.Dropped), Int128.One),
+            ThresholdMetric.Rate => numbers.RateMillionths is { } rate ? (rate, Int128.One) : null,
+            ThresholdMetric.Sum => null,
+        };
+    }
+
+    private static (Int128 Numerator, Int128 Denominator)? Measure(Threshold threshold, ScriptMetric metric)
+    {
+        var sum = (Int128)metric.Thousandths * 1000;
+        return threshold.Metric switch
+        {
+            ThresholdMetric.Requests => (Millionths(metric.Values.Count), Int128.One),
+            ThresholdMetric.Sum or ThresholdMetric.AvgMs when metric.IsSumClamped => null,
+            ThresholdMetric.Sum => (sum, Int128.One),
+            ThresholdMetric.AvgMs => (sum, metric.Values.Count),
+            _ => !metric.IsClamped && LatencyOf(threshold, metric.Values) is { } value
+                ? (value.Nanoseconds, Int128.One)
+                : null,
+        };
+    }
+
+    // The phases of some requests say nothing about the others.
+    private static LatencyHistogram TimesOf(Threshold threshold, RunStats stats) =>
+        threshold.Phase is not { } phase ? stats.Latency
+        : stats.Traffic is { } traffic && traffic.Requests >= stats.Requests ? traffic.Of(phase)
+        : LatencyHistogram.Empty;
+
+    private static (Int128 Numerator, Int128 Denominator)? Share(long part, long all) =>
+        all == 0 ? null : (Millionths(part), all);
+
+    private static Int128 Millionths(long count) => (Int128)count * 1_000_000;
+}

@@ -1,0 +1,75 @@
+using System.Globalization;
+
+namespace Hyperscale.Det.Shell.Cli.JobFiles.Import;
+
+/// <summary>A request of a HAR file and its answer. Fields that begin with _ are the browsers' own.</summary>
+internal sealed class HarEntry
+{
+    private static readonly string[] StaticTypes =
+        ["image/", "font/", "audio/", "video/", "text/css", "text/javascript", "application/javascript",
+            "application/x-javascript", "application/font", "application/wasm"];
+
+    private static readonly string[] StaticEndings =
+        [".css", ".js", ".mjs", ".map", ".png", ".jpg", ".jpeg", ".gif", ".svg", ".ico", ".webp", ".avif",
+            ".woff", ".woff2", ".ttf", ".mp4", ".webm"];
+
+    private readonly HarValue _entry;
+
+    /// <param name="before">The start of the entry before it, in case it does not tell its own.</param>
+    public HarEntry(HarValue entry, DateTimeOffset before)
+    {
+        _entry = entry;
+        Start = DateTimeOffset.TryParse(
+            entry["startedDateTime"].Text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal,
+            out var start) ? start : before;
+        var url = Request["url"].Text ?? "";
+        var isSocket = url.StartsWith("ws", StringComparison.OrdinalIgnoreCase);
+        Url = RecordedUrl.Parse(isSocket ? $"http{url[2..]}" : url);
+        IsWebSocket = isSocket || Status == 101;
+    }
+
+    public DateTimeOffset Start { get; }
+
+    /// <summary>For a WebSocket, that of its handshake. Null if it is not for a server.</summary>
+    public RecordedUrl? Url { get; }
+
+    public bool IsWebSocket { get; }
+
+    public HarValue Request => _entry["request"];
+
+    public HarValue Response => _entry["response"];
+
+    public HarValue Messages => _entry["_webSocketMessages"];
+
+    public string Method => Request["method"].Text is { Length: > 0 } method ? method : "GET";
+
+    /// <summary>0 without an answer.</summary>
+    public int Status => Response["status"].Number is >= 100 and <= 599 and var status ? (int)status : 0;
+
+    public bool IsRedirect => Status is >= 300 and <= 399 and not 304;
+
+    public bool IsEventStream => Type.StartsWith("text/event-stream", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>How long the user waited for it. Nobody waits for a stream to end.</summary>
+    public TimeSpan Time => IsWebSocket || IsEventStream
+        ? TimeSpan.Zero
+        : TimeSpan.FromMilliseconds(Math.Clamp(_entry["time"].Number ?? 0, 0, TimeSpan.MillisecondsPerHour));
+
+    /// <summary>Whether it took more than half of a request's usual timeout.</summary>
+    public bool IsSlow => Time > TimeSpan.FromSeconds(5);
+
+    /// <summary>Whether the browser answered it by itself, so that no server got it.</summary>
+    public bool IsCached => Status != 304 && (
+        _entry["_fromCache"].Text is not (null or "" or "false")
+        || _entry["_fetchType"].Text is "Memory Cache" or "Disk Cache" or "Service Worker"
+        || Response["_fetchedViaServiceWorker"].Text == "true"
+        || Response["headers"].Pairs.Any(pair => RecordedRequest.Is(pair.Name, "Non-Authoritative-Reason"))
+        || (Response["bodySize"].Number <= 0 && Response["content"]["size"].Number > 0
+            && Response["_transferSize"].Number == 0));
+
+    public bool IsStatic => Method is "GET" or "HEAD" && (
+        StaticTypes.Any(known => Type.StartsWith(known, StringComparison.OrdinalIgnoreCase))
+        || StaticEndings.Contains(Path.GetExtension(Url!.Path).ToLowerInvariant()));
+
+    private string Type => Response["content"]["mimeType"].Text ?? "";
+}

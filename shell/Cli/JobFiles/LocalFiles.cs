@@ -1,0 +1,143 @@
+using System.Security.Cryptography;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using Hyperscale.Det.Foundations.Files;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.JobFile.Json;
+using Hyperscale.Det.Kernel.Declarations;
+using Hyperscale.Det.Shell.Platform;
+
+namespace Hyperscale.Det.Shell.Cli.JobFiles;
+
+/// <summary>A file on this machine that travels with a job.</summary>
+internal sealed record LocalFile(JobFileRef Description, string Path)
+{
+    public bool IsScriptWithCarriageReturns { get; init; }
+}
+
+/// <summary>The files beside a job file that the job uses.</summary>
+internal sealed class LocalFiles(string folder)
+{
+    private const int Megabyte = 1024 * 1024;
+
+    public IReadOnlyList<LocalFile> Found { get; private set; } = [];
+
+    /// <summary>Looks at the files; reports those that are missing or too large.</summary>
+    public void Read(IReadOnlyList<JobFileUse> uses, List<JobFault> faults)
+    {
+        if (uses.Count > 0 && CryptoLibrary.Fault is { } lack)
+        {
+            faults.Add(new JobFault("$", $"uses files, but {lack}"));
+            return;
+        }
+
+        var found = new List<LocalFile>();
+        foreach (var use in uses)
+        {
+            var path = Path.Combine(folder, use.Name);
+            if (Describe(use.Name, path, out var fault) is { } file) found.Add(file);
+            else faults.Add(new JobFault(use.Path, fault));
+        }
+
+        Found = found;
+        var bytes = found.Sum(file => file.Description.Bytes);
+        if (uses.Count > FileLimits.FilesMax)
+            faults.Add(new JobFault(
+                "$", $"uses {uses.Count} files; at most {FileLimits.FilesMax} are allowed"));
+        if (bytes > FileLimits.JobBytesMax)
+            faults.Add(new JobFault(
+                "$",
+                $"uses files of {Size(bytes)} together; at most {Size(FileLimits.JobBytesMax)} are allowed"));
+    }
+
+    /// <summary>Habits of Windows that make commands fail elsewhere, with a message that hides why.</summary>
+    /// <param name="words">Of all commands of the job.</param>
+    public IEnumerable<JobNote> NotesFor(IReadOnlyList<string> words)
+    {
+        // A load tool reads its script itself.
+        foreach (var file in Found.Where(file => words.Count > 0 && file.IsScriptWithCarriageReturns))
+            yield return new JobNote(
+                "$",
+                $"the script {file.Description.Name} has Windows line endings (CRLF), so Linux and macOS "
+                    + "cannot run it; save it with LF");
+        foreach (var word in words.Distinct().Where(word => word.Contains('\\', StringComparison.Ordinal)))
+        {
+            if (Found.Any(file => file.Description.Name == JobFileName.Of(word)))
+                yield return new JobNote(
+                    "$", $"a command has {word}, which only Windows finds; write {word.Replace('\\', '/')}");
+        }
+    }
+
+    /// <summary>The job file with its files described.</summary>
+    /// <param name="described">Those that it describes itself.</param>
+    public ReadOnlyMemory<byte> DescribeIn(ReadOnlyMemory<byte> job, IReadOnlyList<JobFileRef> described)
+    {
+        using var document = JsonDocument.Parse(job);
+        using var buffer = new MemoryStream();
+        using (var writer = new Utf8JsonWriter(
+            buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
+        {
+            writer.WriteStartObject();
+            foreach (var field in document.RootElement.EnumerateObject())
+                if (field.Name != "files") field.WriteTo(writer);
+            writer.WritePropertyName("files");
+            BlockWriter.Write(writer, described.Concat(Found.Select(local => local.Description)));
+            writer.WriteEndObject();
+        }
+
+        return buffer.ToArray();
+    }
+
+    private static LocalFile? Describe(string name, string path, out string fault)
+    {
+        fault = "";
+        try
+        {
+            // Others may write to it meanwhile: the length and the hash are of the same bytes.
+            var length = new FileInfo(path).Length;
+            if (length <= FileLimits.BytesMax)
+            {
+                var bytes = File.ReadAllBytes(path);
+                var hash = Convert.ToHexStringLower(SHA256.HashData(bytes));
+                return new LocalFile(new JobFileRef(name, hash, bytes.Length), path)
+                {
+                    IsScriptWithCarriageReturns = IsScript(name, bytes)
+                        && bytes.AsSpan(0, bytes.AsSpan().IndexOf((byte)'\n') + 1).EndsWith("\r\n"u8),
+                };
+            }
+
+            fault = $"names {path}, which has {Size(length)}; at most {Size(FileLimits.BytesMax)} are "
+                + "allowed";
+        }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            fault = $"names {path}, which does not exist; {OtherCase(path)}";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            fault = $"names {path}, which cannot be read: {e.Message}";
+        }
+
+        return null;
+    }
+
+    private static bool IsScript(string name, ReadOnlySpan<byte> bytes) =>
+        bytes.StartsWith("#!"u8) || name.EndsWith(".sh", StringComparison.OrdinalIgnoreCase);
+
+    // Other systems do not tell the case of letters apart.
+    private static string OtherCase(string path)
+    {
+        var folder = new DirectoryInfo(Path.GetDirectoryName(path)!);
+        var like = folder.Exists
+            ? folder.EnumerateFiles().FirstOrDefault(file =>
+                file.Name.Equals(Path.GetFileName(path), StringComparison.OrdinalIgnoreCase))
+            : null;
+        return like is null
+            ? "files are looked for in the folder of the job file"
+            : $"there is {like.Name}, and letter case counts";
+    }
+
+    private static string Size(long bytes) => bytes >= Megabyte
+        ? FormattableString.Invariant($"{bytes / (double)Megabyte:0.#} MiB")
+        : FormattableString.Invariant($"{bytes} bytes");
+}

@@ -1,0 +1,139 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.JobFile;
+using Hyperscale.Det.Jobs.JobFile.Json;
+using Hyperscale.Det.Shell.Cli.Terminal;
+using Hyperscale.Det.Shell.Load.Generator.Queries;
+
+namespace Hyperscale.Det.Shell.Cli.JobFiles;
+
+/// <summary>A job file on the disk.</summary>
+internal sealed class LocalJob
+{
+    private const string StandIn = "http://target.invalid";
+
+    private readonly List<JobUrlUse> _urls = [];
+    private readonly string _file;
+    private readonly bool _isScaled;
+    private readonly JobText _text;
+    private readonly LocalFiles _local;
+
+    // The job with the values of --var and of the environment, and what is wrong with these.
+    private readonly ReadOnlyMemory<byte> _filled;
+    private readonly List<JobFault> _unfilled = [];
+
+    private LocalJob(string file, byte[] saved, IReadOnlyList<(string, string)> variables, string? scale)
+    {
+        (_file, _isScaled) = (file, scale is not null);
+        _text = JobText.Of(file, saved);
+        var values = new ClientValues(variables, Environment.GetEnvironmentVariable);
+        _filled = new ClientFields(scale, Beside).Fill(values.Fill(_text.Json, _unfilled));
+        // The workloads of 'run' inherit our environment, and a command can print it.
+        foreach (var name in values.SecretSources) Environment.SetEnvironmentVariable(name, null);
+        Bytes = JsonText.Plain(_filled);
+        _local = new LocalFiles(Path.GetDirectoryName(Path.GetFullPath(file))!);
+    }
+
+    /// <summary>The job in UTF-8 and without comments, as gates of any version read it. Once it was read, it
+    /// describes its files.</summary>
+    public ReadOnlyMemory<byte> Bytes { get; private set; }
+
+    /// <summary>The files that travel with the job, once it was read.</summary>
+    public IReadOnlyList<LocalFile> Files => _local.Found;
+
+    /// <summary>The URLs that the job sends load to, once it was read. One whose host is not known yet is
+    /// missing.</summary>
+    public IEnumerable<JobUrlUse> Urls =>
+        _urls.Where(use => !use.Url.StartsWith(StandIn, StringComparison.Ordinal));
+
+    /// <summary>Whether the job uses <c>${TARGET}</c>.</summary>
+    public bool NeedsTarget => Bytes.Span.IndexOf("${TARGET}"u8) >= 0;
+
+    /// <summary>Takes the job's secrets out of the environment of this process, so open a job only
+    /// once.</summary>
+    /// <param name="variables">Of <c>--var</c>.</param>
+    /// <exception cref="CliException">The file cannot be read.</exception>
+    public static LocalJob Open(
+        string file, IReadOnlyList<(string Name, string Value)>? variables = null, string? scale = null)
+    {
+        if (Directory.Exists(file))
+            throw new CliException(ExitCode.Usage, $"{file}: is a folder; name the job file in it");
+        try
+        {
+            var length = new FileInfo(file).Length;
+            if (length > JobLimits.SpecBytesMax)
+                throw new CliException(
+                    ExitCode.Usage,
+                    $"{file}: is too large: {length} bytes; at most {JobLimits.SpecBytesMax} are allowed");
+            return new LocalJob(file, File.ReadAllBytes(file), variables ?? [], scale);
+        }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            throw new CliException(
+                ExitCode.Usage, $"{file}: does not exist; 'hyperscale new' writes a first job file");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new CliException(ExitCode.Usage, $"{file}: cannot be read: {e.Message}");
+        }
+    }
+
+    /// <summary>Reads the job with <c>${TARGET}</c> replaced.</summary>
+    /// <exception cref="CliException">Names every fault of the job.</exception>
+    public JobSpec Read(string? target, CliContext context)
+    {
+        var faults = new List<JobFault>();
+        var notes = new List<JobNote>();
+        var spec = Parse(target, faults, notes);
+        foreach (var note in notes) context.WriteError(Told(note.Path, note.Message));
+        return spec ?? throw new CliException(
+            ExitCode.Usage, [.. faults.Select(fault => Told(fault.Path, fault.Message))]);
+    }
+
+    /// <summary>Reads the job; a missing target is allowed.</summary>
+    /// <exception cref="CliException">Names every fault of the job.</exception>
+    public JobSpec CheckOrThrow(string? target)
+    {
+        var faults = new List<JobFault>();
+        return Check(target, faults, []) ?? throw new CliException(
+            ExitCode.Usage, [.. faults.Select(fault => Told(fault.Path, fault.Message))]);
+    }
+
+    /// <summary>A message with the file, the JSON path and the line it is about.</summary>
+    public string Told(string path, string message) => _isScaled && path == "$.scale"
+        ? $"--scale {message}"
+        : $"{_file}: {path}: {message}"
+            + (JsonLines.LineOf(_text.Json, path) is { } line ? $" (line {line})" : "");
+
+    /// <summary>Reads the job and collects all errors and notes. A missing target is not an error.</summary>
+    public JobSpec? Check(string? target, List<JobFault> faults, List<JobNote> notes) =>
+        Parse(target ?? (NeedsTarget ? StandIn : null), faults, notes);
+
+    private byte[]? Beside(string name) =>
+        new FileInfo(Path.Combine(Path.GetDirectoryName(Path.GetFullPath(_file))!, name))
+            is { Exists: true, Length: <= JobLimits.SpecBytesMax } found
+            ? File.ReadAllBytes(found.FullName)
+            : null;
+
+    private JobSpec? Parse(string? target, List<JobFault> faults, List<JobNote> notes)
+    {
+        if (_text.Fault is not null)
+        {
+            faults.Add(new JobFault("$", _text.Fault));
+            return null;
+        }
+
+        var uses = new List<JobFileUse>();
+        _urls.Clear();
+        faults.AddRange(_unfilled);
+        var spec = JobSpecReader.Read(_filled, target, faults, notes, uses, _urls, new AnswerQueries());
+        // What the job describes itself is not read here: the gates have it.
+        var described = spec?.Files ?? [];
+        _local.Read([.. uses.Where(use => described.All(file => file.Name != use.Name))], faults);
+        if (faults.Count == 0 && spec is not null) DataFileCheck.Read(spec, _local.Found, faults, notes);
+        if (faults.Count == 0 && spec is not null) TlsFileCheck.Read(spec, _local.Found, faults, notes);
+        if (faults.Count > 0 || spec is null) return null;
+        notes.AddRange(_local.NotesFor([.. spec.Workflows.SelectMany(one => one.Exec?.Command ?? [])]));
+        if (_local.Found.Count > 0) Bytes = _local.DescribeIn(Bytes, described);
+        return spec;
+    }
+}

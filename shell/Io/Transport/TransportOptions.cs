@@ -1,0 +1,50 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+
+namespace Hyperscale.Det.Shell.Io.Transport;
+
+/// <summary>Bounds of a node's connections.</summary>
+/// <param name="QueueMessagesMax">Messages that may wait for one peer.</param>
+/// <param name="QueueBytesMax">Bytes that may wait for one peer; one message fits, however large.</param>
+/// <param name="SessionsMax">Connections that peers may hold open here at once.</param>
+/// <param name="HandshakeWithin">From the start of a connection to the peer's hello.</param>
+/// <param name="StallMax">How long a peer may take to read one part of what is sent.</param>
+/// <param name="WorkerLease">How long a worker goes on without a manager. Connections are replaced well
+/// within it.</param>
+/// <param name="KeepMax">How long messages wait for a peer that cannot be reached; nodes send again what is
+/// older and still matters.</param>
+/// <param name="FlushWithin">How long a stop may go on sending what is queued.</param>
+public sealed record TransportOptions(
+    int QueueMessagesMax,
+    int QueueBytesMax,
+    int SessionsMax,
+    TimeSpan HandshakeWithin,
+    TimeSpan StallMax,
+    Duration WorkerLease,
+    TimeSpan BackoffMin,
+    TimeSpan BackoffMax,
+    TimeSpan KeepMax,
+    TimeSpan FlushWithin)
+{
+    public static readonly TransportOptions Default = new(
+        QueueMessagesMax: 16_384,
+        QueueBytesMax: 32 * 1024 * 1024,
+        SessionsMax: 16_384,
+        HandshakeWithin: TimeSpan.FromSeconds(5),
+        StallMax: TimeSpan.FromSeconds(10),
+        WorkerLease: ManagerConfig.Default.LeaseTerm,
+        BackoffMin: TimeSpan.FromMilliseconds(100),
+        BackoffMax: SilenceOf(ManagerConfig.Default.LeaseTerm),
+        KeepMax: TimeSpan.FromSeconds(2),
+        FlushWithin: TimeSpan.FromSeconds(1));
+
+    /// <summary>Whether all peers are at 127.0.0.1. Then no port is open to the network, so a laptop's
+    /// firewall asks nothing.</summary>
+    public bool IsLocal { get; init; }
+
+    /// <inheritdoc cref="LinkTimes.SilenceMax"/>
+    public TimeSpan SilenceMax => SilenceOf(WorkerLease);
+
+    private static TimeSpan SilenceOf(Duration lease) =>
+        TimeSpan.FromMilliseconds(LinkTimes.SilenceMax(lease).Milliseconds);
+}

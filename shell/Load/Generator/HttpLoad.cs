@@ -1,0 +1,126 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Security.Cryptography;
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Jobs.JobFile;
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Targets;
+using Hyperscale.Det.Load;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Load.Generator.Loop;
+using Hyperscale.Det.Shell.Load.Generator.Sockets;
+using Hyperscale.Det.Shell.Load.Generator.Steps;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
+
+namespace Hyperscale.Det.Shell.Load.Generator;
+
+/// <summary>Generates the load of one http workload: a <see cref="LoadMachine"/> on each of its loops.
+/// </summary>
+/// <remarks>At the end of the duration no request starts any more and those under way are awaited, so that
+/// each request sent is counted exactly once. Stopping cuts off those under way, as does the end of the
+/// lease.</remarks>
+internal sealed class HttpLoad : IDisposable
+{
+    private readonly ILoadHost _host;
+    private readonly SharedLoad _load;
+    private readonly Origins _origins;
+    private readonly ShownRequests _shown;
+    private readonly LoadLoop[] _loops;
+    private readonly LoopThread[] _threads;
+
+    /// <exception cref="InvalidDataException">A file did not come, or is not what the job says.</exception>
+    private HttpLoad(
+        HttpOrder order, ScenarioSpec scenario, HttpProxy? proxy, ILoadHost host, Action<SeenRequest>? onEach,
+        StandIn? standIn)
+    {
+        var files = new WorkloadFiles(host, order.FilesDirectory);
+        _host = host;
+        _load = new SharedLoad(
+            order.ToLoad(scenario) with { IsOnce = onEach is not null },
+            table => DataTable.Read(table.Data.File, files.Read(table.Data.File)).RowsFor(table),
+            () => new AtomicCount());
+        var tls = standIn?.Tls ?? (scenario.Tls is null
+            ? TlsSettings.Default
+            : new TlsSettings(scenario.Tls, files.PathOf).Load());
+        _origins = new Origins(
+            host, tls, () => Array.ForEach(_loops ?? [], loop => loop.Queue.Wake()), standIn?.LookUp,
+            AllowedFor(order), proxy, firstTurn: _load.Order.Place.NumberOf(_load.Order.Place.Part));
+        _shown = new ShownRequests(scenario, onEach);
+
+        var loops = host.LoopsFor(_load.Order.LoopsWanted);
+        _loops = [.. Enumerable.Range(0, loops).Select(index =>
+            new LoadLoop(_origins, _load, index, loops, StepRequests.Of(_load.Order, files.Read), _shown))];
+        _threads = Array.ConvertAll(_loops, loop => new LoopThread(loop));
+    }
+
+    /// <summary>Why the load is a failure, by its last <see cref="Snapshot"/>; null if it is none.</summary>
+    public string? Fault { get; private set; }
+
+    public IReadOnlyList<LoadLoop> Loops => _loops;
+
+    /// <param name="onEach">Makes it one run of one user, and gets each of its requests.</param>
+    public static bool TryCreate(
+        HttpOrder order,
+        ILoadHost host,
+        [NotNullWhen(true)] out HttpLoad? load,
+        [NotNullWhen(false)] out string? fault,
+        Action<SeenRequest>? onEach = null,
+        StandIn? standIn = null)
+    {
+        load = null;
+        var scenario = standIn?.Scenario ?? order.ToScenario();
+        var proxy = ProxyReader.Of(scenario, out fault);
+        if (order.Workflow is { Scenario: null, Http: { } plain }) fault = PlainRequest.FaultOf(plain);
+        if (fault is not null) return false;
+
+        try
+        {
+            load = new HttpLoad(order, scenario, proxy, host, onEach, standIn);
+            return true;
+        }
+        catch (Exception e) when (e is InvalidDataException or CryptographicException)
+        {
+            fault = e.Message;
+            return false;
+        }
+    }
+
+    /// <summary>Starts the clock. From now on each of the <see cref="Loops"/> needs its turns.</summary>
+    public void Begin(WorkloadLease? lease = null, RampHold? hold = null)
+    {
+        var (now, wall) = (_host.Nanoseconds, _host.Wall);
+        foreach (var loop in _loops) loop.Begin(now, wall, lease, hold);
+    }
+
+    /// <summary>Cuts off what is under way and ends the load; from any thread.</summary>
+    public void Stop() => Array.ForEach(_loops, loop => loop.Stop());
+
+    /// <summary>Runs the whole load, with a thread for each loop.</summary>
+    public async Task RunAsync(CancellationToken stopping, WorkloadLease? lease = null, RampHold? hold = null)
+    {
+        Begin(lease, hold);
+        using var onStop = stopping.Register(Stop);
+        await Task.WhenAll(Array.ConvertAll(_threads, thread => thread.RunAsync()));
+    }
+
+    /// <summary>What was measured so far; what it tells as recent is not recent any more.</summary>
+    /// <param name="isLast">Whether the load has ended.</param>
+    public MeasuredLoad Snapshot(bool isLast = false)
+    {
+        var (numbers, recent) = (Array.ConvertAll(_threads, thread => thread.Numbers()), new TDigest());
+        foreach (var one in numbers) recent.Merge(one.Meter.Recent);
+        Fault = SharedLoad.FaultOf(numbers);
+        var stats = _load.Sum(numbers) with { Failures = _shown.Samples(), IsLast = isLast };
+        return new MeasuredLoad(stats, LatencyDigest.Of(recent));
+    }
+
+    public void Dispose()
+    {
+        _origins.Dispose();
+        foreach (var loop in _loops) loop.Dispose();
+    }
+
+    // The worker has read the same entries.
+    private static AllowedTargets? AllowedFor(HttpOrder order) => order.AllowedTargets is { } entries
+        ? AllowedTargets.TryParse(entries, out var wrong) ?? throw new InvalidDataException(wrong)
+        : null;
+}

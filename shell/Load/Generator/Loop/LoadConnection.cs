@@ -1,0 +1,51 @@
+using Hyperscale.Det.Shell.Load.Generator.Http;
+using Hyperscale.Det.Shell.Load.Generator.Sockets;
+
+namespace Hyperscale.Det.Shell.Load.Generator.Loop;
+
+/// <summary>Sends one request after another to a server, and tells its user how each ended.</summary>
+/// <remarks>Only the thread of its <see cref="LoadLoop"/> uses it.</remarks>
+internal abstract class LoadConnection : IDisposable
+{
+    /// <param name="number">Unique among the connections of its loop.</param>
+    protected LoadConnection(Origin origin, int number)
+    {
+        (Origin, Number) = (origin, number);
+        Waiting = new LinkedListNode<LoadConnection>(this);
+    }
+
+    public int Number { get; }
+
+    public Origin Origin { get; }
+
+    /// <summary>Its place among those that wait for an answer.</summary>
+    public LinkedListNode<LoadConnection> Waiting { get; }
+
+    /// <summary>Whether its next request may need no new connection.</summary>
+    public abstract bool IsOpen { get; }
+
+    /// <summary>When the request under way has taken too long.</summary>
+    public long Deadline { get; protected set; }
+
+    /// <summary>The deadline without the time that a new connection has waited for the loop.</summary>
+    protected abstract long FairDeadline { get; }
+
+    /// <summary>Moves the deadline by the loop's own delay; false if there was none.</summary>
+    public bool TryExtend()
+    {
+        var isShort = Deadline < FairDeadline;
+        if (isShort) Deadline = FairDeadline;
+        return isShort;
+    }
+
+    /// <summary>Sends the next request.</summary>
+    public abstract void Send(OutgoingRequest request, long now);
+
+    /// <summary>Ends a request that took too long.</summary>
+    public abstract void TimeOut(long now);
+
+    /// <summary>Ends a request that is not waited for any more.</summary>
+    public abstract void Stop();
+
+    public abstract void Dispose();
+}

@@ -1,0 +1,278 @@
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Load;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Load.Generator.Queries;
+using Hyperscale.Det.Shell.Load.Generator.Sockets;
+using Hyperscale.Det.Shell.Load.Generator.Steps;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
+using Hyperscale.Det.Shell.Platform.Ports;
+
+namespace Hyperscale.Det.Shell.Load.Generator.Loop;
+
+/// <summary>Runs one <see cref="LoadMachine"/>: sends its requests and reads the answers over many
+/// connections, and never waits for one of them.</summary>
+internal sealed class LoadLoop : IDisposable
+{
+    // One read takes an answer of 100 kB, also with TLS.
+    private const int BufferBytes = 160 * 1024;
+    private const long ProbeKey = 0;
+
+    // Before more are sent, the answers that came meanwhile are read.
+    private const int TicksPerTurnMax = 32;
+
+    private readonly LoadMachine _machine;
+    private readonly Outbox<LoadEffect> _effects = new();
+    private readonly ShownRequests _shown;
+
+    // By the numbers of their users.
+    private readonly List<UserAgent?> _agents = [];
+    private readonly List<LoadConnection> _connections = [];
+    private readonly DeadlineQueue<LoadConnection> _waiting = new(connection => connection.Deadline);
+
+    // For addresses that do not answer.
+    private readonly DeadlineQueue<Link> _connecting = new(link => link.ConnectDeadline);
+
+    // By number; null where a number is free.
+    private readonly List<Link?> _links = [];
+    private readonly Stack<int> _freeLinks = new();
+
+    private readonly LagProbe _probe;
+    private readonly bool _needsWall;
+    private Http2Pool? _http2;
+    private WorkloadLease? _lease;
+    private RampHold? _hold;
+
+    // All that had come by then is read, so only earlier deadlines have passed.
+    private long _polled;
+
+    // When the current round through all sockets began, and how many events it can still take.
+    private long _roundBegan;
+    private int _roundLeft;
+    private int _addresses;
+    private int _sockets;
+    private bool _isPerforming;
+    private volatile bool _isStopping;
+
+    /// <param name="index">Among the <paramref name="loops"/> of the load.</param>
+    /// <param name="requests">Of each step, only for this loop.</param>
+    public LoadLoop(
+        Origins origins, SharedLoad load, int index, int loops, StepRequest[] requests, ShownRequests shown)
+    {
+        (Origins, Requests, _shown) = (origins, requests, shown);
+        (Host, Sockets) = (origins.Host, origins.Host.Sockets);
+        var scenario = load.Program.Scenario;
+        var parts = new AnswerParts(AnswerQueries.ReadyFor(scenario.Steps)).ReadyFor(scenario.Steps);
+        _machine = new LoadMachine(load, index, loops, parts, _effects, new Duration(Sockets.TimerSlack));
+        (Http2Options, ShowsAll) = (Http2Options.Of(scenario), load.Order.IsOnce);
+        Sources = new SourceAddresses(Sockets, scenario.SourceAddresses, index, _machine.OnNote);
+        _needsWall = scenario.NeedsTime;
+        (_probe, Queue) = (new LagProbe(Host), Sockets.NewQueue());
+    }
+
+    public IEventQueue Queue { get; }
+
+    /// <summary>What was received last, whoever received it.</summary>
+    public byte[] Buffer { get; } = GC.AllocateUninitializedArray<byte>(BufferBytes, pinned: true);
+
+    public ILoadHost Host { get; }
+
+    public ISockets Sockets { get; }
+
+    public SourceAddresses Sources { get; }
+
+    /// <summary>Reads the monotonic clock.</summary>
+    public long Now => Host.Nanoseconds;
+
+    public Origins Origins { get; }
+
+    public TlsSettings Tls => Origins.Tls;
+
+    /// <summary>By the index of a step.</summary>
+    public StepRequest[] Requests { get; }
+
+    /// <summary>Null for HTTP/1.1.</summary>
+    public Http2Options? Http2Options { get; }
+
+    public Http2Pool Http2 => _http2 ??= new Http2Pool(this);
+
+    /// <summary>Whether every request is shown, and all of it.</summary>
+    public bool ShowsAll { get; }
+
+    public void Begin(long now, WallTime wall, WorkloadLease? lease, RampHold? hold)
+    {
+        (_polled, _lease, _hold) = (now, lease, hold);
+        _machine.Begin(new Instant(now), wall);
+        Queue.Watch(_probe.Descriptor, DescriptorEvents.Readable, ProbeKey);
+        _probe.Begin();
+    }
+
+    /// <summary>Does what is due. Returns until when it wants to <see cref="Wait"/>; null once the load is
+    /// over and every request has ended.</summary>
+    public long? Prepare()
+    {
+        if (_isStopping || _lease?.IsOver == true) StopAll();
+        if (_hold is not null) _machine.Hold(_hold.IsOn, new Instant(_polled));
+        if (Origins.Version != _addresses) OnAddresses();
+        while (_waiting.First is { } oldest && oldest.Deadline <= _polled)
+        {
+            if (oldest.TryExtend()) _waiting.Postpone(oldest.Waiting);
+            else oldest.TimeOut(_polled);
+        }
+
+        while (_connecting.First is { } slow && slow.ConnectDeadline <= _polled) slow.MoveOn(_polled);
+        Tick();
+        _http2?.Flush();
+
+        var next = _machine.NextDeadline.Nanoseconds;
+        if (_waiting.First is { } waiting) return Math.Min(next, waiting.Deadline);
+        if (!_machine.IsOver) return next;
+        _machine.End(new Instant(Now));
+        return null;
+    }
+
+    /// <summary>Waits for events, at most until an instant, and handles them.</summary>
+    public void Wait(long until)
+    {
+        var began = Now;
+        var count = Queue.Wait(until, began);
+        NotePoll(began, count);
+        // Whatever the events tell of had happened by now, however long it takes to read it all.
+        var now = Now;
+        // Nothing goes on that slept past its lease; the probe ends each wait soon enough to see it end.
+        if (_lease?.IsOver == true) return;
+        for (var i = 0; i < count; i++) Handle(Queue[i], now);
+    }
+
+    /// <summary>Cuts off what is under way and ends the run; from any thread.</summary>
+    public void Stop()
+    {
+        _isStopping = true;
+        Queue.Wake();
+    }
+
+    /// <inheritdoc cref="LoadMachine.Numbers"/>
+    public LoadNumbers Numbers() => _machine.Numbers(new Instant(Now));
+
+    /// <summary>Does what the machine has asked for. What fails at once asks for more, which the outermost
+    /// call does.</summary>
+    public void Perform()
+    {
+        if (_effects.Count == 0 || _isPerforming) return;
+        _isPerforming = true;
+        for (var i = 0; i < _effects.Count; i++) AgentOf(_effects[i].User).Perform(_effects[i]);
+        _effects.Clear();
+        _isPerforming = false;
+    }
+
+    /// <inheritdoc cref="ShownRequests.Take"/>
+    public void Show(SeenRequest seen, Duration after) => _shown.Take(seen, after);
+
+    /// <summary>Null if the load has connections to too many hosts.</summary>
+    /// <param name="http2">Null for HTTP/1.1.</param>
+    /// <param name="replaced">Is closed, and the new one gets its number.</param>
+    public LoadConnection? AddConnection(
+        Origin origin, UserAgent user, Http2Options? http2 = null, LoadConnection? replaced = null)
+    {
+        if (Origins.AddressesOf(origin) is not { } addresses) return null;
+        var number = replaced?.Number ?? _connections.Count;
+        // Only TLS lets a server choose.
+        LoadConnection connection = http2 is null || (http2.MayFallBack && !origin.IsTls)
+            ? new SocketConnection(this, origin, addresses, number, user)
+            : Http2.Connect(origin, addresses, http2, number, user);
+        replaced?.Dispose();
+        if (replaced is null) _connections.Add(connection);
+        else _connections[number] = connection;
+        return connection;
+    }
+
+    /// <summary>Returns the number of a new link.</summary>
+    public int Add(Link link)
+    {
+        if (_freeLinks.TryPop(out var number))
+        {
+            _links[number] = link;
+            return number;
+        }
+
+        _links.Add(link);
+        return _links.Count - 1;
+    }
+
+    public void Remove(Link link)
+    {
+        if (_links[link.Number] != link) return;
+        _links[link.Number] = null;
+        _freeLinks.Push(link.Number);
+    }
+
+    /// <summary>Watches a new socket of a link; the key that its events have.</summary>
+    public long Watch(Link link, int socket, DescriptorEvents events)
+    {
+        // Events of the socket before it may still be to come.
+        var key = ((long)++_sockets << 32) | (uint)link.Number;
+        Queue.Watch(socket, events, key);
+        return key;
+    }
+
+    /// <summary>A request of the connection is under way from now on.</summary>
+    public void Await(LoadConnection connection, long timeout) => _waiting.Add(connection.Waiting, timeout);
+
+    /// <summary>The link waits for an address to answer, until its
+    /// <see cref="Link.ConnectDeadline"/>.</summary>
+    public void AwaitConnect(Link link, long length) => _connecting.Add(link.Connecting, length);
+
+    public void Dispose()
+    {
+        foreach (var connection in _connections) connection.Dispose();
+        _probe.Dispose();
+        Queue.Dispose();
+    }
+
+    private void Handle((long Key, DescriptorEvents Events) told, long now)
+    {
+        var (key, events) = told;
+        if (key == ProbeKey) _probe.Read(_machine, now);
+        // The lower half is the link's number.
+        else if (key > 0) _links[(int)(key & int.MaxValue)]?.Handle(key, events, now);
+    }
+
+    private void OnAddresses()
+    {
+        _addresses = Origins.Version;
+        // Its owner can add links when one fails.
+        for (var i = 0; i < _links.Count; i++)
+            if (_links[i] is { IsLookingUp: true } link) link.LookUp();
+    }
+
+    private void StopAll()
+    {
+        _machine.Stop(new Instant(Now));
+        while (_waiting.First is { } first) first.Stop();
+    }
+
+    // One wait tells only so many events, in turn. So a socket is read after as many as there are sockets.
+    private void NotePoll(long began, int count)
+    {
+        if (_roundLeft <= 0) (_roundBegan, _roundLeft) = (began, _links.Count + 1);
+        _roundLeft = count == 0 ? 0 : _roundLeft - count;
+        if (_roundLeft <= 0) _polled = count == 0 ? began : _roundBegan;
+    }
+
+    private void Tick()
+    {
+        for (var ticks = 0; ticks < TicksPerTurnMax; ticks++)
+        {
+            var now = new Instant(Now);
+            var verdict = _machine.Tick(now, _needsWall ? Host.Wall : default);
+            Perform();
+            if (verdict == TickVerdict.ReadFirst || _machine.NextDeadline > now) return;
+        }
+    }
+
+    private UserAgent AgentOf(LoadUser user)
+    {
+        while (_agents.Count <= user.Number) _agents.Add(null);
+        return _agents[user.Number] ??= new UserAgent(this, user);
+    }
+}

@@ -1,0 +1,97 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using AngleSharp.Css.Dom;
+using AngleSharp.Css.Parser;
+using AngleSharp.Dom;
+using AngleSharp.Html.Dom;
+using AngleSharp.Html.Parser;
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
+
+namespace Hyperscale.Det.Shell.Load.Generator.Queries;
+
+/// <summary>CSS selectors on XML, and on HTML, which is parsed as a browser does it. No script runs, and
+/// nothing is loaded.</summary>
+internal sealed partial class CssQueries : IQueryLanguage
+{
+    // As in Chromium. The library calls itself for each level.
+    internal const int DepthMax = 512;
+
+    internal static readonly char[] Blanks = [' ', '\t', '\n', '\f', '\r'];
+
+    private readonly HtmlParser _parser = new();
+    private readonly ParsedQueries<ISelector> _selectors = new(SelectorOf);
+
+    public string? FaultOf(string query) => _selectors[query].Fault;
+
+    public IParsedBody? Parse(ReadOnlySpan<byte> body, string? type, out string? fault)
+    {
+        if (body.StartsWith("\uFEFF"u8)) body = body[3..];
+        var text = Encoding.UTF8.GetString(body);
+        type = type?.Split(';')[0].Trim().ToLowerInvariant();
+        var isXml = type is "text/xml" or "application/xml" or [.., '+', 'x', 'm', 'l'];
+        if (isXml || (type != "text/html" && LooksLikeXml(text)))
+        {
+            var xml = XmlPage.Read(text, _parser.ParseDocument(""), _selectors, out fault);
+            // XHTML has the entities of HTML, which only its DTD names.
+            if (xml is not null || (isXml && type != "application/xhtml+xml")) return xml;
+        }
+
+        var elements = ElementsOf(_parser.ParseDocument(text).DocumentElement);
+        fault = elements is null ? $"the HTML has more than {DepthMax} levels" : null;
+        return elements is null ? null : new Page(elements, _selectors);
+    }
+
+    // It has a declaration, or its first element is none of HTML.
+    private bool LooksLikeXml(string text) =>
+        FirstTag().Match(text) is { Success: true, Groups: [_, { Value: var name }] }
+        && (name == "" || name.Contains(':', StringComparison.Ordinal)
+            || _parser.ParseDocument("").CreateElement(name) is IHtmlUnknownElement);
+
+    [GeneratedRegex(@"\A\s*<(?:\?xml|([A-Za-z_][A-Za-z0-9_.:-]*))")]
+    private static partial Regex FirstTag();
+
+    private static (ISelector?, string?) SelectorOf(string query) =>
+        new CssSelectorParser().ParseSelector(query) is { } selector
+            ? (selector, null)
+            : (null, "its syntax is wrong, or it has an unknown pseudo-class; a prefix of XML ends with |");
+
+    // In the order of the document; null if they are too deep.
+    private static List<IElement>? ElementsOf(IElement root)
+    {
+        var (elements, open) = (new List<IElement>(), new Stack<(IElement, int)>([(root, 1)]));
+        while (open.TryPop(out var next))
+        {
+            var (element, depth) = next;
+            if (depth > DepthMax) return null;
+            elements.Add(element);
+            var children = element.ChildNodes;
+            for (var i = children.Length - 1; i >= 0; i--)
+                if (children[i] is IElement child) open.Push((child, depth + 1));
+        }
+
+        return elements;
+    }
+
+    // A browser shows the blanks of these elements, or hands them on.
+    private static string TextOf(IElement element) => element.LocalName is "pre" or "textarea" or "script"
+        ? element.TextContent
+        : string.Join(' ', element.TextContent.Split(Blanks, StringSplitOptions.RemoveEmptyEntries));
+
+    private sealed class Page(List<IElement> elements, ParsedQueries<ISelector> selectors) : IParsedBody
+    {
+        public string? Find(string query, string? attribute, List<FoundValue> found, int countMax)
+        {
+            if (selectors[query].Parsed is not { } selector)
+                return "the selector with its values is not valid";
+            foreach (var element in elements)
+            {
+                if (found.Count >= countMax) break;
+                if (!selector.Match(element, elements[0])) continue;
+                if ((attribute is null ? TextOf(element) : element.GetAttribute(attribute)) is { } value)
+                    found.Add(new FoundValue(value));
+            }
+
+            return null;
+        }
+    }
+}

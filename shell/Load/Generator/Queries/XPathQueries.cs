@@ -1,0 +1,115 @@
+using System.Globalization;
+using System.Text;
+using System.Text.RegularExpressions;
+using System.Xml;
+using System.Xml.XPath;
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
+
+namespace Hyperscale.Det.Shell.Load.Generator.Queries;
+
+/// <summary>XPath 1.0 on XML. Names have the prefixes of the document, and one that it lacks stands
+/// for any. No DTD is read.</summary>
+internal sealed partial class XPathQueries : IQueryLanguage
+{
+    private readonly ParsedQueries<XPathExpression> _paths = new(PathOf);
+
+    public string? FaultOf(string query) => _paths[query].Fault;
+
+    public IParsedBody? Parse(ReadOnlySpan<byte> body, string? type, out string? fault)
+    {
+        fault = null;
+        using var reader = new PrefixReader(Encoding.UTF8.GetString(body).TrimStart('\uFEFF').TrimStart())
+        {
+            Normalization = true,
+            EntityHandling = EntityHandling.ExpandEntities,
+            DtdProcessing = DtdProcessing.Ignore,
+            XmlResolver = null,
+        };
+        try
+        {
+            return new Document(new XPathDocument(reader).CreateNavigator(), reader.Used, _paths);
+        }
+        catch (XmlException e)
+        {
+            fault = $"the body is not well-formed XML (line {e.LineNumber}, column {e.LinePosition})";
+            return null;
+        }
+    }
+
+    private static (XPathExpression?, string?) PathOf(string query)
+    {
+        try
+        {
+            return (XPathExpression.Compile(query, new Prefixes()), null);
+        }
+        catch (XPathException)
+        {
+            return (null, "its syntax is wrong, or XPath 1.0 lacks one of its functions");
+        }
+    }
+
+    [GeneratedRegex("""'[^']*'|"[^"]*"|(\w[\w.-]*):(\w[\w.-]*)""")]
+    private static partial Regex QuotedOrPrefixed();
+
+    // A prefix is its own namespace, in the document and in the path. So a job declares none.
+    private sealed class PrefixReader(string text) : XmlTextReader(new StringReader(text))
+    {
+        public HashSet<string> Used { get; } = [];
+
+        public override string NamespaceURI =>
+            Prefix == "xmlns" || Name == "xmlns" ? base.NamespaceURI : Prefix;
+
+        public override string Prefix
+        {
+            get
+            {
+                Used.Add(base.Prefix);
+                return base.Prefix;
+            }
+        }
+    }
+
+    private sealed class Prefixes : IXmlNamespaceResolver
+    {
+        public string LookupNamespace(string prefix) => prefix;
+
+        public string LookupPrefix(string namespaceName) => namespaceName;
+
+        public IDictionary<string, string> GetNamespacesInScope(XmlNamespaceScope scope) =>
+            new Dictionary<string, string>();
+    }
+
+    private sealed class Document(
+        XPathNavigator root, HashSet<string> prefixes, ParsedQueries<XPathExpression> paths) : IParsedBody
+    {
+        public string? Find(string query, string? attribute, List<FoundValue> found, int countMax)
+        {
+            // Otherwise a check that forbids soap:Fault would hold for a server that writes s:Fault.
+            query = QuotedOrPrefixed().Replace(query, name =>
+                !name.Groups[1].Success || prefixes.Contains(name.Groups[1].Value)
+                    ? name.Value
+                    : $"*[local-name()='{name.Groups[2].Value}']");
+            if (paths[query].Parsed is not { } path) return "the XPath with its values is not valid";
+            try
+            {
+                found.AddRange(MatchesOf(root.Evaluate(path)).Take(countMax - found.Count));
+                return null;
+            }
+            catch (XPathException)
+            {
+                return "the XPath has a value where it needs nodes";
+            }
+        }
+
+        private static IEnumerable<FoundValue> MatchesOf(object result) => result switch
+        {
+            XPathNodeIterator nodes =>
+                nodes.Cast<XPathNavigator>().Select(node => new FoundValue(node.Value.Trim())),
+            double number when double.IsFinite(number) =>
+                [new(number.ToString(CultureInfo.InvariantCulture), IsJson: true)],
+            string text when text != "" => [new(text)],
+            bool holds => [new(holds ? "true" : "false", IsJson: true)],
+            _ => [],
+        };
+    }
+}

@@ -1,0 +1,209 @@
+using System.Text;
+using Hyperscale.Det.Jobs.Scenarios;
+using Hyperscale.Det.Jobs.Scenarios.Bodies;
+using Hyperscale.Det.Jobs.Scenarios.Http;
+using Hyperscale.Det.Jobs.Scenarios.Iterations;
+using Hyperscale.Det.Load;
+using Hyperscale.Det.Load.Meters;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Load.Generator.Http;
+using Hyperscale.Det.Shell.Load.Generator.Sockets;
+using Hyperscale.Det.Shell.Load.Generator.WebSockets;
+
+namespace Hyperscale.Det.Shell.Load.Generator.Steps;
+
+/// <summary>Does for one user what a browser does between a step and its last answer: it writes the requests,
+/// keeps cookies, follows redirects and makes the body readable.</summary>
+internal sealed class StepExchange(ILoadHost host, LoadUser user)
+{
+    // A sample of a failure looks at no more of a body.
+    private const int SampledBytesMax = 16 * 1024;
+
+    private readonly CookieJar _cookies = new();
+    private readonly OutgoingRequest _request = new() { Capture = new AnswerCapture() };
+
+    // A user of fixed requests needs neither.
+    private RequestBuffer? _buffer;
+    private ByteBuffer? _targetBuffer;
+
+    // Path and query of the request under way.
+    private ReadOnlyMemory<byte> _target;
+    private StepRequest _step = null!;
+    private StreamReading? _stream;
+    private WebSocketKey? _key;
+
+    // Where the step's own request went, and where the one under way goes.
+    private Destination _own;
+    private Hop _hop;
+
+    // How many redirects it may still follow, and where the last one leads.
+    private int _redirects;
+    private (Hop Hop, string Target) _next;
+
+    // Why the last answer is a redirect that cannot be followed.
+    private string? _redirectFault;
+
+    public AnswerCapture Capture => _request.Capture!;
+
+    /// <summary>Where the request under way goes.</summary>
+    public Destination To => _hop.To;
+
+    /// <summary>Whether the last answer is one to the request for a WebSocket.</summary>
+    public bool IsKeyAnswered => _key!.IsAnsweredBy(new AnswerView(101, Capture.Headers, default, default));
+
+    private string Target => Encoding.ASCII.GetString(_target.Span);
+
+    private CookieSite Site => new(To.Origin.IsTls, To.Host, _target.Span);
+
+    public void BeginVisit() => _cookies.Clear();
+
+    /// <summary>Writes the step's own request; false, with what is wrong, if a value makes it impossible.
+    /// </summary>
+    public bool TryBegin(StepRequest step, out string fault)
+    {
+        (_step, _redirects, fault) = (step, step.Spec.Redirects, "");
+        if (step.SignsBody) fault = user.OnBodyWritten(step.BodyWith(user.Values)) ?? "";
+        if (fault != "") return false;
+        // Only cookies expire, so without any the clock is not read.
+        _cookies.BeginStep(_cookies.IsEmpty ? default : host.Wall);
+        if (step.Fixed is { } known && _cookies.IsEmpty && user.Trace is null)
+        {
+            Begin(known.To, known.Target);
+            Use(known.Bytes);
+            return true;
+        }
+
+        var (buffer, target) = EmptyBuffers();
+        if (step.Url.WriteTo(target, user.Values, out fault) is not { } to) return false;
+        Begin(to, target.Written);
+        if (!step.TryWrite(buffer, to, _target.Span, _cookies, user.Values, out fault, user.Trace))
+            return false;
+        if (step.WebSocket is not null) (_key ??= new WebSocketKey()).AddTo(buffer.Own, host);
+        Use(buffer.Written);
+        return true;
+    }
+
+    /// <summary>The request to send. It gets ready for the answer, which may be a stream.</summary>
+    public OutgoingRequest Expect(IStreamListener listener)
+    {
+        _request.IsHead = _request.Bytes.Span.StartsWith("HEAD "u8);
+        _request.ClosesConnection = _step.ClosesConnection;
+        _request.IsHandshake = _step.WebSocket is not null;
+        _request.TimeoutNanoseconds = (_step.Step.Stream?.Duration ?? _step.Spec.Timeout).Nanoseconds;
+        (Capture.WantsBody, Capture.WantsStart) = (_step.NeedsBody, user.MayShowSuccess);
+        (Capture.OnlyFor, Capture.Stream) = (_step.NeedsOnlyStatus ? user : null, null);
+        if (_step.Step.Stream is { } stream) (Capture.Stream = _stream ??= new(listener)).Expect(stream);
+        return _request;
+    }
+
+    /// <summary>Takes the cookies of an answer. True if it is a redirect to <see cref="Follow"/>.</summary>
+    public bool TakeAnswer(int status)
+    {
+        var headers = Capture.Headers;
+        if (!headers.IsEmpty) _cookies.Take(headers, Site, host.Wall);
+        _redirectFault = null;
+        if (_step.Spec.Redirects == 0 || _step.WebSocket is not null || !Redirect.IsStatus(status))
+            return false;
+        // Without a Location, browsers show the answer itself.
+        if (!HeaderLines.TryNext(ref headers, "Location", out var location) || location.IsEmpty) return false;
+        var fault = _redirects == 0 ? RequestErrors.TooManyRedirects : PlanRedirect(status, location);
+        if (fault is not null && !Redirect.IsWantedBy(_step.Step, status)) _redirectFault = fault;
+        return fault is null;
+    }
+
+    /// <summary>Writes the request that the redirect asks for.</summary>
+    public void Follow()
+    {
+        var (buffer, target) = EmptyBuffers();
+        target.Add(_next.Target);
+        (_redirects, _hop, _target) = (_redirects - 1, _next.Hop, target.Written);
+        _step.WriteRedirect(buffer, _hop, _target.Span, _cookies, user.Values, user.Trace);
+        Use(buffer.Written);
+    }
+
+    /// <summary>The last answer as checks and extracts see it. It is valid until the capture is cleared.
+    /// </summary>
+    public AnswerView View(Answer answer, out AnswerFaults faults)
+    {
+        Capture.Stream?.TakeEnd();
+        var events = Capture.WantsBody ? Capture.Stream?.EventsIn(Capture.Body.Span) : null;
+        string? fault = null, hint = null;
+        if (events is not null && Capture.IsTooLong) fault = RequestErrors.BodyTooLong;
+        var body = Capture.WantsBody && events is null ? ReadableBody(out fault, out hint) : default;
+        faults = new AnswerFaults(_redirectFault ?? Capture.Stream?.Fault, fault, hint);
+        return new(answer.Status, Capture.Headers, body, answer.Latency)
+        {
+            Cookies = _cookies,
+            Site = Site,
+            Events = events,
+        };
+    }
+
+    /// <summary>With the last request as it was sent, and with its answer if it has one.</summary>
+    /// <param name="isWhole">False leaves out the ends of long bodies.</param>
+    public SeenRequest WithBytes(SeenRequest seen, bool isWhole)
+    {
+        var headLength = _request.Bytes.Span.IndexOf("\r\n\r\n"u8);
+        var bytes = _request.Whole.Start(isWhole ? long.MaxValue : headLength + 4 + SampledBytesMax);
+        var lines = Encoding.UTF8.GetString(bytes, 0, headLength).Split("\r\n");
+        var (words, headers, origin) = (lines[0].Split(' '), lines[1..], To.Origin);
+        var server = origin.Host.Contains(':', StringComparison.Ordinal) ? $"[{origin.Host}]" : origin.Host;
+        var named = headers.First(line => line.StartsWith("Host:", StringComparison.OrdinalIgnoreCase));
+        seen = seen with
+        {
+            Method = words[0],
+            Url = $"{(origin.IsTls ? "https" : "http")}://{named[5..].Trim()}{words[1]}",
+            Server = $"{server}:{origin.Port}",
+            RequestHeaders = headers,
+            RequestBody = bytes.AsMemory(headLength + 4),
+        };
+        return seen.Status is null ? seen : seen with
+        {
+            Headers = Encoding.UTF8.GetString(Capture.Headers)
+                .Split('\n', StringSplitOptions.RemoveEmptyEntries),
+            Body = Capture.BodyText(RequestWatch.TextLengthMax(isWhole)),
+        };
+    }
+
+    private void Begin(Destination to, ReadOnlyMemory<byte> target) =>
+        (_own, _hop, _target) = (to, new Hop(to, IsOwnServer: true, KeepsMethod: true), target);
+
+    private void Use(RequestBytes bytes) => (_request.Bytes, _request.Shared) = bytes;
+
+    private (RequestBuffer Request, ByteBuffer Target) EmptyBuffers()
+    {
+        (_targetBuffer ??= new ByteBuffer()).Clear();
+        return (_buffer ??= new RequestBuffer(), _targetBuffer);
+    }
+
+    /// <param name="hint">May explain why a rule fails.</param>
+    private ReadOnlySpan<byte> ReadableBody(out string? fault, out string? hint)
+    {
+        hint = null;
+        var plain = PackedBody.Unpack(Capture.Body, Capture.Headers, AnswerCapture.BodyBytesMax, out fault);
+        if (fault is not null)
+        {
+            if (Capture.IsTooLong) fault = RequestErrors.BodyTooLong;
+            return default;
+        }
+
+        var body = BodyCharset.ToUtf8(plain.Span, Capture.Headers, out var unknown);
+        if (Capture.IsTooLong && AnswerSyntax.NeedsWholeBody(_step.Step)) fault = RequestErrors.BodyTooLong;
+        else if (Capture.IsTooLong) hint = RequestErrors.BodyTooLong;
+        else if (_step.ReadsJson && JsonSearch.IsCut(body)) fault = RequestErrors.JsonCut;
+        else if (unknown is not null) hint = $"unknown charset: {RequestErrors.Shown(unknown)}";
+        return body;
+    }
+
+    // Returns why the redirect cannot be followed; null if it can.
+    private string? PlanRedirect(int status, ReadOnlySpan<byte> location)
+    {
+        if (Redirect.Of(location, To.Origin.IsTls, Target) is not { } redirect)
+            return RequestErrors.RedirectNotHttp;
+        if ((redirect.Server is null ? _hop : _hop.Toward(redirect.Server, _own)) is not { } hop)
+            return RequestErrors.RedirectInvalid;
+        var keepsMethod = _hop.KeepsMethod && Redirect.KeepsMethod(status, _step.Spec.Method);
+        _next = (hop with { KeepsMethod = keepsMethod }, redirect.Target);
+        return null;
+    }
+}

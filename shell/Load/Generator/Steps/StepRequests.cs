@@ -1,0 +1,27 @@
+using Hyperscale.Det.Load;
+
+namespace Hyperscale.Det.Shell.Load.Generator.Steps;
+
+/// <summary>Prepares the requests of a load, which the users of one loop share.</summary>
+internal static class StepRequests
+{
+    /// <param name="fileOf">The bytes of a file that came with the job.</param>
+    public static StepRequest[] Of(LoadOrder order, Func<string, byte[]> fileOf)
+    {
+        var (steps, scenario) = (order.Program.Steps, order.Program.Scenario);
+        var hasPauses =
+            order.Pace is not null || scenario.Steps.Any(step => step.IsSetup || step.Think is not null);
+        // Cookies outlast a run only after a setup, and a proxy tells in a header if it keeps the connection.
+        var last = order.Program.SetupCount == 0 && scenario.Proxy is null ? steps[^1] : null;
+        return
+        [
+            .. steps.Select(step => new StepRequest(step, fileOf, hasPauses, order.IsPlain)
+            {
+                NeedsOnlyStatus = step == last && step.Step is
+                {
+                    Repeat: 1, Loops: [], Checks.Count: 0, Extracts.Count: 0, Stream: null, WebSocket: null,
+                },
+            }),
+        ];
+    }
+}

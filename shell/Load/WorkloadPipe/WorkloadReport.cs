@@ -1,0 +1,144 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Platform.Ports;
+
+namespace Hyperscale.Det.Shell.Load.WorkloadPipe;
+
+/// <summary>One line that a workload's process tells its worker: cumulative numbers while it runs, then
+/// either an exit code, with the final numbers, or a fault.</summary>
+internal sealed record WorkloadReport(WorkloadNumbers? Numbers, int? ExitCode, string? Fault)
+{
+    /// <summary>Longest line: every step with many latencies and phases, every check and every
+    /// second.</summary>
+    public const int LineBytesMax = 16 * 1024 * 1024;
+
+    /// <summary>Whether it ended because its lease was over.</summary>
+    public bool IsOutOfLease { get; init; }
+
+    /// <summary>What steps that run once have extracted, as <see cref="GivenValue.Encode"/> writes it; null
+    /// for any other workload.</summary>
+    public byte[]? Values { get; init; }
+
+    /// <summary>The process of the command, where the worker cannot find it. Such a report has nothing else.
+    /// </summary>
+    public int? CommandId { get; init; }
+
+    /// <summary>Whether a process of the command got away from its supervisor.</summary>
+    public bool HasLostProcess { get; init; }
+
+    public byte[] ToLine() =>
+        [.. JsonSerializer.SerializeToUtf8Bytes(this, WorkloadJson.Default.WorkloadReport), (byte)'\n'];
+
+    /// <summary>Reads a line; false with what is wrong when no workload of ours would write it.</summary>
+    public static bool TryParse(
+        ReadOnlySpan<byte> line,
+        [NotNullWhen(true)] out WorkloadReport? report,
+        out MeasuredLoad? load,
+        out string error)
+    {
+        (report, load, error) = (null, null, "");
+        try
+        {
+            report = JsonSerializer.Deserialize(line, WorkloadJson.Default.WorkloadReport);
+            if (report?.Numbers is not null && !report.Numbers.TryRead(out load, out error)) return false;
+        }
+        catch (JsonException e)
+        {
+            error = e.Message;
+            return false;
+        }
+
+        if (report?.Fault is { } fault) report = report with { Fault = JobLimits.Clip(fault) };
+        if (report is { Numbers: null, ExitCode: null, Fault: null, CommandId: null }) report = null;
+        if (report is null) error = "neither numbers nor an exit code nor a fault";
+        return report is not null;
+    }
+}
+
+/// <summary>What a workload has measured.</summary>
+/// <param name="Stats">Cumulative.</param>
+/// <param name="Recent">Latencies since the last time.</param>
+internal sealed record MeasuredLoad(RunStats Stats, LatencyDigest Recent);
+
+/// <summary><see cref="MeasuredLoad"/> as JSON.</summary>
+/// <param name="Stats">As nodes send it, because it is large.</param>
+internal sealed record WorkloadNumbers(byte[] Stats, DigestNumbers Recent)
+{
+    public static WorkloadNumbers Of(MeasuredLoad load)
+    {
+        var writer = new FieldWriter();
+        RunStats.Write(writer, load.Stats);
+        return new WorkloadNumbers(writer.ToArray(), DigestNumbers.Of(load.Recent));
+    }
+
+    public bool TryRead([NotNullWhen(true)] out MeasuredLoad? load, out string error)
+    {
+        load = null;
+        var reader = new FieldReader(Stats);
+        var stats = RunStats.Read(ref reader);
+        error = reader.Fault ?? "";
+        if (stats is null) return false;
+        if (!Recent.TryRead(out var recent) || recent.Count > stats.Timed)
+        {
+            error = "latencies that contradict each other";
+            return false;
+        }
+
+        load = new MeasuredLoad(stats, recent);
+        return true;
+    }
+}
+
+/// <summary><see cref="LatencyDigest"/> as JSON, in nanoseconds; centroids as mean, weight, mean, weight ...
+/// </summary>
+internal sealed record DigestNumbers(long Min, long Max, IReadOnlyList<long> Centroids)
+{
+    public static DigestNumbers Of(LatencyDigest digest) => new(
+        digest.Min.Nanoseconds,
+        digest.Max.Nanoseconds,
+        [.. digest.Centroids.SelectMany(c => new[] { c.MeanNanoseconds, c.Weight })]);
+
+    public bool TryRead(out LatencyDigest digest)
+    {
+        digest = LatencyDigest.Empty;
+        return Centroids.Count % 2 == 0 && Centroids.Count <= 2 * LatencyDigest.CentroidsMax
+            && LatencyDigest.TryCreate(
+                [.. Centroids.Chunk(2).Select(c => new Centroid(c[0], c[1]))],
+                Duration.FromNanoseconds(Min), Duration.FromNanoseconds(Max), out digest);
+    }
+}
+
+/// <summary>What an exec workload's process is told to run.</summary>
+internal sealed record CommandOrder(IReadOnlyList<string> Command, IReadOnlyList<string> Environment)
+{
+    /// <summary>Where the command runs; null for the worker's directory.</summary>
+    public string? Directory { get; init; }
+
+    /// <summary>Who runs it; null for the worker's user.</summary>
+    public ProcessUser? User { get; init; }
+
+    /// <summary>Null if it measures nothing.</summary>
+    public ResultsOrder? Results { get; init; }
+}
+
+/// <summary>Where the results of a command come from: a load tool, or a file that the command
+/// writes.</summary>
+internal sealed record ResultsOrder(ToolRun? Tool, string? File, long DurationNanoseconds);
+
+// Generated code, so that the start of a workload pays for no reflection; defaults are kept strict, so that
+// a member that is missing is an error and not a zero.
+[JsonSourceGenerationOptions(
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true,
+    DefaultIgnoreCondition = JsonIgnoreCondition.Never,
+    UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow)]
+[JsonSerializable(typeof(WorkloadReport))]
+[JsonSerializable(typeof(HttpOrder))]
+[JsonSerializable(typeof(CommandOrder))]
+internal sealed partial class WorkloadJson : JsonSerializerContext;

@@ -1,0 +1,50 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.ClusterReports;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Results.Reports;
+
+namespace Hyperscale.Det.Shell.Node.Hosting;
+
+/// <summary>Copies what probes and metrics want to know of a node, so that other threads can read
+/// it.</summary>
+/// <remarks>A probe then needs no place in the mailbox of a busy node.</remarks>
+public sealed class NodeCondition(INode node)
+{
+    // Counting looks at every job.
+    private static readonly Duration CountInterval = Duration.FromSeconds(1);
+
+    // That looks at every worker, and managers report no more often.
+    private static readonly Duration CertificatesInterval = Duration.FromSeconds(5);
+
+    private volatile int _endingCertificates;
+    private volatile string? _whyNotReady;
+    private volatile int _waitingJobs;
+    private volatile ShownLoads _loads = new(default, [], 0);
+    private Instant _countAt = Instant.Zero;
+    private Instant _certificatesAt = Instant.Zero;
+
+    /// <inheritdoc cref="IServingNode.WhyNotReady"/>
+    public string? WhyNotReady => _whyNotReady;
+
+    /// <inheritdoc cref="GateNode.WaitingJobs"/>
+    public int WaitingJobs => _waitingJobs;
+
+    /// <inheritdoc cref="GateNode.LoadsAt"/>
+    public ShownLoads Loads() => _loads;
+
+    /// <summary>How many managers and workers have told this gate of a certificate with a problem.</summary>
+    public int EndingCertificates() => _endingCertificates;
+
+    /// <summary>Is called on the node's thread after each step.</summary>
+    public void Observe(Instant now)
+    {
+        _whyNotReady = (node as IServingNode)?.WhyNotReady(now);
+        if (node is not GateNode gate || now < _countAt) return;
+        (_waitingJobs, _loads, _countAt) = (gate.WaitingJobs, gate.LoadsAt(now), now + CountInterval);
+        if (now < _certificatesAt) return;
+        _certificatesAt = now + CertificatesInterval;
+        _endingCertificates = gate.HeardNodes(now)
+            .Count(one => one.Certificate is { } held && CertificateJson.ProblemOf(held) is not null);
+    }
+}

@@ -1,0 +1,46 @@
+using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Shell.Io.Telemetry;
+using Hyperscale.Det.Shell.Node.Hosting;
+
+namespace Hyperscale.Det.Shell.Node.Http;
+
+/// <summary>A gate, manager or worker as its HTTP API sees it; called from many threads.</summary>
+public interface INodeApi
+{
+    NodeId Id { get; }
+
+    Topology Topology { get; }
+
+    /// <summary>Why the node is not ready, in words; null while it is.</summary>
+    string? WhyNotServing { get; }
+
+    /// <summary>What the node's disk has no room for; null while it has. Meanwhile a gate takes requests and
+    /// has other gates carry them out.</summary>
+    DiskShortage? DiskShortage { get; }
+
+    MetricsRegistry Metrics { get; }
+}
+
+/// <summary>A node that runs in this process.</summary>
+public class HostedNode(RunningNode node, Topology topology, MetricsRegistry metrics) : INodeApi
+{
+    public NodeId Id => node.Id;
+
+    public Topology Topology => topology;
+
+    public MetricsRegistry Metrics => metrics;
+
+    public string? WhyNotServing => node switch
+    {
+        { IsServing: true, IsDraining: true, Cluster: null } => $"{Id} is about to stop",
+        { IsServing: true, IsDraining: true } => $"{Id} is about to stop; use another gate",
+        { IsServing: true } => node.Condition?.WhyNotReady,
+        { Completion.IsFaulted: true } => $"{Id} has failed; see its log",
+        { Completion.IsCompleted: true } => $"{Id} has stopped",
+        _ => $"{Id} is starting or stopping",
+    };
+
+    public DiskShortage? DiskShortage => node.DiskShortage;
+}

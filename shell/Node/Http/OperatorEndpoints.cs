@@ -1,0 +1,143 @@
+using System.Globalization;
+using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.ClusterReports;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Shell.Node.Hosting;
+using Hyperscale.Det.Shell.Node.Json;
+
+namespace Hyperscale.Det.Shell.Node.Http;
+
+/// <summary>The routes for operators.</summary>
+internal sealed class OperatorEndpoints(IGateApi gate, GateCalls calls, ApiOptions options)
+{
+    private readonly JsonAnswer _json = new(options.ReadWithin);
+
+    public IReadOnlyList<ApiRoute> Routes =>
+    [
+        new("GET", "/v1/cluster", "state of the datacenters and of all nodes", [], ClusterAsync),
+        new("PUT", "/v1/drain", "drain the node ?node=ID: it gets no new work, and ends its work", ["node"],
+            context => DrainAsync(context, isDraining: true))
+        {
+            Change = "drain",
+        },
+        new("DELETE", "/v1/drain", "let the node ?node=ID work again", ["node"],
+            context => DrainAsync(context, isDraining: false))
+        {
+            Change = "undrain",
+        },
+        new("GET", "/v1/routing",
+            "which datacenters would run a job, and why; ?count=1&cores=1&prefer=a,b&only=c",
+            ["count", "cores", "prefer", "only", "slo"], RoutingAsync),
+    ];
+
+    private Task ClusterAsync(HttpContext context) => ClusterAsync(context, null);
+
+    private async Task DrainAsync(HttpContext context, bool isDraining)
+    {
+        var node = (string?)context.Request.Query["node"] ?? "";
+        if (!NodeId.IsValid(node))
+        {
+            await Problems.WriteAsync(context, Problems.BadQuery("node", $"is '{node}'; use a node's id"));
+            return;
+        }
+
+        RequestAccess.Tell(context, node);
+        await ClusterAsync(context, new DrainOrder(NodeId.Of(node), isDraining));
+    }
+
+    private async Task ClusterAsync(HttpContext context, DrainOrder? order)
+    {
+        var gates = gate.Topology.Gates.Select(id => id.Name).ToList();
+        var answer = await calls.AskAsync(
+            new ClientRequest.GetCluster(LocalOnly: false) { Drain = order }, context.RequestAborted);
+        // If the ledger groups are not known, the answer still has the datacenters.
+        var told = answer as ClientResponse.Cluster ?? new ClientResponse.Cluster([], gates);
+        var cluster = new ClusterJson(
+            gate.Topology.ClusterId, gate.Id.Name, gates, [.. gate.Cluster.Datacenters.Select(Datacenter)],
+            ClusterReplicas.Of(told.Gates), told.Missing)
+        {
+            AllowedTargets = options.AllowedTargets?.Written,
+            Draining = [.. told.Draining.Select(node => new DrainingJson(node.Node.Name, node.Rest))],
+            Nodes = NodeJson.ListOf(told.Nodes),
+        };
+        await _json.WriteAsync(context, ClusterProblems.Add(cluster), ApiJson.Compact.ClusterJson);
+    }
+
+    private async Task RoutingAsync(HttpContext context)
+    {
+        var query = context.Request.Query;
+        if (!TryWhole(query, "count", JobLimits.DatacentersMax, out var count, out var fault)
+            || !TryWhole(query, "cores", ProtocolLimits.DatacenterCoresMax, out var cores, out fault)
+            || !TryNames(query, "prefer", out var preferred, out fault)
+            || !TryNames(query, "only", out var only, out fault))
+        {
+            await Problems.WriteAsync(context, fault);
+            return;
+        }
+
+        var hasSlo = false;
+        if (query.TryGetValue("slo", out var slo) && !bool.TryParse(slo, out hasSlo))
+        {
+            await Problems.WriteAsync(context, Problems.BadQuery("slo", $"is '{slo}'; use true or false"));
+            return;
+        }
+
+        var preview = new ClientRequest.PreviewRoute(new DatacenterChoice(count, preferred, only), cores);
+        var answer = await calls.AskAsync(preview with { HasSlo = hasSlo }, context.RequestAborted);
+        if (answer is ClientResponse.Routed { Report: var report })
+            await _json.WriteAsync(context, RoutingJson.Of(report), ApiJson.Compact.RoutingJson);
+        else
+            await Problems.WriteAsync(context, answer, Problems.Unanswered);
+    }
+
+    private static bool TryWhole(
+        IQueryCollection query, string name, int max, out int value, out ProblemJson fault)
+    {
+        (value, fault) = (1, null!);
+        if (!query.TryGetValue(name, out var texts)) return true;
+        if (int.TryParse(texts[0], NumberStyles.None, CultureInfo.InvariantCulture, out value)
+            && value >= 1 && value <= max)
+            return true;
+        fault = Problems.BadQuery(name, $"is '{texts[0]}'; use a whole number from 1 to {max}");
+        return false;
+    }
+
+    private bool TryNames(
+        IQueryCollection query, string name, out IReadOnlyList<string> names, out ProblemJson fault)
+    {
+        (names, fault) = ([], null!);
+        if (!query.TryGetValue(name, out var texts)) return true;
+        names = texts[0]!.Split(',', StringSplitOptions.RemoveEmptyEntries);
+        var unknown = names.FirstOrDefault(known => gate.Topology.Datacenter(known) is null);
+        if (unknown is null && names.Count <= JobLimits.DatacentersMax) return true;
+        var all = string.Join(", ", gate.Topology.Datacenters.Select(datacenter => datacenter.Name));
+        fault = Problems.BadQuery(name, $"has the unknown datacenter '{unknown}'; use {all}");
+        return false;
+    }
+
+    private DatacenterJson Datacenter(DatacenterStatus seen) => new(
+        seen.Name,
+        [.. gate.Topology.Datacenter(seen.Name)?.Managers.Select(id => id.Name) ?? []],
+        seen.Heartbeat is not { } heartbeat
+            ? null
+            : new CapacityJson(
+                Duration.FromMilliseconds((long)seen.Age.TotalMilliseconds),
+                heartbeat.Workers,
+                heartbeat.CoresTotal,
+                heartbeat.CoresFree,
+                heartbeat.LargestWorkerCores,
+                heartbeat.QueuedWorkflows),
+        seen.Latencies is { } latencies ? LatenciesJson.Of(latencies) : null)
+    {
+        Health = seen.Signals is { } signals ? HealthJson.Of(signals) : null,
+        CpuPressure = PressureOf(seen, resources => resources.CpuPressure),
+        MemoryPressure = PressureOf(seen, resources => resources.MemoryPressure),
+    };
+
+    private static decimal? PressureOf(DatacenterStatus seen, Func<ClusterResources, double> share) =>
+        seen is { IsSilent: false, Heartbeat.Resources: { } resources }
+            ? HealthRecord.Permille(share(resources)) / 1000m
+            : null;
+}

@@ -1,0 +1,32 @@
+
+namespace Hyperscale.Det.Shell.Node.Http;
+
+/// <summary>The routes for load balancers and monitoring. Managers and workers have only these.</summary>
+internal sealed class ProbeEndpoints(INodeApi node, ApiMetrics metrics)
+{
+    public IReadOnlyList<ApiRoute> Routes =>
+    [
+        new("GET", "/livez", "200 if the process is alive", [], LivezAsync) { Needs = null },
+        new("GET", "/readyz", "200 if this node can work, else 503 and the reason", [], ReadyzAsync)
+        {
+            Needs = null,
+        },
+        new("GET", "/metrics", "metrics for Prometheus", [], MetricsAsync),
+    ];
+
+    private Task LivezAsync(HttpContext context) => TextAnswer.WriteAsync(context, "alive\n");
+
+    private Task ReadyzAsync(HttpContext context) => node.WhyNotServing is { } reason
+        ? Problems.WriteAsync(
+            context,
+            node is IGateApi
+                ? Problems.NotReady(reason)
+                : Problems.NotReady(reason) with { Title = "This node is not ready" },
+            RetryAfter.Soon)
+        : TextAnswer.WriteAsync(
+            context,
+            node.DiskShortage is { } full ? $"ready, but {full}. Free some space on it\n" : "ready\n");
+
+    private Task MetricsAsync(HttpContext context) =>
+        TextAnswer.WriteAsync(context, metrics.Write(), "text/plain; version=0.0.4; charset=utf-8");
+}

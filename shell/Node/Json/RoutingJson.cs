@@ -1,0 +1,110 @@
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes.Gate.Datacenters;
+using Hyperscale.Det.Protocol;
+
+namespace Hyperscale.Det.Shell.Node.Json;
+
+/// <summary>Where a job would go, as one gate sees it: <c>GET</c> and <c>POST /v1/routing</c>.</summary>
+/// <param name="Reason">Why these datacenters, by its name.</param>
+/// <param name="Datacenters">Primaries, then fallback in the order in which they would be tried.</param>
+/// <param name="Excluded">Datacenters that the job cannot go to.</param>
+/// <param name="Spillovers">What was decided about each primary that might lack cores.</param>
+/// <param name="Instead">For every datacenter that is no primary, what would have made it one.</param>
+public sealed record RoutingJson(
+    RoutingOutcome Outcome,
+    string Reason,
+    IReadOnlyList<CandidateJson> Datacenters,
+    IReadOnlyList<ExclusionJson> Excluded,
+    IReadOnlyList<SpilloverJson> Spillovers,
+    IReadOnlyList<string> Instead)
+{
+    /// <summary>The health signals and the prediction of each datacenter, in words.</summary>
+    public IReadOnlyList<string>? Signals { get; init; }
+
+    public static RoutingJson Of(RoutingReport report) => new(
+        report.Outcome,
+        RoutingNames.Of(report.Reason),
+        [
+            .. report.Ranking.Select((score, i) => CandidateJson.Of(score, i < report.PrimaryCount) with
+            {
+                Wait = report.Waits.ElementAtOrDefault(i),
+            }),
+        ],
+        [.. report.Excluded.Select(excluded => new ExclusionJson(excluded.Datacenter, excluded.Text))],
+        [.. report.Spillovers.Select(SpilloverJson.Of)],
+        report.Alternatives)
+    {
+        Signals = report.Signals,
+    };
+
+    /// <summary>What to ask a gate about a job.</summary>
+    public static ClientRequest.PreviewRoute RequestOf(JobSpec spec) =>
+        new(spec.Datacenters.AtStart(), DatacenterRouting.RequestOf(spec).CoresRequired)
+        {
+            HasSlo = spec.Slo is not null,
+        };
+}
+
+/// <summary>A datacenter that the job can go to, with every component of its score; lower is
+/// better.</summary>
+/// <param name="Bucket">Decides before the score does.</param>
+/// <param name="Why">It is no better, by its name.</param>
+/// <param name="LatencyMs">Of prediction and observation; what the score rests on.</param>
+/// <param name="BaselineMs">Always 0: the prediction is the round trip.</param>
+/// <param name="Queue">Always 0: jobs that wait are no part of the score.</param>
+/// <param name="Load">1 to 1.7, of utilization and circuits.</param>
+/// <param name="Quality">Always 1: the latency allows for uncertain coordinates.</param>
+/// <param name="Slo">Always 1: latencies are no part of the score.</param>
+/// <param name="SloLevel">How its jobs' latencies keep to their targets; null where nothing is
+/// known.</param>
+/// <param name="Cooldown">Always 1: a failed dispatch counts in the latency.</param>
+public sealed record CandidateJson(
+    string Datacenter,
+    bool IsPrimary,
+    DatacenterHealth Bucket,
+    string Why,
+    double Score,
+    double LatencyMs,
+    double ObservedMs,
+    double ObservedConfidence,
+    double PredictedRttMs,
+    double BaselineMs,
+    double Utilization,
+    double Queue,
+    double Circuits,
+    double Load,
+    double Quality,
+    double Slo,
+    string? SloLevel,
+    double Preference,
+    double Cooldown)
+{
+    /// <summary>Until the job would have its cores; null where that is not known.</summary>
+    public Duration? Wait { get; init; }
+
+    internal static CandidateJson Of(DatacenterRoutingScore score, bool isPrimary) => new(
+        score.Datacenter, isPrimary, score.Bucket, HealthVerdict.NameOf(score.Reason), score.Score,
+        score.BlendedLatencyMs, score.ObservedLatencyMs, score.ObservedConfidence, score.PredictedRttMs,
+        BaselineMs: 0, score.Utilization, Queue: 0, score.CircuitPressure, score.LoadFactor,
+        Quality: 1, Slo: 1,
+        score.SloLevel is { } level ? SloComplianceScore.NameOf(level) : null, score.PreferenceFactor,
+        Cooldown: 1);
+}
+
+public sealed record ExclusionJson(string Datacenter, string Reason);
+
+/// <param name="Reason">By its name.</param>
+/// <param name="Wait">At the primary; null when it never has so many cores.</param>
+/// <param name="To">The best other datacenter; null without one.</param>
+public sealed record SpilloverJson(
+    string Datacenter, bool Spills, string Reason, Duration? Wait, string? To, Duration? WaitThere,
+    double PenaltyMs)
+{
+    internal static SpilloverJson Of(SpilloverDecision decision) => new(
+        decision.PrimaryDatacenter, decision.ShouldSpill, decision.ReasonName, decision.PrimaryWait,
+        decision.SpilloverDatacenter, decision.SpilloverWait, decision.LatencyPenaltyMs);
+}

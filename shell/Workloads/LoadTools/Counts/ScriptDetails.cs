@@ -1,0 +1,152 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Measurement;
+
+namespace Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+
+/// <summary>One request of a script.</summary>
+/// <param name="Name">From <see cref="RowName"/>.</param>
+/// <param name="At">When it ended, in milliseconds since 1970; 0 if the tool does not tell.</param>
+/// <param name="Error">Its kind; null for a success.</param>
+/// <param name="Milliseconds">Null if it has no latency.</param>
+internal readonly record struct ToolRequest(
+    string Name, double At, string? Error, double? Milliseconds, long Bytes = 0);
+
+/// <summary>The steps, metrics and timeline of a script.</summary>
+/// <remarks>Results come late and in batches, so they count at the tool's own time stamps. These are
+/// milliseconds since 1970.</remarks>
+internal sealed class ScriptDetails(TimeProvider clock)
+{
+    private const long UsersMax = 1_000_000;
+    private const long UserGapMillisecondsMax = 3_600_000;
+    private const double ValueMax = HistogramBuckets.LatencyMax / 1e6;
+
+    private readonly long _started = clock.GetUtcNow().ToUnixTimeMilliseconds();
+    private readonly NamedCounts<string, Step> _steps = new(JobLimits.StepsMax, NamedSums.Other, () => new());
+    private readonly NamedCounts<string, Metric> _metrics =
+        new(ScriptMetric.CountMax, NamedSums.Other, () => new());
+
+    private readonly StampedTimeline _timeline = new(Timeline.IntervalsMax);
+    private (long First, long Last)? _load;
+    private (long At, long Count)? _users;
+
+    /// <summary>The load was under way from one time to another.</summary>
+    public void SeeLoad(double from, double until)
+    {
+        var last = TimeOf(until);
+        var first = from > 0 ? (long)Math.Clamp(from, _started, last) : last;
+        _load = (Math.Min(first, _load?.First ?? first), Math.Max(last, _load?.Last ?? last));
+    }
+
+    /// <summary>There were so many users since the last call, or since the load began.</summary>
+    public void SeeUsers(double at, double count)
+    {
+        var (until, users) = (TimeOf(at), (long)Math.Clamp(count, 0, UsersMax));
+        var from = _users?.At ?? _load?.First ?? until;
+        _timeline.Users(Math.Max(from, until - UserGapMillisecondsMax), until, users);
+        _users = (Math.Max(from, until), users);
+    }
+
+    /// <summary>A request that a rate has planned began at this time.</summary>
+    public void AddRun(double at) => _timeline.Run(TimeOf(at));
+
+    public void Drop(double at, long count) => _timeline.Drop(TimeOf(at), count);
+
+    public void Add(ToolRequest request)
+    {
+        var (step, at) = (_steps[NamedCounts.Own(request.Name)], TimeOf(request.At));
+        var isError = request.Error is not null;
+        long? latency = request.Milliseconds is { } known ? ToolResults.Nanoseconds(known) : null;
+        step.Requests++;
+        step.Bytes = ToolResults.Sum(step.Bytes, request.Bytes, JobLimits.BytesReceivedMax);
+        if (isError) step.Errors++;
+        if (latency is not null) (isError ? step.Failed : step.Succeeded).Record(latency.Value);
+        step.Timeline.Request(at, isError, kind: null, latency);
+        _timeline.Request(at, isError, request.Error, latency);
+    }
+
+    public void AddValue(string name, double value)
+    {
+        var metric = _metrics[NamedCounts.Own(name)];
+        metric.Sum += value;
+        metric.IsClamped |= value is < 0 or > ValueMax;
+        metric.Values.Record(ToolResults.Nanoseconds(value));
+    }
+
+    /// <summary>The tool has ended. Its last users stayed until the last thing that they did.</summary>
+    public void End()
+    {
+        if (_users is not var (at, count)) return;
+        SeeUsers(_load?.Last ?? at, count);
+        _users = (at, 0);
+    }
+
+    public RunStats AddTo(RunStats stats)
+    {
+        var timeline = _timeline.ToTimeline();
+        List<ScriptMetric> metrics = [.. _metrics.All.Select(one => one.Value.ToMetric(one.Key))];
+        return stats with
+        {
+            Steps = [.. _steps.All.Select(one => one.Value.ToStats(one.Key))],
+            Metrics = metrics,
+            Timeline = timeline,
+            Users = _users?.Count,
+            Began = new WallTime(_load?.First ?? _started),
+            Notes = NoteCount.Merge(stats.Notes, NotesOn(metrics)),
+        };
+    }
+
+    private static IEnumerable<NoteCount> NotesOn(List<ScriptMetric> metrics)
+    {
+        if (NamesOf(metric => metric.IsClamped) is not "" and var clamped)
+            yield return new NoteCount(
+                "min, max and percentiles are unknown for metrics with values below 0 or above 68 million: "
+                + clamped, 0);
+        if (NamesOf(metric => metric.IsSumClamped) is not "" and var large)
+            yield return new NoteCount($"sum and avg are unknown for metrics that are too large: {large}", 0);
+
+        string NamesOf(Func<ScriptMetric, bool> isWrong) =>
+            string.Join(", ", metrics.Where(isWrong).Select(one => one.Name).Order(StringComparer.Ordinal));
+    }
+
+    // The tool runs on this machine. A time outside of its life is no time stamp that we know.
+    private long TimeOf(double stamp)
+    {
+        var now = Math.Clamp(
+            clock.GetUtcNow().ToUnixTimeMilliseconds(), _started,
+            _started + (2 * JobLimits.DurationSecondsMax * 1000));
+        return stamp >= _started - 1000 && stamp <= now ? Math.Max(_started, (long)stamp) : now;
+    }
+
+    private sealed class Step
+    {
+        public long Requests { get; set; }
+        public long Errors { get; set; }
+        public long Bytes { get; set; }
+        public HistogramRecorder Succeeded { get; } = new();
+        public HistogramRecorder Failed { get; } = new();
+        public StampedTimeline Timeline { get; } = new(StepStats.IntervalsMax);
+
+        public StepStats ToStats(string name) =>
+            new(name, Requests, Errors, Bytes, Succeeded.ToHistogram(), Failed.ToHistogram())
+            {
+                Timeline = Timeline.ToTimeline(),
+            };
+    }
+
+    private sealed class Metric
+    {
+        public double Sum { get; set; }
+        public bool IsClamped { get; set; }
+        public HistogramRecorder Values { get; } = new();
+
+        public ScriptMetric ToMetric(string name)
+        {
+            var thousandths = Math.Abs(Sum * 1000) < ScriptMetric.SumMax
+                ? (long)Math.Round(Sum * 1000)
+                : ScriptMetric.SumMax;
+            return new ScriptMetric(name, thousandths, Values.ToHistogram()) { IsClamped = IsClamped };
+        }
+    }
+}

@@ -1,0 +1,238 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Load.Meters;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Measurement;
+
+namespace Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+
+internal enum DropReason { NoFreeUser, InvalidRequest, OutOfTime }
+
+/// <summary>Adds up what a load tool tells.</summary>
+internal sealed class ToolResults
+{
+    public const string UntimedTimeouts =
+        "timeouts are not in the latencies: the tool does not report how long it waited";
+
+    private const string OtherError = "other";
+    private const string NotSent = RequestErrors.NotSent;
+    private const int ChecksMax = 256;
+    private const int DetailLengthMax = 120;
+    private const double SecondsLimit = JobLimits.DurationSecondsMax;
+
+    // In the order of DropReason.
+    private static readonly string[] DropKinds =
+        [$"{NotSent}no free user", $"{NotSent}invalid request", $"{NotSent}maxDuration was over"];
+
+    private readonly long[] _dropped = new long[DropKinds.Length];
+    private readonly NamedCounts<(string Step, string Name), Verdicts> _checks =
+        new(ChecksMax + 1, (NamedSums.Other, NamedSums.Other), () => new());
+
+    private readonly SortedDictionary<string, long> _errors = new(StringComparer.Ordinal);
+    private readonly HistogramRecorder _failed = new();
+
+    // Of successes. Tools that cannot tell them apart have failures here, too.
+    private readonly HistogramRecorder _answered = new();
+    private readonly ToolNotes _notes = new();
+    private long _bytes;
+    private (double First, double Last)? _times;
+
+    /// <summary>What is wrong with the results; null if nothing is.</summary>
+    public string? Fault { get; private set; }
+
+    /// <summary>Why the tool gave up, if its messages say more than its exit code.</summary>
+    public string? ExitCause { get; set; }
+
+    public long Requests { get; private set; }
+
+    public bool IsEmpty => Requests == 0;
+
+    public bool HasInvalidRequests => _dropped[(int)DropReason.InvalidRequest] > 0;
+
+    /// <inheritdoc cref="RunStats.WorksWithoutRequests"/>
+    public bool WorksWithoutRequests { get; set; }
+
+    public ScriptRuns Script { get; } = new();
+
+    /// <summary>Null for a tool that tells only totals, and for the file of a command.</summary>
+    public ScriptDetails? Details { get; init; }
+
+    /// <summary>The load took at least so long.</summary>
+    public double SecondsMin => _times is var (first, last) ? Math.Min(last - first, SecondsLimit) : 0;
+
+    /// <summary>The load took at most so long; null if the tool does not tell.</summary>
+    public double? SecondsMax { get; set; }
+
+    public void Succeed(double milliseconds)
+    {
+        Count(1);
+        AddLatency(milliseconds, 1);
+    }
+
+    /// <param name="milliseconds">Null if there was no answer and no timeout.</param>
+    public void Fail(string kind, double? milliseconds)
+    {
+        Count(1);
+        AddErrors(kind, 1);
+        if (milliseconds is { } latency) AddFailedLatency(latency, 1);
+    }
+
+    /// <summary>Counts a request in the totals, in its step and in the timeline.</summary>
+    public void Add(ToolRequest request)
+    {
+        var kind = request.Error is { } error ? KindOf(error) : null;
+        if (kind is not null) Fail(kind, request.Milliseconds);
+        else if (request.Milliseconds is { } milliseconds) Succeed(milliseconds);
+        else Count(1);
+        AddBytes(request.Bytes);
+        Details?.Add(request with { Error = kind });
+    }
+
+    /// <summary>Requests that have ended, with errors.</summary>
+    public void Count(long requests) => Requests = Sum(Requests, requests);
+
+    /// <summary>Requests or runs that were due and not sent.</summary>
+    /// <param name="at">As in <see cref="ToolRequest"/>.</param>
+    public void Drop(long count, DropReason reason = DropReason.NoFreeUser, double at = 0)
+    {
+        count = Math.Clamp(count, 0, JobLimits.CountMax - _dropped.Sum());
+        _dropped[(int)reason] += count;
+        Details?.Drop(at, count);
+    }
+
+    /// <param name="step">Empty if it belongs to none.</param>
+    public void AddCheck(string step, string name, bool isPassed, long count = 1)
+    {
+        var check = _checks[(step == "" ? "" : NamedCounts.Own(step), NamedCounts.Own(name))];
+        // The counts of all checks together have a limit.
+        const long most = JobLimits.CountMax / (ChecksMax + 1);
+        if (isPassed) check.Passed = Sum(check.Passed, count, most);
+        else check.Failed = Sum(check.Failed, count, most);
+    }
+
+    /// <summary>The load was under way at this time, in seconds of any clock.</summary>
+    public void SeeTime(double seconds) => _times = _times is var (first, last)
+        ? (Math.Min(first, seconds), Math.Max(last, seconds))
+        : (seconds, seconds);
+
+    /// <summary>Tells the user a fact.</summary>
+    public void Note(string text) => _notes.Add(text, 0);
+
+    /// <summary>Tells the user how often something happened, if it did.</summary>
+    public void Note(string text, long count)
+    {
+        if (count > 0) _notes.Add(text, count);
+    }
+
+    /// <param name="detail">Any text of the tool or the script.</param>
+    public void Note(string text, string detail, long count)
+    {
+        if (count > 0) _notes.Add(text, ErrorText.OneLine(detail, DetailLengthMax), count);
+    }
+
+    public void AddScriptErrors(string message, long count)
+    {
+        if (count <= 0) return;
+        Script.Add(ErrorText.OneLine(message, DetailLengthMax), count);
+        Note("the script threw an exception", message, count);
+    }
+
+    /// <summary>Errors that count with the time that was waited.</summary>
+    /// <param name="milliseconds">Null if that is not known.</param>
+    public void AddTimeouts(long count, double? milliseconds, string kind = "timeout")
+    {
+        if (count <= 0) return;
+        AddErrors(kind, count);
+        if (milliseconds is { } waited) AddFailedLatency(waited, count);
+        else Note(UntimedTimeouts);
+    }
+
+    public void AddErrors(string kind, long count)
+    {
+        if (count <= 0) return;
+        var name = KindOf(kind);
+        _errors[name] = Sum(_errors.GetValueOrDefault(name), count);
+    }
+
+    public void AddBytes(long bytes) => _bytes = Sum(_bytes, bytes, JobLimits.BytesReceivedMax);
+
+    public void AddLatency(double milliseconds, long count) =>
+        _answered.Record(Nanoseconds(milliseconds), count);
+
+    public void AddFailedLatency(double milliseconds, long count) =>
+        _failed.Record(Nanoseconds(milliseconds), count);
+
+    /// <summary>Latencies of which only percentiles are known: each counts as the next known one.</summary>
+    /// <param name="percentiles">Percent and milliseconds, both rising; the last has 100 percent.</param>
+    public void AddPercentiles(IEnumerable<(double Percent, double Milliseconds)> percentiles, long count)
+    {
+        var added = 0L;
+        foreach (var (percent, milliseconds) in percentiles)
+        {
+            var until = percent >= 100 ? count : (long)Math.Ceiling(count * Math.Max(0, percent) / 100);
+            if (until <= added) continue;
+            AddLatency(milliseconds, until - added);
+            added = until;
+        }
+    }
+
+    /// <summary>Null unless the job file says how much load the tool is to make.</summary>
+    public UnsentLoad? Unsent { get; set; }
+
+    /// <summary>Only the first fault is kept.</summary>
+    public void Refuse(string fault) => Fault ??= fault;
+
+    public RunStats ToStats(Duration ran)
+    {
+        var errors = Math.Min(Requests, _errors.Values.Aggregate(0L, (a, b) => Sum(a, b)));
+        var answered = LatencyShare.Split(_answered.ToHistogram(), Requests).Part;
+        var (succeeded, others) = LatencyShare.Split(answered, Requests - errors);
+        var kinds = new SortedDictionary<string, long>(StringComparer.Ordinal);
+        // Some tools also count the errors of requests that their end has cut off.
+        foreach (var (kind, count) in _errors)
+            if (errors > 0) kinds[kind] = Math.Min(count, errors);
+        foreach (var (kind, count) in DropKinds.Zip(_dropped))
+            if (count > 0) kinds[kind] = count;
+        var stats = new RunStats(
+            Requests, errors, _dropped.Sum(), _bytes, succeeded,
+            [.. kinds.Select(kind => new ErrorCount(kind.Key, kind.Value))])
+        {
+            Failed = LatencyShare.Split(_failed.ToHistogram().Merge(others), errors).Part,
+            Ran = ran,
+            Runs = Script.Runs,
+            Unsent = Unsent,
+            Checks =
+            [
+                .. from one in _checks.All
+                   select new CheckCount(one.Key.Step, one.Key.Name, one.Value.Passed, one.Value.Failed),
+            ],
+            Notes = _notes.All,
+            WorksWithoutRequests = WorksWithoutRequests,
+        };
+        return Details?.AddTo(stats) ?? stats;
+    }
+
+    /// <summary>Adds up to a limit. A negative number counts as none.</summary>
+    public static long Sum(long a, long b, long max = JobLimits.CountMax) => a + Math.Clamp(b, 0, max - a);
+
+    public static long Nanoseconds(double milliseconds) =>
+        double.IsFinite(milliseconds)
+            ? (long)Math.Clamp(milliseconds * 1e6, 0, HistogramBuckets.LatencyMax)
+            : 0;
+
+    private string KindOf(string error)
+    {
+        var name = ErrorText.OneLine(error, JobLimits.NameLengthMax / 2);
+        // Some kinds are kept for the others and for dropped requests.
+        var isFull = _errors.Count >= JobLimits.ErrorKindsMax - 1 - DropKinds.Length;
+        return (isFull && !_errors.ContainsKey(name)) || name == "" || DropKinds.Contains(name)
+            ? OtherError
+            : name;
+    }
+
+    private sealed class Verdicts
+    {
+        public long Passed { get; set; }
+        public long Failed { get; set; }
+    }
+}

@@ -1,0 +1,99 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
+using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+
+namespace Hyperscale.Det.Shell.Workloads.LoadTools;
+
+/// <summary>hey prints its results by a template of ours.</summary>
+internal sealed class HeyAdapter : ToolAdapter
+{
+    // It keeps the latencies of its first million answers.
+    private const string Template = """
+        {{ range $i, $seconds := .Lats }}answer {{ $seconds }} {{ index $.StatusCodes $i }}
+        {{ end }}errors {{ jsonify .ErrorDist }}
+        all {{ .NumRes }} {{ .SizeTotal }}
+
+        """;
+
+    public override string Install => "apt install hey";
+
+    public override bool UsesOutput => true;
+
+    public override bool SkipsLateRequests => true;
+
+    public override IEnumerable<string> Arguments(ToolRun run) =>
+    [
+        "-z", $"{run.Duration}s", "-o", Template,
+        .. run.Rate is { } rate
+            // Its rate is for each user.
+            ? ["-c", ToolRun.Text(run.Connections), "-q", Each(run, rate)]
+            : (string[])["-c", ToolRun.Text(run.Vus!.Value)],
+        .. run.Spec.Arguments, run.Spec.Url!,
+    ];
+
+    public override IEnumerable<string> Notes(ToolRun run) => run.Spec.Option("-n") is null
+        ? []
+        : ["the argument -n has no effect: hey sends requests until the duration is over"];
+
+    public override ResultReader NewReader(ToolRun run) => new HeyReader(run.TimeoutMilliseconds(20, "-t"));
+
+    private static string Each(ToolRun run, decimal rate) =>
+        (rate / run.Connections).ToString("0.######", CultureInfo.InvariantCulture);
+}
+
+internal sealed class HeyReader(double? timeoutMilliseconds) : ResultReader
+{
+    private long _told;
+
+    public override bool Read(ReadOnlySpan<byte> line, ToolResults results)
+    {
+        var words = Encoding.UTF8.GetString(line).Split(' ', 3);
+        switch (words)
+        {
+            case ["answer", var seconds, var status] when Number(seconds, out var latency):
+                _told++;
+                if (HttpStatus.ErrorOf(status) is { } error) results.Fail(error, latency * 1000);
+                else results.Succeed(latency * 1000);
+                return true;
+            case ["errors", ..]:
+                ReadErrors(line["errors"u8.Length..], results);
+                return true;
+            case ["all", var requests, var bytes]
+                when Number(requests, out var all) && Number(bytes, out var size):
+                results.Count((long)all - _told);
+                results.Note(
+                    "hey did not report the status and latency of a response, which counts as a success",
+                    (long)all - _told);
+                results.AddBytes((long)size);
+                return true;
+            default:
+                return line.IsEmpty;
+        }
+    }
+
+    private void ReadErrors(ReadOnlySpan<byte> json, ToolResults results)
+    {
+        try
+        {
+            var errors = JsonSerializer.Deserialize(json, HeyJson.Default.DictionaryStringInt64);
+            foreach (var (kind, count) in errors ?? [])
+            {
+                _told = ToolResults.Sum(_told, count);
+                results.Count(count);
+                var error = ErrorText.Short(kind);
+                if (error.Contains("Client.Timeout", StringComparison.Ordinal))
+                    results.AddTimeouts(count, timeoutMilliseconds);
+                else results.AddErrors(error, count);
+            }
+        }
+        catch (JsonException e)
+        {
+            results.Refuse($"its errors are not valid JSON: {e.Message}");
+        }
+    }
+}
+
+[System.Text.Json.Serialization.JsonSerializable(typeof(Dictionary<string, long>))]
+internal sealed partial class HeyJson : System.Text.Json.Serialization.JsonSerializerContext;

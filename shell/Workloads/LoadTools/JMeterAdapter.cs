@@ -1,0 +1,44 @@
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
+
+namespace Hyperscale.Det.Shell.Workloads.LoadTools;
+
+/// <summary>JMeter writes a line of comma-separated values for each sample. The test plan takes its load from
+/// properties, such as <c>${__P(vus)}</c>.</summary>
+internal sealed class JMeterAdapter : ToolAdapter
+{
+    private const string Save = "-Jjmeter.save.saveservice.";
+
+    // The worker's JMeter may have other defaults, and the lines do not name their columns.
+    private static readonly string[] Saved =
+    [
+        "time", "label", "response_code", "response_message", "thread_name", "successful",
+        "assertion_results_failure_message", "bytes", "thread_counts", "autoflush",
+    ];
+
+    private static readonly string[] Unsaved =
+    [
+        "data_type", "sent_bytes", "url", "filename", "latency", "encoding", "sample_count", "hostname",
+        "idle_time", "connect_time", "subresults",
+    ];
+
+    public override string Install => "see https://jmeter.apache.org";
+
+    public override IEnumerable<string> Arguments(ToolRun run) =>
+    [
+        "-n", "-t", run.Spec.Script!, "-l", run.Paths.Results, "-j", run.Paths.Messages,
+        $"{Save}output_format=csv", $"{Save}timestamp_format=ms", $"{Save}default_delimiter=,",
+        "-Jsampleresult.timestamp.start=true",
+        // Threads of plugins would keep it alive after the test.
+        "-Jjmeterengine.force.system.exit=true",
+        .. Saved.Select(field => $"{Save}{field}=true"),
+        .. Unsaved.Select(field => $"{Save}{field}=false"),
+        $"-Jduration={run.Duration}",
+        .. run.Vus is { } vus ? [$"-Jvus={vus}", $"-Jramp={run.RampSeconds}"] : (string[])[],
+        .. run.Rate is { } rate ? [$"-Jrate={ToolRun.Text(rate)}"] : (string[])[],
+        .. run.MaxVus is { } most ? [$"-Jvus={most}"] : (string[])[],
+        .. run.Spec.Url is { } url ? [$"-Jurl={url}"] : (string[])[],
+        .. run.Spec.Arguments,
+    ];
+
+    public override ResultReader NewReader(ToolRun run) => new JMeterReader(run);
+}

@@ -1,0 +1,95 @@
+using System.Text.RegularExpressions;
+using System.Xml;
+using System.Xml.Linq;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
+using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+
+namespace Hyperscale.Det.Shell.Workloads.LoadTools;
+
+/// <summary>What only the test plan tells, and not its results.</summary>
+internal sealed partial class JMeterPlan
+{
+    private const int DepthMax = 100;
+
+    private readonly string _text;
+    private readonly HashSet<string> _asserted = [];
+
+    private JMeterPlan(string text)
+    {
+        _text = text;
+        try
+        {
+            // JMeter writes control characters as references, which XML 1.0 forbids.
+            using var reader = XmlReader.Create(
+                new StringReader(text), new XmlReaderSettings { CheckCharacters = false });
+            FindAsserted(XElement.Load(reader).Element("hashTree"), isInScope: false, depth: 0);
+        }
+        // Then only failed assertions count, which cannot make a threshold hold.
+        catch (XmlException)
+        {
+        }
+    }
+
+    /// <summary>Null if the file cannot be read. JMeter will say so.</summary>
+    public static JMeterPlan? Read(string path)
+    {
+        try
+        {
+            return new JMeterPlan(File.ReadAllText(path));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Whether an assertion judges the sampler with this name, or a sampler of this transaction.
+    /// </summary>
+    public bool HasAssertions(string label) => _asserted.Contains(label);
+
+    /// <summary>The job file reaches a test plan only through properties, which a plan may ignore.</summary>
+    public void NoteUnusedFields(ToolRun run, ToolResults results)
+    {
+        // Other files may read them.
+        if (_text.Contains("<IncludeController", StringComparison.Ordinal)) return;
+        var read = Property().Matches(_text).Select(match => match.Groups["name"].Value).ToHashSet();
+        (string Field, string Property, bool IsGiven)[] fields =
+        [
+            ("vus", "vus", run.Vus is not null), ("ramp", "ramp", run.RampSeconds > 0),
+            ("rate", "rate", run.Rate is not null), ("maxVus", "vus", run.MaxVus is not null),
+            ("url", "url", run.Spec.Url is not null),
+        ];
+        foreach (var (field, property, _) in fields.Where(one => one.IsGiven && !read.Contains(one.Property)))
+            results.Note($"the test plan overrides {field} of the job file; use ${{__P({property})}} in it");
+    }
+
+    // Each element is followed by a hashTree with its children. An assertion judges its parent, and all that
+    // is below its parent. Returns whether the tree has an assertion.
+    private bool FindAsserted(XElement? tree, bool isInScope, int depth)
+    {
+        if (tree is null || depth > DepthMax) return false;
+        var elements = tree.Elements()
+            .Where(one => one.Name != "hashTree" && (string?)one.Attribute("enabled") != "false").ToList();
+        var hasAny = elements.Exists(IsAssertion);
+        isInScope |= hasAny;
+        foreach (var element in elements.Where(one => !IsAssertion(one)))
+        {
+            var children = element.ElementsAfterSelf("hashTree").FirstOrDefault();
+            var hasOwn = FindAsserted(children, isInScope, depth + 1);
+            if ((isInScope || hasOwn) && MakesSamples(element))
+                _asserted.Add((string?)element.Attribute("testname") ?? "");
+            hasAny |= hasOwn;
+        }
+
+        return hasAny;
+    }
+
+    private static bool IsAssertion(XElement element) =>
+        element.Name.LocalName.EndsWith("Assertion", StringComparison.Ordinal);
+
+    private static bool MakesSamples(XElement element) => element.Name == "TransactionController"
+        || element.Name.LocalName.Contains("Sampler", StringComparison.Ordinal);
+
+    [GeneratedRegex("""(__P|__property|props\.get|getProperty)\(\s*("|'|&quot;|&apos;)?(?<name>[\w.-]+)""")]
+    private static partial Regex Property();
+}

@@ -1,0 +1,158 @@
+using System.Globalization;
+using System.Text;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
+using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+
+namespace Hyperscale.Det.Shell.Workloads.LoadTools;
+
+/// <summary>Reads the samples of JMeter: a row for each.</summary>
+/// <param name="run">Null for the file of a command.</param>
+internal sealed class JMeterReader(ToolRun? run) : CsvReader
+{
+    private const string Transaction = "Number of samples in transaction";
+    private const int ThreadsMax = 1_000_000;
+    private const int TransactionSamplesMax = 1_000_000;
+
+    private readonly JMeterPlan? _plan = run is null ? null : JMeterPlan.Read(run.Spec.Script!);
+
+    // When the last sample of each thread began, in milliseconds.
+    private readonly Dictionary<string, long> _begins = [];
+
+    // JMeter leaves out the line of names if the file is there already, as the pipe is.
+    private CsvTable _samples = new(
+        "timeStamp,elapsed,label,responseCode,responseMessage,threadName,success,failureMessage,bytes,"u8
+        + "grpThreads,allThreads"u8);
+
+    private Parent? _parent;
+
+    public static ReadOnlySpan<byte> FirstColumn => "timeStamp,"u8;
+
+    // Without an answer, the code is a text that names the exception.
+    private bool HasAnswer => !_samples["responseCode"].StartsWith("Non HTTP", StringComparison.Ordinal);
+
+    private bool IsSuccess => _samples["success"] == "true";
+
+    private long Bytes => Whole(_samples["bytes"]);
+
+    // A line of its log is "2026-01-02 03:04:05,678 ERROR o.a.j.e.JSR223PostProcessor: Problem in ...".
+    public override bool ReadMessage(ReadOnlySpan<byte> line, ToolResults results)
+    {
+        if (Encoding.UTF8.GetString(line).Split(' ', 5) is [_, _, "ERROR", _, var message])
+            results.Note("JMeter logged an error", message, 1);
+        return true;
+    }
+
+    public override void End(ToolResults results)
+    {
+        base.End(results);
+        if (run is null) return;
+        _plan?.NoteUnusedFields(run, results);
+        if (_begins.Count > run.Vus) results.Note("the test plan ran more threads than vus of the job file");
+    }
+
+    protected override void ReadRow(ReadOnlySpan<byte> row, ToolResults results)
+    {
+        if (row.StartsWith(FirstColumn))
+        {
+            _samples = new CsvTable(row);
+            return;
+        }
+
+        _samples.Read(row);
+        if (!Number(_samples["elapsed"], out var milliseconds))
+        {
+            results.Refuse("a line has no number in the column elapsed");
+            return;
+        }
+
+        var (thread, begin) = (_samples["threadName"], Whole(_samples["timeStamp"]));
+        if (IsSubResult(thread, begin, milliseconds)) return;
+        _parent = null;
+        var isTransaction = _samples["responseMessage"].StartsWith(Transaction, StringComparison.Ordinal);
+        var (label, end) = (_samples["label"], begin + milliseconds + Whole(_samples["IdleTime"]));
+        var sample = new ToolRequest(RowName.Of(label), end, null, milliseconds, Bytes);
+        if (isTransaction) results.Details?.AddValue(sample.Name, milliseconds);
+        // It repeats its samples, unless the plan generates a parent sample: then they are sub-results.
+        if (isTransaction && _begins.TryGetValue(thread, out var last) && last >= begin) return;
+        // A plan can start new threads without end. They are named anew, and the old ones are over.
+        if (_begins.Count >= ThreadsMax) _begins.Clear();
+        _begins[thread] = begin;
+        if (run is null && label != "") _parent = new Parent(thread, label, end, isTransaction);
+        SeeLoad(begin, end, results);
+        AddCheck(label, sample.Name, isTransaction, results);
+        if (isTransaction) AddTransaction(sample, results);
+        else results.Add(IsSuccess ? sample : Failed(sample));
+    }
+
+    private void SeeLoad(long begin, double end, ToolResults results)
+    {
+        results.SeeTime(begin / 1000.0);
+        if (results.Details is not { } details) return;
+        details.SeeLoad(begin, end);
+        if (Number(_samples["allThreads"], out var threads)) details.SeeUsers(end, threads);
+        if (run?.Rate is not null) details.AddRun(begin);
+    }
+
+    // A row has only the message of its first failed assertion, and a parent sample lacks those of its
+    // samples. Only the plan tells which samples have assertions at all.
+    private void AddCheck(string label, string name, bool isTransaction, ToolResults results)
+    {
+        if (run is null) return;
+        var message = _samples["failureMessage"];
+        if (message != "") results.Note("an assertion failed", message, 1);
+        if (message != "" || _plan?.HasAssertions(label) == true)
+            results.AddCheck(name, "assertions", isPassed: message == "" && (IsSuccess || !isTransaction));
+    }
+
+    private ToolRequest Failed(ToolRequest sample) => sample with
+    {
+        Error = Error(),
+        Milliseconds = HasAnswer || ErrorText.IsTimeout(Error()) ? sample.Milliseconds : null,
+    };
+
+    // We turn sub-results off, but a command's file has them right after their parent. Redirects and embedded
+    // files are named like "Home-0". Samples of a transaction keep their names, and lie within its time.
+    private bool IsSubResult(string thread, long begin, double milliseconds)
+    {
+        if (_parent is not { } parent || thread != parent.Thread) return false;
+        var label = _samples["label"];
+        if (!parent.IsTransaction)
+        {
+            return begin <= parent.End && label.StartsWith($"{parent.Label}-", StringComparison.Ordinal)
+                && label[parent.Label.Length..].All(letter => letter == '-' || char.IsAsciiDigit(letter));
+        }
+
+        return label != parent.Label && (begin < parent.End || (begin == parent.End && milliseconds == 0));
+    }
+
+    // The message is "Number of samples in transaction : 4, number of failing samples : 1".
+    private void AddTransaction(ToolRequest whole, ToolResults results)
+    {
+        var counts = _samples["responseMessage"].Split(',')
+            .Select(part => Whole(part.Split(' ')[^1])).ToList();
+        // An assertion can fail a transaction whose samples all succeeded.
+        var failed = Math.Max(counts.Count > 1 ? counts[1] : 0, _samples["success"] == "false" ? 1 : 0);
+        var error = Error();
+        // The first stands for all with their time and their bytes.
+        for (var i = 0; i < Math.Min(counts[0], TransactionSamplesMax); i++)
+        {
+            var sample = i == 0 ? whole : whole with { Milliseconds = null, Bytes = 0 };
+            results.Add(i < failed ? sample with { Error = error } : sample);
+        }
+    }
+
+    private string Error()
+    {
+        if (!HasAnswer) return ErrorText.Short(_samples["responseCode"]);
+        return HttpStatus.ErrorOf(_samples["responseCode"])
+            ?? (_samples["responseMessage"].StartsWith("Embedded resource", StringComparison.Ordinal)
+                ? "embedded file failed"
+                : "assertion failed");
+    }
+
+    private static long Whole(string text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
+
+    /// <summary>The sample that the next rows may be parts of.</summary>
+    private readonly record struct Parent(string Thread, string Label, double End, bool IsTransaction);
+}

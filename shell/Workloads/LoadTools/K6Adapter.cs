@@ -1,0 +1,66 @@
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
+
+namespace Hyperscale.Det.Shell.Workloads.LoadTools;
+
+/// <summary>k6 writes several lines of comma-separated values for each request.</summary>
+internal sealed class K6Adapter : ToolAdapter
+{
+    public override string Install => "see https://grafana.com/docs/k6";
+
+    public override IEnumerable<string> Arguments(ToolRun run) =>
+    [
+        // Not quiet: only its progress tells of iterations that were cut off.
+        "run", "--no-usage-report", "--address", "", "--out", $"csv={run.Paths.Results}",
+        .. Load(run), .. Segment(run), .. run.Spec.Arguments, run.Spec.Script!,
+    ];
+
+    public override IEnumerable<string> Environment(ToolRun run) => ["K6_CSV_TIME_FORMAT=unix_milli"];
+
+    public override bool HidesErrors(ToolRun run) => OptionsAgainstLog(run).Any();
+
+    public override IEnumerable<string> Notes(ToolRun run)
+    {
+        foreach (var option in OptionsAgainstLog(run)) yield return NoLog(option);
+        if (run.Part.Count > 1)
+            yield return "each worker runs a k6 of its own: rps, setup(), teardown() and __VU are for each "
+                + "worker, not for all together";
+    }
+
+    public override ResultReader NewReader(ToolRun run) => new K6Reader(run.Spec.Url, run.HasLoad);
+
+    private static IEnumerable<string> OptionsAgainstLog(ToolRun run)
+    {
+        if (run.Spec.Option("--log-output") is not (null or "stderr" or "stdout"))
+            yield return "--log-output";
+        if (run.Spec.Option("--log-format") == "raw") yield return "--log-format";
+    }
+
+    private static string NoLog(string option) =>
+        "the result cannot tell whether the script threw exceptions or made invalid requests, because the "
+        + $"argument {option} hides them; remove it";
+
+    private static IEnumerable<string> Load(ToolRun run)
+    {
+        // Segments divide the users.
+        if (run.AllVus is not { } vus) return [];
+        if (run.RampSeconds == 0) return ["--vus", ToolRun.Text(vus), "--duration", $"{run.Duration}s"];
+        return
+        [
+            // Else the ramp begins with the users of the script.
+            "--vus", "1", "--stage",
+            $"{run.RampSeconds}s:{vus},{run.Seconds - run.RampSeconds}s:{vus}",
+        ];
+    }
+
+    private static IEnumerable<string> Segment(ToolRun run)
+    {
+        var (index, count) = (run.Part.Index, run.Part.Count);
+        if (count == 1) return [];
+        List<string> ends = ["0", .. Enumerable.Range(1, count - 1).Select(i => $"{i}/{count}"), "1"];
+        return
+        [
+            "--execution-segment", $"{ends[index]}:{ends[index + 1]}",
+            "--execution-segment-sequence", string.Join(',', ends),
+        ];
+    }
+}

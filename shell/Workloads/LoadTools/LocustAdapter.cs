@@ -1,0 +1,34 @@
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
+
+namespace Hyperscale.Det.Shell.Workloads.LoadTools;
+
+/// <summary><c>Scripts/locust_results.py</c> is loaded beside the user's file and writes the
+/// results.</summary>
+internal sealed class LocustAdapter : ToolAdapter
+{
+    public override string Install => "pip install locust";
+
+    public override IEnumerable<string> Arguments(ToolRun run) =>
+    [
+        "--locustfile", $"{run.Spec.Script},{OwnScripts.PathOf("locust_results.py")}",
+        "--headless", "--only-summary", "--exit-code-on-error", "0", "--run-time", $"{run.Duration}s",
+        .. run.Spec.Url is { } url ? ["--host", url] : (string[])[],
+        .. run.Vus is { } vus
+            ? ["--users", ToolRun.Text(vus), "--spawn-rate", SpawnRate(run, vus)]
+            : (string[])[],
+        .. run.Spec.Arguments,
+    ];
+
+    public override IEnumerable<string> Environment(ToolRun run) =>
+    [
+        // The folder of our script can be read-only.
+        "PYTHONDONTWRITEBYTECODE=1",
+        $"HYPERSCALE_RESULTS={run.Paths.Results}",
+        .. run.Vus is { } vus ? [$"HYPERSCALE_VUS={vus}"] : (string[])[],
+    ];
+
+    public override ResultReader NewReader(ToolRun run) => new LocustReader(run.Part.Count > 1);
+
+    private static string SpawnRate(ToolRun run, long vus) =>
+        ToolRun.Text(Math.Max(0.001m, (decimal)vus / Math.Max(1, run.RampSeconds)));
+}

@@ -1,0 +1,66 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+
+namespace Hyperscale.Det.Shell.Workloads.LoadTools;
+
+/// <summary>Reads what <c>Scripts/locust_results.py</c> writes: a line of JSON for requests, checks and
+/// users, and the lines of <see cref="OwnScriptReader"/> for all else.</summary>
+/// <param name="isShared">Whether several workers share the users.</param>
+internal sealed class LocustReader(bool isShared) : ResultReader
+{
+    private const string CheckName = "catch_response";
+
+    private readonly OwnScriptReader _others = new(null, isShared);
+
+    public override bool Read(ReadOnlySpan<byte> line, ToolResults results)
+    {
+        if (!line.StartsWith("{"u8)) return _others.Read(line, results);
+        try
+        {
+            Add(JsonSerializer.Deserialize(line, LocustJson.Default.LocustLine)!, results);
+        }
+        catch (JsonException e)
+        {
+            results.Refuse($"a line of its results is broken: {e.Message}");
+        }
+
+        return true;
+    }
+
+    private static void Add(LocustLine line, ToolResults results)
+    {
+        if (line.Users is { } users)
+        {
+            results.Details?.SeeLoad(line.At, line.At);
+            results.Details?.SeeUsers(line.At, users);
+        }
+
+        var (name, bytes) = (RowName.Of(line.Name ?? ""), line.Bytes);
+        foreach (var milliseconds in line.Ms ?? [])
+        {
+            results.Add(new ToolRequest(name, line.At, line.Error, milliseconds, bytes));
+            bytes = 0;
+        }
+
+        if (line.Passed > 0) results.AddCheck(name, CheckName, isPassed: true, line.Passed);
+        if (line.Failed > 0) results.AddCheck(name, CheckName, isPassed: false, line.Failed);
+    }
+}
+
+/// <param name="At">Milliseconds since 1970.</param>
+/// <param name="Bytes">Of all these requests.</param>
+/// <param name="Ms">One entry for each request; null if it has no latency.</param>
+internal sealed record LocustLine(
+    double At = 0,
+    string? Name = null,
+    string? Error = null,
+    long Bytes = 0,
+    IReadOnlyList<double?>? Ms = null,
+    long Passed = 0,
+    long Failed = 0,
+    long? Users = null);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(LocustLine))]
+internal sealed partial class LocustJson : JsonSerializerContext;

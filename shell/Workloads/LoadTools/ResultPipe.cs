@@ -1,0 +1,128 @@
+using System.Diagnostics;
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
+using Hyperscale.Det.Shell.Platform;
+using Hyperscale.Det.Shell.Platform.Ports;
+using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+
+namespace Hyperscale.Det.Shell.Workloads.LoadTools;
+
+/// <summary>What the supervisor of a load tool does with the results: it reads them and the tool's messages
+/// while the tool runs, and tells the worker.</summary>
+internal sealed class ResultPipe
+{
+    // A result in JSON can be one long line.
+    private const int LineBytesMax = 64 * 1024 * 1024;
+    private const int MessageBytesMax = 1024 * 1024;
+
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromMilliseconds(500);
+
+    // Whatever wrote to the pipes has ended by then.
+    private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(10);
+
+    private readonly ToolRun _run;
+    private readonly Action<WorkloadReport> _report;
+
+    // All threads use the reader and the results.
+    private readonly Lock _lock = new();
+    private readonly ResultReader _reader;
+    private readonly ToolResults _results;
+    private Thread[] _threads = [];
+    private long _started;
+
+    public ResultPipe(ToolRun run, Action<WorkloadReport> report)
+    {
+        (_run, _report, _reader) = (run, report, ToolAdapter.Of(run.Spec.Tool).NewReader(run));
+        _results = new ToolResults
+        {
+            Details = ToolRules.TellsDetails(run.Spec.Tool) ? new ScriptDetails(TimeProvider.System) : null,
+        };
+    }
+
+    private Duration Elapsed => new((long)Stopwatch.GetElapsedTime(_started).TotalNanoseconds);
+
+    public void Begin(StartedCommand tool)
+    {
+        _started = Stopwatch.GetTimestamp();
+        _threads =
+        [
+            .. tool.Results.Select(input => Follow("results", input, ReadResults)),
+            .. tool.Messages.Select(input => Follow("messages", input, ReadMessages)),
+        ];
+    }
+
+    /// <summary>All numbers, and how the tool has ended.</summary>
+    public WorkloadReport End(int exitCode, bool isInterrupted)
+    {
+        if (!_threads.All(thread => thread.Join(EndMax)))
+            return new WorkloadReport(null, null, $"{_run.Name} did not end its results");
+        _reader.End(_results);
+        _results.Details?.End();
+        var review = new ToolReview(_run, _results, Elapsed);
+        review.AddNotes(isWhole: exitCode == 0 && !isInterrupted);
+        // A tool that failed has often written half of its results.
+        var fault = exitCode == 0 ? review.Fault
+            : _results.ExitCause is { } cause ? $"exit code {exitCode}: {cause}"
+            : null;
+        return new WorkloadReport(Numbers(review.Ran), exitCode, fault);
+    }
+
+    private static Thread Follow(string name, Stream input, Action<Stream, Stream> read)
+    {
+        var thread = new Thread(() =>
+        {
+            using var output = Os.Process.OpenOutput();
+            using (input) read(input, output);
+        })
+        { IsBackground = true, Name = name };
+        thread.Start();
+        return thread;
+    }
+
+    private void ReadResults(Stream input, Stream output)
+    {
+        var (lines, told) = (new LineReader(input, LineBytesMax), _started);
+        while (lines.TryRead(out var line))
+        {
+            lock (_lock)
+            {
+                if (!_reader.Read(line, _results)) Show(output, line);
+                if (_results is { IsEmpty: true, Details: null }) continue;
+                if (Stopwatch.GetElapsedTime(told) < ReportInterval) continue;
+                told = Stopwatch.GetTimestamp();
+                _report(new WorkloadReport(Numbers(new ToolReview(_run, _results, Elapsed).Ran), null, null));
+            }
+        }
+
+        if (!lines.IsBroken) return;
+        lock (_lock) _results.Refuse($"a line of results has over {lines.LengthMax} bytes");
+    }
+
+    private void ReadMessages(Stream input, Stream output)
+    {
+        var lines = new LineReader(input, MessageBytesMax) { SplitsLongLines = true };
+        while (lines.TryRead(out var line))
+        {
+            bool isShown;
+            lock (_lock) isShown = _reader.ReadMessage(line, _results);
+            if (isShown) Show(output, line);
+        }
+    }
+
+    private static void Show(Stream output, ReadOnlySpan<byte> line)
+    {
+        try
+        {
+            output.Write([.. line, (byte)'\n']);
+        }
+        // The worker is gone. The supervisor must live on to end the tool.
+        catch (IOException)
+        {
+        }
+    }
+
+    private WorkloadNumbers Numbers(Duration ran) =>
+        WorkloadNumbers.Of(new MeasuredLoad(_results.ToStats(ran), LatencyDigest.Empty));
+}

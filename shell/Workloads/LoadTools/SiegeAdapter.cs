@@ -1,0 +1,72 @@
+using System.Globalization;
+using System.Text;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
+using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+
+namespace Hyperscale.Det.Shell.Workloads.LoadTools;
+
+/// <summary>siege prints a line for each request, such as <c>HTTP/1.1,200,  0.01,      3,/items,0,...</c>.
+/// </summary>
+internal sealed class SiegeAdapter : ToolAdapter
+{
+    public override string Install => "apt install siege";
+
+    public override bool UsesOutput => true;
+
+    public override IEnumerable<string> Arguments(ToolRun run) =>
+    [
+        $"--rc={OwnScripts.PathOf("siegerc")}", "--benchmark",
+        $"--concurrent={run.Vus}", $"--time={run.Duration}S",
+        .. run.Spec.Arguments, run.Spec.Script is { } urls ? $"--file={urls}" : run.Spec.Url!,
+    ];
+
+    public override ResultReader NewReader(ToolRun run) => new SiegeReader();
+}
+
+internal sealed class SiegeReader : ResultReader
+{
+    private long _badStatuses;
+
+    // Of its summary.
+    private long _hits;
+    private long _failed;
+
+    public override bool Read(ReadOnlySpan<byte> line, ToolResults results)
+    {
+        if (!line.StartsWith("HTTP/"u8)) return false;
+        var parts = Encoding.UTF8.GetString(line).Split(',', 5, StringSplitOptions.TrimEntries);
+        if (parts.Length < 5
+            || !Number(parts[2], out var seconds)
+            || !long.TryParse(parts[3], NumberStyles.None, CultureInfo.InvariantCulture, out var bytes))
+            return false;
+        results.AddBytes(bytes);
+        if (HttpStatus.ErrorOf(parts[1]) is { } error)
+        {
+            _badStatuses++;
+            results.Fail(error, seconds * 1000);
+        }
+        else results.Succeed(seconds * 1000);
+        return true;
+    }
+
+    public override bool ReadMessage(ReadOnlySpan<byte> line, ToolResults results)
+    {
+        var text = Encoding.UTF8.GetString(line);
+        if (text.Contains("timed out", StringComparison.Ordinal)) results.Note(ToolResults.UntimedTimeouts);
+        if (text.Split(':', StringSplitOptions.TrimEntries) is not [var name, var value]
+            || !Number(value.Split(' ')[0], out var count))
+            return true;
+        if (name == "Transactions") _hits = (long)count;
+        else if (name == "Failed transactions") _failed = (long)count;
+        return true;
+    }
+
+    // A request without an answer has no line. The failed ones of the summary include some bad statuses, and
+    // siege does not count those as hits.
+    public override void End(ToolResults results)
+    {
+        var unanswered = _failed - Math.Clamp(results.Requests - _hits, 0, _badStatuses);
+        results.Count(unanswered);
+        results.AddErrors("no answer", unanswered);
+    }
+}

@@ -1,0 +1,71 @@
+using System.Globalization;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
+using Hyperscale.Det.Shell.Platform.Ports;
+using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+
+namespace Hyperscale.Det.Shell.Workloads.LoadTools;
+
+/// <summary>How a load tool is started, and how its results are read.</summary>
+internal abstract class ToolAdapter
+{
+    /// <summary>In the order of <see cref="LoadTool"/>.</summary>
+    private static readonly ToolAdapter[] All =
+    [
+        new WrkAdapter(), new HeyAdapter(), new AbAdapter(), new SiegeAdapter(), new JMeterAdapter(),
+        new LocustAdapter(), new ArtilleryAdapter(), new AutocannonAdapter(), new K6Adapter(),
+    ];
+
+    /// <summary>The command that installs it, or where it says how.</summary>
+    public abstract string Install { get; }
+
+    /// <summary>Whether it writes its results to its output, and not only to <see cref="ToolRun.Paths"/>.
+    /// </summary>
+    public virtual bool UsesOutput => false;
+
+    /// <summary>Whether it sends less than its rate when all connections are busy, and does not say
+    /// so.</summary>
+    public virtual bool SkipsLateRequests => false;
+
+    /// <summary>The arguments that follow its name.</summary>
+    public abstract IEnumerable<string> Arguments(ToolRun run);
+
+    /// <summary>Further variables of its environment, as <c>NAME=value</c>.</summary>
+    public virtual IEnumerable<string> Environment(ToolRun run) => [];
+
+    /// <summary>Notes for the result that follow from the job file alone.</summary>
+    public virtual IEnumerable<string> Notes(ToolRun run) => [];
+
+    /// <summary>Whether the arguments keep us from seeing the errors of the script.</summary>
+    public virtual bool HidesErrors(ToolRun run) => false;
+
+    public abstract ResultReader NewReader(ToolRun run);
+
+    public static ToolAdapter Of(LoadTool tool) => All[(int)tool];
+
+    /// <summary>The tool's program, where a worker would find it; null if it is not in PATH.</summary>
+    public static string? Find(LoadTool tool) => ProgramSearch.Find(ToolRules.Of(tool).Name);
+}
+
+/// <summary>Reads results line by line.</summary>
+internal abstract class ResultReader
+{
+    // So that sums of them stay exact.
+    private const double NumberMax = 1e15;
+
+    /// <summary>Whether the line belongs to the results. Others are shown to the user.</summary>
+    public abstract bool Read(ReadOnlySpan<byte> line, ToolResults results);
+
+    /// <summary>Reads a line that the tool writes for people. Returns whether the user sees it.</summary>
+    public virtual bool ReadMessage(ReadOnlySpan<byte> line, ToolResults results) => true;
+
+    /// <summary>The last line was read.</summary>
+    public virtual void End(ToolResults results)
+    {
+    }
+
+    /// <summary>Reads a number, unless it is larger than any that a tool measures or counts.</summary>
+    protected static bool Number(string text, out double number) =>
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out number)
+        && Math.Abs(number) <= NumberMax;
+}

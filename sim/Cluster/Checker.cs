@@ -1,0 +1,175 @@
+using System.Runtime.CompilerServices;
+using Hyperscale.Det.Decisions.IdempotentSubmissions;
+using Hyperscale.Det.Foundations.Durability;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Protocol.JobCodec;
+using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Cluster.Processes;
+using Hyperscale.Det.Sim.Engine;
+
+namespace Hyperscale.Det.Sim.Cluster;
+
+/// <summary>A rule that the cluster must always keep. It watches a run and fails it if the rule is
+/// broken.</summary>
+/// <param name="name">The rule's name in reports and mutants.</param>
+/// <param name="views">The events that it watches.</param>
+public abstract class Checker(string name, CheckerViews views)
+{
+    private bool? _isCalm;
+    private bool? _isSteady;
+
+    public string Name { get; } = name;
+
+    public CheckerViews Views { get; } = views;
+
+    /// <summary>How often it had something to judge.</summary>
+    public long Judged { get; protected set; }
+
+    /// <summary>The watched world; set before the run.</summary>
+    public World World { get; internal set; } = null!;
+
+    /// <summary>Whether the run may end as far as this checker is concerned.</summary>
+    public virtual bool IsAtRest => true;
+
+    /// <summary>Whether slow targets are the only faults. They must not affect the cluster's
+    /// health.</summary>
+    protected bool IsCalm => _isCalm ??= HasOnly([FaultFamily.SlowTarget]);
+
+    /// <summary>Whether only targets and workloads misbehave. Nodes, disks and the network work.</summary>
+    protected bool IsSteady => _isSteady ??= HasOnly(FaultFamilies.OfWorkloads);
+
+    /// <inheritdoc cref="SingleFault.Of"/>
+    protected PlannedFault? OnlyFault => SingleFault.Of(World.Plan);
+
+    /// <summary>Whether the wall clock of a gate has jumped so far. Keys expire by these clocks.</summary>
+    protected bool HasGateClockJumped => World.Plan.Faults.OfType<PlannedFault.WallJump>()
+        .Any(jump => Instant.Zero + jump.At <= World.Now && IsGate(jump.Node));
+
+    /// <summary>Whether a gate's monotonic clock has jumped so far. Its timers then fire early.</summary>
+    protected bool HasGateClockStepped => World.Plan.Faults.OfType<PlannedFault.ClockStep>()
+        .Any(step => Instant.Zero + step.At <= World.Now && IsGate(step.Node));
+
+    /// <summary>The shortest real time in which gates can count so much.</summary>
+    protected Duration ByFastestGate(Duration time) =>
+        World.Plan.Faults.OfType<PlannedFault.ClockRate>().Any(rate => IsGate(rate.Node))
+            ? time * 9 / 10
+            : time;
+
+    /// <summary>The values of secrets do not make another job.</summary>
+    private protected static PayloadFingerprint PayloadOf(JobSpec job) =>
+        PayloadFingerprint.Of(JobSecrets.Erased(job), JobFields.Write);
+
+    /// <summary>Counts that a rule was not demanded. Returns true.</summary>
+    protected bool Excuse(Probe why)
+    {
+        World.Coverage.Sometimes(why);
+        return true;
+    }
+
+    /// <summary>A process starts with this data on its disk.</summary>
+    public virtual void OnStarted(SimHost host, RecoveredLog recovered)
+    {
+    }
+
+    /// <summary>A process died.</summary>
+    public virtual void OnEnded(SimHost host, CrashExtent extent)
+    {
+    }
+
+    /// <summary>A node handled an input. Its effects are not carried out yet.</summary>
+    public virtual void OnStep(SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
+    {
+    }
+
+    /// <summary>A node got a message.</summary>
+    public virtual void OnReceived(SimHost host, NodeId from, Message message)
+    {
+    }
+
+    /// <summary>A message leaves its node.</summary>
+    public virtual void OnSent(SimHost host, NodeId to, Message message)
+    {
+    }
+
+    /// <summary>An effect that is not a message is carried out.</summary>
+    public virtual void OnEffect(SimHost host, NodeEffect effect)
+    {
+    }
+
+    /// <summary>All records up to <paramref name="lsn"/> are on disk.</summary>
+    public virtual void OnDurable(SimHost host, long lsn)
+    {
+    }
+
+    public virtual void OnProcessStarted(SimProcess process)
+    {
+    }
+
+    public virtual void OnProcessEnded(SimProcess process)
+    {
+    }
+
+    /// <summary>A client sent a request to its node.</summary>
+    public virtual void OnAsked(SimHost host, long requestId, ClientRequest request)
+    {
+    }
+
+    /// <summary>A client's request was answered.</summary>
+    public virtual void OnAnswer(
+        SimHost host, ClientRequest request, ClientResponse response, Instant askedAt)
+    {
+    }
+
+    /// <summary>Called every <see cref="CheckBoard.SampleEvery"/> events.</summary>
+    public virtual void OnSample()
+    {
+    }
+
+    /// <summary>The run is over.</summary>
+    public virtual void OnEnd()
+    {
+    }
+
+    /// <summary>The run is over because a ledger has stopped. Safety still counts, liveness does
+    /// not.</summary>
+    public virtual void OnDetectedStop()
+    {
+    }
+
+    protected void Require(bool holds, [InterpolatedStringHandlerArgument(nameof(holds))] FailureText message)
+    {
+        Judged++;
+        if (!holds) throw Broken(message.ToString());
+    }
+
+    protected CheckFailedException Broken(string message) => new(Name, $"at {World.Now}: {message}");
+
+    /// <summary>Whether a gate knows that the job has ended or is being cancelled.</summary>
+    protected bool IsOver(JobId job) => World.Hosts.Any(host =>
+        host.Node is GateNode gate && (gate.Ledger.TryGet(job, out var found)
+            ? found.IsEnded || found.IsCancelling
+            : gate.Ledger.ArchiveOf(job.Group)?.ChangedOp > job.Op));
+
+    private bool HasOnly(FaultFamily[] families) => World.Plan.Options.Families
+        .Concat(World.Plan.Faults.Select(fault => fault.Family)).All(families.Contains);
+
+    private bool IsGate(string node) => World.HostOf(node).Place.Role == NodeRole.Gate;
+}
+
+/// <summary>The events that a checker watches, besides starts, ends, requests and the end of the
+/// run.</summary>
+[Flags]
+public enum CheckerViews : byte
+{
+    None = 0,
+    Steps = 1,
+    Received = 2,
+    Sent = 4,
+    Effects = 8,
+    Samples = 16,
+}

@@ -1,0 +1,108 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Cluster.Coverage;
+
+namespace Hyperscale.Det.Sim.Cluster.Plans;
+
+/// <summary>Faults of a node's timers, files, reports and identity.</summary>
+public abstract partial record PlannedFault
+{
+    /// <summary>A fault that the node's host carries out.</summary>
+    public abstract record OfNode(Duration At, string Node) : PlannedFault(At);
+
+    /// <summary>A fault that lasts for a while, also through restarts.</summary>
+    public abstract record Lasting(Duration At, Duration Until, string Node) : OfNode(At, Node);
+
+    /// <summary>The machine crashes, and starts only when every job has ended after the faults. If the
+    /// others have no sure quorum without it, it starts when the faults end.</summary>
+    public sealed record StaysDown(Duration At, string Node)
+        : OfNode(At, Node)
+    {
+        protected override FaultFamily OwnFamily => FaultFamily.StaysDown;
+    }
+
+    /// <summary>The next write to the log stores half of its bytes and fails, which ends the node.</summary>
+    public sealed record WriteError(Duration At, string Node, Duration Restart)
+        : OfNode(At, Node)
+    {
+        protected override FaultFamily OwnFamily => FaultFamily.WriteError;
+    }
+
+    /// <summary>The monotonic clock jumps forward. The wall clock does not.</summary>
+    public sealed record ClockStep(Duration At, string Node, Duration By)
+        : OfNode(At, Node)
+    {
+        protected override FaultFamily OwnFamily => FaultFamily.ClockStep;
+    }
+
+    /// <summary>The process ends. The next one has another id and must refuse the directory. Then the
+    /// node starts under its own id.</summary>
+    public sealed record WrongIdentity(Duration At, string Node, string As)
+        : OfNode(At, Node)
+    {
+        protected override FaultFamily OwnFamily => FaultFamily.WrongIdentity;
+    }
+
+    /// <summary>An operator runs <c>stop-load</c> on the node's host, and restarts a worker at the end.
+    /// </summary>
+    public sealed record StopLoad(Duration At, Duration Until, string Node)
+        : Lasting(At, Until, Node)
+    {
+        protected override FaultFamily OwnFamily => FaultFamily.StopLoad;
+    }
+
+    /// <summary>Reading a file of a job fails.</summary>
+    public sealed record ReadError(Duration At, Duration Until, string Node)
+        : Lasting(At, Until, Node)
+    {
+        protected override FaultFamily OwnFamily => FaultFamily.ReadError;
+    }
+
+    /// <summary>The node also gets a tick this long before each deadline, and for cancelled
+    /// timers.</summary>
+    public sealed record EarlyTimers(Duration At, Duration Until, string Node, Duration By)
+        : Lasting(At, Until, Node)
+    {
+        protected override FaultFamily OwnFamily => FaultFamily.Timers;
+    }
+
+    /// <summary>Timers fire this much later.</summary>
+    public sealed record LateTimers(Duration At, Duration Until, string Node, Duration By)
+        : Lasting(At, Until, Node)
+    {
+        protected override FaultFamily OwnFamily => FaultFamily.Timers;
+    }
+
+    /// <summary>Workloads that start on the worker take this many times as long.</summary>
+    public sealed record Straggler(Duration At, Duration Until, string Node, int Times)
+        : Lasting(At, Until, Node)
+    {
+        protected override FaultFamily OwnFamily => FaultFamily.Straggler;
+    }
+
+    /// <summary>The heartbeats of a manager carry wrong numbers.</summary>
+    public sealed record FalseCapacity(Duration At, Duration Until, string Node, CapacityLie Lie)
+        : Lasting(At, Until, Node)
+    {
+        protected override FaultFamily OwnFamily => FaultFamily.FalseCapacity;
+    }
+
+    /// <summary>The digests of the worker's workloads have this latency for every request.</summary>
+    public sealed record PoisonedDigest(Duration At, Duration Until, string Node, Duration Latency)
+        : Lasting(At, Until, Node)
+    {
+        protected override FaultFamily OwnFamily => FaultFamily.PoisonedDigest;
+    }
+}
+
+/// <summary>What a manager's heartbeats claim.</summary>
+public enum CapacityLie : byte
+{
+    /// <summary>The numbers of the first heartbeat during the fault.</summary>
+    Stale,
+
+    /// <summary>All cores are free.</summary>
+    Idle,
+
+    /// <summary>No core is free, and much work waits.</summary>
+    Full,
+}

@@ -1,0 +1,71 @@
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Cluster.Processes;
+
+namespace Hyperscale.Det.Sim.Cluster.Targets;
+
+/// <summary>The targets of a world, by host name.</summary>
+public sealed class TargetTable
+{
+    private readonly SortedMap<string, SystemUnderTest> _targets = [];
+    private readonly CoverageBoard _coverage;
+
+    public TargetTable(Plan plan, CoverageBoard coverage)
+    {
+        _coverage = coverage;
+        foreach (var target in plan.Targets) _targets.Add(target.Host, new SystemUnderTest(target));
+    }
+
+    public IReadOnlyCollection<SystemUnderTest> All => _targets.Values;
+
+    /// <summary>The target of a workflow; null if it sends no requests.</summary>
+    public SystemUnderTest? Of(WorkflowSpec workflow) =>
+        workflow.Http is not { } http ? null
+        // Job files also name other hosts.
+        : All.FirstOrDefault(one => http.Url.Contains($"/{one.Plan.Host}", StringComparison.Ordinal))
+            ?? All.First();
+
+    /// <summary>The counts of all targets for an attempt.</summary>
+    public TargetCount CountOf(AttemptKey attempt) => All.Aggregate(
+        default(TargetCount), (sum, target) => sum.With(target.CountOf(attempt)));
+
+    /// <summary>Sends the requests of a workload that are due.</summary>
+    /// <returns>The latencies of the new answers.</returns>
+    internal LatencyDigest Load(SimProcess process, Instant now)
+    {
+        if (process.Target is null || process.Machine is not null) return LatencyDigest.Empty;
+        var due = process.Behaviour.RequestsAfter(now - process.StartedAt) - process.Load.Requests;
+        return process.Load.Take(Serve(process, due, process.Workflow.Http!.Timeout, now));
+    }
+
+    internal TargetAnswers Serve(SimProcess process, long requests, Duration timeout, Instant now)
+    {
+        var target = process.Target!;
+        var answers = target.Serve(process.Attempt, process.Host.Place.Datacenter, requests, timeout, now);
+        process.Load.Requests += requests;
+        if (answers.Refused.Count > 0) _coverage.Sometimes(Probe.TargetAnsweredAnError);
+        if (answers.Unanswered > 0) _coverage.Sometimes(Probe.TargetGaveNoAnswer);
+        if (answers.TimedOut > 0) _coverage.Sometimes(Probe.TargetAnsweredTooLate);
+        if (target.RequestsPerSecond > target.Plan.RequestsPerSecondMax)
+            _coverage.Sometimes(Probe.TargetOverloaded);
+        return answers;
+    }
+
+    /// <summary>Targets answer a datacenter this many times slower.</summary>
+    internal void Slow(PlannedFault.SlowTarget slow, int times)
+    {
+        foreach (var target in All)
+        {
+            if (slow.Target is null || slow.Target == target.Plan.Host)
+                target.SlowFrom(slow.Datacenter, times);
+        }
+    }
+
+    internal void Heal()
+    {
+        foreach (var target in All) target.Heal();
+    }
+}

@@ -1,0 +1,44 @@
+using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Search.Runs;
+
+namespace Hyperscale.Det.Sim.Search.Profiles;
+
+/// <summary>The faults, situations and verdicts of many clusters.</summary>
+internal sealed class ClusterTally : ITally
+{
+    private readonly CoverageBoard _coverage = new();
+    private RunFigures _figures = RunFigures.None;
+
+    public IReadOnlyDictionary<string, long> Faults =>
+        Enum.GetValues<FaultFamily>().ToDictionary(family => $"{family}", _coverage.Count);
+
+    public IReadOnlyDictionary<string, long> Situations =>
+        Enum.GetValues<Probe>().ToDictionary(probe => $"{probe}", _coverage.Count);
+
+    public IEnumerable<string> NeverMet => _coverage.NeverMet.Select(probe => $"{probe}");
+
+    public IEnumerable<KeyValuePair<string, long>> Uses => Faults.Concat(_coverage.Uses);
+
+    public IEnumerable<IEnumerable<object[]>> Tables =>
+    [
+        [["fault", "fired"], .. Faults.Select(ITally.RowOf)],
+        [["situation", "met"], .. Situations.Where(one => one.Value > 0).Select(ITally.RowOf)],
+        [["rule or request", "judged or sent"], .. _coverage.Uses.Select(ITally.RowOf)],
+        [["role", "input", "verdicts"], .. VerdictRows],
+    ];
+
+    public string Totals =>
+        $"{_figures.Messages} messages, {_figures.Jobs} jobs, {_figures.Attempts} attempts";
+
+    private IEnumerable<object[]> VerdictRows => _coverage.Verdicts.GroupBy(
+        entry => (entry.Key.Role, entry.Key.Input),
+        entry => FormattableString.Invariant($"{entry.Key.Verdict} {entry.Value:N0}"),
+        (key, verdicts) => new object[] { key.Role, key.Input, string.Join(", ", verdicts) });
+
+    public void Add(WorldResult result)
+    {
+        var run = (RunResult)result;
+        _coverage.Add(run.Coverage);
+        _figures = _figures.With(run.Figures);
+    }
+}

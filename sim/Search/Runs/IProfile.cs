@@ -1,0 +1,90 @@
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Sim.Search.Runs;
+
+/// <summary>A kind of worlds: clusters of some sort, loads, or one part of core. It is all that the
+/// commands know of them.</summary>
+public interface IProfile
+{
+    string Name { get; }
+
+    string About { get; }
+
+    /// <summary>The commits of core that its worlds need besides the running one.</summary>
+    IEnumerable<string> Builds { get; }
+
+    IWorldPlan Draw(ulong seed);
+
+    ITally NewTally();
+}
+
+/// <summary>Everything that defines a run. It comes from a seed or a file.</summary>
+public interface IWorldPlan
+{
+    ulong Seed { get; }
+
+    string Profile { get; }
+
+    /// <summary>Whether a person needs the plan, made smaller, to understand a failure.</summary>
+    bool IsShownWithFailure { get; }
+
+    /// <summary>What the world is like, for a person.</summary>
+    IEnumerable<string> Lines();
+
+    /// <summary>The text of a file for <c>--plan</c>.</summary>
+    string Write();
+
+    WorldResult Run(TextWriter? trace = null);
+
+    /// <summary>The smallest plan that was found in time; null if this one breaks no rule.</summary>
+    ShrunkWorld? Shrink(TimeSpan within);
+}
+
+/// <summary>Adds up what the runs of one profile have met.</summary>
+public interface ITally
+{
+    /// <summary>How often each fault fired.</summary>
+    IReadOnlyDictionary<string, long> Faults { get; }
+
+    IReadOnlyDictionary<string, long> Situations { get; }
+
+    /// <summary>The situations that a large set of seeds should have met.</summary>
+    IEnumerable<string> NeverMet { get; }
+
+    /// <summary>How often each rule had something to judge, and each fault and request came. In CI, none
+    /// may stay at zero.</summary>
+    IEnumerable<KeyValuePair<string, long>> Uses { get; }
+
+    /// <summary>Tables for a person. The first row of each names its columns.</summary>
+    IEnumerable<IEnumerable<object[]>> Tables { get; }
+
+    /// <summary>The amount of work, such as <c>12 jobs, 15 attempts</c>.</summary>
+    string Totals { get; }
+
+    static object[] RowOf(KeyValuePair<string, long> count) => [count.Key, count.Value];
+
+    void Add(WorldResult result);
+}
+
+/// <summary>The result of a run in any kind of world.</summary>
+/// <param name="Failure">Null if every rule held.</param>
+/// <param name="Simulated">Simulated time.</param>
+public record WorldResult(RunFailure? Failure, ulong Hash, long Events, Duration Simulated)
+{
+    /// <summary>This result; or a failure, if a second run of the same plan differs from it.</summary>
+    public WorldResult ComparedWith(WorldResult second)
+    {
+        if (Hash == second.Hash && Events == second.Events) return this;
+        var message = $"determinism: two runs of one plan differ: {Events} events, {Hash:x16}; "
+            + $"{second.Events} events, {second.Hash:x16}";
+        return this with { Failure = new RunFailure("determinism", message, message) };
+    }
+}
+
+/// <summary>A small plan and the rule that it breaks.</summary>
+/// <param name="Items">How many faults and operations are left; for a load, troubles and requests.</param>
+/// <param name="Lines">What is left, for a person.</param>
+/// <param name="TestNamed">The source of a test class with this name, which runs the plan.</param>
+public sealed record ShrunkWorld(
+    IWorldPlan Plan, RunFailure Failure, int Items, IReadOnlyList<string> Lines,
+    Func<string, string> TestNamed);

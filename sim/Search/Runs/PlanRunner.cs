@@ -1,0 +1,54 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Engine;
+
+namespace Hyperscale.Det.Sim.Search.Runs;
+
+/// <summary>Runs plans.</summary>
+public static class PlanRunner
+{
+    public static RunResult Run(
+        Plan plan,
+        ITrace? trace = null,
+        Func<NodePlace, INode>? createNode = null,
+        IReadOnlyList<Checker>? checkers = null,
+        Instant? giveUpAt = null)
+    {
+        var world = new World(plan, createNode, checkers, trace) { GiveUpAt = giveUpAt ?? Instant.Never };
+        RunFailure? failure = null;
+        try
+        {
+            world.Run();
+        }
+        catch (CheckFailedException e)
+        {
+            failure = new RunFailure(e.Checker, e.Message, $"{e}");
+            trace?.OnNote(world.Now, $"FAILED {e.Message}");
+        }
+
+        world.Checks.CountUses();
+        return new RunResult(
+            plan,
+            failure,
+            world.Scheduler.Hash,
+            world.Scheduler.Events,
+            world.Now - Instant.Zero,
+            world.Coverage,
+            FiguresOf(world));
+    }
+
+    /// <summary>Runs a plan twice. It is a failure if the two runs differ.</summary>
+    public static RunResult RunTwice(Plan plan, Func<NodePlace, INode>? createNode = null) =>
+        (RunResult)Run(plan, createNode: createNode).ComparedWith(Run(plan, createNode: createNode));
+
+    private static RunFigures FiguresOf(World world) => new(
+        world.Network.MessagesSent,
+        world.Network.BytesSent,
+        world.Clients.Accepted.Count,
+        world.Processes.StartedCount,
+        world.Hosts.Max(host => host.MailboxCountMax),
+        world.Hosts.Max(host => host.HeldCountMax),
+        world.Network.InFlightMax);
+}

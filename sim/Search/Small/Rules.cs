@@ -1,0 +1,24 @@
+using Hyperscale.Det.Sim.Engine;
+
+namespace Hyperscale.Det.Sim.Search.Small;
+
+/// <summary>Judges the rules of a small world, and counts how often each had something to judge.</summary>
+internal sealed class Rules
+{
+    private readonly Dictionary<string, long> _counts = [];
+
+    /// <summary>Also of the situations that the world has met.</summary>
+    public IReadOnlyDictionary<string, long> Counts => _counts;
+
+    /// <summary>Null if nobody reads it.</summary>
+    public TextWriter? Trace { get; set; }
+
+    public void Meet(string situation, long times = 1) =>
+        _counts[situation] = _counts.GetValueOrDefault(situation) + times;
+
+    public void Require(string rule, bool holds, Func<string> otherwise)
+    {
+        Meet(rule);
+        if (!holds) throw new CheckFailedException(rule, otherwise());
+    }
+}

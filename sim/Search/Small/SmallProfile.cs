@@ -1,0 +1,73 @@
+using Hyperscale.Det.Sim.Search.Runs;
+using Hyperscale.Det.Sim.Search.Small.Cores;
+using Hyperscale.Det.Sim.Search.Small.Dispatch;
+using Hyperscale.Det.Sim.Search.Small.Guards;
+using Hyperscale.Det.Sim.Search.Small.Members;
+using Hyperscale.Det.Sim.Search.Small.Replicas;
+using Hyperscale.Det.Sim.Search.Small.Routes;
+
+namespace Hyperscale.Det.Sim.Search.Small;
+
+/// <summary>A profile whose worlds have one part of core, and a model of it.</summary>
+/// <param name="Counted">Its rules, and the situations that its seeds must meet.</param>
+internal sealed record SmallProfile(
+    string Name, string About, IReadOnlyList<string> Counted, Func<ulong, Rules, SmallWorld> Create)
+    : IProfile
+{
+    public static IReadOnlyList<SmallProfile> All { get; } =
+    [
+        new(
+            "vsr", "the replicas of one group, with any order of messages, syncs and crashes",
+            ReplicaWorld.Counted, (seed, rules) => new ReplicaWorld(seed, rules)),
+        new(
+            "swim", "members that find out who is alive, beside the truth",
+            MemberWorld.Counted, (seed, rules) => new MemberWorld(seed, rules)),
+        new(
+            "cores", "the scheduler of one datacenter, beside the true ends of all work",
+            CoreWorld.Counted, (seed, rules) => new CoreWorld(seed, rules)),
+        new(
+            "dispatch", "the manager and workers of one datacenter, beside what really ran",
+            DispatchWorld.Counted, (seed, rules) => new DispatchWorld(seed, rules)),
+        new(
+            "guard", "the guard of one workload, beside what the workload really uses",
+            GuardWorld.Counted, (seed, rules) => new GuardWorld(seed, rules)),
+        new(
+            "router", "the routing of one gate, beside the true cores and latencies of datacenters",
+            RouterWorld.Counted, (seed, rules) => new RouterWorld(seed, rules)),
+    ];
+
+    public IEnumerable<string> Builds => [];
+
+    public IWorldPlan Draw(ulong seed) => new SmallPlan(this, seed, Moves: null);
+
+    public ITally NewTally() => new Tally(this);
+
+    private sealed class Tally(SmallProfile profile) : ITally
+    {
+        private readonly OrderedDictionary<string, long> _counts =
+            new(profile.Counted.Select(name => KeyValuePair.Create(name, 0L)));
+
+        private long _moves;
+
+        public IReadOnlyDictionary<string, long> Faults { get; } = new Dictionary<string, long>();
+
+        // Result files have the counts of all profiles in one list.
+        public IReadOnlyDictionary<string, long> Situations =>
+            _counts.ToDictionary(one => $"{profile.Name}: {one.Key}", one => one.Value);
+
+        public IEnumerable<string> NeverMet => Situations.Where(one => one.Value == 0).Select(one => one.Key);
+
+        public IEnumerable<KeyValuePair<string, long>> Uses => Situations;
+
+        public IEnumerable<IEnumerable<object[]>> Tables =>
+            [[["rule or situation", "judged or met"], .. _counts.Select(ITally.RowOf)]];
+
+        public string Totals => $"{_moves} moves";
+
+        public void Add(WorldResult result)
+        {
+            _moves += result.Events;
+            foreach (var (name, count) in ((SmallResult)result).Counts) _counts[name] += count;
+        }
+    }
+}

@@ -1,0 +1,105 @@
+using Hyperscale.Det.Decisions.CapacitySpillover;
+using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Kernel;
+using static Hyperscale.Det.Tests.Core.Decisions.RouteLearning.RoutingSamples;
+
+namespace Hyperscale.Det.Tests.Core.Decisions.RouteLearning;
+
+/// <summary>The router and what it learns of the jobs that it routes.</summary>
+public sealed class RouteLearningTests
+{
+    private readonly ObservedLatencyTracker _tracker = new(AdaptiveRoutingConfig.Default);
+    private readonly GateJobRouter _router;
+    private readonly SortedDictionary<string, double> _overhead = new(StringComparer.Ordinal);
+    private readonly Rng _rng = new(1);
+    private long _sequence;
+    private double _second;
+    private double _jobsPerSecond = 1;
+
+    public RouteLearningTests() =>
+        _router = new GateJobRouter(CapacityConfig.Default, HysteresisConfig.Default, _tracker);
+
+    [Theory]
+    [InlineData(0.2)]
+    [InlineData(1)]
+    [InlineData(4)]
+    [InlineData(10)]
+    [InlineData(100)]
+    public void A_datacenter_whose_overhead_triples_is_left_in_20_jobs_and_taken_again_in_600_s_once_it_heals(
+        double jobsPerSecond)
+    {
+        (_overhead["a"], _overhead["b"], _jobsPerSecond) = (40, 60, jobsPerSecond);
+        var views = new[] { Dc("a", 40), Dc("b", 60) };
+        Run(40 * jobsPerSecond, views);
+        Assert.Equal("a", Run(20, views));
+
+        _overhead["a"] = 120;
+        // The hold-down was over long before.
+        Run(20, views);
+        Assert.Equal("b", Run(1, views));
+
+        _overhead["a"] = 40;
+        Run(600 * jobsPerSecond, views);
+        Assert.Equal("a", Run(1, views));
+    }
+
+    [Fact]
+    public void In_a_steady_state_less_than_one_decision_in_a_hundred_switches()
+    {
+        string? last = null;
+        var switches = 0;
+        for (var i = 0; i < 5000; i++)
+        {
+            // Three alike, whose latencies and loads are never quite the same.
+            DatacenterCandidate Noisy(string name) =>
+                Dc(name, _rng.Between(45, 55), free: (int)_rng.Between(40, 60));
+            var decision = Route([Noisy("a"), Noisy("b"), Noisy("c")]);
+            var primary = decision.Primaries.Single();
+            Learn(primary, _rng.Between(40, 60));
+            if (last is not null && primary != last) switches++;
+            last = primary;
+        }
+
+        Assert.InRange(switches, 0, 49);
+    }
+
+    [Theory]
+    [InlineData(1000, 30)]
+    [InlineData(400, 60)]
+    public void A_gate_that_has_only_met_a_slow_datacenter_leaves_it_nonetheless(
+        double slowMs, double otherRtt)
+    {
+        var views = new[] { Dc("a", 5), Dc("b", otherRtt) };
+        for (var i = 0; i < 60 && Route(views).Primaries.Single() == "a"; i++) Learn("a", slowMs);
+
+        Assert.Equal(["b"], Route(views).Primaries);
+        Learn("b", 80 + (2 * otherRtt));
+        Assert.Equal(["b"], Route(views).Primaries);
+    }
+
+    /// <summary>Routes so many jobs and tells where the last one went.</summary>
+    private string Run(double jobs, DatacenterCandidate[] views)
+    {
+        var last = "";
+        for (var i = 0; i < jobs; i++)
+        {
+            var decision = Route(views);
+            var primary = decision.Primaries.Single();
+            Learn(primary, _overhead[primary]);
+            last = primary;
+        }
+
+        return last;
+    }
+
+    private RoutingDecision Route(DatacenterCandidate[] views)
+    {
+        var decision = _router.RouteJob(Request(), View(views), At(_second += 1 / _jobsPerSecond));
+        _router.CheckInvariants();
+        return decision;
+    }
+
+    private void Learn(string datacenter, double overheadMs) => _tracker.Observe(
+        DatacenterName.Of(datacenter), ++_sequence, new Duration((long)(overheadMs * 1_000_000)),
+        At(_second));
+}

@@ -1,0 +1,104 @@
+using System.Text;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Jobs.JobFile;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Baselines;
+using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Reports.Json;
+
+namespace Hyperscale.Det.Tests.Core.Results.Baselines;
+
+public sealed class BaselineTests
+{
+    private const string Steady = "'duration': '10s', 'rate': 20";
+
+    [Theory]
+    [InlineData(10, ChangeVerdict.Worse, JobConclusion.ThresholdCrossed)]
+    [InlineData(60, ChangeVerdict.Tolerated, JobConclusion.Passed)]
+    public void A_slower_run_passes_only_within_the_tolerance(
+        int percent, ChangeVerdict verdict, JobConclusion conclusion)
+    {
+        var judged = new Baseline(Run(20), percent / 100m).Judge(Run(30));
+
+        Assert.Equal((verdict, conclusion), (judged.Baseline!.Verdict, judged.Conclusion));
+    }
+
+    [Theory]
+    [InlineData(20, JobConclusion.Inconclusive)]
+    [InlineData(30, JobConclusion.ThresholdCrossed)]
+    public void A_run_that_lacks_load_is_inconclusive_unless_it_is_worse(
+        int milliseconds, JobConclusion conclusion) =>
+        Assert.Equal(conclusion, new Baseline(Run(20), 0.1m).Judge(Lacking(Run(milliseconds))).Conclusion);
+
+    [Fact]
+    public void A_run_that_cannot_be_compared_fails_and_says_what_is_missing()
+    {
+        var judged = new Baseline(Run(20), 0.1m).Judge(Run(20, seconds: 3, "dc-b"));
+
+        Assert.Equal(JobConclusion.ThresholdCrossed, judged.Conclusion);
+        Assert.StartsWith("not compared", judged.Thresholds[^1].Text, StringComparison.Ordinal);
+        var notes = string.Join('\n', judged.Notes);
+        Assert.Contains("ran in dc-b, so this datacenter is not compared", notes, StringComparison.Ordinal);
+        Assert.Contains("there are too few numbers to compare", notes, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_baseline_must_be_complete_and_long_enough()
+    {
+        Assert.Null(Baseline.FaultOf(Run(20), Job(Steady)));
+        Assert.StartsWith("half is missing", Baseline.FaultOf(Lacking(Run(20)), job: null));
+        Assert.StartsWith("it is too short", Baseline.FaultOf(Run(20, seconds: 3), job: null));
+        Assert.StartsWith(
+            "its job did not complete", Baseline.FaultOf(Run(20) with { State = JobState.Failed }, null));
+    }
+
+    [Theory]
+    [InlineData("'duration': '3s', 'rate': 20", "this job measures for only 3s")]
+    [InlineData("'duration': '1m', 'rate': 20, 'iterations': 20", "this job measures for only 1s")]
+    [InlineData("'duration': '1m', 'rate': 40, 'iterations': 280", "it had 20 requests/s")]
+    [InlineData("'duration': '10s', 'rate': 40", "it had 20 requests/s on the target, and this job has 40")]
+    public void A_job_must_have_the_load_of_its_baseline_for_long_enough(string load, string fault) =>
+        Assert.StartsWith(fault, Baseline.FaultOf(Run(20), Job(load)));
+
+    [Fact]
+    public void One_workflow_with_requests_is_enough_to_compare()
+    {
+        var job = Job(Steady);
+        var command = job.Workflows[0] with { Name = "c", Kind = WorkflowKind.Exec, Rate = null };
+
+        Assert.Equal(
+            "this job makes no requests", Baseline.FaultOf(Run(20), job with { Workflows = [command] }));
+        Assert.Null(Baseline.FaultOf(Run(20), job with { Workflows = [job.Workflows[0], command] }));
+    }
+
+    private static JobSpec Job(string load)
+    {
+        var file = $"{{ 'name': 'j', 'workflows': [{{ 'name': 'w', 'kind': 'http', {load}, "
+            + "'http': { 'url': 'http://h/' } }] }";
+        return JobSpecReader.Read(Encoding.UTF8.GetBytes(file.Replace('\'', '"')), null, [])!;
+    }
+
+    private static ReportJson Lacking(ReportJson run) => run with
+    {
+        MissingLoad = [new("w", 0.5m, MissingCause.NoSession, "half is missing", IsTolerated: false)],
+    };
+
+    private static ReportJson Run(int milliseconds, int seconds = 10, string datacenter = "dc-a")
+    {
+        var stats = RunStats.None with
+        {
+            Requests = 20 * seconds,
+            Succeeded = LatencyHistogram.From([(milliseconds * 1000, 20 * seconds)]),
+            Timeline = Enumerable.Range(1_700_000_000, seconds)
+                .Select(second => Timeline.Of(second, new TimelineInterval(
+                    20, 0, 0, 1000, LatencyHistogram.From([(milliseconds * 1000, 20)]))))
+                .Aggregate((all, next) => all.Merge(next)),
+        };
+        var attempt = new AttemptOutcome(AttemptState.Completed, "", 0, stats, default);
+        var outcome = new SlotOutcome(SlotState.Completed, "", [new WorkflowResult(0, 1, "worker", attempt)]);
+        var slot = new SlotStatus(0, datacenter, SlotPhase.Reported, "", outcome, []);
+        return ReportJson.Of(
+            new JobStatus(default, Job(Steady), JobState.Completed, "", 1, default, null, [slot]));
+    }
+}

@@ -1,0 +1,99 @@
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Tests.Core.Jobs;
+
+namespace Hyperscale.Det.Tests.Core.Results.Reports;
+
+/// <summary>One of two datacenters begins a second after the other and stops after 10 s. Its part goes on
+/// 20 s later.</summary>
+public sealed class LateLoadTests
+{
+    private const string Spike = "'stages': [{ 'duration': '40s', 'rate': 0 }, "
+        + "{ 'duration': '5s', 'rate': 100 }, { 'duration': '5s', 'rate': 0 }, "
+        + "{ 'duration': '950s', 'rate': 0 }]";
+
+    [Theory]
+    [InlineData("'rate': 10, 'duration': '1000s'", 10_000, JobConclusion.Passed)]
+    [InlineData("'rate': 10, 'duration': '100s'", 100_000, JobConclusion.Inconclusive)]
+    [InlineData(Spike, 500_000, JobConclusion.Inconclusive)]
+    public void Load_that_comes_after_its_time_is_missing(string load, int millionths, JobConclusion expected)
+    {
+        var report = ReportOf(load, silence: default);
+
+        var missing = Assert.Single(report.Missing);
+        Assert.Equal((MissingCause.Late, millionths), (missing.Cause, missing.Millionths));
+        Assert.Contains("was not sent on time", missing.Text, StringComparison.Ordinal);
+        Assert.Equal(expected, report.Conclusion);
+    }
+
+    [Theory]
+    [InlineData(40, "42.9% of the peak load", JobConclusion.Inconclusive)]
+    [InlineData(5, "less than 0.1% of the load", JobConclusion.Passed)]
+    public void A_long_test_does_not_hide_a_split_spike(int second, string words, JobConclusion expected)
+    {
+        var report = ReportOf(
+            $$"""
+            'stages': [{ 'duration': 0, 'rate': 10 }, { 'duration': '{{second}}s', 'rate': 10 },
+              { 'duration': 0, 'rate': 70 }, { 'duration': '2s', 'rate': 70 },
+              { 'duration': 0, 'rate': 10 }, { 'duration': '8h', 'rate': 10 }]
+            """,
+            silence: default);
+
+        Assert.StartsWith(words, report.Missing.Single().Text, StringComparison.Ordinal);
+        Assert.Equal(expected, report.Conclusion);
+    }
+
+    [Fact]
+    public void Short_ramps_do_not_make_a_long_test_inconclusive() => Assert.Equal(
+        JobConclusion.Passed,
+        ReportOf(
+            """
+            'stages': [{ 'duration': '20s', 'rate': 100 }, { 'duration': '10m', 'rate': 100 },
+              { 'duration': '20s', 'rate': 0 }]
+            """,
+            silence: default).Conclusion);
+
+    [Theory]
+    [InlineData("'rate': 10, 'duration': '100s'", 20, 100_000)]
+    [InlineData("'rate': 10, 'duration': '100s', 'iterations': 1000", 20, 400_000)]
+    [InlineData(Spike, 40, 500_000)]
+    public void Silence_counts_once_with_the_load_that_was_due_in_it(string load, int seconds, int missing) =>
+        Assert.Equal(missing, ReportOf(load, Duration.FromSeconds(seconds)).Missing.Single().Millionths);
+
+    private static JobReport ReportOf(string load, Duration silence)
+    {
+        var job = TestJob.ReadValid($$"""
+            { 'name': 'j', 'datacenters': { 'count': 2, 'load': 'total', 'onLoss': 'move' },
+              'thresholds': ['requests > 0'],
+              'workflows': [ { 'name': 'w', 'kind': 'http', {{load}}, 'http': { 'url': 'http://h/' } } ] }
+            """.Replace('\'', '"'));
+        var (whole, place) = (job.Workflows[0].Duration, Duration.FromSeconds(10));
+        var moved = new MovedPart(1, 1, [new(ResumePoint.Start with { Place = place }, false, 50)]);
+        SlotStatus[] slots =
+        [
+            Slot(0, 0, whole), Slot(1, 1, place, silence), Slot(2, 31, whole - place) with { Moved = moved },
+        ];
+
+        return JobReport.Of(new JobStatus(default, job, JobState.Completed, "", 0, default, null, slots)
+        {
+            MaxMissingLoad = 50_000,
+        });
+    }
+
+    private static SlotStatus Slot(int slot, int second, Duration ran, Duration silence = default)
+    {
+        var stats = RunStats.None with
+        {
+            Requests = 50,
+            Runs = 50,
+            Succeeded = LatencyHistogram.From([(1000, 50)]),
+            Ran = ran,
+            Began = new WallTime(second * 1000),
+        };
+        var outcome = new AttemptOutcome(AttemptState.Completed, "", 0, stats, default) { Unknown = silence };
+        var result = new WorkflowResult(0, 1, "worker", outcome);
+        return new(slot, $"dc-{slot}", SlotPhase.Reported, "", new(SlotState.Completed, "", [result]), []);
+    }
+}

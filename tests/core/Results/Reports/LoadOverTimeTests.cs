@@ -1,0 +1,105 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Results.Reports.Json;
+using Hyperscale.Det.Tests.Core.Load;
+
+namespace Hyperscale.Det.Tests.Core.Results.Reports;
+
+/// <summary>What plots and dashboards get of a job.</summary>
+public sealed class LoadOverTimeTests
+{
+    private const string Request = """ "http": { "url": "http://h/" } """;
+    private const string OneUser = $""" "vus": 1, "duration": 1, {Request}""";
+
+    [Theory]
+    [InlineData(""" "rate": 10, "duration": "2s" """, "5 10 5")]
+    [InlineData(""" "rate": 10, "duration": "3s", "warmUp": "1s" """, "5 10 5")]
+    [InlineData(""" "stages": [{ "duration": "2s", "rate": 16 }] """, "1 8 7")]
+    [InlineData(""" "vus": 4, "duration": "1s" """, "2 2")]
+    [InlineData(""" "vus": 4, "iterations": 9 """, "")]
+    public void The_plan_begins_with_the_load_and_goes_on_to_its_end(string load, string planned)
+    {
+        var second = Timeline.Of(100, TimelineInterval.None with { Runs = 3, UserMilliseconds = 3000 });
+        var stats = RunStats.None with { Began = new WallTime(100_500), Timeline = second };
+
+        var sent = ReportJson.Of(Ended($"{load}, {Request}", stats)).Workflows[0].SentLoad;
+
+        Assert.Equal(planned, string.Join(' ', sent?.Planned.Select(one => (int)one) ?? []));
+        if (sent is not null) Assert.Equal([3, .. sent.Planned.Skip(1).Select(_ => 0m)], sent.Sent);
+    }
+
+    [Theory]
+    [InlineData("https://shop.test:8443/a?key=1", false, "https://shop.test:8443")]
+    [InlineData("http://h${run}.test/", false, "")]
+    [InlineData("${base}/a", false, "http://hidden.test")]
+    [InlineData("${base}/a", true, "")]
+    public void The_report_names_the_targets_that_its_reader_may_see(string url, bool isMasked, string told)
+    {
+        var job = Ended(
+            $$""" "vus": 1, "duration": 1, "steps": [{ "url": "{{url}}" }] """, RunStats.None,
+            """ "variables": { "base": "http://hidden.test" }, """);
+
+        Assert.Equal(told, string.Concat(ReportJson.Of(job with { IsMasked = isMasked }).Targets));
+    }
+
+    [Theory]
+    [InlineData(10, false)]
+    [InlineData(11, true)]
+    public void Runs_that_the_end_has_cut_are_noted_only_if_they_are_many(int cut, bool isNoted)
+    {
+        var whole = new PhaseStats(Phase.Run, LatencyHistogram.From([(5000, 100)]));
+        var stats = RunStats.None with
+        {
+            // As workers of every release send it.
+            Notes = [new("the load ended in the middle of a run, whose later steps were not sent", cut)],
+            Traffic = new TrafficStats(0, 0, 0, [], []) { Spans = [whole] },
+        };
+
+        var notes = JobReport.Of(Ended(OneUser, stats)).Notes;
+
+        Assert.Equal(
+            isNoted, notes.Any(note => note.Contains("middle of an iteration", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Running_jobs_get_their_series_first_and_the_others_are_counted()
+    {
+        var steps = Enumerable.Range(0, JobLimits.StepsMax)
+            .Select(i => new StepStats($"{i}", 0, 0, 0, LatencyHistogram.Empty, LatencyHistogram.Empty));
+        var job = Ended(OneUser, RunStats.None with { Steps = [.. steps] });
+        const int fitting = LoadSeriesBoard.StepsMax / JobLimits.StepsMax;
+        List<JobStatus> jobs =
+        [
+            .. Enumerable.Range(1, fitting + 1).Select(i => job with { Id = new JobId(0, i) }),
+            job with { Id = new JobId(1, 1), State = JobState.Running },
+        ];
+
+        var (series, omitted) = new LoadSeriesBoard().Read([new ShownLoads(default, jobs, Omitted: 5)]);
+
+        Assert.Equal((fitting, 7), (series.Count, omitted));
+        Assert.Contains(series, one => one.JobId == new JobId(1, 1));
+    }
+
+    [Theory]
+    [InlineData("home", "home pay")]
+    [InlineData("home other", "home other")]
+    public void A_step_keeps_its_series_unless_a_sum_may_have_taken_it_in(string later, string shown)
+    {
+        var (board, none) = (new LoadSeriesBoard(), LatencyHistogram.Empty);
+        string Read(string names)
+        {
+            var steps = names.Split(' ').Select(name => new StepStats(name, 0, 0, 0, none, none));
+            var job = Ended(OneUser, RunStats.None with { Steps = [.. steps] });
+            var series = Assert.Single(board.Read([new ShownLoads(default, [job], 0)]).Series);
+            return string.Join(' ', series.Steps.Select(step => step.Name));
+        }
+
+        Assert.Equal(("home pay", shown), (Read("home pay"), Read(later)));
+    }
+
+    private static JobStatus Ended(string workflow, RunStats stats, string job = "") =>
+        EndedJob.Of(ScriptedHost.Read(workflow, job), stats);
+}

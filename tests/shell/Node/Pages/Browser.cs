@@ -1,0 +1,61 @@
+using System.Collections.Concurrent;
+using PuppeteerSharp;
+
+namespace Hyperscale.Det.Tests.Shell.Node.Pages;
+
+/// <summary>A headless Chromium with one page.</summary>
+internal sealed class Browser : IAsyncDisposable
+{
+    private static readonly string[] Names = ["chromium", "chromium-browser", "google-chrome", "chrome"];
+
+    private readonly IBrowser _browser;
+
+    private Browser(IBrowser browser, IPage page) => (_browser, Page) = (browser, page);
+
+    public IPage Page { get; }
+
+    /// <summary>What the page complained about.</summary>
+    public ConcurrentQueue<string> Errors { get; } = new();
+
+    /// <summary>Skips the test if no browser is installed.</summary>
+    public static async Task<Browser> StartAsync(int width = 1200, int height = 900)
+    {
+        var path = Names.SelectMany(name => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
+            .Select(folder => Path.Combine(folder, name))).FirstOrDefault(File.Exists);
+        Assert.SkipWhen(path is null, "no Chromium is installed");
+        var browser = await Puppeteer.LaunchAsync(new LaunchOptions
+        {
+            ExecutablePath = path,
+            // Chromium does not start as root with its sandbox.
+            Args = Environment.UserName == "root" ? ["--no-sandbox", "--disable-quic"] : ["--disable-quic"],
+            DefaultViewport = new ViewPortOptions { Width = width, Height = height },
+        });
+        var page = (await browser.PagesAsync())[0];
+        var started = new Browser(browser, page);
+        page.PageError += (_, error) => started.Errors.Enqueue(error.Message);
+        page.Console += (_, told) =>
+        {
+            if (told.Message.Type == ConsoleType.Error)
+                started.Errors.Enqueue($"{told.Message.Text} {told.Message.Location?.URL}");
+        };
+        return started;
+    }
+
+    /// <summary>Waits until the page shows a text.</summary>
+    public Task WaitForTextAsync(string text) => Page.WaitForFunctionAsync(
+        "text => document.body.innerText.includes(text)",
+        new WaitForFunctionOptions { Timeout = 30_000 }, text);
+
+    /// <summary>Finds and focuses in one step, because the page can replace the element meanwhile.</summary>
+    public Task FocusAsync(string selector) =>
+        Page.EvaluateFunctionAsync("selector => document.querySelector(selector).focus()", selector);
+
+    public Task<string> TextAsync(string selector) => Page.EvaluateFunctionAsync<string>(
+        "selector => document.querySelector(selector).innerText", selector);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _browser.CloseAsync();
+        await _browser.DisposeAsync();
+    }
+}

@@ -1,0 +1,49 @@
+using Hyperscale.Det.Decisions.RouteLearning;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Tests.Core.Nodes.ClusterReports;
+using Hyperscale.Det.Tests.Shell.Node.Access;
+using Hyperscale.Det.Tests.Shell.Node.Http;
+
+namespace Hyperscale.Det.Tests.Shell.Node.Pages;
+
+public sealed class ClusterPageTests
+{
+    [Fact]
+    public async Task After_a_wrong_token_and_a_right_one_the_page_shows_problems_first_even_without_jobs()
+    {
+        await using var browser = await Browser.StartAsync();
+        using var tokens = new TokenSamples();
+        await using var api = await Api.StartAsync(Api.Options with { Tokens = tokens.OfEachRole() });
+        var nodes = ClusterSamples.Without("dc-b", ClusterSamples.Nodes(["dc-a", "dc-b"], workers: 500));
+        nodes[0] = nodes[0] with { Certificate = new(new(0), new(60_000), new(120_000), "root") };
+        api.Gate.Hears("dc-a", workers: 500, coresTotal: 2000, coresFree: 1500);
+        api.Gate.Answer = (request, _) => Task.FromResult<ClientResponse>(request switch
+        {
+            ClientRequest.GetCluster => new ClientResponse.Cluster([], []) { Nodes = nodes },
+            ClientRequest.PreviewRoute => new ClientResponse.Routed(
+                new RoutingReport(RoutingOutcome.Queued, default, [], 0, [], [], [])),
+            _ => new ClientResponse.Unavailable("no gate leads", Duration.FromSeconds(1)),
+        });
+        await browser.Page.GoToAsync(api.Url.ToString());
+
+        await browser.WaitForTextAsync("This cluster needs a token");
+        await browser.Page.Keyboard.TypeAsync("wrong\n");
+        await browser.WaitForTextAsync("This token is not valid");
+        await browser.Page.Keyboard.TypeAsync("read\n");
+        await browser.WaitForTextAsync("50 of 1,003 nodes");
+        await browser.WaitForTextAsync("no gate leads");
+
+        Assert.Equal(
+            "datacenter dc-b is gone\ndatacenter dc-a is degraded\n"
+            + "gate-1 needs a new certificate: valid until 1970-01-01 00:01 UTC",
+            await browser.TextAsync("#problems"));
+        Assert.Equal("dc-b", await browser.TextAsync(".panel h3"));
+        Assert.Matches(
+            @"^dc-b/manager-1\s+manager\s+dc-b\s+silent\s+1\.2\.3\s.*1m15s ago",
+            await browser.TextAsync("#nodes tbody tr"));
+        await browser.Page.TypeAsync("input[type=search]", "up worker-499");
+        await browser.WaitForTextAsync("1 of 1,003 nodes");
+        Assert.Matches(@"^dc-a/worker-499\s.*1 of 4\s+12%\s+40%", await browser.TextAsync("#nodes tbody tr"));
+    }
+}

@@ -1,0 +1,177 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Results.Measurement;
+using Hyperscale.Det.Shell.Node.Json;
+using Hyperscale.Det.Shell.Node.Pages;
+using Hyperscale.Det.Tests.Shell.Node.Json;
+using PuppeteerSharp.Media;
+
+namespace Hyperscale.Det.Tests.Shell.Node.Pages;
+
+public sealed class HtmlReportTests : IDisposable
+{
+    private readonly string _file = Path.Combine(Path.GetTempPath(), $"{Guid.NewGuid()}.html");
+
+    [Fact]
+    public async Task A_report_opens_without_a_server_and_shows_the_value_that_the_arrow_keys_choose()
+    {
+        await using var browser = await Browser.StartAsync(width: 380);
+        await File.WriteAllTextAsync(
+            _file, HtmlReport.Write(Ended()), TestContext.Current.CancellationToken);
+        await browser.Page.GoToAsync($"file://{_file}");
+        await browser.Page.FocusAsync(".plot");
+        await browser.Page.Keyboard.PressAsync("Home");
+        await browser.Page.Keyboard.PressAsync("ArrowRight");
+
+        Assert.Equal("</script><b>shop</b>", await browser.TextAsync("h1"));
+        Assert.StartsWith("Thresholds", await browser.TextAsync("section"), StringComparison.Ordinal);
+        Assert.Contains("✗ crossed\tp95Ms < 1", await browser.TextAsync("section"), StringComparison.Ordinal);
+        Assert.Contains("requests 20.0", await browser.TextAsync(".readout"), StringComparison.Ordinal);
+        Assert.Contains("at 0:01", await browser.TextAsync(".readout"), StringComparison.Ordinal);
+        await browser.Page.FocusAsync("[aria-label='All percentiles']");
+        await browser.Page.Keyboard.PressAsync("ArrowLeft");
+        var plots = await browser.TextAsync(".plots");
+        Assert.Contains("all 2.00 ms\nat 95%", plots, StringComparison.Ordinal);
+        Assert.Contains("<b>late</b>", plots, StringComparison.Ordinal);
+        Assert.True(await browser.Page.EvaluateExpressionAsync<bool>(
+            "[...document.querySelectorAll('.unit')].every(unit => unit.textContent !== '')"));
+        // A narrow screen scrolls tables, never the page.
+        Assert.True(await browser.Page.EvaluateExpressionAsync<bool>(
+            "document.documentElement.scrollWidth <= innerWidth"));
+        Assert.Empty(browser.Errors);
+    }
+
+    [Fact]
+    public async Task A_report_shows_failed_requests_and_what_the_target_says_stays_text()
+    {
+        const string markup = "</script><img src=x onerror=alert(1)><!--";
+        await using var browser = await Browser.StartAsync(width: 380);
+        var sample = FailedJobs.Everywhere($"{markup}\u001b\u202e{new string('x', 60)}");
+        await File.WriteAllTextAsync(
+            _file, HtmlReport.Write(FailedJobs.Ended(sample, sample)), TestContext.Current.CancellationToken);
+        await browser.Page.GoToAsync($"file://{_file}");
+        await browser.Page.EvaluateExpressionAsync(
+            "document.querySelectorAll('details').forEach(details => details.open = true)");
+
+        // Step and kind once, and six texts in each of the two samples.
+        Assert.Equal(14, (await browser.TextAsync(".failure")).Split($"{markup}\\u001b\\u202e").Length - 1);
+        Assert.Null(await browser.Page.QuerySelectorAsync("img"));
+        Assert.Equal("threshold crossed", await browser.TextAsync(".badge.bad"));
+        Assert.True(await browser.Page.EvaluateExpressionAsync<bool>(
+            "document.documentElement.scrollWidth <= innerWidth"));
+        Assert.Empty(browser.Errors);
+    }
+
+    [Fact]
+    public async Task A_report_names_its_target_and_load_and_plots_errors_steps_and_the_plan()
+    {
+        await using var browser = await OpenShopAsync();
+
+        Assert.Matches(
+            @"^target\s+https://shop.test\s+planned load\s+8 requests/s\s+planned duration\s+1 min 30 s",
+            await browser.TextAsync(".facts"));
+        Assert.Equal("0:00: sent 5.00, planned 8.00", await FirstPointAsync("Planned and sent load"));
+        Assert.Equal("0:00: status 429 1.00, status 503 2.00", await FirstPointAsync("Errors by kind"));
+        // The bar of the second kind stands on that of the first one.
+        Assert.True(await browser.Page.EvaluateExpressionAsync<bool>("""
+            (([low, high, ...more]) => more.length === 0 && Math.abs(high.y + high.height - low.y) < 0.1)(
+              [...document.querySelectorAll('[aria-label="Errors by kind"] path')].map(bar => bar.getBBox()))
+            """));
+        // The load fills only half of the first interval of the steps, and their rate is still 5.
+        Assert.Equal(
+            "0:00 to 0:02: step 1 5.00, step 2 5.00, step 3 5.00, step 7 5.00, step 8 5.00, step 9 5.00, "
+            + $"{ShopJob.Markup} 5.00",
+            await FirstPointAsync("Requests by step, stacked"));
+        Assert.Contains("orders\t7\t7\t1", await browser.TextAsync("#metrics"), StringComparison.Ordinal);
+        Assert.Equal(ShopJob.SlowestTrace, await browser.TextAsync("#traces code"));
+        await browser.Page.ClickAsync("#traces button");
+        Assert.Equal(
+            ShopJob.SlowestTrace, await browser.Page.EvaluateExpressionAsync<string>("`${getSelection()}`"));
+        Assert.Null(await browser.Page.QuerySelectorAsync("img"));
+        Assert.Empty(browser.Errors);
+
+        async Task<string> FirstPointAsync(string plot)
+        {
+            await browser.Page.WaitForSelectorAsync($"[aria-label='{plot}'] path");
+            await browser.FocusAsync($"[aria-label='{plot}']");
+            await browser.Page.Keyboard.PressAsync("Home");
+            return await browser.Page.EvaluateExpressionAsync<string>("document.activeElement.ariaValueText");
+        }
+    }
+
+    [Fact]
+    public async Task The_keyboard_reaches_the_details_of_a_step_and_printing_shows_all_details()
+    {
+        await using var browser = await OpenShopAsync();
+        var page = browser.Page;
+        Assert.DoesNotContain("has items", await browser.TextAsync("#steps"), StringComparison.Ordinal);
+
+        await browser.FocusAsync(".contents [href='#steps']");
+        await page.Keyboard.PressAsync("Enter");
+        Assert.Equal("steps", await page.EvaluateExpressionAsync<string>("document.activeElement.id"));
+        await browser.FocusAsync(".member .opener");
+        await page.Keyboard.PressAsync("Enter");
+        var details = await browser.TextAsync(".opened + .details");
+        foreach (var text in (string[])["Latency: step 1", "has items\t27\t3", "302 × 10", "redirects\t20"])
+            Assert.Contains(text, details, StringComparison.Ordinal);
+        Assert.True(await page.EvaluateExpressionAsync<bool>(
+            "document.documentElement.scrollWidth <= innerWidth"));
+
+        Assert.DoesNotContain(ShopJob.FailedTrace, await browser.TextAsync("main"), StringComparison.Ordinal);
+        await page.EmulateMediaTypeAsync(MediaType.Print);
+        await page.EvaluateExpressionAsync("dispatchEvent(new Event('beforeprint'))");
+        var paper = await browser.TextAsync("main");
+        Assert.Equal(10, paper.Split("302 × 10").Length - 1);
+        Assert.Contains("of no step\t30\t0", paper, StringComparison.Ordinal);
+        Assert.Equal(ShopJob.FailedTrace, await browser.TextAsync(".failure .trace code"));
+        Assert.Contains(ShopJob.FailedTrace, paper, StringComparison.Ordinal);
+        Assert.Empty(browser.Errors);
+    }
+
+    [Fact]
+    public void A_report_has_no_part_of_the_job_file()
+    {
+        var status = Ended();
+
+        Assert.Contains("browse", status.Spec!.Value.GetRawText(), StringComparison.Ordinal);
+        Assert.DoesNotContain("\"spec\":{", HtmlReport.Write(status), StringComparison.Ordinal);
+    }
+
+    public void Dispose() => File.Delete(_file);
+
+    private async Task<Browser> OpenShopAsync()
+    {
+        await File.WriteAllTextAsync(
+            _file, HtmlReport.Write(JobJson.Full(ShopJob.Ended())), TestContext.Current.CancellationToken);
+        var browser = await Browser.StartAsync(width: 380);
+        await browser.Page.GoToAsync($"file://{_file}");
+        return browser;
+    }
+
+    private static StatusJson Ended()
+    {
+        var latency = LatencyHistogram.From([(2_000, 20)]);
+        var timeline = Timeline.Of(1_700_000_000, new TimelineInterval(10, 0, 0, 1000, latency))
+            .Merge(Timeline.Of(1_700_000_001, new TimelineInterval(20, 1, 0, 1000, latency)))
+            .WithErrorKinds([new TimelineErrors("<b>late</b>", [0, 1])])!;
+        var stats = RunStats.None with
+        {
+            Requests = 30,
+            Errors = 1,
+            Succeeded = latency,
+            Timeline = timeline,
+        };
+        var outcome = new AttemptOutcome(
+            AttemptState.Completed, "completed", 0, stats, ReadOnlyMemory<byte>.Empty);
+        var slot = new SlotOutcome(
+            SlotState.Completed, "", [new WorkflowResult(0, 1, "dc-a/worker-1", outcome)]);
+        var threshold = new Threshold(ThresholdMetric.P95Ms, ThresholdOperator.Below, 1_000_000, "p95Ms < 1");
+        return JobJson.Full(JobSamples.Status(JobState.Completed, 9) with
+        {
+            Spec = JobSamples.Spec("browse") with { Name = "</script><b>shop</b>", Thresholds = [threshold] },
+            Ended = new WallTime(1_700_000_002_000),
+            Slots = [new SlotStatus(0, "dc-a", SlotPhase.Reported, "", slot, [])],
+        });
+    }
+}

@@ -1,0 +1,139 @@
+using System.Text;
+using Hyperscale.Det.Decisions.SloHealth;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
+using Hyperscale.Det.Shell.Workloads.LoadTools;
+using Hyperscale.Det.Shell.Workloads.LoadTools.Counts;
+
+namespace Hyperscale.Det.Tests.Shell.Workloads.LoadTools;
+
+/// <summary>What a result says beside the requests. The lines are those of k6 1.2.</summary>
+public sealed class ToolNoteTests
+{
+    private const string Time = "time=\"2026-12-25T21:41:22Z\" ";
+
+    private static readonly ToolRun K6 = ToolRuns.Of(LoadTool.K6);
+
+    [Theory]
+    [InlineData(
+        Time
+        + """level=warning msg="\"cli\" level configuration overrode scenarios configuration entirely" """,
+        "leave out vus to keep them")]
+    [InlineData(
+        Time + """level=error msg="TypeError: no x\n\tat handleSummary (s.js)" hint="script exception" """,
+        "k6 logged an error: TypeError: no x")]
+    [InlineData(
+        """{"hint":"script exception","level":"error","msg":"TypeError: no x\n\tat handleSummary (s.js)"}""",
+        "k6 logged an error: TypeError: no x")]
+    [InlineData(
+        Time + """level=error msg="Error: broken\n\tat default (s.js:2)" executor=constant-vus scenario=a""",
+        "the script threw an exception: Error: broken")]
+    [InlineData(
+        """{"executor":"constant-vus","hint":"unhandled script exception","level":"error","msg":"broken"}""",
+        "the script threw an exception: broken")]
+    public void The_log_of_k6_becomes_a_note(string line, string note) =>
+        Assert.EndsWith(note, Assert.Single(Stats(Read(K6, line)).Notes).Text, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(Time + """level=error msg="my own words" source=console""")]
+    [InlineData("""{"level":"error","msg":"mine","source":"console","time":"2026-12-25T21:41:22Z"}""")]
+    [InlineData(Time + """level=warning msg="Request Failed" error="Get \"http://t\": request timeout" """)]
+    public void The_console_and_failed_requests_get_no_note(string line) =>
+        Assert.Empty(Stats(Read(K6, line)).Notes);
+
+    [Fact]
+    public void A_script_without_a_default_function_cannot_have_vus() => Assert.Contains(
+        "leave out vus",
+        Read(K6, Time + "level=error msg=\"There were problems with the specified script configuration:"
+            + "\\n\\t- executor default: function 'default' not found in exports\"").ExitCause,
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void What_k6_does_not_send_is_dropped_with_its_reason()
+    {
+        var stats = Stats(Read(K6, """
+                          * a: 20 iterations shared among 1 VUs (maxDuration: 2s, gracefulStop: 30s)
+            time="" level=warning msg="Request Failed" error="invalid URL: parse \"http://t/100%\": invalid"
+            {"error":"invalid URL: parse \"http://[bad/a\"","level":"warning","msg":"Request Failed"}
+            """, """
+            metric_name,timestamp,metric_value,scenario
+            dropped_iterations,1798234884,1.000000,a
+            dropped_iterations,1798234884,1.000000,arrivals
+            dropped_iterations,1798234884,16.000000,
+            """));
+
+        Assert.Equal(20, stats.Dropped);
+        Assert.Equal(
+            [
+                new ErrorCount("not sent: invalid request", 2),
+                new ErrorCount("not sent: maxDuration was over", 17),
+                new ErrorCount("not sent: no free user", 1),
+            ],
+            stats.ErrorKinds);
+    }
+
+    [Fact]
+    public void The_checks_of_k6_are_counted_by_name_up_to_a_limit()
+    {
+        var many = Enumerable.Range(0, 300).Select(i => $"checks,1,1.000000,{i}{new string('語', 200)}");
+        var stats = Stats(Read(K6, "", string.Join('\n', [
+            "metric_name,timestamp,metric_value,check", "checks,1,1.000000,ok", "checks,1,0.000000,ok",
+            .. many,
+        ])));
+
+        Assert.Equal(new CheckCount("", "ok", 1, 1), stats.Checks[0]);
+        Assert.Equal((257, 301), (stats.Checks.Count, stats.Checks.Sum(check => check.Passed)));
+        var numbers = WorkloadNumbers.Of(new MeasuredLoad(stats, LatencyDigest.Empty));
+        Assert.True(numbers.TryRead(out _, out var error), error);
+    }
+
+    [Theory]
+    [InlineData(LoadTool.K6, "--log-format=raw", true)]
+    [InlineData(LoadTool.K6, "--log-output=file=k6.log", true)]
+    [InlineData(LoadTool.K6, "--log-output none", true)]
+    [InlineData(LoadTool.K6, "--log-output stdout --log-format json", false)]
+    [InlineData(LoadTool.Hey, "-n 100", true)]
+    [InlineData(LoadTool.Hey, "-m POST", false)]
+    public void An_argument_that_hides_something_or_is_ignored_gets_a_note(
+        LoadTool tool, string arguments, bool isNoted) =>
+        Assert.Equal(isNoted, Stats(Read(ToolRuns.Of(tool, arguments.Split(' ')), "")).Notes.Count > 0);
+
+    [Theory]
+    [InlineData(LoadTool.K6, "")]
+    [InlineData(LoadTool.Locust, "mix 0")]
+    public void What_holds_for_each_worker_gets_a_note_if_there_are_several(LoadTool tool, string rows)
+    {
+        var alone = ToolRuns.Of(tool);
+        var shared = Stats(Read(alone with { Part = new WorkflowPart(0, 2) }, "", rows));
+
+        Assert.Empty(Stats(Read(alone, "", rows)).Notes);
+        Assert.Contains("for each worker", Assert.Single(shared.Notes).Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(10, 50_000)]
+    [InlineData(59, 0)]
+    public void The_rest_of_the_duration_is_missing_if_a_tool_ends_early(int seconds, long left)
+    {
+        var run = ToolRuns.Of(LoadTool.Locust) with { Vus = 2, Seconds = 60 };
+        var results = new ToolResults();
+
+        new ToolReview(run, results, Duration.FromSeconds(seconds)).AddNotes(isWhole: true);
+
+        Assert.Equal(new UnsentLoad(UserTime: 60_000, AfterEnd: left), Stats(results).Unsent);
+    }
+
+    private static ToolResults Read(ToolRun run, string messages, string rows = "")
+    {
+        var (results, reader) = (new ToolResults(), ToolAdapter.Of(run.Spec.Tool).NewReader(run));
+        foreach (var line in messages.Split('\n')) reader.ReadMessage(Encoding.UTF8.GetBytes(line), results);
+        foreach (var line in rows.Split('\n')) reader.Read(Encoding.UTF8.GetBytes(line), results);
+        reader.End(results);
+        new ToolReview(run, results, Duration.Zero).AddNotes(isWhole: false);
+        return results;
+    }
+
+    private static RunStats Stats(ToolResults results) => results.ToStats(Duration.FromSeconds(1));
+}

@@ -1,0 +1,45 @@
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Plans;
+
+namespace Hyperscale.Det.Tests.Sim.Cluster.Faults;
+
+/// <summary>All connections drop their packets at once and nobody is told, as behind a firewall that has
+/// restarted. New connections work.</summary>
+public sealed class ForgottenConnectionTests
+{
+    private static readonly Duration Second = Duration.FromSeconds(1);
+    private static readonly Duration Lease = ManagerConfig.Default.LeaseTerm;
+
+    [Fact]
+    public void A_workflow_goes_on_if_hosts_dial_again_in_time() =>
+        Assert.Equal(1, AttemptsWith(LinkTimes.SilenceMax(Lease)));
+
+    [Fact]
+    public void A_workflow_is_tried_again_if_hosts_wait_as_long_as_the_lease() =>
+        Assert.Equal(2, AttemptsWith(Lease));
+
+    private static long AttemptsWith(Duration silenceMax)
+    {
+        var job = new PlannedJob(
+            "long", 1, [], [], null, null, null,
+            [new PlannedWorkflow(WorkflowKind.Http, 1, Second * 25, Second * 10, [])]);
+        var plan = CalmPlan.Smallest.With(CalmPlan.Network with { StallLimit = silenceMax }) with
+        {
+            Topology = CalmPlan.Smallest.Topology with { Datacenters = [new PlanDatacenter("dc-a", 3, [2])] },
+            FaultsEnd = Second * 30,
+            // With a planned fault, the checkers do not expect a quiet cluster.
+            Faults = [new PlannedFault.Partition(Second * 9, Second * 10, ["client-1"], ["gate-1"], false)],
+            Operations = [new PlannedOperation.Submit(Second * 5, 0, job, Watches: true)],
+        };
+        var world = new World(plan);
+        world.RunUntil(Instant.Zero + (Second * 10));
+
+        world.Network.ForgetConnections();
+
+        world.Run();
+        return world.Processes.StartedCount;
+    }
+}

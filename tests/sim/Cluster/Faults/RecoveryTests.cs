@@ -1,0 +1,70 @@
+using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Search.Profiles;
+using Hyperscale.Det.Sim.Search.Runs;
+using static Hyperscale.Det.Tests.Sim.Cluster.Faults.FaultWorld;
+
+namespace Hyperscale.Det.Tests.Sim.Cluster.Faults;
+
+public sealed class RecoveryTests
+{
+    [Fact]
+    public void Jobs_end_while_one_of_three_gates_stays_down()
+    {
+        var plan = PlanOf(new PlannedFault.StaysDown(Second * 11, Gate)) with { FaultsEnd = Second * 13 };
+        var world = new World(plan);
+
+        world.Run();
+
+        Assert.Equal(2, world.Clients.Accepted.Values.Count(job => job.EndedAt <= world.Faults.AllUpAt));
+        Assert.Equal(1, world.Coverage.Count(FaultFamily.StaysDown));
+    }
+
+    [Fact]
+    public void The_only_manager_cannot_stay_down_and_that_is_counted()
+    {
+        var result = PlanRunner.Run(PlanOf(new PlannedFault.StaysDown(Second * 11, Manager)));
+
+        Assert.Null(result.Failure?.Message);
+        Assert.Equal(1, result.Coverage.Count(Probe.ExcusedReplicaNeeded));
+    }
+
+    [Fact]
+    public void Messages_do_not_pile_up_behind_a_disk_that_hangs_during_a_view_change()
+    {
+        var hang = Second * 180;
+        var plan = CalmPlan.Smallest.With(
+            new PlannedFault.DiskStall(Second * 5, hang, Gate, PerSync: hang),
+            new PlannedFault.Crash(Second * 6, "gate-2", CrashPoint.Anywhere, CrashExtent.Process, Second));
+        plan = plan.With(CalmPlan.Host with { InvariantsEvery = 1000 })
+            .With(CalmPlan.Network with { QueueMax = 4096 });
+        var topology = plan.Topology with { Gates = 2, LedgerGroups = 64 };
+
+        var result = PlanRunner.Run(plan with { Topology = topology, FaultsEnd = hang });
+
+        Assert.Equal(16_384, result.Figures.HeldMax);
+        Assert.Null(result.Failure?.Message);
+    }
+
+    [Theory]
+    [InlineData(1, null)]
+    [InlineData(5, "goodput-returns")]
+    public void Jobs_that_stay_slow_are_noticed(int times, string? broken)
+    {
+        var plan = PlanOf(new PlannedFault.Straggler(default, Second * 99, Worker, times)) with
+        {
+            Goodput = new PlannedGoodput(From: Second * 10, Within: Second * 3),
+        };
+
+        Assert.Equal(broken, PlanRunner.Run(plan).Failure?.Checker);
+    }
+
+    [Theory(Explicit = true)]
+    [InlineData("harsh", 40)]
+    [InlineData("beyond", 20)]
+    [InlineData("metastable", 4)]
+    public void The_profile_breaks_no_rule(string profile, int seeds) => Assert.Empty(
+        new SeedRuns(AllProfiles.Named(profile)!, Environment.ProcessorCount, twiceEvery: 10)
+            .Run(1, seeds).Failures);
+}

@@ -1,0 +1,159 @@
+using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Search.Runs;
+
+namespace Hyperscale.Det.Tests.Sim.Search.Runs;
+
+public sealed class LeavingPrimaryTests
+{
+    // Seed 11 of profile files, made smaller.
+    private const string World = """
+        {
+          "format": 1,
+          "seed": 11,
+          "profile": "files",
+          "topology": {
+            "gates": 2,
+            "ledgerGroups": 64,
+            "datacenters": [ { "name": "dc-a", "managers": 1, "workerCores": [ 2 ] } ],
+            "clients": 1 },
+          "options": {
+            "families": [ "loss", "duplication", "slowProcess", "diskFull" ],
+            "network": { "localLatency": "80us412ns", "wanLatencyMin": "2ms",
+              "wanLatencyMax": "16ms301us565ns", "tailDoublings": 0, "lossPerMillion": 2000,
+              "duplicatePerMillion": 10000, "reorderPerMillion": 0, "reorderBy": "1s515ms389us38ns",
+              "stragglerPerMillion": 0, "corruptPerMillion": 0, "stallLimit": "8s681ms179us933ns",
+              "connectTimeout": "4s503ms798us41ns", "queueMax": 4096 },
+            "disk": { "syncMin": "455us822ns", "tailDoublings": 2, "segmentBytes": 262144,
+              "batchRecordsMax": 1, "sealAfter": "20ms" },
+            "host": { "batchMax": 1, "batchCost": "1ms", "bootTime": "462ms947us225ns", "mailboxMax": 4096,
+              "invariantsEvery": 16, "lookInterval": "1s", "pressedPerThousand": 0 },
+            "workload": { "reportInterval": "1s", "failPerThousand": 0, "hangPerThousand": 0,
+              "noStartPerThousand": 0, "stubbornPerThousand": 0, "runawayPerThousand": 0,
+              "requestsPerSecondMax": 5000, "lostSamplePerThousand": 0, "lateSamplePerThousand": 0,
+              "processReadingPerThousand": 500, "pausePerThousand": 500, "looseThrottlePerThousand": 0,
+              "missedKillPerThousand": 0 },
+            "gate": { "resendInterval": "500ms", "watchDeadline": "10s", "forwardDeadline": "5s",
+              "defaultDeadlineAllowance": "5m", "waitersMax": 10000, "liveJobsMax": 100000,
+              "endedJobsMax": 10000, "snapshotEveryRecords": 100, "replicaTimes": {
+              "heartbeatInterval": "500ms", "suspectAfter": "2s500ms", "leaseTerm": "2s",
+              "leaseTermMin": "600ms" }, "liveBytesMax": 134217728, "logBytesMax": 1073741824,
+              "snapshotStepBytes": 262144, "replicaLimits": { "batchEntriesMax": 3, "batchBytesMax": 2301,
+              "windowMax": 2, "inFlightMax": 6, "inFlightBytesMax": 6435, "keptEntries": 16,
+              "keptBytes": 16777216, "hintEvery": 64, "recordBytesMax": 8388608 }, "submissionsMax": 2048,
+              "resumedAtOnce": 128, "resumeInterval": "10ms", "idempotency": { "pendingTtl": "5s",
+              "committedTtl": "15s", "rejectedTtl": "2s", "maxEntries": 64, "cleanupInterval": "1s",
+              "waitForPending": true, "pendingWaitTimeout": "3s" }, "retryBudget": { "default": 20, "max": 50,
+              "perWorkflowDefault": 4, "perWorkflowMax": 4 }, "bestEffort": { "defaultMinDcs": 1,
+              "defaultDeadline": "15s", "deadlineMax": "4w2d", "lateResults": "logOnly",
+              "checkInterval": "29s" }, "capacity": { "isSpilloverEnabled": true, "maxWait": "1m",
+              "maxLatencyPenaltyMs": 100, "minImprovementRatio": 0.5, "stalenessThreshold": "5s",
+              "heartbeatInterval": "5s", "jobStopWithoutGate": null, "jobMaxWait": "5m" },
+              "managerStaleness": "5s", "routing": { "isEnabled": true, "ewmaAlpha": 0.2, "minSamples": 1,
+              "maxStaleness": "10s", "latencyCapMs": 60000 }, "slo": { "isEnabled": true, "tDigestDelta": 100,
+              "tDigestMaxUnmerged": 2048, "windowDuration": "1s346ms405us222ns", "maxWindows": 5,
+              "evaluationWindow": "6s732ms26us110ns", "target": { "p50Ms": 1, "p95Ms": 1, "p99Ms": 2,
+              "isNone": false }, "p50Weight": 0.2, "p95Weight": 0.5, "p99Weight": 0.3, "minSampleCount": 100,
+              "slow": { "p50": 1.5, "p95": 2, "p99": 3 }, "summaryTtl": "30s", "levels": { "exceeding": 0.8,
+              "meeting": 1, "warning": 1.2, "violating": 1.5 }, "unhealthyP99Ratio": 5, "sustained": {
+              "busy": "1m", "degraded": "3m", "unhealthy": "5m" }, "prediction": { "isEnabled": true,
+              "cpuCorrelation": 0.7, "memoryCorrelation": 0.4, "blendWeight": 0.4 }, "windowsJudged": 5 },
+              "hysteresis": { "holdDown": "30s", "switchBelow": 0.8, "weights": { "utilization": 0.5,
+              "circuits": 0.2, "preferred": 0.9 } }, "files": { "storeBytesMax": 1073741824 },
+              "archive": null, "release": null },
+            "manager": { "leaseTerm": "4s", "resendInterval": "500ms", "heartbeatInterval": "2s",
+              "reservationTerm": "15s", "liveSlotsMax": 10000, "workersMax": 10000,
+              "snapshotEveryRecords": 10000, "replicaTimes": { "heartbeatInterval": "500ms",
+              "suspectAfter": "2s500ms", "leaseTerm": "2s", "leaseTermMin": null },
+              "ledgerBytesMax": 268435456, "logBytesMax": 1073741824, "replicaLimits": { "batchEntriesMax": 3,
+              "batchBytesMax": 2301, "windowMax": 2, "inFlightMax": 6, "inFlightBytesMax": 6435,
+              "keptEntries": 16, "keptBytes": 16777216, "hintEvery": 64, "recordBytesMax": 8388608 },
+              "forecastMax": 1, "idempotency": { "pendingTtl": "5s", "committedTtl": "15s",
+              "rejectedTtl": "2s", "maxEntries": 64, "cleanupInterval": "1s", "waitForPending": true,
+              "pendingWaitTimeout": "3s" }, "slo": { "isEnabled": true, "tDigestDelta": 100,
+              "tDigestMaxUnmerged": 2048, "windowDuration": "1s346ms405us222ns", "maxWindows": 5,
+              "evaluationWindow": "6s732ms26us110ns", "target": { "p50Ms": 1, "p95Ms": 1, "p99Ms": 2,
+              "isNone": false }, "p50Weight": 0.2, "p95Weight": 0.5, "p99Weight": 0.3, "minSampleCount": 100,
+              "slow": { "p50": 1.5, "p95": 2, "p99": 3 }, "summaryTtl": "30s", "levels": { "exceeding": 0.8,
+              "meeting": 1, "warning": 1.2, "violating": 1.5 }, "unhealthyP99Ratio": 5, "sustained": {
+              "busy": "1m", "degraded": "3m", "unhealthy": "5m" }, "prediction": { "isEnabled": true,
+              "cpuCorrelation": 0.7, "memoryCorrelation": 0.4, "blendWeight": 0.4 }, "windowsJudged": 5 },
+              "files": { "storeBytesMax": 1073741824 }, "release": null, "deadAfter": "4s800ms",
+              "gatherTerm": "800ms", "deadAfterTakeover": "7s200ms" },
+            "worker": { "cores": 1, "heartbeatInterval": "1s", "resendInterval": "500ms",
+              "stopGrace": "500ms", "finishedMax": 4096, "resources": { "isEnabled": true,
+              "sampleInterval": "200ms", "warnThreshold": 0.7, "throttleThreshold": 0.85, "killThreshold": 1,
+              "gracePeriod": "2s", "processNoise": 10, "measurementNoise": 25 }, "slo": { "isEnabled": true,
+              "tDigestDelta": 100, "tDigestMaxUnmerged": 2048, "windowDuration": "1s346ms405us222ns",
+              "maxWindows": 5, "evaluationWindow": "6s732ms26us110ns", "target": { "p50Ms": 1, "p95Ms": 1,
+              "p99Ms": 2, "isNone": false }, "p50Weight": 0.2, "p95Weight": 0.5, "p99Weight": 0.3,
+              "minSampleCount": 100, "slow": { "p50": 1.5, "p95": 2, "p99": 3 }, "summaryTtl": "30s",
+              "levels": { "exceeding": 0.8, "meeting": 1, "warning": 1.2, "violating": 1.5 },
+              "unhealthyP99Ratio": 5, "sustained": { "busy": "1m", "degraded": "3m", "unhealthy": "5m" },
+              "prediction": { "isEnabled": true, "cpuCorrelation": 0.7, "memoryCorrelation": 0.4,
+              "blendWeight": 0.4 }, "windowsJudged": 5 }, "files": { "storeBytesMax": 1073741824 },
+              "release": null },
+            "client": { "callDeadline": "15s", "backoffMin": "100ms", "backoffMax": "5s",
+              "giveUpAfter": "30s", "pendingMax": 10000 } },
+          "faultsEnd": "30s",
+          "settleWithin": "15m",
+          "faults": [
+            { "fault": "slowProcess", "until": "26s964ms570us809ns", "node": "gate-2",
+              "perBatch": "225ms570us690ns", "at": "13s983ms545us889ns" },
+            { "fault": "slowProcess", "until": "14s751ms805us415ns", "node": "gate-1",
+              "perBatch": "28ms95us595ns", "at": "2s147ms896us734ns" },
+            { "fault": "diskFull", "until": "53s975ms571us410ns", "node": "gate-1", "at": "23s219ms457us640ns"
+            } ],
+          "operations": [
+            { "operation": "submit", "job": { "name": "job-1", "datacenters": 1, "preferred": [], "only": [],
+              "retryBudget": null, "retryBudgetPerWorkflow": 0, "bestEffort": null, "workflows": [ {
+              "kind": "http", "cores": 1, "duration": "6s929ms8us813ns", "timeout": "2s611ms50us820ns",
+              "dependsOn": [], "workers": 1, "pause": null } ], "slo": null, "files": [],
+              "usesWebSocket": false, "target": "target-2.test" }, "watches": true, "key": null,
+              "at": "6s470ms163us997ns", "client": 0 } ],
+          "overrides": [],
+          "build": null,
+          "clientBuild": null,
+          "targets": [
+            { "host": "target-1.test", "requestsPerSecondMax": 10000, "saturatedTimes": 1,
+              "latencyPerThousand": 1000, "errorsPerThousand": 0, "distances": [ { "datacenter": "dc-a",
+              "roundTrip": "102ms826us819ns" } ], "spells": [] },
+            { "host": "target-2.test", "requestsPerSecondMax": 1000000000, "saturatedTimes": 20,
+              "latencyPerThousand": 500, "errorsPerThousand": 7, "distances": [], "spells": [ {
+              "at": "10s705ms261us397ns", "until": "22s18ms37us692ns", "times": 1, "errorsPerThousand": 0,
+              "unansweredPerThousand": 427 } ] } ],
+          "goodput": null }
+        """;
+
+    // What the run met before it failed. Keep those that the bug needs.
+    private static readonly Probe[] Situations =
+    [
+        Probe.SegmentRolled,
+        Probe.SegmentSealed,
+        Probe.SnapshotStored,
+        Probe.LogWaitedForRoom,
+        Probe.LogFoundRoom,
+        Probe.ExitViewWithoutQuorum,
+        Probe.ConnectionRefused,
+        Probe.ConnectionBroken,
+        Probe.HalfOpenConnectionNoticed,
+        Probe.MessageDuplicated,
+        Probe.MessageLost,
+        Probe.MemberSuspected,
+        Probe.SuspicionContradicted,
+        Probe.SlotRefused,
+        Probe.RequestForwarded,
+    ];
+
+    [Fact]
+    public void The_rule_one_history_holds()
+    {
+        var plan = PlanFile.Read(World, out var fault);
+        Assert.Equal("", fault);
+
+        var run = PlanRunner.Run(plan!);
+
+        Assert.Null(run.Failure?.Message);
+        Assert.DoesNotContain(Situations, situation => run.Coverage.Count(situation) == 0);
+    }
+}
