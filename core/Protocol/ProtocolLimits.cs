@@ -1,6 +1,5 @@
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Foundations.Replication;
-using Hyperscale.Det.Nodes.Ledgers.Gate;
 
 namespace Hyperscale.Det.Protocol;
 
@@ -11,7 +10,7 @@ public static class ProtocolLimits
     public const int HopsMax = 255;
 
     /// <summary>Jobs in one list.</summary>
-    public const int JobsListMax = ArchiveIndex.ListedMax;
+    public const int JobsListMax = 1000;
 
     public const int GatesMax = 256;
 

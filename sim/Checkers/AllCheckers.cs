@@ -56,9 +56,6 @@ public static class AllCheckers
         .. OfCoverage(),
     ];
 
-    internal static bool IsForCoverage(Checker checker) =>
-        checker.GetType().Namespace == typeof(Situations).Namespace;
-
     private static Checker[] OfResources() => [new ResourceGuards(), new LeaksContained(), new TrueReports()];
 
     private static Checker[] OfStoredData() =>

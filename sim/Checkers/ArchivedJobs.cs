@@ -44,10 +44,6 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
     // Between ticks, stamps follow the monotonic clock, which can be a little faster.
     private WallTime Latest => _latest + Duration.FromSeconds(1);
 
-    /// <summary>Whether faults have destroyed every copy of the job's file.</summary>
-    public static bool IsDestroyed(World world, JobId job) => world.Hosts.Any(host =>
-        (host.Node as GateNode)?.Ledger.FileOf(job) is { } file && !HasCopy(world, file));
-
     public override void OnStep(
         SimHost host, NodeInput input, NodeVerdict verdict, Outbox<NodeEffect> effects)
     {
@@ -102,8 +98,6 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
     {
         if (Config is not null) Require(!Unfinished().Any(), $"after the faults, {Unfinished().First()}");
     }
-
-    private static bool HasCopy(World world, FileId file) => world.Hosts.Any(one => one.Files.IsWhole(file));
 
     /// <summary>Whether the job has expired, or its retention may have ended under another build.</summary>
     private bool MayBeGone(JobId id)
@@ -201,7 +195,7 @@ public sealed class ArchivedJobs() : Checker("archived-jobs", CheckerViews.Steps
             limits = limits with { BytesMax = long.MaxValue };
         if (ledger.Archive.IsExpiryDue(group, limits, earliest))
             yield return $"keeps expired jobs of group {group}";
-        foreach (var file in archive.Files.Where(file => !host.Files.IsWhole(file) && HasCopy(World, file)))
+        foreach (var file in archive.Files.Where(file => !host.Files.IsWhole(file) && World.HasCopyOf(file)))
             yield return $"has no good copy of {file.Name}";
         foreach (var file in host.Files.Kept.Except(archive.Files))
             if (file.IsArchive && file.Group == group && file.SealedOp < archive.ChangedOp)

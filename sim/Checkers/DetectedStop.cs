@@ -12,9 +12,6 @@ namespace Hyperscale.Det.Sim.Checkers;
 /// disk is lost. Only such a stop excuses a run from the rules about a healed world.</remarks>
 public sealed class DetectedStop() : Checker("detected-stop", CheckerViews.None)
 {
-    /// <summary>Time after the faults in which a ledger restores all that it can.</summary>
-    public static readonly Duration JudgedAfter = Duration.FromSeconds(45);
-
     // The gates' groups, with the first submission that found each one stopped.
     private readonly SortedDictionary<int, Instant> _stoppedSince = [];
 
@@ -42,7 +39,7 @@ public sealed class DetectedStop() : Checker("detected-stop", CheckerViews.None)
     }
 
     /// <summary>Checks the acknowledged jobs, and tells whether a ledger has stopped.</summary>
-    public bool ExcusesLiveness()
+    public override bool ExcusesLiveness()
     {
         if (!IsBeyondBudget) return false;
         foreach (var job in World.Clients.Accepted.Values)

@@ -14,7 +14,7 @@ internal static class CoverageCommand
             Description = "Lists the branches of these folders that no seed takes.",
             HelpName = "folder",
             AllowMultipleArgumentsPerToken = true,
-        }.AcceptOnlyFromAmong([.. MutantSample.Folders]);
+        }.AcceptOnlyFromAmong(SourceFolders.Names);
         var jobs = SimCommands.JobsOption();
         RunCommand.AtLeast(jobs, 1);
         var command = new Command("coverage", "Shows which branches of core the seeds of CI take.")
@@ -32,13 +32,13 @@ internal static class CoverageCommand
 
     private static void Print(IReadOnlyList<Branch> branches, string[] listed)
     {
-        var folders = branches.OrderBy(one => one.File, StringComparer.Ordinal).ThenBy(one => one.Line)
-            .ToLookup(branch => MutantSample.FolderOf(branch.File));
-        foreach (var branch in listed.SelectMany(folder => folders[folder]).Where(one => !one.IsTaken))
+        branches = [.. branches.OrderBy(one => one.File, StringComparer.Ordinal).ThenBy(one => one.Line)];
+        foreach (var branch in branches.Where(one => !one.IsTaken && SourceFolders.Have(listed, one.File)))
             Console.WriteLine($"{branch.File}:{branch.Line}: {branch.Way}");
         var table = new Table().Border(TableBorder.Simple).AddColumns("folder", "branches", "taken");
-        foreach (var folder in folders) Add(folder.Key, [.. folder]);
-        Add("all of core", [.. MutantSample.OfCore.SelectMany(folder => folders[folder])]);
+        foreach (var folder in branches.GroupBy(one => SourceFolders.Of(one.File)))
+            Add(folder.Key, [.. folder]);
+        Add("all of core", [.. branches.Where(one => one.File.StartsWith("core/", StringComparison.Ordinal))]);
         Add("all", branches);
         AnsiConsole.Write(table);
 

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Cli;

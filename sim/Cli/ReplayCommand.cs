@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Cli.Pages;
 using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Profiles;
 using Hyperscale.Det.Sim.Search.Runs;
 

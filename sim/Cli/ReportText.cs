@@ -1,4 +1,5 @@
 using System.Globalization;
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Runs;
 using Spectre.Console;
 

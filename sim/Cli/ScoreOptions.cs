@@ -18,11 +18,11 @@ internal sealed class ScoreOptions
 
     private readonly Option<string[]> _folders = new Option<string[]>("--in")
     {
-        Description = "Generated: the folders of core, or Generator, to draw from.",
+        Description = "Generated: the rooms or folders of core, or Generator, to draw from.",
         HelpName = "folder",
         AllowMultipleArgumentsPerToken = true,
-        DefaultValueFactory = _ => MutantSample.OfCore,
-    }.AcceptOnlyFromAmong([.. MutantSample.Folders]);
+        DefaultValueFactory = _ => SourceFolders.Rooms,
+    }.AcceptOnlyFromAmong(SourceFolders.Names);
 
     private readonly Option<string[]> _kinds = new Option<string[]>("--by")
     {
@@ -60,7 +60,7 @@ internal sealed class ScoreOptions
         var scores = scoring.Run(sample, score => Console.WriteLine(LinesOf(score)));
         var table = new Table().Border(TableBorder.Simple)
             .AddColumns(["folder", "mutants", .. kinds.Select(NameOf), "any"]);
-        foreach (var folder in scores.GroupBy(score => MutantSample.FolderOf(score.Mutant.File)))
+        foreach (var folder in scores.GroupBy(score => SourceFolders.Of(score.Mutant.File)))
             table.AddRow(RowOf(folder.Key, [.. folder], kinds));
         AnsiConsole.Write(table.AddRow(RowOf("all", scores, kinds)));
         foreach (var kind in kinds) PrintTimes(scores, kind);

@@ -2,7 +2,6 @@ using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Processes;
 using Hyperscale.Det.Sim.Engine;
@@ -46,7 +45,7 @@ public sealed class CheckBoard
     internal void CountUses()
     {
         foreach (var kind in typeof(ClientRequest).GetNestedTypes()) _world.Coverage.Used(kind.Name, 0);
-        foreach (var rule in _all.Where(one => !AllCheckers.IsForCoverage(one)))
+        foreach (var rule in _all.Where(one => one.IsRule))
             _world.Coverage.Used(rule.Name, rule.Judged);
     }
 

@@ -36,6 +36,9 @@ public abstract class Checker(string name, CheckerViews views)
     /// <summary>Whether the run may end as far as this checker is concerned.</summary>
     public virtual bool IsAtRest => true;
 
+    /// <summary>False for a watcher that only counts situations, and never fails a run.</summary>
+    public virtual bool IsRule => true;
+
     /// <summary>Whether slow targets are the only faults. They must not affect the cluster's
     /// health.</summary>
     protected bool IsCalm => _isCalm ??= HasOnly([FaultFamily.SlowTarget]);
@@ -134,6 +137,9 @@ public abstract class Checker(string name, CheckerViews views)
     public virtual void OnEnd()
     {
     }
+
+    /// <summary>Whether a ledger has stopped for good, so that the run ends without healing.</summary>
+    public virtual bool ExcusesLiveness() => false;
 
     /// <summary>The run is over because a ledger has stopped. Safety still counts, liveness does
     /// not.</summary>

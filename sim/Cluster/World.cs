@@ -1,7 +1,8 @@
+using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Protocol;
-using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster.Clients;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Network;
@@ -18,18 +19,19 @@ namespace Hyperscale.Det.Sim.Cluster;
 /// the planned faults, then a healed world in which everything must end.</remarks>
 public sealed class World : INetworkEnds
 {
+    /// <summary>Time after the faults in which a ledger restores all that it can.</summary>
+    private static readonly Duration RestoredAfter = Duration.FromSeconds(45);
+
     private readonly SimHost[] _hosts;
     private readonly Dictionary<string, int> _placeOf = [];
     private readonly Func<NodePlace, INode> _createNode;
-    private readonly DetectedStop? _detectedStop;
 
     /// <param name="createNode">Creates the node of a place; null for the real nodes.</param>
-    /// <param name="checkers">Null for all checkers.</param>
     /// <param name="trace">Null for no trace.</param>
     public World(
         Plan plan,
+        IReadOnlyList<Checker> checkers,
         Func<NodePlace, INode>? createNode = null,
-        IReadOnlyList<Checker>? checkers = null,
         ITrace? trace = null)
     {
         Plan = plan;
@@ -46,9 +48,7 @@ public sealed class World : INetworkEnds
         Processes = new ProcessTable(this);
         _hosts = [.. Places.Select(place => new SimHost(this, place))];
         Clients = new ClientDriver(this, [.. _hosts.Where(host => host.Place.Role == NodeRole.Client)]);
-        checkers ??= AllCheckers.Create();
         Checks = new CheckBoard(this, checkers);
-        _detectedStop = checkers.OfType<DetectedStop>().FirstOrDefault();
         Faults = new FaultDriver(this);
         foreach (var host in _hosts) host.Start();
     }
@@ -96,9 +96,9 @@ public sealed class World : INetworkEnds
     public void Run()
     {
         var limit = Instant.Zero + Plan.FaultsEnd + Plan.SettleWithin;
-        Settle(Instant.Sooner(limit, Instant.Zero + Plan.FaultsEnd + DetectedStop.JudgedAfter));
+        Settle(Instant.Sooner(limit, Instant.Zero + Plan.FaultsEnd + RestoredAfter));
         if (Now > GiveUpAt) return;
-        if (_detectedStop?.ExcusesLiveness() == true)
+        if (Checks.All.Any(checker => checker.ExcusesLiveness()))
         {
             Checks.OnDetectedStop();
         }
@@ -146,6 +146,13 @@ public sealed class World : INetworkEnds
     public bool TryPlace(NodeId node, out int place) => _placeOf.TryGetValue(node.Name, out place);
 
     public SimHost HostOf(string name) => _hosts[_placeOf[name]];
+
+    /// <summary>Whether any host has the file without damage.</summary>
+    public bool HasCopyOf(FileId file) => _hosts.Any(host => host.Files.IsWhole(file));
+
+    /// <summary>Whether faults have destroyed every copy of the file that has an ended job.</summary>
+    public bool IsDestroyed(JobId job) =>
+        _hosts.Any(host => (host.Node as GateNode)?.Ledger.FileOf(job) is { } file && !HasCopyOf(file));
 
     bool INetworkEnds.IsListening(int node) => _hosts[node].IsRunning;
 

@@ -6,16 +6,6 @@ namespace Hyperscale.Det.Sim.Mutation;
 /// <summary>Draws generated mutants, equally many from each folder.</summary>
 internal static class MutantSample
 {
-    /// <summary>The folders that a sample comes from, unless the user names others.</summary>
-    public static string[] OfCore => [.. Folders.Where(folder => folder != "Generator")];
-
-    /// <summary>The folders of core, and <c>Generator</c>.</summary>
-    public static IReadOnlyList<string> Folders =>
-        [.. MutantShelf.Sources.Keys.Select(FolderOf).Distinct().Order(StringComparer.Ordinal)];
-
-    /// <summary>The folder of core or shell that has the file, at any depth.</summary>
-    public static string FolderOf(string file) => file.Split('/')[1];
-
     /// <summary>Null if no generated mutant has the name.</summary>
     public static Mutant? Named(string name) => MutantShelf.Sources
         .Where(file => Path.GetFileNameWithoutExtension(file.Key) == name.Split('-')[0])
@@ -26,10 +16,11 @@ internal static class MutantSample
     public static IReadOnlyList<Mutant> Draw(int count, ulong seed, IReadOnlyCollection<string> folders)
     {
         var harmless = MutantShelf.Harmless.ToHashSet();
-        var queues = MutantCompiler.Files.Where(file => folders.Contains(FolderOf(file.FilePath)))
+        var queues = MutantCompiler.Files.Where(file => SourceFolders.Have(folders, file.FilePath))
             .SelectMany(MutantSites.In).Where(mutant => !harmless.Contains(mutant.Name))
             .OrderBy(mutant => Rng.Draw(seed, "mutant", mutant.Name))
-            .GroupBy(mutant => FolderOf(mutant.File)).OrderBy(folder => folder.Key, StringComparer.Ordinal)
+            .GroupBy(mutant => SourceFolders.Of(mutant.File))
+            .OrderBy(folder => folder.Key, StringComparer.Ordinal)
             .Select(folder => new Queue<Mutant>(folder));
         var turns = new Queue<Queue<Mutant>>(queues);
         var sample = new List<Mutant>();

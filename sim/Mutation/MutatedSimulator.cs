@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
-using Hyperscale.Det.Sim.Cli;
 using Hyperscale.Det.Sim.Search.Profiles;
 using Hyperscale.Det.Sim.Search.Runs;
 
@@ -37,10 +36,6 @@ public sealed class MutatedSimulator
     /// <summary>Null, with a fault, if the change cannot be made or does not compile.</summary>
     public static MutatedSimulator? Load(Mutant mutant, out string fault) =>
         MutantCompiler.Compile(mutant, out fault) is { } image ? new MutatedSimulator([image]) : null;
-
-    /// <summary>Runs a command line with the mutated core.</summary>
-    public int Invoke(string[] args, string mutant) =>
-        (int)Call(typeof(SimCommands), nameof(SimCommands.Invoke), args, mutant)!;
 
     /// <summary>Runs seeds until one fails.</summary>
     public MutantDeath? FirstFailure(string profile, ulong from, long count)
@@ -99,6 +94,13 @@ public sealed class MutatedSimulator
         return this;
     }
 
+    /// <summary>Calls a static method of the copy. The two copies have different types, so only common types
+    /// can be passed.</summary>
+    internal object? Call(Type type, string method, params object[] arguments) =>
+        _simulator.GetType(type.FullName!, throwOnError: true)!
+            .GetMethod(method, BindingFlags.Public | BindingFlags.Static)!
+            .Invoke(null, BindingFlags.DoNotWrapExceptions, null, arguments, null);
+
     private (string? Broken, ulong Hash) Judge(Trial trial)
     {
         try
@@ -118,12 +120,6 @@ public sealed class MutatedSimulator
             return ($"{e.GetType().Name}: {e.Message}", 0);
         }
     }
-
-    // The two copies have different types, so only common types can be passed.
-    private object? Call(Type type, string method, params object[] arguments) =>
-        _simulator.GetType(type.FullName!, throwOnError: true)!
-            .GetMethod(method, BindingFlags.Public | BindingFlags.Static)!
-            .Invoke(null, BindingFlags.DoNotWrapExceptions, null, arguments, null);
 
     private sealed class MutatedContext(string? tests) : AssemblyLoadContext("mutants")
     {

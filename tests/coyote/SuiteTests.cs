@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Search.Coyote;
 using Hyperscale.Det.Sim.Search.Small;
@@ -35,7 +36,7 @@ public sealed class SuiteTests
     {
         foreach (var setup in Suite.All.SelectMany(suite => suite.Clusters))
         {
-            var world = new World(setup.PlanOf(seed: 1));
+            var world = new World(setup.PlanOf(seed: 1), AllCheckers.Create());
 
             world.RunUntil(Instant.Zero + ClusterSetup.Formed + Duration.FromMilliseconds(100));
 

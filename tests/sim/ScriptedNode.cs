@@ -64,7 +64,7 @@ internal sealed class ScriptedWorld
     private readonly SortedDictionary<string, Script> _scripts = new(StringComparer.Ordinal);
 
     public ScriptedWorld(Plan plan, params Checker[] checkers) =>
-        World = new World(plan, place => new ScriptedNode(place.Id, At(place.Id.Name)), checkers);
+        World = new World(plan, checkers, place => new ScriptedNode(place.Id, At(place.Id.Name)));
 
     public World World { get; }
 

@@ -1,31 +1,7 @@
 using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Decisions.ResourceGuards;
-
-/// <summary>A node's health in a few bytes.</summary>
-/// <param name="CpuPermille">Pressure, 0 to 1000.</param>
-/// <param name="MemoryPermille">Pressure, 0 to 1000.</param>
-/// <param name="Age">Age when it was sent. Only the receiver's clock is used.</param>
-[Encoded]
-public sealed partial record HealthRecord(
-    [Field(1)] NodeId Node,
-    [Field(2)] StateVersion Version,
-    [Field(3, Max = 1000)] int CpuPermille,
-    [Field(4, Max = 1000)] int MemoryPermille,
-    [Field(5, Max = ResourceFields.AgeMsMax, InMilliseconds = true, IsClipped = true)] Duration Age)
-{
-    /// <summary>The higher pressure of the two, 0 to 1.</summary>
-    public double WorstPressure => Math.Max(CpuPermille, MemoryPermille) / 1000.0;
-
-    public static int Permille(double pressure) => (int)Math.Round(Math.Clamp(pressure, 0, 1) * 1000);
-
-    /// <summary>The most bytes that a record can take.</summary>
-    public static int BytesMaxOf(HealthRecord record) =>
-        // Tag and length; the name; the version's two numbers; two pressures; the age.
-        2 + 2 + record.Node.Name.Length + 2 + 1 + 5 + 1 + Varint.BytesMax + 3 + 3 + 1 + 4;
-}
 
 /// <summary>Health records that are sent with membership messages: the sender's own first, then the least
 /// recently sent.</summary>
@@ -35,7 +11,7 @@ public sealed partial record HealthRecord(
 public sealed partial class HealthPiggyback(NodeId self, int membersMax)
 {
     /// <summary>Limit within a datagram.</summary>
-    public const int BytesMax = 200;
+    public const int BytesMax = SwimFields.HealthBytesMax;
 
     /// <summary>After this time a record no longer counts.</summary>
     public static readonly Duration Staleness = Duration.FromSeconds(30);

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Decisions.ResourceGuards;
@@ -9,7 +10,7 @@ public static class ResourceFields
     public const long BytesMax = 1L << 60;
 
     /// <summary>The largest age that can be sent: an hour.</summary>
-    public const long AgeMsMax = 3_600_000;
+    public const long AgeMsMax = HealthRecord.AgeMsMax;
 
     /// <summary>The largest CPU use that can be sent: a million cores, in thousandths of a percent.</summary>
     private const long CpuMax = 100L * 1000 * 1_000_000;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
 
@@ -17,7 +16,10 @@ public static class SwimFields
     public const int DatagramBytesMax = 1200;
 
     /// <summary>Limit for the news in a datagram.</summary>
-    public const int UpdatesBytesMax = DatagramBytesMax - HeadBytesMax - HealthPiggyback.BytesMax;
+    public const int UpdatesBytesMax = DatagramBytesMax - HeadBytesMax - HealthBytesMax;
+
+    /// <summary>Limit for the health records of a datagram.</summary>
+    public const int HealthBytesMax = 200;
 
     /// <summary>Limit for health records in one message.</summary>
     public const int HealthMax = 64;

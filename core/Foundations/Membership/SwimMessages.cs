@@ -1,4 +1,3 @@
-using Hyperscale.Det.Decisions.ResourceGuards;
 using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Foundations.Membership;

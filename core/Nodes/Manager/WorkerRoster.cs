@@ -1,4 +1,5 @@
 using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol;
 

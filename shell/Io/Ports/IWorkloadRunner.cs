@@ -13,8 +13,7 @@ namespace Hyperscale.Det.Shell.Io.Ports;
 /// gone; nothing is told afterwards.</remarks>
 public interface IWorkloadRunner : IAsyncDisposable
 {
-    /// <summary>How it looks at process trees and holds them back: an
-    /// <see cref="Shell.Workloads.Resources.IResourceEnforcer.Name"/>.</summary>
+    /// <summary>The name of the way in which it measures and limits process trees.</summary>
     string Enforcer { get; }
 
     /// <param name="memoryLimit">Bytes that the kernel is to hold its process tree to, where it can; null for

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Hyperscale.Det.Decisions.ResourceGuards;
+using Hyperscale.Det.Foundations.Membership;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.ClusterReports;

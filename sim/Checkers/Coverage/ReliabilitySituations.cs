@@ -13,7 +13,7 @@ using Hyperscale.Det.Sim.Cluster.Coverage;
 namespace Hyperscale.Det.Sim.Checkers.Coverage;
 
 /// <summary>Records situations of retry budgets and best effort. Checks no rule.</summary>
-public sealed class ReliabilitySituations() : Checker(
+public sealed class ReliabilitySituations() : SituationCounter(
     "reliability-situations", CheckerViews.Steps | CheckerViews.Effects)
 {
     // Events this close to a job's end count as a race.

@@ -12,7 +12,7 @@ using Hyperscale.Det.Sim.Cluster.Plans;
 namespace Hyperscale.Det.Sim.Checkers.Coverage;
 
 /// <summary>Records situations of ledger groups and their leaders. Checks no rule.</summary>
-public sealed class ReplicaSituations() : Checker(
+public sealed class ReplicaSituations() : SituationCounter(
     "replica-situations", CheckerViews.Steps | CheckerViews.Sent | CheckerViews.Effects)
 {
     // After this time, all messages from before a replica asked to leave its view have arrived.

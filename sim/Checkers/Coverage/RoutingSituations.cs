@@ -11,7 +11,7 @@ using Hyperscale.Det.Sim.Cluster.Coverage;
 namespace Hyperscale.Det.Sim.Checkers.Coverage;
 
 /// <summary>Records situations of routing and capacity. Checks no rule.</summary>
-public sealed class RoutingSituations() : Checker(
+public sealed class RoutingSituations() : SituationCounter(
     "routing-situations", CheckerViews.Steps | CheckerViews.Effects)
 {
     // The last heartbeat of each manager and the last debits of each other gate, by gate.

@@ -11,7 +11,7 @@ using Hyperscale.Det.Sim.Cluster.Plans;
 namespace Hyperscale.Det.Sim.Checkers.Coverage;
 
 /// <summary>Records situations in the inputs and messages of nodes. Checks no rule.</summary>
-public sealed class Situations() : Checker(
+public sealed class Situations() : SituationCounter(
     "situations", CheckerViews.Steps | CheckerViews.Sent | CheckerViews.Effects)
 {
     private readonly SortedKeys<int> _diedWithWork = [];

@@ -5,7 +5,6 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Engine;
@@ -236,7 +235,7 @@ public sealed class ClientDriver
         }
 
         // The job ended unseen and is gone. Checkers have judged whether it may be.
-        if (response is ClientResponse.NotFound || ArchivedJobs.IsDestroyed(_world, job.Id))
+        if (response is ClientResponse.NotFound || _world.IsDestroyed(job.Id))
             _jobs.Remove(job.Id);
         else Later(_world.Now + AskAgain, $"watch {job.Id}", () => Watch(job));
     }

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Load.Jobs;
 
 namespace Hyperscale.Det.Sim.Cluster.Plans;
 
@@ -75,7 +76,7 @@ public static class PlanCheck
                 && plan.Targets.All(target => target.Host != submit.Job.Target))
                 return $"operations[{i}].job.target: '{submit.Job.Target}' is not in targets";
             if (operation is PlannedOperation.Submit { Job: { Written: { } file } job }
-                && WrittenJobs.FaultOf(file, job.Target) is { } fault)
+                && JobReading.FaultOf(file, job.Target) is { } fault)
                 return $"operations[{i}].job.written: {fault}";
             var key = (operation as PlannedOperation.Submit)?.Key;
             if (key is not null && !IdempotencyKey.TryParse(key, out _))

@@ -4,6 +4,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Load.Jobs;
 using Hyperscale.Det.Sim.Load.Log;
 
 namespace Hyperscale.Det.Sim.Cluster.Plans;
@@ -106,7 +107,7 @@ public sealed record PlannedJob(
     public PlannedJob Other => this with { Name = Name + "-other" };
 
     public JobSpec ToSpec() => Written is { } file
-        ? WrittenJobs.Read(file, Target) with { Name = Name }
+        ? JobReading.Read(file, Target) with { Name = Name }
         : OncePlans.AddTo(LoadSpec(), this);
 
     /// <summary>The files that its client sends first.</summary>

@@ -1,8 +1,6 @@
-using System.Runtime.CompilerServices;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.JobFile;
 using Hyperscale.Det.Kernel;
-using Hyperscale.Det.Shell.Load.Generator.Queries;
 using Hyperscale.Det.Sim.Load.Jobs;
 using Hyperscale.Det.Sim.Load.Log;
 
@@ -12,9 +10,6 @@ namespace Hyperscale.Det.Sim.Cluster.Plans;
 internal static class WrittenJobs
 {
     private static readonly Duration Second = Duration.FromSeconds(1);
-
-    // A plan is asked for its jobs again and again.
-    private static readonly ConditionalWeakTable<LoadJob, Tuple<string, JobSpec>> Known = [];
 
     public static Plan AddTo(Plan plan)
     {
@@ -42,33 +37,6 @@ internal static class WrittenJobs
             Duration.Shorter(after.At + rng.Between(Second / 10, Second * seconds), plan.FaultsEnd - Second);
     }
 
-    /// <exception cref="InvalidDataException">The product refuses the job.</exception>
-    public static JobSpec Read(LoadJob job, string target)
-    {
-        if (Known.TryGetValue(job, out var known) && known.Item1 == target) return known.Item2;
-        var faults = new List<JobFault>();
-        var spec = JobSpecReader.Read(
-            JobWriter.AsSent(job.Text, job.Files), $"http://{target}", faults, [], [], null,
-            new AnswerQueries())
-            ?? throw new InvalidDataException($"the job is refused: {faults[0].Path}: {faults[0].Message}");
-        Known.AddOrUpdate(job, Tuple.Create(target, spec));
-        return spec;
-    }
-
-    /// <summary>Null if the product accepts the job.</summary>
-    public static string? FaultOf(LoadJob job, string target)
-    {
-        try
-        {
-            Read(job, target);
-            return null;
-        }
-        catch (InvalidDataException e)
-        {
-            return e.Message;
-        }
-    }
-
     // Half of the jobs have what a retry must not repeat. Many files have that, so this ends soon.
     private static LoadJob FileFor(PlanTopology topology, string target, Rng rng)
     {
@@ -79,7 +47,7 @@ internal static class WrittenJobs
             var load = JobWriter.Write(rng.Next());
             if (!load.Text.Contains(mark, StringComparison.Ordinal)) continue;
             var job = ClusterFields.AddTo(load, datacenters, rng.Next());
-            var spec = Read(job, target);
+            var spec = JobReading.Read(job, target);
             if (topology.Fits(spec) && !spec.Workflows.Any(one => IsSoak(one) || HasIdleValue(one)))
                 return job;
         }

@@ -1,6 +1,6 @@
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Load.Log;
 
 namespace Hyperscale.Det.Sim.Load.Jobs;
@@ -76,7 +76,8 @@ internal static class ClusterFields
 
     public static JsonObject Listed(string name, string text)
     {
-        var file = PlannedFile.RefOf(name, Encoding.UTF8.GetBytes(text));
-        return new JsonObject { ["name"] = name, ["sha256"] = file.Sha256, ["bytes"] = file.Bytes };
+        var content = Encoding.UTF8.GetBytes(text);
+        var hash = Convert.ToHexStringLower(SHA256.HashData(content));
+        return new JsonObject { ["name"] = name, ["sha256"] = hash, ["bytes"] = content.Length };
     }
 }

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
-using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Load.Jobs;
 using Hyperscale.Det.Sim.Load.Log;
 
@@ -14,7 +14,7 @@ internal sealed record LoadPlanFile(int Format, string Profile, ILoadCase Case)
 
     private const int FormatVersion = 1;
 
-    private static readonly JsonSerializerOptions Options = new(PlanFile.Options)
+    private static readonly JsonSerializerOptions Options = new(PlanJson.Options)
     {
         Converters = { new JobConverter() },
     };

@@ -3,7 +3,6 @@ using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Load.Checkers;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.World;
-using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Load.Runs;
 

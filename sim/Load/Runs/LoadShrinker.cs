@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Hyperscale.Det.Sim.Search.Runs;
+using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Load.Runs;
 

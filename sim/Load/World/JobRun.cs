@@ -2,7 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Results;
-using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Load.Jobs;
 using Hyperscale.Det.Sim.Load.Log;
 using Hyperscale.Det.Sim.Load.Network;
 
@@ -38,7 +38,7 @@ internal sealed class JobRun(LoadWorld world, JobSpec submitted)
     public IReadOnlyList<GeneratorRun> Generators => _generators;
 
     /// <exception cref="InvalidDataException">The product refuses the job.</exception>
-    public static JobSpec Read(LoadJob job) => WrittenJobs.Read(job, LoadJob.Hosts[0]);
+    public static JobSpec Read(LoadJob job) => JobReading.Read(job, LoadJob.Hosts[0]);
 
     public void Begin()
     {

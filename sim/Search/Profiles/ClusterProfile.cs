@@ -1,4 +1,5 @@
 using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Runs;
 using Hyperscale.Det.Sim.Search.Shrinking;
 

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Sim.Cluster.Coverage;
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Search.Profiles;

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Load.Runs;
 using Hyperscale.Det.Sim.Search.Runs;
 using Hyperscale.Det.Sim.Search.Shrinking;

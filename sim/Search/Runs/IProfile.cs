@@ -1,4 +1,4 @@
-using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Search.Runs;
 
@@ -64,21 +64,6 @@ public interface ITally
     static object[] RowOf(KeyValuePair<string, long> count) => [count.Key, count.Value];
 
     void Add(WorldResult result);
-}
-
-/// <summary>The result of a run in any kind of world.</summary>
-/// <param name="Failure">Null if every rule held.</param>
-/// <param name="Simulated">Simulated time.</param>
-public record WorldResult(RunFailure? Failure, ulong Hash, long Events, Duration Simulated)
-{
-    /// <summary>This result; or a failure, if a second run of the same plan differs from it.</summary>
-    public WorldResult ComparedWith(WorldResult second)
-    {
-        if (Hash == second.Hash && Events == second.Events) return this;
-        var message = $"determinism: two runs of one plan differ: {Events} events, {Hash:x16}; "
-            + $"{second.Events} events, {second.Hash:x16}";
-        return this with { Failure = new RunFailure("determinism", message, message) };
-    }
 }
 
 /// <summary>A small plan and the rule that it breaks.</summary>

@@ -1,5 +1,6 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Engine;
@@ -16,7 +17,10 @@ public static class PlanRunner
         IReadOnlyList<Checker>? checkers = null,
         Instant? giveUpAt = null)
     {
-        var world = new World(plan, createNode, checkers, trace) { GiveUpAt = giveUpAt ?? Instant.Never };
+        var world = new World(plan, checkers ?? AllCheckers.Create(), createNode, trace)
+        {
+            GiveUpAt = giveUpAt ?? Instant.Never,
+        };
         RunFailure? failure = null;
         try
         {

@@ -1,6 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Search.Runs;
 
@@ -13,10 +14,6 @@ public sealed record RunResult(
     Duration Simulated,
     CoverageBoard Coverage,
     RunFigures Figures) : WorldResult(Failure, Hash, Events, Simulated);
-
-/// <summary>The broken rule, and how it was broken.</summary>
-/// <param name="Detail">The stack trace.</param>
-public sealed record RunFailure(string Checker, string Message, string Detail);
 
 /// <summary>Figures of a run.</summary>
 public sealed record RunFigures(

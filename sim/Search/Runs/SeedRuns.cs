@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Cluster.Versions;
+using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Search.Runs;
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Search.Shrinking;

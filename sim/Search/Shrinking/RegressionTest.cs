@@ -1,4 +1,5 @@
 using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Load.Runs;
 using Hyperscale.Det.Sim.Search.Profiles;
 using Hyperscale.Det.Sim.Search.Runs;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Runs;
 using Hyperscale.Det.Sim.Search.Shrinking;
 
@@ -24,7 +24,7 @@ internal sealed record SmallPlan(SmallProfile Worlds, ulong Seed, IReadOnlyList<
     {
         try
         {
-            var file = JsonSerializer.Deserialize<Written>(text, PlanFile.Options)!;
+            var file = JsonSerializer.Deserialize<Written>(text, PlanJson.Options)!;
             var plan = new SmallPlan(profile, file.Seed, file.Moves);
             var known = plan.NewWorld.Moves.Select(move => move.Name).ToList();
             fault = file.Format != FormatVersion
@@ -48,7 +48,7 @@ internal sealed record SmallPlan(SmallProfile Worlds, ulong Seed, IReadOnlyList<
     ];
 
     public string Write() => JsonSerializer.Serialize(
-        new Written(FormatVersion, Profile, Seed, Moves ?? Play().Moves), PlanFile.Options) + "\n";
+        new Written(FormatVersion, Profile, Seed, Moves ?? Play().Moves), PlanJson.Options) + "\n";
 
     public WorldResult Run(TextWriter? trace = null) => Play(trace);
 

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Runs;
 using Hyperscale.Det.Sim.Search.Small.Cores;
 using Hyperscale.Det.Sim.Search.Small.Dispatch;

@@ -2,6 +2,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Network;
 using Hyperscale.Det.Sim.Engine;
@@ -31,7 +32,7 @@ public sealed class CostMeter : ITrace
     public static IReadOnlyDictionary<(NodeRole Role, CostKind Kind), Cost> Run(int datacenters, int workers)
     {
         var meter = new CostMeter();
-        var world = new World(CostPlan.Of(datacenters, workers), trace: meter);
+        var world = new World(CostPlan.Of(datacenters, workers), AllCheckers.Create(), trace: meter);
         foreach (var host in world.Hosts) host.Stepping = _ => meter._began = Cpu;
         world.Network.Encoded = (sent, message) =>
             meter.OnSent(world.Places[sent.Path.From].Role, world.Places[sent.Path.To].Role, message);

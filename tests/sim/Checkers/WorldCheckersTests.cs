@@ -2,6 +2,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Tests.Sim.Checkers;

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Engine;
@@ -33,7 +34,7 @@ internal sealed class Transcript : ITrace
     public static string Of(Scenario scenario)
     {
         var transcript = new Transcript(scenario.Plan);
-        var world = new World(scenario.Plan, trace: transcript);
+        var world = new World(scenario.Plan, AllCheckers.Create(), trace: transcript);
         world.RunUntil(Instant.Zero + Scenario.Begin + scenario.Length);
         foreach (var node in transcript._last.Keys.ToList()) transcript.TellRepeats(node);
         return $"{scenario.Intro}\n\n{transcript._text}";

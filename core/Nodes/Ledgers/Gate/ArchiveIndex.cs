@@ -1,6 +1,7 @@
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 
 namespace Hyperscale.Det.Nodes.Ledgers.Gate;
@@ -10,7 +11,7 @@ namespace Hyperscale.Det.Nodes.Ledgers.Gate;
 public sealed partial class ArchiveIndex
 {
     /// <summary>How many of the newest jobs can be listed without reading a file.</summary>
-    public const int ListedMax = 1000;
+    public const int ListedMax = ProtocolLimits.JobsListMax;
 
     // Oldest first. They also expire in this order.
     private readonly List<ArchiveFile> _files = [];

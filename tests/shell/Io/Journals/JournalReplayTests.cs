@@ -66,7 +66,7 @@ public sealed class JournalReplayTests
     {
         var plan = PlanGenerator.Generate(seed, Profile.Named(profile)!);
         var (topology, journals) = (WorldNames.Configured(plan.Topology), new List<MemoryStream>());
-        new World(plan, Create, checkers: []).Run();
+        new World(plan, checkers: [], Create).Run();
 
         Assert.NotEmpty(journals);
         Assert.All(journals.Select(journal => RecordedWorker.Replay(journal.ToArray())), replay =>

@@ -77,5 +77,5 @@ public sealed class DiskLossTests
         {
             Topology = new PlanTopology(3, 4, [new PlanDatacenter("dc-a", 1, [2])], Clients: 1),
         },
-        checkers: null);
+        AllCheckers.Create());
 }

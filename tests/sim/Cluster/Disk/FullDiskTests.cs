@@ -2,6 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Sim.Checkers;
+using Hyperscale.Det.Sim.Cli;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
@@ -24,7 +25,7 @@ public sealed class FullDiskTests
     [Fact]
     public void The_others_carry_on_without_the_gate_whose_disk_is_full_and_it_comes_back()
     {
-        var world = new World(Plan(Full("gate-1")), checkers: null);
+        var world = new World(Plan(Full("gate-1")), AllCheckers.Create());
 
         world.RunUntil(Instant.Zero + (Second * 44));
         Assert.NotNull(world.HostOf("gate-1").Log?.ShortSince);

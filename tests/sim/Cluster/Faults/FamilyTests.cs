@@ -1,5 +1,6 @@
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Runs;
 using Hyperscale.Det.Sim.Search.Shrinking;
 using static Hyperscale.Det.Tests.Sim.Cluster.Faults.FaultWorld;

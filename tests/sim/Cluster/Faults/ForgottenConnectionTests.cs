@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
+using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
 
@@ -34,7 +35,7 @@ public sealed class ForgottenConnectionTests
             Faults = [new PlannedFault.Partition(Second * 9, Second * 10, ["client-1"], ["gate-1"], false)],
             Operations = [new PlannedOperation.Submit(Second * 5, 0, job, Watches: true)],
         };
-        var world = new World(plan);
+        var world = new World(plan, AllCheckers.Create());
         world.RunUntil(Instant.Zero + (Second * 10));
 
         world.Network.ForgetConnections();

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
@@ -13,7 +14,7 @@ public sealed class RecoveryTests
     public void Jobs_end_while_one_of_three_gates_stays_down()
     {
         var plan = PlanOf(new PlannedFault.StaysDown(Second * 11, Gate)) with { FaultsEnd = Second * 13 };
-        var world = new World(plan);
+        var world = new World(plan, AllCheckers.Create());
 
         world.Run();
 

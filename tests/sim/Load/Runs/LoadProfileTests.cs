@@ -1,3 +1,4 @@
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Load.Runs;
 using Hyperscale.Det.Sim.Search.Profiles;
 using Hyperscale.Det.Sim.Search.Runs;

@@ -1,3 +1,4 @@
+using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
 
@@ -11,7 +12,7 @@ public sealed class ArchiveTests
         var files = 0;
         for (var seed = 1UL; seed <= 10; seed++)
         {
-            var world = new World(PlanGenerator.Generate(seed, Profile.Archive));
+            var world = new World(PlanGenerator.Generate(seed, Profile.Archive), AllCheckers.Create());
             world.Run();
             files += world.Hosts.Sum(host => host.Files.Kept.Count(file => file.IsArchive));
         }

@@ -4,6 +4,7 @@ using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Sim.Checkers;
+using Hyperscale.Det.Sim.Cli;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Mutation;

@@ -3,6 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Manager;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Cli;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Mutation;

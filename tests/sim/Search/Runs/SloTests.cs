@@ -3,6 +3,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Targets;
@@ -61,7 +62,7 @@ public sealed class SloTests
                     ? submit with { Job = submit.Job with { Slo = null } }
                     : operation),
             ],
-        }));
+        }, AllCheckers.Create()));
 
         Assert.All(decisions, decision => Assert.Equal([First], decision.Primaries));
     }
@@ -77,7 +78,7 @@ public sealed class SloTests
                 1, 1, [new PlanDatacenter(First, 1, [.. Enumerable.Repeat(1, 64)])], Clients: 1),
             Operations = [new PlannedOperation.Submit(
                 FirstJob, Client: 0, Job("wide", [.. workflows]), Watches: false)],
-        });
+        }, AllCheckers.Create());
         world.Run();
 
         var gate = (GateNode)world.HostOf("gate-1").Node!;

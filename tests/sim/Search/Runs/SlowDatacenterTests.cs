@@ -3,6 +3,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
+using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
 
@@ -64,7 +65,7 @@ public sealed class SlowDatacenterTests
                 1, 1, [new PlanDatacenter(Near, 1, [64]), new PlanDatacenter(Far, 1, [64])], Clients: 1),
             FaultsEnd = FirstJob + (Second * (Jobs + 10)),
             Operations = [.. jobs],
-        });
+        }, AllCheckers.Create());
 
         world.Run();
 

@@ -3,6 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Results;
 using Hyperscale.Det.Results.Reports;
+using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Processes;
@@ -117,7 +118,7 @@ public sealed class SoakTests
             Operations = [new PlannedOperation.Submit(At(0), Client: 0, job, Watches: true)],
             Faults = faults,
             FaultsEnd = At(120),
-        });
+        }, AllCheckers.Create());
         world.Run();
         var ledger = ((GateNode)world.HostOf("gate-1").Node!).Ledger;
         var ended = Assert.Single(ledger.All);

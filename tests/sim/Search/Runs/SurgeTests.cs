@@ -1,6 +1,7 @@
 using Hyperscale.Det.Decisions.CapacitySpillover;
 using Hyperscale.Det.Decisions.RouteLearning;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using static Hyperscale.Det.Tests.Sim.Search.Runs.SloWorld;
@@ -33,7 +34,7 @@ public sealed class SurgeTests
         int[] seconds = [.. EachSecond(SurgeUntil + BackWithin + 100).Concat(surge).Order()];
         var plan = PlanOf(Config, seconds, Cores, managers: 1, LearnsNothing);
         var target = PlannedTarget.Standard with { RequestsPerSecondMax = Capacity, SaturatedTimes = 300 };
-        var world = new World(plan with { Targets = [target] });
+        var world = new World(plan with { Targets = [target] }, AllCheckers.Create());
         var decisions = DecisionsOf(world);
 
         var switches = decisions.Where(decision => RoutingReasons.IsSwitch(decision.Reason))

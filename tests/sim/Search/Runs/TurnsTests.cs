@@ -1,6 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
 
@@ -55,7 +56,7 @@ public sealed class TurnsTests
 
     private static World Run(Plan plan)
     {
-        var world = new World(plan);
+        var world = new World(plan, AllCheckers.Create());
         world.Run();
         Assert.All(world.Clients.Accepted.Values, job => Assert.Equal(JobState.Completed, job.Ended!.State));
         return world;

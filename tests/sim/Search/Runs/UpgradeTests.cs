@@ -1,3 +1,4 @@
+using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Hyperscale.Det.Sim.Cluster.Versions;
@@ -17,7 +18,7 @@ public sealed class UpgradeTests
         for (var seed = 1UL; seed <= 8; seed++)
         {
             SkipWithoutHistory(profile.VariantOf(seed).Build!);
-            var world = new World(PlanGenerator.Generate(seed, profile));
+            var world = new World(PlanGenerator.Generate(seed, profile), AllCheckers.Create());
             earlier.Add(world.Plan.Build);
             var nodes = world.Hosts.Where(host => host.Place.HasDisk).ToList();
             var upgraded = new HashSet<SimHost>();

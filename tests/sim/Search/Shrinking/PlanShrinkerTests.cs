@@ -1,6 +1,7 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Cluster.Plans;
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Sim.Search.Runs;
 using Hyperscale.Det.Sim.Search.Shrinking;
 
