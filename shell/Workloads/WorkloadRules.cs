@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Targets;
 using Hyperscale.Det.Shell.Io.Config;
-using Hyperscale.Det.Shell.Load.Generator.Sockets;
+using Hyperscale.Det.Shell.Load.Generator;
 using Hyperscale.Det.Shell.Platform;
 using Hyperscale.Det.Shell.Platform.Linux;
 using Hyperscale.Det.Shell.Platform.Ports;
@@ -57,7 +57,7 @@ public sealed record WorkloadRules(AllowedTargets? Targets, CommandRules? Comman
         try
         {
             var found = Dns.GetHostAddressesAsync(host).WaitAsync(LookUpMax).GetAwaiter().GetResult();
-            return Array.Find(found, one => !TargetAddresses.IsAllowed(Targets, host, one, port)) is { } bad
+            return Array.Find(found, one => !RequestRules.IsAllowed(Targets, host, one, port)) is { } bad
                 ? $"{refusal}, because allowedTargets lacks its address {bad}"
                 : null;
         }

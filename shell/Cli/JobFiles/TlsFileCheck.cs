@@ -1,7 +1,7 @@
 using System.Globalization;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Jobs.Scenarios;
-using Hyperscale.Det.Shell.Load.Generator.Sockets;
+using Hyperscale.Det.Shell.Load.Generator;
 
 namespace Hyperscale.Det.Shell.Cli.JobFiles;
 
@@ -21,7 +21,7 @@ internal static class TlsFileCheck
             if (!names.All(paths.ContainsKey)) continue;
             try
             {
-                var validity = new TlsSettings(tls, name => paths[name]).OwnValidity;
+                var validity = RequestRules.CheckTls(tls, name => paths[name]);
                 if (validity is var (from, until) && WhyInvalid(from, until) is { } why)
                     notes.Add(new JobNote("$", $"tls.certificate: {tls.Certificate} {why}"));
             }

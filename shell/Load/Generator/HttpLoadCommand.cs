@@ -7,7 +7,7 @@ using Hyperscale.Det.Shell.Platform;
 namespace Hyperscale.Det.Shell.Load.Generator;
 
 /// <summary>The hidden command that is an http workload's process.</summary>
-internal static class HttpLoadCommand
+public static class HttpLoadCommand
 {
     public static async Task<int> RunAsync()
     {

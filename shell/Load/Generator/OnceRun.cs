@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Shell.Load.Generator;
 
 /// <summary>Follows the one run through a job's <c>before</c> or <c>after</c> steps: what they extract, and
 /// which of them fails.</summary>
-internal sealed class OnceRun(ScenarioSpec scenario)
+public sealed class OnceRun(ScenarioSpec scenario)
 {
     private readonly IReadOnlyList<string> _names = [.. GivenValue.NamesIn(scenario)];
     private string? _failure;
@@ -20,7 +20,7 @@ internal sealed class OnceRun(ScenarioSpec scenario)
     }
 
     /// <summary>Null for an ordinary load.</summary>
-    public static OnceRun? Of(HttpOrder order) =>
+    internal static OnceRun? Of(HttpOrder order) =>
         order.Workflow is { IsOnce: true, Scenario: { } scenario } ? new OnceRun(scenario) : null;
 
     public void Take(SeenRequest seen)
@@ -35,7 +35,7 @@ internal sealed class OnceRun(ScenarioSpec scenario)
     public SeenRequest Masked(SeenRequest seen) => Mask().Of(seen, int.MaxValue);
 
     /// <summary>The numbers without the extracted values in their samples of failures.</summary>
-    public MeasuredLoad Masked(MeasuredLoad load)
+    internal MeasuredLoad Masked(MeasuredLoad load)
     {
         var mask = Mask();
         var samples = load.Stats.Failures.Select(sample => (sample with
@@ -63,7 +63,7 @@ internal sealed class OnceRun(ScenarioSpec scenario)
     }
 
     /// <summary>The last report, with the values or with the reason why there are none.</summary>
-    public WorkloadReport Conclude(WorkloadReport report, RunStats stats) =>
+    internal WorkloadReport Conclude(WorkloadReport report, RunStats stats) =>
         report.ExitCode != 0 ? report
         : FaultOf(stats) is { } fault ? report with { ExitCode = 1, Fault = fault }
         : report with { Values = GivenValue.Encode(Values) };

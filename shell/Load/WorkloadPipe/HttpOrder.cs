@@ -8,7 +8,7 @@ using Hyperscale.Det.Protocol.JobCodec;
 namespace Hyperscale.Det.Shell.Load.WorkloadPipe;
 
 /// <summary>What an http workload's process is told to do.</summary>
-internal sealed record HttpOrder
+public sealed record HttpOrder
 {
     [JsonIgnore]
     public WorkflowSpec Workflow { get; init; } = null!;

@@ -9,7 +9,6 @@ using Hyperscale.Det.Shell.Cli.Terminal;
 using Hyperscale.Det.Shell.Cli.TestTarget;
 using Hyperscale.Det.Shell.Cli.Views;
 using Hyperscale.Det.Shell.Load.Generator;
-using Hyperscale.Det.Shell.Load.Generator.Sockets;
 using Hyperscale.Det.Shell.Workloads;
 
 namespace Hyperscale.Det.Shell.Cli.Commands.Authoring;
@@ -136,16 +135,15 @@ internal static class TryCommand
         var once = WorkloadOrders.HttpOrderOf(workflow, index, 0) with { FilesDirectory = folder };
         var view = new TryView(workflow, folder, order.IsVerbose, context);
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
-        if (!HttpLoad.TryCreate(once, new SystemHost(), out var load, out var fault, Show))
+        if (!SingleIteration.TryCreate(once, Show, out var iteration, out var fault))
             throw new CliException(ExitCode.Usage, $"workflow '{workflow.Name}': {fault}");
-        using (load)
+        using (iteration)
         {
-            await WarmUp.RunAsync(once with { Workflow = workflow with { IsOnce = true } });
+            await iteration.WarmUpAsync();
             view.Begin();
-            await load.RunAsync(stopping.Token);
+            var stats = await iteration.RunAsync(stopping.Token);
             if (interrupted.IsCancellationRequested)
                 throw new CliException(ExitCode.JobCancelled, "interrupted");
-            var stats = load.Snapshot().Stats;
             if (!view.End(stats)) return false;
             if (before?.FaultOf(stats) is not { } refused) return true;
             context.WriteError(refused);

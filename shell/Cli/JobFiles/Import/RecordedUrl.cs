@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Hyperscale.Det.Shell.Load.Generator;
 
 namespace Hyperscale.Det.Shell.Cli.JobFiles.Import;
 
@@ -12,7 +13,7 @@ internal sealed partial record RecordedUrl(Uri Server, string Path, string? Quer
 
     public string Target => Query is null ? Path : $"{Path}?{Query}";
 
-    public string Authority => Shell.Load.Generator.Sockets.Origin.HostHeader(Server);
+    public string Authority => RequestRules.HostHeader(Server);
 
     public string Origin => $"{Server.Scheme}://{Authority}";
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Hyperscale.Det.Jobs.JobFile;
-using Hyperscale.Det.Shell.Load.Generator.Http;
+using Hyperscale.Det.Shell.Load.Generator;
 
 namespace Hyperscale.Det.Shell.Cli.JobFiles.Import;
 
@@ -21,7 +21,7 @@ internal static class RequestParts
         if (Array.Find(UsualMethods, usual => RecordedRequest.Is(usual, method)) is { } sent
             && sent != method)
             job.Note($"{request}: the job sends the method as {sent}");
-        var target = RequestTarget.Encoded(RawText.Encoded(request.Url.Target, _ => true));
+        var target = RequestRules.EncodedTarget(RawText.Encoded(request.Url.Target, _ => true));
         if (target != request.Url.Target)
             job.Note($"{request}: the job percent-encodes the characters that a URL may not have");
         step["url"] = job.StartOf(request.Url) + target;

@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Shell.Load.Generator.Queries;
 /// <summary>Evaluates JSON paths with JsonPath.Net, and CSS selectors with AngleSharp; for one thread.
 /// </summary>
 /// <remarks>It names no type of either library, so each is loaded only when a job needs it.</remarks>
-internal sealed class AnswerQueries : IAnswerQueries
+public sealed class AnswerQueries : IAnswerQueries
 {
     private IQueryLanguage? _json;
     private IQueryLanguage? _css;
@@ -25,7 +25,7 @@ internal sealed class AnswerQueries : IAnswerQueries
 
     /// <summary>With the libraries that the steps need loaded and compiled. That takes so long that it would
     /// count as the latency of other users' requests.</summary>
-    public static AnswerQueries ReadyFor(IEnumerable<StepSpec> steps)
+    internal static AnswerQueries ReadyFor(IEnumerable<StepSpec> steps)
     {
         var queries = new AnswerQueries();
         foreach (var source in steps.SelectMany(AnswerSyntax.SourcesOf))

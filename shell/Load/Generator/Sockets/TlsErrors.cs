@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace Hyperscale.Det.Shell.Load.Generator.Sockets;
 
 /// <summary>Names for the reasons why TLS fails. Each begins with <see cref="Failed"/>.</summary>
-internal static partial class TlsErrors
+public static partial class TlsErrors
 {
     public const string Failed = "tls failed";
 
@@ -38,24 +38,24 @@ internal static partial class TlsErrors
     ];
 
     /// <summary>The server speaks none of the offered protocols (RFC 7301, 3.2).</summary>
-    public static string OfferRefused { get; } = OfAlert(120);
+    internal static string OfferRefused { get; } = OfAlert(120);
 
     /// <summary>Whether the server refuses the name that it was asked for, or has no certificate for it.
     /// </summary>
-    public static bool MayBeAboutName(string error) =>
+    internal static bool MayBeAboutName(string error) =>
         error is WrongName or UnknownAuthority or Closed || error == OfAlert(40) || error == OfAlert(80)
         || error == OfAlert(112);
 
     /// <param name="reason">OpenSSL's number for it.</param>
     /// <param name="text">OpenSSL's words for it.</param>
-    public static string Of(int reason, string text) =>
+    internal static string Of(int reason, string text) =>
         reason - FirstAlertReason is >= 0 and <= byte.MaxValue and var alert
             ? OfAlert(alert)
             : $"{Failed}: {text}";
 
     /// <summary>Null if SslStream has only seen the connection end.</summary>
     /// <remarks>It has the reason only in the words of its system.</remarks>
-    public static string? Of(Exception exception)
+    internal static string? Of(Exception exception)
     {
         var cause = exception;
         while (cause.InnerException is { } inner) cause = inner;

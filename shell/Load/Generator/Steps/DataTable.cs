@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Shell.Load.Generator.Steps;
 
 /// <summary>A file with rows, as spreadsheets and scripts save it: CSV with a line of column names, or JSON
 /// objects, one a line or in a list.</summary>
-internal sealed class DataTable
+public sealed class DataTable
 {
     private const string SeparatorLine = "sep=";
 

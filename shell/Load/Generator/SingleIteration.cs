@@ -1,0 +1,40 @@
+using System.Diagnostics.CodeAnalysis;
+using Hyperscale.Det.Results;
+using Hyperscale.Det.Shell.Load.Generator.Sockets;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
+
+namespace Hyperscale.Det.Shell.Load.Generator;
+
+/// <summary>One user goes once through the steps of a workflow, in the caller's process.</summary>
+public sealed class SingleIteration : IDisposable
+{
+    private readonly HttpOrder _order;
+    private readonly HttpLoad _load;
+
+    private SingleIteration(HttpOrder order, HttpLoad load) => (_order, _load) = (order, load);
+
+    /// <param name="onEach">Gets each request with its response.</param>
+    public static bool TryCreate(
+        HttpOrder order,
+        Action<SeenRequest> onEach,
+        [NotNullWhen(true)] out SingleIteration? iteration,
+        [NotNullWhen(false)] out string? fault)
+    {
+        iteration = null;
+        if (!HttpLoad.TryCreate(order, new SystemHost(), out var load, out fault, onEach)) return false;
+        iteration = new SingleIteration(order, load);
+        return true;
+    }
+
+    /// <summary>Loads the code that the steps need, so that their times do not include that.</summary>
+    public Task WarmUpAsync() =>
+        WarmUp.RunAsync(_order with { Workflow = _order.Workflow with { IsOnce = true } });
+
+    public async Task<RunStats> RunAsync(CancellationToken stopping)
+    {
+        await _load.RunAsync(stopping);
+        return _load.Snapshot().Stats;
+    }
+
+    public void Dispose() => _load.Dispose();
+}
