@@ -49,7 +49,7 @@ public sealed partial record GivenValue(
     }
 
     /// <summary>The scenario with these values as secret variables. It also gets those that it does not use,
-    /// because the target may repeat them in an answer.</summary>
+    /// because the target may repeat them in a response.</summary>
     public static ScenarioSpec Fill(ScenarioSpec scenario, IReadOnlyList<GivenValue> values) =>
         values.Count == 0 ? scenario : scenario with
         {

@@ -92,7 +92,7 @@ public static class JobLimits
     /// <summary>Reported faults of one job file. The last one says that there are more.</summary>
     public const int FaultsMax = 100;
 
-    /// <summary>Notes in the answer to a submission.</summary>
+    /// <summary>Notes in the response to a submission.</summary>
     public const int NotesMax = 16;
 
     /// <summary>Longest duration, wait for cores and deadline: 30 days.</summary>

@@ -14,10 +14,10 @@ public enum Phase : byte
     Connecting,
     Tls,
 
-    /// <summary>From the start of sending to the first byte of the answer.</summary>
+    /// <summary>From the start of sending to the first byte of the response.</summary>
     Waiting,
 
-    /// <summary>From the first byte of the answer to the last.</summary>
+    /// <summary>From the first byte of the response to the last.</summary>
     Receiving,
 
     /// <summary>From the start of the request to the first event of a streamed answer.</summary>

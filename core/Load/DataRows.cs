@@ -25,7 +25,7 @@ public sealed class DataRows
         : _rows.Length;
 
     /// <summary>The row of a run; null if every row has been used.</summary>
-    public IReadOnlyList<string>? RowOf(RunNumber run) =>
+    public IReadOnlyList<string>? RowOf(IterationNumber run) =>
         RowDraw.RowOf(_table.Data, _seed, run.OfAll, _rows.Length, _table.Lane) is { } index
             ? _rows[index]
             : null;

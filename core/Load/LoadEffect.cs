@@ -12,7 +12,7 @@ public enum LoadAction : byte
     /// <summary>Forget the user's cookies, then <see cref="Send"/>.</summary>
     SendAsNewVisitor,
 
-    /// <summary>Send the request that the last answer redirects to.</summary>
+    /// <summary>Send the request that the last response redirects to.</summary>
     Follow,
 
     /// <summary>Send the step's messages over the open WebSocket, and wait for what the step awaits.

@@ -10,8 +10,8 @@ public enum TickVerdict : byte
     /// <summary>Tick again when <see cref="LoadMachine.NextDeadline"/> is due.</summary>
     Done,
 
-    /// <summary>It has asked for a new connection. Read the answers that are there before the next tick: they
-    /// may free users, and a target that gets hundreds of connections at once refuses some for seconds.
+    /// <summary>It has asked for a new connection. Read the responses that are there before the next tick:
+    /// they may free users, and a target that gets hundreds of connections at once refuses some for seconds.
     /// </summary>
     ReadFirst,
 }
@@ -19,7 +19,7 @@ public enum TickVerdict : byte
 /// <summary>Makes a share of one worker's load: begins or drops each run, takes users through their steps,
 /// and counts. One loop of a host runs it.</summary>
 /// <remarks>Time comes in through <see cref="Tick"/>, and the end of each <see cref="LoadEffect"/> through
-/// its <see cref="LoadUser"/>. Inputs are methods, because an answer is a view of the host's memory.
+/// its <see cref="LoadUser"/>. Inputs are methods, because a response is a view of the host's memory.
 /// </remarks>
 public sealed class LoadMachine
 {
@@ -43,15 +43,15 @@ public sealed class LoadMachine
     /// <param name="outbox">Gets the effects of all inputs.</param>
     /// <param name="timerSlack">How late the host's timers are when it is idle.</param>
     public LoadMachine(
-        SharedLoad load, int loop, int loops, AnswerParts parts, Outbox<LoadEffect> outbox,
+        SharedLoad load, int loop, int loops, ResponseParts parts, Outbox<LoadEffect> outbox,
         Duration timerSlack = default)
     {
-        (Load, Parts, Outbox, _share) = (load, parts, outbox, load.Order.Place.ShareOf(loop, loops));
-        var (order, steps) = (load.Order, load.Program.Scenario.Steps);
-        _ramp = new VuRamp(order.Ramp, order.Vus ?? 0, order.Curve);
-        var watch = order.IsOnce || order.KeepsFailures ? new RequestWatch(wantsAll: order.IsOnce) : null;
+        (Load, Parts, Outbox, _share) = (load, parts, outbox, load.Config.Place.ShareOf(loop, loops));
+        var (config, steps) = (load.Config, load.Program.Scenario.Steps);
+        _ramp = new VuRamp(config.Ramp, config.Vus ?? 0, config.Curve);
+        var watch = config.IsOnce || config.KeepsFailures ? new RequestWatch(wantsAll: config.IsOnce) : null;
         Meter = new LoadMeter(steps, watch) { TimerSlack = timerSlack };
-        _ignored = order.WarmUp > Duration.Zero ? new LoadMeter(steps) : Meter;
+        _ignored = config.WarmUp > Duration.Zero ? new LoadMeter(steps) : Meter;
         KeepsMessages = steps.Any(step => step.WebSocket is { Sends.Count: 0, Awaits: not null });
     }
 
@@ -67,7 +67,7 @@ public sealed class LoadMachine
 
     internal SharedLoad Load { get; }
 
-    internal AnswerParts Parts { get; }
+    internal ResponseParts Parts { get; }
 
     internal Outbox<LoadEffect> Outbox { get; }
 
@@ -75,7 +75,7 @@ public sealed class LoadMachine
 
     internal ILoadPlan Plan => _plan!;
 
-    /// <summary>The latest instant of all inputs. An answer can have come before it.</summary>
+    /// <summary>The latest instant of all inputs. A response can have come before it.</summary>
     internal Instant Now { get; private set; }
 
     internal WallTime Wall { get; private set; }
@@ -92,13 +92,13 @@ public sealed class LoadMachine
     /// <param name="wall">Null records no timeline.</param>
     public void Begin(Instant now, WallTime? wall)
     {
-        var order = Load.Order;
-        (Now, _planDeadline, CountsFrom, _end) = (now, now, now + order.WarmUp, now + order.Duration);
-        Meter.Begin(wall + order.WarmUp, CountsFrom);
+        var config = Load.Config;
+        (Now, _planDeadline, CountsFrom, _end) = (now, now, now + config.WarmUp, now + config.Duration);
+        Meter.Begin(wall + config.WarmUp, CountsFrom);
         _ramp.Begin(now);
-        _plan = order.IsOnce ? new OncePlan(this)
-            : order.RateMillis is not { } rate ? new UserPlan(this, _ramp, PlannedShare, _end)
-            : new RatePlan(this, new ArrivalTimes(rate, now, order.Curve), PlannedShare, _end);
+        _plan = config.IsOnce ? new SingleIterationPlan(this)
+            : config.RateMillis is not { } rate ? new UserPlan(this, _ramp, PlannedShare, _end)
+            : new RatePlan(this, new ArrivalTimes(rate, now, config.Curve), PlannedShare, _end);
     }
 
     /// <summary>Lets one user go on and begins one run, if they are due. So the host can send each request
@@ -149,7 +149,7 @@ public sealed class LoadMachine
     public LoadNumbers Numbers(Instant now) => new(
         Meter.Copy(now, _endedAt is null ? BusyUsers : null),
         Duration.Longer(Duration.Zero, now - CountsFrom),
-        _lastRun < 0 ? 0 : (_lastRun / Load.Order.Place.Parts) + 1, HasSetupFailed,
+        _lastRun < 0 ? 0 : (_lastRun / Load.Config.Place.Parts) + 1, HasSetupFailed,
         _isCutOff || _endedAt is null ? null : _endedAt >= _end);
 
     /// <summary>An input can free a user, so the plan is asked again.</summary>
@@ -158,10 +158,10 @@ public sealed class LoadMachine
     /// <summary>Takes what begins at an instant.</summary>
     internal LoadMeter MeterAt(Instant at) => at >= CountsFrom ? Meter : _ignored;
 
-    private LoopShare PlannedShare => _share with { Within = Load.Order.Place.OfTotal };
+    private LoopShare PlannedShare => _share with { Within = Load.Config.Place.OfTotal };
 
     internal LoadUser AddUser() =>
-        new(this, _users, Load.Order.Place.NumberOf(_share.NumberOf(_users++)));
+        new(this, _users, Load.Config.Place.NumberOf(_share.NumberOf(_users++)));
 
     /// <summary>Wakes the user at an instant, unless the load is over by then.</summary>
     internal void Sleep(LoadUser user, Instant until) => _thinking.Add(user, until.Nanoseconds);
@@ -169,8 +169,8 @@ public sealed class LoadMachine
     /// <summary>The number of a new run, unique in the job.</summary>
     internal long NextRun()
     {
-        var place = Load.Order.Place;
+        var place = Load.Config.Place;
         _lastRun = (Load.NextCounted() * place.Parts) + place.Part ?? _share.NumberOf(_runs++);
-        return place.NumberOf((Load.Order.FirstRun * place.Parts) + _lastRun);
+        return place.NumberOf((Load.Config.FirstRun * place.Parts) + _lastRun);
     }
 }

@@ -41,7 +41,7 @@ public sealed partial class LoadUser
         (_meter, _isNewVisitor, _run.Now) = (_load.Meter, true, _load.Wall);
         _timer.Begin(null, _load.Now);
         Session!.OnSetupBegan(_load.Now);
-        var number = RunNumber.OfSetup(_numberInJob, _runs);
+        var number = IterationNumber.OfSetup(_numberInJob, _runs);
         if (_run.BeginSetup(number, _load.Load.RowOf))
         {
             GoOn();

@@ -8,20 +8,20 @@ namespace Hyperscale.Det.Load;
 /// <summary>Shows single requests, if the machine's <see cref="RequestWatch"/> wants them.</summary>
 public sealed partial class LoadUser
 {
-    /// <summary>Whether an answer to its step can be shown although its status is 200 to 299.</summary>
+    /// <summary>Whether a response to its step can be shown although its status is 200 to 299.</summary>
     public bool MayShowSuccess => _meter.Watch is { } watch && (watch.WantsAll || _run.HasRules);
 
     private SeenRequests Seen => new(_load.Load.Program, _run);
 
-    /// <summary>Whether it will show an answer with this status, if its step judges nothing else.</summary>
+    /// <summary>Whether it will show a response with this status, if its step judges nothing else.</summary>
     public bool WillShow(int status) => IsWatched(_run.ErrorOf(status));
 
     private bool IsWatched(string? error) => _meter.Watch?.Wants(Step, error, Trace is not null) == true;
 
     /// <param name="rules">Empty for a redirect and a handshake.</param>
-    private void ShowAnswer(string? error, Answer answer, IReadOnlyList<RuleOutcome> rules)
+    private void ShowResponse(string? error, Response response, IReadOnlyList<RuleOutcome> rules)
     {
-        if (IsWatched(error)) Show(Seen.WithAnswer(error, answer, rules), answer.At);
+        if (IsWatched(error)) Show(Seen.WithResponse(error, response, rules), response.At);
     }
 
     private void Show(

@@ -30,21 +30,23 @@ public sealed partial class LoadUser
 
     /// <summary>The server has answered the request for a WebSocket.</summary>
     /// <param name="error">Null if the WebSocket is open.</param>
-    public void OnHandshake(Answer answer, string? error)
+    public void OnHandshake(Response response, string? error)
     {
-        _load.OnInput(answer.At);
-        TellSession(answer.Status);
+        _load.OnInput(response.At);
+        TellSession(response.Status);
         if (error is null)
         {
             _isWebSocketOpen = true;
-            Talk(answer.Latency, answer.At);
+            Talk(response.Latency, response.At);
             return;
         }
 
-        Count(new StepVerdict(error, FailedChecks: ulong.MaxValue), answer.Latency, answer.Bytes, answer.At);
-        ShowAnswer(error, answer, []);
+        Count(
+            new StepVerdict(error, FailedChecks: ulong.MaxValue), response.Latency, response.Bytes,
+            response.At);
+        ShowResponse(error, response, []);
         _run.Fail();
-        Think(answer.At);
+        Think(response.At);
     }
 
     /// <summary>The host has sent one of the step's messages.</summary>
@@ -54,7 +56,7 @@ public sealed partial class LoadUser
     public void OnSent(Instant at)
     {
         _load.OnInput(at);
-        var verdict = Judge(AnswerView.OfMessage(default, _handshake ?? Duration.Zero), at);
+        var verdict = Judge(ResponseView.OfMessage(default, _handshake ?? Duration.Zero), at);
         if (_handshake is not null || verdict.Error is not null) Count(verdict, _handshake ?? default, 0, at);
         else _meter.Unanswered(Step, bytes: 0, at);
         Think(at);
@@ -102,7 +104,7 @@ public sealed partial class LoadUser
         var socket = _run.Current.Step.WebSocket!;
         (_handshake, _hasTalked, _isListening) = (handshake, true, socket.Awaits is not null);
         ListensFrom = socket.Sends.Count == 0 ? at - (handshake ?? Duration.Zero) : null;
-        // What came before is no answer to what is sent now.
+        // What came before is no response to what is sent now.
         if (socket.Sends.Count > 0) _earlier?.Clear();
         while (_isListening && _earlier?.Take() is { } message)
             if (TryTake(message, handshake ?? Duration.Zero, at)) return;
@@ -111,16 +113,16 @@ public sealed partial class LoadUser
 
     private bool TryTake(ReadOnlySpan<byte> message, Duration latency, Instant at)
     {
-        if (!_run.IsAwaited(AnswerView.OfMessage(message, default))) return false;
+        if (!_run.IsAwaited(ResponseView.OfMessage(message, default))) return false;
 
         _load.OnInput(at);
         _isListening = false;
-        Count(Judge(AnswerView.OfMessage(message, latency), at), latency, message.Length, at);
+        Count(Judge(ResponseView.OfMessage(message, latency), at), latency, message.Length, at);
         Think(at);
         return true;
     }
 
-    private StepVerdict Judge(in AnswerView message, Instant at)
+    private StepVerdict Judge(in ResponseView message, Instant at)
     {
         // An extract can replace a value that the messages were made of.
         IReadOnlyList<string>? sent = _meter.Watch?.WantsAll == true ? [.. Values] : null;

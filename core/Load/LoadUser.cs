@@ -15,11 +15,11 @@ public sealed partial class LoadUser
 
     private readonly LoadMachine _load;
     private readonly long _numberInJob;
-    private readonly ScenarioRun _run;
+    private readonly Iteration _run;
 
     // Takes the request under way.
     private LoadMeter _meter;
-    private RunTimer _timer;
+    private IterationTimer _timer;
     private long _runs;
 
     // Runs in a row that had no step to send, the current one included.
@@ -33,7 +33,7 @@ public sealed partial class LoadUser
     {
         (_load, Number, _numberInJob, _meter) = (load, number, numberInJob, load.Meter);
         var program = load.Load.Program;
-        _run = new ScenarioRun(program, load.Parts, () => _meter);
+        _run = new Iteration(program, load.Parts, () => _meter);
         if (program.SetupCount > 0) Session = new UserSession(program.Scenario.SetupAgain, numberInJob);
     }
 
@@ -42,7 +42,7 @@ public sealed partial class LoadUser
 
     public int Step => _run.Index;
 
-    public RunTrace? Trace => _run.Trace;
+    public IterationTrace? Trace => _run.Trace;
 
     /// <summary>What the texts of that step are filled with.</summary>
     public IReadOnlyList<string> Values => _run.Values;
@@ -56,7 +56,7 @@ public sealed partial class LoadUser
     private ILoadPlan Plan => _load.Plan;
 
     /// <summary>Its next request must not use a connection that was opened before this.</summary>
-    public Instant ConnectedSince(Instant now) => _load.Load.Order.ConnectedSince(_timer.Began, now);
+    public Instant ConnectedSince(Instant now) => _load.Load.Config.ConnectedSince(_timer.Began, now);
 
     public string? OnBodyWritten(byte[] body) => _run.TakeBody(body);
 
@@ -69,7 +69,7 @@ public sealed partial class LoadUser
         _timer.Add(timing);
     }
 
-    /// <summary>An event of a streamed answer has come.</summary>
+    /// <summary>An event of a streamed response has come.</summary>
     public void OnEvent(RequestTiming timing, long at)
     {
         var (phase, nanoseconds) = timing.Event(at);
@@ -77,17 +77,17 @@ public sealed partial class LoadUser
     }
 
     /// <summary>Whether its stream ends with this event.</summary>
-    public bool IsAwaited(in AnswerView one) => _run.IsAwaited(one);
+    public bool IsAwaited(in ResponseView one) => _run.IsAwaited(one);
 
-    /// <summary>The answer is a redirect that the step follows.</summary>
-    public void OnRedirected(Answer answer)
+    /// <summary>The response is a redirect that the step follows.</summary>
+    public void OnRedirected(Response response)
     {
-        _load.OnInput(answer.At);
-        TellSession(answer.Status);
-        _meter.Answer(Step, answer.Latency, answer.Bytes, answer.At);
-        ShowAnswer(null, answer, []);
-        (_meter, _hasSent) = (MeterAt(answer.At), true);
-        if (Plan.MaySend(answer.At))
+        _load.OnInput(response.At);
+        TellSession(response.Status);
+        _meter.Respond(Step, response.Latency, response.Bytes, response.At);
+        ShowResponse(null, response, []);
+        (_meter, _hasSent) = (MeterAt(response.At), true);
+        if (Plan.MaySend(response.At))
         {
             Emit(LoadAction.Follow);
             return;
@@ -97,23 +97,24 @@ public sealed partial class LoadUser
         Plan.Free(this);
     }
 
-    /// <summary>The step has its last answer.</summary>
-    public void OnAnswer(Answer answer, in AnswerView view, AnswerFaults faults, RequestTiming timing)
+    /// <summary>The step has its last response.</summary>
+    public void OnResponse(
+        Response response, in ResponseView view, ResponseFaults faults, RequestTiming timing)
     {
-        _load.OnInput(answer.At);
-        TellSession(answer.Status);
+        _load.OnInput(response.At);
+        TellSession(response.Status);
         // It has waited this long for its first event, and none came.
         if (_run.Current.Step.Stream is not null && !timing.HasEvents)
-            OnEvent(timing, timing.From + answer.Latency.Nanoseconds);
+            OnEvent(timing, timing.From + response.Latency.Nanoseconds);
 
         var verdict = _run.Take(view, isSound: faults.ErrorWith(null) is null);
         var error = faults.ErrorWith(verdict.Error);
-        if (IsWatched(error)) ShowAnswer(error, answer, _run.Explain(view, verdict));
-        Count(verdict with { Error = error }, answer.Latency, answer.Bytes, answer.At);
-        Think(answer.At);
+        if (IsWatched(error)) ShowResponse(error, response, _run.Explain(view, verdict));
+        Count(verdict with { Error = error }, response.Latency, response.Bytes, response.At);
+        Think(response.At);
     }
 
-    /// <summary>The request got no whole answer.</summary>
+    /// <summary>The request got no whole response.</summary>
     public void OnFailed(string error, RequestTiming timing, Instant at)
     {
         _load.OnInput(at);
@@ -122,7 +123,7 @@ public sealed partial class LoadUser
         EndUnanswered(error, timing, at);
     }
 
-    /// <summary>The request got no whole answer in time.</summary>
+    /// <summary>The request got no whole response in time.</summary>
     public void OnTimedOut(Duration waited, RequestTiming timing, Instant at)
     {
         _load.OnInput(at);
@@ -183,10 +184,10 @@ public sealed partial class LoadUser
     {
         (_meter, _hasSent) = (meter, false);
         _isNewVisitor |= Session is null;
-        var number = new RunNumber(_numberInJob, _runs++, _load.NextRun());
+        var number = new IterationNumber(_numberInJob, _runs++, _load.NextRun());
         _emptyRuns++;
         _run.Now = _load.Wall;
-        _timer.Begin(_load.Load.Order.IsPlain ? null : meter, _load.Now);
+        _timer.Begin(_load.Load.Config.IsPlain ? null : meter, _load.Now);
         // The plan has just allowed the run, so its first step does not ask again.
         if (_run.Begin(number, _load.Load.RowOf)) GoOn();
         else Plan.Dismiss(this, _load.Load.NoRowFor(number, isPerUser: false));
@@ -249,14 +250,14 @@ public sealed partial class LoadUser
 
         _timer.EndRun(cutAt: null);
         Session?.OnRunEnded();
-        if ((_run.MissedThinking ?? RunPace.AfterEmptyRuns(_emptyRuns)) is { } pause)
+        if ((_run.MissedThinking ?? IterationPace.AfterEmptyRuns(_emptyRuns)) is { } pause)
             Plan.Delay(this, pause, _run.HasMissedSteps);
         else Plan.Free(this);
     }
 
     private void EndUnanswered(string error, RequestTiming timing, Instant at)
     {
-        // No check holds without an answer.
+        // No check holds without a response.
         _meter.Check(Step, ulong.MaxValue);
         if (_run.Current.Step.Stream is not null && timing.HadConnection) OnEvent(timing, timing.End);
         if (IsWatched(error)) Show(Seen.Unanswered(error), at);
@@ -268,7 +269,7 @@ public sealed partial class LoadUser
     private void Count(StepVerdict verdict, Duration latency, long bytes, Instant at)
     {
         _meter.Check(Step, verdict.FailedChecks);
-        if (verdict.Error is null) _meter.Answer(Step, latency, bytes, at);
+        if (verdict.Error is null) _meter.Respond(Step, latency, bytes, at);
         else _meter.Fail(Step, verdict.Error, latency, bytes, at);
     }
 

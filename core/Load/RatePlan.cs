@@ -3,7 +3,7 @@ using Hyperscale.Det.Load.Meters;
 
 namespace Hyperscale.Det.Load;
 
-/// <summary>The open model: begins runs at a rate, whatever the answers take.</summary>
+/// <summary>The open model: begins runs at a rate, whatever the responses take.</summary>
 /// <remarks>A run begins when it is due or is dropped; none waits for a connection, as that wait would be
 /// taken for the target's latency. One that begins late all the same is the host's delay, recorded as lag.
 /// A dropped run is none of the iterations.</remarks>
@@ -38,7 +38,7 @@ internal sealed class RatePlan : ILoadPlan
     private readonly ArrivalTimes _times;
     private readonly LoopShare _share;
     private readonly Instant _end;
-    private readonly RunBudget? _budget;
+    private readonly IterationBudget? _budget;
     private readonly long _total;
     private readonly string _busy;
 
@@ -66,7 +66,7 @@ internal sealed class RatePlan : ILoadPlan
     public RatePlan(LoadMachine load, ArrivalTimes times, LoopShare share, Instant end)
     {
         (_load, _times, _share, _end, _budget) = (load, times, share, end, load.Load.Budget);
-        var most = load.Load.Order.MaxVus;
+        var most = load.Load.Config.MaxVus;
         _total = share.Of(times.CountBefore(end));
         (_usersMax, _busy) =
             ((int)Math.Max(1, share.Of(most ?? UsersMax)), RequestErrors.AllBusy(most ?? UsersMax));

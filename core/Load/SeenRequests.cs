@@ -7,7 +7,7 @@ using Hyperscale.Det.Results;
 namespace Hyperscale.Det.Load;
 
 /// <summary>Describes the current request of a run for a reader.</summary>
-internal readonly struct SeenRequests(ScenarioProgram program, ScenarioRun run)
+internal readonly struct SeenRequests(ScenarioProgram program, Iteration run)
 {
     public SeenRequest Unanswered(string? error)
     {
@@ -20,16 +20,16 @@ internal readonly struct SeenRequests(ScenarioProgram program, ScenarioRun run)
         };
     }
 
-    public SeenRequest WithAnswer(string? error, Answer answer, IReadOnlyList<RuleOutcome> rules) =>
+    public SeenRequest WithResponse(string? error, Response response, IReadOnlyList<RuleOutcome> rules) =>
         Unanswered(error) with
         {
-            Status = answer.Status,
-            BodyBytes = answer.Bytes,
-            Latency = answer.Latency,
+            Status = response.Status,
+            BodyBytes = response.Bytes,
+            Latency = response.Latency,
             Rules = rules,
         };
 
-    public SeenRequest WithMessage(StepVerdict verdict, in AnswerView message, RequestWatch watch)
+    public SeenRequest WithMessage(StepVerdict verdict, in ResponseView message, RequestWatch watch)
     {
         var length = Math.Min(message.Body.Length, RequestWatch.TextLengthMax(watch.WantsAll));
         return Unanswered(verdict.Error) with

@@ -18,36 +18,36 @@ public sealed class SharedLoad
     /// <param name="rowsOf">The rows of a data file, each with the columns of the table.</param>
     /// <param name="newCount">Null if one thread runs all machines.</param>
     public SharedLoad(
-        LoadOrder order, Func<ProgramTable, string[][]> rowsOf, Func<SharedCount>? newCount = null)
+        LoadConfig config, Func<ProgramTable, string[][]> rowsOf, Func<SharedCount>? newCount = null)
     {
-        Invariant.Holds(order.Vus is null != order.RateMillis is null);
-        Order = order;
+        Invariant.Holds(config.Vus is null != config.RateMillis is null);
+        Config = config;
         _tables = [.. Program.Tables.Select(table => new DataRows(table, Program.Seed, rowsOf(table)))];
         Accounts = _tables.Where(table => table.IsPerUser).MinBy(table => table.Count);
         RowOf = (table, run) => _tables[table].RowOf(run);
         // The warm-up reads no files, so the code that draws a row is compiled here.
         for (var i = 0; i < _tables.Count; i++) _ = RowOf(i, default);
-        if (order.Iterations is not { } iterations) return;
+        if (config.Iterations is not { } iterations) return;
 
         newCount ??= () => new SharedCount();
         _counted = newCount();
-        if (!order.IsOnce) Budget = new RunBudget(iterations, newCount());
+        if (!config.IsOnce) Budget = new IterationBudget(iterations, newCount());
     }
 
-    public LoadOrder Order { get; }
+    public LoadConfig Config { get; }
 
-    public ScenarioProgram Program => Order.Program;
+    public ScenarioProgram Program => Config.Program;
 
     /// <summary>Null if only the time ends the load.</summary>
-    internal RunBudget? Budget { get; }
+    internal IterationBudget? Budget { get; }
 
     /// <summary>The row that a run draws from a table; null if the file has none left.</summary>
-    internal Func<int, RunNumber, IReadOnlyList<string>?> RowOf { get; }
+    internal Func<int, IterationNumber, IReadOnlyList<string>?> RowOf { get; }
 
     /// <summary>How many accounts the load has. Datacenters draw their users' rows in turn.</summary>
-    internal long AccountsHere => Order.Place.OfTotal is not null
+    internal long AccountsHere => Config.Place.OfTotal is not null
         ? Accounts?.Count ?? 0
-        : new LoopShare(Order.Place.Datacenter, Order.Place.Datacenters).Of(Accounts?.Count ?? 0);
+        : new LoopShare(Config.Place.Datacenter, Config.Place.Datacenters).Of(Accounts?.Count ?? 0);
 
     // The data file of the setup that has the fewest rows; null if the setup names none.
     private DataRows? Accounts { get; }
@@ -59,15 +59,15 @@ public sealed class SharedLoad
             : null;
 
     /// <summary>The numbers of the whole load.</summary>
-    public RunStats Sum(IReadOnlyList<LoadNumbers> machines)
+    public AttemptStats Sum(IReadOnlyList<LoadNumbers> machines)
     {
-        var sum = RunStats.Sum(machines.Select(one => one.Meter.ToStats()));
+        var sum = AttemptStats.Sum(machines.Select(one => one.Meter.ToStats()));
         // The runs are counted after that time, so none that began before it is missing.
         sum = sum with
         {
             Ran = machines.Min(one => one.Ran),
-            Runs = Order.IsPlain ? null : machines.Max(one => one.Runs),
-            Steps = Order.IsPlain ? [] : sum.Steps,
+            Runs = Config.IsPlain ? null : machines.Max(one => one.Runs),
+            Steps = Config.IsPlain ? [] : sum.Steps,
             Notes = NoteOnAccounts() is { } note ? NoteCount.Merge(sum.Notes, [new(note, 0)]) : sum.Notes,
         };
         var hasEnded = machines.All(one => one.IsTimeUp is not null);
@@ -79,14 +79,14 @@ public sealed class SharedLoad
     internal long? NextCounted() => _counted?.TryRaise(long.MaxValue);
 
     /// <summary>Says which file has no row left for a run, or for a user's setup.</summary>
-    internal string NoRowFor(RunNumber run, bool isPerUser) => DataSpec.NoRowLeftIn
+    internal string NoRowFor(IterationNumber run, bool isPerUser) => DataSpec.NoRowLeftIn
         + _tables.FirstOrDefault(table => table.IsPerUser == isPerUser && table.RowOf(run) is null)?.File;
 
     private string? NoteOnAccounts()
     {
-        if (Order.RateMillis is null || Program.SetupCount == 0) return null;
-        var most = Order.MaxVus ?? RatePlan.AccountsMax;
-        var where = Order.Place.OfTotal is null ? " in a datacenter" : "";
+        if (Config.RateMillis is null || Program.SetupCount == 0) return null;
+        var most = Config.MaxVus ?? RatePlan.AccountsMax;
+        var where = Config.Place.OfTotal is null ? " in a datacenter" : "";
         if (Accounts is { } accounts)
             return AccountsHere <= most
                 ? null

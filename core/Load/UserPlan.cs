@@ -19,9 +19,9 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
 
     // How often it looks whether a ramp wants other users. A long load need not look so often.
     private readonly Duration _rampStep =
-        Duration.Longer(Duration.FromMilliseconds(5), load.Load.Order.Duration / 10_000);
+        Duration.Longer(Duration.FromMilliseconds(5), load.Load.Config.Duration / 10_000);
 
-    private readonly RunBudget? _budget = load.Load.Budget;
+    private readonly IterationBudget? _budget = load.Load.Budget;
     private readonly Queue<LoadUser> _ready = new();
 
     // Those that are too many just now, by number.
@@ -29,7 +29,7 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
 
     // Those that begin again later, by that instant.
     private readonly UserQueue _delayed = new();
-    private readonly RunPace _pace = new();
+    private readonly IterationPace _pace = new();
 
     // By number: when the user's run began; null between runs.
     private readonly List<Instant?> _began = [];
@@ -127,7 +127,7 @@ internal sealed class UserPlan(LoadMachine load, VuRamp ramp, LoopShare share, I
 
     private void Begin(LoadUser user, Instant now)
     {
-        var pace = load.Load.Order.Pace;
+        var pace = load.Load.Config.Pace;
         if (BeganOf(user) is { } began) _pace.Succeeded(now - began);
         if (now - BeganOf(user) > pace) load.MeterAt(now).Tell(SlowNote);
         _began[user.Number] = null;

@@ -37,7 +37,7 @@ public abstract record NodeInput
     public sealed record DiskSpaceChanged(bool IsFull) : NodeInput;
 
     /// <summary>A running workload's cumulative numbers.</summary>
-    public sealed record WorkloadReported(AttemptKey Attempt, RunStats Stats) : NodeInput
+    public sealed record WorkloadReported(AttemptKey Attempt, AttemptStats Stats) : NodeInput
     {
         /// <summary>Latencies since the last report.</summary>
         public LatencyDigest Recent { get; init; } = LatencyDigest.Empty;
@@ -46,7 +46,7 @@ public abstract record NodeInput
     /// <summary>A workload's whole process tree has ended. <paramref name="Fault"/> says why it could not
     /// start or report its numbers; null if it could.</summary>
     public sealed record WorkloadExited(
-        AttemptKey Attempt, int? ExitCode, RunStats Stats, ReadOnlyMemory<byte> Output, string? Fault)
+        AttemptKey Attempt, int? ExitCode, AttemptStats Stats, ReadOnlyMemory<byte> Output, string? Fault)
         : NodeInput
     {
         /// <summary>Latencies since the last report.</summary>

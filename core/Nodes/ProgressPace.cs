@@ -26,7 +26,7 @@ public static class ProgressPace
     /// <summary>The numbers as a report of progress has them. The latencies of a timeline are most of their
     /// size, so many parts report only some of them.</summary>
     /// <param name="parts">How many workers share the workflow.</param>
-    public static RunStats Thinned(RunStats stats, int parts) => parts <= PartsWithAllLatenciesMax
+    public static AttemptStats Thinned(AttemptStats stats, int parts) => parts <= PartsWithAllLatenciesMax
         ? stats
         : stats with
         {

@@ -88,7 +88,7 @@ public abstract partial record Message
     public sealed record AttemptProgressed(
         [Field(1)] AttemptKey Attempt,
         [Field(2)] long Revision,
-        [Field(3)] RunStats Stats) : Message
+        [Field(3)] AttemptStats Stats) : Message
     {
         /// <summary>Latencies of the current bucket, or of the one that has just ended.</summary>
         [Field(4, Presence.Written)]
@@ -146,7 +146,7 @@ public abstract partial record Message
 
     /// <summary>Checks one message. The receiver compares it with earlier ones.</summary>
     private static void CheckBuckets(
-        ref FieldReader reader, LatencyBucket bucket, LatencyBucket earlier, RunStats stats)
+        ref FieldReader reader, LatencyBucket bucket, LatencyBucket earlier, AttemptStats stats)
     {
         if (bucket.Latency.Count + earlier.Latency.Count > stats.Timed)
             reader.Fail("its buckets count more latencies than the attempt has");

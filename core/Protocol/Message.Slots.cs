@@ -120,7 +120,7 @@ public abstract partial record Message
 
         /// <summary>Of each running workflow, if the slot's part may move.</summary>
         [Field(6, CountMax = JobLimits.WorkflowsMax)]
-        public IReadOnlyList<RunBound> Bounds { get; init; } = [];
+        public IReadOnlyList<IterationBound> Bounds { get; init; } = [];
     }
 
     /// <summary>The datacenter has reserved the slot. Sent again when it has cores.</summary>

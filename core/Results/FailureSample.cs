@@ -34,14 +34,14 @@ public sealed partial record FailureSample(
     [Field(5, Max = TextLengthMax)]
     public string RequestHeaders { get; init; } = "";
 
-    /// <summary>Null without an answer.</summary>
+    /// <summary>Null without a response.</summary>
     [Field(6, Max = JobLimits.StatusCodeMax)]
     public int? Status { get; init; }
 
     [Field(7, Max = TextLengthMax)]
     public string Headers { get; init; } = "";
 
-    /// <summary>The beginning of the answer's body.</summary>
+    /// <summary>The beginning of the response's body.</summary>
     [Field(8, Max = TextLengthMax)]
     public string Body { get; init; } = "";
 

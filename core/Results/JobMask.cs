@@ -64,10 +64,12 @@ public readonly record struct JobMask(string? Reader)
 
     private static string Whole(string text) => text == "" ? "" : Text;
 
-    private static OnceStatus? Masked(OnceStatus? steps, WorkflowSpec? spec) =>
+    private static BeforeAfterStatus? Masked(BeforeAfterStatus? steps, WorkflowSpec? spec) =>
         steps is null || spec is null ? null : steps with
         {
-            Reason = steps.State == OnceState.Failed ? Whole(steps.Reason) : WithoutDetail(steps.Reason),
+            Reason = steps.State == BeforeAfterState.Failed
+                ? Whole(steps.Reason)
+                : WithoutDetail(steps.Reason),
             Stats = steps.Stats is { } stats ? Masked(stats, spec) : null,
         };
 
@@ -112,7 +114,7 @@ public readonly record struct JobMask(string? Reader)
     private static string ReasonOf(AttemptState state, string reason) =>
         state == AttemptState.Failed ? Whole(reason) : WithoutDetail(reason);
 
-    private static RunStats Masked(RunStats stats, WorkflowSpec spec) => stats with
+    private static AttemptStats Masked(AttemptStats stats, WorkflowSpec spec) => stats with
     {
         Failures = [.. stats.Failures.Select(Masked)],
         Notes =
@@ -124,7 +126,7 @@ public readonly record struct JobMask(string? Reader)
     private static Timeline WithPlainKinds(Timeline timeline) =>
         timeline.WithErrorKinds([.. timeline.ErrorKinds.Select(one => one with { Kind = Plain(one.Kind) })])!;
 
-    private static List<ErrorCount> PlainKindsOf(RunStats stats) =>
+    private static List<ErrorCount> PlainKindsOf(AttemptStats stats) =>
     [
         .. stats.ErrorKinds.GroupBy(kind => Plain(kind.Kind), StringComparer.Ordinal)
             .OrderBy(same => same.Key, StringComparer.Ordinal)

@@ -41,10 +41,10 @@ public sealed record JobStatus(
     public int? MaxMissingLoad { get; init; }
 
     /// <summary>Its <c>before</c> steps; null if it has none.</summary>
-    public OnceStatus? Before { get; init; }
+    public BeforeAfterStatus? Before { get; init; }
 
     /// <summary>Its <c>after</c> steps; null if it has none.</summary>
-    public OnceStatus? After { get; init; }
+    public BeforeAfterStatus? After { get; init; }
 
     /// <summary>Whether it went through <see cref="JobMask"/>. Then <see cref="Spec"/> is only there to
     /// compute with: its reader must not get it as it is.</summary>
@@ -107,7 +107,7 @@ public sealed partial record SlotStatus(
     public MovedPart? Moved { get; init; }
 
     /// <summary>The same with changed numbers.</summary>
-    internal SlotStatus WithStats(Func<RunStats, RunStats> change) => this with
+    internal SlotStatus WithStats(Func<AttemptStats, AttemptStats> change) => this with
     {
         Outcome = Outcome?.WithStats(change),
         Workflows = [.. Workflows.Select(progress => progress with { Stats = change(progress.Stats) })],
@@ -136,7 +136,7 @@ public sealed partial record WorkflowProgress(
     [Field(1, Max = JobLimits.WorkflowsMax - 1)] int Workflow,
     [Field(2)] WorkflowPhase Phase,
     [Field(3, Max = JobLimits.NameLengthMax)] string Worker,
-    [Field(4)] RunStats Stats)
+    [Field(4)] AttemptStats Stats)
 {
     /// <summary>The attempt of these numbers, from 1; 0 before the first.</summary>
     [Field(6, Min = 1, Max = JobLimits.AttemptMax)]

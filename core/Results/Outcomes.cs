@@ -32,7 +32,7 @@ public sealed partial record AttemptOutcome(
     [Field(1)] AttemptState State,
     [Field(2, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string Reason,
     [Field(3, Min = int.MinValue)] int? ExitCode,
-    [Field(4)] RunStats Stats,
+    [Field(4)] AttemptStats Stats,
     [Field(5, Presence.Optional, Max = JobLimits.OutputBytesMax)] ReadOnlyMemory<byte> Output)
 {
     /// <summary>The outcome with a shorter output.</summary>
@@ -105,11 +105,11 @@ public sealed partial record WorkflowResult(
 
     /// <summary>The numbers of all attempts together. Earlier ones count, because the target has seen their
     /// requests.</summary>
-    public RunStats Stats =>
-        Earlier.Count == 0 ? Outcome.Stats : RunStats.Sum([EarlierAttempt.Sum(Earlier), Outcome.Stats]);
+    public AttemptStats Stats =>
+        Earlier.Count == 0 ? Outcome.Stats : AttemptStats.Sum([EarlierAttempt.Sum(Earlier), Outcome.Stats]);
 
     /// <summary>The numbers of the earlier attempts whose load was made again.</summary>
-    public RunStats Repeated => EarlierAttempt.Repeated(Earlier);
+    public AttemptStats Repeated => EarlierAttempt.Repeated(Earlier);
 
     /// <summary>For how long its attempts may have made load that their numbers lack.</summary>
     internal Duration Unknown => Earlier.Aggregate(Outcome.Unknown, (sum, one) => sum + one.Unknown);
@@ -123,7 +123,7 @@ public sealed partial record EarlierAttempt(
     [Field(2, Max = JobLimits.NameLengthMax)] string Worker,
     [Field(3)] AttemptState State,
     [Field(4, Max = EarlierAttempt.ReasonLengthMax, IsClipped = true)] string Reason,
-    [Field(5)] RunStats Stats)
+    [Field(5)] AttemptStats Stats)
 {
     public const int ReasonLengthMax = 256;
 
@@ -183,11 +183,11 @@ public sealed partial record EarlierAttempt(
     }
 
     /// <summary>The sum of the attempts that count.</summary>
-    public static RunStats Sum(IEnumerable<EarlierAttempt> attempts) =>
-        RunStats.Sum(attempts.Where(attempt => attempt.Counts).Select(attempt => attempt.Stats));
+    public static AttemptStats Sum(IEnumerable<EarlierAttempt> attempts) =>
+        AttemptStats.Sum(attempts.Where(attempt => attempt.Counts).Select(attempt => attempt.Stats));
 
     /// <summary>The sum of the attempts whose load was made again.</summary>
-    public static RunStats Repeated(IEnumerable<EarlierAttempt> attempts) =>
+    public static AttemptStats Repeated(IEnumerable<EarlierAttempt> attempts) =>
         Sum(attempts.Where(attempt => !attempt.IsResumed));
 
     /// <summary>Adds an attempt to a list. If the list is full, its first two entries become one.</summary>
@@ -250,7 +250,7 @@ public sealed partial record SlotOutcome(
     }
 
     /// <summary>The outcome with changed numbers for every attempt.</summary>
-    internal SlotOutcome WithStats(Func<RunStats, RunStats> change) => this with
+    internal SlotOutcome WithStats(Func<AttemptStats, AttemptStats> change) => this with
     {
         Workflows =
         [

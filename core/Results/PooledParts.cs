@@ -28,8 +28,8 @@ internal static class PooledParts
     private static IReadOnlyList<T> Pooled<T>(
         JobSpec spec,
         IReadOnlyList<T> parts,
-        Func<T, (int Index, RunStats Stats)> read,
-        Func<T, RunStats, T> change)
+        Func<T, (int Index, AttemptStats Stats)> read,
+        Func<T, AttemptStats, T> change)
     {
         if (spec.Workflows.All(workflow => workflow.Part.Count == 1)) return parts;
         var pooled = new List<T>(parts.Count);
@@ -54,7 +54,7 @@ internal static class PooledParts
             || threshold.Metric == ThresholdMetric.CheckRate);
 
     // A gate cannot read a part with larger counts.
-    private static bool IsWithinLimits(RunStats stats) =>
+    private static bool IsWithinLimits(AttemptStats stats) =>
         stats.Steps.All(step => step.BytesReceived <= JobLimits.BytesReceivedMax)
         && stats.Steps.Sum(step => step.Requests) + stats.Checks.Sum(check => check.Passed + check.Failed)
         + stats.Timeline.Intervals.Sum(one => one.Requests + one.Dropped + one.UserMilliseconds + one.Runs)

@@ -13,7 +13,7 @@ public abstract record RequestCounts
     public abstract LatencyHistogram Failed { get; init; }
     public abstract TrafficStats? Traffic { get; init; }
 
-    /// <summary>Latencies of all answers and timeouts.</summary>
+    /// <summary>Latencies of all responses and timeouts.</summary>
     public virtual LatencyHistogram Latency => Succeeded.Merge(Failed);
 
     /// <summary>Adds the counts of a part. The other fields of the sum stay.</summary>

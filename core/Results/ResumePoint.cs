@@ -24,7 +24,7 @@ public sealed partial record ResumePoint(
     {
         // An older release retries a workflow with unique rows only if it never ran.
         if (!workflow.HasUniqueValues || workflow.UniqueRows is not null) return Start;
-        var all = (Int128)RunCeiling.After(workflow, workflow.Duration) * attempts;
+        var all = (Int128)IterationCeiling.After(workflow, workflow.Duration) * attempts;
         return new ResumePoint(null, (long)Int128.Min(all, JobLimits.CountMax));
     }
 
@@ -55,19 +55,19 @@ public sealed partial record ResumePoint(
 
     /// <summary>How far a load with these numbers has come.</summary>
     /// <remarks>Reports do not say how far a warm-up is, so an unfinished one is repeated.</remarks>
-    public static Duration Reached(WorkflowSpec order, RunStats stats) =>
+    public static Duration Reached(WorkflowSpec order, AttemptStats stats) =>
         stats.Ran > Duration.Zero ? (order.WarmUp ?? Duration.Zero) + stats.Ran : Duration.Zero;
 
     /// <summary>The most that an attempt that began here has used after some time of load.</summary>
     /// <param name="stats">Its last report.</param>
-    public RunBound BoundOf(WorkflowSpec workflow, int index, RunStats stats, Duration time)
+    public IterationBound BoundOf(WorkflowSpec workflow, int index, AttemptStats stats, Duration time)
     {
-        if (workflow is { HasUniqueValues: false, Iterations: null }) return new RunBound(index, 0, 0);
+        if (workflow is { HasUniqueValues: false, Iterations: null }) return new IterationBound(index, 0, 0);
         var rest = RestOf(workflow);
         var known = stats.Runs is { } runs ? (Reached(rest, stats), runs) : default;
-        var most = RunCeiling.After(rest, time, known);
+        var most = IterationCeiling.After(rest, time, known);
         var iterations = workflow.Iterations is null ? 0 : Done + most;
-        return new RunBound(index, workflow.HasUniqueValues ? RunAfter(most) : 0, iterations);
+        return new IterationBound(index, workflow.HasUniqueValues ? RunAfter(most) : 0, iterations);
     }
 
     // A worker takes its share of the number that it is given. So this one leaves it exactly its own rest.
@@ -88,10 +88,10 @@ public sealed partial record ResumePoint(
         if (!workflow.HasUniqueValues)
             return new ResumePoint(place, place is null ? 0 : RunAfter(stats.Runs ?? 0));
         if (outcome.IsUntouched || stats.IsLast) return new ResumePoint(place, RunAfter(stats.Runs ?? 0));
-        if (workflow.UniqueRows is not null && (loadMax is null || !RunCeiling.IsPaced(workflow)))
+        if (workflow.UniqueRows is not null && (loadMax is null || !IterationCeiling.IsPaced(workflow)))
             return null;
         var known = stats.Runs is { } runs ? (reached, runs) : default;
-        var ceiling = RunCeiling.After(rest, loadMax ?? rest.Duration, known);
+        var ceiling = IterationCeiling.After(rest, loadMax ?? rest.Duration, known);
         return new ResumePoint(place, RunAfter(ceiling), ceiling - known.runs);
     }
 

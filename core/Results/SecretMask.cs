@@ -43,7 +43,7 @@ public sealed class SecretMask
         return Secrets.Without(text, isHidden);
     }
 
-    /// <summary>The request and its answer without the secrets.</summary>
+    /// <summary>The request and its response without the secrets.</summary>
     /// <param name="bodyBytesMax">How much of the request's body is needed.</param>
     public SeenRequest Of(SeenRequest seen, int bodyBytesMax) => IsEmpty ? seen : seen with
     {

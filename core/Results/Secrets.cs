@@ -6,7 +6,7 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Results;
 
-/// <summary>Masks the credentials and cookies of one request and its answer.</summary>
+/// <summary>Masks the credentials and cookies of one request and its response.</summary>
 /// <remarks>A value is secret if its name says so. Targets repeat what they get, so such a value is also
 /// masked wherever else it stands.</remarks>
 internal sealed class Secrets

@@ -5,7 +5,7 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Results;
 
-/// <summary>One request as it was on the wire, with its answer and what the step made of it.</summary>
+/// <summary>One request as it was on the wire, with its response and what the step made of it.</summary>
 /// <remarks>It has credentials. Only <see cref="ToSample"/> may leave the process.</remarks>
 /// <param name="Step">The number of its step.</param>
 /// <param name="Error">Null if it succeeded.</param>
@@ -31,12 +31,12 @@ public sealed record SeenRequest(int Step, string? Error)
     /// <summary>What it sent over a WebSocket.</summary>
     public IReadOnlyList<string> Messages { get; init; } = [];
 
-    /// <summary>Null without an answer, and for a message of a WebSocket.</summary>
+    /// <summary>Null without a response, and for a message of a WebSocket.</summary>
     public int? Status { get; init; }
 
     public IReadOnlyList<string> Headers { get; init; } = [];
 
-    /// <summary>The beginning of the answer's body, or of the awaited message.</summary>
+    /// <summary>The beginning of the response's body, or of the awaited message.</summary>
     public string Body { get; init; } = "";
 
     /// <summary>Of the whole body, as it came.</summary>
@@ -52,8 +52,8 @@ public sealed record SeenRequest(int Step, string? Error)
     /// <summary>The values of its run, by name.</summary>
     public IReadOnlyList<(string Name, string Value)> Values { get; init; } = [];
 
-    /// <summary>Those of its values that are parts of earlier answers.</summary>
-    public IReadOnlyList<(AnswerSource Source, string Value)> Extracted { get; init; } = [];
+    /// <summary>Those of its values that are parts of earlier responses.</summary>
+    public IReadOnlyList<(ResponseSource Source, string Value)> Extracted { get; init; } = [];
 
     /// <summary>What its user has computed from secrets.</summary>
     public IReadOnlyList<string> FromSecrets { get; init; } = [];
@@ -95,6 +95,6 @@ public sealed record SeenRequest(int Step, string? Error)
         return Masked(IsSecret(rule.Source) && from < to ? $"{text[..from]}{Secrets.Mask}" : text, secrets);
     }
 
-    private static bool IsSecret(AnswerSource? source) =>
-        source is AnswerSource.Cookie || (source is not null && Secrets.IsSecret(source.Written));
+    private static bool IsSecret(ResponseSource? source) =>
+        source is ResponseSource.Cookie || (source is not null && Secrets.IsSecret(source.Written));
 }

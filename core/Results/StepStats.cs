@@ -6,7 +6,7 @@ using Hyperscale.Det.Results.Measurement;
 namespace Hyperscale.Det.Results;
 
 /// <summary>The numbers of one step of a workflow.</summary>
-/// <param name="Requests">As in <see cref="RunStats"/>, like the rest.</param>
+/// <param name="Requests">As in <see cref="AttemptStats"/>, like the rest.</param>
 [Encoded]
 public sealed partial record StepStats(
     [Field(1, Max = JobLimits.NameLengthMax)] string Name,

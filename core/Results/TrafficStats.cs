@@ -11,7 +11,7 @@ namespace Hyperscale.Det.Results;
 /// from a load tool or an older release.</param>
 /// <param name="Connections">New ones.</param>
 /// <param name="Phases">Those that were measured, in their order.</param>
-/// <param name="Statuses">Of all answers whose head came, in rising order.</param>
+/// <param name="Statuses">Of all responses whose head came, in rising order.</param>
 [Encoded]
 public sealed partial record TrafficStats(
     [Field(1, Max = JobLimits.CountMax)] long Requests,
@@ -77,7 +77,7 @@ public sealed partial record TrafficStats(
 public sealed partial record PhaseStats(
     [Field(1)] Phase Phase, [Field(2, Presence.Optional)] LatencyHistogram Lengths);
 
-/// <summary>How many answers had a status.</summary>
+/// <summary>How many responses had a status.</summary>
 [Encoded]
 public sealed partial record StatusCount(
     [Field(1, Max = StatusCount.Other)] int Status, [Field(2, Min = 1, Max = JobLimits.CountMax)] long Count)

@@ -18,7 +18,7 @@ internal sealed class CommandSupervisor(WorkloadControl control, ICommandTree tr
     public static int Run()
     {
         using var control = new WorkloadControl();
-        var order = control.ReadOrder(WorkloadJson.Default.CommandOrder);
+        var order = control.ReadOrder(WorkloadJson.Default.CommandConfig);
         using var tree = Os.Children.NewCommandTree();
         // A polite signal to this process must not leave the command behind.
         AppDomain.CurrentDomain.ProcessExit += (_, _) => KillAll(tree);

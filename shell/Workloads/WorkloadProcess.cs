@@ -51,7 +51,7 @@ internal sealed class WorkloadProcess
     private bool _isOrdered;
     private bool _isTerminated;
     private bool _isKilled;
-    private RunStats _stats = RunStats.None;
+    private AttemptStats _stats = AttemptStats.None;
 
     // Latencies that came with the end.
     private LatencyDigest _recent = LatencyDigest.Empty;
@@ -196,10 +196,10 @@ internal sealed class WorkloadProcess
 
     private void RunProcess(string? directory)
     {
-        var (mode, order) = WorkloadOrders.For(_attempt, _workflow, directory, _rules);
+        var (mode, order) = WorkloadConfigs.For(_attempt, _workflow, directory, _rules);
         var path = OperatingSystem.IsLinux() ? ReplacedProgram.PathOf(_program.Path) : _program.Path;
         using var child = Os.Children.StartWorkload(
-            [path, .. _program.Arguments, mode], WorkloadOrders.OwnEnvironment());
+            [path, .. _program.Arguments, mode], WorkloadConfigs.OwnEnvironment());
         var outputReader = new Thread(() => ReadOutput(child.Output)) { IsBackground = true };
         outputReader.Start();
         var exitCode = 0;

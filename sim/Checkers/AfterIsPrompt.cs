@@ -8,7 +8,7 @@ namespace Hyperscale.Det.Sim.Checkers;
 
 /// <summary>A job's <c>after</c> steps wait for no other job's load. If they find no worker, a cancel ends
 /// the job.</summary>
-public sealed class AfterIsPrompt() : OnceChecker("after-is-prompt")
+public sealed class AfterIsPrompt() : BeforeAfterChecker("after-is-prompt")
 {
     // Also for the after steps of a few other jobs.
     private static readonly Duration StartWithin = Duration.FromSeconds(8);
@@ -39,7 +39,7 @@ public sealed class AfterIsPrompt() : OnceChecker("after-is-prompt")
                 $"{job.Id} was cancelled at {at}; its after steps still wait for {stop.Node}");
     }
 
-    protected override void OnStarted(SimProcess process, OnceJob job)
+    protected override void OnStarted(SimProcess process, BeforeAfterJob job)
     {
         if (!IsCalm || !process.Workflow.IsAfter) return;
         Require(World.Now - _askedAt[job.Id] <= StartWithin,

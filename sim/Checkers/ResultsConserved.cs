@@ -88,7 +88,7 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
     }
 
     /// <summary>After many handovers, one entry stands for the first attempts.</summary>
-    private void JudgeAllUpTo(string what, AttemptKey last, RunStats stats)
+    private void JudgeAllUpTo(string what, AttemptKey last, AttemptStats stats)
     {
         var made = Enumerable.Range(1, last.Attempt)
             .SelectMany(number => World.Processes.Of(last with { Attempt = number }))
@@ -98,7 +98,7 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
     }
 
     private void Judge(
-        string what, AttemptKey attempt, string worker, AttemptState state, RunStats stats, bool hasFiles)
+        string what, AttemptKey attempt, string worker, AttemptState state, AttemptStats stats, bool hasFiles)
     {
         var processes = World.Processes.Of(attempt);
         // Its worker may have been lost before the start arrived, the job was cancelled meanwhile, or its
@@ -167,7 +167,7 @@ public sealed class ResultsConserved() : Checker("results-conserved", CheckerVie
     private readonly record struct Sum(
         long Requests, long Errors, long Dropped, long Bytes, long Latencies, long ErrorKinds)
     {
-        public static Sum Of(RunStats stats) => new(
+        public static Sum Of(AttemptStats stats) => new(
             stats.Requests,
             stats.Errors,
             stats.Dropped,

@@ -105,13 +105,13 @@ public sealed class TrueConclusion() : Checker("true-conclusion", CheckerViews.N
 
     private static int PartOf(JobStatus job, int slot) => job.Slots[slot].Moved?.Part ?? slot;
 
-    private static decimal WeightOf(JobStatus job, WorkflowRun run) =>
+    private static decimal WeightOf(JobStatus job, SlotWorkflow run) =>
         job.Spec.Datacenters is { Shares.Count: > 0 } total
             ? total.MillionthsOf(PartOf(job, run.Slot)) / 1_000_000m
             : 1;
 
     /// <summary>Returns for how long the target surely got load that the result lacks.</summary>
-    private Duration Judge(JobStatus job, WorkflowRun run, JobReport report)
+    private Duration Judge(JobStatus job, SlotWorkflow run, JobReport report)
     {
         var what = $"w{run.Index} of {job.Id} in {run.Datacenter}";
         List<SimProcess> processes =

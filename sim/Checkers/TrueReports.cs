@@ -54,7 +54,7 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
     // The guard gets no more samples then.
     private bool IsStopped(AttemptKey attempt) => World.Processes.Of(attempt)[^1].IsStopped;
 
-    private void JudgeProgress(AttemptKey attempt, RunStats stats)
+    private void JudgeProgress(AttemptKey attempt, AttemptStats stats)
     {
         var (_, cpu, _, processes) = _used[attempt];
         // The kernel rounds the time of each process down to 10 ms, and that of processes that nobody
@@ -63,7 +63,7 @@ public sealed class TrueReports() : Checker("true-reports", CheckerViews.Steps |
             $"{attempt} has used {cpu} ms; its progress says {stats.CpuMilliseconds} ms");
     }
 
-    private void JudgeResult(AttemptKey attempt, RunStats stats)
+    private void JudgeResult(AttemptKey attempt, AttemptStats stats)
     {
         var cpu = World.Processes.Of(attempt)[^1].Tree.Family.CpuNanoseconds / 1_000_000;
         var peak = _used[attempt].Peak;

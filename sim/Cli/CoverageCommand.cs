@@ -38,7 +38,7 @@ internal static class CoverageCommand
         var table = new Table().Border(TableBorder.Simple).AddColumns("folder", "branches", "taken");
         foreach (var folder in branches.GroupBy(one => SourceFolders.Of(one.File)))
             Add(folder.Key, [.. folder]);
-        Add("all of core", [.. branches.Where(one => one.File.StartsWith("core/", StringComparison.Ordinal))]);
+        Add("all of core", [.. branches.Where(one => SourceFolders.Of(one.File) != "Generator")]);
         Add("all", branches);
         AnsiConsole.Write(table);
 

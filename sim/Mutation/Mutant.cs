@@ -19,8 +19,8 @@ public sealed record Mutant(
     private const string Expected =
         "'about:', 'file:' and 'checker:', or 'test:' in its place, are expected before '--- find'";
 
-    /// <summary>The folder that it changes, for example <c>Nodes/Gate</c> or <c>Load/Meters</c>. The mutant is
-    /// in the folder of the same name in <c>sim/Mutation/mutants</c>.</summary>
+    /// <summary>The folder that it changes, for example <c>Nodes/Gate</c> or <c>Load/Meters</c>. The mutant
+    /// is in the folder of the same name in <c>sim/Mutation/mutants</c>.</summary>
     public string Folder => File[(File.IndexOf('/') + 1)..File.LastIndexOf('/')];
 
     /// <summary>The test of core that fails with it, as type and method; null if a checker detects

@@ -50,7 +50,7 @@ internal sealed record GeneratedStats(
     [property: Key(6)] IReadOnlyList<GeneratedBucket> Buckets,
     [property: Key(7)] IReadOnlyList<GeneratedError> ErrorKinds)
 {
-    public static GeneratedStats Of(RunStats stats) => new(
+    public static GeneratedStats Of(AttemptStats stats) => new(
         stats.Requests,
         stats.Errors,
         stats.Dropped,

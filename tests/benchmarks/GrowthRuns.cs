@@ -75,7 +75,7 @@ internal sealed class GrowthRuns(string program, OwnedDirectory owned, Goals goa
         await Task.WhenAll(workers.Select(worker => worker.CrashAsync()));
     }
 
-    private void Check(JsonNode report, RunStats ofWorker)
+    private void Check(JsonNode report, AttemptStats ofWorker)
     {
         var totals = report["totals"]!;
         var p99 = (double)totals["p99Ms"]!;
@@ -109,10 +109,10 @@ internal sealed class GrowthRuns(string program, OwnedDirectory owned, Goals goa
         return report;
     }
 
-    private static int BytesOf(RunStats stats)
+    private static int BytesOf(AttemptStats stats)
     {
         var writer = new FieldWriter();
-        RunStats.Write(writer, stats);
+        AttemptStats.Write(writer, stats);
         return writer.Length;
     }
 

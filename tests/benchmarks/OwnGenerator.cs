@@ -53,7 +53,7 @@ internal sealed class OwnGenerator(string program)
         return FiguresOf(exited.Task.Result.Stats, workflow.Duration);
     }
 
-    private static LoadFigures FiguresOf(RunStats stats, Duration planned)
+    private static LoadFigures FiguresOf(AttemptStats stats, Duration planned)
     {
         if (stats.Errors > 0) Console.Error.WriteLine(string.Join('\n', stats.ErrorKinds));
         // The last answers come after the end. They count, so their time counts too.
@@ -68,7 +68,7 @@ internal sealed class OwnGenerator(string program)
         };
     }
 
-    private static double Ms(RunStats stats, int perMillion) =>
+    private static double Ms(AttemptStats stats, int perMillion) =>
         stats.Timed == 0 ? double.NaN : stats.Latency.Quantile(perMillion).Nanoseconds / 1e6;
 
     private static WorkflowSpec Workflow(string url, int? vus, RequestRate? rate, int seconds)

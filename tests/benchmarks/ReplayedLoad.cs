@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Benchmarks;
 
 /// <summary>Stands in for the load process of a worker with one core. It sends no requests, but reports the
 /// given numbers as often as a real one.</summary>
-internal sealed class ReplayedLoad(RunStats stats, Action<NodeInput> deliver) : IWorkloadRunner
+internal sealed class ReplayedLoad(AttemptStats stats, Action<NodeInput> deliver) : IWorkloadRunner
 {
     private const int ReportMilliseconds = 500;
 

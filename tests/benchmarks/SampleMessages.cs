@@ -54,7 +54,7 @@ internal static class SampleMessages
         var rng = Rng.Stream(7, "latency", n: (ulong)workflow);
         var latency = LatencyHistogram.From(Enumerable.Range(0, 20_000).Select(_ =>
             (Microseconds: (1000 + rng.Below(2000) + rng.Below(2000)) << (int)rng.Below(4), Count: 1L)));
-        var stats = new RunStats(
+        var stats = new AttemptStats(
             20_120, 120, 0, 81_920_000, latency,
             [new ErrorCount("status 503", 100), new ErrorCount("timeout", 20)]);
         return new WorkflowResult(workflow, 1, $"dc-west/worker-{workflow}", new AttemptOutcome(

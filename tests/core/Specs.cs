@@ -30,7 +30,7 @@ internal static class Specs
         reason,
         [
             new WorkflowResult(0, 1, "worker", new AttemptOutcome(
-                AttemptState.Completed, reason, 0, RunStats.None with { Requests = requests }, default)),
+                AttemptState.Completed, reason, 0, AttemptStats.None with { Requests = requests }, default)),
         ]);
 
     /// <summary>Whether a job of so many slots is complete; null is a slot without an outcome.</summary>

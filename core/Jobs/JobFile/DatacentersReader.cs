@@ -52,7 +52,7 @@ internal static class DatacentersReader
             if (choice.IsTotal && WhyNotShared(workflow, choice) is { } fault)
                 block.Fault($"cannot share the load of workflow '{workflow.Name}': {fault}");
             var isCounted = workflow is { UniqueRows: not null } or { Iterations: not null };
-            if (choice.MovesOnLoss && isCounted && !RunCeiling.IsPaced(workflow))
+            if (choice.MovesOnLoss && isCounted && !IterationCeiling.IsPaced(workflow))
                 block.Fault(
                     $"cannot move workflow '{workflow.Name}': nobody would know how many of its iterations "
                     + "or unique rows are left. Give it a rate, a pace or a think time");

@@ -37,7 +37,7 @@ public static class JobSpecReader
         List<JobNote> notes,
         List<JobFileUse> files,
         List<JobUrlUse>? urls = null,
-        IAnswerQueries? queries = null) =>
+        IResponseQueries? queries = null) =>
         Read(utf8Json, target, new JobFileFindings(faults, notes, files, urls) { Queries = queries });
 
     internal static JobSpec? Read(ReadOnlyMemory<byte> utf8Json, string? target, JobFileFindings findings)
@@ -77,8 +77,8 @@ public static class JobSpecReader
             fields.Find("stopWithoutGate")?.Refuse(
                 $"at least {shortest}, so that one lost message stops no job");
         var keepsFailures = fields.Find("failureSamples")?.Flag() ?? true;
-        var before = OnceReader.Read(fields, "before", values, target, keepsFailures);
-        values = OnceReader.WithGiven(values, before, fields);
+        var before = BeforeAfterReader.Read(fields, "before", values, target, keepsFailures);
+        values = BeforeAfterReader.WithGiven(values, before, fields);
         IReadOnlyList<JobFileRef> files = [];
         job = WithRetryBudgets(job, fields) with
         {
@@ -94,11 +94,11 @@ public static class JobSpecReader
         };
         if (fields.Find("scale") is { } scale) job = LoadScale.Read(scale, job);
         if (fields.Find("datacenters") is { } places) job = DatacentersReader.Check(job, places);
-        var after = OnceReader.Read(fields, "after", values, target, keepsFailures);
+        var after = BeforeAfterReader.Read(fields, "after", values, target, keepsFailures);
         return job with
         {
-            Before = OnceReader.Complete(before, job.Workflows, files),
-            After = OnceReader.Complete(after, job.Workflows, files),
+            Before = BeforeAfterReader.Complete(before, job.Workflows, files),
+            After = BeforeAfterReader.Complete(after, job.Workflows, files),
         };
     }
 

@@ -187,7 +187,7 @@ internal sealed class RequestReader(TemplateReader texts, Duration timeout)
     {
         if (at.Trimmed() is not { } text) return TextTemplate.Literal("");
         if (texts.Of(at, text) is not { } url) return TextTemplate.Literal("");
-        // A URL that begins with what an answer or a file brings cannot be checked here.
+        // A URL that begins with what a response or a file brings cannot be checked here.
         var isOpen = url.Parts is [{ IsName: true } first, ..] && texts.ConstantOf(first.Text) is null;
         // Before the path, a value can be a name, a port or the path itself.
         Func<string, string?> faultOf = isWebSocket ? UrlSyntax.WebSocketFaultOf : UrlSyntax.FaultOf;

@@ -10,7 +10,7 @@ internal sealed partial class StepReader
 {
     private const string PathGrammar = "a JSON path, such as $.items[0].id or $.items[?@.price < 10].id";
 
-    private AnswerSource? Source(string kind, JsonValue at, JsonFields fields)
+    private ResponseSource? Source(string kind, JsonValue at, JsonFields fields)
     {
         var attribute = fields.Find("attribute");
         if (kind != "css") attribute?.Fault("belongs to css; remove it");
@@ -18,45 +18,47 @@ internal sealed partial class StepReader
         {
             "json" => Path(at),
             "css" => Query(at, QueryLanguage.Css) is { } selector
-                ? new AnswerSource.Css(selector, attribute?.Name())
+                ? new ResponseSource.Css(selector, attribute?.Name())
                 : null,
-            "xpath" => Query(at, QueryLanguage.XPath) is { } path ? new AnswerSource.XPath(path) : null,
+            "xpath" => Query(at, QueryLanguage.XPath) is { } path ? new ResponseSource.XPath(path) : null,
             "header" => at.Name() is { } header
-                ? new AnswerSource.Header(header, fields.Find("regex") is { } part ? Pattern(part) : null)
+                ? new ResponseSource.Header(header, fields.Find("regex") is { } part ? Pattern(part) : null)
                 : null,
-            "cookie" => at.Name() is { } cookie ? new AnswerSource.Cookie(cookie) : null,
-            "event" => new AnswerSource.EventData(),
-            _ => Pattern(at) is { } pattern ? new AnswerSource.Regex(pattern) : null,
+            "cookie" => at.Name() is { } cookie ? new ResponseSource.Cookie(cookie) : null,
+            "event" => new ResponseSource.EventData(),
+            _ => Pattern(at) is { } pattern ? new ResponseSource.Regex(pattern) : null,
         };
         // A null counts as absent elsewhere, but here it would be the only source.
         var type = kind == "event" ? at : fields.Find("event");
         return source is null || type is null ? source : OfEvents(source, type.Value);
     }
 
-    private AnswerSource OfEvents(AnswerSource source, JsonValue at)
+    private ResponseSource OfEvents(ResponseSource source, JsonValue at)
     {
         if (!source.IsInBody) at.Fault("belongs to json, css or regex; remove it");
         else if (_format is null or StreamFormat.Chunks)
             at.Fault("needs a step with a stream of events or lines; add stream, or remove it");
-        return at.Name() is { } type and not AnswerSource.EventData.AnyType
+        return at.Name() is { } type and not ResponseSource.EventData.AnyType
             ? source with { Event = type }
             : source;
     }
 
-    private AnswerSource? Path(JsonValue at)
+    private ResponseSource? Path(JsonValue at)
     {
         if (at.Text() is not { } text) return null;
         if (JsonPath.TryParse(text) is { } path)
         {
-            if (at.IsStored || !NeedsFullGrammar(path.Written)) return new AnswerSource.Json(path);
+            if (at.IsStored || !NeedsFullGrammar(path.Written)) return new ResponseSource.Json(path);
             // With this blank, no release takes the stored path for a simple one.
             return Query(at, QueryLanguage.JsonPath, $"$ {path.Written[1..]}") is { } full
-                ? new AnswerSource.JsonQuery(full)
+                ? new ResponseSource.JsonQuery(full)
                 : null;
         }
 
         if (text.TrimStart().StartsWith('$') && !text.TrimStart().StartsWith("${", StringComparison.Ordinal))
-            return Query(at, QueryLanguage.JsonPath) is { } query ? new AnswerSource.JsonQuery(query) : null;
+            return Query(at, QueryLanguage.JsonPath) is { } query
+                ? new ResponseSource.JsonQuery(query)
+                : null;
         at.Expect(PathGrammar);
         return null;
     }
@@ -96,7 +98,7 @@ internal sealed partial class StepReader
         pattern = texts.Pattern(at, pattern);
         try
         {
-            _ = new Regex(pattern, AnswerSource.Regex.Options);
+            _ = new Regex(pattern, ResponseSource.Regex.Options);
             return pattern;
         }
         // Look-arounds and back-references could take for ever, and are not supported.

@@ -17,8 +17,8 @@ internal sealed partial class StepReader
     private static readonly ImmutableArray<string> ClientsHeaders =
         ["Connection", "Upgrade", "Sec-WebSocket-Key", "Sec-WebSocket-Version", "Sec-WebSocket-Extensions"];
 
-    // Parts of an answer that a message does not have.
-    private static readonly ImmutableArray<string> OfAnswers = ["status", "header", "cookie"];
+    // Parts of a response that a message does not have.
+    private static readonly ImmutableArray<string> OfResponses = ["status", "header", "cookie"];
 
     /// <summary>Whether an earlier step has opened one.</summary>
     public bool HasWebSocket { get; set; }
@@ -33,7 +33,7 @@ internal sealed partial class StepReader
         }
 
         foreach (var name in (string[])["check", "extract"])
-            if (step.Find(name) is { IsObject: true } rules) RefusePartsOfAnswers(rules);
+            if (step.Find(name) is { IsObject: true } rules) RefusePartsOfResponses(rules);
         if (at.Fields() is not { } fields)
             return new StepSpec("", new RequestSpec("", TextTemplate.Literal(""), [], null, [], default));
         fields.NoteNull("send", RequestReader.ForNull);
@@ -96,9 +96,9 @@ internal sealed partial class StepReader
         return [.. messages.Select(message => requests.TextBody(message)).OfType<RequestBody.Text>()];
     }
 
-    private AnswerTest? Awaited(JsonValue at)
+    private ResponseTest? Awaited(JsonValue at)
     {
-        if (at.IsText(out _)) return texts.Text(at) is { } text ? new AnswerTest.BodyText(text) : null;
+        if (at.IsText(out _)) return texts.Text(at) is { } text ? new ResponseTest.BodyText(text) : null;
         if (at.IsObject) return Test(at);
         if (at.IsFlag) return at.Flag() == true ? WebSocketSpec.Any : null;
         at.Refuse("""a string that the message contains, true for any message, or { "json": "$.type" }""");
@@ -110,19 +110,19 @@ internal sealed partial class StepReader
     {
         var webSocket = step.WebSocket!;
         var needsMessage = step.Extracts.Count > 0
-            || step.Checks.Any(check => check.Test is not AnswerTest.Latency || webSocket.Sends.Count > 0);
+            || step.Checks.Any(check => check.Test is not ResponseTest.Latency || webSocket.Sends.Count > 0);
         return webSocket.Awaits is null && needsMessage
             ? step with { WebSocket = webSocket with { Awaits = WebSocketSpec.Any } }
             : step;
     }
 
-    private static void RefusePartsOfAnswers(JsonValue rules)
+    private static void RefusePartsOfResponses(JsonValue rules)
     {
         foreach (var (_, rule) in rules.AnyFields("")!.InOrder)
         {
             if (!rule.IsObject) continue;
             foreach (var (name, value) in rule.AnyFields("")!.InOrder)
-                if (OfAnswers.Contains(name))
+                if (OfResponses.Contains(name))
                     value.Fault("is not part of a WebSocket message; use text, json, regex or latency");
         }
     }

@@ -22,7 +22,7 @@ internal sealed partial class StepReader(TemplateReader texts, RequestReader req
             Think = fields.Find("think") is { } think ? Think(think) : null,
         };
         if (step.Request.Expect is []
-            && step.Checks.Any(one => one.Test is AnswerTest.Status { IsSoft: true }))
+            && step.Checks.Any(one => one.Test is ResponseTest.Status { IsSoft: true }))
             fields.Find("check")
                 ?.Note("is soft, but a status from 400 still ends the iteration; put it in expect");
         texts.RefuseBody(fields.Find("webSocket"), step.WebSocket is null ? [] : step.Placeholders);

@@ -5,7 +5,7 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.Scenarios;
 
-/// <summary>Takes the value of one extract out of an answer.</summary>
+/// <summary>Takes the value of one extract out of a response.</summary>
 internal sealed class PreparedExtract(ExtractSpec extract, ScenarioProgram program)
 {
     private readonly PreparedSource _source = new(extract.Source, program, isOfCheck: false);
@@ -19,27 +19,28 @@ internal sealed class PreparedExtract(ExtractSpec extract, ScenarioProgram progr
 
     public bool IsRandom => extract.Match == MatchChoice.Random;
 
-    private bool IsOfJson => extract.Source is AnswerSource.Json or AnswerSource.JsonQuery;
+    private bool IsOfJson => extract.Source is ResponseSource.Json or ResponseSource.JsonQuery;
 
     /// <summary>Null if nothing is found and it has no default.</summary>
     /// <param name="rng">Needed if it <see cref="IsRandom"/>.</param>
-    public FormulaValue? Find(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values, Rng? rng)
+    public FormulaValue? Find(
+        in ResponseView response, ResponseParts parts, IReadOnlyList<string> values, Rng? rng)
     {
         var found = extract.Match == MatchChoice.First
-            ? _source.First(answer, parts, values)
-            : Pick(Matches(answer, parts, values), rng);
+            ? _source.First(response, parts, values)
+            : Pick(Matches(response, parts, values), rng);
         if (found is { } one) return new FormulaValue(one.Text) { IsString = IsOfJson && !one.IsJson };
         if (_default is null) return null;
         return _default.Value.Fill(values);
     }
 
-    /// <summary>What it made of the answer, after its value was put into <paramref name="values"/>.
+    /// <summary>What it made of the response, after its value was put into <paramref name="values"/>.
     /// </summary>
-    public RuleOutcome Explain(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values)
+    public RuleOutcome Explain(in ResponseView response, ResponseParts parts, IReadOnlyList<string> values)
     {
         var name = $"extract {extract.Variable}";
-        return _default is null && Matches(answer, parts, values).Count == 0
-            ? new RuleOutcome(name, Holds: false, _source.Wanted(), PreparedSource.Nothing(answer, parts))
+        return _default is null && Matches(response, parts, values).Count == 0
+            ? new RuleOutcome(name, Holds: false, _source.Wanted(), PreparedSource.Nothing(response, parts))
             : new RuleOutcome(name, Holds: true, Actual: values[Slot]);
     }
 
@@ -49,8 +50,9 @@ internal sealed class PreparedExtract(ExtractSpec extract, ScenarioProgram progr
         : IsRandom ? rng!.Pick(found)
         : found[^1];
 
-    private List<FoundValue> Matches(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values) =>
+    private List<FoundValue> Matches(
+        in ResponseView response, ResponseParts parts, IReadOnlyList<string> values) =>
         _source.All(
-            answer, parts, values,
-            keepsNulls: extract is { Match: MatchChoice.All, Source: AnswerSource.JsonQuery });
+            response, parts, values,
+            keepsNulls: extract is { Match: MatchChoice.All, Source: ResponseSource.JsonQuery });
 }

@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using Hyperscale.Det.Jobs.Scenarios.Bodies;
-using static Hyperscale.Det.Jobs.Scenarios.Bodies.AnswerWords;
+using static Hyperscale.Det.Jobs.Scenarios.Bodies.ResponseWords;
 
 namespace Hyperscale.Det.Jobs.Scenarios;
 
-/// <summary>Judges the matches of a check that looks at a part of the answer.</summary>
-internal sealed class PreparedValueCheck(AnswerTest.Value test, ScenarioProgram program)
+/// <summary>Judges the matches of a check that looks at a part of the response.</summary>
+internal sealed class PreparedValueCheck(ResponseTest.Value test, ScenarioProgram program)
 {
     private readonly PreparedSource _source = new(test.Source, program, isOfCheck: true);
     private readonly SlotText? _is = test.Is is null ? null : program.Prepare(test.Is);
@@ -19,12 +19,12 @@ internal sealed class PreparedValueCheck(AnswerTest.Value test, ScenarioProgram 
     private bool SeesNulls => test.IsNull || test.Match == MatchChoice.All;
 
     /// <summary>Whether its condition holds, also if the check is negated.</summary>
-    public bool Holds(in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values)
+    public bool Holds(in ResponseView response, ResponseParts parts, IReadOnlyList<string> values)
     {
-        var choice = ChoiceFor(answer);
+        var choice = ChoiceFor(response);
         if (_count is null && !SeesNulls && (choice == MatchChoice.First || !Compares))
-            return _source.First(answer, parts, values) is { } first && Fits(first, values);
-        var found = Judged(choice, answer, parts, values);
+            return _source.First(response, parts, values) is { } first && Fits(first, values);
+        var found = Judged(choice, response, parts, values);
         // What is missing is neither null nor "not null".
         if (test.IsNull && _count is null && found.Count == 0) return test.IsNegated;
         var fitting = Fitting(found, values);
@@ -33,20 +33,20 @@ internal sealed class PreparedValueCheck(AnswerTest.Value test, ScenarioProgram 
     }
 
     public (string Expected, string Actual) Explain(
-        in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values)
+        in ResponseView response, ResponseParts parts, IReadOnlyList<string> values)
     {
-        var choice = ChoiceFor(answer);
-        var found = Judged(choice, answer, parts, values);
+        var choice = ChoiceFor(response);
+        var found = Judged(choice, response, parts, values);
         if (_count is not null)
             return (
                 $"a count {(test.IsNegated ? "that is not" : "of")} {_count.Wanted(values)}"
                     + (Compares ? $", counting only {Wanted(values)}" : ""),
-                found.Count == 0 ? PreparedSource.Nothing(answer, parts)
+                found.Count == 0 ? PreparedSource.Nothing(response, parts)
                 : Compares ? $"{Text(Fitting(found, values))} of {Counted(found.Count, "match", "matches")}"
                 : Counted(found.Count, "match", "matches"));
         var wanted = choice == MatchChoice.All ? $"each match to be {Wanted(values)}" : Wanted(values);
         if (test.IsNegated) wanted = Compares ? $"not {wanted}" : "no match";
-        if (found.Count == 0) return (wanted, PreparedSource.Nothing(answer, parts));
+        if (found.Count == 0) return (wanted, PreparedSource.Nothing(response, parts));
         // The match to show is the first one that speaks against the check.
         var at = Math.Max(0, found.FindIndex(one => Fits(one, values) == test.IsNegated));
         var place = found.Count == 1 ? "" : $" (match {Text(at + 1)} of {Text(found.Count)})";
@@ -54,18 +54,18 @@ internal sealed class PreparedValueCheck(AnswerTest.Value test, ScenarioProgram 
     }
 
     // A simple path and a cookie have one match in a whole body. A regex is judged by its first one there.
-    private MatchChoice ChoiceFor(in AnswerView answer) => test.Match
-        ?? (test.Source is AnswerSource.Json or AnswerSource.Regex or AnswerSource.Cookie
-            && answer.Events is null && _count is null
+    private MatchChoice ChoiceFor(in ResponseView response) => test.Match
+        ?? (test.Source is ResponseSource.Json or ResponseSource.Regex or ResponseSource.Cookie
+            && response.Events is null && _count is null
             ? MatchChoice.First
             : MatchChoice.Any);
 
     private List<FoundValue> Judged(
-        MatchChoice choice, in AnswerView answer, AnswerParts parts, IReadOnlyList<string> values)
+        MatchChoice choice, in ResponseView response, ResponseParts parts, IReadOnlyList<string> values)
     {
-        var found = _source.All(answer, parts, values, keepsNulls: SeesNulls);
+        var found = _source.All(response, parts, values, keepsNulls: SeesNulls);
         // A simple path has one match, so who counts a list means its elements.
-        if (_count is not null && test.Source is AnswerSource.Json && answer.Events is null
+        if (_count is not null && test.Source is ResponseSource.Json && response.Events is null
             && found is [var only]) return JsonSearch.ElementsOf(only) ?? found;
         return found.Count == 0 ? found
             : choice == MatchChoice.First ? [found[0]]
@@ -91,7 +91,7 @@ internal sealed class PreparedValueCheck(AnswerTest.Value test, ScenarioProgram 
 
     // Otherwise a check of count(//x) alone would always hold.
     private bool IsFalseOfXPath(FoundValue found) =>
-        test.Source is AnswerSource.XPath && found is { IsJson: true, Text: "0" or "false" };
+        test.Source is ResponseSource.XPath && found is { IsJson: true, Text: "0" or "false" };
 
     private static bool Is(FoundValue found, string wanted) =>
         found.IsJson ? JsonValues.AreEqual(found.Text, wanted) : found.Text == wanted;
@@ -141,7 +141,7 @@ internal sealed class PreparedBounds(IReadOnlyList<NumberBound> bounds, Scenario
         WordsOf(bound.Relation) + Shown(bound.Number.Fill(values))));
 
     private static string Shown(string bound) =>
-        ConditionSide.NumberOf(bound) is null ? $"{AnswerWords.Quoted(bound)} (not a number)" : bound;
+        ConditionSide.NumberOf(bound) is null ? $"{ResponseWords.Quoted(bound)} (not a number)" : bound;
 
     private static string WordsOf(NumberRelation relation) => relation switch
     {

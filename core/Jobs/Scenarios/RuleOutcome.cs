@@ -1,13 +1,13 @@
 namespace Hyperscale.Det.Jobs.Scenarios;
 
-/// <summary>What one rule of a step made of an answer, in words for people.</summary>
+/// <summary>What one rule of a step made of a response, in words for people.</summary>
 /// <param name="Name">Such as <c>status</c>, <c>check is paid</c> or <c>extract token</c>.</param>
 /// <param name="Expected">Empty if it holds.</param>
-/// <param name="Actual">What was extracted, or what the answer has in place of the expected.</param>
+/// <param name="Actual">What was extracted, or what the response has in place of the expected.</param>
 public sealed record RuleOutcome(string Name, bool Holds, string Expected = "", string Actual = "")
 {
     /// <summary>Where it looked; null for the status, the latency and the whole body.</summary>
-    public AnswerSource? Source { get; init; }
+    public ResponseSource? Source { get; init; }
 
     /// <param name="expected">Empty for 200 to 399.</param>
     public static RuleOutcome OfWrongStatus(IReadOnlyList<int> expected, int status) => new(

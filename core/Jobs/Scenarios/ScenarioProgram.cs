@@ -37,7 +37,7 @@ public sealed class ScenarioProgram
         FromSecrets = [.. _slots.Where(slot => slot.Key != Formula.Body && IsFromSecret(slot.Key))
             .Select(slot => slot.Value)];
         HasLoops = scenario.Steps.Any(step => step.Loops.Count > 0);
-        LooksAhead = HasLoops || Steps.Any(step => step.ComputesFromAnswers);
+        LooksAhead = HasLoops || Steps.Any(step => step.ComputesFromResponses);
         CleansUp = scenario.Steps.Any(step => step.Always);
         Choices = [.. scenario.Steps.Select(step => step.Branch).OfType<StepBranch>()
             .DistinctBy(branch => branch.Choice).Select(branch => branch.Weights)];
@@ -63,7 +63,7 @@ public sealed class ScenarioProgram
 
     internal bool HasLoops { get; }
 
-    /// <summary>Whether an answer can be wrong because of the steps that follow it.</summary>
+    /// <summary>Whether a response can be wrong because of the steps that follow it.</summary>
     internal bool LooksAhead { get; }
 
     /// <summary>Whether a step is also sent after a failure.</summary>
@@ -92,7 +92,7 @@ public sealed class ScenarioProgram
         _slots.Select(slot => (slot.Key, values[slot.Value]));
 
     /// <summary>What a run has extracted, and from where.</summary>
-    public IEnumerable<(AnswerSource Source, string Value)> Extracted(IReadOnlyList<string> values) =>
+    public IEnumerable<(ResponseSource Source, string Value)> Extracted(IReadOnlyList<string> values) =>
         Steps.SelectMany(step => step.Extracts).Select(one => (one.Extract.Source, values[one.Slot]));
 
     /// <summary>The variables that are the same in every run.</summary>
@@ -189,11 +189,11 @@ public sealed class ProgramStep
         // Columns that only a condition or a formula names are read too.
         foreach (var name in scope.Behind(step.Placeholders)) program.Prepare(name);
         Loops = [.. step.Loops.Select(loop => new ProgramLoop(loop, program))];
-        DependsOnAnswers =
+        DependsOnResponses =
             Loops.Length > 0 || scope.Behind(step.Condition?.Names ?? []).Exists(program.IsExtracted);
         Sent = ComputedSlots.Of(step.SentTexts, program);
         Judging = ComputedSlots.Of(step.RuleTexts, program);
-        ComputesFromAnswers = scope.Behind(Sent.AtOnce.Select(slot => program.At(slot).Name))
+        ComputesFromResponses = scope.Behind(Sent.AtOnce.Select(slot => program.At(slot).Name))
             .Exists(name => program.IsExtracted(name) || step.Loops.Any(loop => loop.Item == name));
         Checks = [.. step.Checks.Select(check => new PreparedCheck(check, program))];
         Extracts = [.. step.Extracts.Select(extract => new PreparedExtract(extract, program))];
@@ -207,7 +207,7 @@ public sealed class ProgramStep
             .Select(name => (program.SlotOf(name), sent.Contains(name),
                 $"step '{step.Name}' used ${{{name}}} empty, because that iteration had skipped the step "
                     + "that extracts it"))];
-        NeedsBody = AnswerSyntax.NeedsBody(step);
+        NeedsBody = ResponseSyntax.NeedsBody(step);
         Segments = [.. SegmentsIn(Request.Url.Parts).Except(Sent.FromBody)];
     }
 
@@ -218,10 +218,10 @@ public sealed class ProgramStep
     /// <summary>The texts that the step sends over a WebSocket.</summary>
     public ImmutableArray<SlotText> Messages { get; }
 
-    /// <summary>Whether anything in the answer's body matters.</summary>
+    /// <summary>Whether anything in the response's body matters.</summary>
     public bool NeedsBody { get; }
 
-    /// <summary>Whether its own rules can refuse an answer with a status of 200 to 299.</summary>
+    /// <summary>Whether its own rules can refuse a response with a status of 200 to 299.</summary>
     internal bool HasRules =>
         Checks.Length + Extracts.Length + Step.Request.Expect.Count > 0 || Step.Stream is not null;
 
@@ -234,13 +234,13 @@ public sealed class ProgramStep
     /// <summary>What it computes for its checks and extracts.</summary>
     internal ComputedSlots Judging { get; }
 
-    /// <summary>Whether an answer or the item of a list can make its request impossible.</summary>
-    internal bool ComputesFromAnswers { get; }
+    /// <summary>Whether a response or the item of a list can make its request impossible.</summary>
+    internal bool ComputesFromResponses { get; }
 
     internal ImmutableArray<ProgramLoop> Loops { get; }
 
     /// <summary>Whether its condition looks at a value that a step extracts.</summary>
-    internal bool DependsOnAnswers { get; }
+    internal bool DependsOnResponses { get; }
 
     /// <summary>The extracted values that it uses, each with the note for when it is missing.</summary>
     internal ImmutableArray<(int Slot, bool IsSent, string Note)> Needs { get; }

@@ -62,8 +62,8 @@ public sealed partial record ScenarioSpec(
     /// <summary>Whether its runs need the time of day.</summary>
     public bool NeedsTime => Trace > 0 || Variables.Any(variable => variable.Source is VariableSource.Time);
 
-    /// <summary>Takes the place of a value that cannot be computed, for steps that get made-up answers. With
-    /// null, the step fails.</summary>
+    /// <summary>Takes the place of a value that cannot be computed, for steps that get made-up responses.
+    /// With null, the step fails.</summary>
     public string? StandInValue { get; init; }
 
     /// <summary>Null if each user sends its setup steps only once.</summary>
@@ -112,7 +112,7 @@ public sealed partial record ScenarioSpec(
             .Any(text => text == Formula.Body || scope.FormulaOf(text) is not null) ? 8 : 0;
 }
 
-/// <summary>When a user repeats its setup steps: after a time, or after an answer with a status.</summary>
+/// <summary>When a user repeats its setup steps: after a time, or after a response with a status.</summary>
 [JobBlock("setupAgain")]
 public sealed partial record SetupAgain(
     [JobField(5, Seen.ByAll, "Repeats the setup when it is this old", Example = "'10m'")]

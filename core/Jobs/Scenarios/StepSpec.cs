@@ -3,7 +3,7 @@ using Hyperscale.Det.Kernel.Declarations;
 
 namespace Hyperscale.Det.Jobs.Scenarios;
 
-/// <summary>One request of a scenario, and what follows from its answer.</summary>
+/// <summary>One request of a scenario, and what follows from its response.</summary>
 [JobBlock("steps")]
 public sealed partial record StepSpec(
     [JobField(0, Seen.ByAll, "The step's name, unique in the workflow", Is = Forms.Name,
@@ -27,7 +27,7 @@ public sealed partial record StepSpec(
     public StreamSpec? Stream { get; init; }
 
     [JobField(0, Seen.ByOwner, "Named conditions on the response",
-        Name = "check", Is = Forms.Map, Of = typeof(AnswerTest),
+        Name = "check", Is = Forms.Map, Of = typeof(ResponseTest),
         Example = "{ 'is fast': { 'latency': '500ms' } }")]
     public IReadOnlyList<CheckSpec> Checks { get; init; } = [];
 
@@ -78,7 +78,7 @@ public sealed partial record StepSpec(
     public IEnumerable<string> Placeholders => Texts.SelectMany(text => text.Names)
         .Concat(Condition?.Names ?? []).Concat(Loops.SelectMany(loop => loop.Placeholders));
 
-    /// <summary>The texts that it sends, and those that it compares an answer with.</summary>
+    /// <summary>The texts that it sends, and those that it compares a response with.</summary>
     public IEnumerable<TextTemplate> Texts => SentTexts.Concat(RuleTexts);
 
     /// <summary>Those of its request, and of what it waits for.</summary>

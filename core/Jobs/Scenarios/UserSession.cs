@@ -53,7 +53,7 @@ public sealed class UserSession(SetupAgain? again, long user)
         NotBefore = now + Pause();
     }
 
-    /// <summary>A step of a run got an answer. True if that ends the session.</summary>
+    /// <summary>A step of a run got a response. True if that ends the session.</summary>
     public bool OnStatus(int status)
     {
         if (!_isValid || again?.Statuses.Contains(status) != true) return false;

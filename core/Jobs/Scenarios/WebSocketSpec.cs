@@ -10,10 +10,10 @@ namespace Hyperscale.Det.Jobs.Scenarios;
 /// <param name="Awaits">The message that the step waits for; null if it waits for none.</param>
 [JobBlock("webSocket")]
 public sealed partial record WebSocketSpec(
-    bool Opens, IReadOnlyList<RequestBody.Text> Sends, AnswerTest? Awaits)
+    bool Opens, IReadOnlyList<RequestBody.Text> Sends, ResponseTest? Awaits)
 {
     /// <summary>Holds for every message.</summary>
-    public static AnswerTest Any => new AnswerTest.BodyText(TextTemplate.Literal(""));
+    public static ResponseTest Any => new ResponseTest.BodyText(TextTemplate.Literal(""));
 
     [JobField(1, Seen.ByAll, "Opens a new WebSocket. It begins with `ws`, `wss`, `http` or `https`",
         Is = Forms.Url, Default = "uses the open one", Example = "'${TARGET}/chat'")]
@@ -45,7 +45,8 @@ public sealed partial record WebSocketSpec(
 
     [JobField(1, Seen.ByOwner, "A string that the awaited message contains, true for any message, or a "
         + "condition as in [`check`](#check)", Is = Forms.Text | Forms.Flag | Forms.Block,
-        Except = AnswerTest.OnlyOfChecks + " event", Default = "true if `check` or `extract` need a message",
+        Except = ResponseTest.OnlyOfChecks + " event",
+        Default = "true if `check` or `extract` need a message",
         Example = "'welcome'")]
-    private AnswerTest? Await => Awaits;
+    private ResponseTest? Await => Awaits;
 }

@@ -9,11 +9,11 @@ using Hyperscale.Det.Results.Measurement;
 namespace Hyperscale.Det.Load.Meters;
 
 /// <summary>Counts what the requests of one machine came to.</summary>
-/// <remarks>Each request is told exactly once. Every answer has a latency, whatever its status, and a request
-/// that timed out or broke off has what was waited. One that was refused a connection, or cut off, has none.
-/// The steps of a setup count only for themselves.</remarks>
+/// <remarks>Each request is told exactly once. Every response has a latency, whatever its status, and a
+/// request that timed out or broke off has what was waited. One that was refused a connection, or cut off,
+/// has none. The steps of a setup count only for themselves.</remarks>
 /// <param name="watch">Null if nobody looks at single requests.</param>
-internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? watch = null) : IRunMeter
+internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? watch = null) : IIterationMeter
 {
     // Finer than this, nobody asks how late the generator was: it keeps results small.
     private const int LagBits = 3;
@@ -59,9 +59,9 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     }
 
     /// <summary>A request that was answered in full, as expected.</summary>
-    public void Answer(int step, Duration latency, long bytes, Instant at)
+    public void Respond(int step, Duration latency, long bytes, Instant at)
     {
-        _steps[step].Answer(latency, bytes, Since(at));
+        _steps[step].Respond(latency, bytes, Since(at));
         if (_steps[step].IsSetup) return;
         TakeRecent(latency);
         _timeline?.Request(Since(at), isError: false, latency.Nanoseconds);
@@ -75,29 +75,29 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
         if (!_steps[step].IsSetup) _timeline?.Fail(Since(at), kind, latency?.Nanoseconds);
     }
 
-    /// <summary>A request that got no whole answer in time.</summary>
+    /// <summary>A request that got no whole response in time.</summary>
     public void TimeOut(int step, string error, Duration waited, long bytes, Instant at)
     {
         Fail(step, error, waited, bytes, at);
         if (!_steps[step].IsSetup) TakeRecent(waited);
     }
 
-    /// <summary>A request that left and has no whole answer, which is no error of the target: the load cut it
-    /// off, or wanted none.</summary>
+    /// <summary>A request that left and has no whole response, which is no error of the target: the load cut
+    /// it off, or wanted none.</summary>
     public void Unanswered(int step, long bytes, Instant at)
     {
         _steps[step].Unanswered(bytes, Since(at));
         if (!_steps[step].IsSetup) _timeline?.Request(Since(at), isError: false, latency: null);
     }
 
-    /// <summary>What the checks of a step said of an answer.</summary>
+    /// <summary>What the checks of a step said of a response.</summary>
     /// <param name="failed">One bit for each check.</param>
     public void Check(int step, ulong failed) => _steps[step].Check(failed);
 
     public TrafficMeter TrafficOf(int step) => _steps[step].Traffic;
 
     /// <summary>Where the time of a request went.</summary>
-    public void Time(int step, RequestTiming timing, RunTrace? trace)
+    public void Time(int step, RequestTiming timing, IterationTrace? trace)
     {
         TrafficOf(step).Take(timing);
         if (trace is null || !timing.HadConnection) return;
@@ -163,7 +163,7 @@ internal sealed class LoadMeter(IReadOnlyList<StepSpec> steps, RequestWatch? wat
     /// <param name="busyUsers">Null once the load has ended.</param>
     public MeterCopy Copy(Instant now, int? busyUsers)
     {
-        var counts = RunStats.None with
+        var counts = AttemptStats.None with
         {
             Dropped = _dropped,
             ErrorKinds = Listed(_errorKinds),

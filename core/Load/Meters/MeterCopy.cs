@@ -7,14 +7,14 @@ namespace Hyperscale.Det.Load.Meters;
 /// <summary>The counts of a meter at one instant.</summary>
 public sealed class MeterCopy
 {
-    private readonly RunStats _counts;
+    private readonly AttemptStats _counts;
     private readonly IReadOnlyList<StepMeter> _steps;
     private readonly IReadOnlyList<ErrorCount> _setupKinds;
     private readonly HistogramRecorder _lag;
 
     /// <param name="counts">All that belongs to no step.</param>
     internal MeterCopy(
-        RunStats counts, IReadOnlyList<StepMeter> steps, IReadOnlyList<ErrorCount> setupKinds,
+        AttemptStats counts, IReadOnlyList<StepMeter> steps, IReadOnlyList<ErrorCount> setupKinds,
         HistogramRecorder lag, TDigest recent) =>
         (_counts, _steps, _setupKinds, _lag, Recent) = (counts, steps, setupKinds, lag, recent);
 
@@ -24,7 +24,7 @@ public sealed class MeterCopy
     internal TrafficMeter? Runs { get; init; }
 
     /// <summary>The numbers of the load are the sums of its steps.</summary>
-    public RunStats ToStats()
+    public AttemptStats ToStats()
     {
         List<StepMeter> setup = [.. _steps.Where(step => step.IsSetup)];
         List<StepMeter> load = [.. _steps.Where(step => !step.IsSetup)];

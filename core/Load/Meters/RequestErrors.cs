@@ -4,10 +4,10 @@ namespace Hyperscale.Det.Load.Meters;
 /// errors count together.</summary>
 public static class RequestErrors
 {
-    /// <summary>The server closed the connection before the first byte of an answer.</summary>
+    /// <summary>The server closed the connection before the first byte of a response.</summary>
     public const string NoAnswer = "no answer";
 
-    /// <summary>The server closed the connection in the middle of an answer.</summary>
+    /// <summary>The server closed the connection in the middle of a response.</summary>
     public const string Closed = "connection closed";
 
     public const string TimedOut = "timeout";

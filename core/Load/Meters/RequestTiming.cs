@@ -39,15 +39,15 @@ public sealed class RequestTiming
     /// <summary>The instant that its latency counts from.</summary>
     public long From => _from;
 
-    /// <summary>When the newest bytes of the answer came.</summary>
+    /// <summary>When the newest bytes of the response came.</summary>
     public long LastByte { get; private set; }
 
     public long BytesSent { get; private set; }
 
-    /// <summary>0 unless the head of an answer has come. Its body may be missing.</summary>
+    /// <summary>0 unless the head of a response has come. Its body may be missing.</summary>
     public int Status { get; private set; }
 
-    /// <summary>Of the answer's body, also if that is not whole.</summary>
+    /// <summary>Of the response's body, also if that is not whole.</summary>
     public long BodyBytes { get; private set; }
 
     /// <summary>Nanoseconds from <see cref="From"/> until it was answered or failed; 0 if it was cut off.
@@ -69,7 +69,7 @@ public sealed class RequestTiming
     /// <summary>When it was answered or failed.</summary>
     public long End => _end;
 
-    /// <summary>Whether an event of a streamed answer has come.</summary>
+    /// <summary>Whether an event of a streamed response has come.</summary>
     public bool HasEvents => _lastEvent != 0;
 
     /// <param name="from">The instant that its latency counts from.</param>
@@ -98,25 +98,25 @@ public sealed class RequestTiming
     /// <summary>It is sent a second time, and its latency goes on.</summary>
     public void Resent() => (IsResent, _hasMoved, _firstByte, BytesSent) = (true, true, 0, 0);
 
-    /// <summary>So much of an answer has come, however the request ends.</summary>
+    /// <summary>So much of a response has come, however the request ends.</summary>
     /// <param name="status">0 without a whole head.</param>
     public void Got(int status, long bodyBytes) => (Status, BodyBytes) = (status, bodyBytes);
 
-    /// <summary>Bytes of the answer came.</summary>
+    /// <summary>Bytes of the response came.</summary>
     public void Received(long now)
     {
         if (_firstByte == 0) _firstByte = now;
         LastByte = now;
     }
 
-    /// <summary>The answer ended with the bytes that came last.</summary>
+    /// <summary>The response ended with the bytes that came last.</summary>
     public void Answered(int status) => (Status, _end) = (status, LastByte);
 
     /// <summary>It has failed or timed out. The phase under way counts with the time that it has taken.
     /// </summary>
     public void Failed(long now) => _end = now;
 
-    /// <summary>A step has waited in vain for its WebSocket. That is no request, so it has no answer.
+    /// <summary>A step has waited in vain for its WebSocket. That is no request, so it has no response.
     /// </summary>
     public void FailedToWait(long from, long now)
     {
@@ -124,7 +124,7 @@ public sealed class RequestTiming
         Got(0, 0);
     }
 
-    /// <summary>An event of a streamed answer came; returns how long it took.</summary>
+    /// <summary>An event of a streamed response came; returns how long it took.</summary>
     public (Phase Phase, long Nanoseconds) Event(long now)
     {
         var taken = _lastEvent == 0

@@ -34,7 +34,7 @@ internal sealed class StepMeter(
     public TimelineRecorder? Recorder { get; set; }
 
     /// <param name="at">Nanoseconds since the load began, as in the other methods.</param>
-    public void Answer(Duration latency, long bytes, long at)
+    public void Respond(Duration latency, long bytes, long at)
     {
         Count(bytes, at, isError: false, latency);
         succeeded.Record(latency.Nanoseconds);

@@ -6,7 +6,7 @@ using Hyperscale.Det.Protocol.JobCodec;
 namespace Hyperscale.Det.Load.Previews;
 
 /// <summary>What a preview assumes.</summary>
-/// <param name="Latency">Of every answer.</param>
+/// <param name="Latency">Of every response.</param>
 /// <param name="RowsOf">The rows of a data file, each with the columns of the table.</param>
 public sealed record PreviewSetting(Duration Latency, Func<ProgramTable, string[][]> RowsOf)
 {

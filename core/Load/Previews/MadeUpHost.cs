@@ -17,7 +17,7 @@ internal sealed class MadeUpHost
     private readonly IReadOnlyList<Duration> _latencies;
     private readonly Func<Duration, double> _weightAt;
 
-    // By when their answers come.
+    // By when their responses come.
     private readonly UserQueue _waiting = new();
     private readonly RequestTiming _timing = new();
     private Instant _now = Start;
@@ -27,7 +27,7 @@ internal sealed class MadeUpHost
     public MadeUpHost(SharedLoad load, IReadOnlyList<Duration> latencies, Func<Duration, double> weightAt)
     {
         (_load, _latencies, _weightAt) = (load, latencies, weightAt);
-        _machine = new LoadMachine(load, 0, 1, new AnswerParts(), _effects);
+        _machine = new LoadMachine(load, 0, 1, new ResponseParts(), _effects);
     }
 
     /// <summary>How many ticks the machine has had.</summary>
@@ -45,7 +45,7 @@ internal sealed class MadeUpHost
         _machine.Begin(Start, wall: null);
         while (Ticks++ < ticksMax)
         {
-            while (_waiting.KeyMin <= _now.Nanoseconds) Answer(_waiting.Take());
+            while (_waiting.KeyMin <= _now.Nanoseconds) Respond(_waiting.Take());
             _machine.Tick(_now, default);
             foreach (var effect in _effects) Send(effect, series);
             _effects.Clear();
@@ -65,7 +65,7 @@ internal sealed class MadeUpHost
         return false;
     }
 
-    public RunStats Stats() => _load.Sum([_machine.Numbers(_now)]);
+    public AttemptStats Stats() => _load.Sum([_machine.Numbers(_now)]);
 
     private void Send(LoadEffect effect, LoadSeries series)
     {
@@ -75,9 +75,10 @@ internal sealed class MadeUpHost
         _waiting.Add(effect.User, (_now + _latencies[effect.User.Step]).Nanoseconds);
     }
 
-    private void Answer(LoadUser user)
+    private void Respond(LoadUser user)
     {
-        var answer = new Answer(200, 0, _latencies[user.Step], _now);
-        user.OnAnswer(answer, new AnswerView(200, default, default, answer.Latency), default, _timing);
+        var response = new Response(200, 0, _latencies[user.Step], _now);
+        user.OnResponse(
+            response, new ResponseView(200, default, default, response.Latency), default, _timing);
     }
 }

@@ -11,7 +11,7 @@ internal static class PreviewNotes
 {
     public static IEnumerable<string> Of(PreviewRun run, Duration latency)
     {
-        var (scenario, sum) = (run.Workflow.ToScenario(), RunStats.Sum(run.Stats));
+        var (scenario, sum) = (run.Workflow.ToScenario(), AttemptStats.Sum(run.Stats));
         if (!run.IsWhole)
             yield return $"this is only the first {Duration.FromSeconds(run.Ran.Milliseconds / 1000)} of "
                 + $"{run.Workflow.Duration}, because the load has too many iterations for a preview";
@@ -27,13 +27,14 @@ internal static class PreviewNotes
         foreach (var note in run.IsWhole ? sum.Notes : [])
             yield return (note with { Count = Scaled(note.Count) }).Sentence;
 
-        foreach (var note in run.IsWhole ? NeverRun(run, AssumedAnswers.In(scenario).Steps) : [])
+        foreach (var note in run.IsWhole ? NeverRun(run, AssumedResponses.In(scenario).Steps) : [])
             yield return note;
-        var assumed = scenario.Steps.Where(step => AssumedAnswers.DependsOnAnswers(scenario, step));
+        var assumed = scenario.Steps.Where(step => AssumedResponses.DependsOnResponses(scenario, step));
         if (assumed.Select(step => step.Name).ToList() is [_, ..] names)
             yield return $"the 'if' of {UnusedSteps.Named(names)} depends on the target; "
                 + "it is assumed to hold";
-        var looped = scenario.Steps.Where(step => step.Loops.Any(l => AssumedAnswers.IsAssumed(scenario, l)));
+        var looped = scenario.Steps
+            .Where(step => step.Loops.Any(l => AssumedResponses.IsAssumed(scenario, l)));
         if (looped.Select(step => step.Name).ToList() is [_, ..] rounds)
             yield return $"the loop of {UnusedSteps.Named(rounds)} depends on the target; it gets one round";
         if (scenario.Steps.Where(IsTooSlow).Select(step => step.Name).ToList() is [_, ..] slow)
@@ -44,7 +45,7 @@ internal static class PreviewNotes
             yield return $"the 'if' of {UnusedSteps.Named(chosen)} names ${{vu}}, so a sample can be far off";
 
         bool IsTooSlow(StepSpec step) => step.Checks.Any(check =>
-            check.Test is AnswerTest.Latency { IsSoft: false } test
+            check.Test is ResponseTest.Latency { IsSoft: false } test
             && latency <= test.Most == test.IsNegated);
 
         long Scaled(long count) => (long)Math.Round(count * run.Series.MeanWeight);
@@ -72,6 +73,6 @@ internal static class PreviewNotes
         };
     }
 
-    private static bool HasWholeRun(RunStats stats) =>
+    private static bool HasWholeRun(AttemptStats stats) =>
         stats.Runs > stats.Notes.Where(note => note.Text == NoteCount.CutRun).Sum(note => note.Count);
 }

@@ -14,7 +14,7 @@ internal sealed class PreviewRun
     private const int SampleUsersMin = 10;
     private const int SampleRunsOfUser = 10;
 
-    private readonly List<(RunPlace Place, RunStats Stats)> _parts = [];
+    private readonly List<(LoadPlace Place, AttemptStats Stats)> _parts = [];
     private readonly VuRamp _ramp;
     private int _usersMax;
 
@@ -39,7 +39,7 @@ internal sealed class PreviewRun
     /// </summary>
     public bool IsWhole { get; private set; } = true;
 
-    public IEnumerable<RunStats> Stats => _parts.Select(part => part.Stats);
+    public IEnumerable<AttemptStats> Stats => _parts.Select(part => part.Stats);
 
     /// <summary>The most users at once, in all datacenters.</summary>
     public long Users => Stride == 1 ? _usersMax
@@ -77,10 +77,10 @@ internal sealed class PreviewRun
     private static int PrimeUpTo(int limit) => Enumerable.Range(2, Math.Max(0, limit - 1)).Reverse()
         .FirstOrDefault(n => Enumerable.Range(2, (int)Math.Sqrt(n) - 1).All(d => n % d != 0), 1);
 
-    private static long RunNumbersOf(RunPlace place, long runs) =>
+    private static long RunNumbersOf(LoadPlace place, long runs) =>
         runs == 0 ? 0 : place.NumberOf(((runs - 1) * place.Parts) + place.Part) + 1;
 
-    // To open a WebSocket takes an answer, and so does to await a message. To send one takes none.
+    // To open a WebSocket takes a response, and so does to await a message. To send one takes none.
     private static Duration TimeOf(StepSpec step, Duration latency) => step.WebSocket is { } socket
         ? latency * ((socket.Opens ? 1 : 0) + (socket.Awaits is null ? 0 : 1))
         : step.Stream?.Duration ?? latency;
@@ -92,24 +92,24 @@ internal sealed class PreviewRun
     private double WeightAmong(int users) =>
         (double)Workflow.Datacenters * users / new LoopShare(0, Stride).Of(users);
 
-    private List<RunPlace> Places(DatacenterChoice? choice)
+    private List<LoadPlace> Places(DatacenterChoice? choice)
     {
         var (datacenters, parts) = (Workflow.Datacenters, Workflow.Part.Count);
         // With the first user, a sample has load whenever the whole has some.
-        if (Stride > 1) return [new RunPlace(0, datacenters, 0, Stride)];
+        if (Stride > 1) return [new LoadPlace(0, datacenters, 0, Stride)];
         var total = choice is { IsTotal: true } ? choice : null;
         return
         [
             .. from datacenter in Enumerable.Range(0, total?.Count ?? datacenters)
                from part in Enumerable.Range(0, parts)
-               let place = new RunPlace(datacenter, datacenters, part, parts)
+               let place = new LoadPlace(datacenter, datacenters, part, parts)
                select place with { OfTotal = total?.PartOf(datacenter) },
         ];
     }
 
     private PreviewRun Run(PreviewSetting setting, long ticksMax)
     {
-        var program = new ScenarioProgram(AssumedAnswers.In(Workflow.ToScenario()), Workflow.Lanes);
+        var program = new ScenarioProgram(AssumedResponses.In(Workflow.ToScenario()), Workflow.Lanes);
         var rows = program.Tables.Select(setting.RowsOf).ToList();
         List<Duration> latencies =
             [.. Workflow.ToScenario().Steps.Select(step => TimeOf(step, setting.Latency))];
@@ -117,7 +117,7 @@ internal sealed class PreviewRun
         foreach (var place in places)
         {
             var load = new SharedLoad(
-                LoadOrder.Of(Workflow, program, place), table => rows[program.Tables.IndexOf(table)]);
+                LoadConfig.Of(Workflow, program, place), table => rows[program.Tables.IndexOf(table)]);
             var host = new MadeUpHost(load, latencies, WeightAt);
             var byShare = (place.OfTotal?.Of(ticksMax) ?? 0) / place.Parts;
             var isWhole = host.TryRun(Series, Math.Max(byShare, ticksMax / places.Count));

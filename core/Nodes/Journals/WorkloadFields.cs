@@ -14,13 +14,13 @@ internal static class WorkloadFields
     public static void Write(FieldWriter writer, NodeInput.WorkloadReported reported)
     {
         writer.Nested(1, reported.Attempt, AttemptKey.Write);
-        writer.Nested(2, reported.Stats, RunStats.Write);
+        writer.Nested(2, reported.Stats, AttemptStats.Write);
         if (reported.Recent.Count > 0) writer.Nested(3, reported.Recent, LatencyDigestFields.Write);
     }
 
     public static NodeInput.WorkloadReported ReadReported(ref FieldReader reader) => new(
         reader.At(1).Nested("attempt", AttemptKey.Read),
-        reader.At(2).Nested("stats", RunStats.Read)!)
+        reader.At(2).Nested("stats", AttemptStats.Read)!)
     {
         Recent = ReadRecent(ref reader, 3),
     };
@@ -29,7 +29,7 @@ internal static class WorkloadFields
     {
         writer.Nested(1, exited.Attempt, AttemptKey.Write);
         if (exited.ExitCode is { } code) writer.Number(2, code);
-        writer.Nested(3, exited.Stats, RunStats.Write);
+        writer.Nested(3, exited.Stats, AttemptStats.Write);
         writer.Bytes(4, exited.Output.Span);
         if (exited.Fault is { } fault) writer.Text(5, fault);
         if (exited.Recent.Count > 0) writer.Nested(6, exited.Recent, LatencyDigestFields.Write);
@@ -45,7 +45,7 @@ internal static class WorkloadFields
     public static NodeInput.WorkloadExited ReadExited(ref FieldReader reader) => new(
         reader.At(1).Nested("attempt", AttemptKey.Read),
         reader.Has(2) ? reader.Integer("exitCode") : null,
-        reader.At(3).Nested("stats", RunStats.Read)!,
+        reader.At(3).Nested("stats", AttemptStats.Read)!,
         reader.At(4).Bytes("output", int.MaxValue).ToArray(),
         reader.Has(5) ? reader.Text("fault", JournalCodec.TextLengthMax) : null)
     {

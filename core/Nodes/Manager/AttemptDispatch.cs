@@ -47,7 +47,7 @@ internal sealed partial class AttemptDispatch(
             _tracks.Add(attempt, new AttemptTrack
             {
                 IsTouched = true,
-                Stats = workflow.Saved?.Outcome.Stats ?? RunStats.None,
+                Stats = workflow.Saved?.Outcome.Stats ?? AttemptStats.None,
                 Revision = workflow.Saved?.Revision ?? long.MinValue,
                 StartedAt = context.InstantOf(workflow.StartedAt),
                 ReportedAt = reportedAt,
@@ -63,8 +63,8 @@ internal sealed partial class AttemptDispatch(
     }
 
     /// <summary>The newest numbers of a live attempt; none for others.</summary>
-    public RunStats StatsOf(AttemptKey attempt) =>
-        _tracks.TryGetValue(attempt, out var track) ? track.Stats : RunStats.None;
+    public AttemptStats StatsOf(AttemptKey attempt) =>
+        _tracks.TryGetValue(attempt, out var track) ? track.Stats : AttemptStats.None;
 
     /// <summary>Whether the start of an attempt is held back because no gate confirms the slot.</summary>
     public bool IsHeldBack(AttemptKey attempt) =>

@@ -36,7 +36,7 @@ internal sealed partial class AttemptTrack
     /// <summary>Since when this primary can tell how old its workload is at most.</summary>
     public Instant? KnownAt { get; set; }
 
-    public RunStats Stats { get; set; } = RunStats.None;
+    public AttemptStats Stats { get; set; } = AttemptStats.None;
 
     /// <summary>Its workload did not start before.</summary>
     public required Instant StartedAt { get; init; }

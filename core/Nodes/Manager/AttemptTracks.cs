@@ -17,10 +17,10 @@ internal sealed partial class AttemptTracks(DispatchContext context)
         context.Ledger.SpecOf(attempt).LoadPart is not { MayMove: true } || All[attempt].KnownAt < askedAt;
 
     /// <summary>What the running attempts can use if a question that is sent now gets an answer.</summary>
-    public IReadOnlyList<RunBound> BoundsOf(SlotRecord slot)
+    public IReadOnlyList<IterationBound> BoundsOf(SlotRecord slot)
     {
         if (slot is not { MayMove: true, Spec.StopWithoutGate: { } limit }) return [];
-        var bounds = new List<RunBound>();
+        var bounds = new List<IterationBound>();
         foreach (var (index, workflow) in slot.Workflows.Index())
         {
             var track = All.GetValueOrDefault(new AttemptKey(slot.Key, index, workflow.Attempts));

@@ -42,7 +42,8 @@ internal sealed class ProgressReports(
         var wait = WaitOf(slot, index);
         // All workflows keep the latencies of the same intervals. Else some sums would lack the widest one.
         var parts = slot.Spec.Workflows.Max(one => one.Part.Count);
-        var stats = ProgressPace.Thinned(RunStats.Sum([workflow.Done with { Users = null }, running]), parts);
+        var stats = ProgressPace.Thinned(
+            AttemptStats.Sum([workflow.Done with { Users = null }, running]), parts);
         // A sum has no runs. Without them, all that a lost datacenter has made would count as skipped.
         var last = (workflow.Failure ?? workflow.Outcome)?.Stats ?? running;
         if (slot.MayMove)

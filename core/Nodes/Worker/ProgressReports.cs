@@ -41,7 +41,7 @@ internal sealed partial class ProgressReports(AttemptKey attempt, int parts, Slo
         _isBucketUntold = true;
     }
 
-    public Message.AttemptProgressed Next(RunStats stats, Instant now)
+    public Message.AttemptProgressed Next(AttemptStats stats, Instant now)
     {
         NextAt = now + ProgressPace.IntervalOf(parts);
         var (bucket, earlier) = BucketsAt(now);

@@ -56,7 +56,7 @@ internal sealed partial class RunningAttempts(
         if (workflow.IsDone)
         {
             const string reason = "it had completed before its part moved";
-            var done = new AttemptOutcome(AttemptState.Completed, reason, null, RunStats.None, default);
+            var done = new AttemptOutcome(AttemptState.Completed, reason, null, AttemptStats.None, default);
             finished.Add(new Message.AttemptFinished(attempt, done), turn);
             return;
         }
@@ -226,10 +226,11 @@ internal sealed partial class RunningAttempts(
         // With all its files, it has waited for its first term.
         var cause = late is null ? StopCause.LeaseExpired : StopCause.NoFiles;
         workload.Stop(cause, $"the file {late?.Name} did not arrive within {FilesTerm}", turn);
-        OnExited(new NodeInput.WorkloadExited(workload.Attempt, null, RunStats.None, default, null), turn);
+        OnExited(
+            new NodeInput.WorkloadExited(workload.Attempt, null, AttemptStats.None, default, null), turn);
     }
 
-    private void TakeNumbers(Workload workload, RunStats stats, LatencyDigest recent, Turn turn)
+    private void TakeNumbers(Workload workload, AttemptStats stats, LatencyDigest recent, Turn turn)
     {
         workload.Reported = stats;
         if (recent.Count == 0 || !config.Slo.IsEnabled) return;

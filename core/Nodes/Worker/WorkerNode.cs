@@ -200,7 +200,7 @@ public sealed partial class WorkerNode : INode, IServingNode
         if (!_lease.MayHandOver || !_drain.IsDraining || start.Boot != _lease.Boot) return false;
         if (_running.Count + _finished.Count >= KnownMax) return false;
         var outcome = new AttemptOutcome(
-            AttemptState.Lost, Workload.HandoverReason, null, RunStats.None, default)
+            AttemptState.Lost, Workload.HandoverReason, null, AttemptStats.None, default)
         {
             IsUntouched = true,
             IsHandedOver = true,
@@ -243,7 +243,8 @@ public sealed partial class WorkerNode : INode, IServingNode
 
         if (_running.Count + _finished.Count >= KnownMax) return NodeVerdict.Overloaded;
         // If the start arrives later, this outcome keeps the attempt from running.
-        var outcome = new AttemptOutcome(AttemptState.Cancelled, stop.Reason, null, RunStats.None, default);
+        var outcome = new AttemptOutcome(
+            AttemptState.Cancelled, stop.Reason, null, AttemptStats.None, default);
         _finished.Add(new Message.AttemptFinished(attempt, outcome), turn);
         return NodeVerdict.Accepted;
     }

@@ -59,10 +59,10 @@ internal sealed partial class Workload(
     /// <summary>Whether it must not start, because no gate has confirmed it yet.</summary>
     public bool AwaitsTerm => MayMove && AbandonedAt == Instant.Never;
 
-    public RunStats Reported { get; set; } = RunStats.None;
+    public AttemptStats Reported { get; set; } = AttemptStats.None;
 
     /// <summary>What it has reported, with its measured resource use.</summary>
-    public RunStats Stats => Guard is { } guard
+    public AttemptStats Stats => Guard is { } guard
         ? Reported with { CpuMilliseconds = guard.CpuMilliseconds, PeakMemoryBytes = guard.PeakMemoryBytes }
         : Reported;
 

@@ -11,10 +11,10 @@ public static partial class JobFields
     /// 6%.</summary>
     private const int LatencyStep = 16;
 
-    private static readonly Func<RunStats, RunStats> Least = stats => stats.WithoutDetails();
+    private static readonly Func<AttemptStats, AttemptStats> Least = stats => stats.WithoutDetails();
 
     /// <summary>Ways to store numbers that say the same, from exact to less exact.</summary>
-    private static readonly ImmutableArray<Func<RunStats, RunStats>> Whole =
+    private static readonly ImmutableArray<Func<AttemptStats, AttemptStats>> Whole =
     [
         stats => stats,
         stats => stats.WithCoarserStepPhases(LatencyStep),
@@ -26,7 +26,7 @@ public static partial class JobFields
     ];
 
     /// <summary>Also ways that leave something out.</summary>
-    private static readonly ImmutableArray<Func<RunStats, RunStats>> Any =
+    private static readonly ImmutableArray<Func<AttemptStats, AttemptStats>> Any =
     [
         .. Whole,
         stats => stats.WithFailuresUpTo(0).WithoutStepTraffic([]).Coarser(LatencyStep),
@@ -37,7 +37,8 @@ public static partial class JobFields
 
     /// <summary>Ways that leave out only phases, and none that a threshold needs: the reader of a status
     /// judges it.</summary>
-    private static ImmutableArray<Func<RunStats, RunStats>> Judged(IReadOnlyList<Threshold> judging) =>
+    private static ImmutableArray<Func<AttemptStats, AttemptStats>> Judged(
+        IReadOnlyList<Threshold> judging) =>
     [
         .. Whole,
         stats => Whole[^1](stats).WithoutStepTraffic(judging),
@@ -79,8 +80,8 @@ public static partial class JobFields
     private static void WriteWithin(
         FieldWriter writer,
         int bytesMax,
-        ImmutableArray<Func<RunStats, RunStats>> ways,
-        Action<Func<RunStats, RunStats>> write)
+        ImmutableArray<Func<AttemptStats, AttemptStats>> ways,
+        Action<Func<AttemptStats, AttemptStats>> write)
     {
         var start = writer.Length;
         foreach (var change in ways)

@@ -35,8 +35,8 @@ public static partial class JobFields
         if (status.Owner is { } owner) writer.Text(12, owner);
         if (status.IsRestored) writer.Flag(13, true);
         if (status.IsHeld) writer.Flag(14, true);
-        if (status.Before is { } before) writer.Nested(20, before, OnceStatus.Write);
-        if (status.After is { } after) writer.Nested(21, after, OnceStatus.Write);
+        if (status.Before is { } before) writer.Nested(20, before, BeforeAfterStatus.Write);
+        if (status.After is { } after) writer.Nested(21, after, BeforeAfterStatus.Write);
         if (status.MaxMissingLoad is { } missing) writer.Number(22, missing);
     }
 
@@ -77,8 +77,8 @@ public static partial class JobFields
         12 => job with { Owner = reader.Text("owner", JobLimits.NameLengthMax) },
         13 => job with { IsRestored = reader.Flag("isRestored") },
         14 => job with { IsHeld = reader.Flag("isHeld") },
-        20 => job with { Before = reader.Nested("before", OnceStatus.Read) },
-        21 => job with { After = reader.Nested("after", OnceStatus.Read) },
+        20 => job with { Before = reader.Nested("before", BeforeAfterStatus.Read) },
+        21 => job with { After = reader.Nested("after", BeforeAfterStatus.Read) },
         22 => job with { MaxMissingLoad = reader.Integer("maxMissingLoad", 0, JobLimits.MillionthsMax) },
         _ => job,
     };

@@ -40,7 +40,7 @@ public sealed class Baseline(ReportJson before, decimal tolerance)
             JobState.Completed, IsAborted: false, IsJudged: true,
             // A run without numbers fails, unless its missing load is the reason.
             IsCrossed: isCrossed || change == ChangeVerdict.Worse
-                || (RunChange.Fails(change) && !run.Untolerated().Any()),
+                || (BaselineChange.Fails(change) && !run.Untolerated().Any()),
             LacksLoad: run.Untolerated().Any()).Conclusion!.Value;
 
     /// <summary>A tolerance in words, such as <c>10%</c>.</summary>
@@ -57,7 +57,7 @@ public sealed class Baseline(ReportJson before, decimal tolerance)
         }
 
         var comparison = ComparisonJson.Of(before, report, tolerance);
-        var hasFailed = RunChange.Fails(comparison.Verdict);
+        var hasFailed = BaselineChange.Fails(comparison.Verdict);
         return report with
         {
             Baseline = new BaselineJson(before.Id, tolerance, comparison.Verdict, comparison.Differences)

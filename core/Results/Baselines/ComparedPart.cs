@@ -56,7 +56,7 @@ internal sealed record ComparedPart(
     public IEnumerable<DifferenceJson> Against(ComparedPart before, decimal tolerance, int comparisons)
     {
         var change = before.Timeline.Noise is { } noise && Timeline.IsLongEnough
-            ? new RunChange(noise, (double)tolerance, Timeline.Seconds, comparisons)
+            ? new BaselineChange(noise, (double)tolerance, Timeline.Seconds, comparisons)
             : null;
         if (Place.Workflow is null)
             yield return Row(

@@ -15,7 +15,7 @@ public sealed record ComparisonJson(RunJson A, RunJson B, IReadOnlyList<Differen
     public IReadOnlyList<DifferenceJson> Parts { get; init; } = [];
 
     /// <summary>Of the metric that did worst.</summary>
-    public ChangeVerdict Verdict => RunChange.Worst(Differences.Concat(Parts).Select(one => one.Change));
+    public ChangeVerdict Verdict => BaselineChange.Worst(Differences.Concat(Parts).Select(one => one.Change));
 
     /// <summary>What could not be compared, in sentences.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];

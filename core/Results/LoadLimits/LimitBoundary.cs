@@ -1,17 +1,17 @@
 namespace Hyperscale.Det.Results.LoadLimits;
 
-/// <summary>What the steps so far say about the limit, and which step follows.</summary>
-/// <remarks>The last step at a level counts. So a repeated step can move the boundary in both directions.
+/// <summary>What the trials so far say about the limit, and which trial follows.</summary>
+/// <remarks>The last trial at a level counts. So a repeated trial can move the boundary in both directions.
 /// </remarks>
 internal sealed class LimitBoundary
 {
     // A true boundary is seldom so close to a level that this many levels below it hold in a row.
     private const int HeldInRowMin = 3;
 
-    private readonly IReadOnlyList<LimitStep> _steps;
+    private readonly IReadOnlyList<TriedLevel> _steps;
     private readonly LimitConfig _config;
 
-    public LimitBoundary(IReadOnlyList<LimitStep> steps, LimitConfig config)
+    public LimitBoundary(IReadOnlyList<TriedLevel> steps, LimitConfig config)
     {
         (_steps, _config) = (steps, config);
         Missed = Levels.Where(level => !Holds(level)).Min(level => (long?)level);
@@ -24,7 +24,7 @@ internal sealed class LimitBoundary
     /// <summary>The highest level below it.</summary>
     public long? Held { get; }
 
-    /// <summary>The answer, once there is no next step.</summary>
+    /// <summary>The answer, once there is no next trial.</summary>
     public LimitOutcome Outcome => Missed is not { } missed ? LimitOutcome.MaximumHolds
         : At(missed)[^1] == LoadVerdict.GeneratorLimit ? LimitOutcome.GeneratorLimit
         : Held is null ? LimitOutcome.NothingHolds
@@ -37,7 +37,7 @@ internal sealed class LimitBoundary
 
     private IEnumerable<long> Levels => _steps.Select(step => step.Level);
 
-    /// <summary>The next step; null once the boundary is narrow and confirmed.</summary>
+    /// <summary>The next trial; null once the boundary is narrow and confirmed.</summary>
     public (long Level, StepPurpose Purpose)? Next()
     {
         if (Held is not { } held)
@@ -62,8 +62,8 @@ internal sealed class LimitBoundary
         && Levels.SkipWhile(level => level != missed).Where(level => level < missed).Distinct().Count()
             >= HeldInRowMin;
 
-    // The rungs are a third of each other. The last one only doubles, which saves a step of narrowing where
-    // rising took the most steps.
+    // The rungs are a third of each other. The last one only doubles, which saves a trial of narrowing where
+    // rising took the most trials.
     private long RungAbove(long held)
     {
         var rung = _config.LevelMax;

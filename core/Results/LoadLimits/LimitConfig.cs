@@ -2,7 +2,7 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Results.LoadLimits;
 
-/// <summary>The bounds of a search. <see cref="StepJobs"/> says which load a level stands for.</summary>
+/// <summary>The bounds of a search. <see cref="TrialJobs"/> says which load a level stands for.</summary>
 /// <param name="Pause">Time without load between two jobs.</param>
 public sealed record LimitConfig(long LevelMin, long LevelMax, Duration Pause)
 {
@@ -10,12 +10,12 @@ public sealed record LimitConfig(long LevelMin, long LevelMax, Duration Pause)
     public const int GapPercentMax = 5;
 
     /// <summary>Unless the user says otherwise, the lowest level is the highest one divided by this. Then ten
-    /// steps are enough.</summary>
+    /// trials are enough.</summary>
     public const int UsualRange = 50;
 
     public const int StepsMax = 24;
 
-    /// <summary>How often the search checks for a recovery after one step.</summary>
+    /// <summary>How often the search checks for a recovery after one trial.</summary>
     public const int RecoveryChecksMax = 5;
 
     /// <summary>The pause before a check doubles with each failed check, from at least this.</summary>

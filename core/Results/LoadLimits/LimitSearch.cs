@@ -12,7 +12,7 @@ public sealed partial class LimitSearch : IMachine<LimitInput, LimitEffect, Limi
 {
     [NotInFingerprint("never changes")]
     private readonly LimitConfig _config;
-    private readonly List<LimitStep> _steps = [];
+    private readonly List<TriedLevel> _steps = [];
 
     // The job that runs, or that starts at the deadline.
     private int _number = 1;
@@ -96,12 +96,12 @@ public sealed partial class LimitSearch : IMachine<LimitInput, LimitEffect, Limi
         if (isCheck && isCrossed)
             return ++_failedChecks == LimitConfig.RecoveryChecksMax ? LimitOutcome.NotRecovered : null;
         _failedChecks = 0;
-        if (!isCheck) _steps.Add(new LimitStep(_level, ended.Verdict));
+        if (!isCheck) _steps.Add(new TriedLevel(_level, ended.Verdict));
 
         var boundary = new LimitBoundary(_steps, _config);
         if (boundary.Next() is not { } next) return boundary.Outcome;
         if (_steps.Count == LimitConfig.StepsMax) return LimitOutcome.Unsteady;
-        // A target that still works off its backlog would fail the next step, whatever its load.
+        // A target that still works off its backlog would fail the next trial, whatever its load.
         (_level, _purpose) = isCrossed && boundary.Easy is { } easy ? (easy, StepPurpose.Recovery) : next;
         return null;
     }

@@ -38,7 +38,7 @@ public enum StepPurpose : byte
     Narrow,
     Confirm,
 
-    /// <summary>Repeats a low load that held, to see if the target has recovered. It is no step.</summary>
+    /// <summary>Repeats a low load that held, to see if the target has recovered. It is no trial.</summary>
     Recovery,
 }
 
@@ -70,11 +70,11 @@ public enum LimitOutcome : byte
     GeneratorLimit,
     NotRecovered,
 
-    /// <summary>Steps contradicted each other until none were left.</summary>
+    /// <summary>Trials contradicted each other until none were left.</summary>
     Unsteady,
     Failed,
     Cancelled,
 
-    /// <summary>A step proved nothing, and the next one would not either.</summary>
+    /// <summary>A trial proved nothing, and the next one would not either.</summary>
     Undecided,
 }

@@ -145,7 +145,7 @@ public sealed partial class Timeline
 /// <param name="Requests">Requests that ended in this interval, as errors or not.</param>
 /// <param name="Dropped">Requests that were due and not sent.</param>
 /// <param name="UserMilliseconds">The time of all users together: 10 users in a second are 10000.</param>
-/// <param name="Latency">Of all answers and timeouts, in wide buckets.</param>
+/// <param name="Latency">Of all responses and timeouts, in wide buckets.</param>
 public sealed record TimelineInterval(
     long Requests, long Errors, long Dropped, long UserMilliseconds, LatencyHistogram Latency)
 {

@@ -30,7 +30,7 @@ public sealed class TimelineRecorder(WallTime began, int intervalsMax = Timeline
     private Int128 _userNanoseconds;
 
     /// <summary>A request has ended.</summary>
-    /// <param name="latency">In nanoseconds; null if it had no answer.</param>
+    /// <param name="latency">In nanoseconds; null if it had no response.</param>
     public void Request(long at, bool isError, long? latency)
     {
         MoveTo(at);
@@ -45,7 +45,7 @@ public sealed class TimelineRecorder(WallTime began, int intervalsMax = Timeline
 
     /// <summary>A request has ended with an error of this kind.</summary>
     /// <param name="kind">At most <see cref="TimelineErrors.KindLengthMax"/> characters.</param>
-    /// <param name="latency">In nanoseconds; null if it had no answer.</param>
+    /// <param name="latency">In nanoseconds; null if it had no response.</param>
     public void Fail(long at, string kind, long? latency)
     {
         Request(at, isError: true, latency);

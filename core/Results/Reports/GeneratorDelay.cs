@@ -20,7 +20,7 @@ internal static class GeneratorDelay
     /// <summary>What the delays can have changed, as text; null for nothing.</summary>
     /// <param name="stats">Of one generator.</param>
     /// <param name="thresholds">Those that judge its workflow.</param>
-    public static string? EffectOf(RunStats stats, IEnumerable<ThresholdVerdict> thresholds)
+    public static string? EffectOf(AttemptStats stats, IEnumerable<ThresholdVerdict> thresholds)
     {
         var lag = stats.Lag;
         if (lag.Max <= OnTime) return null;

@@ -12,7 +12,7 @@ internal sealed record JobJudgement(
     /// <param name="maxMissingLoad">Null for a job that was stored before its load counted. It keeps the
     /// conclusion that it had.</param>
     public static JobJudgement Of(
-        JobSpec spec, JobState state, List<WorkflowRun> runs, int? maxMissingLoad, bool isAborted,
+        JobSpec spec, JobState state, List<SlotWorkflow> runs, int? maxMissingLoad, bool isAborted,
         bool isRestored)
     {
         List<ThresholdVerdict> verdicts =
@@ -35,7 +35,7 @@ internal sealed record JobJudgement(
     }
 
     // One script without requests must not excuse a workflow whose requests all failed.
-    private static bool NeedsNoRequests(JobSpec spec, List<WorkflowRun> runs) =>
+    private static bool NeedsNoRequests(JobSpec spec, List<SlotWorkflow> runs) =>
         !runs.Exists(run => run.Counts && run.Stats.Requests > 0)
         && spec.Workflows.Where(workflow => workflow.MakesLoad).All(workflow => runs.Exists(run =>
             run.Counts && run.Workflow == workflow.Name && run.Stats.WorksWithoutRequests));

@@ -25,7 +25,7 @@ public sealed record JobReport(
     IReadOnlyList<ReportRow> Cells,
     IReadOnlyList<ReportRow> Workers,
     IReadOnlyList<ThresholdVerdict> Thresholds,
-    IReadOnlyList<WorkflowRun> Runs)
+    IReadOnlyList<SlotWorkflow> Runs)
 {
     /// <summary>Notes for reading the numbers correctly.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
@@ -45,11 +45,11 @@ public sealed record JobReport(
     public static JobReport Of(JobStatus status)
     {
         var spec = status.Spec;
-        List<WorkflowRun> runs = [.. status.Slots.SelectMany(slot => SlotRuns.Of(status, slot))];
+        List<SlotWorkflow> runs = [.. status.Slots.SelectMany(slot => SlotWorkflows.Of(status, slot))];
         var (thresholds, missing, conclusion) = JobJudgement.Of(
             spec, status.State, runs, status.MaxMissingLoad, status.IsAborted, status.IsRestored);
         // The parts of a workflow follow its first one.
-        List<(string Name, List<WorkflowRun> Runs)> workflows =
+        List<(string Name, List<SlotWorkflow> Runs)> workflows =
         [
             .. spec.Workflows.Index().Where(workflow => workflow.Item.Part.Index == 0)
                 .Select(workflow => (
@@ -82,7 +82,7 @@ public sealed record JobReport(
             Notes = [.. report.Notes, .. UnknownLoad.NotesOn(status)],
         };
         if (runs.Exists(run => run.Moved is not null)) report = report.WithRates(spec);
-        return OnceReport.AddTo(report, status);
+        return BeforeAfterReport.AddTo(report, status);
     }
 
     /// <summary>After a move, the time of a datacenter's load no longer says how fast it was.</summary>
@@ -115,17 +115,17 @@ public sealed record JobReport(
         Workers = [.. Workers.Select(unknown.Mark)],
     };
 
-    private static List<ReportRow> WorkersOf(IEnumerable<WorkflowRun> runs) =>
+    private static List<ReportRow> WorkersOf(IEnumerable<SlotWorkflow> runs) =>
     [
         .. runs.Where(run => run.Counts).SelectMany(run => run.Parts)
             .GroupBy(part => part.Worker, StringComparer.Ordinal)
             .OrderBy(worker => worker.Key, StringComparer.Ordinal)
             .Select(worker => new ReportRow(
-                null, null, worker.Key, RunStats.Sum(worker.Select(part => part.Stats)))),
+                null, null, worker.Key, AttemptStats.Sum(worker.Select(part => part.Stats)))),
     ];
 
     private static IEnumerable<(string Name, ReportRow Row)> Grouped(
-        IEnumerable<WorkflowRun> runs, Func<WorkflowRun, string> nameOf) =>
+        IEnumerable<SlotWorkflow> runs, Func<SlotWorkflow, string> nameOf) =>
         runs.GroupBy(nameOf, StringComparer.Ordinal)
             .OrderBy(group => group.Key, StringComparer.Ordinal)
             .Select(group => (group.Key, ReportRow.Sum(group)));

@@ -16,7 +16,7 @@ internal readonly record struct LateLoad(int Millionths, bool IsOfPeak)
     /// <summary>The highest stages are also judged by themselves, so that a long test cannot hide the loss of
     /// a short spike.</summary>
     /// <param name="runs">Of one workflow.</param>
-    public static LateLoad In(JobSpec job, WorkflowSpec workflow, List<WorkflowRun> runs)
+    public static LateLoad In(JobSpec job, WorkflowSpec workflow, List<SlotWorkflow> runs)
     {
         var hasTimes = workflow is { Rate: not null } or { Vus: not null, Iterations: null };
         if (!hasTimes || job.Datacenters.Count == 1 || !runs.Exists(HasMoved)) return default;
@@ -55,11 +55,12 @@ internal readonly record struct LateLoad(int Millionths, bool IsOfPeak)
         }
     }
 
-    private static bool HasMoved(WorkflowRun run) => run.Order?.LoadPart is { HasMoved: true };
+    private static bool HasMoved(SlotWorkflow run) => run.Order?.LoadPart is { HasMoved: true };
 
     private static long StartOf(WorkflowSpec workflow) => workflow.WarmUp?.Milliseconds ?? 0;
 
-    private static IEnumerable<Span> SpansOf(WorkflowSpec workflow, IEnumerable<WorkflowRun> all, long? began)
+    private static IEnumerable<Span> SpansOf(
+        WorkflowSpec workflow, IEnumerable<SlotWorkflow> all, long? began)
     {
         // Datacenters never begin at the same moment, and only the lag of a move counts.
         began = all.Where(run => !HasMoved(run)).Min(run => run.Stats.Began?.UnixMilliseconds) ?? began;

@@ -15,11 +15,11 @@ public sealed record LoadSeries(
     /// <summary>One for each workflow with load, in each datacenter whose numbers are known.</summary>
     public static IEnumerable<LoadSeries> Of(JobStatus job) =>
         from slot in job.Slots
-        from run in SlotRuns.Of(job, slot)
+        from run in SlotWorkflows.Of(job, slot)
         where run.Counts && job.Spec.Workflows[run.Index].MakesLoad
         group run.Stats with { Users = UsersOf(slot, run) } by (slot.Datacenter, run.Index - run.Part.Index)
         into parts
-        select Of(job, job.Spec.Workflows[parts.Key.Item2], parts.Key.Datacenter, RunStats.Sum(parts));
+        select Of(job, job.Spec.Workflows[parts.Key.Item2], parts.Key.Datacenter, AttemptStats.Sum(parts));
 
     /// <summary>With no count below that of an earlier reading.</summary>
     /// <remarks>A step ends if a sum may have taken it in, so that its requests count once.</remarks>
@@ -35,13 +35,13 @@ public sealed record LoadSeries(
     };
 
     // A lost attempt keeps its last numbers, but not its users.
-    private static long? UsersOf(SlotStatus slot, WorkflowRun run) =>
+    private static long? UsersOf(SlotStatus slot, SlotWorkflow run) =>
         slot.Outcome is null && slot.Workflows.Any(
             one => one.Workflow == run.Index && one.Phase == WorkflowPhase.Running)
             ? run.Stats.Users
             : 0;
 
-    private static LoadSeries Of(JobStatus job, WorkflowSpec workflow, string datacenter, RunStats sum)
+    private static LoadSeries Of(JobStatus job, WorkflowSpec workflow, string datacenter, AttemptStats sum)
     {
         // The steps of a job file begin at 0, so that a rate has their first requests.
         var steps = sum is { Steps: [], Requests: 0 } && workflow.Http is not null

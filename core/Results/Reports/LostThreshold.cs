@@ -14,7 +14,7 @@ public static class LostThreshold
     /// <summary>More requests than a job makes: as many as needed.</summary>
     private const long Unknown = 1L << 40;
 
-    /// <summary>First answers are often slow, so they do not tell how many will follow.</summary>
+    /// <summary>First responses are often slow, so they do not tell how many will follow.</summary>
     private static readonly Duration EstimateAfter = Duration.FromSeconds(10);
 
     /// <summary>The first lost threshold with <c>abort</c>, with what was measured; null if there is
@@ -43,7 +43,7 @@ public static class LostThreshold
             $"threshold crossed after {seconds}: {verdict.Threshold.Described}, measured {measured}");
     }
 
-    private static bool IsLost(Threshold threshold, JobSpec spec, List<(WorkflowRun Run, long Left)> runs)
+    private static bool IsLost(Threshold threshold, JobSpec spec, List<(SlotWorkflow Run, long Left)> runs)
     {
         if (threshold.OwnMetric is not null && !IsFinal(threshold, spec, runs)) return false;
         var best = runs.SelectMany(run => ThresholdScope.Of(threshold, [run.Run]).Select(scoped => scoped with
@@ -60,19 +60,20 @@ public static class LostThreshold
     }
 
     // Nobody knows how many values a script will add, or how large they are.
-    private static bool IsFinal(Threshold threshold, JobSpec spec, List<(WorkflowRun Run, long Left)> runs) =>
+    private static bool IsFinal(
+        Threshold threshold, JobSpec spec, List<(SlotWorkflow Run, long Left)> runs) =>
         threshold.StaysCrossed
         && ThresholdVerdict.Of(threshold, spec, runs.Select(run => run.Run)).MeasuredMillionths is not null;
 
     /// <summary>Every workflow of a slot, with the requests that are still to come.</summary>
-    private static IEnumerable<(WorkflowRun Run, long Left)> RunsOf(JobStatus status, SlotStatus slot)
+    private static IEnumerable<(SlotWorkflow Run, long Left)> RunsOf(JobStatus status, SlotStatus slot)
     {
-        if (slot.Outcome is not null) return SlotRuns.Of(status, slot).Select(run => (run, 0L));
+        if (slot.Outcome is not null) return SlotWorkflows.Of(status, slot).Select(run => (run, 0L));
         return status.WorkflowsOf(slot).Select((workflow, i) =>
         {
             var progress = slot.Workflows.FirstOrDefault(known => known.Workflow == i)
-                ?? new WorkflowProgress(i, WorkflowPhase.Waiting, "", RunStats.None);
-            return (WorkflowRun.Of(slot, workflow, progress, counts: true), RestOf(workflow, progress));
+                ?? new WorkflowProgress(i, WorkflowPhase.Waiting, "", AttemptStats.None);
+            return (SlotWorkflow.Of(slot, workflow, progress, counts: true), RestOf(workflow, progress));
         });
     }
 
@@ -99,7 +100,7 @@ public static class LostThreshold
         workflow.Duration - (workflow.WarmUp ?? Duration.Zero);
 
     /// <summary>How many of the requests to come are in the scope of a threshold.</summary>
-    private static long RestOf(RunStats scoped, RunStats all, long rest)
+    private static long RestOf(AttemptStats scoped, AttemptStats all, long rest)
     {
         if (rest is 0 or Unknown) return rest;
         return scoped.Requests == 0 && all.Requests > 0 ? Unknown
@@ -108,25 +109,26 @@ public static class LostThreshold
     }
 
     /// <summary>The numbers after so many more requests, each as the threshold wants it.</summary>
-    private static RunStats Best(Threshold threshold, RunStats now, long rest) => threshold.Metric switch
-    {
-        _ when rest == 0 || threshold.OwnMetric is not null => now,
-        _ when threshold.Phase is { } phase => WithPhase(now, phase, rest, BestMicroseconds(threshold)),
-        ThresholdMetric.CheckRate => WithChecks(now, rest, arePassed: !threshold.WantsLess),
-        ThresholdMetric.Requests or ThresholdMetric.Rate or ThresholdMetric.Dropped
-            when threshold.WantsLess => now,
-        ThresholdMetric.Dropped or ThresholdMetric.DropRate when !threshold.WantsLess =>
-            now with { Dropped = now.Dropped + rest },
-        ThresholdMetric.ErrorRate when !threshold.WantsLess =>
-            now with { Requests = now.Requests + rest, Errors = now.Errors + rest },
-        _ => WithAnswers(now, rest, BestMicroseconds(threshold)),
-    };
+    private static AttemptStats Best(Threshold threshold, AttemptStats now, long rest) =>
+        threshold.Metric switch
+        {
+            _ when rest == 0 || threshold.OwnMetric is not null => now,
+            _ when threshold.Phase is { } phase => WithPhase(now, phase, rest, BestMicroseconds(threshold)),
+            ThresholdMetric.CheckRate => WithChecks(now, rest, arePassed: !threshold.WantsLess),
+            ThresholdMetric.Requests or ThresholdMetric.Rate or ThresholdMetric.Dropped
+                when threshold.WantsLess => now,
+            ThresholdMetric.Dropped or ThresholdMetric.DropRate when !threshold.WantsLess =>
+                now with { Dropped = now.Dropped + rest },
+            ThresholdMetric.ErrorRate when !threshold.WantsLess =>
+                now with { Requests = now.Requests + rest, Errors = now.Errors + rest },
+            _ => WithResponses(now, rest, BestMicroseconds(threshold)),
+        };
 
     private static long BestMicroseconds(Threshold threshold) =>
         threshold.WantsLess ? 0 : HistogramBuckets.LatencyMax / 1000;
 
-    // A large report can lack the phases of its requests so far. An answer can have any number of events.
-    private static RunStats WithPhase(RunStats now, Phase phase, long rest, long microseconds)
+    // A large report can lack the phases of its requests so far. A response can have any number of events.
+    private static AttemptStats WithPhase(AttemptStats now, Phase phase, long rest, long microseconds)
     {
         var requests = rest + Math.Max(0, now.Requests - (now.Traffic?.Requests ?? 0));
         var count = phase >= Phase.BetweenEvents ? Unknown : requests;
@@ -136,13 +138,13 @@ public static class LostThreshold
         return now with { Requests = now.Requests + rest, Traffic = TrafficStats.Merge(now.Traffic, best) };
     }
 
-    private static RunStats WithAnswers(RunStats now, long count, long microseconds) => now with
+    private static AttemptStats WithResponses(AttemptStats now, long count, long microseconds) => now with
     {
         Requests = now.Requests + count,
         Succeeded = now.Succeeded.Merge(LatencyHistogram.From([(microseconds, count)])),
     };
 
-    private static RunStats WithChecks(RunStats now, long rest, bool arePassed)
+    private static AttemptStats WithChecks(AttemptStats now, long rest, bool arePassed)
     {
         var known = now.Checks.Sum(check => check.Passed + check.Failed);
         var more = known == 0 || rest == Unknown ? Unknown : Share(rest, known, now.Requests);

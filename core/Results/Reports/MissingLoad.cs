@@ -40,7 +40,7 @@ public sealed record MissingLoad(
     /// allow.</param>
     /// <param name="tolerance">In millionths; null for a job that was stored without one.</param>
     internal static List<MissingLoad> In(
-        JobSpec job, IEnumerable<WorkflowRun> runs, int? tolerance, bool isRestored) =>
+        JobSpec job, IEnumerable<SlotWorkflow> runs, int? tolerance, bool isRestored) =>
     [
         .. runs.Where(run => job.Workflows[run.Index].MakesLoad)
             .GroupBy(run => run.Index - run.Part.Index)
@@ -79,7 +79,7 @@ public sealed record MissingLoad(
         return new MissingLoad(workflow, share, main[0].Cause, text, isTolerated);
     }
 
-    private static IEnumerable<Gap> GapsOf(JobSpec job, int index, List<WorkflowRun> runs, bool isRestored)
+    private static IEnumerable<Gap> GapsOf(JobSpec job, int index, List<SlotWorkflow> runs, bool isRestored)
     {
         var workflow = job.Workflows[index];
         // A threshold of the whole job can hold only because other workflows dilute this one.
@@ -132,7 +132,7 @@ public sealed record MissingLoad(
             $"users spent {Percent(share)} of their time in their setup");
     }
 
-    private static Gap OfRunsLeft(JobSpec job, List<WorkflowRun> runs)
+    private static Gap OfRunsLeft(JobSpec job, List<SlotWorkflow> runs)
     {
         var (left, planned) = (0L, 0L);
         foreach (var same in runs.GroupBy(run => (run.PartName, run.Index)))
@@ -171,7 +171,7 @@ public sealed record MissingLoad(
         }
     }
 
-    private static int UnknownIn(JobSpec job, List<WorkflowRun> runs, Func<WorkflowRun, bool> counts)
+    private static int UnknownIn(JobSpec job, List<SlotWorkflow> runs, Func<SlotWorkflow, bool> counts)
     {
         var (all, unknown) = (Int128.Zero, Int128.Zero);
         foreach (var run in runs)
@@ -185,7 +185,7 @@ public sealed record MissingLoad(
         return Share(unknown, all);
     }
 
-    private static Gap OfUnknown(JobSpec job, List<WorkflowRun> runs, bool isRestored)
+    private static Gap OfUnknown(JobSpec job, List<SlotWorkflow> runs, bool isRestored)
     {
         // The earlier cluster may have made the whole load.
         var (share, text) = isRestored
@@ -195,7 +195,7 @@ public sealed record MissingLoad(
     }
 
     private static IEnumerable<string> NeverRan(
-        WorkflowSpec workflow, List<WorkflowRun> runs, StepCounts? steps)
+        WorkflowSpec workflow, List<SlotWorkflow> runs, StepCounts? steps)
     {
         if (workflow.Scenario is null
             && runs.TrueForAll(run => run.Stats is { Requests: 0, WorksWithoutRequests: false }))

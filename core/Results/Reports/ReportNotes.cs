@@ -10,7 +10,7 @@ namespace Hyperscale.Det.Results.Reports;
 internal static class ReportNotes
 {
     public static IReadOnlyList<string> Of(
-        JobStatus status, IReadOnlyList<WorkflowRun> runs, IReadOnlyList<ThresholdVerdict> thresholds)
+        JobStatus status, IReadOnlyList<SlotWorkflow> runs, IReadOnlyList<ThresholdVerdict> thresholds)
     {
         var notes = new List<string>();
         var isLoad = status.Spec.Workflows.Any(workflow => workflow.MakesLoad);
@@ -56,7 +56,7 @@ internal static class ReportNotes
         return notes;
     }
 
-    private static IEnumerable<string> OfWorkloads(IEnumerable<WorkflowRun> runs) =>
+    private static IEnumerable<string> OfWorkloads(IEnumerable<SlotWorkflow> runs) =>
         from run in runs.Where(run => run.Counts)
         group run.Stats by run.Workflow into told
         from note in told.Select(stats => stats.Notes).Aggregate(NoteCount.Merge)
@@ -64,20 +64,20 @@ internal static class ReportNotes
         select $"workflow '{told.Key}': {note.Sentence}";
 
     // The end of a load always cuts some runs. With more than a tenth, later steps get clearly less load.
-    private static bool AreMany(long cutRuns, IEnumerable<RunStats> parts) =>
+    private static bool AreMany(long cutRuns, IEnumerable<AttemptStats> parts) =>
         cutRuns > parts.Sum(part => part.Traffic?.Of(Phase.Run).Count ?? 0) / 10;
 
     private static bool IsWithoutConnection(ThresholdVerdict verdict) => verdict.MeasuredMillionths is null
         && verdict.Threshold.Phase is Phase.Lookup or Phase.Connecting or Phase.Tls;
 
-    private static IEnumerable<string> UsedUp(WorkflowRun run) =>
+    private static IEnumerable<string> UsedUp(SlotWorkflow run) =>
         from part in run.Parts
         from kind in part.Stats.ErrorKinds
         where kind.IsAboutRows
         select $"workflow '{run.Workflow}' ended early: it has used every row of "
             + kind.Kind[DataSpec.NoRowLeftIn.Length..];
 
-    private static IEnumerable<string> WithoutTraffic(List<RunStats> parts)
+    private static IEnumerable<string> WithoutTraffic(List<AttemptStats> parts)
     {
         var (known, all) = (parts.Sum(part => part.Traffic?.Requests ?? 0), parts.Sum(part => part.Requests));
         if (known > 0 && known < all)
@@ -104,7 +104,7 @@ internal static class ReportNotes
             : heir.Datacenter == lost.Datacenter ? "came back in time to go on with its part"
             : $"{heir.Datacenter} took its part over";
         yield return $"{lost.Datacenter} was lost, and {what}";
-        foreach (var runs in SlotRuns.Of(status, lost).GroupBy(run => run.Workflow))
+        foreach (var runs in SlotWorkflows.Of(status, lost).GroupBy(run => run.Workflow))
         {
             var starts = runs.Where(run => !run.Moved!.IsDone).Select(run => run.Moved!.Start).ToList();
             var (repeated, unknown) = (runs.Sum(run => run.RepeatedRequests), runs.Max(run => run.Unknown));
@@ -121,7 +121,7 @@ internal static class ReportNotes
         }
     }
 
-    private static IEnumerable<string> Retries(WorkflowRun run)
+    private static IEnumerable<string> Retries(SlotWorkflow run)
     {
         var repeated = EarlierAttempt.Repeated(run.Earlier);
         var hasPlace = run.Earlier.Any(earlier => earlier.IsResumed);
@@ -134,14 +134,14 @@ internal static class ReportNotes
                 + "iterations, because a lost attempt may have used them";
     }
 
-    private static IEnumerable<string> Unknown(WorkflowRun run)
+    private static IEnumerable<string> Unknown(SlotWorkflow run)
     {
         if (run.Unknown > Duration.Zero)
             yield return $"{Place(run)}: up to {Seconds(run.Unknown)} of load are unknown. The target may "
                 + "have got and failed requests that are missing in the result";
     }
 
-    private static string Resumption(WorkflowRun run)
+    private static string Resumption(SlotWorkflow run)
     {
         var gaps = run.Earlier.Aggregate(Duration.Zero, (sum, earlier) => sum + earlier.Gap);
         var ends = run.Earlier.Select((earlier, i) =>
@@ -160,21 +160,21 @@ internal static class ReportNotes
             + string.Join(". ", ends);
     }
 
-    private static string Repeat(WorkflowRun run, RunStats repeated) =>
+    private static string Repeat(SlotWorkflow run, AttemptStats repeated) =>
         $"{Place(run)} took {run.Attempts} attempts and repeated {Seconds(repeated.Ran)} of load. "
         + string.Concat(run.Earlier.Select(earlier => $"Attempt {earlier.Attempt} ended: {earlier.Reason}. "))
         + $"The result has {repeated.Requests} requests of earlier attempts; "
         + "those after their last report may be missing";
 
-    private static string SilentRepeat(WorkflowRun run) =>
+    private static string SilentRepeat(SlotWorkflow run) =>
         $"{Place(run)} took {run.Attempts} attempts. The earlier ones ended before their first report: "
         + "their requests may be missing";
 
-    private static string Loss(WorkflowRun run) =>
+    private static string Loss(SlotWorkflow run) =>
         $"{Place(run)} was lost with {run.Worker}: requests after its last report are missing";
 
     private static string Lag(
-        List<(WorkflowRun Run, string Worker, LatencyHistogram Lag, string Effect)> late)
+        List<(SlotWorkflow Run, string Worker, LatencyHistogram Lag, string Effect)> late)
     {
         var (run, worker, _, effect) = late[0];
         var who = late.Count == 1
@@ -187,7 +187,7 @@ internal static class ReportNotes
             + $"this can have changed {effect}. Use a lower rate or more workers";
     }
 
-    private static string Place(WorkflowRun run) => run.Part.Count == 1
+    private static string Place(SlotWorkflow run) => run.Part.Count == 1
         ? $"workflow '{run.Workflow}' in {run.Datacenter}"
         : $"part {run.Part.Index + 1} of {run.Part.Count} of workflow '{run.Workflow}' in {run.Datacenter}";
 

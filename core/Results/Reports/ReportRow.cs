@@ -5,7 +5,7 @@ using Hyperscale.Det.Kernel;
 namespace Hyperscale.Det.Results.Reports;
 
 /// <summary>The merged numbers of a part of a job. A null name means all.</summary>
-public sealed record ReportRow(string? Workflow, string? Datacenter, string? Worker, RunStats Stats)
+public sealed record ReportRow(string? Workflow, string? Datacenter, string? Worker, AttemptStats Stats)
 {
     /// <summary>Whether it has no requests only because none were reported. The target may have got
     /// some.</summary>
@@ -26,11 +26,11 @@ public sealed record ReportRow(string? Workflow, string? Datacenter, string? Wor
         requests == 0 ? 0 : (int)((((Int128)errors * 1_000_000) + (requests / 2)) / requests);
 
     /// <summary>The sum of all runs that count.</summary>
-    internal static ReportRow Sum(IEnumerable<WorkflowRun> runs) => new(
+    internal static ReportRow Sum(IEnumerable<SlotWorkflow> runs) => new(
         null,
         null,
         null,
-        RunStats.Sum(runs.Where(run => run.Counts).Select(run => run.Stats)));
+        AttemptStats.Sum(runs.Where(run => run.Counts).Select(run => run.Stats)));
 }
 
 /// <summary>The numbers of a workflow in a slot.</summary>
@@ -39,14 +39,14 @@ public sealed record ReportRow(string? Workflow, string? Datacenter, string? Wor
 /// <param name="Attempts">Number of attempts; 0 until the slot has reported.</param>
 /// <param name="Stats">The numbers of all attempts.</param>
 /// <param name="Counts">Whether its numbers are in the totals.</param>
-public sealed record WorkflowRun(
+public sealed record SlotWorkflow(
     int Index,
     string Workflow,
     string Datacenter,
     string Worker,
     AttemptState? State,
     int Attempts,
-    RunStats Stats,
+    AttemptStats Stats,
     bool Counts)
 {
     public int Slot { get; internal init; }
@@ -61,7 +61,7 @@ public sealed record WorkflowRun(
     public IReadOnlyList<EarlierAttempt> Earlier { get; init; } = [];
 
     /// <summary>The numbers of the earlier attempts whose load was made again.</summary>
-    public RunStats Repeated => EarlierAttempt.Repeated(Earlier);
+    public AttemptStats Repeated => EarlierAttempt.Repeated(Earlier);
 
     /// <summary>For how long its attempts may have made load that its numbers lack.</summary>
     public Duration Unknown { get; private init; }
@@ -90,7 +90,7 @@ public sealed record WorkflowRun(
     internal bool IsUnheard => State == AttemptState.Lost && Stats is { Requests: 0, Ran.Nanoseconds: 0 };
 
     /// <summary>Its numbers by worker, one part for each attempt.</summary>
-    internal IReadOnlyList<(string Worker, RunStats Stats)> Parts { get; private init; } = [];
+    internal IReadOnlyList<(string Worker, AttemptStats Stats)> Parts { get; private init; } = [];
 
     /// <summary>What its dropped requests are a share of. A rate with steps drops whole runs, and so do the
     /// tools that count runs.</summary>
@@ -101,7 +101,7 @@ public sealed record WorkflowRun(
         return Math.Max(workflow.PlannedRuns ?? sent + Stats.Dropped, Stats.Dropped);
     }
 
-    internal static WorkflowRun Of(
+    internal static SlotWorkflow Of(
         SlotStatus slot, WorkflowSpec workflow, WorkflowProgress progress, bool counts) => new(
         progress.Workflow,
         workflow.Name,
@@ -117,7 +117,7 @@ public sealed record WorkflowRun(
             Parts = [(progress.Worker, progress.Stats)],
         };
 
-    internal static WorkflowRun Of(
+    internal static SlotWorkflow Of(
         string datacenter, SlotState slot, WorkflowSpec workflow, WorkflowResult result) => new(
         result.Workflow,
         workflow.Name,
@@ -172,7 +172,7 @@ public sealed record ReportCoverage(
     /// <summary>Whether a part of the job may have sent requests that it never reported.</summary>
     public bool IsPartlyUnknown { get; init; }
 
-    internal static ReportCoverage Of(JobStatus status, IReadOnlyList<WorkflowRun> runs)
+    internal static ReportCoverage Of(JobStatus status, IReadOnlyList<SlotWorkflow> runs)
     {
         var (spec, slots) = (status.Spec, status.Slots.Where(slot => status.HeirOf(slot) is null).ToList());
         var isOpen = spec.Workflows.Any(workflow => workflow.PlannedRequests is not null);

@@ -11,7 +11,7 @@ internal static class ScriptNames
     /// <summary>Why the name in a threshold has no whole numbers; null if it has, or if there is no name.
     /// </summary>
     /// <param name="all">Of the whole job.</param>
-    public static string? GapOf(Threshold threshold, JobSpec spec, IEnumerable<WorkflowRun> all)
+    public static string? GapOf(Threshold threshold, JobSpec spec, IEnumerable<SlotWorkflow> all)
     {
         if ((threshold.Step ?? threshold.Check ?? threshold.OwnMetric) is null) return null;
         var runs = all.Where(run => run.Counts && (threshold.Workflow ?? run.Workflow) == run.Workflow)
@@ -32,7 +32,7 @@ internal static class ScriptNames
             : "no row of requests has this name; it includes the groups, and ids in a path are ':id'";
     }
 
-    public static IEnumerable<string> NotesOn(JobStatus status, IReadOnlyList<WorkflowRun> runs)
+    public static IEnumerable<string> NotesOn(JobStatus status, IReadOnlyList<SlotWorkflow> runs)
     {
         var cuts =
             from parts in ScriptsIn(status.Spec, runs.Where(run => run.Counts))
@@ -47,19 +47,19 @@ internal static class ScriptNames
     }
 
     // Results of older releases do not say when they began, and keep the verdicts that they had.
-    private static IEnumerable<IGrouping<string, RunStats>> ScriptsIn(
-        JobSpec spec, IEnumerable<WorkflowRun> runs) => runs
+    private static IEnumerable<IGrouping<string, AttemptStats>> ScriptsIn(
+        JobSpec spec, IEnumerable<SlotWorkflow> runs) => runs
         .Where(run => spec.Workflows[run.Index].Tool is not null)
         .GroupBy(run => run.Workflow, run => run.Stats, StringComparer.Ordinal)
         .Where(parts => parts.Any(part => part.Began is not null));
 
-    private static bool Has(RunStats stats, Threshold threshold) =>
+    private static bool Has(AttemptStats stats, Threshold threshold) =>
         threshold.OwnMetric is { } name ? stats.Metrics.Any(metric => metric.Name == name)
         : threshold.Metric != ThresholdMetric.CheckRate ? stats.Steps.Any(step => step.Name == threshold.Step)
         : stats.Checks.Any(check =>
             (threshold.Step ?? check.Step) == check.Step && (threshold.Check ?? check.Name) == check.Name);
 
-    private static bool MayHide(RunStats stats, Threshold threshold)
+    private static bool MayHide(AttemptStats stats, Threshold threshold)
     {
         if (threshold.OwnMetric is not null) return IsCut(stats.Metrics) && !Has(stats, threshold);
         if (threshold.Metric != ThresholdMetric.CheckRate)
@@ -69,7 +69,7 @@ internal static class ScriptNames
         return IsCut(stats.Checks) && !(isSingle && Has(stats, threshold));
     }
 
-    private static IEnumerable<string> CutsIn(List<RunStats> parts)
+    private static IEnumerable<string> CutsIn(List<AttemptStats> parts)
     {
         if (IsCut(parts.Select(part => part.Steps).Aggregate(StepStats.Merge)))
             yield return $"the script has too many names of requests, so some count as '{Other}'; give "

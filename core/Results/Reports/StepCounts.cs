@@ -14,7 +14,7 @@ internal sealed class StepCounts
     public long Requests => All.Sum(step => step.Requests);
 
     /// <summary>Null for a workflow without steps, and if the result was too large to keep them.</summary>
-    public static StepCounts? Of(WorkflowSpec workflow, IReadOnlyList<WorkflowRun> runs)
+    public static StepCounts? Of(WorkflowSpec workflow, IReadOnlyList<SlotWorkflow> runs)
     {
         if (workflow.Scenario is not { } scenario) return null;
         var counted = runs.SelectMany(run => run.Stats.Steps)

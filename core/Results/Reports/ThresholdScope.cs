@@ -7,36 +7,39 @@ namespace Hyperscale.Det.Results.Reports;
 internal static class ThresholdScope
 {
     /// <summary>The runs of its workflow, each only with the numbers of its step, check or metric.</summary>
-    public static IEnumerable<WorkflowRun> Of(Threshold threshold, IEnumerable<WorkflowRun> runs) => runs
+    public static IEnumerable<SlotWorkflow> Of(Threshold threshold, IEnumerable<SlotWorkflow> runs) => runs
         .Where(run => run.Counts && (threshold.Workflow is null || run.Workflow == threshold.Workflow))
         .Select(run => run with { Stats = StatsOf(threshold, run.Stats) });
 
     /// <summary>The numbers of some runs together.</summary>
-    public static ThresholdNumbers Sum(JobSpec spec, IReadOnlyList<WorkflowRun> runs) =>
-        new(RunStats.Sum(runs.Select(run => run.Stats)))
+    public static ThresholdNumbers Sum(JobSpec spec, IReadOnlyList<SlotWorkflow> runs) =>
+        new(AttemptStats.Sum(runs.Select(run => run.Stats)))
         {
             Due = runs.Sum(run => run.DueIn(spec)),
             RateMillionths = RateOf(spec, runs),
         };
 
-    private static RunStats StatsOf(Threshold threshold, RunStats stats)
+    private static AttemptStats StatsOf(Threshold threshold, AttemptStats stats)
     {
         if (threshold.OwnMetric is { } name)
-            return RunStats.None with { Metrics = [.. stats.Metrics.Where(metric => metric.Name == name)] };
+            return AttemptStats.None with
+            {
+                Metrics = [.. stats.Metrics.Where(metric => metric.Name == name)],
+            };
         List<CheckCount> checks =
         [
             .. stats.Checks.Where(check => threshold.Step is null || check.Step == threshold.Step)
                 .Where(check => threshold.Check is null || check.Name == threshold.Check),
         ];
         if (threshold.Step is null) return stats.WithoutParts() with { Checks = checks };
-        var rest = RunStats.None with { Ran = stats.Ran, Checks = checks };
+        var rest = AttemptStats.None with { Ran = stats.Ran, Checks = checks };
         var step = stats.Steps.FirstOrDefault(step => step.Name == threshold.Step);
         return step is null ? rest : RequestCounts.Plus(rest, step);
     }
 
     // Datacenters make load at the same time. In each, workflows that depend on others come after them. There
     // is no load in their pauses. A part that has moved counts as one datacenter.
-    public static Int128? RateOf(JobSpec spec, IReadOnlyList<WorkflowRun> runs)
+    public static Int128? RateOf(JobSpec spec, IReadOnlyList<SlotWorkflow> runs)
     {
         Int128? sum = null;
         foreach (var datacenter in runs.GroupBy(run => run.PartName, StringComparer.Ordinal))
@@ -58,7 +61,7 @@ internal static class ThresholdScope
 }
 
 /// <summary>What a threshold compares.</summary>
-public sealed record ThresholdNumbers(RunStats Stats)
+public sealed record ThresholdNumbers(AttemptStats Stats)
 {
     /// <summary>Requests that were due, sent or not.</summary>
     public long Due { get; init; } = Stats.Requests + Stats.Dropped;

@@ -19,7 +19,7 @@ public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMilli
         MeasuredMillionths: 0, IsCrossed: true);
 
     /// <param name="runs">Of the whole job.</param>
-    internal static ThresholdVerdict Of(Threshold threshold, JobSpec spec, IEnumerable<WorkflowRun> runs) =>
+    internal static ThresholdVerdict Of(Threshold threshold, JobSpec spec, IEnumerable<SlotWorkflow> runs) =>
         ScriptNames.GapOf(threshold, spec, runs) is null
             ? Of(threshold, ThresholdScope.Sum(spec, [.. ThresholdScope.Of(threshold, runs)]))
             : new ThresholdVerdict(threshold, null, IsCrossed: true);
@@ -99,7 +99,7 @@ public sealed record ThresholdVerdict(Threshold Threshold, Int128? MeasuredMilli
     }
 
     // The phases of some requests say nothing about the others.
-    private static LatencyHistogram TimesOf(Threshold threshold, RunStats stats) =>
+    private static LatencyHistogram TimesOf(Threshold threshold, AttemptStats stats) =>
         threshold.Phase is not { } phase ? stats.Latency
         : stats.Traffic is { } traffic && traffic.Requests >= stats.Requests ? traffic.Of(phase)
         : LatencyHistogram.Empty;

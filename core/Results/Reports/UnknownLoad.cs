@@ -7,7 +7,7 @@ internal sealed class UnknownLoad
 {
     private readonly List<(string Workflow, string? Datacenter, string? Worker)> _parts = [];
 
-    public UnknownLoad(JobStatus status, IEnumerable<WorkflowRun> runs)
+    public UnknownLoad(JobStatus status, IEnumerable<SlotWorkflow> runs)
     {
         var workflows = status.Spec.Workflows;
         foreach (var workflow in workflows.Where(workflow => workflow.MakesLoad))

@@ -11,7 +11,7 @@ internal static class UnusedSteps
 
     /// <summary>One note for the steps with the same causes.</summary>
     /// <param name="runs">All that count, of this workflow.</param>
-    public static IEnumerable<string> NotesOn(WorkflowSpec workflow, IReadOnlyList<WorkflowRun> runs)
+    public static IEnumerable<string> NotesOn(WorkflowSpec workflow, IReadOnlyList<SlotWorkflow> runs)
     {
         if (runs.Any(run => run.State is null) || StepCounts.Of(workflow, runs) is not { } steps)
             return [];
@@ -24,7 +24,7 @@ internal static class UnusedSteps
     }
 
     private static string Why(
-        WorkflowSpec workflow, IReadOnlyList<WorkflowRun> runs, StepCounts counts, int index)
+        WorkflowSpec workflow, IReadOnlyList<SlotWorkflow> runs, StepCounts counts, int index)
     {
         var steps = counts.All;
         var (before, step) = (steps[..index], steps[index].Spec);

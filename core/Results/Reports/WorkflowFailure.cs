@@ -7,10 +7,10 @@ public sealed record WorkflowFailure(string Workflow, FailureSample Sample)
 {
     /// <summary>The samples of a job so far, merged over its datacenters and attempts. Workflows and steps
     /// are in the order of the job file.</summary>
-    public static IReadOnlyList<WorkflowFailure> In(JobStatus status) => OnceReport.Around(
-        In(status.Spec, status.Slots.SelectMany(slot => SlotRuns.Of(status, slot))), status);
+    public static IReadOnlyList<WorkflowFailure> In(JobStatus status) => BeforeAfterReport.Around(
+        In(status.Spec, status.Slots.SelectMany(slot => SlotWorkflows.Of(status, slot))), status);
 
-    internal static IReadOnlyList<WorkflowFailure> In(JobSpec spec, IEnumerable<WorkflowRun> runs) =>
+    internal static IReadOnlyList<WorkflowFailure> In(JobSpec spec, IEnumerable<SlotWorkflow> runs) =>
     [
         .. from run in runs
            where run.Counts && run.Stats.Failures.Count > 0

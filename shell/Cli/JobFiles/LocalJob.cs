@@ -125,7 +125,7 @@ internal sealed class LocalJob
         var uses = new List<JobFileUse>();
         _urls.Clear();
         faults.AddRange(_unfilled);
-        var spec = JobSpecReader.Read(_filled, target, faults, notes, uses, _urls, new AnswerQueries());
+        var spec = JobSpecReader.Read(_filled, target, faults, notes, uses, _urls, new ResponseQueries());
         // What the job describes itself is not read here: the gates have it.
         var described = spec?.Files ?? [];
         _local.Read([.. uses.Where(use => described.All(file => file.Name != use.Name))], faults);

@@ -31,7 +31,7 @@ internal static class ErrorLines
     public static IEnumerable<string> Apart(ReportJson report, int width) =>
         from part in report.Apart ?? []
         where part.ErrorKinds.Count > 0
-        select WithKinds(ApartLines.Of(part), part.Steps.Sum(step => step.Errors), part.ErrorKinds, width);
+        select WithKinds(NonLoadLines.Of(part), part.Steps.Sum(step => step.Errors), part.ErrorKinds, width);
 
     private static string WithKinds(string start, long errors, IEnumerable<ErrorKindJson> kinds, int width)
     {

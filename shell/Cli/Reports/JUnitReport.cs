@@ -79,11 +79,11 @@ internal static class JUnitReport
         xml.WriteEndElement();
     }
 
-    private static string Counts(ApartJson part)
+    private static string Counts(NonLoadJson part)
     {
         var kinds = part.ErrorKinds.Select(kind => $"{kind.Kind} {Figures.Count(kind.Count)}");
         return Figures.Clean(
-            ApartLines.Of(part) + (part.ErrorKinds.Count == 0 ? "" : $" ({string.Join(", ", kinds)})"));
+            NonLoadLines.Of(part) + (part.ErrorKinds.Count == 0 ? "" : $" ({string.Join(", ", kinds)})"));
     }
 
     private static bool IsAbout(ThresholdJson threshold, FailureJson sample) =>

@@ -125,7 +125,7 @@ internal sealed class ResultDigest(StatusJson status, JobPlan plan, DigestLimits
     /// <summary>Null if there are no such steps, or if <see cref="Troubles"/> tells of all of them.</summary>
     public string? Apart()
     {
-        List<ApartJson> parts = [.. (_report.Apart ?? []).Where(part => part.ErrorKinds.Count == 0)];
+        List<NonLoadJson> parts = [.. (_report.Apart ?? []).Where(part => part.ErrorKinds.Count == 0)];
         var requests = parts.Sum(part => part.Steps.Sum(step => step.Requests));
         return requests == 0 || !limits.HasAsides
             ? null
@@ -146,7 +146,7 @@ internal sealed class ResultDigest(StatusJson status, JobPlan plan, DigestLimits
             ErrorLines.Errors(_report.Totals, width), ErrorLines.Dropped(_report.Totals),
             .. ErrorLines.Apart(_report, width),
         ];
-        var once = OnceLines.Of(Unless(status.Before), Unless(status.After));
+        var once = BeforeAfterLines.Of(Unless(status.Before), Unless(status.After));
         List<ShownLine> lines =
         [
             .. counts.OfType<string>().Concat(Samples()).Select(text => new ShownLine(text)),
@@ -158,7 +158,8 @@ internal sealed class ResultDigest(StatusJson status, JobPlan plan, DigestLimits
         if (!SlotLines.IsWhole(_report.Coverage)) lines.Add(new(SlotLines.Coverage(_report)));
         return lines;
 
-        static OnceJson? Unless(OnceJson? steps) => steps?.State == OnceState.Completed ? null : steps;
+        static BeforeAfterJson? Unless(BeforeAfterJson? steps) =>
+            steps?.State == BeforeAfterState.Completed ? null : steps;
     }
 
     /// <summary>The first sample of each step and kind of error. Frequent kinds are preferred.</summary>

@@ -16,7 +16,7 @@ internal static class Echo
 
     /// <summary>Runs until the client closes the WebSocket. A request that is no valid handshake is refused.
     /// </summary>
-    /// <param name="onMessage">Is called for each message, and awaited before its answer.</param>
+    /// <param name="onMessage">Is called for each message, and awaited before its response.</param>
     public static Task RunAsync(HttpContext context, Func<Task> onMessage) => new WebSocketMiddleware(
         accepted => AcceptAsync(accepted, onMessage),
         new OptionsWrapper<WebSocketOptions>(new()),

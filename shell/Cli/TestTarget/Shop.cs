@@ -6,7 +6,7 @@ using System.Text.Json;
 namespace Hyperscale.Det.Shell.Cli.TestTarget;
 
 /// <summary>A small shop, to try jobs with several steps on.</summary>
-/// <remarks>It keeps no carts: its answers depend on the request alone, so that users cannot disturb each
+/// <remarks>It keeps no carts: its responses depend on the request alone, so that users cannot disturb each
 /// other. A token holds its account and a signature of this process.</remarks>
 internal sealed class Shop
 {
@@ -49,12 +49,12 @@ internal sealed class Shop
     }
 
     /// <param name="route">As <see cref="RouteOf"/> returned it.</param>
-    public async Task<TargetAnswer> AnswerAsync(string route, HttpRequest request)
+    public async Task<TargetResponse> RespondAsync(string route, HttpRequest request)
     {
         switch (route)
         {
             case "/products":
-                return TargetAnswer.Json(StatusCodes.Status200OK, AllProducts);
+                return TargetResponse.Json(StatusCodes.Status200OK, AllProducts);
             case "/products/{id}":
                 return Product(request.Path.Value!["/products/".Length..]);
             case "/login":
@@ -69,25 +69,25 @@ internal sealed class Shop
             return Refused(StatusCodes.Status401Unauthorized, "send the token that /login returned");
         if (route == "/cart") return Product(await FieldAsync(request, "product") ?? "");
         _accounts.Add(account, 1);
-        return TargetAnswer.Json(
+        return TargetResponse.Json(
             StatusCodes.Status200OK,
             Utf8($$"""{"paid":true,"account":"{{JsonEncodedText.Encode(account)}}"}"""));
     }
 
-    private static TargetAnswer Product(string id) =>
+    private static TargetResponse Product(string id) =>
         int.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
         && number >= 1 && number <= Products.Length
-            ? TargetAnswer.Json(StatusCodes.Status200OK, Products[number - 1])
+            ? TargetResponse.Json(StatusCodes.Status200OK, Products[number - 1])
             : Refused(StatusCodes.Status404NotFound, $"products have the numbers 1 to {Products.Length}");
 
-    private static TargetAnswer Refused(int status, string error) =>
-        TargetAnswer.Json(status, Utf8($$"""{"error":"{{error}}"}"""));
+    private static TargetResponse Refused(int status, string error) =>
+        TargetResponse.Json(status, Utf8($$"""{"error":"{{error}}"}"""));
 
-    private TargetAnswer Login(string user)
+    private TargetResponse Login(string user)
     {
         _accounts.Add(user, 0);
         var token = Signed(Convert.ToHexStringLower(Encoding.UTF8.GetBytes(user)));
-        return TargetAnswer.Json(StatusCodes.Status200OK, Utf8($$"""{"token":"{{token}}"}""")) with
+        return TargetResponse.Json(StatusCodes.Status200OK, Utf8($$"""{"token":"{{token}}"}""")) with
         {
             Session = token,
         };

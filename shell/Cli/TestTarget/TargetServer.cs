@@ -16,7 +16,7 @@ namespace Hyperscale.Det.Shell.Cli.TestTarget;
 /// <remarks><c>GET /stats</c> answers <c>{"served": n, "errors": n, "messages": n}</c>, <c>/stats/paths</c>
 /// the requests of each path, and <c>/stats/accounts</c> what the accounts of the <see cref="Shop"/> did;
 /// they count nothing themselves. Paths that the shop does not have answer <c>ok</c>, or return the messages
-/// of a WebSocket. All answers come after the latency. A request counts as soon as it has arrived in full
+/// of a WebSocket. All responses come after the latency. A request counts as soon as it has arrived in full
 /// headers, and a message as soon as its first part has arrived.</remarks>
 public sealed class TargetServer : IAsyncDisposable
 {
@@ -84,7 +84,7 @@ public sealed class TargetServer : IAsyncDisposable
     {
         if (StatisticsAt(context.Request.Path) is { } statistics)
         {
-            await SendAsync(context.Response, TargetAnswer.Json(StatusCodes.Status200OK, statistics));
+            await SendAsync(context.Response, TargetResponse.Json(StatusCodes.Status200OK, statistics));
             return;
         }
 
@@ -103,16 +103,16 @@ public sealed class TargetServer : IAsyncDisposable
             return;
         }
 
-        var answer = IsError(number) ? TargetAnswer.Unavailable
-            : route is null ? TargetAnswer.Ok
-            : await _shop.AnswerAsync(route, context.Request);
-        if (answer.Status >= StatusCodes.Status400BadRequest)
+        var response = IsError(number) ? TargetResponse.Unavailable
+            : route is null ? TargetResponse.Ok
+            : await _shop.RespondAsync(route, context.Request);
+        if (response.Status >= StatusCodes.Status400BadRequest)
         {
             Interlocked.Increment(ref _errors);
             _paths.Add(name, 1);
         }
 
-        await SendAsync(context.Response, answer);
+        await SendAsync(context.Response, response);
     }
 
     private byte[]? StatisticsAt(PathString path) => path.Value switch
@@ -125,14 +125,13 @@ public sealed class TargetServer : IAsyncDisposable
         _ => null,
     };
 
-    private static async Task SendAsync(HttpResponse response, TargetAnswer answer)
+    private static async Task SendAsync(HttpResponse http, TargetResponse response)
     {
-        response.StatusCode = answer.Status;
-        response.ContentType = answer.ContentType;
-        response.ContentLength = answer.Body.Length;
-        if (answer.Session is { } session)
-            response.Headers.SetCookie = $"session={session}; Path=/; HttpOnly";
-        await response.BodyWriter.WriteAsync(answer.Body);
+        http.StatusCode = response.Status;
+        http.ContentType = response.ContentType;
+        http.ContentLength = response.Body.Length;
+        if (response.Session is { } session) http.Headers.SetCookie = $"session={session}; Path=/; HttpOnly";
+        await http.BodyWriter.WriteAsync(response.Body);
     }
 
     private Task WaitAsync() => Pause.AtLeastAsync(

@@ -70,11 +70,13 @@ internal sealed class Attention(TimeProvider time)
 
         // The after steps also wait for the load, which is no news.
         var isLoading = status.Slots.Any(slot => slot.Phase == SlotPhase.Running);
-        var after = isLoading || status.After is { State: OnceState.Waiting, Reason: "" }
+        var after = isLoading || status.After is { State: BeforeAfterState.Waiting, Reason: "" }
             ? null
             : status.After;
-        var before = status.Before is { State: OnceState.Waiting, Reason: not "" } ? status.Before : null;
-        foreach (var (name, state) in OnceLines.Of(before, after))
+        var before = status.Before is { State: BeforeAfterState.Waiting, Reason: not "" }
+            ? status.Before
+            : null;
+        foreach (var (name, state) in BeforeAfterLines.Of(before, after))
             yield return (name, null, $"{name}: {state}");
     }
 }

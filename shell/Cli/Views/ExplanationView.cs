@@ -20,7 +20,7 @@ internal static class ExplanationView
         context.Out.WriteLine($"{state} since {Since(job.Since, now)}");
         context.Out.WriteLine(Figures.Clean(Completion(job.Completion)));
         context.Out.WriteLine(Budget(job.RetryBudget));
-        foreach (var (name, steps) in OnceLines.Of(job.Before, job.After))
+        foreach (var (name, steps) in BeforeAfterLines.Of(job.Before, job.After))
             context.Out.WriteLine(Figures.Clean($"{name}: {steps}"));
         Screen.Draw(Slots(job.Slots), context);
         foreach (var line in SlotLines.Shares(job.Slots.Select(slot => slot.Share)))

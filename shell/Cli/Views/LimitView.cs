@@ -8,7 +8,7 @@ using Hyperscale.Det.Shell.Node.Json;
 namespace Hyperscale.Det.Shell.Cli.Views;
 
 /// <summary>Shows a search for a limit: each job as it runs, then a table and the answer.</summary>
-internal sealed class LimitView(StepJobs jobs, CliContext context)
+internal sealed class LimitView(TrialJobs jobs, CliContext context)
 {
     public void Begin(LimitConfig config, Duration length) => context.Out.WriteLine(
         $"search: {Load(jobs.LoadOf(config.LevelMin))} to {Load(jobs.LoadOf(config.LevelMax))} on the "

@@ -37,9 +37,11 @@ internal sealed class PlainProgress(JobPlan plan, CliContext context) : IProgres
         // The end of the job is the last line of its result.
         if (!status.IsTerminal)
             Tell($"{status.Id}", Figures.WithReason(Figures.Word(status.State), status.Reason));
-        foreach (var (name, state) in OnceLines.Of(status.Before, null)) Tell($"{status.Id} {name}", state);
+        foreach (var (name, state) in BeforeAfterLines.Of(status.Before, null))
+            Tell($"{status.Id} {name}", state);
         foreach (var slot in status.Slots) ShowSlot(status, slot);
-        foreach (var (name, state) in OnceLines.Of(null, status.After)) Tell($"{status.Id} {name}", state);
+        foreach (var (name, state) in BeforeAfterLines.Of(null, status.After))
+            Tell($"{status.Id} {name}", state);
         if (status.IsTerminal) return;
         if (context.Time.GetElapsedTime(_lastNumbers) < Interval) return;
         _lastNumbers = context.Time.GetTimestamp();

@@ -28,7 +28,7 @@ internal static class ProgressSheet
         .Where(slot => slot.State is not SlotState.Completed)
         .Where(slot => slot.Reason.Length > 0)
         .Select(slot => $"{SlotLines.Place(slot)}: {slot.Reason}")
-        .Concat(OnceLines.Of(status.Before, status.After).Select(line => $"{line.Name}: {line.State}"))
+        .Concat(BeforeAfterLines.Of(status.Before, status.After).Select(line => $"{line.Name}: {line.State}"))
         .Concat(SlotLines.Shares(status.Slots.Select(slot => slot.Share)))
         .Concat(Retries(status))
         .Concat(Silences(status));

@@ -61,7 +61,7 @@ internal static class ResultView
         ];
         foreach (var text in texts.OfType<string>()) context.Out.WriteLine(Figures.Clean(text));
         FailureLines.Draw(report.Failures, context);
-        foreach (var (name, state) in OnceLines.Of(status.Before, status.After))
+        foreach (var (name, state) in BeforeAfterLines.Of(status.Before, status.After))
             context.Out.WriteLine(Figures.Clean($"{name}: {state}"));
         foreach (var slot in status.Slots)
             foreach (var line in SlotLines.Failures([slot], SlotLines.OutputLinesMax))

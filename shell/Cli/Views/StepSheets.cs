@@ -18,7 +18,8 @@ internal static class StepSheets
     /// <summary>Null for a job whose steps are all load.</summary>
     public static Sheet? Apart(ReportJson report) => Steps(
         "not load",
-        [.. (report.Apart ?? []).SelectMany(one => one.Steps.Select(step => (ApartLines.Name(one), step)))]);
+        [.. (report.Apart ?? [])
+            .SelectMany(one => one.Steps.Select(step => (NonLoadLines.Name(one), step)))]);
 
     private static Sheet? Steps(string title, List<(string Name, StepJson Step)> steps)
     {

@@ -17,7 +17,7 @@ internal static class StepTexts
         (decimal)ResultSheet.RateOf(report, JobPlan.Of(job)) * (1 - report.Totals.ErrorRate), 1);
 
     /// <summary>Why the load did not hold; empty if it did.</summary>
-    public static string Reason(StepResult result, ReportJson report, StepJobs? steps = null) =>
+    public static string Reason(TrialResult result, ReportJson report, TrialJobs? steps = null) =>
         result.Verdict switch
         {
             LoadVerdict.Held => "",
@@ -25,7 +25,7 @@ internal static class StepTexts
             LoadVerdict.Undecided when result.Crossed.Count > 0 =>
                 string.Join("; ", result.Crossed.Select(one => Unmeasured(one.Threshold))),
             LoadVerdict.Undecided =>
-                StepReport.WhyCutShort(report, steps) ?? ConclusionText.Missing(report)!,
+                TrialReport.WhyCutShort(report, steps) ?? ConclusionText.Missing(report)!,
             LoadVerdict.GeneratorLimit => Reason(result.Trouble!.Value, report),
             LoadVerdict.Failed when report.State == JobState.Completed =>
                 $"only {report.Coverage.Completed} of {report.Coverage.Slots} datacenters completed",
@@ -41,7 +41,7 @@ internal static class StepTexts
     /// <summary>Whether the fault is in the job, so that more generators would not mend it.</summary>
     public static bool IsAboutRows(LimitJobJson job) => job.Result?.Trouble == GeneratorTrouble.OutOfRows;
 
-    private static bool IsOnlyThresholds(StepResult result) =>
+    private static bool IsOnlyThresholds(TrialResult result) =>
         result.SetupErrors == 0 && result.Crossed.Any(one => one.MeasuredMillionths is not null);
 
     private static string Unmeasured(Threshold threshold) =>
@@ -61,7 +61,7 @@ internal static class StepTexts
             GeneratorTrouble.Killed =>
                 $"a guard killed workflow '{report.Killed![0].Workflow}': {report.Killed[0].Kill.Message}; "
                 + "raise its budget, or use larger workers",
-            GeneratorTrouble.OutOfRows => $"{StepReport.RowsError(report)}; add rows",
+            GeneratorTrouble.OutOfRows => $"{TrialReport.RowsError(report)}; add rows",
             GeneratorTrouble.Dropped => $"{Figures.Count(totals.Dropped)} requests were due and "
                 + (limit is null ? "not sent in time; add workers" : $"{limit}; {AdviceOn(limit)}"),
             GeneratorTrouble.Late => "they were short of CPU, and late by "
@@ -75,7 +75,7 @@ internal static class StepTexts
         : limit.EndsWith("were busy", StringComparison.Ordinal) ? "raise maxVus"
         : "add workers";
 
-    private static string Crossed(StepResult result, ReportJson report)
+    private static string Crossed(TrialResult result, ReportJson report)
     {
         var crossed = string.Join(
             ", ",
@@ -83,8 +83,8 @@ internal static class StepTexts
                 .Select(one => $"{one.Described()} (measured {Figures.Exact(Short(one.Value))})"));
         if (IsOnlyThresholds(result)) return crossed;
         if (result.SetupErrors == 0)
-            return $"failed too many iterations: {StepReport.FailedRuns(report)!.Text}";
-        var kinds = StepReport.SetupsOf(report).SelectMany(setup => setup.ErrorKinds)
+            return $"failed too many iterations: {TrialReport.FailedRuns(report)!.Text}";
+        var kinds = TrialReport.SetupsOf(report).SelectMany(setup => setup.ErrorKinds)
             .Select(error => error.Kind);
         return $"failed the setup of users ({Figures.Counted(result.SetupErrors, "error")}: "
             + $"{string.Join(", ", kinds.Distinct())}), so not all of them made load"

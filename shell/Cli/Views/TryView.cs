@@ -42,7 +42,7 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
     }
 
     /// <summary>False if a step has failed.</summary>
-    public bool End(RunStats stats)
+    public bool End(AttemptStats stats)
     {
         PrintSteps(_last);
         var unsent = stats.ErrorKinds.Where(kind => !_hasFailed && IsUnsent(kind.Kind)).ToList();
@@ -89,7 +89,7 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
 
             var start = tried.Requests > 1 ? $"{Figures.Count(tried.Requests)} requests, the last: " : "";
             var request = seen.Method == "" ? "" : $"{seen.Method} {Figures.Clipped(seen.Url, UrlLengthMax)}";
-            var what = string.Join(", ", new[] { request, AnswerOf(seen) }.Where(part => part != ""));
+            var what = string.Join(", ", new[] { request, ResponseOf(seen) }.Where(part => part != ""));
             var word = tried.SoftFailures.Count == 0 ? "ok" : "failed a soft check";
             Line($"{NameOf(step)} {word}: {start}{what}".TrimEnd(':', ' '));
             foreach (var rule in tried.SoftFailures) Line($"  {rule.Name}: {Words(rule)}");
@@ -99,7 +99,7 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
     private void ShowDetails(SeenRequest seen)
     {
         ShowRequest(seen);
-        ShowAnswer(seen);
+        ShowResponse(seen);
         if (seen.Phases.Count > 0) Line($"  time: {string.Join(", ", seen.Phases.Select(Words))}");
         foreach (var rule in seen.Rules) Line($"  {rule.Name}: {Words(rule)}");
         if (seen.Error is not null) ShowError(seen);
@@ -163,15 +163,15 @@ internal sealed class TryView(WorkflowSpec workflow, string folder, bool isVerbo
         foreach (var message in seen.Messages) Body("  > message: ", message, message.Length);
     }
 
-    private static string AnswerOf(SeenRequest seen) => seen.Latency is not { } latency
+    private static string ResponseOf(SeenRequest seen) => seen.Latency is not { } latency
         ? ""
         : (seen.Status is { } status ? $"status {status}" : seen.BodyBytes > 0 ? "message" : "done")
             + $" after {Figures.Milliseconds(latency.Nanoseconds / 1_000_000m)} ms";
 
-    private void ShowAnswer(SeenRequest seen)
+    private void ShowResponse(SeenRequest seen)
     {
         if (seen.Latency is null) return;
-        Line($"  < {AnswerOf(seen)}");
+        Line($"  < {ResponseOf(seen)}");
         foreach (var header in seen.Headers) Line($"  < {header}");
         if (seen.Body != "" && seen.Status is not null) Line("  <");
         if (seen.Body.Contains('\0', StringComparison.Ordinal))

@@ -54,7 +54,7 @@ internal sealed class AcceptedPeers(TransportContext context, IReadOnlyDictionar
         var known = dialed.GetValueOrDefault(peer);
         var queue = known is null ? new SendQueue(options.QueueMessagesMax, options.QueueBytesMax) : null;
         var session = new PeerSession(connection, frames, hello, context);
-        var entry = new Entry(queue, new WayBack(session), ending);
+        var entry = new Entry(queue, new InboundConnection(session), ending);
         if (queue is not null) entry.Way.TryUse(queue);
         var (older, hasMissed) = Enter(peer, entry);
         try
@@ -120,7 +120,7 @@ internal sealed class AcceptedPeers(TransportContext context, IReadOnlyDictionar
         entry.Queue?.Close();
     }
 
-    private sealed record Entry(SendQueue? Queue, WayBack Way, CancellationTokenSource Ending)
+    private sealed record Entry(SendQueue? Queue, InboundConnection Way, CancellationTokenSource Ending)
     {
         public void Close()
         {

@@ -26,7 +26,7 @@ internal sealed class DialedPeer
     private long? _outageStarted;
     private PeerAddress _address;
     private bool _isRedialDue;
-    private WayBack? _offered;
+    private InboundConnection? _offered;
     private CancellationTokenSource? _connecting;
 
     public DialedPeer(
@@ -60,7 +60,7 @@ internal sealed class DialedPeer
     }
 
     /// <summary>The peer has just connected here.</summary>
-    public void Offer(WayBack way)
+    public void Offer(InboundConnection way)
     {
         lock (_gate)
         {
@@ -107,7 +107,7 @@ internal sealed class DialedPeer
     /// <summary>Sends over the connection that the peer opened, to its end; false if there is none.</summary>
     private async Task<bool> TryOfferedAsync()
     {
-        WayBack? way;
+        InboundConnection? way;
         lock (_gate) (way, _offered) = (_offered, null);
         if (way is null || !way.TryUse(_queue)) return false;
         _outageStarted = null;

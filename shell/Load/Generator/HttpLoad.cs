@@ -29,13 +29,13 @@ internal sealed class HttpLoad : IDisposable
 
     /// <exception cref="InvalidDataException">A file did not come, or is not what the job says.</exception>
     private HttpLoad(
-        HttpOrder order, ScenarioSpec scenario, HttpProxy? proxy, ILoadHost host, Action<SeenRequest>? onEach,
-        StandIn? standIn)
+        HttpLoadConfig config, ScenarioSpec scenario, HttpProxy? proxy, ILoadHost host,
+        Action<SeenRequest>? onEach, StandIn? standIn)
     {
-        var files = new WorkloadFiles(host, order.FilesDirectory);
+        var files = new WorkloadFiles(host, config.FilesDirectory);
         _host = host;
         _load = new SharedLoad(
-            order.ToLoad(scenario) with { IsOnce = onEach is not null },
+            config.ToLoad(scenario) with { IsOnce = onEach is not null },
             table => DataTable.Read(table.Data.File, files.Read(table.Data.File)).RowsFor(table),
             () => new AtomicCount());
         var tls = standIn?.Tls ?? (scenario.Tls is null
@@ -43,12 +43,12 @@ internal sealed class HttpLoad : IDisposable
             : new TlsSettings(scenario.Tls, files.PathOf).Load());
         _origins = new Origins(
             host, tls, () => Array.ForEach(_loops ?? [], loop => loop.Queue.Wake()), standIn?.LookUp,
-            AllowedFor(order), proxy, firstTurn: _load.Order.Place.NumberOf(_load.Order.Place.Part));
+            AllowedFor(config), proxy, firstTurn: _load.Config.Place.NumberOf(_load.Config.Place.Part));
         _shown = new ShownRequests(scenario, onEach);
 
-        var loops = host.LoopsFor(_load.Order.LoopsWanted);
+        var loops = host.LoopsFor(_load.Config.LoopsWanted);
         _loops = [.. Enumerable.Range(0, loops).Select(index =>
-            new LoadLoop(_origins, _load, index, loops, StepRequests.Of(_load.Order, files.Read), _shown))];
+            new LoadLoop(_origins, _load, index, loops, StepRequests.Of(_load.Config, files.Read), _shown))];
         _threads = Array.ConvertAll(_loops, loop => new LoopThread(loop));
     }
 
@@ -59,7 +59,7 @@ internal sealed class HttpLoad : IDisposable
 
     /// <param name="onEach">Makes it one run of one user, and gets each of its requests.</param>
     public static bool TryCreate(
-        HttpOrder order,
+        HttpLoadConfig config,
         ILoadHost host,
         [NotNullWhen(true)] out HttpLoad? load,
         [NotNullWhen(false)] out string? fault,
@@ -67,14 +67,14 @@ internal sealed class HttpLoad : IDisposable
         StandIn? standIn = null)
     {
         load = null;
-        var scenario = standIn?.Scenario ?? order.ToScenario();
+        var scenario = standIn?.Scenario ?? config.ToScenario();
         var proxy = ProxyReader.Of(scenario, out fault);
-        if (order.Workflow is { Scenario: null, Http: { } plain }) fault = PlainRequest.FaultOf(plain);
+        if (config.Workflow is { Scenario: null, Http: { } plain }) fault = PlainRequest.FaultOf(plain);
         if (fault is not null) return false;
 
         try
         {
-            load = new HttpLoad(order, scenario, proxy, host, onEach, standIn);
+            load = new HttpLoad(config, scenario, proxy, host, onEach, standIn);
             return true;
         }
         catch (Exception e) when (e is InvalidDataException or CryptographicException)
@@ -120,7 +120,7 @@ internal sealed class HttpLoad : IDisposable
     }
 
     // The worker has read the same entries.
-    private static AllowedTargets? AllowedFor(HttpOrder order) => order.AllowedTargets is { } entries
+    private static AllowedTargets? AllowedFor(HttpLoadConfig config) => config.AllowedTargets is { } entries
         ? AllowedTargets.TryParse(entries, out var wrong) ?? throw new InvalidDataException(wrong)
         : null;
 }

@@ -13,19 +13,19 @@ public static class HttpLoadCommand
     {
         Os.Process.DieWithParent();
         using var control = new WorkloadControl();
-        var order = control.ReadOrder(WorkloadJson.Default.HttpOrder);
+        var config = control.ReadOrder(WorkloadJson.Default.HttpLoadConfig);
         using var stopping = new CancellationTokenSource();
         var hold = new RampHold();
         control.Listen(command => Obey(command, stopping, hold));
-        var once = OnceRun.Of(order);
+        var once = BeforeAfterIteration.Of(config);
         Action<SeenRequest>? onEach = once is null ? null : once.Take;
-        if (!HttpLoad.TryCreate(order, new SystemHost(), out var load, out var fault, onEach))
+        if (!HttpLoad.TryCreate(config, new SystemHost(), out var load, out var fault, onEach))
         {
             control.Report(new WorkloadReport(null, null, fault));
             return 1;
         }
 
-        await WarmUp.RunAsync(order);
+        await WarmUp.RunAsync(config);
         using (load)
         {
             var reports = new LoadReports(load, once, control.Report);

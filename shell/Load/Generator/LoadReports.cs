@@ -6,7 +6,7 @@ using Hyperscale.Det.Shell.Platform;
 namespace Hyperscale.Det.Shell.Load.Generator;
 
 /// <summary>Runs a load, and reports its numbers while it runs.</summary>
-internal sealed class LoadReports(HttpLoad load, OnceRun? once, Action<WorkloadReport> report)
+internal sealed class LoadReports(HttpLoad load, BeforeAfterIteration? once, Action<WorkloadReport> report)
 {
     // What a shell reports of a process that SIGTERM ended.
     private const int Terminated = 143;

@@ -8,29 +8,29 @@ namespace Hyperscale.Det.Shell.Load.Generator;
 /// <summary>One user goes once through the steps of a workflow, in the caller's process.</summary>
 public sealed class SingleIteration : IDisposable
 {
-    private readonly HttpOrder _order;
+    private readonly HttpLoadConfig _config;
     private readonly HttpLoad _load;
 
-    private SingleIteration(HttpOrder order, HttpLoad load) => (_order, _load) = (order, load);
+    private SingleIteration(HttpLoadConfig config, HttpLoad load) => (_config, _load) = (config, load);
 
     /// <param name="onEach">Gets each request with its response.</param>
     public static bool TryCreate(
-        HttpOrder order,
+        HttpLoadConfig config,
         Action<SeenRequest> onEach,
         [NotNullWhen(true)] out SingleIteration? iteration,
         [NotNullWhen(false)] out string? fault)
     {
         iteration = null;
-        if (!HttpLoad.TryCreate(order, new SystemHost(), out var load, out fault, onEach)) return false;
-        iteration = new SingleIteration(order, load);
+        if (!HttpLoad.TryCreate(config, new SystemHost(), out var load, out fault, onEach)) return false;
+        iteration = new SingleIteration(config, load);
         return true;
     }
 
     /// <summary>Loads the code that the steps need, so that their times do not include that.</summary>
     public Task WarmUpAsync() =>
-        WarmUp.RunAsync(_order with { Workflow = _order.Workflow with { IsOnce = true } });
+        WarmUp.RunAsync(_config with { Workflow = _config.Workflow with { IsOnce = true } });
 
-    public async Task<RunStats> RunAsync(CancellationToken stopping)
+    public async Task<AttemptStats> RunAsync(CancellationToken stopping)
     {
         await _load.RunAsync(stopping);
         return _load.Snapshot().Stats;

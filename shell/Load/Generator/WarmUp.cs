@@ -23,7 +23,7 @@ internal static class WarmUp
 
     /// <param name="job">An order that <see cref="HttpLoad"/> has accepted.</param>
     /// <param name="onReport">Gets the numbers of the warm-up's loads.</param>
-    public static async Task RunAsync(HttpOrder job, Action<WorkloadReport>? onReport = null)
+    public static async Task RunAsync(HttpLoadConfig job, Action<WorkloadReport>? onReport = null)
     {
         using var listener = new OwnListener(isGuarded: job.AllowedTargets is not null);
         var passes = job.Workflow.Scenario is null
@@ -31,10 +31,10 @@ internal static class WarmUp
             : OfSteps(job.Workflow, job.ToScenario(), listener);
         foreach (var (pass, standIn) in passes)
         {
-            var order = job with { Workflow = pass, Datacenter = 0 };
-            var once = pass.IsOnce && standIn.Scenario is { } steps ? new OnceRun(steps) : null;
+            var config = job with { Workflow = pass, Datacenter = 0 };
+            var once = pass.IsOnce && standIn.Scenario is { } steps ? new BeforeAfterIteration(steps) : null;
             Action<SeenRequest>? onEach = pass.IsOnce ? seen => once?.Take(seen) : null;
-            if (!HttpLoad.TryCreate(order, listener.Host, out var load, out var fault, onEach, standIn))
+            if (!HttpLoad.TryCreate(config, listener.Host, out var load, out var fault, onEach, standIn))
                 throw new InvalidOperationException(fault);
             using (load)
             {
@@ -51,7 +51,7 @@ internal static class WarmUp
         var server = OwnSteps.ServerLike(job.Http!.Url);
         // The bytes of the job's request are made once, before the clock starts.
         var http = new HttpSpec(
-            job.Http.Method, server + OwnAnswer.Plain, [], null, job.Http.Expect is [] ? [] : [200], Limit);
+            job.Http.Method, server + OwnResponse.Plain, [], null, job.Http.Expect is [] ? [] : [200], Limit);
         return PassesOf(job with { Http = http }, null, OwnSteps.IsTls(server), listener);
     }
 
@@ -59,17 +59,17 @@ internal static class WarmUp
     {
         var steps = new OwnSteps(scenario, Limit);
         var passes = PassesOf(job, steps.All(), steps.MayUseTls, listener);
-        var (order, standIn) = passes[0];
+        var (config, standIn) = passes[0];
         // The server may choose the older version.
         if (scenario.Version == HttpVersion.Auto && steps.MayUseTls)
         {
             var older = steps.All() with { Version = HttpVersion.Http11 };
-            passes.Add(new(order, standIn with { Scenario = older }));
+            passes.Add(new(config, standIn with { Scenario = older }));
         }
 
         // Between the requests of a single user, nobody waits for the compiler.
         if (!job.IsOnce && steps.HasDecisions)
-            passes.Add(new(order with { Iterations = 1 }, standIn with { Scenario = steps.Failing() }));
+            passes.Add(new(config with { Iterations = 1 }, standIn with { Scenario = steps.Failing() }));
         return passes;
     }
 
@@ -77,12 +77,12 @@ internal static class WarmUp
         WorkflowSpec job, ScenarioSpec? steps, bool isTls, OwnListener listener)
     {
         var tls = isTls ? OwnTls.Trusting(steps?.Tls?.IsUnchecked == true) : TlsSettings.Default;
-        var (order, standIn) = (Counted(job), new StandIn(steps, tls, listener.LookUp));
-        List<Pass> passes = [new(order, standIn)];
+        var (config, standIn) = (Counted(job), new StandIn(steps, tls, listener.LookUp));
+        List<Pass> passes = [new(config, standIn)];
         if (!job.IsOnce) passes.Add(new(Timed(job), standIn));
         if (!isTls || steps?.Tls is not null) return passes;
         // It refuses our certificate, after the first search among the system's roots.
-        passes.Add(new(order with { Iterations = 1 }, standIn with { Tls = TlsSettings.Default.Load() }));
+        passes.Add(new(config with { Iterations = 1 }, standIn with { Tls = TlsSettings.Default.Load() }));
         return passes;
     }
 

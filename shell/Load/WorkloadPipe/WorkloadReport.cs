@@ -64,7 +64,7 @@ internal sealed record WorkloadReport(WorkloadNumbers? Numbers, int? ExitCode, s
 /// <summary>What a workload has measured.</summary>
 /// <param name="Stats">Cumulative.</param>
 /// <param name="Recent">Latencies since the last time.</param>
-internal sealed record MeasuredLoad(RunStats Stats, LatencyDigest Recent);
+internal sealed record MeasuredLoad(AttemptStats Stats, LatencyDigest Recent);
 
 /// <summary><see cref="MeasuredLoad"/> as JSON.</summary>
 /// <param name="Stats">As nodes send it, because it is large.</param>
@@ -73,7 +73,7 @@ internal sealed record WorkloadNumbers(byte[] Stats, DigestNumbers Recent)
     public static WorkloadNumbers Of(MeasuredLoad load)
     {
         var writer = new FieldWriter();
-        RunStats.Write(writer, load.Stats);
+        AttemptStats.Write(writer, load.Stats);
         return new WorkloadNumbers(writer.ToArray(), DigestNumbers.Of(load.Recent));
     }
 
@@ -81,7 +81,7 @@ internal sealed record WorkloadNumbers(byte[] Stats, DigestNumbers Recent)
     {
         load = null;
         var reader = new FieldReader(Stats);
-        var stats = RunStats.Read(ref reader);
+        var stats = AttemptStats.Read(ref reader);
         error = reader.Fault ?? "";
         if (stats is null) return false;
         if (!Recent.TryRead(out var recent) || recent.Count > stats.Timed)
@@ -115,7 +115,7 @@ internal sealed record DigestNumbers(long Min, long Max, IReadOnlyList<long> Cen
 }
 
 /// <summary>What an exec workload's process is told to run.</summary>
-internal sealed record CommandOrder(IReadOnlyList<string> Command, IReadOnlyList<string> Environment)
+internal sealed record CommandConfig(IReadOnlyList<string> Command, IReadOnlyList<string> Environment)
 {
     /// <summary>Where the command runs; null for the worker's directory.</summary>
     public string? Directory { get; init; }
@@ -124,12 +124,12 @@ internal sealed record CommandOrder(IReadOnlyList<string> Command, IReadOnlyList
     public ProcessUser? User { get; init; }
 
     /// <summary>Null if it measures nothing.</summary>
-    public ResultsOrder? Results { get; init; }
+    public ResultsConfig? Results { get; init; }
 }
 
 /// <summary>Where the results of a command come from: a load tool, or a file that the command
 /// writes.</summary>
-internal sealed record ResultsOrder(ToolRun? Tool, string? File, long DurationNanoseconds);
+internal sealed record ResultsConfig(ToolConfig? Tool, string? File, long DurationNanoseconds);
 
 // Generated code, so that the start of a workload pays for no reflection; defaults are kept strict, so that
 // a member that is missing is an error and not a zero.
@@ -139,6 +139,6 @@ internal sealed record ResultsOrder(ToolRun? Tool, string? File, long DurationNa
     DefaultIgnoreCondition = JsonIgnoreCondition.Never,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow)]
 [JsonSerializable(typeof(WorkloadReport))]
-[JsonSerializable(typeof(HttpOrder))]
-[JsonSerializable(typeof(CommandOrder))]
+[JsonSerializable(typeof(HttpLoadConfig))]
+[JsonSerializable(typeof(CommandConfig))]
 internal sealed partial class WorkloadJson : JsonSerializerContext;

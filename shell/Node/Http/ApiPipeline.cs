@@ -146,13 +146,13 @@ internal sealed class ApiPipeline(
         if (node is IGateApi && accepted.Contains("text/html", StringComparison.OrdinalIgnoreCase))
         {
             context.Response.Headers.ContentSecurityPolicy = $"{Page.Policy}; frame-ancestors 'none'";
-            return TextAnswer.WriteAsync(context, Page.Text, "text/html; charset=utf-8");
+            return TextResponse.WriteAsync(context, Page.Text, "text/html; charset=utf-8");
         }
 
         var text = new StringBuilder("Hyperscale.Det: HTTP API of ");
         text.Append($"{node.Id} in cluster {node.Topology.ClusterId}\n\n");
         foreach (var route in routes) text.Append($"{route.Method,-6} {route.Pattern,-24} {route.Summary}\n");
         text.Append("\nErrors are application/problem+json (RFC 9457).\n");
-        return TextAnswer.WriteAsync(context, text.ToString());
+        return TextResponse.WriteAsync(context, text.ToString());
     }
 }

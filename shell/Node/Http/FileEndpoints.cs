@@ -84,7 +84,7 @@ internal sealed class FileEndpoints(GateCalls gate)
         if (answer is not ClientResponse.FileHeld held)
             return Problems.WriteAsync(context, answer, Problems.Unanswered);
         return held.IsKept
-            ? ShortAnswer.WriteAsync(context, new FileJson(sha256, held.Bytes), ApiJson.Compact.FileJson)
+            ? ShortResponse.WriteAsync(context, new FileJson(sha256, held.Bytes), ApiJson.Compact.FileJson)
             : Problems.WriteAsync(context, Problems.FileNotFound(sha256));
     }
 

@@ -21,7 +21,7 @@ internal sealed class JobEndpoints(
     private const int LimitDefault = 50;
     private const int LimitMax = 1000;
 
-    private readonly JsonAnswer _json = new(options.ReadWithin);
+    private readonly JsonResponse _json = new(options.ReadWithin);
     private readonly TokenQuotas _quotas = new(gate, options.Time);
     private readonly RequestBody _body = new(options.BodyBytesMax, options.BodyBytesTotalMax);
 
@@ -103,7 +103,7 @@ internal sealed class JobEndpoints(
         var (faults, notes) = (new List<JobFault>(), new List<JobNote>());
         var (files, urls) = (new List<JobFileUse>(), new List<JobUrlUse>());
         var spec = JobSpecReader.Read(
-            body, target.Count == 0 ? null : target[0], faults, notes, files, urls, new AnswerQueries());
+            body, target.Count == 0 ? null : target[0], faults, notes, files, urls, new ResponseQueries());
         if (options.AllowedTargets is { } allowed) faults.AddRange(JobUrlUse.Forbidden(urls, allowed));
         if (spec is not null) faults.AddRange(JobFileUse.Unlisted(files, spec));
         if (spec is null || faults.Count > 0)
@@ -130,7 +130,7 @@ internal sealed class JobEndpoints(
             var accepted = JobJson.Accepted(taken, spec, [.. notes, .. told]);
             context.Response.Headers.Location = accepted.Status;
             context.Response.StatusCode = StatusCodes.Status202Accepted;
-            await ShortAnswer.WriteAsync(context, accepted, ApiJson.Compact.AcceptedJson);
+            await ShortResponse.WriteAsync(context, accepted, ApiJson.Compact.AcceptedJson);
             return;
         }
 

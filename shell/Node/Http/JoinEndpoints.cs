@@ -50,7 +50,7 @@ internal sealed class JoinEndpoints(WorkerAdmission admission, ILogger logger)
     };
 
     private Task OfferAsync(HttpContext context) =>
-        ShortAnswer.WriteAsync(context, admission.Offer(), JoinJson.Default.JoinOffer);
+        ShortResponse.WriteAsync(context, admission.Offer(), JoinJson.Default.JoinOffer);
 
     private async Task JoinAsync(HttpContext context)
     {
@@ -94,7 +94,7 @@ internal sealed class JoinEndpoints(WorkerAdmission admission, ILogger logger)
         {
             case Admitted.Granted granted:
                 RequestAccess.Tell(context, granted.Id.Name);
-                return ShortAnswer.WriteAsync(context, granted.Grant, JoinJson.Default.JoinGrant);
+                return ShortResponse.WriteAsync(context, granted.Grant, JoinJson.Default.JoinGrant);
             case Admitted.Refused refused:
                 return RefuseAsync(context, refused.Reason);
             case Admitted.Malformed malformed:

@@ -13,7 +13,7 @@ namespace Hyperscale.Det.Shell.Node.Http;
 /// <summary>The routes for operators.</summary>
 internal sealed class OperatorEndpoints(IGateApi gate, GateCalls calls, ApiOptions options)
 {
-    private readonly JsonAnswer _json = new(options.ReadWithin);
+    private readonly JsonResponse _json = new(options.ReadWithin);
 
     public IReadOnlyList<ApiRoute> Routes =>
     [

@@ -14,7 +14,7 @@ internal sealed class ProbeEndpoints(INodeApi node, ApiMetrics metrics)
         new("GET", "/metrics", "metrics for Prometheus", [], MetricsAsync),
     ];
 
-    private Task LivezAsync(HttpContext context) => TextAnswer.WriteAsync(context, "alive\n");
+    private Task LivezAsync(HttpContext context) => TextResponse.WriteAsync(context, "alive\n");
 
     private Task ReadyzAsync(HttpContext context) => node.WhyNotServing is { } reason
         ? Problems.WriteAsync(
@@ -23,10 +23,10 @@ internal sealed class ProbeEndpoints(INodeApi node, ApiMetrics metrics)
                 ? Problems.NotReady(reason)
                 : Problems.NotReady(reason) with { Title = "This node is not ready" },
             RetryAfter.Soon)
-        : TextAnswer.WriteAsync(
+        : TextResponse.WriteAsync(
             context,
             node.DiskShortage is { } full ? $"ready, but {full}. Free some space on it\n" : "ready\n");
 
     private Task MetricsAsync(HttpContext context) =>
-        TextAnswer.WriteAsync(context, metrics.Write(), "text/plain; version=0.0.4; charset=utf-8");
+        TextResponse.WriteAsync(context, metrics.Write(), "text/plain; version=0.0.4; charset=utf-8");
 }

@@ -174,7 +174,7 @@ internal static class Problems
         context.Response.StatusCode = problem.Status;
         context.Response.ContentType = ProblemJson.ContentType;
         if (retryAfter is { } wait) context.Response.Headers.RetryAfter = WholeSeconds(wait);
-        return ShortAnswer.WriteAsync(context, problem, ApiJson.Compact.ProblemJson);
+        return ShortResponse.WriteAsync(context, problem, ApiJson.Compact.ProblemJson);
     }
 
     /// <summary>Writes an answer of the gate that is not what was asked for.</summary>

@@ -30,11 +30,11 @@ public sealed record ExplanationJson(
 {
     /// <summary>Its steps before the load; absent if it has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public OnceJson? Before { get; init; }
+    public BeforeAfterJson? Before { get; init; }
 
     /// <summary>Its steps after the load; absent if it has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public OnceJson? After { get; init; }
+    public BeforeAfterJson? After { get; init; }
 
     public static ExplanationJson Of(JobExplanation explanation)
     {
@@ -52,8 +52,8 @@ public sealed record ExplanationJson(
             explanation.Routing,
             status.Slo)
         {
-            Before = OnceJson.Of(status.Before),
-            After = OnceJson.Of(status.After),
+            Before = BeforeAfterJson.Of(status.Before),
+            After = BeforeAfterJson.Of(status.After),
         };
     }
 }

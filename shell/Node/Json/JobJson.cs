@@ -75,8 +75,8 @@ public static class JobJson
         Owner = status.Owner,
         IsMasked = status.IsMasked,
         IsHeld = status.IsHeld,
-        Before = OnceJson.Of(status.Before),
-        After = OnceJson.Of(status.After),
+        Before = BeforeAfterJson.Of(status.Before),
+        After = BeforeAfterJson.Of(status.After),
         Failures = hasDetails && report is null ? FailureJson.Of(WorkflowFailure.In(status)) : null,
     };
 
@@ -106,7 +106,7 @@ public static class JobJson
     {
         var progress = slot.Workflows.FirstOrDefault(p => p.Workflow == index);
         var result = slot.Outcome?.Workflows.FirstOrDefault(r => r.Workflow == index);
-        var stats = result?.Stats ?? progress?.Stats ?? RunStats.None;
+        var stats = result?.Stats ?? progress?.Stats ?? AttemptStats.None;
         var isUnknown = slot.IsUnheard || (result?.Outcome.State == AttemptState.Lost && stats.Requests == 0);
         return new WorkflowJson(
             spec.Name,

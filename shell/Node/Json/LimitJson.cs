@@ -42,5 +42,5 @@ public sealed record LimitJobJson(
     NumbersJson Numbers)
 {
     /// <summary>What the verdict rests on. It is not in the JSON.</summary>
-    internal StepResult? Result { get; init; }
+    internal TrialResult? Result { get; init; }
 }

@@ -48,11 +48,11 @@ public sealed record StatusJson(
 
     /// <summary>Its steps before the load; absent if it has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public OnceJson? Before { get; init; }
+    public BeforeAfterJson? Before { get; init; }
 
     /// <summary>Its steps after the load; absent if it has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public OnceJson? After { get; init; }
+    public BeforeAfterJson? After { get; init; }
 
     /// <summary>The first failures of a job that has no report yet; absent when there are none, and in
     /// events.</summary>

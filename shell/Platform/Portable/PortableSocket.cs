@@ -8,7 +8,7 @@ namespace Hyperscale.Det.Shell.Platform.Portable;
 /// </summary>
 /// <remarks>It is readable once a read into a buffer of its own has ended, and writable while no connect or
 /// write is under way. One thread uses it. .NET's threads only note that a call has ended, and when: so a
-/// busy loop adds nothing to the time of an answer.</remarks>
+/// busy loop adds nothing to the time of a response.</remarks>
 internal sealed class PortableSocket : Watchable
 {
     private const int InboxBytes = 4 * 1024;
@@ -107,7 +107,7 @@ internal sealed class PortableSocket : Watchable
     {
         if (_isWriting) return SocketResults.WouldWait;
         var sent = _socket.Send(bytes, SocketFlags.None, out var error);
-        // The answer gets its time only if a read waits for it, and the loop's next look can be late.
+        // The response gets its time only if a read waits for it, and the loop's next look can be late.
         if (TryBeginRead() && !_isReading) TellQueue();
         // macOS says so when it is short of memory for a moment.
         if (error == SocketError.NoBufferSpaceAvailable) return SocketResults.WouldWait;

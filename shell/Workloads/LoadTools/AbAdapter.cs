@@ -15,16 +15,16 @@ internal sealed class AbAdapter : ToolAdapter
 
     public override bool UsesOutput => true;
 
-    public override IEnumerable<string> Arguments(ToolRun run) =>
+    public override IEnumerable<string> Arguments(ToolConfig run) =>
     [
         // One lost connection does not end the run (-r).
-        "-q", "-r", "-c", ToolRun.Text(run.Vus!.Value), "-t", run.Duration,
-        "-n", ToolRun.Text(Math.Min(RequestsMax, run.Seconds * RequestsPerSecondMax)),
+        "-q", "-r", "-c", ToolConfig.Text(run.Vus!.Value), "-t", run.Duration,
+        "-n", ToolConfig.Text(Math.Min(RequestsMax, run.Seconds * RequestsPerSecondMax)),
         "-e", run.Paths.Results,
         .. run.Spec.Arguments, WithPath(run.Spec.Url!),
     ];
 
-    public override ResultReader NewReader(ToolRun run) => new AbReader(run.TimeoutMilliseconds(30, "-s"));
+    public override ResultReader NewReader(ToolConfig run) => new AbReader(run.TimeoutMilliseconds(30, "-s"));
 
     // ab refuses a URL that ends with its host.
     private static string WithPath(string url) =>

@@ -11,7 +11,7 @@ internal sealed class ArtilleryAdapter : ToolAdapter
 {
     public override string Install => "npm install --global artillery";
 
-    public override IEnumerable<string> Arguments(ToolRun run) =>
+    public override IEnumerable<string> Arguments(ToolConfig run) =>
     [
         "run", "--output", run.Paths.Results,
         .. run.Rate is { } rate ? ["--overrides", Phase(run, rate)] : (string[])[],
@@ -19,12 +19,12 @@ internal sealed class ArtilleryAdapter : ToolAdapter
         .. run.Spec.Arguments, run.Spec.Script!,
     ];
 
-    public override IEnumerable<string> Environment(ToolRun run) => ["ARTILLERY_DISABLE_TELEMETRY=true"];
+    public override IEnumerable<string> Environment(ToolConfig run) => ["ARTILLERY_DISABLE_TELEMETRY=true"];
 
-    public override ResultReader NewReader(ToolRun run) => new ArtilleryReader();
+    public override ResultReader NewReader(ToolConfig run) => new ArtilleryReader();
 
     // A number of users, because it takes no rate with decimals.
-    private static string Phase(ToolRun run, decimal rate)
+    private static string Phase(ToolConfig run, decimal rate)
     {
         var buffer = new ArrayBufferWriter<byte>();
         using (var writer = new Utf8JsonWriter(buffer))

@@ -13,26 +13,26 @@ internal sealed class AutocannonAdapter : ToolAdapter
 
     public override bool SkipsLateRequests => true;
 
-    public override IEnumerable<string> Arguments(ToolRun run) =>
+    public override IEnumerable<string> Arguments(ToolConfig run) =>
     [
         "--json", "--no-progress", .. Unless(run, "-d", "--duration", run.Duration),
-        .. Unless(run, "-c", "--connections", ToolRun.Text(run.Vus ?? run.Connections)),
+        .. Unless(run, "-c", "--connections", ToolConfig.Text(run.Vus ?? run.Connections)),
         .. run.Rate is { } rate
             // Without the flag, it adds latencies that no request had.
-            ? [.. Unless(run, "-R", "--overallRate", ToolRun.Text(rate)), "--ignoreCoordinatedOmission"]
+            ? [.. Unless(run, "-R", "--overallRate", ToolConfig.Text(rate)), "--ignoreCoordinatedOmission"]
             : (string[])[],
         .. run.Spec.Arguments, run.Spec.Url!,
     ];
 
-    public override ResultReader NewReader(ToolRun run) => new AutocannonReader(run);
+    public override ResultReader NewReader(ToolConfig run) => new AutocannonReader(run);
 
     // It takes an option that is given twice as a list, and then makes no load.
-    private static string[] Unless(ToolRun run, string letter, string name, string value) =>
+    private static string[] Unless(ToolConfig run, string letter, string name, string value) =>
         run.Spec.Option(letter, name) is null ? [name, value] : [];
 }
 
 /// <param name="run">Null for the file of a command.</param>
-internal sealed class AutocannonReader(ToolRun? run) : JsonDocumentReader
+internal sealed class AutocannonReader(ToolConfig? run) : JsonDocumentReader
 {
     private static readonly (string Name, double Percent)[] Percentiles =
     [

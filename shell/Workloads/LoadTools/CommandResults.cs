@@ -12,14 +12,15 @@ internal abstract class CommandResults : IDisposable
     /// <summary>Null unless the command is a load tool.</summary>
     public virtual ToolOutput? Tool => null;
 
-    public static CommandResults Of(CommandOrder order, Action<WorkloadReport> report) => order.Results switch
-    {
-        null => new None(),
-        { Tool: { } run } => new OfTool(run, report),
-        { File: { } file } results =>
-            new OfFile(file, results.DurationNanoseconds, order.Directory is not null),
-        _ => throw new UnreachableException("results of nothing"),
-    };
+    public static CommandResults Of(CommandConfig config, Action<WorkloadReport> report) =>
+        config.Results switch
+        {
+            null => new None(),
+            { Tool: { } run } => new OfTool(run, report),
+            { File: { } file } results =>
+                new OfFile(file, results.DurationNanoseconds, config.Directory is not null),
+            _ => throw new UnreachableException("results of nothing"),
+        };
 
     public virtual void Begin(StartedCommand command)
     {
@@ -45,7 +46,7 @@ internal abstract class CommandResults : IDisposable
         public override WorkloadReport End(int exitCode) => new(null, exitCode, null);
     }
 
-    private sealed class OfTool(ToolRun run, Action<WorkloadReport> report) : CommandResults
+    private sealed class OfTool(ToolConfig run, Action<WorkloadReport> report) : CommandResults
     {
         private readonly ResultPipe _pipe = new(run, report);
         private volatile bool _isInterrupted;

@@ -23,23 +23,24 @@ internal sealed class HeyAdapter : ToolAdapter
 
     public override bool SkipsLateRequests => true;
 
-    public override IEnumerable<string> Arguments(ToolRun run) =>
+    public override IEnumerable<string> Arguments(ToolConfig run) =>
     [
         "-z", $"{run.Duration}s", "-o", Template,
         .. run.Rate is { } rate
             // Its rate is for each user.
-            ? ["-c", ToolRun.Text(run.Connections), "-q", Each(run, rate)]
-            : (string[])["-c", ToolRun.Text(run.Vus!.Value)],
+            ? ["-c", ToolConfig.Text(run.Connections), "-q", Each(run, rate)]
+            : (string[])["-c", ToolConfig.Text(run.Vus!.Value)],
         .. run.Spec.Arguments, run.Spec.Url!,
     ];
 
-    public override IEnumerable<string> Notes(ToolRun run) => run.Spec.Option("-n") is null
+    public override IEnumerable<string> Notes(ToolConfig run) => run.Spec.Option("-n") is null
         ? []
         : ["the argument -n has no effect: hey sends requests until the duration is over"];
 
-    public override ResultReader NewReader(ToolRun run) => new HeyReader(run.TimeoutMilliseconds(20, "-t"));
+    public override ResultReader NewReader(ToolConfig run) =>
+        new HeyReader(run.TimeoutMilliseconds(20, "-t"));
 
-    private static string Each(ToolRun run, decimal rate) =>
+    private static string Each(ToolConfig run, decimal rate) =>
         (rate / run.Connections).ToString("0.######", CultureInfo.InvariantCulture);
 }
 

@@ -23,7 +23,7 @@ internal sealed class JMeterAdapter : ToolAdapter
 
     public override string Install => "see https://jmeter.apache.org";
 
-    public override IEnumerable<string> Arguments(ToolRun run) =>
+    public override IEnumerable<string> Arguments(ToolConfig run) =>
     [
         "-n", "-t", run.Spec.Script!, "-l", run.Paths.Results, "-j", run.Paths.Messages,
         $"{Save}output_format=csv", $"{Save}timestamp_format=ms", $"{Save}default_delimiter=,",
@@ -34,11 +34,11 @@ internal sealed class JMeterAdapter : ToolAdapter
         .. Unsaved.Select(field => $"{Save}{field}=false"),
         $"-Jduration={run.Duration}",
         .. run.Vus is { } vus ? [$"-Jvus={vus}", $"-Jramp={run.RampSeconds}"] : (string[])[],
-        .. run.Rate is { } rate ? [$"-Jrate={ToolRun.Text(rate)}"] : (string[])[],
+        .. run.Rate is { } rate ? [$"-Jrate={ToolConfig.Text(rate)}"] : (string[])[],
         .. run.MaxVus is { } most ? [$"-Jvus={most}"] : (string[])[],
         .. run.Spec.Url is { } url ? [$"-Jurl={url}"] : (string[])[],
         .. run.Spec.Arguments,
     ];
 
-    public override ResultReader NewReader(ToolRun run) => new JMeterReader(run);
+    public override ResultReader NewReader(ToolConfig run) => new JMeterReader(run);
 }

@@ -48,7 +48,7 @@ internal sealed partial class JMeterPlan
     public bool HasAssertions(string label) => _asserted.Contains(label);
 
     /// <summary>The job file reaches a test plan only through properties, which a plan may ignore.</summary>
-    public void NoteUnusedFields(ToolRun run, ToolResults results)
+    public void NoteUnusedFields(ToolConfig run, ToolResults results)
     {
         // Other files may read them.
         if (_text.Contains("<IncludeController", StringComparison.Ordinal)) return;

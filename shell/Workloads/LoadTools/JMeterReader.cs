@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 
 /// <summary>Reads the samples of JMeter: a row for each.</summary>
 /// <param name="run">Null for the file of a command.</param>
-internal sealed class JMeterReader(ToolRun? run) : CsvReader
+internal sealed class JMeterReader(ToolConfig? run) : CsvReader
 {
     private const string Transaction = "Number of samples in transaction";
     private const int ThreadsMax = 1_000_000;

@@ -7,18 +7,18 @@ internal sealed class K6Adapter : ToolAdapter
 {
     public override string Install => "see https://grafana.com/docs/k6";
 
-    public override IEnumerable<string> Arguments(ToolRun run) =>
+    public override IEnumerable<string> Arguments(ToolConfig run) =>
     [
         // Not quiet: only its progress tells of iterations that were cut off.
         "run", "--no-usage-report", "--address", "", "--out", $"csv={run.Paths.Results}",
         .. Load(run), .. Segment(run), .. run.Spec.Arguments, run.Spec.Script!,
     ];
 
-    public override IEnumerable<string> Environment(ToolRun run) => ["K6_CSV_TIME_FORMAT=unix_milli"];
+    public override IEnumerable<string> Environment(ToolConfig run) => ["K6_CSV_TIME_FORMAT=unix_milli"];
 
-    public override bool HidesErrors(ToolRun run) => OptionsAgainstLog(run).Any();
+    public override bool HidesErrors(ToolConfig run) => OptionsAgainstLog(run).Any();
 
-    public override IEnumerable<string> Notes(ToolRun run)
+    public override IEnumerable<string> Notes(ToolConfig run)
     {
         foreach (var option in OptionsAgainstLog(run)) yield return NoLog(option);
         if (run.Part.Count > 1)
@@ -26,9 +26,9 @@ internal sealed class K6Adapter : ToolAdapter
                 + "worker, not for all together";
     }
 
-    public override ResultReader NewReader(ToolRun run) => new K6Reader(run.Spec.Url, run.HasLoad);
+    public override ResultReader NewReader(ToolConfig run) => new K6Reader(run.Spec.Url, run.HasLoad);
 
-    private static IEnumerable<string> OptionsAgainstLog(ToolRun run)
+    private static IEnumerable<string> OptionsAgainstLog(ToolConfig run)
     {
         if (run.Spec.Option("--log-output") is not (null or "stderr" or "stdout"))
             yield return "--log-output";
@@ -39,11 +39,11 @@ internal sealed class K6Adapter : ToolAdapter
         "the result cannot tell whether the script threw exceptions or made invalid requests, because the "
         + $"argument {option} hides them; remove it";
 
-    private static IEnumerable<string> Load(ToolRun run)
+    private static IEnumerable<string> Load(ToolConfig run)
     {
         // Segments divide the users.
         if (run.AllVus is not { } vus) return [];
-        if (run.RampSeconds == 0) return ["--vus", ToolRun.Text(vus), "--duration", $"{run.Duration}s"];
+        if (run.RampSeconds == 0) return ["--vus", ToolConfig.Text(vus), "--duration", $"{run.Duration}s"];
         return
         [
             // Else the ramp begins with the users of the script.
@@ -52,7 +52,7 @@ internal sealed class K6Adapter : ToolAdapter
         ];
     }
 
-    private static IEnumerable<string> Segment(ToolRun run)
+    private static IEnumerable<string> Segment(ToolConfig run)
     {
         var (index, count) = (run.Part.Index, run.Part.Count);
         if (count == 1) return [];

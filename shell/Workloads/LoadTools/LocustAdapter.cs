@@ -8,18 +8,18 @@ internal sealed class LocustAdapter : ToolAdapter
 {
     public override string Install => "pip install locust";
 
-    public override IEnumerable<string> Arguments(ToolRun run) =>
+    public override IEnumerable<string> Arguments(ToolConfig run) =>
     [
         "--locustfile", $"{run.Spec.Script},{OwnScripts.PathOf("locust_results.py")}",
         "--headless", "--only-summary", "--exit-code-on-error", "0", "--run-time", $"{run.Duration}s",
         .. run.Spec.Url is { } url ? ["--host", url] : (string[])[],
         .. run.Vus is { } vus
-            ? ["--users", ToolRun.Text(vus), "--spawn-rate", SpawnRate(run, vus)]
+            ? ["--users", ToolConfig.Text(vus), "--spawn-rate", SpawnRate(run, vus)]
             : (string[])[],
         .. run.Spec.Arguments,
     ];
 
-    public override IEnumerable<string> Environment(ToolRun run) =>
+    public override IEnumerable<string> Environment(ToolConfig run) =>
     [
         // The folder of our script can be read-only.
         "PYTHONDONTWRITEBYTECODE=1",
@@ -27,8 +27,8 @@ internal sealed class LocustAdapter : ToolAdapter
         .. run.Vus is { } vus ? [$"HYPERSCALE_VUS={vus}"] : (string[])[],
     ];
 
-    public override ResultReader NewReader(ToolRun run) => new LocustReader(run.Part.Count > 1);
+    public override ResultReader NewReader(ToolConfig run) => new LocustReader(run.Part.Count > 1);
 
-    private static string SpawnRate(ToolRun run, long vus) =>
-        ToolRun.Text(Math.Max(0.001m, (decimal)vus / Math.Max(1, run.RampSeconds)));
+    private static string SpawnRate(ToolConfig run, long vus) =>
+        ToolConfig.Text(Math.Max(0.001m, (decimal)vus / Math.Max(1, run.RampSeconds)));
 }

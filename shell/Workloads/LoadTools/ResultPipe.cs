@@ -22,7 +22,7 @@ internal sealed class ResultPipe
     // Whatever wrote to the pipes has ended by then.
     private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(10);
 
-    private readonly ToolRun _run;
+    private readonly ToolConfig _run;
     private readonly Action<WorkloadReport> _report;
 
     // All threads use the reader and the results.
@@ -32,7 +32,7 @@ internal sealed class ResultPipe
     private Thread[] _threads = [];
     private long _started;
 
-    public ResultPipe(ToolRun run, Action<WorkloadReport> report)
+    public ResultPipe(ToolConfig run, Action<WorkloadReport> report)
     {
         (_run, _report, _reader) = (run, report, ToolAdapter.Of(run.Spec.Tool).NewReader(run));
         _results = new ToolResults

@@ -19,7 +19,7 @@ internal abstract class ToolAdapter
     /// <summary>The command that installs it, or where it says how.</summary>
     public abstract string Install { get; }
 
-    /// <summary>Whether it writes its results to its output, and not only to <see cref="ToolRun.Paths"/>.
+    /// <summary>Whether it writes its results to its output, and not only to <see cref="ToolConfig.Paths"/>.
     /// </summary>
     public virtual bool UsesOutput => false;
 
@@ -28,18 +28,18 @@ internal abstract class ToolAdapter
     public virtual bool SkipsLateRequests => false;
 
     /// <summary>The arguments that follow its name.</summary>
-    public abstract IEnumerable<string> Arguments(ToolRun run);
+    public abstract IEnumerable<string> Arguments(ToolConfig run);
 
     /// <summary>Further variables of its environment, as <c>NAME=value</c>.</summary>
-    public virtual IEnumerable<string> Environment(ToolRun run) => [];
+    public virtual IEnumerable<string> Environment(ToolConfig run) => [];
 
     /// <summary>Notes for the result that follow from the job file alone.</summary>
-    public virtual IEnumerable<string> Notes(ToolRun run) => [];
+    public virtual IEnumerable<string> Notes(ToolConfig run) => [];
 
     /// <summary>Whether the arguments keep us from seeing the errors of the script.</summary>
-    public virtual bool HidesErrors(ToolRun run) => false;
+    public virtual bool HidesErrors(ToolConfig run) => false;
 
-    public abstract ResultReader NewReader(ToolRun run);
+    public abstract ResultReader NewReader(ToolConfig run);
 
     public static ToolAdapter Of(LoadTool tool) => All[(int)tool];
 

@@ -8,7 +8,7 @@ namespace Hyperscale.Det.Shell.Workloads.LoadTools;
 
 /// <summary>Compares what a load tool has done with what the job file says.</summary>
 /// <param name="elapsed">Since the start of the tool.</param>
-internal sealed class ToolReview(ToolRun run, ToolResults results, Duration elapsed)
+internal sealed class ToolReview(ToolConfig run, ToolResults results, Duration elapsed)
 {
     // Tools count whole seconds, and their last requests end a little late.
     private const double SlackSecondsMin = 1.5;

@@ -7,21 +7,21 @@ internal sealed class WrkAdapter : ToolAdapter
 {
     public override string Install => "apt install wrk";
 
-    public override IEnumerable<string> Arguments(ToolRun run) =>
+    public override IEnumerable<string> Arguments(ToolConfig run) =>
     [
-        "--threads", ToolRun.Text(Math.Min(run.Cores, run.Vus!.Value)),
-        "--connections", ToolRun.Text(run.Vus.Value),
+        "--threads", ToolConfig.Text(Math.Min(run.Cores, run.Vus!.Value)),
+        "--connections", ToolConfig.Text(run.Vus.Value),
         "--duration", $"{run.Duration}s", "--script", OwnScripts.PathOf("wrk.lua"), run.Spec.Url!,
         .. run.Spec.Arguments,
     ];
 
-    public override IEnumerable<string> Environment(ToolRun run) =>
+    public override IEnumerable<string> Environment(ToolConfig run) =>
     [
         $"HYPERSCALE_RESULTS={run.Paths.Results}",
-        $"HYPERSCALE_VUS={run.Spec.Option("-c", "--connections") ?? ToolRun.Text(run.Vus!.Value)}",
+        $"HYPERSCALE_VUS={run.Spec.Option("-c", "--connections") ?? ToolConfig.Text(run.Vus!.Value)}",
         .. run.Spec.Script is { } script ? [$"HYPERSCALE_SCRIPT={script}"] : (string[])[],
     ];
 
-    public override ResultReader NewReader(ToolRun run) =>
+    public override ResultReader NewReader(ToolConfig run) =>
         new OwnScriptReader(run.TimeoutMilliseconds(2, "--timeout", "-T"));
 }

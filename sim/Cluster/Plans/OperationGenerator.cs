@@ -21,7 +21,7 @@ internal static class OperationGenerator
             var submit = operations.Count;
             var job = WithRaces(seed, i, WithParts(seed, topology, JobOf(i, topology, rng)));
             job = WithTargets(seed, WithLists(seed, topology, job));
-            if (profile.HasOnceSteps) job = OncePlans.AddTo(job, seed);
+            if (profile.HasOnceSteps) job = BeforeAfterPlans.AddTo(job, seed);
             operations.Add(new PlannedOperation.Submit(at, client, job, Watches: rng.Chance(3, 4)));
             var after = at + (rng.Chance(1, 2)
                 ? rng.Between(Duration.FromMilliseconds(1), Duration.FromMilliseconds(200))
@@ -35,7 +35,7 @@ internal static class OperationGenerator
                     after, any, (int)rng.Between(1, 50), LocalOnly: rng.Chance(1, 3)));
             }
 
-            if (OncePlans.CancelOf(job, seed) is { } wait)
+            if (BeforeAfterPlans.CancelOf(job, seed) is { } wait)
                 operations.Add(new PlannedOperation.Cancel(at + wait, client, submit));
             var race = Rng.Stream(seed, "cancellation at the end", "", (ulong)i);
             if (race.Chance(1, 8))

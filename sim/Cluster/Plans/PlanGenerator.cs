@@ -60,7 +60,7 @@ public static class PlanGenerator
     {
         if (profile.StreamEvery is { } every) plan = JobStream.AddTo(plan, every, profile.DemandsGoodput);
         if (profile.HasSingleFault) plan = SingleFault.AddTo(plan);
-        if (profile.HasOnceSteps) plan = OncePlans.WithFullDatacenter(plan);
+        if (profile.HasOnceSteps) plan = BeforeAfterPlans.WithFullDatacenter(plan);
         if (profile.HasWrittenJobs) plan = WrittenJobs.AddTo(TypedSettings.AddTo(plan));
         if (profile.Name == TotalPlans.Name) plan = TotalPlans.AddTo(plan);
         if (profile.HasMixedCrowd) plan = MixedCrowd.AddTo(plan);

@@ -108,7 +108,7 @@ public sealed record PlannedJob(
 
     public JobSpec ToSpec() => Written is { } file
         ? JobReading.Read(file, Target) with { Name = Name }
-        : OncePlans.AddTo(LoadSpec(), this);
+        : BeforeAfterPlans.AddTo(LoadSpec(), this);
 
     /// <summary>The files that its client sends first.</summary>
     internal List<byte[]> Contents() => Written is { } file

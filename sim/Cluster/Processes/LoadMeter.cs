@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Sim.Cluster.Processes;
 /// <summary>The measurements of a load process.</summary>
 public sealed class LoadMeter
 {
-    private const int BytesOfAnswer = 512;
+    private const int BytesOfResponse = 512;
     private const string Request = "GET http://target/?key=of-its-owner";
 
     private readonly SortedMap<string, long> _errors = [];
@@ -19,11 +19,11 @@ public sealed class LoadMeter
     /// <summary>Sent requests. Each is answered, times out or loses its connection.</summary>
     public long Requests { get; internal set; }
 
-    public RunStats StatsAfter(Duration ran) => new(
+    public AttemptStats StatsAfter(Duration ran) => new(
         Requests,
         _errors.Values.Sum(),
         Dropped: Requests / 100,
-        BytesReceived: _succeeded.Count * BytesOfAnswer,
+        BytesReceived: _succeeded.Count * BytesOfResponse,
         _succeeded,
         [.. _errors.Select(error => new ErrorCount(error.Key, error.Value))])
     {
@@ -32,18 +32,18 @@ public sealed class LoadMeter
         Failures = [.. _errors.Keys.Take(1).Select(kind => new FailureSample("", kind, default, Request))],
     };
 
-    /// <summary>Adds the answers to further requests.</summary>
+    /// <summary>Adds the responses to further requests.</summary>
     /// <returns>Latencies for judging datacenters: of successes and timeouts.</returns>
-    internal LatencyDigest Take(TargetAnswers answers)
+    internal LatencyDigest Take(TargetResponses responses)
     {
         IReadOnlyList<(long Microseconds, long Count)> late =
-            answers.TimedOut > 0 ? [(answers.Timeout.Nanoseconds / 1000, answers.TimedOut)] : [];
-        _succeeded = _succeeded.Merge(LatencyHistogram.From(answers.Succeeded));
-        _failed = _failed.Merge(LatencyHistogram.From([.. answers.Refused, .. late]));
-        Count("status 503", answers.Refused.Sum(answer => answer.Count));
-        Count("timeout", answers.TimedOut);
-        Count("no answer", answers.Unanswered);
-        return LatencyDigest.From([.. answers.Succeeded, .. late]);
+            responses.TimedOut > 0 ? [(responses.Timeout.Nanoseconds / 1000, responses.TimedOut)] : [];
+        _succeeded = _succeeded.Merge(LatencyHistogram.From(responses.Succeeded));
+        _failed = _failed.Merge(LatencyHistogram.From([.. responses.Refused, .. late]));
+        Count("status 503", responses.Refused.Sum(response => response.Count));
+        Count("timeout", responses.TimedOut);
+        Count("no answer", responses.Unanswered);
+        return LatencyDigest.From([.. responses.Succeeded, .. late]);
     }
 
     private void Count(string error, long count)

@@ -19,7 +19,7 @@ internal sealed class MachineLoad
     // Users without a pause would otherwise send thousands of requests.
     private static readonly Duration ReadAfter = Duration.FromMilliseconds(50);
 
-    private static readonly TargetAnswers Uncounted = new([(1000, 1)], [], 0, Duration.Zero, 0);
+    private static readonly TargetResponses Uncounted = new([(1000, 1)], [], 0, Duration.Zero, 0);
 
     private readonly World _world;
     private readonly SimProcess _process;
@@ -36,12 +36,12 @@ internal sealed class MachineLoad
     {
         (_world, _process) = (world, process);
         var (attempt, workflow) = (process.Attempt, process.Workflow);
-        var order = HttpOrder.Of(
+        var order = HttpLoadConfig.Of(
             workflow, attempt.Workflow, attempt.Slot.Slot, attempt.Slot.Epoch, attempt.Attempt,
             Rng.Draw(world.Plan.Seed, "entropy", $"{attempt}"));
         var scenario = order.ToScenario();
-        _load = new SharedLoad(order.ToLoad(AssumedAnswers.In(scenario)), RowsOf);
-        _machine = new LoadMachine(_load, loop: 0, loops: 1, new AnswerParts(), _effects);
+        _load = new SharedLoad(order.ToLoad(AssumedResponses.In(scenario)), RowsOf);
+        _machine = new LoadMachine(_load, loop: 0, loops: 1, new ResponseParts(), _effects);
         _uniqueNames = [.. UniqueNamesOf(scenario)];
         _machine.Begin(world.Now, process.Host.Clock.WallAt(world.Now));
     }
@@ -56,7 +56,7 @@ internal sealed class MachineLoad
     /// <summary>When each request of the first step left, and from which of this machine's users.</summary>
     public List<(Instant At, int User)> Runs { get; } = [];
 
-    /// <summary>Takes the answers that are due, and sends the requests that are due.</summary>
+    /// <summary>Takes the responses that are due, and sends the requests that are due.</summary>
     /// <returns>Whether the load has ended by itself.</returns>
     public bool Turn()
     {
@@ -83,7 +83,7 @@ internal sealed class MachineLoad
         _heldAt = _world.Now;
     }
 
-    /// <summary>The answers under way still count, so the numbers equal those of the target.</summary>
+    /// <summary>The responses under way still count, so the numbers equal those of the target.</summary>
     public void Stop()
     {
         if (_isOver) return;
@@ -93,7 +93,7 @@ internal sealed class MachineLoad
         _isOver = true;
     }
 
-    public (RunStats Stats, LatencyDigest Recent) Measure()
+    public (AttemptStats Stats, LatencyDigest Recent) Measure()
     {
         var numbers = _machine.Numbers(_world.Now);
         return (_load.Sum([numbers]), LatencyDigest.Of(numbers.Meter.Recent));
@@ -119,26 +119,28 @@ internal sealed class MachineLoad
         if (!isSetup)
             UniqueValues.UnionWith(program.Named(user.Values).Where(one => _uniqueNames.Contains(one.Name)));
         // The totals of a result have no setups and no warm-up, so the target does not count them either.
-        var answers = isSetup || now < _process.StartedAt + _load.Order.WarmUp
+        var responses = isSetup || now < _process.StartedAt + _load.Config.WarmUp
             ? Uncounted
             : _world.Targets.Serve(_process, 1, program.Scenario.Steps[user.Step].Request.Timeout, now);
-        var microseconds = answers.Succeeded.Concat(answers.Refused).Sum(one => one.Microseconds);
-        var latency = answers.TimedOut > 0 ? answers.Timeout : Duration.FromMicroseconds(microseconds);
-        _underWay.Add(new UnderWay(user, answers, latency, now + Duration.Longer(latency, ReadAfter)));
+        var microseconds = responses.Succeeded.Concat(responses.Refused).Sum(one => one.Microseconds);
+        var latency = responses.TimedOut > 0 ? responses.Timeout : Duration.FromMicroseconds(microseconds);
+        _underWay.Add(new UnderWay(user, responses, latency, now + Duration.Longer(latency, ReadAfter)));
     }
 
     private void Read(UnderWay request)
     {
         _underWay.Remove(request);
-        var (user, answers, latency, _) = request;
-        var status = answers.Refused.Count > 0 ? 503 : 200;
-        if (answers.Unanswered > 0) user.OnFailed(RequestErrors.NoAnswer, _timing, _world.Now);
-        else if (answers.TimedOut > 0) user.OnTimedOut(latency, _timing, _world.Now);
+        var (user, responses, latency, _) = request;
+        var status = responses.Refused.Count > 0 ? 503 : 200;
+        if (responses.Unanswered > 0) user.OnFailed(RequestErrors.NoAnswer, _timing, _world.Now);
+        else if (responses.TimedOut > 0) user.OnTimedOut(latency, _timing, _world.Now);
         else
-            user.OnAnswer(
-                new Answer(status, 0, latency, _world.Now), new AnswerView(status, default, default, latency),
+            user.OnResponse(
+                new Response(status, 0, latency, _world.Now),
+                new ResponseView(status, default, default, latency),
                 default, _timing);
     }
 
-    private sealed record UnderWay(LoadUser User, TargetAnswers Answers, Duration Latency, Instant ReadAt);
+    private sealed record UnderWay(
+        LoadUser User, TargetResponses Responses, Duration Latency, Instant ReadAt);
 }

@@ -249,20 +249,22 @@ public sealed class ProcessTable(World world)
         });
     }
 
-    private static (int? ExitCode, string? Fault) EndOf(SimProcess process, RunStats stats) => process switch
-    {
-        { Behaviour.Fate: WorkloadFate.DoesNotStart } =>
-            (process.IsDone ? null : 143, "command not found: run"),
-        { KilledAtLimit: > 0 } or { Eviction: not null } => (137, null),
-        { IsDone: false } or { IsOutOfLease: true } => (143, null),
-        { IsCutShort: true } =>
-            (null, $"the workload's process ended without a result (exit code 134): {SimProcess.LastWords}"),
-        { Machine: null, Behaviour.Fate: WorkloadFate.Fails } => (SimProcess.Failed, null),
-        { Machine: not null, Workflow.IsOnce: true } when stats.Errors > 0 => (1, "a step has failed"),
-        _ => (0, null),
-    };
+    private static (int? ExitCode, string? Fault) EndOf(SimProcess process, AttemptStats stats) =>
+        process switch
+        {
+            { Behaviour.Fate: WorkloadFate.DoesNotStart } =>
+                (process.IsDone ? null : 143, "command not found: run"),
+            { KilledAtLimit: > 0 } or { Eviction: not null } => (137, null),
+            { IsDone: false } or { IsOutOfLease: true } => (143, null),
+            { IsCutShort: true } =>
+                (null,
+                    $"the workload's process ended without a result (exit code 134): {SimProcess.LastWords}"),
+            { Machine: null, Behaviour.Fate: WorkloadFate.Fails } => (SimProcess.Failed, null),
+            { Machine: not null, Workflow.IsOnce: true } when stats.Errors > 0 => (1, "a step has failed"),
+            _ => (0, null),
+        };
 
-    private (RunStats Stats, LatencyDigest Recent) LastNumbers(SimProcess process)
+    private (AttemptStats Stats, LatencyDigest Recent) LastNumbers(SimProcess process)
     {
         if (process.IsCutShort)
         {
@@ -276,7 +278,7 @@ public sealed class ProcessTable(World world)
         return (hasNumbers ? stats with { IsLast = true } : stats, recent);
     }
 
-    private (RunStats Stats, LatencyDigest Recent) Measure(SimProcess process)
+    private (AttemptStats Stats, LatencyDigest Recent) Measure(SimProcess process)
     {
         var made = process.Machine?.Measure();
         var recent = made?.Recent ?? world.Targets.Load(process, world.Now);
@@ -287,7 +289,7 @@ public sealed class ProcessTable(World world)
         _answers[key] = (known.Count + recent.Count, Duration.Longer(known.Slowest, recent.Max));
         process.RequestsTold = process.Load.Requests;
         var stats = process.Target is null || process.Behaviour.Fate == WorkloadFate.DoesNotStart
-            ? RunStats.None
+            ? AttemptStats.None
             : made?.Stats ?? process.Load.StatsAfter(world.Now - process.StartedAt);
         return (stats, recent);
     }

@@ -52,7 +52,7 @@ public sealed class SimProcess(
     public string? Fault { get; private set; }
 
     /// <summary>The last numbers that it reported; null if the worker died first.</summary>
-    public RunStats? Told { get; private set; }
+    public AttemptStats? Told { get; private set; }
 
     /// <summary>Whether it was told to end.</summary>
     public bool IsStopped { get; set; }
@@ -100,11 +100,11 @@ public sealed class SimProcess(
 
     internal bool IsOutOfLease { get; set; }
 
-    internal RunStats Reported { get; set; } = RunStats.None;
+    internal AttemptStats Reported { get; set; } = AttemptStats.None;
 
     public bool IsRunning => EndedAt == Instant.Never;
 
-    public void End(Instant at, int? exitCode, string? fault, RunStats? told = null) =>
+    public void End(Instant at, int? exitCode, string? fault, AttemptStats? told = null) =>
         (EndedAt, ExitCode, Fault, Told) = (at, exitCode, fault, told);
 }
 

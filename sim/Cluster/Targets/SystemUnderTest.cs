@@ -63,8 +63,8 @@ public sealed class SystemUnderTest(PlannedTarget plan)
     internal void Heal() => _slowFrom.Clear();
 
     /// <summary>Answers the next requests of a workload.</summary>
-    /// <param name="timeout">How long the workload waits for an answer.</param>
-    internal TargetAnswers Serve(
+    /// <param name="timeout">How long the workload waits for a response.</param>
+    internal TargetResponses Serve(
         AttemptKey attempt, string datacenter, long requests, Duration timeout, Instant now)
     {
         var known = CountOf(attempt);
@@ -83,24 +83,24 @@ public sealed class SystemUnderTest(PlannedTarget plan)
         var before = _answered.GetValueOrDefault(datacenter);
         _answered[datacenter] = before + requests - silent - refused;
         var most = timeout.Nanoseconds / 1000;
-        List<(long Microseconds, long Count)> answers =
+        List<(long Microseconds, long Count)> responses =
         [
-            .. AnswerTimes.Of(before, requests - silent - refused)
-                .Select(answer => (Latency(answer.Microseconds), answer.Count)),
+            .. ResponseTimes.Of(before, requests - silent - refused)
+                .Select(response => (Latency(response.Microseconds), response.Count)),
         ];
-        if (answers.Count > 0)
+        if (responses.Count > 0)
         {
-            var slowest = Math.Min(most, Latency(AnswerTimes.SlowestMicroseconds));
+            var slowest = Math.Min(most, Latency(ResponseTimes.SlowestMicroseconds));
             Note(datacenter, new SeenLatency(
-                now, attempt.Slot.Job, Math.Min(most, answers[0].Microseconds), slowest, requests));
+                now, attempt.Slot.Job, Math.Min(most, responses[0].Microseconds), slowest, requests));
         }
 
-        var inTime = answers.TakeWhile(answer => answer.Microseconds < most).ToList();
-        return new TargetAnswers(
+        var inTime = responses.TakeWhile(response => response.Microseconds < most).ToList();
+        return new TargetResponses(
             inTime,
             // Errors take no time to compute.
             refused == 0 ? [] : [(Math.Min(most, distance + 100), refused)],
-            answers.Skip(inTime.Count).Sum(answer => answer.Count),
+            responses.Skip(inTime.Count).Sum(response => response.Count),
             timeout,
             silent);
 

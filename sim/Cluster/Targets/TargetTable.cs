@@ -41,17 +41,17 @@ public sealed class TargetTable
         return process.Load.Take(Serve(process, due, process.Workflow.Http!.Timeout, now));
     }
 
-    internal TargetAnswers Serve(SimProcess process, long requests, Duration timeout, Instant now)
+    internal TargetResponses Serve(SimProcess process, long requests, Duration timeout, Instant now)
     {
         var target = process.Target!;
-        var answers = target.Serve(process.Attempt, process.Host.Place.Datacenter, requests, timeout, now);
+        var responses = target.Serve(process.Attempt, process.Host.Place.Datacenter, requests, timeout, now);
         process.Load.Requests += requests;
-        if (answers.Refused.Count > 0) _coverage.Sometimes(Probe.TargetAnsweredAnError);
-        if (answers.Unanswered > 0) _coverage.Sometimes(Probe.TargetGaveNoAnswer);
-        if (answers.TimedOut > 0) _coverage.Sometimes(Probe.TargetAnsweredTooLate);
+        if (responses.Refused.Count > 0) _coverage.Sometimes(Probe.TargetAnsweredAnError);
+        if (responses.Unanswered > 0) _coverage.Sometimes(Probe.TargetGaveNoAnswer);
+        if (responses.TimedOut > 0) _coverage.Sometimes(Probe.TargetAnsweredTooLate);
         if (target.RequestsPerSecond > target.Plan.RequestsPerSecondMax)
             _coverage.Sometimes(Probe.TargetOverloaded);
-        return answers;
+        return responses;
     }
 
     /// <summary>Targets answer a datacenter this many times slower.</summary>

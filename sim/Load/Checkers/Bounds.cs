@@ -18,8 +18,8 @@ internal sealed class Bounds : ILoadChecker
     // A loop wakes every 10 ms to measure its lag, and every 5 ms while its users change.
     private const int CallsPerSecondMax = 500;
 
-    // Before HTTP/2, the proxy's answer is read byte by byte.
-    private const int TunnelAnswerBytes = 40;
+    // Before HTTP/2, the proxy's response is read byte by byte.
+    private const int TunnelResponseBytes = 40;
 
     // Objects of one type for each user, open socket, and step on a loop.
     private const int KeptItemsMax = 10;
@@ -37,7 +37,7 @@ internal sealed class Bounds : ILoadChecker
         var (kernel, life) = (generator.Kernel, generator.Life);
         var tunnels = generator.IsHttp2 ? generator.Connections.Count(one => one.Tunnel is not null) : 0;
         var events = kernel.Segments + kernel.Shortages + generator.Connections.Count
-            + generator.LookUps.Count + (TunnelAnswerBytes * tunnels)
+            + generator.LookUps.Count + (TunnelResponseBytes * tunnels)
             + generator.Requests.Sum(request => 1 + request.Texts.Count)
             + Math.Min(generator.UnsentMax, generator.Stats.Errors)
             + generator.Stats.Dropped + (generator.Opener is null ? generator.Stats.Runs ?? 0 : 0);

@@ -6,8 +6,8 @@ using Hyperscale.Det.Sim.Load.Log;
 
 namespace Hyperscale.Det.Sim.Load.Checkers;
 
-/// <summary>Each user sends what the job file says for the answers that it got, and the report has the errors
-/// and checks that follow from them.</summary>
+/// <summary>Each user sends what the job file says for the responses that it got, and the report has the
+/// errors and checks that follow from them.</summary>
 internal sealed class RequestsChecker : ILoadChecker
 {
     public string Name => "requests";

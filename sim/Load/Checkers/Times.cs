@@ -6,7 +6,7 @@ using Hyperscale.Det.Sim.Load.Log;
 
 namespace Hyperscale.Det.Sim.Load.Checkers;
 
-/// <summary>Each latency and phase is what the network and the server took. The time that an answer or a new
+/// <summary>Each latency and phase is what the network and the server took. The time that a response or a new
 /// connection waits for the loop is in none, and the wait for a lost packet is.</summary>
 internal sealed class Times : ILoadChecker
 {

@@ -59,7 +59,7 @@ internal sealed partial class Traces : ILoadChecker
             yield return $"{traced.Count} of {runs.Count} runs are traced, and not {share:0%}";
     }
 
-    private static IEnumerable<string> OfReport(RunStats stats, List<LoggedRequest> lines)
+    private static IEnumerable<string> OfReport(AttemptStats stats, List<LoggedRequest> lines)
     {
         var sent = lines.Select(line => (UserLog.StepOf(line), IdOf(line))).ToHashSet();
         var told = stats.Slowest.Select(one => (one.Step, Id: (string?)one.TraceId))

@@ -30,12 +30,13 @@ internal sealed record Ending(Func<IReadOnlyList<Passage>>? Passages, Window At)
     {
         var (stream, timeout) = (step["stream"], user.Workflow.TimeoutOf(step));
         var duration = JobScript.DurationOf((stream as JsonObject)?["duration"]);
-        if (stream is not null && logged.Answer is { Status: >= 200 and < 300 } && logged.Arrivals.Count > 0)
+        if (stream is not null && logged.Response is { Status: >= 200 and < 300 }
+            && logged.Arrivals.Count > 0)
             return OfStream(stream, logged, begin + (duration ?? timeout), user.Timing, rules);
-        // The manual leaves open what the end of the duration does to an answer that is no stream.
+        // The manual leaves open what the end of the duration does to a response that is no stream.
         if (duration is not null && logged.Answered is null && logged.Arrivals.Count > 0) return Doubtful;
         return Of(logged.Answered, begin, duration ?? timeout, () =>
-            [new Passage(logged.Request.Method == "HEAD" ? "" : Texts.Body(logged.Answer!))]);
+            [new Passage(logged.Request.Method == "HEAD" ? "" : Texts.Body(logged.Response!))]);
     }
 
     /// <param name="over">When its duration or its timeout ends.</param>
@@ -43,7 +44,7 @@ internal sealed record Ending(Func<IReadOnlyList<Passage>>? Passages, Window At)
         JsonNode stream, LoggedRequest logged, Window over, Timing timing, Rules rules)
     {
         var (fields, format) = (stream as JsonObject ?? [], EventStream.FormatOf(stream));
-        var (pieces, events) = (logged.Answer!.Pieces, new List<Passage>());
+        var (pieces, events) = (logged.Response!.Pieces, new List<Passage>());
         if (over.From <= logged.Arrivals[0] + Timing.Grain) return Doubtful;
         // Each piece, and then the end.
         for (var part = 1; part <= pieces.Count + 1; part++)
@@ -70,7 +71,7 @@ internal sealed record Ending(Func<IReadOnlyList<Passage>>? Passages, Window At)
         }
 
         var end = new Window(logged.Answered!.Value, logged.Answered.Value);
-        if (format == "chunks") return new Ending(() => [new Passage(Texts.Body(logged.Answer))], end);
+        if (format == "chunks") return new Ending(() => [new Passage(Texts.Body(logged.Response))], end);
         return new Ending(() => events, end)
         {
             IsStream = true,

@@ -4,7 +4,7 @@ using Hyperscale.Det.Sim.Load.Log;
 
 namespace Hyperscale.Det.Sim.Load.Interpreter;
 
-/// <summary>Reads an answer as events.</summary>
+/// <summary>Reads a response as events.</summary>
 internal static class EventStream
 {
     public static string FormatOf(JsonNode stream) => (string?)(stream as JsonObject)?["format"] ?? "events";

@@ -48,7 +48,7 @@ internal sealed class Interpretation
 
     public List<Pick> Picks { get; } = [];
 
-    public List<WalkedRun> Runs { get; } = [];
+    public List<WalkedIteration> Runs { get; } = [];
 
     /// <summary>The steps of runs that may follow redirects.</summary>
     public List<Timed> Redirected { get; } = [];

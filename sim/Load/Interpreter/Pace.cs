@@ -25,7 +25,7 @@ internal static class Pace
             if (workflow.HasRate || !workflow.ShowsEachRun || found.Unsteady.Contains(timing)) continue;
             var passed = runs.Where(run => run.Flow == Flow.Passed).ToList();
             var firstSuccess = passed.Select(run => run.End.From).Append(Instant.Never).Min();
-            foreach (var (run, next) in WalkedRun.Successive(runs))
+            foreach (var (run, next) in WalkedIteration.Successive(runs))
                 if (run.HasSkipped && timing.Noticed(run.Free) < firstSuccess
                     && next.Begin.To - run.Begin.From + Timing.Grain < Duration.FromSeconds(1))
                     yield return $"workflow '{workflow.Name}': no run has succeeded, but the failed one at "
@@ -36,7 +36,7 @@ internal static class Pace
     /// <summary>The runs that began before or after the time that their workflow's pace gives.</summary>
     public static IEnumerable<string> Misses(Interpretation found)
     {
-        foreach (var (run, next) in WalkedRun.Successive(found.Runs))
+        foreach (var (run, next) in WalkedIteration.Successive(found.Runs))
         {
             var (json, timing) = (run.User.Workflow.Json, run.User.Timing);
             if (JobScript.DurationOf(json["pace"]) is not { } pace || !found.IsLossless) continue;

@@ -40,25 +40,25 @@ internal sealed class RequestWalk(UserLog user, UserValues values, Verdicts verd
             if (ReferenceEquals(ending, Ending.Doubtful)) return verdicts.Doubt(step);
             ReadHead(logged, ending.Passages is not null, expected, cookies);
             if (ending.Passages is null) return verdicts.Judge(step, null, false, begin, ending.At);
-            var (answer, url) = (logged.Answer!, ExpectedRequest.UrlOf(logged.Request));
-            var location = redirects > 0 && answer.Status is 301 or 302 or 303 or 307 or 308
-                ? Texts.Headers(answer, "Location").Select(text => new Uri(url, text)).FirstOrDefault()
+            var (response, url) = (logged.Response!, ExpectedRequest.UrlOf(logged.Request));
+            var location = redirects > 0 && response.Status is 301 or 302 or 303 or 307 or 308
+                ? Texts.Headers(response, "Location").Select(text => new Uri(url, text)).FirstOrDefault()
                 : null;
             if (location is { Scheme: "http" } && hop < redirects)
             {
                 verdicts.CountHop(step, begin, ending.At);
-                expected.Follow(answer.Status, location);
+                expected.Follow(response.Status, location);
                 continue;
             }
 
             var hasRules = (step["check"] ?? step["extract"]) is not null;
-            var received = new Received(answer, hasRules ? ending.Passages() : [])
+            var received = new Received(response, hasRules ? ending.Passages() : [])
             {
                 IsStream = ending.IsStream,
                 Cookies = cookies,
                 Kept = name => Jar.Find(name, url.Host),
             };
-            var isExpected = !ending.IsShort && IsExpected(step, answer.Status, location);
+            var isExpected = !ending.IsShort && IsExpected(step, response.Status, location);
             return verdicts.Judge(step, received, isExpected, begin, ending.At);
         }
     }
@@ -84,10 +84,10 @@ internal sealed class RequestWalk(UserLog user, UserValues values, Verdicts verd
     public void ReadHead(
         LoggedRequest logged, bool isRead, ExpectedRequest expected, Dictionary<string, string> cookies)
     {
-        if (logged is not { Answer: { } answer, Arrivals: [var arrival, ..] }) return;
+        if (logged is not { Response: { } response, Arrivals: [var arrival, ..] }) return;
         var endsSession =
-            !user.IsInSetup && Rules.Names(user.Workflow.Json["setupAgain"]?["status"], answer.Status);
-        var headers = Texts.Headers(answer, "Set-Cookie").ToList();
+            !user.IsInSetup && Rules.Names(user.Workflow.Json["setupAgain"]?["status"], response.Status);
+        var headers = Texts.Headers(response, "Set-Cookie").ToList();
         if (!isRead)
         {
             IsSessionDoubtful |= !user.IsInSetup && (endsSession || headers.Count > 0);

@@ -12,11 +12,11 @@ internal sealed record Passage(string Text, string? Type = null);
 
 /// <summary>What the checks and extracts of a step look at.</summary>
 /// <param name="Head">Null for a message.</param>
-internal sealed record Received(SiteAnswer? Head, IReadOnlyList<Passage> Passages)
+internal sealed record Received(SiteResponse? Head, IReadOnlyList<Passage> Passages)
 {
     public bool IsStream { get; init; }
 
-    /// <summary>The cookies that the step's answers have set, and not deleted again.</summary>
+    /// <summary>The cookies that the step's responses have set, and not deleted again.</summary>
     public Dictionary<string, string> Cookies { get; init; } = [];
 
     /// <summary>Finds a cookie of an earlier step.</summary>

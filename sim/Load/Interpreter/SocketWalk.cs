@@ -29,7 +29,7 @@ internal sealed class SocketWalk(
         var ending =
             Ending.Of(logged.Arrivals.Count > 0 ? logged.Arrivals[0] : null, begin, timeout, () => []);
         if (ReferenceEquals(ending, Ending.Doubtful)) return verdicts.Doubt(step);
-        var isOpen = ending.Passages is not null && logged.Answer!.Status == 101;
+        var isOpen = ending.Passages is not null && logged.Response!.Status == 101;
         requests.ReadHead(logged, isOpen, expected, []);
         if (!isOpen) return verdicts.Judge(step, null, false, begin, ending.At with { To = Instant.Never });
         (_read, _wasFull) = (ending.At.From, user.Timing.WasFull(logged));

@@ -22,8 +22,8 @@ internal static partial class Texts
 
     public static string FromHeader(string bytes) => Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(bytes));
 
-    public static IEnumerable<string> Headers(SiteAnswer answer, string name) =>
-        answer.Headers.Where(header => SameName(header.Name, name)).Select(header => header.Value);
+    public static IEnumerable<string> Headers(SiteResponse response, string name) =>
+        response.Headers.Where(header => SameName(header.Name, name)).Select(header => header.Value);
 
     /// <summary>Null unless it is a number as JSON writes them.</summary>
     public static decimal? Number(string text) =>
@@ -61,13 +61,13 @@ internal static partial class Texts
 
     /// <summary>Unpacked, and read in its charset. The site has no letter in which Latin-1 differs from
     /// windows-1252.</summary>
-    public static string Body(SiteAnswer answer)
+    public static string Body(SiteResponse response)
     {
-        byte[] bytes = [.. answer.Pieces.SelectMany(piece => piece.Bytes)];
-        var codings = Headers(answer, "Content-Encoding").SelectMany(value => value.Split(", "));
+        byte[] bytes = [.. response.Pieces.SelectMany(piece => piece.Bytes)];
+        var codings = Headers(response, "Content-Encoding").SelectMany(value => value.Split(", "));
         bytes = codings.Reverse().Aggregate(bytes, Unpacked);
         if (bytes is [0xFF, 0xFE, ..]) return Encoding.Unicode.GetString(bytes.AsSpan(2));
-        var type = Headers(answer, "Content-Type").FirstOrDefault() ?? "";
+        var type = Headers(response, "Content-Type").FirstOrDefault() ?? "";
         var latin = Encoding.Latin1.GetString(bytes);
         var isLatin = type.Contains("json", StringComparison.Ordinal)
             ? !Utf8.IsValid(bytes)

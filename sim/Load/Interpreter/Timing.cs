@@ -21,7 +21,7 @@ internal sealed class Timing(LoadOutcome outcome, int generator)
     /// <summary>Whether it has ever found no free file or port.</summary>
     public bool HadShortage => outcome.Wire.Kernels[generator].Shortages > 0;
 
-    /// <summary>How much too early it can date an answer, if it has lost a segment.</summary>
+    /// <summary>How much too early it can date a response, if it has lost a segment.</summary>
     public Duration EarlyMax { get; } =
         outcome.Wire.Connections.Exists(one => one.Generator == generator && one.HasLoss)
             ? WireConnection.Unnoticed
@@ -44,7 +44,7 @@ internal sealed class Timing(LoadOutcome outcome, int generator)
     public bool WasFull(LoggedRequest logged) =>
         outcome.Wire.Requests.Find(request => ReferenceEquals(request.Logged, logged))!.Connection.WasFull;
 
-    /// <summary>Whether anything but its user may have ended the answer before its end.</summary>
+    /// <summary>Whether anything but its user may have ended the response before its end.</summary>
     public bool HasBroken(LoggedRequest logged) => Life.IsStopped
         || outcome.Wire.Requests.Find(request => ReferenceEquals(request.Logged, logged))
             is { Fate: Fate.Broken } or { Connection.EndedByServer: not null };

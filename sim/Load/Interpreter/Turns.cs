@@ -50,9 +50,9 @@ internal static class Turns
         select Unfair([.. runs], found) ?? TooFew([.. runs], files, found))
             .FirstOrDefault(fault => fault is not null);
 
-    private static string? Unfair(List<WalkedRun> runs, Interpretation found)
+    private static string? Unfair(List<WalkedIteration> runs, Interpretation found)
     {
-        var (user, pairs) = (runs[0].User, WalkedRun.Successive(runs).ToList());
+        var (user, pairs) = (runs[0].User, WalkedIteration.Successive(runs).ToList());
         var waits = pairs.ConvertAll(pair => (Run: pair.First, Until: pair.Second.Begin.From));
         // Unless its session or its requests can get lost, a user stays free after its last run.
         if (found.IsLossless && !found.Unsteady.Contains(user.Timing) && user.Workflow.ShowsEachRun
@@ -69,7 +69,7 @@ internal static class Turns
             .FirstOrDefault();
     }
 
-    private static string? TooFew(List<WalkedRun> runs, List<ValueSource> files, Interpretation found)
+    private static string? TooFew(List<WalkedIteration> runs, List<ValueSource> files, Interpretation found)
     {
         var (workflow, timing) = (runs[0].User.Workflow, runs[0].User.Timing);
         if (!found.IsLossless || found.Unsteady.Contains(timing) || !workflow.ShowsEachRun) return null;

@@ -104,7 +104,7 @@ internal sealed class UserWalk
                 _ => $"step '{next}' was sent, although the run had no such step left",
             });
         if (flow == Flow.Missing) DemandCutOff();
-        _found.Runs.Add(new WalkedRun(_user, begin, flow, _steps.Ended, _user.Ready.To)
+        _found.Runs.Add(new WalkedIteration(_user, begin, flow, _steps.Ended, _user.Ready.To)
         {
             FollowsRun = isNext && _hasRunInSession,
             HasSkipped = flow == Flow.Failed && _steps.HasSkipped,

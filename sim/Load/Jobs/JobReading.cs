@@ -19,7 +19,7 @@ internal static class JobReading
         var faults = new List<JobFault>();
         var spec = JobSpecReader.Read(
             JobWriter.AsSent(job.Text, job.Files), $"http://{target}", faults, [], [], null,
-            new AnswerQueries())
+            new ResponseQueries())
             ?? throw new InvalidDataException($"the job is refused: {faults[0].Path}: {faults[0].Message}");
         Known.AddOrUpdate(job, Tuple.Create(target, spec));
         return spec;

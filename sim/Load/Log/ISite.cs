@@ -5,7 +5,7 @@ namespace Hyperscale.Det.Sim.Load.Log;
 /// <summary>The application of a target. It knows nothing of connections and versions of HTTP.</summary>
 internal interface ISite
 {
-    SiteAnswer Answer(SiteRequest request, Instant now);
+    SiteResponse Respond(SiteRequest request, Instant now);
 
     /// <summary>What it sends back for a message of a WebSocket.</summary>
     /// <param name="handshake">Has opened the WebSocket.</param>
@@ -28,7 +28,7 @@ internal sealed record SiteRequest(
 /// <param name="Status">101 opens a WebSocket.</param>
 /// <param name="Headers">The server adds those that frame the body and keep the connection.</param>
 /// <param name="Pieces">Of the body; after 101, the first messages. A stream has several.</param>
-internal sealed record SiteAnswer(
+internal sealed record SiteResponse(
     int Status, IReadOnlyList<(string Name, string Value)> Headers, IReadOnlyList<SitePiece> Pieces);
 
 /// <param name="After">The pause after the piece before it, or after the head.</param>

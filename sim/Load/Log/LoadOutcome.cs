@@ -50,7 +50,7 @@ internal sealed record GeneratorLife(
     public (string Type, int Count) Growth { get; init; }
 }
 
-internal sealed record LoadProgress(int Generator, Instant At, RunStats Stats);
+internal sealed record LoadProgress(int Generator, Instant At, AttemptStats Stats);
 
 /// <summary>One rule about loads.</summary>
 internal interface ILoadChecker

@@ -15,12 +15,12 @@ internal sealed record LoggedRequest(int Generator, Instant Sent, SiteRequest Re
     public bool IsAnsweredEarly { get; set; }
 
     /// <summary>Null if the server never began one. A broken server answers in place of its site.</summary>
-    public SiteAnswer? Answer { get; set; }
+    public SiteResponse? Response { get; set; }
 
     /// <summary>When the head, and then each whole piece, reached the generator's open socket.</summary>
     public List<Instant> Arrivals { get; } = [];
 
-    /// <summary>When the end of the answer reached the generator's open socket; null if it never did.
+    /// <summary>When the end of the response reached the generator's open socket; null if it never did.
     /// </summary>
     public Instant? Answered { get; set; }
 

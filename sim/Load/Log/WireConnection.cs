@@ -83,8 +83,8 @@ internal sealed class WireConnection(int number, int generator, string host, str
     public override string ToString() => $"connection {number}";
 }
 
-/// <param name="Answer">Null until the proxy has opened it.</param>
-internal sealed record WireTunnel(Moment Asked, Delivery? Answer);
+/// <param name="Response">Null until the proxy has opened it.</param>
+internal sealed record WireTunnel(Moment Asked, Delivery? Response);
 
 /// <summary>Some bytes that a server has written, and when the last of them reached the generator.</summary>
 /// <param name="End">The position after them in their connection.</param>

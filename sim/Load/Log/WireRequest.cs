@@ -13,7 +13,7 @@ internal enum Fate : byte
 
     Taken,
 
-    /// <summary>It had the request, and ended the connection or the stream before its answer.</summary>
+    /// <summary>It had the request, and ended the connection or the stream before its response.</summary>
     Broken,
 }
 
@@ -52,7 +52,7 @@ internal sealed class WireRequest(WireConnection connection, int stream, Moment 
     /// <summary>Of the head that the server has written; 0 without one.</summary>
     public int Status { get; set; }
 
-    /// <summary>The first byte of an answer, also of an interim one. For HTTP/2, the first head.</summary>
+    /// <summary>The first byte of a response, also of an interim one. For HTTP/2, the first head.</summary>
     public Delivery? First { get; set; }
 
     public Delivery? Head { get; set; }
@@ -60,16 +60,16 @@ internal sealed class WireRequest(WireConnection connection, int stream, Moment 
     /// <summary>Without their framing.</summary>
     public List<Delivery> Body { get; } = [];
 
-    /// <summary>The end of each piece of the site's answer.</summary>
+    /// <summary>The end of each piece of the site's response.</summary>
     public List<Delivery> Pieces { get; } = [];
 
-    /// <summary>Null unless the server has written the whole answer.</summary>
+    /// <summary>Null unless the server has written the whole response.</summary>
     public Delivery? End { get; set; }
 
-    /// <summary>Whether only the end of the connection ends the answer.</summary>
+    /// <summary>Whether only the end of the connection ends the response.</summary>
     public bool IsUntilClose { get; set; }
 
-    /// <summary>The server's reset of its stream, in place of a whole answer.</summary>
+    /// <summary>The server's reset of its stream, in place of a whole response.</summary>
     public Delivery? Refusal { get; set; }
 
     /// <summary>When the generator reset its stream.</summary>
@@ -93,7 +93,7 @@ internal sealed class WireRequest(WireConnection connection, int stream, Moment 
         && ((!IsFirst && (connection.EndedByServer is not null || connection.Says408))
             || (stream > 0 && (Refusal is not null || connection.IsRetired)));
 
-    /// <summary>Whether the generator has read the end of the answer while it still wanted it.</summary>
+    /// <summary>Whether the generator has read the end of the response while it still wanted it.</summary>
     public bool IsComplete => WasRead(End);
 
     /// <summary>When the generator was done with it, at the latest.</summary>

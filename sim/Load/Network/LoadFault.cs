@@ -14,7 +14,7 @@ internal enum LoadFaultKind : byte
     /// <summary>Servers answer only when the fault is over.</summary>
     Freeze,
 
-    /// <summary>Servers close or reset connections and streams before an answer is whole.</summary>
+    /// <summary>Servers close or reset connections and streams before a response is whole.</summary>
     Break,
 
     /// <summary>Servers refuse streams of HTTP/2 and give no reason.</summary>

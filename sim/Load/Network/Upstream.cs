@@ -9,7 +9,7 @@ namespace Hyperscale.Det.Sim.Load.Network;
 /// <remarks>The server's parser has seen them before they leave, so only their positions travel.</remarks>
 internal sealed class Upstream(Internet internet, TcpSocket socket)
 {
-    // Linux holds back the acknowledgement of a short request, as the answer can carry it.
+    // Linux holds back the acknowledgement of a short request, as the response can carry it.
     private const int DelayedAckBytesMax = 1460;
     private static readonly Duration DelayedAck = Duration.FromMilliseconds(40);
 

@@ -19,7 +19,7 @@ internal sealed record BaselineTrial(ulong Seed, LoadJob Job, Damage Damage) : I
         if (rng.Chance(1, 6))
         {
             var slow = new Damage(null, 100, Harm.Slow, Duration.FromMilliseconds(80)) { From = from };
-            return new BaselineTrial(seed, TrialJobs.WithQuietStage(rng, from), slow);
+            return new BaselineTrial(seed, VerdictJobs.WithQuietStage(rng, from), slow);
         }
 
         Damage[] damages =
@@ -35,7 +35,7 @@ internal sealed record BaselineTrial(ulong Seed, LoadJob Job, Damage Damage) : I
                 From = Duration.Shorter(from, Duration.FromMilliseconds(5500)),
             },
         ];
-        return new BaselineTrial(seed, TrialJobs.ForBaseline(rng), rng.Pick(damages));
+        return new BaselineTrial(seed, VerdictJobs.ForBaseline(rng), rng.Pick(damages));
     }
 
     public IEnumerable<string> Troubles() => [$"second run: {Damage}"];

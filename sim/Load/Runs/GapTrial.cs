@@ -12,16 +12,16 @@ internal sealed record GapTrial(ulong Seed, LoadJob Job, Damage? Damage) : ILoad
     public static GapTrial Draw(ulong seed, Rng rng) => rng.Below(5) switch
     {
         0 => new(
-            seed, TrialJobs.WithLogins(rng),
+            seed, VerdictJobs.WithLogins(rng),
             new Damage(TrialSite.Login, 100, Harm.Slow, Duration.FromMilliseconds(rng.Between(1200, 2200)))),
         1 => new(
-            seed, TrialJobs.WithLogins(rng),
+            seed, VerdictJobs.WithLogins(rng),
             new Damage(TrialSite.Login, 80, Harm.SlowAndWrong, Duration.Zero)),
         2 => new(
-            seed, TrialJobs.BesideLargeWorkflow(rng),
+            seed, VerdictJobs.BesideLargeWorkflow(rng),
             new Damage(TrialSite.Pages[0], 30, Harm.SlowAndWrong, Duration.Zero)),
-        3 => new(seed, TrialJobs.WithListThatNeverEnds(rng), null),
-        _ => new(seed, TrialJobs.WithPollThatNeverEnds(rng), null),
+        3 => new(seed, VerdictJobs.WithListThatNeverEnds(rng), null),
+        _ => new(seed, VerdictJobs.WithPollThatNeverEnds(rng), null),
     };
 
     public IEnumerable<string> Troubles() => Damage is null ? [] : [$"{Damage}"];

@@ -29,7 +29,7 @@ internal sealed record LimitTrial(ulong Seed, LoadJob Job, int Capacity, bool Sh
     public int Downtime { get; init; }
 
     public static LimitTrial Draw(ulong seed, Rng rng) =>
-        new(seed, TrialJobs.ForLimit(rng), (int)rng.Between(30, 45), rng.Chance(1, 2))
+        new(seed, VerdictJobs.ForLimit(rng), (int)rng.Between(30, 45), rng.Chance(1, 2))
         {
             Downtime = rng.Pick([0, 0, 1, 3]),
         };
@@ -42,7 +42,7 @@ internal sealed record LimitTrial(ulong Seed, LoadJob Job, int Capacity, bool Sh
 
     public void Run(LoadRunner runner)
     {
-        var jobs = new StepJobs(JobRun.Read(Job), StepLength);
+        var jobs = new TrialJobs(JobRun.Read(Job), StepLength);
         var finish = Search(runner, jobs, jobs.LevelOf(Capacity * 3)!.Value);
         var held = finish.Held is { } level ? jobs.LoadOf(level) : 0;
         runner.Demand(
@@ -51,9 +51,10 @@ internal sealed record LimitTrial(ulong Seed, LoadJob Job, int Capacity, bool Sh
             $"limit ends with {finish.Outcome} at {jobs.Described(held)}; the capacity is {Capacity}");
     }
 
-    private LimitEffect.Finish Search(LoadRunner runner, StepJobs jobs, long levelMax)
+    private LimitEffect.Finish Search(LoadRunner runner, TrialJobs jobs, long levelMax)
     {
-        var (nextRuns, cache, outbox) = (new NextRuns(), new HashSet<string>(), new Outbox<LimitEffect>());
+        var (nextRuns, cache, outbox) =
+            (new NextIterations(), new HashSet<string>(), new Outbox<LimitEffect>());
         var config = new LimitConfig(jobs.UsualLevelMin(levelMax), levelMax, Pause: Duration.Zero);
         var (now, search, down) = (Instant.Zero, new LimitSearch(config, Instant.Zero), 0);
         for (LimitInput input = new LimitInput.Tick(); ; outbox.Clear())
@@ -80,7 +81,7 @@ internal sealed record LimitTrial(ulong Seed, LoadJob Job, int Capacity, bool Sh
                 $"job {job.Number} of limit asks for {site.Hits} items that the target has in its cache");
             var report = ReportJson.Of(outcome.Status);
             nextRuns.Add(report);
-            var verdict = StepReport.Read(report, outcome.Spec, jobs).Verdict;
+            var verdict = TrialReport.Read(report, outcome.Spec, jobs).Verdict;
             down = down > 0 ? down - 1 : verdict == LoadVerdict.Crossed ? Downtime : 0;
             return new LimitInput.JobEnded(job.Number, verdict);
         }

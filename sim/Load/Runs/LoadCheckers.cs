@@ -20,7 +20,7 @@ internal static class LoadCheckers
         new ValuesChecker(), new Traces(),
         new Counts(),
         new Times(),
-        new Innocence(),
+        new NoSpuriousErrors(),
         new Shape(),
         new Bounds(),
         new Conclusion(),

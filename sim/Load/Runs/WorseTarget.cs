@@ -11,7 +11,7 @@ internal sealed record WorseTarget(ulong Seed, LoadJob Job, Damage Bad, Damage W
 {
     public static WorseTarget Draw(ulong seed, Rng rng)
     {
-        var job = TrialJobs.ForWorseTarget(rng);
+        var job = VerdictJobs.ForWorseTarget(rng);
         var hasLogin = job.Text.Contains(TrialSite.Login, StringComparison.Ordinal);
         var page = hasLogin && rng.Chance(1, 2) ? TrialSite.Login : rng.Pick(TrialSite.Pages);
         var delay = Duration.FromMilliseconds(400);

@@ -4,21 +4,21 @@ using Hyperscale.Det.Sim.Load.Network;
 
 namespace Hyperscale.Det.Sim.Load.Servers;
 
-/// <summary>Writes one answer in the words of its protocol.</summary>
-internal interface IAnswerWriter
+/// <summary>Writes one response in the words of its protocol.</summary>
+internal interface IResponseWriter
 {
     /// <summary>False once the connection or the stream has ended.</summary>
     bool IsOpen { get; }
 
     /// <param name="length">Of the body; null for a stream.</param>
-    void Head(SiteAnswer answer, int? length, bool hasBody);
+    void Head(SiteResponse response, int? length, bool hasBody);
 
     void Piece(byte[] bytes, bool isLast);
 
     /// <summary>Ends a stream.</summary>
     void End();
 
-    /// <summary>Gives the answer up.</summary>
+    /// <summary>Gives the response up.</summary>
     void Break();
 }
 
@@ -54,14 +54,14 @@ internal sealed class Backend(Internet internet, ServerPlan plan, ISite site, Rn
     }
 
     /// <summary>Answers a request whose body is too long, before it has that body.</summary>
-    public void TakeEarly(TcpSocket socket, WireRequest wire, SiteRequest request, IAnswerWriter writer)
+    public void TakeEarly(TcpSocket socket, WireRequest wire, SiteRequest request, IResponseWriter writer)
     {
         Log(socket, wire, request);
         wire.Logged!.IsAnsweredEarly = true;
-        new Answering(this, socket, wire, Own(413), writer).Begin();
+        new Responding(this, socket, wire, Own(413), writer).Begin();
     }
 
-    public void Take(TcpSocket socket, WireRequest wire, SiteRequest request, IAnswerWriter writer)
+    public void Take(TcpSocket socket, WireRequest wire, SiteRequest request, IResponseWriter writer)
     {
         Log(socket, wire, request);
         if (Faults.Has(LoadFaultKind.Hang, socket.Address))
@@ -72,16 +72,16 @@ internal sealed class Backend(Internet internet, ServerPlan plan, ISite site, Rn
 
         var trouble = plan.Steps.FirstOrDefault(one => one.Step == wire.Step);
         var start = Admit();
-        var answer = start is null || Faults.Has(LoadFaultKind.Outage, socket.Address) ? Own(503)
+        var response = start is null || Faults.Has(LoadFaultKind.Outage, socket.Address) ? Own(503)
             : rng.Chance(trouble?.ErrorsPerMille ?? 0, 1000) ? Own(500)
-            : site.Answer(request, Agenda.Now);
+            : site.Respond(request, Agenda.Now);
         var due = (start ?? Agenda.Now) + DrawLatency() + (trouble?.Extra ?? Duration.Zero);
         if (Faults.Find(LoadFaultKind.Freeze, socket.Address) is { } freeze)
             due = Instant.Later(due, freeze.Until);
         var breaks = Faults.Has(LoadFaultKind.Break, socket.Address) && rng.Chance(1, 2);
-        new Answering(this, socket, wire, answer, writer)
+        new Responding(this, socket, wire, response, writer)
         {
-            BreaksBefore = breaks ? (int)rng.Between(-1, answer.Pieces.Count - 1) : null,
+            BreaksBefore = breaks ? (int)rng.Between(-1, response.Pieces.Count - 1) : null,
         }.BeginAt(due);
     }
 
@@ -104,10 +104,10 @@ internal sealed class Backend(Internet internet, ServerPlan plan, ISite site, Rn
         return start;
     }
 
-    private SiteAnswer Own(int status)
+    private SiteResponse Own(int status)
     {
         HasFailed = true;
-        return new SiteAnswer(
+        return new SiteResponse(
             status, [("Content-Type", "text/plain")], [new SitePiece(Duration.Zero, [.. "not now"u8])]);
     }
 }

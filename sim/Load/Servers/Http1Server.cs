@@ -38,14 +38,14 @@ internal sealed class Http1Server(ServerConnection connection, bool isProxy) : I
         return length;
     }
 
-    // A new connection gets its first answer, as with nginx.
+    // A new connection gets its first response, as with nginx.
     public void Reload()
     {
         _isReloading = true;
         if (!_isBusy && _taken > 0) connection.Close(lingers: false);
     }
 
-    /// <summary>The headers that say what becomes of the connection after this answer.</summary>
+    /// <summary>The headers that say what becomes of the connection after this response.</summary>
     public IEnumerable<(string Name, string Value)> HeadersOf(WireRequest wire, bool closes)
     {
         var isUsedUp = _taken >= _plan.RequestsMax && _plan.AnnouncesClose;
@@ -71,7 +71,7 @@ internal sealed class Http1Server(ServerConnection connection, bool isProxy) : I
         }
     }
 
-    /// <summary>The whole answer is written.</summary>
+    /// <summary>The whole response is written.</summary>
     public void OnAnswered()
     {
         _isBusy = false;
@@ -119,7 +119,7 @@ internal sealed class Http1Server(ServerConnection connection, bool isProxy) : I
         _socket.Up.End(wire, headEnd + request.Body.Length);
         if (request.Body.Length > 0) _filling = (wire, request.Body, 0);
         var isEarly = request.Body.Length > _plan.BodyBytesMax;
-        var writer = new Http1Answer(connection, this, wire) { Closes = isEarly };
+        var writer = new Http1Response(connection, this, wire) { Closes = isEarly };
         if (isEarly)
         {
             var head = request with { Body = [] };
@@ -164,7 +164,7 @@ internal sealed class Http1Server(ServerConnection connection, bool isProxy) : I
 
         _socket.Traced?.Tell("the proxy opens the tunnel");
         _socket.Down.Write("HTTP/1.1 200 Connection established\r\n\r\n"u8);
-        _socket.Wire.Tunnel = _socket.Wire.Tunnel! with { Answer = _socket.Down.Mark() };
+        _socket.Wire.Tunnel = _socket.Wire.Tunnel! with { Response = _socket.Down.Mark() };
         connection.Protocol = connection.TunnelsHttp2
             ? new Http2Server(connection).Greet()
             : new Http1Server(connection, isProxy: false);

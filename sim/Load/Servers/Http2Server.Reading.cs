@@ -7,7 +7,7 @@ namespace Hyperscale.Det.Sim.Load.Servers;
 internal sealed partial class Http2Server
 {
     // By number, 1, 3, 5 and so on.
-    private readonly List<Http2Answer> _streams = [];
+    private readonly List<Http2Response> _streams = [];
     private readonly List<byte> _block = [];
     private bool _hasPreface;
 
@@ -94,7 +94,7 @@ internal sealed partial class Http2Server
             Step = request.Header(LoadJob.StepHeader) ?? "",
             BytesOffered = bytes,
         };
-        var stream = new Http2Answer(connection, this, wire, request);
+        var stream = new Http2Response(connection, this, wire, request);
         _streams.Add(stream);
         _socket.Up.Begin(wire);
         // Others may have waited for the connection, which can be retired with this request.

@@ -16,7 +16,7 @@ internal sealed partial class Http2Server(ServerConnection connection) : IProtoc
     private readonly TcpSocket _socket = connection.Socket;
     private readonly Backend _backend = connection.Backend;
     private readonly ServerPlan _plan = connection.Backend.Plan;
-    private readonly List<Http2Answer> _open = [];
+    private readonly List<Http2Response> _open = [];
     private bool _hasGreeted;
     private int _streamsMax = connection.Backend.Plan.StreamsMax;
     private int _unacknowledgedSettings;
@@ -29,7 +29,7 @@ internal sealed partial class Http2Server(ServerConnection connection) : IProtoc
 
     public Http2Frames Frames { get; } = new(connection.Socket.Down);
 
-    public bool IsOpen(Http2Answer stream) => _open.Contains(stream);
+    public bool IsOpen(Http2Response stream) => _open.Contains(stream);
 
     /// <summary>Sends its settings, unless it has done so.</summary>
     public Http2Server Greet()
@@ -74,7 +74,7 @@ internal sealed partial class Http2Server(ServerConnection connection) : IProtoc
         wire.Refusal = _socket.Down.Mark(resumesRequests: true);
     }
 
-    public void OnEnded(Http2Answer stream)
+    public void OnEnded(Http2Response stream)
     {
         if (!_open.Remove(stream) || _open.Count > 0) return;
         if (_isLeaving) connection.Close(lingers: true);
@@ -108,7 +108,7 @@ internal sealed partial class Http2Server(ServerConnection connection) : IProtoc
         _socket.Down.Flush();
     }
 
-    private void OnHeaders(Http2Answer stream, bool isLast)
+    private void OnHeaders(Http2Response stream, bool isLast)
     {
         if (_isLeaving || !Admits(stream.Wire)) return;
         connection.BeBusy();
@@ -137,7 +137,7 @@ internal sealed partial class Http2Server(ServerConnection connection) : IProtoc
         return false;
     }
 
-    private void OnData(Http2Answer stream, int length, bool isLast)
+    private void OnData(Http2Response stream, int length, bool isLast)
     {
         if (length > _window || (IsOpen(stream) && length > stream.Window))
         {
@@ -153,7 +153,7 @@ internal sealed partial class Http2Server(ServerConnection connection) : IProtoc
         if (isLast && IsOpen(stream) && stream.Wire.Logged is null) OnRequest(stream);
     }
 
-    private void OnRequest(Http2Answer stream)
+    private void OnRequest(Http2Response stream)
     {
         stream.HasRequest = true;
         if (LengthOf(stream.Request) is { } length && length != stream.Body.Count)
@@ -161,7 +161,7 @@ internal sealed partial class Http2Server(ServerConnection connection) : IProtoc
         else _backend.Take(_socket, stream.Wire, stream.Request with { Body = [.. stream.Body] }, stream);
     }
 
-    private void OnReset(Http2Answer stream)
+    private void OnReset(Http2Response stream)
     {
         if (++_resets <= _plan.ResetsMax)
         {

@@ -6,10 +6,10 @@ namespace Hyperscale.Det.Sim.Load.Servers;
 /// </summary>
 internal sealed record ServerPlan
 {
-    /// <summary>From a whole request to the head of its answer.</summary>
+    /// <summary>From a whole request to the head of its response.</summary>
     public Duration Latency { get; init; } = Duration.FromMilliseconds(20);
 
-    /// <summary>An answer takes up to so much longer.</summary>
+    /// <summary>A response takes up to so much longer.</summary>
     public Duration Spread { get; init; }
 
     /// <summary>Requests a second of all servers together; null for no limit. Further ones wait.</summary>
@@ -18,7 +18,7 @@ internal sealed record ServerPlan
     /// <summary>Whether a request gets 503 in place of a long wait.</summary>
     public bool ShedsLoad { get; init; }
 
-    public IReadOnlyList<StepTrouble> Steps { get; init; } = [];
+    public IReadOnlyList<StepFault> Steps { get; init; } = [];
 
     /// <summary>A body follows its head by up to so much.</summary>
     public Duration BodyDelay { get; init; }
@@ -50,14 +50,14 @@ internal sealed record ServerPlan
     /// <summary>Whether it says 408 when it closes an idle connection of HTTP/1.1.</summary>
     public bool Says408 { get; init; }
 
-    /// <summary>How often an answer uses what its protocol allows and few servers do: interim answers,
+    /// <summary>How often a response uses what its protocol allows and few servers do: interim responses,
     /// trailers, padding, pings, fragments, and chunks for a short body.</summary>
     public int RaritiesPerMille { get; init; }
 
-    /// <summary>How often only the close ends an answer of HTTP/1.1.</summary>
+    /// <summary>How often only the close ends a response of HTTP/1.1.</summary>
     public int UntilClosePerMille { get; init; }
 
-    /// <summary>Whether the proxy closes after each answer, and does not say so.</summary>
+    /// <summary>Whether the proxy closes after each response, and does not say so.</summary>
     public bool ProxyCloses { get; init; }
 
     public int StreamsMax { get; init; } = 100;
@@ -75,4 +75,4 @@ internal sealed record ServerPlan
 /// <param name="Step">As the header of its requests names it.</param>
 /// <param name="Extra">Is added to its latency.</param>
 /// <param name="ErrorsPerMille">How often it gets 500.</param>
-internal sealed record StepTrouble(string Step, Duration Extra, int ErrorsPerMille);
+internal sealed record StepFault(string Step, Duration Extra, int ErrorsPerMille);

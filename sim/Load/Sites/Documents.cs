@@ -5,7 +5,7 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Sim.Load.Sites;
 
-/// <summary>The texts of a site's answers. They differ from one request to the next.</summary>
+/// <summary>The texts of a site's responses. They differ from one request to the next.</summary>
 internal sealed class Documents(Rng rng)
 {
     private static readonly JsonSerializerOptions Readable =

@@ -26,15 +26,15 @@ internal sealed class Site(SitePlan plan) : ISite
     private readonly Dictionary<string, Instant> _sessionEnds = [];
     private readonly HashSet<string> _cache = [];
 
-    public SiteAnswer Answer(SiteRequest request, Instant now)
+    public SiteResponse Respond(SiteRequest request, Instant now)
     {
         var target = request.Target.Split('?', 2);
         var query = HttpUtility.ParseQueryString(target.ElementAtOrDefault(1) ?? "");
         var page = target[0].Split('/').ElementAtOrDefault(1) ?? "";
-        var answer = page != "login" && _rng.Chance(plan.ErrorPercent, 100)
+        var response = page != "login" && _rng.Chance(plan.ErrorPercent, 100)
             ? Whole(500, "text/html", "<h1>Sorry</h1>")
             : Page(page, request, query, now);
-        return Delayed(answer, Number(query["wait"]));
+        return Delayed(response, Number(query["wait"]));
     }
 
     public IReadOnlyList<SitePiece> Reply(SiteRequest handshake, byte[] message, Instant now)
@@ -50,29 +50,29 @@ internal sealed class Site(SitePlan plan) : ISite
     private static int Number(string? text) =>
         int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
-    private static SiteAnswer Whole(int status, string type, string body) =>
+    private static SiteResponse Whole(int status, string type, string body) =>
         Whole(status, type, Encoding.UTF8.GetBytes(body));
 
-    private static SiteAnswer Whole(int status, string type, byte[] body) =>
+    private static SiteResponse Whole(int status, string type, byte[] body) =>
         new(status, [("Content-Type", type)], [new SitePiece(Duration.Zero, body)]);
 
-    private static SiteAnswer With(SiteAnswer answer, params IEnumerable<(string, string)> headers) =>
-        answer with { Headers = [.. answer.Headers, .. headers] };
+    private static SiteResponse With(SiteResponse response, params IEnumerable<(string, string)> headers) =>
+        response with { Headers = [.. response.Headers, .. headers] };
 
-    private static SiteAnswer Delayed(SiteAnswer answer, int milliseconds) =>
-        answer.Pieces is [var first, ..] && milliseconds > 0
-            ? answer with
+    private static SiteResponse Delayed(SiteResponse response, int milliseconds) =>
+        response.Pieces is [var first, ..] && milliseconds > 0
+            ? response with
             {
                 Pieces =
                 [
                     first with { After = first.After + Duration.FromMilliseconds(milliseconds) },
-                    .. answer.Pieces.Skip(1),
+                    .. response.Pieces.Skip(1),
                 ],
             }
-            : answer;
+            : response;
 
     /// <summary>Repeats the request, as error pages do. So the masks of secrets have work.</summary>
-    private static SiteAnswer Echo(int status, SiteRequest request) => Whole(status, Json, Documents.Text(
+    private static SiteResponse Echo(int status, SiteRequest request) => Whole(status, Json, Documents.Text(
         new JsonObject
         {
             ["method"] = request.Method,
@@ -82,7 +82,7 @@ internal sealed class Site(SitePlan plan) : ISite
         }));
 
     /// <summary>Takes the first of the <c>codes</c>, and goes to the page <c>to</c> after the last.</summary>
-    private static SiteAnswer Redirect(NameValueCollection query)
+    private static SiteResponse Redirect(NameValueCollection query)
     {
         var codes = (query["codes"] ?? "302").Split('-', 2);
         var to = query["to"] ?? "/echo";
@@ -93,9 +93,9 @@ internal sealed class Site(SitePlan plan) : ISite
             ("Set-Cookie", $"hop={codes[0]}"));
     }
 
-    private static SiteAnswer Encoded(string type, Func<string?, string> write, NameValueCollection query)
+    private static SiteResponse Encoded(string type, Func<string?, string> write, NameValueCollection query)
     {
-        var answer = query["charset"] switch
+        var response = query["charset"] switch
         {
             "header" => Whole(200, $"{type}; charset=ISO-8859-1", Latin(write(null))),
             "inside" => Whole(200, type, Latin(write("ISO-8859-1"))),
@@ -104,9 +104,10 @@ internal sealed class Site(SitePlan plan) : ISite
             "wrong" => Whole(200, $"{type}; charset=ISO-8859-1", write(null)),
             _ => Whole(200, type, write(null)),
         };
-        if (query["pack"]?.Split('-') is not { } codings) return answer;
-        var packed = codings.Aggregate(answer.Pieces[0].Bytes, (body, coding) => Packing.Pack(coding, body));
-        return With(answer, ("Content-Encoding", string.Join(", ", codings))) with
+        if (query["pack"]?.Split('-') is not { } codings) return response;
+        var packed = codings.Aggregate(
+            response.Pieces[0].Bytes, (body, coding) => Packing.Pack(coding, body));
+        return With(response, ("Content-Encoding", string.Join(", ", codings))) with
         {
             Pieces = [new SitePiece(Duration.Zero, packed)],
         };
@@ -114,7 +115,7 @@ internal sealed class Site(SitePlan plan) : ISite
         static byte[] Latin(string text) => Encoding.Latin1.GetBytes(text);
     }
 
-    private SiteAnswer Page(string page, SiteRequest request, NameValueCollection query, Instant now) =>
+    private SiteResponse Page(string page, SiteRequest request, NameValueCollection query, Instant now) =>
         page switch
         {
             "login" when _rng.Chance(plan.FailedLoginPercent, 100) => Echo(403, request),
@@ -122,7 +123,7 @@ internal sealed class Site(SitePlan plan) : ISite
             "account" or "renew" when !IsLoggedIn(request, now) => Whole(401, Json, "{\"error\":\"log in\"}"),
             "account" => Whole(200, Json, "{\"state\":\"active\"}"),
             "renew" => LogIn(now),
-            "logout" => new SiteAnswer(204, [("Set-Cookie", "sid=; Max-Age=0")], []),
+            "logout" => new SiteResponse(204, [("Set-Cookie", "sid=; Max-Age=0")], []),
             "items" => With(
                 Encoded(Json, _ => _documents.Items(), query),
                 ("ETag", $"\"v{_rng.Below(9)}\""), ("Vary", "Accept"), ("Vary", "Cookie")),
@@ -142,7 +143,7 @@ internal sealed class Site(SitePlan plan) : ISite
             _ => Whole(404, "text/plain", "no such page"),
         };
 
-    private SiteAnswer LogIn(Instant now)
+    private SiteResponse LogIn(Instant now)
     {
         var token = $"t{_rng.Next():x16}";
         _sessionEnds[token] =
@@ -156,14 +157,14 @@ internal sealed class Site(SitePlan plan) : ISite
         $"{request.Header("Authorization")} {request.Header("Cookie")}".Split(' ', '=', ';')
             .Any(word => _sessionEnds.TryGetValue(word, out var end) && now < end);
 
-    private SiteAnswer Cached(string target)
+    private SiteResponse Cached(string target)
     {
         var isMiss = _cache.Add(target);
-        var answer = With(Whole(200, "text/plain", "an article"), ("X-Cache", isMiss ? "miss" : "hit"));
-        return Delayed(answer, isMiss ? plan.CacheMissMs : 0);
+        var response = With(Whole(200, "text/plain", "an article"), ("X-Cache", isMiss ? "miss" : "hit"));
+        return Delayed(response, isMiss ? plan.CacheMissMs : 0);
     }
 
-    private SiteAnswer Chat(SiteRequest request) => new(
+    private SiteResponse Chat(SiteRequest request) => new(
         101,
         request.Header("Sec-WebSocket-Protocol") is { } name ? [("Sec-WebSocket-Protocol", name)] : [],
         Paced([$"{{\"type\":\"welcome\",\"room\":{_rng.Below(9)}}}"]));

@@ -3,7 +3,7 @@ using Hyperscale.Det.Kernel;
 namespace Hyperscale.Det.Sim.Load.Sites;
 
 /// <summary>How the application behind the servers behaves.</summary>
-/// <param name="Seed">Draws the contents of its answers.</param>
+/// <param name="Seed">Draws the contents of its responses.</param>
 /// <param name="SessionMs">How long a login lasts; 0 for ever.</param>
 /// <param name="FailedLoginPercent">How many logins it refuses.</param>
 /// <param name="ErrorPercent">How many of the other requests get status 500.</param>

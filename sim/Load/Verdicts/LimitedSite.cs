@@ -15,20 +15,20 @@ internal sealed class LimitedSite(int capacity, bool shedsLoad, HashSet<string> 
     /// <summary>How many items came from the cache.</summary>
     public int Hits { get; private set; }
 
-    public SiteAnswer Answer(SiteRequest request, Instant now)
+    public SiteResponse Respond(SiteRequest request, Instant now)
     {
-        if (request.Target.Split('/')[1] != TrialSite.Item) return TrialSite.Answer(200, Duration.Zero);
+        if (request.Target.Split('/')[1] != TrialSite.Item) return TrialSite.Respond(200, Duration.Zero);
         if (!cache.Add(request.Target))
         {
             Hits++;
-            return TrialSite.Answer(200, Duration.Zero);
+            return TrialSite.Respond(200, Duration.Zero);
         }
 
         var start = Instant.Later(_freeAt, now);
         if (capacity == 0 || (shedsLoad && start - now > WaitMax))
-            return TrialSite.Answer(503, Duration.Zero);
+            return TrialSite.Respond(503, Duration.Zero);
         _freeAt = start + (Duration.FromSeconds(1) / capacity);
-        return TrialSite.Answer(200, _freeAt - now);
+        return TrialSite.Respond(200, _freeAt - now);
     }
 
     public IReadOnlyList<SitePiece> Reply(SiteRequest handshake, byte[] message, Instant now) => [];

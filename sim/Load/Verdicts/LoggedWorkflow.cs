@@ -66,10 +66,11 @@ internal sealed record LoggedStep(LoggedRequest Line, StepSpec? Step, Duration A
     public (int Generator, string? Number) User => (Line.Generator, Line.Request.Header(JobHeaders.User));
 
     /// <summary>A redirect may have been followed. Then only a later answer was judged.</summary>
-    public bool MayBeFollowed => Line.Answer?.Status / 100 == 3 && Step?.Request.Redirects > 0;
+    public bool MayBeFollowed => Line.Response?.Status / 100 == 3 && Step?.Request.Redirects > 0;
 
     /// <summary>False also if it may have failed by a rule about its body.</summary>
-    public bool HasFailed => IsUnanswered || (IsWhole && !MayBeFollowed && !IsExpected(Line.Answer!.Status));
+    public bool HasFailed =>
+        IsUnanswered || (IsWhole && !MayBeFollowed && !IsExpected(Line.Response!.Status));
 
     /// <summary>Its latency was no shorter.</summary>
     public Duration LatencyMin => Duration.Shorter(
@@ -88,12 +89,13 @@ internal sealed record LoggedStep(LoggedRequest Line, StepSpec? Step, Duration A
     private Duration Timeout => Step?.Request.Timeout ?? Plain.Timeout;
 
     public bool HasFailedAt(CheckSpec check) => IsUnanswered
-        || (IsWhole && check.Test is AnswerTest.Status test
-            && test.Allowed.Contains(Line.Answer!.Status) == test.IsNegated);
+        || (IsWhole && check.Test is ResponseTest.Status test
+            && test.Allowed.Contains(Line.Response!.Status) == test.IsNegated);
 
     private bool IsExpected(int status) => (Step?.Request.Expect ?? Plain.Expect) is { Count: > 0 } expected
         ? expected.Contains(status)
         : status is >= 200 and < 400
-            || Step?.Checks.Any(check => check.Test is AnswerTest.Status one && one.Allowed.Contains(status))
+            || Step?.Checks.Any(
+                check => check.Test is ResponseTest.Status one && one.Allowed.Contains(status))
                 == true;
 }

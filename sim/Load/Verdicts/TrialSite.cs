@@ -38,21 +38,21 @@ internal sealed class TrialSite(ulong seed, Damage? damage) : ISite
     private readonly Rng _rng = Rng.Stream(seed, "latencies");
     private int _owed = 50;
 
-    public static SiteAnswer Answer(int status, Duration after) =>
+    public static SiteResponse Respond(int status, Duration after) =>
         new(status, [("Content-Type", "text/plain")], [new SitePiece(after, [.. "a page"u8])]);
 
-    public SiteAnswer Answer(SiteRequest request, Instant now)
+    public SiteResponse Respond(SiteRequest request, Instant now)
     {
         var page = request.Target.Split('/')[1];
         var usual = Duration.FromMilliseconds(page == Item ? 80 : page == Pages[1] ? 60 : 3);
         // Most answers are near the usual latency, and a few are far above it.
         var latency = usual + _rng.Between(Duration.Zero, usual / (_rng.Chance(1, 20) ? 1 : 4));
-        if (!IsHit(page, now)) return Answer(200, latency);
+        if (!IsHit(page, now)) return Respond(200, latency);
         return damage!.Harm switch
         {
-            Harm.Slow => Answer(200, latency + damage.Delay),
-            Harm.SlowAndWrong => Answer(500, latency + damage.Delay),
-            Harm.Silent => Answer(200, Duration.FromMinutes(60)),
+            Harm.Slow => Respond(200, latency + damage.Delay),
+            Harm.SlowAndWrong => Respond(500, latency + damage.Delay),
+            Harm.Silent => Respond(200, Duration.FromMinutes(60)),
         };
     }
 

@@ -44,13 +44,13 @@ internal sealed class GeneratorRun(LoadWorld world, WorkflowSpec workflow, int i
         _agenda.Traced?.Tell(
             $"generator {_host.Generator} begins '{workflow.Name}' in datacenter {datacenter}");
         var entropy = Rng.Draw(world.Plan.Seed, "entropy", n: (ulong)_host.Generator);
-        var json = WorkloadJson.Default.HttpOrder;
-        var order = JsonSerializer.Deserialize(
+        var json = WorkloadJson.Default.HttpLoadConfig;
+        var config = JsonSerializer.Deserialize(
             JsonSerializer.SerializeToUtf8Bytes(
-                HttpOrder.Of(workflow, index, datacenter, 1, 1, entropy), json),
+                HttpLoadConfig.Of(workflow, index, datacenter, 1, 1, entropy), json),
             json)!;
-        var once = OnceRun.Of(order);
-        if (!HttpLoad.TryCreate(order, _host, out _load, out var fault, once is null ? null : once.Take))
+        var once = BeforeAfterIteration.Of(config);
+        if (!HttpLoad.TryCreate(config, _host, out _load, out var fault, once is null ? null : once.Take))
             throw new InvalidDataException($"the generator refuses workflow '{workflow.Name}': {fault}");
         _reports = new LoadReports(_load, once, report =>
             world.Progress.Add(new LoadProgress(_host.Generator, _agenda.Now, Piped(report).Stats)));
@@ -83,7 +83,7 @@ internal sealed class GeneratorRun(LoadWorld world, WorkflowSpec workflow, int i
         if (Outcome is null) (_hold.IsOn, _wasHeld) = (isOn, _wasHeld || isOn);
     }
 
-    private static (WorkloadReport Report, RunStats Stats) Piped(WorkloadReport report) =>
+    private static (WorkloadReport Report, AttemptStats Stats) Piped(WorkloadReport report) =>
         WorkloadReport.TryParse(report.ToLine(), out var read, out var load, out var error)
             ? (read, load!.Stats)
             : throw new InvalidDataException($"the worker cannot read a report: {error}");

@@ -77,13 +77,14 @@ internal sealed class JobRun(LoadWorld world, JobSpec submitted)
 
     private static string NameOf(int datacenter) => $"dc-{(char)('a' + datacenter)}";
 
-    private static OnceStatus StatusOf(GeneratorRun? steps)
+    private static BeforeAfterStatus StatusOf(GeneratorRun? steps)
     {
         if (steps?.Outcome is not { } outcome)
-            return new OnceStatus(OnceState.Skipped, "the before steps did not succeed");
+            return new BeforeAfterStatus(BeforeAfterState.Skipped, "the before steps did not succeed");
         var isCompleted = outcome.State == AttemptState.Completed;
-        return new OnceStatus(
-            isCompleted ? OnceState.Completed : OnceState.Failed, isCompleted ? "" : outcome.Reason)
+        return new BeforeAfterStatus(
+            isCompleted ? BeforeAfterState.Completed : BeforeAfterState.Failed,
+            isCompleted ? "" : outcome.Reason)
         {
             Datacenter = NameOf(0),
             Worker = $"{NameOf(0)}-0",

@@ -101,7 +101,7 @@ internal sealed class LoadWorld
         }
 
         var numbers = new FieldWriter();
-        foreach (var generator in _job.Generators) RunStats.Write(numbers, generator.Outcome!.Stats);
+        foreach (var generator in _job.Generators) AttemptStats.Write(numbers, generator.Outcome!.Stats);
         hash.Add(numbers.ToArray());
         return hash.Value;
     }

@@ -90,7 +90,7 @@ internal sealed class WorldDraw(Rng rng, LoadPlan calm)
             Capacity = Sometimes(6) ? rng.Pick([5, 20, 60]) : null,
             ShedsLoad = Sometimes(2),
             Steps =
-                Sometimes(5) ? [new StepTrouble(step, Milliseconds(0, 100, 800), rng.Pick([0, 300]))] : [],
+                Sometimes(5) ? [new StepFault(step, Milliseconds(0, 100, 800), rng.Pick([0, 300]))] : [],
             BodyBytesMax = Sometimes(8) ? rng.Pick([20, 1000]) : null,
         };
     }

@@ -11,7 +11,7 @@ namespace Hyperscale.Det.Sim.Search.Coyote;
 /// <summary>A small cluster, its jobs, and what may go wrong in it. A seed draws its settings.</summary>
 /// <param name="Managers">How many each datacenter has. Each also has one worker.</param>
 internal sealed record ClusterSetup(
-    string Name, int Gates, IReadOnlyList<int> Managers, IReadOnlyList<Trouble> Troubles)
+    string Name, int Gates, IReadOnlyList<int> Managers, IReadOnlyList<Fault> Faults)
 {
     /// <summary>The cluster has its leaders by then, and the first job comes.</summary>
     public static readonly Duration Formed = Duration.FromMilliseconds(1200);
@@ -63,7 +63,7 @@ internal sealed record ClusterSetup(
         var moment = Duration.FromMilliseconds(5);
         return drawn with
         {
-            Families = [FaultFamily.Workload, .. Troubles.Select(trouble => trouble.Family).Distinct()],
+            Families = [FaultFamily.Workload, .. Faults.Select(fault => fault.Family).Distinct()],
             Network = drawn.Network with { WanLatencyMax = moment },
             Disk = drawn.Disk with { SegmentBytes = 16 * 1024 },
             Host = drawn.Host with { BootTime = moment, LookInterval = WatchesGossip ? Second : null },

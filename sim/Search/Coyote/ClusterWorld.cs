@@ -52,8 +52,8 @@ internal sealed class ClusterWorld : SmallWorld
         _world.RunUntil(Instant.Zero + ClusterSetup.Formed);
         RunToMessage();
         Offer("go on", 1, _ => GoOn());
-        foreach (var trouble in setup.Troubles)
-            OfferFault(trouble.Name, 1, () => CanStrike(trouble), rng => Strike(trouble, rng));
+        foreach (var fault in setup.Faults)
+            OfferFault(fault.Name, 1, () => CanStrike(fault), rng => Strike(fault, rng));
     }
 
     public override int Length => 1000;
@@ -125,13 +125,13 @@ internal sealed class ClusterWorld : SmallWorld
 
     public override void AddTo(ref Fingerprint fingerprint) => fingerprint.Add(_world.Scheduler.Hash);
 
-    private bool CanStrike(Trouble trouble) => trouble.Victim?.Invoke(this) is not { } victim
+    private bool CanStrike(Fault fault) => fault.Victim?.Invoke(this) is not { } victim
         || (victim.IsRunning && _setup.Victims.Contains(victim.Place.Role));
 
-    private void Strike(Trouble trouble, Rng rng)
+    private void Strike(Fault fault, Rng rng)
     {
         _world.Trace?.OnNote(Now, $"before {_next.Message.Kind.Name} from {Sender.Id} reaches {Receiver.Id}");
-        trouble.Strike(this, rng);
+        fault.Strike(this, rng);
     }
 
     private void Block(Duration length) => Inject(new PlannedFault.Partition(

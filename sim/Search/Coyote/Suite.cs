@@ -1,7 +1,7 @@
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster.Coverage;
 using Hyperscale.Det.Sim.Search.Small;
-using static Hyperscale.Det.Sim.Search.Coyote.Trouble;
+using static Hyperscale.Det.Sim.Search.Coyote.Fault;
 
 namespace Hyperscale.Det.Sim.Search.Coyote;
 
@@ -20,12 +20,12 @@ internal sealed record Suite(
     /// <summary>How many schedules every change must pass.</summary>
     public int SchedulesInCi { get; init; } = 2500;
 
-    private static readonly Trouble[] OfMessages = [Loss, Delay, Duplicate];
+    private static readonly Fault[] OfMessages = [Loss, Delay, Duplicate];
 
-    private static readonly Trouble[] OfLeaders =
+    private static readonly Fault[] OfLeaders =
         [SenderCrashes, SilentCrash, ReceiverCrashes, TornWrite, CutOff, DiskLoss, Pause, Loss, Duplicate];
 
-    private static readonly Trouble[] OfAnyNode =
+    private static readonly Fault[] OfAnyNode =
     [
         SenderCrashes, SilentCrash, ReceiverCrashes, TornWrite, CutOff, Pause, Stop, ClockJump, .. OfMessages,
     ];

@@ -105,7 +105,7 @@ public sealed class TraceFile(TextWriter writer) : ITrace
         $"{job.Id} {job.State} ({job.Reason}) revision {job.Revision} "
         + string.Join(' ', job.Slots.Select(slot => $"{slot.Slot}:{slot.Datacenter}:{slot.Phase}"));
 
-    private static string Of(RunStats stats) => $"{stats.Requests} requests, {stats.Errors} errors";
+    private static string Of(AttemptStats stats) => $"{stats.Requests} requests, {stats.Errors} errors";
 
     private void Line(string line)
     {

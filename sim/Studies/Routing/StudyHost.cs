@@ -96,7 +96,7 @@ internal sealed class StudyHost(StudyWorld world, INode node, int site)
     {
         if (!_workloads.Remove(attempt, out var workload)) return;
         world.Log.Held(site, workload.Cores, workload.Since, world.Now);
-        Step(new NodeInput.WorkloadExited(attempt, exitCode, RunStats.None, default, null));
+        Step(new NodeInput.WorkloadExited(attempt, exitCode, AttemptStats.None, default, null));
     }
 
     private void ArmTimer()

@@ -34,7 +34,7 @@ internal static partial class JobGens
         from indices in Indices(workflows)
         from phase in Gen.Enum<WorkflowPhase>()
         from worker in Text
-        from stats in RunStats.List[indices.Count]
+        from stats in AttemptStats.List[indices.Count]
         from reason in Text
         from wait in Wait.Null()
         from causes in Text.List[0, EarlierAttempt.CountMax]

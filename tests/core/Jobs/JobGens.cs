@@ -96,7 +96,7 @@ internal static partial class JobGens
             ? timeline.WithErrorKinds([.. errors])!
             : throw new InvalidOperationException("no timeline");
 
-    public static readonly Gen<RunStats> RunStats =
+    public static readonly Gen<AttemptStats> AttemptStats =
         from succeeded in Histogram
         from failed in Histogram
         from lag in Histogram
@@ -114,7 +114,7 @@ internal static partial class JobGens
         from timeline in Gen.Frequency((3, Gen.Const(Det.Results.Measurement.Timeline.Empty)), (1, Timeline))
         from notes in SampleGens.Notes
         from failures in SampleGens.Failures
-        select new RunStats(requests, errors, dropped, bytes, succeeded, kinds)
+        select new AttemptStats(requests, errors, dropped, bytes, succeeded, kinds)
         {
             Failed = failed,
             Lag = lag,
@@ -132,7 +132,7 @@ internal static partial class JobGens
         };
 
     private static readonly Gen<EarlierAttempt> Earlier = Gen.Select(
-        Gen.Int[1, JobLimits.AttemptMax], Text, Gen.Enum<AttemptState>(), Text, RunStats,
+        Gen.Int[1, JobLimits.AttemptMax], Text, Gen.Enum<AttemptState>(), Text, AttemptStats,
         ResourceGens.Kill.Null(),
         (attempt, worker, state, reason, stats, kill) =>
             new EarlierAttempt(attempt, worker, state, reason, stats) { Kill = kill, Unknown = stats.Ran });
@@ -141,7 +141,7 @@ internal static partial class JobGens
         Gen.Enum<AttemptState>(),
         Reason,
         Gen.Int.Nullable(),
-        RunStats,
+        AttemptStats,
         Gen.Byte.Array[0, 100],
         ResourceGens.Kill.Null(),
         (state, reason, exit, stats, output, kill) =>

@@ -10,7 +10,7 @@ public sealed class LoadMachineTests
     private const string Plain = """ "http": { "url": "${TARGET}/" } """;
 
     [Fact]
-    public void A_rate_sends_each_request_when_it_is_due_whatever_the_answers_take()
+    public void A_rate_sends_each_request_when_it_is_due_whatever_the_responses_take()
     {
         var host =
             new ScriptedHost($""" "rate": 4, "duration": "1s", {Plain} """) { Target = (_, _) => (200, 900) };
@@ -275,6 +275,6 @@ public sealed class LoadMachineTests
             Assert.Equal((3 * rate, host.Sent.Count), (stats.Requests + stats.Dropped, stats.Requests));
         });
 
-    private static string Kinds(RunStats stats) =>
+    private static string Kinds(AttemptStats stats) =>
         string.Join(", ", stats.ErrorKinds.Select(kind => $"{kind.Kind} {kind.Count}"));
 }

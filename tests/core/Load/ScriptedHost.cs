@@ -18,7 +18,7 @@ internal sealed class ScriptedHost
     private readonly SharedLoad _load;
     private readonly LoadMachine[] _machines;
     private readonly Outbox<LoadEffect> _effects = new();
-    private readonly PriorityQueue<Action, (Instant, int)> _answers = new();
+    private readonly PriorityQueue<Action, (Instant, int)> _responses = new();
     private Instant _now = Start;
 
     /// <param name="workflow">The fields of a workflow of kind http, as in a job file.</param>
@@ -26,8 +26,8 @@ internal sealed class ScriptedHost
     public ScriptedHost(string workflow, int loops = 1, int rows = 1)
     {
         var spec = Read(workflow).Workflows[0];
-        var order = LoadOrder.Of(spec, new ScenarioProgram(spec.ToScenario()), RunPlace.Only);
-        _load = new SharedLoad(order, _ => Rows(rows));
+        var config = LoadConfig.Of(spec, new ScenarioProgram(spec.ToScenario()), LoadPlace.Only);
+        _load = new SharedLoad(config, _ => Rows(rows));
         _machines =
             [.. Enumerable.Range(0, loops).Select(i => new LoadMachine(_load, i, loops, new(), _effects))];
         foreach (var machine in _machines) machine.Begin(Start, new WallTime(0));
@@ -84,20 +84,20 @@ internal sealed class ScriptedHost
         var until = Start + Duration.FromMilliseconds(milliseconds);
         while (_now < until)
         {
-            while (_answers.TryPeek(out _, out var due) && due.Item1 <= _now) _answers.Dequeue()();
+            while (_responses.TryPeek(out _, out var due) && due.Item1 <= _now) _responses.Dequeue()();
             foreach (var machine in _machines) machine.Tick(_now, default);
             for (var i = 0; i < _effects.Count; i++) Perform(_effects[i]);
             _effects.Clear();
-            var answer = _answers.TryPeek(out _, out var first) ? first.Item1 : Instant.Never;
-            if (answer == Instant.Never && _machines.All(machine => machine.IsOver)) break;
-            var next = Instant.Sooner(answer, _machines.Min(machine => machine.NextDeadline));
+            var response = _responses.TryPeek(out _, out var first) ? first.Item1 : Instant.Never;
+            if (response == Instant.Never && _machines.All(machine => machine.IsOver)) break;
+            var next = Instant.Sooner(response, _machines.Min(machine => machine.NextDeadline));
             _now = Instant.Later(_now, Instant.Sooner(until, next));
         }
 
         return this;
     }
 
-    public RunStats Run()
+    public AttemptStats Run()
     {
         Until(1_000_000);
         foreach (var machine in _machines) machine.End(_now);
@@ -129,13 +129,14 @@ internal sealed class ScriptedHost
 
         Sent.Add((Now, _load.Program.Steps[user.Step].Request.Url.Fill(user.Values)));
         var latency = Duration.FromMilliseconds(milliseconds);
-        var answer = new Answer(status, 2, latency, _now + latency);
-        _answers.Enqueue(Deliver, (answer.At, Sent.Count));
+        var response = new Response(status, 2, latency, _now + latency);
+        _responses.Enqueue(Deliver, (response.At, Sent.Count));
 
         void Deliver()
         {
-            if (OnTalk is not null) user.OnHandshake(answer, null);
-            else user.OnAnswer(answer, new(status, default, default, latency), default, new RequestTiming());
+            if (OnTalk is not null) user.OnHandshake(response, null);
+            else user.OnResponse(
+                response, new(status, default, default, latency), default, new RequestTiming());
         }
     }
 }

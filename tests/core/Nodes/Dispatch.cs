@@ -28,7 +28,7 @@ internal static class Dispatch
         Datacenters = [new DatacenterTopology(Datacenter, [Manager, Follower])],
     };
 
-    public static readonly RunStats Stats = new(10, 1, 0, 1000, LatencyHistogram.From([(1500, 9)]), []);
+    public static readonly AttemptStats Stats = new(10, 1, 0, 1000, LatencyHistogram.From([(1500, 9)]), []);
 
     public static readonly AttemptOutcome Completed = new(
         AttemptState.Completed, "exit code 0", 0, Stats, default);

@@ -23,7 +23,7 @@ public sealed class WideJobTests
 
         var sum = ResultOf(workers: 200, stats);
 
-        Assert.Equal(FingerprintOf(RunStats.Sum(Enumerable.Repeat(stats, 200))), FingerprintOf(sum));
+        Assert.Equal(FingerprintOf(AttemptStats.Sum(Enumerable.Repeat(stats, 200))), FingerprintOf(sum));
         Assert.Equal(1_000_000, sum.Timeline.Intervals[0].Latency.Count);
     }
 
@@ -85,7 +85,7 @@ public sealed class WideJobTests
             _bench.Receive(worker, new Message.AttemptProgressed(attempt, 1, stats));
         _bench.Pass(Seconds(1));
 
-        var sum = RunStats.Sum(Arrived<Message.SlotProgressed>().Workflows.Select(part => part.Stats));
+        var sum = AttemptStats.Sum(Arrived<Message.SlotProgressed>().Workflows.Select(part => part.Stats));
 
         var counts = sum.Timeline.Intervals.Select(interval => interval.Latency.Count).ToList();
         Assert.Equal(workers + 1, counts[0]);
@@ -95,13 +95,13 @@ public sealed class WideJobTests
     private static JobSpec Spread(params int[] workers) =>
         Job([.. WorkflowParts.Spread([.. workers.Select((_, i) => Request($"w{i}"))], workers)]);
 
-    private static RunStats WithStep(long requests) => Stats with
+    private static AttemptStats WithStep(long requests) => Stats with
     {
         Steps = [new StepStats("pay", requests, 0, 0, LatencyHistogram.Empty, LatencyHistogram.Empty)],
         Checks = [new CheckCount("pay", "paid", Passed: 1, Failed: 0)],
     };
 
-    private static ulong FingerprintOf(RunStats stats)
+    private static ulong FingerprintOf(AttemptStats stats)
     {
         var fingerprint = new Fingerprint();
         stats.AddTo(ref fingerprint);
@@ -116,7 +116,7 @@ public sealed class WideJobTests
         return workers.ConvertAll(worker => (worker, _bench.SentTo<Message.StartAttempt>(worker)[0].Attempt));
     }
 
-    private List<RunStats> ProgressOf(JobSpec job)
+    private List<AttemptStats> ProgressOf(JobSpec job)
     {
         foreach (var (worker, attempt) in Run(job))
             _bench.Receive(worker, new Message.AttemptProgressed(attempt, 1, WithStep(10)));
@@ -124,11 +124,11 @@ public sealed class WideJobTests
         return [.. Arrived<Message.SlotProgressed>().Workflows.Select(part => part.Stats)];
     }
 
-    private RunStats ResultOf(int workers, RunStats stats)
+    private AttemptStats ResultOf(int workers, AttemptStats stats)
     {
         foreach (var (worker, attempt) in Run(Spread(workers)))
             _bench.Finish(worker, attempt, Completed with { Stats = stats });
-        return RunStats.Sum(Arrived<Message.SlotFinished>().Outcome.Workflows.Select(part => part.Stats));
+        return AttemptStats.Sum(Arrived<Message.SlotFinished>().Outcome.Workflows.Select(part => part.Stats));
     }
 
     // The encoder leaves details out of a message that is too large.

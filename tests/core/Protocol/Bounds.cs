@@ -46,7 +46,7 @@ internal static class Bounds
                 Assert.InRange(http.Expect.Count, 0, JobLimits.ExpectMax);
                 break;
             case ExecSpec exec: Assert.InRange(exec.Command.Count, 1, JobLimits.CommandPartsMax); break;
-            case RunStats stats: JudgeStats(stats); break;
+            case AttemptStats stats: JudgeStats(stats); break;
             case AttemptOutcome outcome:
                 Assert.InRange(outcome.Output.Length, 0, JobLimits.OutputBytesMax);
                 Assert.InRange(outcome.Reason.Length, 0, JobLimits.ReasonLengthMax);
@@ -104,7 +104,7 @@ internal static class Bounds
         if (isHttp) Assert.NotEqual(workflow.Vus is null, workflow.Rate is null);
     }
 
-    private static void JudgeStats(RunStats stats)
+    private static void JudgeStats(AttemptStats stats)
     {
         Assert.InRange(stats.Requests, 0, JobLimits.CountMax);
         Assert.InRange(stats.Errors, 0, stats.Requests);

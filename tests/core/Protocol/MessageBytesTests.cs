@@ -14,7 +14,7 @@ public sealed class MessageBytesTests
 
     private static readonly AttemptKey Attempt = new(Slot, 0, 1);
 
-    private static readonly RunStats Stats = new(
+    private static readonly AttemptStats Stats = new(
         1000, 3, 1, 123_456, LatencyHistogram.Empty,
         [new ErrorCount("status 500", 2), new ErrorCount("timeout", 1)])
     {

@@ -282,7 +282,7 @@ internal static class MessageGens
         Gen.Select(
             JobGens.AttemptKey,
             Counter,
-            JobGens.RunStats,
+            JobGens.AttemptStats,
             (attempt, revision, stats) => new Message.AttemptProgressed(attempt, revision, stats)
             {
                 Bucket = BucketOf(stats.Timed, revision),

@@ -14,7 +14,7 @@ public sealed class MessageSizeTests
 {
     private static readonly SlotKey Slot = new(new JobId(1, 1), 0, 0);
 
-    private static readonly RunStats LargestStats = Largest();
+    private static readonly AttemptStats LargestStats = Largest();
 
     [Fact]
     public void The_largest_result_of_a_slot_fits_into_an_entry_of_a_log()
@@ -111,7 +111,7 @@ public sealed class MessageSizeTests
     [Fact]
     public void A_status_keeps_all_outputs_that_fit_into_it_together()
     {
-        var outcome = new AttemptOutcome(AttemptState.Completed, "", 0, RunStats.None, new byte[60_000]);
+        var outcome = new AttemptOutcome(AttemptState.Completed, "", 0, AttemptStats.None, new byte[60_000]);
         var results = Enumerable.Range(0, 10).Select(i => new WorkflowResult(i, 1, "w", outcome));
         var ended = new SlotOutcome(SlotState.Completed, "", [.. results]);
         var slot = new SlotStatus(0, "dc-a", SlotPhase.Running, "", ended, []);
@@ -142,7 +142,7 @@ public sealed class MessageSizeTests
     }
 
     // A day of a million requests a second whose latencies fill every bucket from 10 us to a minute.
-    private static RunStats Largest()
+    private static AttemptStats Largest()
     {
         const long requests = 86_400_000_000;
         var (from, to) = (HistogramBuckets.IndexOf(10_000), HistogramBuckets.IndexOf(60_000_000_000));
@@ -151,7 +151,7 @@ public sealed class MessageSizeTests
         var kinds = Enumerable.Range(0, JobLimits.ErrorKindsMax)
             .Select(i => (char)('a' + i) + Wide(JobLimits.NameLengthMax - 1))
             .Select(kind => new ErrorCount(kind, requests));
-        return new RunStats(requests, requests, requests, JobLimits.BytesReceivedMax, latency, [.. kinds])
+        return new AttemptStats(requests, requests, requests, JobLimits.BytesReceivedMax, latency, [.. kinds])
         {
             Failed = latency,
             Lag = latency,

@@ -75,7 +75,7 @@ public sealed class PhaseTests
     [Fact]
     public void A_threshold_is_crossed_if_an_older_release_made_some_of_its_requests()
     {
-        var sum = RunStats.Sum([Waited(100, slow: 0), Waited(1, slow: 0) with { Traffic = null }]);
+        var sum = AttemptStats.Sum([Waited(100, slow: 0), Waited(1, slow: 0) with { Traffic = null }]);
         var verdict = Judge("waiting.p95Ms < 1000", sum);
 
         Assert.Equal((true, null), (verdict.IsCrossed, verdict.MeasuredMillionths));
@@ -114,12 +114,12 @@ public sealed class PhaseTests
     public void Sums_do_not_depend_on_their_order_and_survive_the_codec() => Traffic.List[1, 4].Sample(
         parts =>
         {
-            var all = parts.ConvertAll(part => RunStats.None with { Traffic = part });
-            var bytes = Bytes(RunStats.Sum(all));
+            var all = parts.ConvertAll(part => AttemptStats.None with { Traffic = part });
+            var bytes = Bytes(AttemptStats.Sum(all));
             var reader = new FieldReader(bytes);
-            var read = RunStats.Read(ref reader)!;
+            var read = AttemptStats.Read(ref reader)!;
 
-            Assert.Equal(bytes, Bytes(RunStats.Sum(Enumerable.Reverse(all))));
+            Assert.Equal(bytes, Bytes(AttemptStats.Sum(Enumerable.Reverse(all))));
             Assert.Equal(bytes, Bytes(read));
             Assert.Equal(parts.Sum(part => part.Requests), read.Traffic!.Statuses.Sum(one => one.Count));
         });
@@ -128,9 +128,9 @@ public sealed class PhaseTests
     public void Steps_that_are_not_load_change_no_number_of_the_load()
     {
         var before = (Waited(3, 3) with { Steps = [Step("a", Waited(3, 3))] }).AsApart(StepRole.Before);
-        var sum = RunStats.Sum([before, Waited(10, 0), before]);
+        var sum = AttemptStats.Sum([before, Waited(10, 0), before]);
 
-        Assert.Equal(Bytes(RunStats.Sum([Waited(10, 0)])), Bytes(sum with { Apart = [] }));
+        Assert.Equal(Bytes(AttemptStats.Sum([Waited(10, 0)])), Bytes(sum with { Apart = [] }));
         Assert.Equal(6, Assert.Single(Assert.Single(sum.Apart).Steps).Requests);
     }
 
@@ -151,7 +151,7 @@ public sealed class PhaseTests
         var wide = LatencyHistogram.From(Enumerable.Range(80, 208)
             .Select(i => (HistogramBuckets.MiddleOf(i * 16) / 1000, 1_000_000L)));
         var traffic = new TrafficStats(1, 0, 0, [.. PhaseNames.All.Select(p => new PhaseStats(p, wide))], []);
-        var one = RunStats.None with { Requests = 1, Traffic = traffic };
+        var one = AttemptStats.None with { Requests = 1, Traffic = traffic };
         var names = Enumerable.Range(1, JobLimits.StepsMax - 1).Select(i => $"s{i}").Append("b");
         var status = Running(
             """{ "condition": "waiting.minMs < 1", "step": "b" }""", Steps,
@@ -170,7 +170,7 @@ public sealed class PhaseTests
     private static string Job(string threshold, string workflows) =>
         $$"""{ "name": "j", "thresholds": [{{threshold}}], "workflows": [{{workflows}}] }""";
 
-    private static JobStatus Running(string threshold, string workflow, RunStats stats) => new(
+    private static JobStatus Running(string threshold, string workflow, AttemptStats stats) => new(
         new JobId(1, 2), TestJob.ReadValid(Job(threshold, workflow)), JobState.Running, "", 1, default, null,
         [
             new SlotStatus(
@@ -184,14 +184,14 @@ public sealed class PhaseTests
         return threshold;
     }
 
-    private static ThresholdVerdict Judge(string text, RunStats stats) =>
+    private static ThresholdVerdict Judge(string text, AttemptStats stats) =>
         ThresholdVerdict.Of(Read(text), new ThresholdNumbers(stats));
 
     // Every latency is a second. Requests wait 5 ms of it, or 500 ms if they are slow.
-    private static RunStats Waited(long requests, long slow)
+    private static AttemptStats Waited(long requests, long slow)
     {
         var waiting = LatencyHistogram.From([(5_000, requests - slow), (500_000, slow)]);
-        return RunStats.None with
+        return AttemptStats.None with
         {
             Requests = requests,
             Succeeded = LatencyHistogram.From([(1_000_000, requests)]),
@@ -199,13 +199,13 @@ public sealed class PhaseTests
         };
     }
 
-    private static StepStats Step(string name, RunStats of) =>
+    private static StepStats Step(string name, AttemptStats of) =>
         new(name, of.Requests, 0, 0, of.Succeeded, of.Failed) { Traffic = of.Traffic };
 
-    private static byte[] Bytes(RunStats stats)
+    private static byte[] Bytes(AttemptStats stats)
     {
         var writer = new FieldWriter();
-        RunStats.Write(writer, stats);
+        AttemptStats.Write(writer, stats);
         return writer.ToArray();
     }
 }

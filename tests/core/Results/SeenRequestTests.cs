@@ -53,7 +53,7 @@ public sealed class SeenRequestTests
     [Fact]
     public void A_value_from_a_secret_place_is_masked_whatever_its_name_is()
     {
-        var source = new AnswerSource.Json(JsonPath.TryParse("$.access_token")!);
+        var source = new ResponseSource.Json(JsonPath.TryParse("$.access_token")!);
         var seen = Failed with { Url = "http://h/me?t=abcdef", Extracted = [(source, "abcdef")] };
 
         Assert.Equal("GET http://h/me?t=***", seen.ToSample("", default).Request);
@@ -62,7 +62,7 @@ public sealed class SeenRequestTests
     [Fact]
     public void A_check_of_a_cookie_shows_neither_value()
     {
-        var rule = new RuleOutcome("c", false, "\"a\"", "\"b\"") { Source = new AnswerSource.Cookie("c") };
+        var rule = new RuleOutcome("c", false, "\"a\"", "\"b\"") { Source = new ResponseSource.Cookie("c") };
 
         var sample = (Failed with { Rules = [rule] }).ToSample("", default);
 
@@ -81,8 +81,8 @@ public sealed class SeenRequestTests
                 Values = [("token", texts[2])],
             };
             var writer = new FieldWriter();
-            RunStats.Write(writer, RunStats.None with { Failures = [seen.ToSample("", default)] });
+            AttemptStats.Write(writer, AttemptStats.None with { Failures = [seen.ToSample("", default)] });
             var reader = new FieldReader(writer.Written);
-            Assert.NotNull(RunStats.Read(ref reader));
+            Assert.NotNull(AttemptStats.Read(ref reader));
         });
 }

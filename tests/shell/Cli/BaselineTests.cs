@@ -117,7 +117,7 @@ public sealed class BaselineTests : IDisposable
     private static StatusJson Run(int milliseconds)
     {
         const int seconds = 10;
-        var stats = RunStats.None with
+        var stats = AttemptStats.None with
         {
             Requests = 20 * seconds,
             Succeeded = LatencyHistogram.From([(milliseconds * 1000, 20 * seconds)]),

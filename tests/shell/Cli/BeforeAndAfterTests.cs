@@ -11,7 +11,7 @@ public sealed class BeforeAndAfterTests : IDisposable
 
     private readonly string _folder = Directory.CreateTempSubdirectory("before-").FullName;
 
-    private readonly ScriptedTarget _target = new(request => ScriptedAnswer.Status(
+    private readonly ScriptedTarget _target = new(request => ScriptedResponse.Status(
         request.Line.StartsWith("GET /fail", StringComparison.Ordinal) ? 500 : 200, Token));
 
     private IEnumerable<string> Paths => _target.Requests.Select(request => request.Line.Split(' ')[1]);

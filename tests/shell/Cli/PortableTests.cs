@@ -26,7 +26,7 @@ public sealed class PortableTests : IDisposable
     [Fact]
     public async Task A_job_with_a_file_sends_what_its_result_says()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
         Directory.CreateDirectory(Path.Combine(_out, "data"));
         File.WriteAllText(Path.Combine(_out, "data", "users.csv"), "name\r\nanna\r\nbert\r\n");
         await using var run = Run(
@@ -45,7 +45,7 @@ public sealed class PortableTests : IDisposable
     public async Task The_results_of_a_load_tool_come_through_a_file()
     {
         Assert.SkipWhen(ToolAdapter.Find(LoadTool.Wrk) is null, "wrk is not installed");
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
         await using var run = Run(
             $$"""
             workflows: [{ name: w, kind: wrk, vus: 1, duration: 2s, tool: { url: "{{target.Url}}" } }]
@@ -90,7 +90,7 @@ public sealed class PortableTests : IDisposable
     [NeedsLinux]
     public async Task A_Ctrl_C_for_the_whole_terminal_cancels_the_job_and_keeps_its_numbers()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
         await using var run = CliProcess.StartBy(
             ["setsid", "env", $"{PlatformSetting.Variable}={PlatformSetting.Portable}"],
             Arguments(

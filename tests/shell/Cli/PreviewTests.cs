@@ -8,7 +8,7 @@ namespace Hyperscale.Det.Tests.Shell.Cli;
 public sealed class PreviewTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("preview-").FullName;
-    private readonly ScriptedTarget _target = new(_ => ScriptedAnswer.Ok);
+    private readonly ScriptedTarget _target = new(_ => ScriptedResponse.Ok);
 
     public void Dispose()
     {

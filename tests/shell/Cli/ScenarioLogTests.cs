@@ -22,8 +22,8 @@ public sealed class ScenarioLogTests : IDisposable
     public async Task Two_workflows_in_two_datacenters_send_each_request_of_each_row_once()
     {
         using var target = new ScriptedTarget(request => request.Header("Authorization") is null
-            ? Cases.Answer(200, [], $$"""{ "t": "token-of-{{request.Text.Split("user=")[1]}}" }""")
-            : Cases.Answer(402, [], $"no money for {request.Header("Authorization")}"));
+            ? Cases.Respond(200, [], $$"""{ "t": "token-of-{{request.Text.Split("user=")[1]}}" }""")
+            : Cases.Respond(402, [], $"no money for {request.Header("Authorization")}"));
         var (job, steps) = (Path.Combine(_folder, "job.yaml"), Workflow.Replace('\n', ' '));
         var rows = Enumerable.Range(0, 40).ToList();
         File.WriteAllLines(Path.Combine(_folder, "rows.csv"), ["n,user", .. rows.Select(n => $"{n},u{n}")]);

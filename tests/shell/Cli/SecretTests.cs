@@ -12,7 +12,7 @@ public sealed class SecretTests : IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("secret-").FullName;
 
     private readonly ScriptedTarget _target =
-        new(request => ScriptedAnswer.Status(500, $"you sent {request.Line}"));
+        new(request => ScriptedResponse.Status(500, $"you sent {request.Line}"));
 
     public void Dispose()
     {

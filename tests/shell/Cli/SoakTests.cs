@@ -22,7 +22,7 @@ public sealed class SoakTests : IDisposable
     public SoakTests() => _target = new ScriptedTarget(request =>
     {
         _log.Enqueue((_clock.Elapsed, request.Line.Split(' ')[1].Split('/')[1..]));
-        return ScriptedAnswer.Ok;
+        return ScriptedResponse.Ok;
     });
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

@@ -18,7 +18,7 @@ public sealed class StoppedWorkerTests : IDisposable
         using var target = new ScriptedTarget(request =>
         {
             _arrivals.Enqueue((request.Connection, Stopwatch.GetTimestamp()));
-            return ScriptedAnswer.Ok with { Delay = TimeSpan.FromMilliseconds(20) };
+            return ScriptedResponse.Ok with { Delay = TimeSpan.FromMilliseconds(20) };
         });
         await File.WriteAllTextAsync(
             _job,

@@ -22,7 +22,7 @@ public sealed class TargetLogTests : IDisposable
     [Fact]
     public async Task A_cancelled_job_shows_what_was_measured_until_then()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
         await using var run = Start(target.Url, """ "rate": 50, "duration": "60s" """);
         await WaitFor.TrueAsync(() => target.Requests.Count >= 60);
         run.Signal(PosixSignal.SIGINT);
@@ -37,7 +37,7 @@ public sealed class TargetLogTests : IDisposable
     [Fact]
     public async Task Load_that_starts_again_after_its_process_died_is_counted_and_named()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
         await using var run = Start(
             target.Url, """ "rate": 25, "iterations": 150, "duration": "20s", "onRetry": "restart" """);
         await WaitFor.TrueAsync(() => target.Requests.Count >= 38);
@@ -58,7 +58,7 @@ public sealed class TargetLogTests : IDisposable
     public async Task A_generator_that_got_no_CPU_for_a_second_is_named()
     {
         const int stop = 19, resume = 18;
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
         await using var run = Start(target.Url, """ "rate": 40, "duration": "4s" """);
         await WaitFor.TrueAsync(() => target.Requests.Count > 0);
         var load = LoadOf(target.Url);
@@ -89,7 +89,7 @@ public sealed class TargetLogTests : IDisposable
     public async Task Too_few_open_files_are_named_and_requests_that_were_never_sent_are_not_counted()
     {
         using var target = new ScriptedTarget(
-            _ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromSeconds(2) });
+            _ => ScriptedResponse.Ok with { Delay = TimeSpan.FromSeconds(2) });
         var file = Write(""" "vus": 300, "duration": "1s" """);
         await using var run = CliProcess.StartBy(
             ["sh", "-c", "ulimit -n 256; exec \"$@\"", "sh"],

@@ -15,7 +15,7 @@ public sealed class TryTests : IDisposable
     [Fact]
     public async Task A_broken_login_shows_the_answer_and_what_was_not_found()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Status(200, "{\"error\":\"\u001b[2J\"}"));
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Status(200, "{\"error\":\"\u001b[2J\"}"));
 
         var (code, lines) = await TryAsync(target, """
             steps:
@@ -41,7 +41,7 @@ public sealed class TryTests : IDisposable
     [Fact]
     public async Task A_step_that_holds_is_one_line_however_many_requests_it_sends()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
 
         var (code, lines) = await TryAsync(target, """
             steps:
@@ -69,7 +69,7 @@ public sealed class TryTests : IDisposable
     [Fact]
     public async Task Each_round_is_shown_with_its_own_values()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Status(200, """{"a":1}"""));
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Status(200, """{"a":1}"""));
 
         var (_, lines) = await TryAsync(target, """
             steps:
@@ -84,7 +84,7 @@ public sealed class TryTests : IDisposable
     [Fact]
     public async Task A_body_template_beside_the_job_is_filled_in()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
         await File.WriteAllTextAsync(
             Path.Combine(_folder, "order.xml"), "<n>${vu + 1}${concat('&', run)}</n>",
             TestContext.Current.CancellationToken);
@@ -99,7 +99,7 @@ public sealed class TryTests : IDisposable
     [InlineData("""steps: [{ url: "${TARGET}/a", think: 1h }, { url: "${TARGET}/b", repeat: 2 }]""", 3)]
     public async Task One_user_makes_one_run_whatever_the_load_of_the_job_is(string requests, int count)
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
 
         var (code, lines) = await TryAsync(target, requests, "--no-think", "--verbose");
 
@@ -117,7 +117,7 @@ public sealed class TryTests : IDisposable
     public async Task The_curl_command_sends_the_same_request(string step)
     {
         await Cases.CurlAsync("--version");
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Status(500, ""));
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Status(500, ""));
         var (code, lines) = await TryAsync(target, $"steps: [{step}]");
         Assert.True(code == 6, string.Join('\n', lines));
 

@@ -64,7 +64,7 @@ public sealed class JobFileReferenceTests
     [Fact]
     public void Every_variable_of_a_command_is_in_its_table() => Page.Names(
         "Variables of a command",
-        WorkloadOrders
+        WorkloadConfigs
             .CommandVariables(
                 new AttemptKey(new SlotKey(JobSamples.Id, 0, 1), 0, 1),
                 JobSamples.Workflow("browse") with

@@ -17,7 +17,7 @@ public sealed partial class ResultReferenceTests
         ("sentLoad", typeof(SentLoadJson)),
         ("phases", typeof(PhasesJson)),
         ("A phase", typeof(PhaseJson)),
-        ("apart", typeof(ApartJson)),
+        ("apart", typeof(NonLoadJson)),
         ("checks", typeof(CheckJson)),
         ("failures", typeof(FailureJson)),
         ("timeline", typeof(TimelineJson)),

@@ -145,7 +145,8 @@ public sealed class ReleasedDataTests : IDisposable
         var totals = JobReport.Of(job).Totals.Stats;
         Assert.Equal(6, totals.Requests);
         Assert.Equal(2, totals.Apart.Single(apart => apart.Role == StepRole.Setup).Steps[0].Requests);
-        Assert.Equal((OnceState.Completed, OnceState.Completed), (job.Before?.State, job.After?.State));
+        Assert.Equal(
+            (BeforeAfterState.Completed, BeforeAfterState.Completed), (job.Before?.State, job.After?.State));
         Assert.NotNull(Assert.Single(job.Spec.Thresholds).Phase);
         Assert.Contains(
             new VariableSpec("password", new VariableSource.Secret(null)),

@@ -119,7 +119,7 @@ public sealed class HttpWorkloadTests
             Assert.Equal((3, 0), (exited.Stats.Requests, exited.Stats.Errors));
     }
 
-    private static void AssertProgress(Attempts attempts, RunStats final)
+    private static void AssertProgress(Attempts attempts, AttemptStats final)
     {
         var reports = attempts.Told.OfType<NodeInput.WorkloadReported>().Select(r => r.Stats).ToList();
         Assert.NotEmpty(reports);
@@ -129,7 +129,7 @@ public sealed class HttpWorkloadTests
         AssertRecent(attempts, final);
     }
 
-    private static void AssertRecent(Attempts attempts, RunStats final)
+    private static void AssertRecent(Attempts attempts, AttemptStats final)
     {
         // What is told as recent adds up to the successes and timeouts that there were.
         var timeouts = final.ErrorKinds.Where(kind => kind.Kind == "timeout").Sum(kind => kind.Count);

@@ -9,7 +9,7 @@ public sealed class LeaseTests
     public async Task A_load_ends_with_its_lease_and_reports_what_it_did()
     {
         using var target = new ScriptedTarget(
-            _ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromMilliseconds(10) });
+            _ => ScriptedResponse.Ok with { Delay = TimeSpan.FromMilliseconds(10) });
         await using var attempts = new Attempts();
         attempts.RenewLease(TimeSpan.FromMinutes(1));
         var attempt = attempts.Start(Attempts.Http(target.Url, 60_000, vus: 2));
@@ -25,7 +25,7 @@ public sealed class LeaseTests
     [Fact]
     public async Task A_load_whose_lease_is_over_sends_nothing()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
         await using var attempts = new Attempts();
         attempts.RenewLease(TimeSpan.Zero);
 

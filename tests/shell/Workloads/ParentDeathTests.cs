@@ -17,10 +17,10 @@ public sealed class ParentDeathTests
     {
         var sleep = $"{900_000 + (Environment.ProcessId % 100_000)}";
         var order = WorkloadControl.Encode(
-            new CommandOrder(
+            new CommandConfig(
                 ["sh", "-c", $"setsid sleep {sleep} & sleep {sleep}"],
-                WorkloadOrders.OwnEnvironment()),
-            WorkloadJson.Default.CommandOrder);
+                WorkloadConfigs.OwnEnvironment()),
+            WorkloadJson.Default.CommandConfig);
         using var worker = new Worker(WorkloadProgram.Supervise, order);
         await Attempts.UntilAsync(() => Attempts.Living(sleep) == 2, "two sleeps");
         worker.EndPipes();
@@ -38,7 +38,8 @@ public sealed class ParentDeathTests
         var cancellation = TestContext.Current.CancellationToken;
         await using var target = await TargetServer.StartAsync(options, cancellation);
         var order = WorkloadControl.Encode(
-            (HttpOrder)new TestOrder(target.Url, 60_000_000_000, 2, null), WorkloadJson.Default.HttpOrder);
+            (HttpLoadConfig)new TestConfig(target.Url, 60_000_000_000, 2, null),
+            WorkloadJson.Default.HttpLoadConfig);
         using var worker = new Worker(WorkloadProgram.LoadHttp, order);
         await Attempts.UntilAsync(() => target.Served > 2, "requests");
         if (endsPipes) worker.EndPipes();
@@ -63,7 +64,7 @@ public sealed class ParentDeathTests
             new Thread(() =>
             {
                 started.SetResult(Spawn.Start(
-                    [WorkloadProgram.Own.Path, mode], WorkloadOrders.OwnEnvironment(),
+                    [WorkloadProgram.Own.Path, mode], WorkloadConfigs.OwnEnvironment(),
                     [orders, writer, writer, writer], NativeProcess.SetSession, out _));
                 _ended.Wait();
             })

@@ -13,7 +13,7 @@ public sealed class WorkloadEnvironmentTests
         foreach (var name in Settings) Environment.SetEnvironmentVariable(name, "1");
         try
         {
-            var own = WorkloadOrders.OwnEnvironment();
+            var own = WorkloadConfigs.OwnEnvironment();
             Assert.DoesNotContain(own, variable => variable.Contains("ofATest", StringComparison.Ordinal));
             Assert.Contains("DOTNET_gcServer=0", own);
             Assert.Contains(own, variable => variable.StartsWith("PATH=", StringComparison.Ordinal));
@@ -34,7 +34,7 @@ public sealed class WorkloadEnvironmentTests
     {
         const string Name = "DOTNET_ROOT_OFATEST";
         Environment.SetEnvironmentVariable(Name, "/somewhere");
-        Assert.Contains($"{Name}=/somewhere", WorkloadOrders.OwnEnvironment());
+        Assert.Contains($"{Name}=/somewhere", WorkloadConfigs.OwnEnvironment());
         Environment.SetEnvironmentVariable(Name, null);
     }
 }

@@ -33,13 +33,13 @@ public sealed class WorkloadFaultTests : IDisposable
         var exited = await attempts.RunAsync(Attempts.Http("http://127.0.0.1:1/", 100, vus: 1));
         Assert.Contains(fault, exited.Fault, StringComparison.Ordinal);
         Assert.Null(exited.ExitCode);
-        Assert.Equal(RunStats.None, exited.Stats);
+        Assert.Equal(AttemptStats.None, exited.Stats);
     }
 
     [Fact]
     public async Task Numbers_told_before_a_crash_are_kept()
     {
-        var stats = new RunStats(5, 1, 0, 10, LatencyHistogram.From([(100, 4)]), [new("timeout", 1)]);
+        var stats = new AttemptStats(5, 1, 0, 10, LatencyHistogram.From([(100, 4)]), [new("timeout", 1)]);
         var numbers = WorkloadNumbers.Of(new MeasuredLoad(stats, LatencyDigest.From([(100, 1)])));
         var line = Encoding.UTF8.GetString(new WorkloadReport(numbers, null, null).ToLine());
         await using var attempts = new Attempts(Program($"echo '{line.Trim()}' >&3; exit 1"));
@@ -58,7 +58,7 @@ public sealed class WorkloadFaultTests : IDisposable
     [InlineData(1, 0, 1)]
     public void Numbers_that_contradict_each_other_are_refused(long requests, long errors, long latencies)
     {
-        var stats = new RunStats(
+        var stats = new AttemptStats(
             requests, errors, 0, 0, LatencyHistogram.From([(100, latencies)]), []);
         var numbers = WorkloadNumbers.Of(new MeasuredLoad(stats, LatencyDigest.From([(100, 2)])));
         Assert.False(numbers.TryRead(out _, out var error));

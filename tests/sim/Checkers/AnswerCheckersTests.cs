@@ -26,8 +26,8 @@ public sealed class AnswerCheckersTests
     public void A_result_that_changes_after_the_end_is_noticed()
     {
         var bench = new CheckerBench(new OneCompletion());
-        var before = CheckerBench.Ended(CheckerBench.Completed(RunStats.None));
-        var after = CheckerBench.Ended(CheckerBench.Completed(RunStats.None with { Requests = 1 }));
+        var before = CheckerBench.Ended(CheckerBench.Completed(AttemptStats.None));
+        var after = CheckerBench.Ended(CheckerBench.Completed(AttemptStats.None with { Requests = 1 }));
         bench.Answer(Status(CheckerBench.Status(JobState.Completed, "because", before)));
 
         Assert.Contains("other results", bench.Breaks(() => bench.Answer(
@@ -154,7 +154,7 @@ public sealed class AnswerCheckersTests
             "answers request 1, which is not open", bench.BreaksWhenRun(), StringComparison.Ordinal);
     }
 
-    private static CheckerBench WithOneAttempt(out RunStats told, Plan? plan = null)
+    private static CheckerBench WithOneAttempt(out AttemptStats told, Plan? plan = null)
     {
         var bench = new CheckerBench(new ResultsConserved(), plan);
         bench.Nodes.Answer<NodeInput.Started>(CheckerBench.Worker, CheckerBench.Start());
@@ -177,7 +177,8 @@ public sealed class AnswerCheckersTests
         0, "dc-a", SlotPhase.Running, "", null,
         [
             new WorkflowProgress(
-                0, WorkflowPhase.Running, CheckerBench.Worker, RunStats.None with { Requests = requests }),
+                0, WorkflowPhase.Running, CheckerBench.Worker,
+                AttemptStats.None with { Requests = requests }),
         ]);
 
     private static ClientResponse.Status Status(JobStatus job) => new(job);

@@ -83,6 +83,6 @@ internal sealed class CheckerBench
         0, "dc-a", SlotPhase.Reported, "", new SlotOutcome(
             SlotState.Completed, "", [new WorkflowResult(0, attempts, worker, outcome)]), []);
 
-    public static AttemptOutcome Completed(RunStats stats) =>
+    public static AttemptOutcome Completed(AttemptStats stats) =>
         new(AttemptState.Completed, "exit code 0", 0, stats, default);
 }

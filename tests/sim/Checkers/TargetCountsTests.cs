@@ -33,7 +33,7 @@ public sealed class TargetCountsTests
     public void Requests_that_never_reached_the_target_are_noticed()
     {
         var (bench, told) = WithOneAttempt();
-        var twice = RunStats.Sum([told, told]);
+        var twice = AttemptStats.Sum([told, told]);
 
         Assert.Contains("the target counted", bench.Breaks(() =>
             Answer(bench, CheckerBench.Completed(twice))), StringComparison.Ordinal);
@@ -64,7 +64,7 @@ public sealed class TargetCountsTests
         // An earlier attempt was lost, and nothing of it is in the result.
         var result = new WorkflowResult(0, 1, CheckerBench.Worker, CheckerBench.Completed(Part(told)))
         {
-            Earlier = [new EarlierAttempt(1, CheckerBench.Worker, AttemptState.Lost, "", RunStats.None)],
+            Earlier = [new EarlierAttempt(1, CheckerBench.Worker, AttemptState.Lost, "", AttemptStats.None)],
         };
 
         var message = bench.Breaks(() => Answer(bench, result));
@@ -72,7 +72,7 @@ public sealed class TargetCountsTests
         Assert.Contains("does not say so", message, StringComparison.Ordinal);
     }
 
-    private static (CheckerBench Bench, RunStats Told) WithOneAttempt()
+    private static (CheckerBench Bench, AttemptStats Told) WithOneAttempt()
     {
         var bench = new CheckerBench(new TargetCounts());
         bench.Nodes.Answer<Hyperscale.Det.Nodes.NodeInput.Started>(
@@ -82,14 +82,14 @@ public sealed class TargetCountsTests
     }
 
     /// <summary>As if it had ended after its first request.</summary>
-    private static RunStats Part(RunStats told) => RunStats.None with
+    private static AttemptStats Part(AttemptStats told) => AttemptStats.None with
     {
         Requests = 1,
         Succeeded = LatencyHistogram.From([(150, 1)]),
         Ran = told.Ran,
     };
 
-    private static AttemptOutcome Lost(RunStats stats) =>
+    private static AttemptOutcome Lost(AttemptStats stats) =>
         new(AttemptState.Lost, "no heartbeat", null, stats, default);
 
     private static void Answer(CheckerBench bench, AttemptOutcome outcome) =>

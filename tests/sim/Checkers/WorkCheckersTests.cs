@@ -44,7 +44,7 @@ public sealed class WorkCheckersTests
         bench.Nodes.Answer<NodeInput.Started>(CheckerBench.OtherWorker, CheckerBench.Start());
         bench.Run(seconds: 4);
 
-        var exited = new NodeInput.WorkloadExited(Second, 0, RunStats.None, default, null);
+        var exited = new NodeInput.WorkloadExited(Second, 0, AttemptStats.None, default, null);
         Assert.Contains("is started again", bench.Breaks(() =>
             bench.Host(CheckerBench.Worker).Post(exited)), StringComparison.Ordinal);
     }

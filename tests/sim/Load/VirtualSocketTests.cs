@@ -23,7 +23,7 @@ public sealed class VirtualSocketTests
         var socket = Connect();
         using var queue = _sockets.NewQueue();
         queue.Watch(socket, DescriptorEvents.Readable, key: 7);
-        Answer("hello"u8);
+        Respond("hello"u8);
         Pass(RoundTrip);
 
         Assert.Equal(2, _sockets.Receive(socket, _buffer.AsSpan(0, 2)));
@@ -38,11 +38,11 @@ public sealed class VirtualSocketTests
     public void A_late_read_has_the_time_at_which_its_bytes_came()
     {
         var socket = Connect();
-        var answer = Answer("hello"u8);
+        var response = Respond("hello"u8);
         Pass(Duration.FromSeconds(1));
 
         Assert.Equal(5, _sockets.Receive(socket, _buffer));
-        Assert.Equal(answer.Arrived!.Value.Nanoseconds, _sockets.TakeArrival());
+        Assert.Equal(response.Arrived!.Value.Nanoseconds, _sockets.TakeArrival());
         Assert.Equal(0, _sockets.TakeArrival());
     }
 
@@ -51,8 +51,8 @@ public sealed class VirtualSocketTests
     {
         // With this seed, the first of the two segments is lost.
         var socket = Connect(new NetworkPlan { RoundTrip = RoundTrip, LossesPerMille = 300 }, seed: 1);
-        Answer("head"u8);
-        var body = Answer("body"u8);
+        Respond("head"u8);
+        var body = Respond("body"u8);
         Pass(Duration.FromSeconds(1));
 
         Assert.Equal(8, _sockets.Receive(socket, _buffer));
@@ -103,7 +103,7 @@ public sealed class VirtualSocketTests
     public void A_reset_is_told_once_after_the_bytes_before_it()
     {
         var socket = Connect();
-        Answer("half"u8);
+        Respond("half"u8);
         _server.ResetByServer();
         Pass(RoundTrip);
 
@@ -164,7 +164,7 @@ public sealed class VirtualSocketTests
         return socket;
     }
 
-    private Delivery Answer(ReadOnlySpan<byte> bytes)
+    private Delivery Respond(ReadOnlySpan<byte> bytes)
     {
         _server.Down.Write(bytes);
         var delivery = _server.Down.Mark();

@@ -16,7 +16,7 @@ internal sealed class JobFileFindings(
     public bool IsStored { get; init; }
 
     /// <summary>Checks JSON paths and CSS selectors; null to take them as they are.</summary>
-    public IAnswerQueries? Queries { get; init; }
+    public IResponseQueries? Queries { get; init; }
 
     /// <summary>The job's values, once they are read.</summary>
     public JobValues? Values { get; set; }

@@ -6,7 +6,7 @@ namespace Hyperscale.Det.Jobs.Scenarios.Bodies;
 /// <summary>The place of one value in a JSON document, such as <c>$.items[0].id</c> or
 /// <c>$['first name']</c>.</summary>
 /// <remarks>It has the parts of RFC 9535 that name one value: members and indexes. A negative index counts
-/// from the end. Other paths go to <see cref="IAnswerQueries"/>.</remarks>
+/// from the end. Other paths go to <see cref="IResponseQueries"/>.</remarks>
 public sealed class JsonPath
 {
     private JsonPath(string written, ImmutableArray<JsonPathPart> parts) =>

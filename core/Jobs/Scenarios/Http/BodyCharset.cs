@@ -12,7 +12,7 @@ public static class BodyCharset
 
     /// <summary>The body itself if it needs no change.</summary>
     /// <param name="headers">Header lines, each with a line feed at its end.</param>
-    /// <param name="unknown">A charset that the answer names and that was ignored; null for none.</param>
+    /// <param name="unknown">A charset that the response names and that was ignored; null for none.</param>
     public static ReadOnlySpan<byte> ToUtf8(
         ReadOnlySpan<byte> body, ReadOnlySpan<byte> headers, out string? unknown)
     {

@@ -18,7 +18,7 @@ public sealed class CookieJar
     private long _taken;
     private long _takenBeforeStep;
 
-    // When the last answer came or the step began.
+    // When the last response came or the step began.
     private WallTime _now;
 
     public bool IsEmpty => _cookies.Count == 0;
@@ -32,7 +32,7 @@ public sealed class CookieJar
             if (_cookies[i].IsRefused || _cookies[i].IsOver(now)) _cookies.RemoveAt(i);
     }
 
-    /// <summary>Takes the cookies that an answer sets.</summary>
+    /// <summary>Takes the cookies that a response sets.</summary>
     /// <param name="headers">Header lines, each with a line feed at its end.</param>
     public void Take(ReadOnlySpan<byte> headers, in CookieSite from, WallTime now)
     {
@@ -113,7 +113,7 @@ public sealed class CookieJar
         return false;
     }
 
-    // Browsers let no answer without TLS replace or hide a cookie that is for TLS only.
+    // Browsers let no response without TLS replace or hide a cookie that is for TLS only.
     private bool HidesSecure(Cookie cookie)
     {
         foreach (var kept in _cookies)

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Hyperscale.Det.Jobs.Scenarios.Http;
 
-/// <summary>Reads the headers of an answer from lines, each with a line feed at its end.</summary>
+/// <summary>Reads the headers of a response from lines, each with a line feed at its end.</summary>
 public static class HeaderLines
 {
     /// <summary>Finds the next header of a name, and leaves the lines after it.</summary>

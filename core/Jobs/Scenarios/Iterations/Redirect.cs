@@ -16,10 +16,11 @@ public sealed record Redirect(string? Server, string Target)
     public static bool KeepsMethod(int status, string method) =>
         status is 307 or 308 || (status != 303 && method != "POST");
 
-    /// <summary>Whether a step names a status, so that a redirect can be the answer that it wants.</summary>
+    /// <summary>Whether a step names a status, so that a redirect can be the response that it
+    /// wants.</summary>
     public static bool IsWantedBy(StepSpec step, int status) =>
         step.Request.Expect.Contains(status) || step.Checks.Any(check =>
-            check.Test is AnswerTest.Status named && named.Allowed.Contains(status));
+            check.Test is ResponseTest.Status named && named.Allowed.Contains(status));
 
     /// <summary>Null if it leads to something other than HTTP.</summary>
     /// <param name="isTls">Of the request that got the redirect.</param>

@@ -2,7 +2,7 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.Scenarios.Iterations;
 
-/// <summary>Which row of a data file a run gets.</summary>
+/// <summary>Which row of a data file an iteration gets.</summary>
 public static class RowDraw
 {
     /// <param name="count">Rows of the file; at least one.</param>

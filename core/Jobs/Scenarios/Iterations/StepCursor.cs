@@ -4,10 +4,11 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Jobs.Scenarios.Iterations;
 
-/// <summary>Finds the next step of a run: by its choices, conditions, repeats and loops.</summary>
+/// <summary>Finds the next step of an iteration: by its choices, conditions, repeats and loops.</summary>
 /// <remarks>After a failure only steps with <c>always</c> are left, and no loop that was under way has
 /// another round, unless it only cleans up the items of a list.</remarks>
-internal sealed class StepCursor(ScenarioProgram program, RunValues values, Func<IRunMeter>? meter)
+internal sealed class StepCursor(
+    ScenarioProgram program, IterationValues values, Func<IIterationMeter>? meter)
 {
     private static readonly Duration PauseMax = Duration.FromMinutes(30 * 24 * 60);
 
@@ -24,7 +25,7 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Func
     // Repetitions of the current step that are still to come.
     private int _left;
 
-    /// <summary>The list that the run takes at each choice.</summary>
+    /// <summary>The list that the iteration takes at each choice.</summary>
     public int[] Chosen { get; } = new int[program.Choices.Length];
 
     public int Index { get; private set; }
@@ -35,7 +36,7 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Func
     /// <summary>Whether no step follows, not even one that may be skipped.</summary>
     public bool IsAtEnd => _left == 0 && _next >= _end && _round is null;
 
-    /// <summary>Whether an <c>until</c> still waits for an answer of this round.</summary>
+    /// <summary>Whether an <c>until</c> still waits for a response of this round.</summary>
     public bool IsPolling => _round?.Polls == true;
 
     public void Begin(int first, int end) =>
@@ -43,7 +44,7 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Func
 
     public void Stop() => (_next, _left, _round) = (_end, 0, null);
 
-    /// <summary>False at the end of the run, and with a <see cref="Fault"/>.</summary>
+    /// <summary>False at the end of the iteration, and with a <see cref="Fault"/>.</summary>
     public bool Advance()
     {
         Fault = null;
@@ -77,7 +78,7 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Func
     /// <summary>The step that it has just found is not sent after all.</summary>
     public void TakeBack() => _left++;
 
-    /// <returns>The think times of the steps that the run misses, and whether there are any.</returns>
+    /// <returns>The think times of the steps that the iteration misses, and whether there are any.</returns>
     public (Duration Thinking, bool HasSteps) Fail()
     {
         var (missed, hasSteps) = (Thinking(program.Steps[Index], _left), _left > 0);
@@ -191,11 +192,11 @@ internal sealed class StepCursor(ScenarioProgram program, RunValues values, Func
     private bool? Holds(StepCondition condition, bool isStrict = false) =>
         values.Holds(condition, isStrict, out _unknown);
 
-    // Nobody knows what the answers would have been, so a step that depends on them counts once.
+    // Nobody knows what the responses would have been, so a step that depends on them counts once.
     private Duration Thinking(ProgramStep step, int times)
     {
         if (step.Step.Think is not { } think) return Duration.Zero;
-        times = step.DependsOnAnswers ? Math.Min(times, 1) : Holds(step) == true ? times : 0;
+        times = step.DependsOnResponses ? Math.Min(times, 1) : Holds(step) == true ? times : 0;
         return (think.From + think.To) / 2 * times;
     }
 

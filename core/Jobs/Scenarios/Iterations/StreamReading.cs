@@ -4,7 +4,7 @@ using Hyperscale.Det.Jobs.Scenarios.Http;
 
 namespace Hyperscale.Det.Jobs.Scenarios.Iterations;
 
-/// <summary>Follows one streamed answer: counts its events, and decides when it ends and whether it ended
+/// <summary>Follows one streamed response: counts its events, and decides when it ends and whether it ended
 /// well.</summary>
 public sealed class StreamReading(IStreamListener listener)
 {
@@ -12,10 +12,10 @@ public sealed class StreamReading(IStreamListener listener)
     private StreamSpec _spec = null!;
     private long _count;
 
-    /// <summary>Whether the answer is a stream. One with a status other than 200 to 299 is not.</summary>
+    /// <summary>Whether the response is a stream. One with a status other than 200 to 299 is not.</summary>
     public bool HasBegun { get; private set; }
 
-    /// <summary>Whether the step wants nothing more of the answer.</summary>
+    /// <summary>Whether the step wants nothing more of the response.</summary>
     public bool HasEnough { get; private set; }
 
     /// <summary>Why the step fails; null if the stream gives no reason.</summary>
@@ -59,7 +59,7 @@ public sealed class StreamReading(IStreamListener listener)
         return true;
     }
 
-    /// <summary>The answer has ended, by the server's wish or by ours.</summary>
+    /// <summary>The response has ended, by the server's wish or by ours.</summary>
     public void TakeEnd()
     {
         if (!HasBegun || HasEnough) return;
@@ -67,7 +67,7 @@ public sealed class StreamReading(IStreamListener listener)
         if (HasEnough) return;
         if (_spec.Until is not null) Fail("the stream ended before the awaited event");
         else if (_spec.Events is { } count)
-            Fail($"the stream ended before event {AnswerWords.Text(count)}");
+            Fail($"the stream ended before event {ResponseWords.Text(count)}");
     }
 
     /// <summary>What the rules of the step look at; null if that is the whole body.</summary>
@@ -76,7 +76,7 @@ public sealed class StreamReading(IStreamListener listener)
     {
         if (!HasBegun || _spec.Format == StreamFormat.Chunks) return null;
         if (_count > StreamEvents.CountMax)
-            Fault ??= $"rules can look at {AnswerWords.Text(StreamEvents.CountMax)} events at most";
+            Fault ??= $"rules can look at {ResponseWords.Text(StreamEvents.CountMax)} events at most";
         return new StreamEvents(_spec.Format, body, (int)Math.Min(_count, StreamEvents.CountMax));
     }
 
@@ -95,7 +95,7 @@ public sealed class StreamReading(IStreamListener listener)
     {
         Count();
         HasEnough |= _spec.Until is not null
-            && listener.IsAwaited(AnswerView.OfEvent(_parser.Type, _parser.Data));
+            && listener.IsAwaited(ResponseView.OfEvent(_parser.Type, _parser.Data));
     }
 
     private void Count()
@@ -114,5 +114,5 @@ public interface IStreamListener
     void OnEvent();
 
     /// <summary>Whether the stream ends with this event.</summary>
-    bool IsAwaited(in AnswerView one);
+    bool IsAwaited(in ResponseView one);
 }

@@ -68,7 +68,7 @@ internal sealed partial class JobDeadlines(
         foreach (var slot in job.Slots)
         {
             if (slot.Stage is not (SlotStage.Starting or SlotStage.Reported or SlotStage.Lost)) continue;
-            work.Slots[slot.Slot].Run ??= new RunClock(now, now - replicas.Clock.Since(slot.Since, now));
+            work.Slots[slot.Slot].Run ??= new SlotClock(now, now - replicas.Clock.Since(slot.Since, now));
         }
 
         return job.Terms.Deadline is { } deadline

@@ -24,7 +24,8 @@ internal sealed class JobStatuses(
     {
         var work = works.Find(job.Id);
         var after = StatusOf(job, job.Once?.After, now);
-        var waits = after?.State == OnceState.Waiting && job.Once!.After!.State == OnceState.Running;
+        var waits = after?.State == BeforeAfterState.Waiting
+            && job.Once!.After!.State == BeforeAfterState.Running;
         var reason = waits ? "waiting to run its after steps" : job.Reason;
         return new JobStatus(
             job.Id, job.Spec, job.ShownState, reason, RevisionOf(job, now), job.Submitted, job.Ended,
@@ -86,13 +87,13 @@ internal sealed class JobStatuses(
     }
 
     /// <summary>Steps that run are as far as the job's child is.</summary>
-    private OnceStatus? StatusOf(LedgerJob job, OnceStatus? steps, Instant now)
+    private BeforeAfterStatus? StatusOf(LedgerJob job, BeforeAfterStatus? steps, Instant now)
     {
-        if (steps?.State != OnceState.Running || jobs.ChildOf(job) is not { } child) return steps;
+        if (steps?.State != BeforeAfterState.Running || jobs.ChildOf(job) is not { } child) return steps;
         var slot = child.Slots[0];
         var (phase, reason) = PhaseOf(child, slot, works.Find(child.Id)?.Slots[0], now);
-        var state = phase == SlotPhase.Running ? OnceState.Running : OnceState.Waiting;
-        return new OnceStatus(state, reason == "running" ? "" : JobLimits.Clip(reason))
+        var state = phase == SlotPhase.Running ? BeforeAfterState.Running : BeforeAfterState.Waiting;
+        return new BeforeAfterStatus(state, reason == "running" ? "" : JobLimits.Clip(reason))
         {
             Datacenter = slot.Datacenter.Length > 0 ? slot.Datacenter : null,
         };

@@ -50,7 +50,7 @@ internal sealed partial class SlotLosses(
         if (board.View(slot.Datacenter, turn.Now) is { IsFresh: true, IsGathering: false, Workers: 0 }
             && WhyStays(job, slot, work) is null)
             return false;
-        if (!RunBound.Highest(known.Concat(held.Bounds)).SequenceEqual(known))
+        if (!IterationBound.Highest(known.Concat(held.Bounds)).SequenceEqual(known))
         {
             work.Unanswered = new SlotQuestion(manager, held);
             Save(job, slot, new JobCommand.SlotSaved(held.Slot, held.Bounds, Numbers: null), turn);
@@ -136,7 +136,7 @@ internal sealed partial class SlotLosses(
         {
             if (order.IsDone || saved.Bounds.All(bound => bound.Workflow != index)) continue;
             var result = numbers.Workflows.FirstOrDefault(one => one.Workflow == index)
-                ?? ResultOf(new WorkflowProgress(index, WorkflowPhase.Running, "", RunStats.None));
+                ?? ResultOf(new WorkflowProgress(index, WorkflowPhase.Running, "", AttemptStats.None));
             var left = order.Duration - (order.Resumes ? ResumePoint.Reached(order, result.Stats) : default);
             var more = result.Outcome.State == AttemptState.Lost && order.MakesLoad
                 ? Duration.Longer(Duration.Shorter(silence, left), Duration.Zero)

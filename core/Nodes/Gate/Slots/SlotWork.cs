@@ -68,7 +68,7 @@ internal sealed partial class SlotWork
     public int Sent { get; private set; }
 
     /// <summary>How long it has run; null before its start.</summary>
-    public RunClock? Run { get; set; }
+    public SlotClock? Run { get; set; }
 
     /// <summary>When the datacenter last reported on the slot, or asked about it.</summary>
     public Instant HeardAt { get; set; }

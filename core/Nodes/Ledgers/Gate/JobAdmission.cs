@@ -29,7 +29,7 @@ internal sealed class JobAdmission(
                 slots[slot] = slots[slot].For(texts.Of(created.Datacenters[slot]), epoch: 1, entry.Stamp);
         }
 
-        var once = LedgerOnce.Of(created.Spec);
+        var once = LedgerBeforeAfter.Of(created.Spec);
         var reason = once?.Before is null ? JobReasons.Unplaced : JobReasons.BeforeRuns;
         var job = new LedgerJob(
             id, spec, entry.Stamp, JobState.Accepted, reason, null, null, entry.Op,
@@ -58,7 +58,7 @@ internal sealed class JobAdmission(
             id, stored, entry.Stamp, JobState.Accepted, JobReasons.Unplaced, null, null, entry.Op,
             stored.Bytes.Length, [LedgerSlot.Fresh(0, entry.Stamp)], Key: null, terms)
         { Since = entry.Stamp, Parent = job.Id });
-        var running = job.Once!.With(new OnceStatus(OnceState.Running, ""), id);
+        var running = job.Once!.With(new BeforeAfterStatus(BeforeAfterState.Running, ""), id);
         var reason = job.AwaitsBefore ? JobReasons.BeforeRuns : JobReasons.AfterRuns;
         entry.Group.Put(job.With(running, entry.Op) with { Reason = reason });
         return JobVerdict.Applied;

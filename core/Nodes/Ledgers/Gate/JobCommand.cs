@@ -106,7 +106,7 @@ public abstract partial record JobCommand
     /// <summary>Raises the bounds of a slot that may move, or keeps its newest numbers.</summary>
     public sealed record SlotSaved(
         [Field(1)] SlotKey Slot,
-        [Field(2, CountMax = JobLimits.WorkflowsMax)] IReadOnlyList<RunBound> Bounds,
+        [Field(2, CountMax = JobLimits.WorkflowsMax)] IReadOnlyList<IterationBound> Bounds,
         [Field(3, Codec = typeof(JobFields))] SlotOutcome? Numbers) : JobCommand, IAboutSlot;
 
     /// <summary>The slot's load has surely stopped. A new slot gets the rest of its part, for one retry.

@@ -84,7 +84,7 @@ internal sealed class JobCompletion(SpecCache specs)
             return;
         }
 
-        job = WithoutSecrets(OnceSteps.Ended(job, ref reason, entry));
+        job = WithoutSecrets(BeforeAfterSteps.Ended(job, ref reason, entry));
         entry.Group.PutEnded(job.In(state, reason, entry.Stamp) with
         {
             Ended = entry.Stamp,
@@ -138,7 +138,7 @@ internal sealed class JobCompletion(SpecCache specs)
         else if (!isDeadlineReached)
             entry.Group.Put(job with { Reason = JobReasons.WaitingFor(open) });
         else
-            Settle(OnceSteps.WithoutAfter(job, unconfirmed, entry), entry, true);
+            Settle(BeforeAfterSteps.WithoutAfter(job, unconfirmed, entry), entry, true);
     }
 
     /// <summary>Drops a child, and gives its result to the parent.</summary>
@@ -146,7 +146,7 @@ internal sealed class JobCompletion(SpecCache specs)
     {
         var parent = entry.Group.Jobs[child.Parent!.Value];
         entry.Group.Remove(child.Id);
-        var (status, given) = OnceSteps.ResultOf(child, reason, parent.AwaitsBefore);
+        var (status, given) = BeforeAfterSteps.ResultOf(child, reason, parent.AwaitsBefore);
         var once = parent.Once!.With(status, child: null);
         if (!parent.AwaitsBefore)
         {
@@ -154,7 +154,7 @@ internal sealed class JobCompletion(SpecCache specs)
             return;
         }
 
-        var hasSucceeded = status.State == OnceState.Completed;
+        var hasSucceeded = status.State == BeforeAfterState.Completed;
         parent = parent.With(once with { Given = given, HasBegun = hasSucceeded }, entry.Op);
         if (parent.IsCancelling) Settle(parent, entry, isDeadlineReached: false);
         else if (hasSucceeded)

@@ -48,11 +48,11 @@ internal sealed class JobHolds(JobCompletion completion)
         if (job.Once is { Child: { } child } once)
         {
             entry.Group.Remove(child);
-            job = job.With(once.With(OnceStatus.Waiting, child: null), entry.Op);
+            job = job.With(once.With(BeforeAfterStatus.Waiting, child: null), entry.Op);
         }
 
         return job.AwaitsAfter
-            ? OnceSteps.WithoutAfter(job, "the cluster was restored from a backup", entry)
+            ? BeforeAfterSteps.WithoutAfter(job, "the cluster was restored from a backup", entry)
             : job;
     }
 }

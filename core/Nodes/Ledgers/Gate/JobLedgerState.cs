@@ -58,7 +58,7 @@ public sealed record LedgerJob(
     public string? Crossed { get; init; }
 
     /// <summary>Null for a job without <c>before</c> and <c>after</c> steps.</summary>
-    public LedgerOnce? Once { get; init; }
+    public LedgerBeforeAfter? Once { get; init; }
 
     /// <summary>The job whose <c>before</c> or <c>after</c> steps this one runs; null if a client submitted
     /// it.</summary>
@@ -179,11 +179,11 @@ public sealed record LedgerJob(
         return this with { Slots = slots, ChangedOp = op, Bytes = Bytes + more };
     }
 
-    internal LedgerJob With(LedgerOnce once, long op) =>
+    internal LedgerJob With(LedgerBeforeAfter once, long op) =>
         this with { Once = once, ChangedOp = op, Bytes = Bytes + BytesOf(once) - BytesOf(Once) };
 
-    internal static long BytesOf(LedgerOnce? once) =>
-        once is null ? 0 : JobFields.Measure(once, LedgerOnce.Write).Bytes;
+    internal static long BytesOf(LedgerBeforeAfter? once) =>
+        once is null ? 0 : JobFields.Measure(once, LedgerBeforeAfter.Write).Bytes;
 
     internal LedgerJob In(JobState state, string reason, WallTime stamp) => this with
     {

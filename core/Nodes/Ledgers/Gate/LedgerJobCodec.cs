@@ -33,7 +33,7 @@ internal sealed class LedgerJobCodec(
         if (job.IsRestored) writer.Flag(17, true);
         if (job.IsHeld) writer.Flag(18, true);
         if (job.ResumedAt is { } resumed) writer.Number(19, resumed.UnixMilliseconds);
-        if (job.Once is { } once) writer.Nested(20, once, LedgerOnce.Write);
+        if (job.Once is { } once) writer.Nested(20, once, LedgerBeforeAfter.Write);
         if (job.Parent is { } parent) writer.Nested(21, parent, JobIdFields.Write);
     }
 
@@ -91,7 +91,7 @@ internal sealed class LedgerJobCodec(
             case 17: job.IsRestored = reader.Flag("isRestored"); break;
             case 18: job.IsHeld = reader.Flag("isHeld"); break;
             case 19: job.Resumed = new WallTime(reader.Number("resumed")); break;
-            case 20: job.Once = reader.Nested("once", LedgerOnce.Read); break;
+            case 20: job.Once = reader.Nested("once", LedgerBeforeAfter.Read); break;
             case 21: job.Parent = reader.Nested("parent", JobIdFields.Read); break;
             default: break;
         }
@@ -175,7 +175,7 @@ internal sealed class LedgerJobCodec(
         public CompletionReason Completion = CompletionReason.Waiting;
         public readonly List<AttemptKey> Retries = [];
         public string? Crossed, Owner;
-        public LedgerOnce? Once;
+        public LedgerBeforeAfter? Once;
         public JobId? Parent;
     }
 }

@@ -16,7 +16,7 @@ internal static class LedgerJobEnding
         if (results.Any(result => result.Workflow >= spec.Workflows.Count)) return null;
         try
         {
-            List<WorkflowRun> runs = [.. status.Slots.SelectMany(slot => SlotRuns.Of(status, slot))];
+            List<SlotWorkflow> runs = [.. status.Slots.SelectMany(slot => SlotWorkflows.Of(status, slot))];
             var judgement = JobJudgement.Of(
                 spec, job.State, job.State == JobState.Completed ? runs : [], job.Terms.MaxMissingLoad,
                 isAborted: job.Crossed is not null, job.IsRestored);

@@ -10,7 +10,7 @@ namespace Hyperscale.Det.Nodes.Ledgers.Gate;
 /// <param name="Numbers">Its outcome if it had been lost at <paramref name="At"/>.</param>
 [Encoded]
 public sealed partial record SavedSlot(
-    [Field(1, CountMax = JobLimits.WorkflowsMax)] IReadOnlyList<RunBound> Bounds,
+    [Field(1, CountMax = JobLimits.WorkflowsMax)] IReadOnlyList<IterationBound> Bounds,
     [Field(2)] SlotOutcome? Numbers,
     [Field(3, Min = long.MinValue)] WallTime At);
 
@@ -24,7 +24,7 @@ internal static class LostSlots
             return fault;
 
         var known = slot.Saved ?? new SavedSlot([], null, entry.Stamp);
-        known = known with { Bounds = RunBound.Highest(known.Bounds.Concat(saved.Bounds)) };
+        known = known with { Bounds = IterationBound.Highest(known.Bounds.Concat(saved.Bounds)) };
         if (saved.Numbers is { } numbers) known = known with { Numbers = numbers, At = entry.Stamp };
         entry.Group.Put(job.With(slot with { Saved = known }, entry.Op));
         return JobVerdict.Applied;
@@ -89,7 +89,7 @@ internal static class LostSlots
     {
         var began = lost.Moved?.Workflows[index].Start ?? ResumePoint.Start;
         var result = outcome.Workflows.FirstOrDefault(one => one.Workflow == index);
-        var stats = result?.Stats ?? RunStats.None;
+        var stats = result?.Stats ?? AttemptStats.None;
         var reported = stats.Runs ?? 0;
         // A load that ended in order has told all that it used.
         var bound = result is { Earlier: [], Outcome.Stats.IsLast: true }

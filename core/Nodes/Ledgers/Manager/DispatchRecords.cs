@@ -98,8 +98,9 @@ public sealed partial class WorkflowRecord
     public IReadOnlyList<EarlierAttempt> Earlier { get; internal set; } = [];
 
     /// <summary>Sum of all ended attempts.</summary>
-    public RunStats Done => RunStats.Sum(
-        [EarlierAttempt.Sum(Earlier), Failure?.Stats ?? RunStats.None, Outcome?.Stats ?? RunStats.None]);
+    public AttemptStats Done => AttemptStats.Sum(
+        [EarlierAttempt.Sum(Earlier), Failure?.Stats ?? AttemptStats.None,
+            Outcome?.Stats ?? AttemptStats.None]);
 
     /// <summary>Where its running attempt began, or where the one that it waits for will begin.</summary>
     public ResumePoint StartOf(WorkflowSpec spec)

@@ -6,8 +6,8 @@ namespace Hyperscale.Det.Results.Reports.Json;
 /// <param name="Step">Null for a workflow without steps.</param>
 /// <param name="AfterMs">Since the load began.</param>
 /// <param name="Request">Method and URL; empty if no request could be made.</param>
-/// <param name="Status">Null without an answer.</param>
-/// <param name="Body">The beginning of the answer's body.</param>
+/// <param name="Status">Null without a response.</param>
+/// <param name="Body">The beginning of the response's body.</param>
 /// <param name="Expected">What the failed check or extract wanted; null if none failed.</param>
 public sealed record FailureJson(
     string Workflow,

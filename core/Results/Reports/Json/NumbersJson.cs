@@ -8,8 +8,8 @@ namespace Hyperscale.Det.Results.Reports.Json;
 /// <param name="Requests">Requests that ended, errors included.</param>
 /// <param name="ErrorRate">Errors per request, 0 to 1, to six decimals.</param>
 /// <param name="Dropped">Arrivals of an open model that were never sent.</param>
-/// <param name="MinMs">This and the following are of all answers, whatever their status, and of the requests
-/// that timed out or broke off; null when there are none.</param>
+/// <param name="MinMs">This and the following are of all responses, whatever their status, and of the
+/// requests that timed out or broke off; null when there are none.</param>
 public sealed record NumbersJson(
     long Requests,
     long Errors,
@@ -43,10 +43,10 @@ public sealed record NumbersJson(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? PeakMemoryBytes { get; init; }
 
-    /// <summary>Of the answers with an expected status alone; null when there are none.</summary>
+    /// <summary>Of the responses with an expected status alone; null when there are none.</summary>
     public LatencyJson? Succeeded { get; init; }
 
-    /// <summary>Of the answers with another status, and of the requests that timed out; null when there are
+    /// <summary>Of the responses with another status, and of the requests that timed out; null when there are
     /// none.</summary>
     public LatencyJson? Failed { get; init; }
 
@@ -60,7 +60,7 @@ public sealed record NumbersJson(
         Rate = (decimal?)row.RateMillionths / 1_000_000m,
     };
 
-    public static NumbersJson Of(RunStats stats)
+    public static NumbersJson Of(AttemptStats stats)
     {
         var latency = LatencyJson.Of(stats.Latency);
         // Data format 1 kept the latencies of successes and timeouts together.

@@ -80,13 +80,13 @@ public sealed record ReportJson(
 
     /// <summary>The steps that are not load; absent when there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<ApartJson>? Apart { get; init; }
+    public IReadOnlyList<NonLoadJson>? Apart { get; init; }
 
     /// <summary>What the job was to put on its target; absent without http workflows.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LoadJson? Load { get; init; }
 
-    /// <summary>Of all answers and timeouts; absent when there are none.</summary>
+    /// <summary>Of all responses and timeouts; absent when there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<PercentileJson>? Percentiles { get; init; }
 
@@ -142,7 +142,7 @@ public sealed record ReportJson(
         Targets = JobTargets.Of(status),
         PlannedSeconds = JobShape.EndsOf(status.Spec.Workflows, workflow => workflow.Duration)
             .Aggregate(Duration.Zero, Duration.Longer).Milliseconds / 1000m,
-        Apart = ApartJson.In(report),
+        Apart = NonLoadJson.In(report),
         Load = LoadJson.Of(status.Spec),
         Percentiles = PercentileJson.Of(report.Totals.Stats.Latency),
         Distribution = status.IsTerminal ? PercentileJson.EachOf(report.Totals.Stats.Latency) : null,
@@ -301,7 +301,7 @@ public sealed record PartJson(string Name, NumbersJson Numbers)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<CheckJson>? Checks { get; init; }
 
-    /// <summary>Of all answers and timeouts in a datacenter; absent elsewhere.</summary>
+    /// <summary>Of all responses and timeouts in a datacenter; absent elsewhere.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<PercentileJson>? Percentiles { get; init; }
 
@@ -347,7 +347,7 @@ public sealed record RepeatJson(
     /// <summary>At most so many runs' counter values and unique rows were skipped.</summary>
     public long SkippedRuns { get; init; }
 
-    public static RepeatJson Of(WorkflowRun run) => new(
+    public static RepeatJson Of(SlotWorkflow run) => new(
         run.Workflow, run.Datacenter, run.Attempts, run.Repeated.Ran.Milliseconds / 1000m,
         run.Repeated.Requests)
     {

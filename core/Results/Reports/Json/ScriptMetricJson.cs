@@ -10,7 +10,7 @@ public sealed record ScriptMetricJson(
     decimal? P99, decimal? Max)
 {
     /// <summary>Null if there are none.</summary>
-    internal static IReadOnlyList<ScriptMetricJson>? In(RunStats stats) =>
+    internal static IReadOnlyList<ScriptMetricJson>? In(AttemptStats stats) =>
         stats.Metrics.Count == 0 ? null : [.. stats.Metrics.Where(one => one.Values.Count > 0).Select(Of)];
 
     private static ScriptMetricJson Of(ScriptMetric metric)

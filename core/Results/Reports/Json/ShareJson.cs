@@ -26,7 +26,7 @@ public sealed record ShareJson(
             slot.Moved is { } moved ? job.Slots[moved.From].Datacenter : null,
             job.HeirOf(slot) is not null,
             loads.Exists(one => one.PlannedRequests is null) ? null : loads.Sum(one => one.PlannedRequests),
-            SlotRuns.Of(job, slot).Where(run => run.Counts).Sum(run => run.Stats.Requests))
+            SlotWorkflows.Of(job, slot).Where(run => run.Counts).Sum(run => run.Stats.Requests))
         {
             IsUnreported = job.IsUnreported(slot),
         };

@@ -5,7 +5,7 @@ using Hyperscale.Det.Results.Measurement;
 namespace Hyperscale.Det.Results.Reports.Json;
 
 /// <summary>The merged numbers of one step of a workflow.</summary>
-/// <param name="Latency">Of all answers and timeouts; null when there are none.</param>
+/// <param name="Latency">Of all responses and timeouts; null when there are none.</param>
 public sealed record StepJson(
     string Name, long Requests, long Errors, long BytesReceived, LatencyJson? Latency) : TrafficJson
 {
@@ -26,7 +26,7 @@ public sealed record StepJson(
         }.With<StepJson>(step.Traffic);
 
     /// <summary>Null without steps.</summary>
-    internal static IReadOnlyList<StepJson>? In(RunStats stats) => stats.Steps switch
+    internal static IReadOnlyList<StepJson>? In(AttemptStats stats) => stats.Steps switch
     {
         [] => null,
         [var only] => [Of(only with { Timeline = Results.Measurement.Timeline.Empty })],
@@ -57,7 +57,7 @@ public sealed record StageJson(
 /// <summary>Steps that are not load. They are in no other number of a result.</summary>
 /// <param name="Role"><c>before</c>, <c>setup</c> or <c>after</c>.</param>
 /// <param name="Workflow">Whose users they prepare; absent for the job's own steps.</param>
-public sealed record ApartJson(
+public sealed record NonLoadJson(
     string Role,
     IReadOnlyList<StepJson> Steps,
     IReadOnlyList<CheckJson> Checks,
@@ -66,9 +66,9 @@ public sealed record ApartJson(
     string? Workflow = null)
 {
     /// <summary>In the order in which they run; null if there are none.</summary>
-    public static IReadOnlyList<ApartJson>? In(JobReport report)
+    public static IReadOnlyList<NonLoadJson>? In(JobReport report)
     {
-        List<ApartJson> all =
+        List<NonLoadJson> all =
         [
             .. Of(report.Totals, StepRole.Before, "before"),
             .. report.Workflows.SelectMany(row => Of(row, StepRole.Setup, "setup")),
@@ -77,10 +77,10 @@ public sealed record ApartJson(
         return all.Count == 0 ? null : all;
     }
 
-    private static IEnumerable<ApartJson> Of(ReportRow row, StepRole role, string name) =>
+    private static IEnumerable<NonLoadJson> Of(ReportRow row, StepRole role, string name) =>
         from apart in row.Stats.Apart
         where apart.Role == role
-        select new ApartJson(
+        select new NonLoadJson(
             name,
             [.. apart.Steps.Select(StepJson.Of)],
             [.. apart.Checks.Select(CheckJson.Of)],

@@ -73,7 +73,7 @@ internal static class TryCommand
     {
         if (spec.Before is { } before)
         {
-            var once = new OnceRun(before.Scenario!);
+            var once = new BeforeAfterIteration(before.Scenario!);
             if (!await TryAsync(before, 0, order, context, interrupted, once)) return 1;
             spec = spec with { Given = once.Values };
         }
@@ -120,7 +120,7 @@ internal static class TryCommand
 
     private static async Task<bool> TryAsync(
         WorkflowSpec workflow, int index, Order order, CliContext context, CancellationToken interrupted,
-        OnceRun? before = null)
+        BeforeAfterIteration? before = null)
     {
         var folder = Path.GetDirectoryName(Path.GetFullPath(order.File))!;
         workflow = workflow with
@@ -132,7 +132,7 @@ internal static class TryCommand
             Stages = [],
             WarmUp = null,
         };
-        var once = WorkloadOrders.HttpOrderOf(workflow, index, 0) with { FilesDirectory = folder };
+        var once = WorkloadConfigs.HttpConfigOf(workflow, index, 0) with { FilesDirectory = folder };
         var view = new TryView(workflow, folder, order.IsVerbose, context);
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
         if (!SingleIteration.TryCreate(once, Show, out var iteration, out var fault))

@@ -76,7 +76,7 @@ internal static class ValidateCommand
                 context.Out.WriteLine($"{file}: ok: {Describe(spec, job.NeedsTarget && target is null)}");
             if (spec is not null && TargetLoad.Of(spec) is { } load)
                 context.Out.WriteLine($"load: {load.Text}");
-            foreach (var line in spec is null ? [] : OnceLines.Of(spec)) context.Out.WriteLine(line);
+            foreach (var line in spec is null ? [] : BeforeAfterLines.Of(spec)) context.Out.WriteLine(line);
         }
 
         return (int)(spec is null ? ExitCode.Usage : ExitCode.Ok);

@@ -49,12 +49,12 @@ internal static class CancelCommand
 
     private static string? AfterOf(StatusJson status) => status.After switch
     {
-        { State: OnceState.Running } => "its after steps run; the job ends with them",
-        { State: OnceState.Waiting, Reason: "" } => "its after steps have not started yet",
-        { State: OnceState.Waiting } after =>
+        { State: BeforeAfterState.Running } => "its after steps run; the job ends with them",
+        { State: BeforeAfterState.Waiting, Reason: "" } => "its after steps have not started yet",
+        { State: BeforeAfterState.Waiting } after =>
             $"its after steps still wait ({after.Reason}); without any worker, cancel ends them",
-        { State: OnceState.Failed } after => $"its after steps did not complete: {after.Reason}",
-        { State: OnceState.Skipped } after => $"its after steps did not run: {after.Reason}",
+        { State: BeforeAfterState.Failed } after => $"its after steps did not complete: {after.Reason}",
+        { State: BeforeAfterState.Skipped } after => $"its after steps did not run: {after.Reason}",
         _ => null,
     };
 
@@ -68,7 +68,7 @@ internal static class CancelCommand
         try
         {
             while (status.Slots.Any(slot => slot is { LoadUntil: not null, SilentSeconds: null })
-                || status.After?.State == OnceState.Waiting)
+                || status.After?.State == BeforeAfterState.Waiting)
             {
                 await Task.Delay(AskInterval, context.Time, end.Token);
                 status = await client.GetAsync(status.Id, end.Token);

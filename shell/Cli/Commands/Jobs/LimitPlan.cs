@@ -11,7 +11,7 @@ namespace Hyperscale.Det.Shell.Cli.Commands.Jobs;
 /// <summary>A search that was checked before any load.</summary>
 /// <param name="Length">How long a step measures.</param>
 internal sealed record LimitPlan(
-    string Name, LocalJob File, string? Target, StepJobs Jobs, LimitConfig Config, Duration Length)
+    string Name, LocalJob File, string? Target, TrialJobs Jobs, LimitConfig Config, Duration Length)
 {
     /// <summary>The job of the highest step. The others differ only in their load.</summary>
     public JobSpec Spec { get; private init; } = null!;
@@ -20,9 +20,9 @@ internal sealed record LimitPlan(
     public static LimitPlan Of(LocalJob file, string? target, LimitOrder order, CliContext context)
     {
         var spec = file.Read(target, context);
-        if (StepJobs.FaultsOf(spec) is { Count: > 0 } faults) throw new CliException(ExitCode.Usage, faults);
+        if (TrialJobs.FaultsOf(spec) is { Count: > 0 } faults) throw new CliException(ExitCode.Usage, faults);
         if (order.Min > order.Max) throw new CliException(ExitCode.Usage, "--min is above --max; lower it");
-        var jobs = new StepJobs(spec, order.Step);
+        var jobs = new TrialJobs(spec, order.Step);
         var max = LevelOf("--max", order.Max);
         var min = order.Min is { } load ? LevelOf("--min", load) : jobs.UsualLevelMin(max);
         var config = new LimitConfig(min, max, order.Pause);
@@ -36,7 +36,7 @@ internal sealed record LimitPlan(
             $"{option} is too low; this job needs at least {jobs.Described(jobs.LoadOf(jobs.LevelMin))}");
     }
 
-    /// <inheritdoc cref="StepJobs.Write(ReadOnlyMemory{byte}, long, Func{string, long?}?)"/>
+    /// <inheritdoc cref="TrialJobs.Write(ReadOnlyMemory{byte}, long, Func{string, long?}?)"/>
     public byte[] FileAt(long level, Func<string, long?>? nextRunOf = null) =>
         Jobs.Write(File.Bytes, level, nextRunOf);
 

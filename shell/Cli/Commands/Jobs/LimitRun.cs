@@ -25,7 +25,7 @@ internal sealed partial class LimitRun(
     private readonly long _began = context.Time.GetTimestamp();
     private readonly List<LimitJobJson> _jobs = [];
     private readonly LimitNotes _notes = new();
-    private readonly NextRuns _nextRuns = new();
+    private readonly NextIterations _nextRuns = new();
 
     private Instant Now => new(context.Time.GetElapsedTime(_began).Ticks * TimeSpan.NanosecondsPerTick);
 
@@ -108,13 +108,13 @@ internal sealed partial class LimitRun(
             ? first
             : await _follower.FollowAsync(first.Id, new SilentProgress(context));
         var report = EndedReport.Of(ended);
-        var result = StepReport.Read(report, plan.Spec, plan.Jobs);
+        var result = TrialReport.Read(report, plan.Spec, plan.Jobs);
         _nextRuns.Add(report);
         _jobs.Add(new LimitJobJson(
             step, ended.Id, job.Purpose, load, result.Verdict, StepTexts.Reason(result, report, plan.Jobs),
             StepTexts.Throughput(report, plan.Spec), report.Totals)
         { Result = result });
-        _notes.Add(step, [.. report.Notes, .. NextRuns.RepeatedValues(report, plan.Spec)]);
+        _notes.Add(step, [.. report.Notes, .. NextIterations.RepeatedValues(report, plan.Spec)]);
         view.JobEnded(_jobs[^1]);
         var now = new WallTime(context.Time.GetUtcNow().ToUnixTimeMilliseconds());
         return new LimitInput.JobEnded(job.Number, result.Verdict, isKnown ? now - first.Ended : null);

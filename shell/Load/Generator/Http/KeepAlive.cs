@@ -10,8 +10,9 @@ internal readonly record struct KeepAlive(int? Seconds, bool IsUsedUp)
 {
     private const long Second = 1_000_000_000;
 
-    /// <summary>How many nanoseconds after an answer the next request may still use the connection.</summary>
-    /// <remarks>The answer and the request need time on their way, so it is a second less than the server
+    /// <summary>How many nanoseconds after a response the next request may still use the
+    /// connection.</summary>
+    /// <remarks>The response and the request need time on their way, so it is a second less than the server
     /// says. Some servers round a timeout below a second down to 0.</remarks>
     public long? IdleMax => Seconds switch
     {

@@ -21,14 +21,14 @@ internal sealed record OutgoingRequest
     /// <summary>Whether it asks for a WebSocket.</summary>
     public bool IsHandshake { get; set; }
 
-    /// <summary>For all of it: the connection, TLS and the answer.</summary>
+    /// <summary>For all of it: the connection, TLS and the response.</summary>
     public long TimeoutNanoseconds { get; set; }
 
     /// <summary>It must not use a connection that was opened before this instant.</summary>
     public long ConnectedSince { get; set; }
 
-    /// <summary>Takes the answer; null if only its status and length matter.</summary>
-    public AnswerCapture? Capture { get; init; }
+    /// <summary>Takes the response; null if only its status and length matter.</summary>
+    public ResponseCapture? Capture { get; init; }
 
     /// <summary>For one of several addresses to answer, before the next one is tried.</summary>
     public long ConnectNanoseconds => Math.Min(TimeoutNanoseconds / 2, ConnectNanosecondsMax);

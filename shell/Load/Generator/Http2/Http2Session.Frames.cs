@@ -150,7 +150,7 @@ internal sealed partial class Http2Session
     {
         var first = _continued!.Value;
         if (frame.Stream != first.Stream) return Http2Errors.Protocol;
-        if (_block.Length + payload.Length > AnswerLines.BytesMax)
+        if (_block.Length + payload.Length > ResponseLines.BytesMax)
         {
             // A block that is not read leaves the table behind, so the other streams are lost too.
             Break(Http2Errors.Calm, RequestErrors.TooLarge);
@@ -264,7 +264,7 @@ internal sealed partial class Http2Session
         return Http2Errors.None;
     }
 
-    // Ends a stream whose answer is whole, is wrong, or is long enough for its user.
+    // Ends a stream whose response is whole, is wrong, or is long enough for its user.
     private bool TryEnd(Http2Stream stream, bool isLast, long now)
     {
         // A server can answer before it has the whole request (RFC 9113, 8.1).

@@ -11,7 +11,7 @@ namespace Hyperscale.Det.Shell.Load.Generator.Http2;
 /// exactly once. The session calls no user, so nothing changes it while it reads.</remarks>
 internal sealed partial class Http2Session
 {
-    /// <summary>Answers are used up as they come, so the server need never wait for room.</summary>
+    /// <summary>Responses are used up as they come, so the server need never wait for room.</summary>
     public const int ReceiveWindow = 1 << 30;
 
     private const int FirstWindow = 65_535;
@@ -38,7 +38,7 @@ internal sealed partial class Http2Session
             _output,
             new(Setting.EnablePush, 0),
             new(Setting.InitialWindowSize, (uint)receiveWindow),
-            new(Setting.MaxHeaderListSize, AnswerLines.BytesMax));
+            new(Setting.MaxHeaderListSize, ResponseLines.BytesMax));
         if (receiveWindow > FirstWindow)
             Frame.WriteNumbers(_output, FrameType.WindowUpdate, 0, receiveWindow - FirstWindow);
     }
@@ -99,7 +99,7 @@ internal sealed partial class Http2Session
 
     public void Retire() => IsRetired = true;
 
-    /// <summary>When the answer comes, the server has read all that was sent before.</summary>
+    /// <summary>When the response comes, the server has read all that was sent before.</summary>
     public void Ping()
     {
         IsPinging = true;
@@ -133,7 +133,7 @@ internal sealed partial class Http2Session
     public bool TryTakeEnded([NotNullWhen(true)] out Http2Stream? stream) => _ended.TryDequeue(out stream);
 
     /// <summary>The connection has ended.</summary>
-    /// <param name="error">Names how, for answers that had begun.</param>
+    /// <param name="error">Names how, for responses that had begun.</param>
     /// <param name="unanswered">Names it for the others.</param>
     public void OnClosed(string error, string unanswered = RequestErrors.NoAnswer)
     {

@@ -6,7 +6,7 @@ using Hyperscale.Det.Shell.Load.Generator.Http2.Hpack;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Http2;
 
-/// <summary>One request and its answer (RFC 9113, 8.1). A user has one, and uses it again and
+/// <summary>One request and its response (RFC 9113, 8.1). A user has one, and uses it again and
 /// again.</summary>
 /// <param name="onEnded">Gets the instant at which the session has ended it.</param>
 internal sealed class Http2Stream(RequestTiming timing, Action<long> onEnded) : IHeaderSink
@@ -47,7 +47,7 @@ internal sealed class Http2Stream(RequestTiming timing, Action<long> onEnded) : 
     /// <summary>Why it has failed; null if it has not.</summary>
     public string? Error { get; set; }
 
-    /// <summary>Whether the server has ended it with HTTP_1_1_REQUIRED, in place of an answer.</summary>
+    /// <summary>Whether the server has ended it with HTTP_1_1_REQUIRED, in place of a response.</summary>
     public bool NeedsHttp1 { get; set; }
 
     /// <summary>Whether it has failed although the server is well, and has certainly not processed it.
@@ -57,7 +57,7 @@ internal sealed class Http2Stream(RequestTiming timing, Action<long> onEnded) : 
     /// <summary>How many bytes its link had written before it was opened.</summary>
     public long WrittenBefore { get; set; }
 
-    /// <summary>Whether its user wants no more of the answer.</summary>
+    /// <summary>Whether its user wants no more of the response.</summary>
     public bool HasEnough => Request.Capture is { HasEnough: true };
 
     private bool HasBody => !Request.IsHead && Status is not (204 or 304);
@@ -81,7 +81,7 @@ internal sealed class Http2Stream(RequestTiming timing, Action<long> onEnded) : 
         if (Error is not null) return;
         var isFirst = _blockBytes == 0;
         _blockBytes += name.Length + value.Length + HeaderTable.EntryBytes;
-        if (_blockBytes > AnswerLines.BytesMax) Error = RequestErrors.TooLarge;
+        if (_blockBytes > ResponseLines.BytesMax) Error = RequestErrors.TooLarge;
         else if (!(isFirst && Status == 0 ? TryTakeStatus(name, value) : TryTakeHeader(name, value)))
             Error = RequestErrors.Invalid;
     }
@@ -127,7 +127,7 @@ internal sealed class Http2Stream(RequestTiming timing, Action<long> onEnded) : 
             && Utf8Parser.TryParse(text, out number, out var used) && used == text.Length;
     }
 
-    private static void AddHeader(AnswerCapture capture, ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
+    private static void AddHeader(ResponseCapture capture, ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
         var line = ArrayPool<byte>.Shared.Rent(name.Length + 2 + value.Length);
         name.CopyTo(line);
@@ -156,7 +156,7 @@ internal sealed class Http2Stream(RequestTiming timing, Action<long> onEnded) : 
     {
         if (name.IsEmpty || name.ContainsAnyExcept(InName)) return false;
         if (value.ContainsAny((byte)'\r', (byte)'\n', (byte)0)) return false;
-        // Trailers and interim answers are skipped, as with HTTP/1.1.
+        // Trailers and interim responses are skipped, as with HTTP/1.1.
         if (_blockStatus < 200) return true;
         if (Request.Capture is { } capture) AddHeader(capture, name, value);
         if (!name.SequenceEqual("content-length"u8)) return true;

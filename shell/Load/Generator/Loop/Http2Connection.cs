@@ -152,7 +152,7 @@ internal sealed class Http2Connection : LoadConnection
         Timing.Received(now);
         Timing.Answered(Stream.Status);
         End();
-        _user.OnAnswer(Stream.Status, Stream.BodyBytes, now - Timing.From, now);
+        _user.OnResponse(Stream.Status, Stream.BodyBytes, now - Timing.From, now);
     }
 
     private void End()

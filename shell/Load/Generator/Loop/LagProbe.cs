@@ -5,9 +5,9 @@ using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Loop;
 
-/// <summary>Measures how long an answer that is already there waits to be read.</summary>
+/// <summary>Measures how long a response that is already there waits to be read.</summary>
 /// <remarks>The kernel makes this timer readable every 10 ms, also while the processors are busy, and it
-/// queues behind the answers that came before. What it waits for is what they wait for.</remarks>
+/// queues behind the responses that came before. What it waits for is what they wait for.</remarks>
 internal sealed class LagProbe(ILoadHost host) : IDisposable
 {
     private const long IntervalNanoseconds = 10_000_000;

@@ -13,7 +13,7 @@ internal sealed partial class Link
 
     private readonly ProxyRoute? _route;
     private bool _needsTunnel;
-    private AnswerReader? _tunnelAnswer;
+    private ResponseReader? _tunnelResponse;
 
     // The last look-up of the server that found nothing.
     private AddressList? _missed;
@@ -46,12 +46,12 @@ internal sealed partial class Link
     {
         _stage = Stage.Tunnelling;
         // The tunnel begins right after the head, whatever that says of a body.
-        (_tunnelAnswer ??= new AnswerReader()).Begin(isToHead: true);
+        (_tunnelResponse ??= new ResponseReader()).Begin(isToHead: true);
         Send(_route!.Connect);
         WatchUnsent();
     }
 
-    private void ReadTunnelAnswer()
+    private void ReadTunnelResponse()
     {
         WatchUnsent();
         // Only a server of HTTP/2 without TLS speaks first. Its bytes must stay in the socket.
@@ -67,10 +67,10 @@ internal sealed partial class Link
                 return;
             }
 
-            var progress = _tunnelAnswer!.Read(room[..received], out var used);
-            if (progress == AnswerProgress.Partial) continue;
-            var status = _tunnelAnswer.Status;
-            if (progress != AnswerProgress.Complete) FailToReach(RequestErrors.Invalid);
+            var progress = _tunnelResponse!.Read(room[..received], out var used);
+            if (progress == ResponseProgress.Partial) continue;
+            var status = _tunnelResponse.Status;
+            if (progress != ResponseProgress.Complete) FailToReach(RequestErrors.Invalid);
             else if (status is < 200 or > 299) Fail(RequestErrors.ProxyRefused(status));
             else if (used < received || HasUnsent) FailToReach(RequestErrors.Invalid);
             else OnReached();

@@ -18,7 +18,7 @@ internal abstract class LoadConnection : IDisposable
 
     public Origin Origin { get; }
 
-    /// <summary>Its place among those that wait for an answer.</summary>
+    /// <summary>Its place among those that wait for a response.</summary>
     public LinkedListNode<LoadConnection> Waiting { get; }
 
     /// <summary>Whether its next request may need no new connection.</summary>

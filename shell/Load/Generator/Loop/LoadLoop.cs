@@ -10,15 +10,15 @@ using Hyperscale.Det.Shell.Platform.Ports;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Loop;
 
-/// <summary>Runs one <see cref="LoadMachine"/>: sends its requests and reads the answers over many
+/// <summary>Runs one <see cref="LoadMachine"/>: sends its requests and reads the responses over many
 /// connections, and never waits for one of them.</summary>
 internal sealed class LoadLoop : IDisposable
 {
-    // One read takes an answer of 100 kB, also with TLS.
+    // One read takes a response of 100 kB, also with TLS.
     private const int BufferBytes = 160 * 1024;
     private const long ProbeKey = 0;
 
-    // Before more are sent, the answers that came meanwhile are read.
+    // Before more are sent, the responses that came meanwhile are read.
     private const int TicksPerTurnMax = 32;
 
     private readonly LoadMachine _machine;
@@ -62,9 +62,9 @@ internal sealed class LoadLoop : IDisposable
         (Origins, Requests, _shown) = (origins, requests, shown);
         (Host, Sockets) = (origins.Host, origins.Host.Sockets);
         var scenario = load.Program.Scenario;
-        var parts = new AnswerParts(AnswerQueries.ReadyFor(scenario.Steps)).ReadyFor(scenario.Steps);
+        var parts = new ResponseParts(ResponseQueries.ReadyFor(scenario.Steps)).ReadyFor(scenario.Steps);
         _machine = new LoadMachine(load, index, loops, parts, _effects, new Duration(Sockets.TimerSlack));
-        (Http2Options, ShowsAll) = (Http2Options.Of(scenario), load.Order.IsOnce);
+        (Http2Options, ShowsAll) = (Http2Options.Of(scenario), load.Config.IsOnce);
         Sources = new SourceAddresses(Sockets, scenario.SourceAddresses, index, _machine.OnNote);
         _needsWall = scenario.NeedsTime;
         (_probe, Queue) = (new LagProbe(Host), Sockets.NewQueue());

@@ -2,7 +2,7 @@ using Hyperscale.Det.Load;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Loop;
 
-/// <summary>Gives a loop a thread of its own: what waits for the processor there would delay answers.
+/// <summary>Gives a loop a thread of its own: what waits for the processor there would delay responses.
 /// </summary>
 /// <remarks>Only that thread touches the machine, so counting needs no lock. It copies the numbers between
 /// two turns when another thread asks.</remarks>

@@ -78,9 +78,9 @@ internal sealed partial class SocketConnection
         var channel = _channel = new MessageChannel(_link.Send);
         _mayHaveMessages = _link.Tls is not null;
         WatchUnsent();
-        _user.Timing.Answered(_answer.Status);
+        _user.Timing.Answered(_response.Status);
         End();
-        _user.OnAnswer(_answer.Status, _answer.BodyBytes, Math.Max(0, now - _user.Timing.From), now);
+        _user.OnResponse(_response.Status, _response.BodyBytes, Math.Max(0, now - _user.Timing.From), now);
         if (_channel == channel) TakeMessages(rest, now, isGreeting: true);
     }
 

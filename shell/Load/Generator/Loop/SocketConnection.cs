@@ -19,9 +19,9 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     private const int ReadsMax = 16;
     private const int WritesMax = 8;
 
-    // A server that has kept a connection for so many answers does not close it right after the next one
+    // A server that has kept a connection for so many responses does not close it right after the next one
     // without a word. So a request that follows at once saves the system call that looks for that.
-    private const int TrustedAnswersMin = 8;
+    private const int TrustedResponsesMin = 8;
     private const long TrustedNanosecondsMax = 1_000_000;
 
     private enum Stage : byte { Free, Linking, Asking, Flushing, Listening, Closing }
@@ -29,17 +29,17 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     private readonly LoadLoop _loop;
     private readonly UserAgent _user;
     private readonly Link _link;
-    private readonly AnswerReader _answer = new();
+    private readonly ResponseReader _response = new();
 
     private Stage _stage;
 
     // Whether no request has been timed with the making of the link yet.
     private bool _isLinkNew;
 
-    private int _answers;
+    private int _responses;
     private long _trustedUntil;
 
-    // When the last answer came, or 0 on a new connection; and how long the server waits after an answer.
+    // When the last response came, or 0 on a new connection; and how long the server waits after a response.
     private long _answeredAt;
     private long _idleMax = long.MaxValue;
 
@@ -93,7 +93,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
         (_request, _from, _sent) = (request, from, 0);
         _timeout = request.TimeoutNanoseconds;
         Deadline = began + _timeout;
-        _answer.Begin(request.IsHead, request.Capture);
+        _response.Begin(request.IsHead, request.Capture);
         _loop.Await(this, _timeout);
         if (IsUsable(began)) Ask();
         else Connect();
@@ -156,7 +156,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     {
         _channel?.Dispose();
         (_channel, _mayHaveMessages) = (null, false);
-        (_answers, _trustedUntil, _answeredAt) = (0, 0, 0);
+        (_responses, _trustedUntil, _answeredAt) = (0, 0, 0);
         _link.Close();
     }
 
@@ -179,7 +179,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     {
         if (_answeredAt == 0 || _user.Timing.IsResent || !_link.ServerHadNothingFrom(_askedAt)) return false;
         _user.Timing.Resent();
-        _answer.Begin(_request.IsHead, _request.Capture);
+        _response.Begin(_request.IsHead, _request.Capture);
         _sent = 0;
         Connect();
         return true;
@@ -187,7 +187,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     private bool IsTrusted(long now) => now < _trustedUntil && _link.Tls is not { MayHaveUnread: true };
 
-    // TLS has messages of its own, which come at any time and are no answer.
+    // TLS has messages of its own, which come at any time and are no response.
     private bool IsQuiet()
     {
         _link.Continue();
@@ -231,19 +231,19 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
 
     private void Continue(DescriptorEvents events)
     {
-        // The end of the connection can have come with the answer.
-        if ((events & DescriptorEvents.Ended) != 0) (_answers, _trustedUntil) = (0, 0);
+        // The end of the connection can have come with the response.
+        if ((events & DescriptorEvents.Ended) != 0) (_responses, _trustedUntil) = (0, 0);
         _link.Continue();
         if ((events & DescriptorEvents.Writable) != 0) SendRest();
         else WatchUnsent();
         if (_link.Tls is not null || (events & ~DescriptorEvents.Writable) != 0)
-            ReadAnswer(hasEnded: (events & DescriptorEvents.Ended) != 0);
+            ReadResponse(hasEnded: (events & DescriptorEvents.Ended) != 0);
     }
 
-    private void ReadAnswer(bool hasEnded)
+    private void ReadResponse(bool hasEnded)
     {
         // The socket does not tell what TLS holds already, so that has to be read to its end. So has a close
-        // that is there: it can end the answer, which must not time out before the next turn.
+        // that is there: it can end the response, which must not time out before the next turn.
         var reads = _link.Tls is null && !hasEnded ? 1 : ReadsMax;
         while (reads-- > 0 && _stage == Stage.Asking)
         {
@@ -260,24 +260,24 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     private void Take(int received, long now)
     {
         _user.Timing.Received(now);
-        switch (_answer.Read(_loop.Buffer.AsSpan(0, received), out var used))
+        switch (_response.Read(_loop.Buffer.AsSpan(0, received), out var used))
         {
-            case AnswerProgress.Complete when _request.IsHandshake && _answer.Status == 101:
+            case ResponseProgress.Complete when _request.IsHandshake && _response.Status == 101:
                 BeginMessages(_loop.Buffer.AsMemory(used, received - used), now);
                 break;
             // Some servers say so when they close an idle connection.
-            case AnswerProgress.Complete when _answer.Status == RequestTimeout && TryResend():
+            case ResponseProgress.Complete when _response.Status == RequestTimeout && TryResend():
                 break;
-            case AnswerProgress.Complete:
-                Complete(now, used == received && _answer.KeepsConnection && !_request.ClosesConnection);
+            case ResponseProgress.Complete:
+                Complete(now, used == received && _response.KeepsConnection && !_request.ClosesConnection);
                 break;
-            case AnswerProgress.Invalid:
+            case ResponseProgress.Invalid:
                 Fail(RequestErrors.Invalid, now);
                 break;
-            case AnswerProgress.TooLarge:
+            case ResponseProgress.TooLarge:
                 Fail(RequestErrors.TooLarge, now);
                 break;
-            case AnswerProgress.Partial:
+            case ResponseProgress.Partial:
             default:
                 break;
         }
@@ -291,36 +291,36 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
             return;
         }
 
-        if ((!_answer.HasBegun || _answer.Status == RequestTimeout) && TryResend()) return;
-        if (error == 0 && _answer.IsCompleteAtClose()) Complete(now, false);
+        if ((!_response.HasBegun || _response.Status == RequestTimeout) && TryResend()) return;
+        if (error == 0 && _response.IsCompleteAtClose()) Complete(now, false);
         // Whether such a connection is closed or reset depends on what its server had read by then.
-        else if (!_answer.HasBegun) Fail(RequestErrors.NoAnswer, now);
+        else if (!_response.HasBegun) Fail(RequestErrors.NoAnswer, now);
         else Fail(error == 0 ? RequestErrors.Closed : SocketErrors.Of(error), now);
     }
 
     private void Complete(long now, bool isKept)
     {
-        if (_answer.Status == ProxyRoute.LoginStatus && _link.Forwarding is not null)
+        if (_response.Status == ProxyRoute.LoginStatus && _link.Forwarding is not null)
         {
-            // That is no answer of the target.
-            _answer.Begin(isToHead: false);
+            // That is no response of the target.
+            _response.Begin(isToHead: false);
             Fail(RequestErrors.ProxyRefused(ProxyRoute.LoginStatus), now);
             return;
         }
 
         if (_link.Forwarding is not null && !IsKeptByProxy()) isKept = false;
-        (_answeredAt, _idleMax) = (now, _answer.KeepAlive.IdleMax ?? _idleMax);
+        (_answeredAt, _idleMax) = (now, _response.KeepAlive.IdleMax ?? _idleMax);
         // What is left of the request would be taken for the start of the next one.
         if (!isKept || _sent < _bytes.Length || _link.HasUnsent) Close();
-        else if (_answers < TrustedAnswersMin) _answers++;
+        else if (_responses < TrustedResponsesMin) _responses++;
         else _trustedUntil = now + TrustedNanosecondsMax;
         _user.Timing.Received(now);
-        _user.Timing.Answered(_answer.Status);
+        _user.Timing.Answered(_response.Status);
         End();
-        _user.OnAnswer(_answer.Status, _answer.BodyBytes, Math.Max(0, now - _user.Timing.From), now);
+        _user.OnResponse(_response.Status, _response.BodyBytes, Math.Max(0, now - _user.Timing.From), now);
     }
 
-    // Some proxies, such as tinyproxy, close after each answer unannounced. The next request would be lost.
+    // Some proxies, such as tinyproxy, close after each response unannounced. The next request would be lost.
     private bool IsKeptByProxy()
     {
         var headers = _request.Capture is { } capture ? capture.Headers : default;
@@ -359,7 +359,7 @@ internal sealed partial class SocketConnection : LoadConnection, ILinkOwner
     {
         NoteLink();
         _user.Timing.Sent(_sent);
-        _user.Timing.Got(_answer.HasHead ? _answer.Status : 0, _answer.BodyBytes);
+        _user.Timing.Got(_response.HasHead ? _response.Status : 0, _response.BodyBytes);
         _user.RecordTiming();
     }
 

@@ -56,25 +56,25 @@ internal sealed partial class UserAgent(LoadLoop loop, LoadUser user) : IStreamL
 
     /// <summary>A request was answered in full.</summary>
     /// <param name="bytes">Of the body.</param>
-    public void OnAnswer(int status, long bytes, long latency, long now)
+    public void OnResponse(int status, long bytes, long latency, long now)
     {
-        var answer = new Answer(status, bytes, new Duration(latency), new Instant(now));
-        if (_exchange.TakeAnswer(status)) user.OnRedirected(answer);
-        else if (Step.WebSocket is not null) user.OnHandshake(answer, FaultOfHandshake(status));
-        else user.OnAnswer(answer, _exchange.View(answer, out var faults), faults, Timing);
+        var response = new Response(status, bytes, new Duration(latency), new Instant(now));
+        if (_exchange.TakeResponse(status)) user.OnRedirected(response);
+        else if (Step.WebSocket is not null) user.OnHandshake(response, FaultOfHandshake(status));
+        else user.OnResponse(response, _exchange.View(response, out var faults), faults, Timing);
         loop.Perform();
         // While the user thinks, others need the memory.
         _exchange.Capture.Clear();
     }
 
-    /// <summary>A request got no answer.</summary>
+    /// <summary>A request got no response.</summary>
     public void OnFailed(string error, long now)
     {
         user.OnFailed(error, Timing, new Instant(now));
         loop.Perform();
     }
 
-    /// <summary>A request got no answer in time.</summary>
+    /// <summary>A request got no response in time.</summary>
     /// <param name="waited">In nanoseconds.</param>
     public void OnTimedOut(long waited, long now)
     {
@@ -91,7 +91,7 @@ internal sealed partial class UserAgent(LoadLoop loop, LoadUser user) : IStreamL
 
     void IStreamListener.OnEvent() => user.OnEvent(Timing, Timing.LastByte);
 
-    bool IStreamListener.IsAwaited(in AnswerView one) => user.IsAwaited(one);
+    bool IStreamListener.IsAwaited(in ResponseView one) => user.IsAwaited(one);
 
     private void Send()
     {

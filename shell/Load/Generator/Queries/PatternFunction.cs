@@ -45,7 +45,7 @@ internal sealed class PatternFunction(string name, bool isWhole) : LogicalFuncti
 
         try
         {
-            return (new Regex(translated.ToString(), AnswerSource.Regex.Options), null);
+            return (new Regex(translated.ToString(), ResponseSource.Regex.Options), null);
         }
         // By the RFC, a wrong pattern matches nothing.
         catch (Exception e) when (e is ArgumentException or NotSupportedException)

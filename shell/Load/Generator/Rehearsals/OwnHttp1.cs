@@ -18,7 +18,7 @@ internal static class OwnHttp1
         while (socket.Receive(first, SocketFlags.Peek) > 0)
         {
             using var secured = first[0] == TlsHandshake ? OwnTls.Accept(plain) : null;
-            if (!Answer(secured ?? plain)) return;
+            if (!Respond(secured ?? plain)) return;
         }
     }
 
@@ -31,7 +31,7 @@ internal static class OwnHttp1
     }
 
     // True if the connection has become a tunnel.
-    private static bool Answer(Stream stream)
+    private static bool Respond(Stream stream)
     {
         while (ReadHead(stream)?.Split(' ', 3) is [var method, var target, var rest])
         {
@@ -55,7 +55,7 @@ internal static class OwnHttp1
 
             if (long.TryParse(HeaderOf(rest, "Content-Length"), CultureInfo.InvariantCulture, out var length))
                 Skip(stream, length);
-            stream.Write(Encoding.Latin1.GetBytes(TextOf(OwnAnswer.For(target), method == "HEAD")));
+            stream.Write(Encoding.Latin1.GetBytes(TextOf(OwnResponse.For(target), method == "HEAD")));
         }
 
         return false;
@@ -73,14 +73,14 @@ internal static class OwnHttp1
     private static string? HeaderOf(string head, string name) =>
         head.Split($"\n{name}: ") is [_, var rest, ..] ? rest.Split('\r')[0] : null;
 
-    private static string TextOf(OwnAnswer answer, bool isHead)
+    private static string TextOf(OwnResponse response, bool isHead)
     {
-        var head = $"HTTP/1.1 {answer.Status} OK\r\n";
-        for (var i = 0; i < answer.Headers.Length; i += 2)
-            head += $"{answer.Headers[i]}: {answer.Headers[i + 1]}\r\n";
-        var body = Encoding.Latin1.GetString(answer.Body);
-        head += answer.IsChunked ? "Transfer-Encoding: chunked" : $"Content-Length: {body.Length}";
-        if (answer.IsChunked) body = $"{body.Length:x}\r\n{body}\r\n0\r\n\r\n";
+        var head = $"HTTP/1.1 {response.Status} OK\r\n";
+        for (var i = 0; i < response.Headers.Length; i += 2)
+            head += $"{response.Headers[i]}: {response.Headers[i + 1]}\r\n";
+        var body = Encoding.Latin1.GetString(response.Body);
+        head += response.IsChunked ? "Transfer-Encoding: chunked" : $"Content-Length: {body.Length}";
+        if (response.IsChunked) body = $"{body.Length:x}\r\n{body}\r\n0\r\n\r\n";
         return $"{head}\r\n\r\n{(isHead ? "" : body)}";
     }
 
@@ -90,7 +90,7 @@ internal static class OwnHttp1
         stream.Write(Encoding.ASCII.GetBytes(
             "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
             + $"Sec-WebSocket-Accept: {WebSocketKey.AcceptOf(key)}\r\n\r\n"));
-        var message = $"\u0081{(char)OwnAnswer.Document.Length}{OwnAnswer.Document}";
+        var message = $"\u0081{(char)OwnResponse.Document.Length}{OwnResponse.Document}";
         do stream.Write(Encoding.Latin1.GetBytes(message + message));
         while (SkipFrame(stream));
         stream.Write([0x88, 2, 0x03, 0xE8]);

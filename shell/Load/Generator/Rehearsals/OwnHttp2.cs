@@ -19,7 +19,7 @@ internal sealed class OwnHttp2 : IHeaderSink
     private (string Path, bool IsHead) _request = ("", false);
 
     /// <param name="stream">The preface has been read up to its first empty line.</param>
-    public static void Serve(Stream stream) => new OwnHttp2().Answer(stream);
+    public static void Serve(Stream stream) => new OwnHttp2().Respond(stream);
 
     public void Take(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
@@ -27,7 +27,7 @@ internal sealed class OwnHttp2 : IHeaderSink
         if (name.SequenceEqual(":method"u8)) _request.IsHead = value.SequenceEqual("HEAD"u8);
     }
 
-    private void Answer(Stream stream)
+    private void Respond(Stream stream)
     {
         OwnHttp1.Skip(stream, "SM\r\n\r\n".Length);
         Setting.Write(
@@ -52,24 +52,24 @@ internal sealed class OwnHttp2 : IHeaderSink
 
             // The warm-up has one user, so the last request is the one that ends.
             if (frame.Type is FrameType.Headers or FrameType.Data && frame.Has(Frame.EndsStream))
-                Write(OwnAnswer.For(_request.Path), frame.Stream);
+                Write(OwnResponse.For(_request.Path), frame.Stream);
         }
     }
 
-    private void Write(OwnAnswer answer, int stream)
+    private void Write(OwnResponse response, int stream)
     {
         _block.Clear();
         _encoder.Begin(_block);
-        Add(":status", answer.Status.ToString(CultureInfo.InvariantCulture));
+        Add(":status", response.Status.ToString(CultureInfo.InvariantCulture));
         // "server: a" in the Huffman code, outside the table.
         _block.Add([0x0F, 0x27, 0x81, 0x1F]);
-        for (var i = 0; i < answer.Headers.Length; i += 2)
-            if (answer.Headers[i] != "connection") Add(answer.Headers[i], answer.Headers[i + 1]);
+        for (var i = 0; i < response.Headers.Length; i += 2)
+            if (response.Headers[i] != "connection") Add(response.Headers[i], response.Headers[i + 1]);
         // The client's table of headers has to grow.
         for (var i = 0; i < MoreHeaders; i++) Add("b", i.ToString(CultureInfo.InvariantCulture));
-        if (!answer.IsChunked) Add("content-length", $"{answer.Body.Length}");
+        if (!response.IsChunked) Add("content-length", $"{response.Body.Length}");
         Frame.Write(_frames, FrameType.Headers, Frame.EndsHeaders, stream, _block.Written.Span);
-        Frame.Write(_frames, FrameType.Data, Frame.EndsStream, stream, _request.IsHead ? [] : answer.Body);
+        Frame.Write(_frames, FrameType.Data, Frame.EndsStream, stream, _request.IsHead ? [] : response.Body);
     }
 
     private void Add(string name, string value) =>

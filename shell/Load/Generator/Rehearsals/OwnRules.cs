@@ -4,7 +4,7 @@ using Hyperscale.Det.Kernel;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Rehearsals;
 
-/// <summary>Gives a step rules of the same kinds that hold for every <see cref="OwnAnswer"/>. The job's own
+/// <summary>Gives a step rules of the same kinds that hold for every <see cref="OwnResponse"/>. The job's own
 /// would fail there, and end the run.</summary>
 internal static class OwnRules
 {
@@ -22,14 +22,14 @@ internal static class OwnRules
             : null,
     };
 
-    private static AnswerTest? Like(AnswerTest? test) => test switch
+    private static ResponseTest? Like(ResponseTest? test) => test switch
     {
-        AnswerTest.Status => new AnswerTest.Status([101, 200]),
-        AnswerTest.BodyText => new AnswerTest.BodyText(One),
-        AnswerTest.Latency => new AnswerTest.Latency(Duration.FromMinutes(1)),
-        AnswerTest.Value { Source: AnswerSource.EventData } data =>
-            new AnswerTest.Value(Like(data.Source), null, One) { Match = data.Match },
-        AnswerTest.Value value => new AnswerTest.Value(
+        ResponseTest.Status => new ResponseTest.Status([101, 200]),
+        ResponseTest.BodyText => new ResponseTest.BodyText(One),
+        ResponseTest.Latency => new ResponseTest.Latency(Duration.FromMinutes(1)),
+        ResponseTest.Value { Source: ResponseSource.EventData } data =>
+            new ResponseTest.Value(Like(data.Source), null, One) { Match = data.Match },
+        ResponseTest.Value value => new ResponseTest.Value(
             Like(value.Source), value.Is is null ? null : One, value.Contains is null ? null : One)
         {
             Bounds = Like(value.Bounds),
@@ -42,17 +42,19 @@ internal static class OwnRules
     private static IReadOnlyList<NumberBound> Like(IReadOnlyList<NumberBound> bounds) =>
         bounds.Count == 0 ? bounds : [new NumberBound(NumberRelation.AtLeast, One)];
 
-    private static AnswerSource Like(AnswerSource source)
+    private static ResponseSource Like(ResponseSource source)
     {
         var own = source switch
         {
-            AnswerSource.Json or AnswerSource.XPath => new AnswerSource.Json(JsonPath.TryParse("$.a[0].c")!),
-            AnswerSource.JsonQuery => new AnswerSource.JsonQuery(TextTemplate.Literal("$.a[*]['b','c']")),
-            AnswerSource.Css css =>
-                new AnswerSource.Css(TextTemplate.Literal("p"), css.Attribute is null ? null : "a"),
-            AnswerSource.Regex => new AnswerSource.Regex("""b":(\d+),"""),
-            AnswerSource.Header header => new AnswerSource.Header("a", header.Pattern is null ? null : ".+"),
-            AnswerSource.Cookie => new AnswerSource.Cookie("a"),
+            ResponseSource.Json or ResponseSource.XPath =>
+                new ResponseSource.Json(JsonPath.TryParse("$.a[0].c")!),
+            ResponseSource.JsonQuery => new ResponseSource.JsonQuery(TextTemplate.Literal("$.a[*]['b','c']")),
+            ResponseSource.Css css =>
+                new ResponseSource.Css(TextTemplate.Literal("p"), css.Attribute is null ? null : "a"),
+            ResponseSource.Regex => new ResponseSource.Regex("""b":(\d+),"""),
+            ResponseSource.Header header =>
+                new ResponseSource.Header("a", header.Pattern is null ? null : ".+"),
+            ResponseSource.Cookie => new ResponseSource.Cookie("a"),
             _ => source,
         };
         return own with { Event = source.Event is null ? null : "a" };

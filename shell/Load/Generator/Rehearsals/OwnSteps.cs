@@ -38,7 +38,7 @@ internal sealed class OwnSteps(ScenarioSpec job, Duration timeout)
         || url.StartsWith("https:", StringComparison.OrdinalIgnoreCase)
         || url.StartsWith("wss:", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Every step, and the other answers that a server may give to such steps.</summary>
+    /// <summary>Every step, and the other responses that a server may give to such steps.</summary>
     public ScenarioSpec All() =>
         With([.. Steps().Select(step => step with { Condition = null, Branch = null }), .. Variants()]);
 
@@ -46,7 +46,7 @@ internal sealed class OwnSteps(ScenarioSpec job, Duration timeout)
     public ScenarioSpec Failing()
     {
         var last = job.Steps.LastOrDefault(IsPlain) ?? new StepSpec("", job.Steps[0].Request);
-        return With([.. Steps(), Variant(last, OwnAnswer.Error)]);
+        return With([.. Steps(), Variant(last, OwnResponse.Error)]);
     }
 
     // It names the server whose certificate is expected.
@@ -73,9 +73,9 @@ internal sealed class OwnSteps(ScenarioSpec job, Duration timeout)
         {
             var own = Like(step, step.Stream?.Format switch
             {
-                StreamFormat.Events => OwnAnswer.Events,
-                StreamFormat.Lines => OwnAnswer.Lines,
-                _ => OwnAnswer.Plain,
+                StreamFormat.Events => OwnResponse.Events,
+                StreamFormat.Lines => OwnResponse.Lines,
+                _ => OwnResponse.Plain,
             });
             if (own.WebSocket is { } socket)
             {
@@ -95,14 +95,14 @@ internal sealed class OwnSteps(ScenarioSpec job, Duration timeout)
     {
         var variants = new List<StepSpec>();
         if (job.Steps.FirstOrDefault(step => IsPlain(step) && step.Request.Redirects > 0) is { } following)
-            variants.Add(Variant(following, OwnAnswer.Moved));
+            variants.Add(Variant(following, OwnResponse.Moved));
 
-        var reading = job.Steps.FirstOrDefault(step => IsPlain(step) && AnswerSyntax.NeedsBody(step));
+        var reading = job.Steps.FirstOrDefault(step => IsPlain(step) && ResponseSyntax.NeedsBody(step));
         if (reading is null) return variants;
-        variants.Add(Variant(reading, OwnAnswer.Latin));
+        variants.Add(Variant(reading, OwnResponse.Latin));
         if (job.Steps.SelectMany(step => step.Request.Headers)
             .Any(header => header.Name.Equals("Accept-Encoding", StringComparison.OrdinalIgnoreCase)))
-            variants.AddRange(Variant(reading, OwnAnswer.Gzip), Variant(reading, OwnAnswer.Brotli));
+            variants.AddRange(Variant(reading, OwnResponse.Gzip), Variant(reading, OwnResponse.Brotli));
         return variants;
     }
 

@@ -90,7 +90,7 @@ internal sealed class SocketStream(ISockets sockets, int socket) : LoopStream
         if (sent == SocketResults.WouldWait) return 0;
         if (sent >= 0) Written += sent;
         else if (_sendError == 0) _sendError = sent;
-        // After an error nothing more can be sent; there may be an answer all the same.
+        // After an error nothing more can be sent; there may be a response all the same.
         return sent < 0 ? bytes.Length : sent;
     }
 

@@ -79,7 +79,7 @@ internal sealed class TlsSettings
     /// <param name="ticket">Belongs to one user and one server.</param>
     public TlsSession Begin(SocketStream wire, ServerNames names, HttpOffer offer, TlsTicket ticket)
     {
-        // A proxy's answer may have come before.
+        // A proxy's response may have come before.
         wire.FirstByte = null;
         var trust = _isUnchecked ? null : _trust;
         return _context.Value is { } context

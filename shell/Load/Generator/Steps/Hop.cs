@@ -4,7 +4,7 @@ using Hyperscale.Det.Shell.Load.Generator.Sockets;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Steps;
 
-/// <summary>One request on the way from a step to its last answer.</summary>
+/// <summary>One request on the way from a step to its last response.</summary>
 /// <param name="IsOwnServer">Only the step's own server gets the credentials of the job.</param>
 /// <param name="KeepsMethod">Whether it has the method and the body of the step.</param>
 internal readonly record struct Hop(Destination To, bool IsOwnServer, bool KeepsMethod)

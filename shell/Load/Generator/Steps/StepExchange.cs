@@ -12,15 +12,15 @@ using Hyperscale.Det.Shell.Load.Generator.WebSockets;
 
 namespace Hyperscale.Det.Shell.Load.Generator.Steps;
 
-/// <summary>Does for one user what a browser does between a step and its last answer: it writes the requests,
-/// keeps cookies, follows redirects and makes the body readable.</summary>
+/// <summary>Does for one user what a browser does between a step and its last response: it writes the
+/// requests, keeps cookies, follows redirects and makes the body readable.</summary>
 internal sealed class StepExchange(ILoadHost host, LoadUser user)
 {
     // A sample of a failure looks at no more of a body.
     private const int SampledBytesMax = 16 * 1024;
 
     private readonly CookieJar _cookies = new();
-    private readonly OutgoingRequest _request = new() { Capture = new AnswerCapture() };
+    private readonly OutgoingRequest _request = new() { Capture = new ResponseCapture() };
 
     // A user of fixed requests needs neither.
     private RequestBuffer? _buffer;
@@ -40,16 +40,16 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
     private int _redirects;
     private (Hop Hop, string Target) _next;
 
-    // Why the last answer is a redirect that cannot be followed.
+    // Why the last response is a redirect that cannot be followed.
     private string? _redirectFault;
 
-    public AnswerCapture Capture => _request.Capture!;
+    public ResponseCapture Capture => _request.Capture!;
 
     /// <summary>Where the request under way goes.</summary>
     public Destination To => _hop.To;
 
-    /// <summary>Whether the last answer is one to the request for a WebSocket.</summary>
-    public bool IsKeyAnswered => _key!.IsAnsweredBy(new AnswerView(101, Capture.Headers, default, default));
+    /// <summary>Whether the last response is one to the request for a WebSocket.</summary>
+    public bool IsKeyAnswered => _key!.IsAnsweredBy(new ResponseView(101, Capture.Headers, default, default));
 
     private string Target => Encoding.ASCII.GetString(_target.Span);
 
@@ -83,7 +83,7 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
         return true;
     }
 
-    /// <summary>The request to send. It gets ready for the answer, which may be a stream.</summary>
+    /// <summary>The request to send. It gets ready for the response, which may be a stream.</summary>
     public OutgoingRequest Expect(IStreamListener listener)
     {
         _request.IsHead = _request.Bytes.Span.StartsWith("HEAD "u8);
@@ -96,15 +96,15 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
         return _request;
     }
 
-    /// <summary>Takes the cookies of an answer. True if it is a redirect to <see cref="Follow"/>.</summary>
-    public bool TakeAnswer(int status)
+    /// <summary>Takes the cookies of a response. True if it is a redirect to <see cref="Follow"/>.</summary>
+    public bool TakeResponse(int status)
     {
         var headers = Capture.Headers;
         if (!headers.IsEmpty) _cookies.Take(headers, Site, host.Wall);
         _redirectFault = null;
         if (_step.Spec.Redirects == 0 || _step.WebSocket is not null || !Redirect.IsStatus(status))
             return false;
-        // Without a Location, browsers show the answer itself.
+        // Without a Location, browsers show the response itself.
         if (!HeaderLines.TryNext(ref headers, "Location", out var location) || location.IsEmpty) return false;
         var fault = _redirects == 0 ? RequestErrors.TooManyRedirects : PlanRedirect(status, location);
         if (fault is not null && !Redirect.IsWantedBy(_step.Step, status)) _redirectFault = fault;
@@ -121,17 +121,17 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
         Use(buffer.Written);
     }
 
-    /// <summary>The last answer as checks and extracts see it. It is valid until the capture is cleared.
+    /// <summary>The last response as checks and extracts see it. It is valid until the capture is cleared.
     /// </summary>
-    public AnswerView View(Answer answer, out AnswerFaults faults)
+    public ResponseView View(Response response, out ResponseFaults faults)
     {
         Capture.Stream?.TakeEnd();
         var events = Capture.WantsBody ? Capture.Stream?.EventsIn(Capture.Body.Span) : null;
         string? fault = null, hint = null;
         if (events is not null && Capture.IsTooLong) fault = RequestErrors.BodyTooLong;
         var body = Capture.WantsBody && events is null ? ReadableBody(out fault, out hint) : default;
-        faults = new AnswerFaults(_redirectFault ?? Capture.Stream?.Fault, fault, hint);
-        return new(answer.Status, Capture.Headers, body, answer.Latency)
+        faults = new ResponseFaults(_redirectFault ?? Capture.Stream?.Fault, fault, hint);
+        return new(response.Status, Capture.Headers, body, response.Latency)
         {
             Cookies = _cookies,
             Site = Site,
@@ -139,7 +139,7 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
         };
     }
 
-    /// <summary>With the last request as it was sent, and with its answer if it has one.</summary>
+    /// <summary>With the last request as it was sent, and with its response if it has one.</summary>
     /// <param name="isWhole">False leaves out the ends of long bodies.</param>
     public SeenRequest WithBytes(SeenRequest seen, bool isWhole)
     {
@@ -180,7 +180,8 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
     private ReadOnlySpan<byte> ReadableBody(out string? fault, out string? hint)
     {
         hint = null;
-        var plain = PackedBody.Unpack(Capture.Body, Capture.Headers, AnswerCapture.BodyBytesMax, out fault);
+        var plain = ContentDecoder.Unpack(
+            Capture.Body, Capture.Headers, ResponseCapture.BodyBytesMax, out fault);
         if (fault is not null)
         {
             if (Capture.IsTooLong) fault = RequestErrors.BodyTooLong;
@@ -188,7 +189,7 @@ internal sealed class StepExchange(ILoadHost host, LoadUser user)
         }
 
         var body = BodyCharset.ToUtf8(plain.Span, Capture.Headers, out var unknown);
-        if (Capture.IsTooLong && AnswerSyntax.NeedsWholeBody(_step.Step)) fault = RequestErrors.BodyTooLong;
+        if (Capture.IsTooLong && ResponseSyntax.NeedsWholeBody(_step.Step)) fault = RequestErrors.BodyTooLong;
         else if (Capture.IsTooLong) hint = RequestErrors.BodyTooLong;
         else if (_step.ReadsJson && JsonSearch.IsCut(body)) fault = RequestErrors.JsonCut;
         else if (unknown is not null) hint = $"unknown charset: {RequestErrors.Shown(unknown)}";

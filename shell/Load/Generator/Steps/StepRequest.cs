@@ -32,8 +32,8 @@ internal sealed class StepRequest
         var texts = step.Request;
         (Step, Spec, NeedsBody) = (step.Step, step.Step.Request, step.NeedsBody);
         SignsBody = step.SignsBody;
-        ReadsJson = AnswerSyntax.SourcesOf(Step)
-            .Any(one => one is AnswerSource.Json or AnswerSource.JsonQuery);
+        ReadsJson = ResponseSyntax.SourcesOf(Step)
+            .Any(one => one is ResponseSource.Json or ResponseSource.JsonQuery);
         _method = Encoding.ASCII.GetBytes($"{Spec.Method} ");
         _auth = Spec.Auth is { } auth ? (auth.IsBearer, texts.Auth!.Value) : null;
         var body = Spec.Body is null ? null : new StepBody(Spec.Body, texts, fileOf);
@@ -85,7 +85,7 @@ internal sealed class StepRequest
     /// <inheritdoc cref="ProgramStep.NeedsBody"/>
     public bool NeedsBody { get; }
 
-    /// <summary>Whether nothing reads the headers of its last answer, not even for cookies.</summary>
+    /// <summary>Whether nothing reads the headers of its last response, not even for cookies.</summary>
     public bool NeedsOnlyStatus { get; init; }
 
     /// <summary>The request of every user that has no cookies; null if it has values.</summary>
@@ -96,7 +96,7 @@ internal sealed class StepRequest
     /// <param name="target">Path and query.</param>
     public bool TryWrite(
         RequestBuffer request, Destination to, ReadOnlySpan<byte> target, CookieJar cookies,
-        IReadOnlyList<string> values, out string fault, RunTrace? trace = null)
+        IReadOnlyList<string> values, out string fault, IterationTrace? trace = null)
     {
         request.Clear();
         var buffer = request.Own;
@@ -124,7 +124,7 @@ internal sealed class StepRequest
     /// <summary>Writes the request that a redirect asks for (RFC 9110, 15.4).</summary>
     public void WriteRedirect(
         RequestBuffer request, Hop hop, ReadOnlySpan<byte> target, CookieJar cookies,
-        IReadOnlyList<string> values, RunTrace? trace)
+        IReadOnlyList<string> values, IterationTrace? trace)
     {
         request.Clear();
         var buffer = request.Own;
@@ -141,7 +141,7 @@ internal sealed class StepRequest
         else buffer.Add("\r\n"u8);
     }
 
-    private static void AddTrace(ByteBuffer buffer, RunTrace? trace)
+    private static void AddTrace(ByteBuffer buffer, IterationTrace? trace)
     {
         if (trace is not null) buffer.Add($"{ScenarioSpec.TraceHeader}: {trace.NextParent()}\r\n");
     }

@@ -6,16 +6,16 @@ namespace Hyperscale.Det.Shell.Load.Generator.Steps;
 internal static class StepRequests
 {
     /// <param name="fileOf">The bytes of a file that came with the job.</param>
-    public static StepRequest[] Of(LoadOrder order, Func<string, byte[]> fileOf)
+    public static StepRequest[] Of(LoadConfig config, Func<string, byte[]> fileOf)
     {
-        var (steps, scenario) = (order.Program.Steps, order.Program.Scenario);
+        var (steps, scenario) = (config.Program.Steps, config.Program.Scenario);
         var hasPauses =
-            order.Pace is not null || scenario.Steps.Any(step => step.IsSetup || step.Think is not null);
+            config.Pace is not null || scenario.Steps.Any(step => step.IsSetup || step.Think is not null);
         // Cookies outlast a run only after a setup, and a proxy tells in a header if it keeps the connection.
-        var last = order.Program.SetupCount == 0 && scenario.Proxy is null ? steps[^1] : null;
+        var last = config.Program.SetupCount == 0 && scenario.Proxy is null ? steps[^1] : null;
         return
         [
-            .. steps.Select(step => new StepRequest(step, fileOf, hasPauses, order.IsPlain)
+            .. steps.Select(step => new StepRequest(step, fileOf, hasPauses, config.IsPlain)
             {
                 NeedsOnlyStatus = step == last && step.Step is
                 {

@@ -26,7 +26,7 @@ internal enum MessageProgress : byte
 internal sealed class MessageChannel : IDisposable
 {
     /// <summary>Longest message that can be read.</summary>
-    public const int BytesMax = AnswerCapture.BodyBytesMax;
+    public const int BytesMax = ResponseCapture.BodyBytesMax;
 
     private const int BytesMin = 4096;
 

@@ -25,8 +25,8 @@ internal sealed class WebSocketKey
         request.Add($"Sec-WebSocket-Key: {_key}\r\n\r\n");
     }
 
-    public bool IsAnsweredBy(in AnswerView answer) =>
-        answer.Header("Sec-WebSocket-Accept") == AcceptOf(_key);
+    public bool IsAnsweredBy(in ResponseView response) =>
+        response.Header("Sec-WebSocket-Accept") == AcceptOf(_key);
 
     /// <summary>What a server answers to a key.</summary>
     public static string AcceptOf(string key)

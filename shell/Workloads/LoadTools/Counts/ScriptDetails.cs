@@ -82,7 +82,7 @@ internal sealed class ScriptDetails(TimeProvider clock)
         _users = (at, 0);
     }
 
-    public RunStats AddTo(RunStats stats)
+    public AttemptStats AddTo(AttemptStats stats)
     {
         var timeline = _timeline.ToTimeline();
         List<ScriptMetric> metrics = [.. _metrics.All.Select(one => one.Value.ToMetric(one.Key))];

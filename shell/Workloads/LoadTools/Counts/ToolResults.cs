@@ -49,10 +49,10 @@ internal sealed class ToolResults
 
     public bool HasInvalidRequests => _dropped[(int)DropReason.InvalidRequest] > 0;
 
-    /// <inheritdoc cref="RunStats.WorksWithoutRequests"/>
+    /// <inheritdoc cref="AttemptStats.WorksWithoutRequests"/>
     public bool WorksWithoutRequests { get; set; }
 
-    public ScriptRuns Script { get; } = new();
+    public ScriptIterations Script { get; } = new();
 
     /// <summary>Null for a tool that tells only totals, and for the file of a command.</summary>
     public ScriptDetails? Details { get; init; }
@@ -182,7 +182,7 @@ internal sealed class ToolResults
     /// <summary>Only the first fault is kept.</summary>
     public void Refuse(string fault) => Fault ??= fault;
 
-    public RunStats ToStats(Duration ran)
+    public AttemptStats ToStats(Duration ran)
     {
         var errors = Math.Min(Requests, _errors.Values.Aggregate(0L, (a, b) => Sum(a, b)));
         var answered = LatencyShare.Split(_answered.ToHistogram(), Requests).Part;
@@ -193,7 +193,7 @@ internal sealed class ToolResults
             if (errors > 0) kinds[kind] = Math.Min(count, errors);
         foreach (var (kind, count) in DropKinds.Zip(_dropped))
             if (count > 0) kinds[kind] = count;
-        var stats = new RunStats(
+        var stats = new AttemptStats(
             Requests, errors, _dropped.Sum(), _bytes, succeeded,
             [.. kinds.Select(kind => new ErrorCount(kind.Key, kind.Value))])
         {

@@ -42,7 +42,7 @@ internal sealed class GeneratorTraffic
 
     public WorkflowSpec Workflow { get; }
 
-    public RunStats Stats { get; }
+    public AttemptStats Stats { get; }
 
     public List<WireRequest> Requests { get; }
 

@@ -61,7 +61,7 @@ internal sealed class RequestTimes(GeneratorTraffic generator, StepTraffic step,
     /// <summary>What the network and the proxy took to make its connection.</summary>
     private Duration Setup => !request.IsFirst ? Duration.Zero
         : _connection.Established!.Value - _connection.Began.At + (_connection.Tunnel is { } tunnel
-            ? Readable(tunnel.Answer!).Least - tunnel.Asked.At
+            ? Readable(tunnel.Response!).Least - tunnel.Asked.At
             : Duration.Zero);
 
     /// <summary>Until the server turned it away, if this is its second try.</summary>
@@ -94,7 +94,7 @@ internal sealed class RequestTimes(GeneratorTraffic generator, StepTraffic step,
         {
             var noticed = request.Done.Turn.Ended;
             var (least, most) = HasFailed ? (Failure, noticed) : Readable(request.End!);
-            // One that may have timed out may also have got its answer before that.
+            // One that may have timed out may also have got its response before that.
             if (request.IsComplete) least = Instant.Sooner(least, Readable(request.End!).Least);
             // The kernel gives a close no time stamp.
             if (request.IsUntilClose) most = noticed;

@@ -41,7 +41,7 @@ internal sealed class StepTraffic
     /// <summary>False for a step that only uses the WebSocket of an earlier one.</summary>
     public bool IsOnWire => Spec?.WebSocket is not { Opens: false };
 
-    /// <summary>Whether it can end before its answer does.</summary>
+    /// <summary>Whether it can end before its response does.</summary>
     public bool IsStream => Spec?.Stream is not null;
 
     public Duration Timeout =>
@@ -51,7 +51,7 @@ internal sealed class StepTraffic
         _generator.Life.Began + (IsSetup ? Duration.Zero : _generator.Workflow.WarmUp ?? Duration.Zero);
 
     /// <summary>The numbers of all steps, as if they were one.</summary>
-    public static StepStats AsStep(RunStats all) =>
+    public static StepStats AsStep(AttemptStats all) =>
         new("", all.Requests, all.Errors, all.BytesReceived, all.Succeeded, all.Failed)
         {
             Traffic = all.Traffic,

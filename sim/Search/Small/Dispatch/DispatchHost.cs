@@ -12,7 +12,7 @@ namespace Hyperscale.Det.Sim.Search.Small.Dispatch;
 /// <summary>A node with its disk, its processes and a clock that runs a little fast or slow.</summary>
 internal sealed class DispatchHost(DispatchWorld world, NodeId id, Func<NodeId, INode> make)
 {
-    private static readonly RunStats Stats = new(10, 1, 0, 1000, LatencyHistogram.From([(1500, 9)]), []);
+    private static readonly AttemptStats Stats = new(10, 1, 0, 1000, LatencyHistogram.From([(1500, 9)]), []);
 
     private readonly Outbox<NodeEffect> _outbox = new();
     private readonly List<WalRecord> _records = [];

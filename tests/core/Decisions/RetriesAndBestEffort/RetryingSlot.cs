@@ -14,7 +14,7 @@ internal sealed class RetryingSlot
     private static readonly NodeId Worker = NodeId.Of("worker-1");
 
     private static readonly AttemptOutcome Failed = new(
-        AttemptState.Failed, "exit code 3", 3, RunStats.None, default);
+        AttemptState.Failed, "exit code 3", 3, AttemptStats.None, default);
 
     private readonly List<DispatchCommand> _log = [];
 

@@ -77,7 +77,7 @@ public sealed class SessionReaderTests
             'vus': 3, 'workers': 3, 'iterations': 100, 'onRetry': '{{onRetry}}',
             'steps': [{ 'url': 'http://h/${n}' }]
             """).Workflows[part];
-        var stats = RunStats.None with { Runs = 15, Ran = Duration.FromSeconds(1) };
+        var stats = AttemptStats.None with { Runs = 15, Ran = Duration.FromSeconds(1) };
         var lost = new AttemptOutcome(AttemptState.Lost, "", null, stats, default);
 
         var point = ResumePoint.Start.After(workflow, lost, null)!.After(workflow, lost, null)!;

@@ -38,10 +38,10 @@ public sealed class WebSocketReaderTests
         Assert.True(open.WebSocket is { Opens: true, Sends.Count: 0, Awaits: null });
         Assert.Equal(
             ["""{"say":"${vu}"}""", "bye"], say.WebSocket!.Sends.Select(text => text.Value.Written));
-        Assert.IsType<AnswerTest.Value>(say.WebSocket.Awaits);
+        Assert.IsType<ResponseTest.Value>(say.WebSocket.Awaits);
         Assert.Empty(say.Request.Headers);
-        // A check of a step that sends needs an answer.
-        Assert.Equal("", Assert.IsType<AnswerTest.BodyText>(price.WebSocket!.Awaits).Text.Written);
+        // A check of a step that sends needs a response.
+        Assert.Equal("", Assert.IsType<ResponseTest.BodyText>(price.WebSocket!.Awaits).Text.Written);
         Assert.Equal(Duration.FromSeconds(9), closing.Request.Timeout);
         Assert.Equal(Duration.FromSeconds(3), price.Request.Timeout);
     }

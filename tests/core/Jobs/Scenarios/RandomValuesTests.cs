@@ -67,11 +67,11 @@ public sealed class RandomValuesTests
               "setup": [{ "url": "http://h/${id}", "think": ["1s", "9s"] }],
               "steps": [{ "url": "http://h/" }] }
             """u8, out _)!;
-        var run = new ScenarioRun(new ScenarioProgram(scenario), new AnswerParts());
+        var run = new Iteration(new ScenarioProgram(scenario), new ResponseParts());
 
         var setups = Enumerable.Range(0, 3).Select(_ =>
         {
-            Assert.True(run.BeginSetup(RunNumber.OfSetup(4, 0), (_, _) => []) && run.MoveNext());
+            Assert.True(run.BeginSetup(IterationNumber.OfSetup(4, 0), (_, _) => []) && run.MoveNext());
             return (Url: run.Current.Request.Url.Fill(run.Values), Think: run.Think());
         }).ToList();
 
@@ -103,15 +103,15 @@ public sealed class RandomValuesTests
     {
         var salt = SharedValues.Salt(workflow, index, epoch, attempt, fresh);
         var program = new ScenarioProgram(workflow.Scenario!, null, salt);
-        var run = new ScenarioRun(program, new AnswerParts());
+        var run = new Iteration(program, new ResponseParts());
         return string.Concat(Enumerable.Range(0, 64).Select(number =>
         {
-            Assert.True(run.Begin(new RunNumber(0, 0, number), RowOf) && run.MoveNext());
-            run.Take(new AnswerView(200, default, "abc"u8, default));
+            Assert.True(run.Begin(new IterationNumber(0, 0, number), RowOf) && run.MoveNext());
+            run.Take(new ResponseView(200, default, "abc"u8, default));
             return $"{run.Index} {string.Join(' ', run.Values)} {run.Think()};";
         }));
 
-        IReadOnlyList<string> RowOf(int table, RunNumber number) =>
+        IReadOnlyList<string> RowOf(int table, IterationNumber number) =>
             [$"{RowDraw.RowOf(program.Tables[table].Data, program.Seed, number.OfAll, 9)}"];
     }
 }

@@ -16,20 +16,20 @@ public sealed class SetupValuesTests
                       "extract": { "token": { "regex": ".+" }, "old": { "regex": ".+" } } }] }
         """u8;
 
-    private readonly ScenarioRun _run =
-        new(new ScenarioProgram(ScenarioText.Read(Scenario, out _)!), new AnswerParts());
+    private readonly Iteration _run =
+        new(new ScenarioProgram(ScenarioText.Read(Scenario, out _)!), new ResponseParts());
 
     [Fact]
     public void Only_the_values_that_the_setup_names_last_from_run_to_run()
     {
-        _run.BeginSetup(RunNumber.OfSetup(user: 7, ofUser: 0), (_, _) => []);
-        Assert.Equal("http://h/7", OnlyStep(answer: "first"));
+        _run.BeginSetup(IterationNumber.OfSetup(user: 7, ofUser: 0), (_, _) => []);
+        Assert.Equal("http://h/7", OnlyStep(response: "first"));
 
-        _run.Begin(new RunNumber(7, 0, 20), (_, _) => []);
-        Assert.Equal("http://h/7/20/first/none", OnlyStep(answer: "renewed"));
+        _run.Begin(new IterationNumber(7, 0, 20), (_, _) => []);
+        Assert.Equal("http://h/7/20/first/none", OnlyStep(response: "renewed"));
 
-        _run.Begin(new RunNumber(7, 1, 21), (_, _) => []);
-        Assert.Equal("http://h/7/21/renewed/none", OnlyStep(answer: "last"));
+        _run.Begin(new IterationNumber(7, 1, 21), (_, _) => []);
+        Assert.Equal("http://h/7/21/renewed/none", OnlyStep(response: "last"));
     }
 
     [Theory]
@@ -44,10 +44,10 @@ public sealed class SetupValuesTests
     public void A_value_in_a_shared_header_is_new_in_each_run_unless_a_setup_step_names_it(
         string shared, string login, int different)
     {
-        var run = new ScenarioRun(new ScenarioProgram(Sharing(shared, login)), new AnswerParts());
-        List<string> sent = [Header(run.BeginSetup(RunNumber.OfSetup(user: 7, ofUser: 0), Row))];
+        var run = new Iteration(new ScenarioProgram(Sharing(shared, login)), new ResponseParts());
+        List<string> sent = [Header(run.BeginSetup(IterationNumber.OfSetup(user: 7, ofUser: 0), Row))];
 
-        for (var i = 0; i < 3; i++) sent.Add(Header(run.Begin(new RunNumber(7, i, 20 + i), Row)));
+        for (var i = 0; i < 3; i++) sent.Add(Header(run.Begin(new IterationNumber(7, i, 20 + i), Row)));
 
         Assert.DoesNotContain("", sent);
         Assert.Equal(different, sent.Distinct().Count());
@@ -58,7 +58,7 @@ public sealed class SetupValuesTests
             return run.Current.Request.Headers.Single(header => header.Name[0] == 'A').Value.Fill(run.Values);
         }
 
-        static string[] Row(int table, RunNumber number) => [$"{number.OfAll}", "y"];
+        static string[] Row(int table, IterationNumber number) => [$"{number.OfAll}", "y"];
     }
 
     [Fact]
@@ -87,11 +87,11 @@ public sealed class SetupValuesTests
         return ScenarioText.Read(ScenarioText.Of(written), out _)!;
     }
 
-    private string OnlyStep(string answer)
+    private string OnlyStep(string response)
     {
         Assert.True(_run.MoveNext());
         var url = _run.Current.Request.Url.Fill(_run.Values);
-        _run.Take(new AnswerView(200, default, Encoding.UTF8.GetBytes(answer), Duration.Zero));
+        _run.Take(new ResponseView(200, default, Encoding.UTF8.GetBytes(response), Duration.Zero));
         Assert.False(_run.MoveNext());
         return url;
     }

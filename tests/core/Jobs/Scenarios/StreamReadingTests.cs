@@ -28,6 +28,6 @@ public sealed class StreamReadingTests
         {
         }
 
-        public bool IsAwaited(in AnswerView one) => false;
+        public bool IsAwaited(in ResponseView one) => false;
     }
 }

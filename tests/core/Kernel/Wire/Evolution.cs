@@ -12,7 +12,7 @@ internal static class Evolution
 {
     /// <summary>Names of the properties that may be absent: lists, and what may be null.</summary>
     private static readonly string[] AlsoOptional =
-        ["RunStats.Succeeded", "AttemptOutcome.Output", "Jobs.List", "Jobs.Missing"];
+        ["AttemptStats.Succeeded", "AttemptOutcome.Output", "Jobs.List", "Jobs.Missing"];
 
     private static readonly string[] AlsoRequired = ["JobSpec.Workflows", "ExecSpec.Command"];
 

@@ -269,7 +269,7 @@ public sealed class GateClientTests
         Assert.Equal(NodeVerdict.Misdirected, _bench.Verdict);
         Assert.Equal(
             [GateBench.Tell(new TelemetryEvent.Ignored(East, "AttemptAccepted", "Misdirected"))], effects);
-        Assert.Empty(_bench.When(new NodeInput.WorkloadReported(attempt, RunStats.None)));
+        Assert.Empty(_bench.When(new NodeInput.WorkloadReported(attempt, AttemptStats.None)));
         Assert.Equal(NodeVerdict.Misdirected, _bench.Verdict);
         Assert.Empty(_bench.When(new NodeInput.SendFailed(East, new Message.AttemptAccepted(attempt))));
         Assert.Equal(NodeVerdict.Unknown, _bench.Verdict);

@@ -130,7 +130,7 @@ public sealed class GateJobFlowTests
 
         NodeVerdict Progress(ulong boot, long revision, long requests, long? view = null)
         {
-            var stats = RunStats.None with { Requests = requests };
+            var stats = AttemptStats.None with { Requests = requests };
             var progress = new WorkflowProgress(0, WorkflowPhase.Running, "w", stats);
             _bench.Receive(
                 East,
@@ -155,7 +155,7 @@ public sealed class GateJobFlowTests
         AssertSlot(SlotPhase.Starting, "waiting for east to start");
         _bench.Receive(East, new Message.SlotStarted(key));
         _bench.Receive(East, new Message.SlotProgressed(
-            key, new BootId(1), 1, [new WorkflowProgress(0, WorkflowPhase.Running, "w", RunStats.None)]));
+            key, new BootId(1), 1, [new WorkflowProgress(0, WorkflowPhase.Running, "w", AttemptStats.None)]));
         AssertSlot(SlotPhase.Running, "running");
         _bench.Receive(East, new Message.SlotFinished(key, Specs.Outcome(reason: "all done")));
         AssertSlot(SlotPhase.Reported, "all done");

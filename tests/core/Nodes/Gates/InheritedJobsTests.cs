@@ -25,7 +25,7 @@ public sealed class InheritedJobsTests
     public void Progress_that_comes_before_the_resume_is_kept()
     {
         var progress =
-            new WorkflowProgress(0, WorkflowPhase.Running, "w", RunStats.None with { Requests = 7 });
+            new WorkflowProgress(0, WorkflowPhase.Running, "w", AttemptStats.None with { Requests = 7 });
 
         _bench.Receive(GateBench.East, new Message.SlotProgressed(_second, new BootId(1), 1, [progress]));
         _bench.Pass(_bench.Config.ResumeInterval);

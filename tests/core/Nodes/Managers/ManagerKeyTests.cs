@@ -106,7 +106,7 @@ public sealed class ManagerKeyTests
         _bench.Receive(Gate, new Message.CancelSlot(Slot(1), 1, "enough"));
         foreach (var attempt in _bench.Node.Ledger.LiveOn(Worker1).ToList())
             _bench.Finish(Worker1, attempt, new AttemptOutcome(
-                AttemptState.Cancelled, "stopped", null, RunStats.None, default));
+                AttemptState.Cancelled, "stopped", null, AttemptStats.None, default));
         _bench.Receive(Gate, new Message.SlotResultCommitted(Slot(1), 1));
     }
 

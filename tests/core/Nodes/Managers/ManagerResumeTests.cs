@@ -18,7 +18,7 @@ public sealed class ManagerResumeTests
     private const string Rows = """ "data": { "n": { "file": "a.csv", "pick": "unique" } } """;
 
     private static readonly AttemptKey First = new(Slot(1), 0, 1);
-    private static readonly RunStats Reported = RunStats.None with { Ran = Seconds(20), Runs = 200 };
+    private static readonly AttemptStats Reported = AttemptStats.None with { Ran = Seconds(20), Runs = 200 };
 
     private readonly ManagerBench _bench = new();
     private long _sequence;

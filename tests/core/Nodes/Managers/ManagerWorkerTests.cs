@@ -211,7 +211,7 @@ public sealed class ManagerWorkerTests
                         Attempt = 1,
                         Started = started,
                     },
-                    new(1, WorkflowPhase.Waiting, "", RunStats.None)
+                    new(1, WorkflowPhase.Waiting, "", AttemptStats.None)
                     {
                         Reason = "waits for 'a'",
                         Wait = new Wait(WaitReason.Dependencies, started),

@@ -258,7 +258,7 @@ public sealed class WorkerAttemptTests
     {
         _bench.Forget();
         var finished = new Message.AttemptFinished(Attempt(), new AttemptOutcome(
-            AttemptState.Cancelled, "taken back", null, RunStats.None, default));
+            AttemptState.Cancelled, "taken back", null, AttemptStats.None, default));
 
         Assert.Equal(
             NodeVerdict.Accepted, _bench.Receive(new Message.StopAttempt(Attempt(), 1, "taken back")));

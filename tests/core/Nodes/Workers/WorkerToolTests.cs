@@ -34,7 +34,8 @@ public sealed class WorkerToolTests
     {
         _bench.Start(Attempt(), Workflow() with { Tool = new ToolSpec(LoadTool.Wrk, null, "http://t", []) });
         _bench.When(new NodeInput.WorkloadExited(
-            Attempt(), exitCode, RunStats.None with { Ran = Duration.FromSeconds(seconds) }, default, "bad"));
+            Attempt(), exitCode, AttemptStats.None with { Ran = Duration.FromSeconds(seconds) }, default,
+            "bad"));
 
         Assert.Equal(isJudged, _bench.Sent.OfType<Message.AttemptFinished>().First().Outcome.IsJudged);
     }

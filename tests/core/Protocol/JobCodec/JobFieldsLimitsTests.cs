@@ -66,10 +66,10 @@ public sealed class JobFieldsLimitsTests
     public void Numbers_that_contradict_each_other_are_refused(string what, string fault)
     {
         var writer = new FieldWriter();
-        RunStats.Write(writer, BadNumbers(what));
+        AttemptStats.Write(writer, BadNumbers(what));
         var reader = new FieldReader(writer.Written);
 
-        Assert.Null(RunStats.Read(ref reader));
+        Assert.Null(AttemptStats.Read(ref reader));
         Assert.Equal(fault, reader.Fault);
     }
 
@@ -95,7 +95,7 @@ public sealed class JobFieldsLimitsTests
         writer.End(latency);
         var reader = new FieldReader(writer.Written);
 
-        Assert.Null(RunStats.Read(ref reader));
+        Assert.Null(AttemptStats.Read(ref reader));
         Assert.Equal(fault, reader.Fault);
     }
 
@@ -144,7 +144,7 @@ public sealed class JobFieldsLimitsTests
     public void Many_long_outputs_keep_their_last_bytes(int workflows, int kept)
     {
         var output = Enumerable.Range(0, JobLimits.OutputBytesMax).Select(i => (byte)(i % 251)).ToArray();
-        var outcome = new AttemptOutcome(AttemptState.Completed, "", 0, RunStats.None, output);
+        var outcome = new AttemptOutcome(AttemptState.Completed, "", 0, AttemptStats.None, output);
         var results = Enumerable.Range(0, workflows).Select(i => new WorkflowResult(i, 1, "worker", outcome));
         var writer = new FieldWriter();
         JobFields.Write(writer, new SlotOutcome(SlotState.Completed, "", [.. results]));
@@ -159,20 +159,20 @@ public sealed class JobFieldsLimitsTests
     public void Sums_of_the_largest_numbers_do_not_overflow()
     {
         var latency = LatencyHistogram.From([(5, JobLimits.CountMax)]);
-        var largest = new RunStats(
+        var largest = new AttemptStats(
             JobLimits.CountMax, JobLimits.CountMax, JobLimits.CountMax, JobLimits.BytesReceivedMax, latency,
             [new ErrorCount("reset", JobLimits.CountMax)]);
         var runs = JobLimits.WorkflowsMax * JobLimits.DatacentersMax;
-        var sum = RunStats.Sum(Enumerable.Repeat(largest, runs));
+        var sum = AttemptStats.Sum(Enumerable.Repeat(largest, runs));
 
         Assert.Equal(JobLimits.CountMax * runs, sum.Requests);
         Assert.Equal(JobLimits.CountMax * runs, sum.Latency.Count);
         Assert.Equal(long.MaxValue, sum.BytesReceived);
     }
 
-    private static RunStats BadNumbers(string what)
+    private static AttemptStats BadNumbers(string what)
     {
-        var stats = RunStats.None with { Requests = 10 };
+        var stats = AttemptStats.None with { Requests = 10 };
         return what switch
         {
             "more errors than requests" => stats with { Errors = 11 },

@@ -33,7 +33,7 @@ public sealed class JobFieldsTests
 
     [Fact]
     public void Numbers_of_a_run_come_back() =>
-        Check(JobGens.RunStats, RunStats.Write, RunStats.Read);
+        Check(JobGens.AttemptStats, AttemptStats.Write, AttemptStats.Read);
 
     [Fact]
     public void An_attempts_outcome_comes_back() =>

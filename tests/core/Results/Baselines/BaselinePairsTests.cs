@@ -30,7 +30,7 @@ public sealed class BaselinePairsTests(ITestOutputHelper output)
             var runs = new GeneratedRun(pair, hasStages: damage == Damage.SlowStage || pair % 4 == 0);
             var (before, after) =
                 (runs.Run(1_000_000 + pair, Damage.None), runs.Run(2_000_000 + pair, damage));
-            return RunChange.Fails(ComparisonJson.Of(before, after, tolerance: 0.1m).Verdict);
+            return BaselineChange.Fails(ComparisonJson.Of(before, after, tolerance: 0.1m).Verdict);
         });
         output.WriteLine($"{damage}: {failed} of {pairs} runs fail");
         return failed;

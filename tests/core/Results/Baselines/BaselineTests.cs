@@ -86,7 +86,7 @@ public sealed class BaselineTests
 
     private static ReportJson Run(int milliseconds, int seconds = 10, string datacenter = "dc-a")
     {
-        var stats = RunStats.None with
+        var stats = AttemptStats.None with
         {
             Requests = 20 * seconds,
             Succeeded = LatencyHistogram.From([(milliseconds * 1000, 20 * seconds)]),

@@ -69,7 +69,7 @@ internal sealed class GeneratedRun
 
         foreach (var (at, latency, isError) in ends.OrderBy(end => end.At))
             timeline.Request(at, isError, latency);
-        var stats = RunStats.Sum(
+        var stats = AttemptStats.Sum(
             steps.Select((step, i) => StatsOf(i, step.Good.ToHistogram(), step.Bad.ToHistogram())));
         return ReportOf(
             stats with { Timeline = timeline.ToTimeline(ends.Max(end => end.At)), Ran = Workflow.Duration });
@@ -80,7 +80,7 @@ internal sealed class GeneratedRun
     private static double Normal(Random random) =>
         Math.Sqrt(-2 * Math.Log(1 - random.NextDouble())) * Math.Cos(2 * Math.PI * random.NextDouble());
 
-    private static RunStats StatsOf(int step, LatencyHistogram good, LatencyHistogram bad) =>
+    private static AttemptStats StatsOf(int step, LatencyHistogram good, LatencyHistogram bad) =>
         new(good.Count + bad.Count, bad.Count, 0, 0, good, [])
         {
             Failed = bad,
@@ -127,7 +127,7 @@ internal sealed class GeneratedRun
             .Select(from => (from, from + 0.05 + (0.2 * random.NextDouble()))),
     ];
 
-    private ReportJson ReportOf(RunStats stats)
+    private ReportJson ReportOf(AttemptStats stats)
     {
         var attempt = new AttemptOutcome(AttemptState.Completed, "", 0, stats, default);
         var outcome = new SlotOutcome(SlotState.Completed, "", [new WorkflowResult(0, 1, "worker", attempt)]);

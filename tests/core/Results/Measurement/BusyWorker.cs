@@ -13,7 +13,7 @@ internal static class BusyWorker
     private const long Gap = 1_000_000_000 / Rate;
 
     /// <summary>Latencies are spread from 1 ms to 1 s, so they fill many buckets.</summary>
-    public static RunStats Stats(int steps)
+    public static AttemptStats Stats(int steps)
     {
         var rng = new Rng(1);
         var timeline = new TimelineRecorder(new WallTime(1_800_000_000_000));
@@ -28,7 +28,7 @@ internal static class BusyWorker
         }
 
         var latencies = ofSteps.ConvertAll(step => step.ToHistogram());
-        return new RunStats(Requests, 0, 0, 0, latencies.Aggregate((sum, one) => sum.Merge(one)), [])
+        return new AttemptStats(Requests, 0, 0, 0, latencies.Aggregate((sum, one) => sum.Merge(one)), [])
         {
             Lag = lag.ToHistogram(),
             Ran = Duration.FromSeconds(Timeline.IntervalsMax),

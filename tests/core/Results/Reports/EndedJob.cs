@@ -8,14 +8,14 @@ namespace Hyperscale.Det.Tests.Core.Results.Reports;
 internal static class EndedJob
 {
     /// <param name="datacenters">The workflow's numbers in each.</param>
-    public static JobStatus Of(JobSpec spec, params RunStats[] datacenters) =>
+    public static JobStatus Of(JobSpec spec, params AttemptStats[] datacenters) =>
         new(default, spec, JobState.Completed, "", 1, default, null, [.. datacenters.Select(Slot)]);
 
     /// <inheritdoc cref="Of"/>
-    public static IReadOnlyList<string> NotesOf(JobSpec spec, params RunStats[] datacenters) =>
+    public static IReadOnlyList<string> NotesOf(JobSpec spec, params AttemptStats[] datacenters) =>
         JobReport.Of(Of(spec, datacenters)).Notes;
 
-    private static SlotStatus Slot(RunStats stats, int slot)
+    private static SlotStatus Slot(AttemptStats stats, int slot)
     {
         var attempt = new AttemptOutcome(AttemptState.Completed, "", 0, stats, default);
         var outcome = new SlotOutcome(SlotState.Completed, "", [new WorkflowResult(0, 1, "worker", attempt)]);

@@ -76,7 +76,8 @@ public sealed class GeneratorDelayTests
     private static string? NoteOn((long, long)[] lag, (long, long)[] latency, string thresholds = "[]")
     {
         var answers = LatencyHistogram.From(latency);
-        var stats = new RunStats(answers.Count, 0, 0, 0, answers, []) { Lag = LatencyHistogram.From(lag) };
+        var stats =
+            new AttemptStats(answers.Count, 0, 0, 0, answers, []) { Lag = LatencyHistogram.From(lag) };
         var spec = TestJob.ReadValid(TestJob.With(File, "$.thresholds", thresholds));
         return EndedJob.NotesOf(spec, stats).SingleOrDefault();
     }

@@ -168,7 +168,7 @@ public sealed class JobReportTests
     {
         var late = Stats(1000) with { Lag = LatencyHistogram.From([(50, 960), (40_000, 40)]) };
         var fine = Stats(1000) with { Lag = LatencyHistogram.From([(50, 995), (40_000, 5)]) };
-        string[] NotesOf(RunStats stats) => [.. JobReport.Of(
+        string[] NotesOf(AttemptStats stats) => [.. JobReport.Of(
             Job(JobState.Completed, Reported(0, "dc-a", Result(0, "a1", Completed, stats)))).Notes];
 
         Assert.Contains(
@@ -207,7 +207,7 @@ public sealed class JobReportTests
     public void A_job_without_one_successful_request_has_not_passed()
     {
         // Three requests were cut off, which is neither an error nor a success.
-        var dead = RunStats.None with { Requests = 8, Errors = 5 };
+        var dead = AttemptStats.None with { Requests = 8, Errors = 5 };
         var report = JobReport.Of(
             Job(JobState.Completed, Reported(0, "dc-a", Result(0, "a1", Completed, dead))));
 
@@ -299,7 +299,7 @@ public sealed class JobReportTests
     [Fact]
     public void A_run_tells_its_workflow_place_and_attempts()
     {
-        var outcome = new AttemptOutcome(AttemptState.Failed, "exit code 3", 3, RunStats.None, default);
+        var outcome = new AttemptOutcome(AttemptState.Failed, "exit code 3", 3, AttemptStats.None, default);
         var report = JobReport.Of(Job(
             JobState.Failed, Reported(0, "dc-a", new WorkflowResult(2, 4, "dc-a/worker-1", outcome))));
 
@@ -313,7 +313,7 @@ public sealed class JobReportTests
     public void A_row_shows_its_numbers()
     {
         var latency = LatencyHistogram.From([(100, 50), (200, 45), (250, 4), (255, 1)]);
-        var stats = new RunStats(300, 2, 4, 5, latency, [new ErrorCount("timeout", 2)]);
+        var stats = new AttemptStats(300, 2, 4, 5, latency, [new ErrorCount("timeout", 2)]);
         var row = new ReportRow("w", null, null, stats);
 
         Assert.Equal((300, 2, 6667, 4, 5),
@@ -324,7 +324,7 @@ public sealed class JobReportTests
     [Fact]
     public void A_row_of_nothing_has_no_error_rate()
     {
-        var row = new ReportRow(null, null, null, RunStats.None);
+        var row = new ReportRow(null, null, null, AttemptStats.None);
 
         Assert.Equal(0, row.ErrorRateMillionths);
     }
@@ -347,9 +347,9 @@ public sealed class JobReportTests
             iter: 500);
 
     // Steps of different workflows are in no order.
-    private static string Sum(IEnumerable<RunStats> parts)
+    private static string Sum(IEnumerable<AttemptStats> parts)
     {
-        var sum = RunStats.Sum(parts);
+        var sum = AttemptStats.Sum(parts);
         return Content.Of(sum with
         {
             Steps = [.. sum.Steps.OrderBy(step => step.Name, StringComparer.Ordinal)],
@@ -372,10 +372,11 @@ public sealed class JobReportTests
     private static WorkflowResult Result(int workflow, string worker, AttemptState state, long requests) =>
         Result(workflow, worker, state, Stats(requests));
 
-    private static WorkflowResult Result(int workflow, string worker, AttemptState state, RunStats stats) =>
+    private static WorkflowResult Result(
+        int workflow, string worker, AttemptState state, AttemptStats stats) =>
         new(workflow, 1, worker, new AttemptOutcome(state, "", 0, stats, default));
 
-    private static RunStats Stats(long requests) => RunStats.None with
+    private static AttemptStats Stats(long requests) => AttemptStats.None with
     {
         Requests = requests,
         Succeeded = LatencyHistogram.From([(1_000, requests)]),

@@ -84,7 +84,7 @@ public sealed class LateLoadTests
 
     private static SlotStatus Slot(int slot, int second, Duration ran, Duration silence = default)
     {
-        var stats = RunStats.None with
+        var stats = AttemptStats.None with
         {
             Requests = 50,
             Runs = 50,

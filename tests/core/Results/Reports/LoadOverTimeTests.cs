@@ -23,7 +23,7 @@ public sealed class LoadOverTimeTests
     public void The_plan_begins_with_the_load_and_goes_on_to_its_end(string load, string planned)
     {
         var second = Timeline.Of(100, TimelineInterval.None with { Runs = 3, UserMilliseconds = 3000 });
-        var stats = RunStats.None with { Began = new WallTime(100_500), Timeline = second };
+        var stats = AttemptStats.None with { Began = new WallTime(100_500), Timeline = second };
 
         var sent = ReportJson.Of(Ended($"{load}, {Request}", stats)).Workflows[0].SentLoad;
 
@@ -39,7 +39,7 @@ public sealed class LoadOverTimeTests
     public void The_report_names_the_targets_that_its_reader_may_see(string url, bool isMasked, string told)
     {
         var job = Ended(
-            $$""" "vus": 1, "duration": 1, "steps": [{ "url": "{{url}}" }] """, RunStats.None,
+            $$""" "vus": 1, "duration": 1, "steps": [{ "url": "{{url}}" }] """, AttemptStats.None,
             """ "variables": { "base": "http://hidden.test" }, """);
 
         Assert.Equal(told, string.Concat(ReportJson.Of(job with { IsMasked = isMasked }).Targets));
@@ -51,7 +51,7 @@ public sealed class LoadOverTimeTests
     public void Runs_that_the_end_has_cut_are_noted_only_if_they_are_many(int cut, bool isNoted)
     {
         var whole = new PhaseStats(Phase.Run, LatencyHistogram.From([(5000, 100)]));
-        var stats = RunStats.None with
+        var stats = AttemptStats.None with
         {
             // As workers of every release send it.
             Notes = [new("the load ended in the middle of a run, whose later steps were not sent", cut)],
@@ -69,7 +69,7 @@ public sealed class LoadOverTimeTests
     {
         var steps = Enumerable.Range(0, JobLimits.StepsMax)
             .Select(i => new StepStats($"{i}", 0, 0, 0, LatencyHistogram.Empty, LatencyHistogram.Empty));
-        var job = Ended(OneUser, RunStats.None with { Steps = [.. steps] });
+        var job = Ended(OneUser, AttemptStats.None with { Steps = [.. steps] });
         const int fitting = LoadSeriesBoard.StepsMax / JobLimits.StepsMax;
         List<JobStatus> jobs =
         [
@@ -92,7 +92,7 @@ public sealed class LoadOverTimeTests
         string Read(string names)
         {
             var steps = names.Split(' ').Select(name => new StepStats(name, 0, 0, 0, none, none));
-            var job = Ended(OneUser, RunStats.None with { Steps = [.. steps] });
+            var job = Ended(OneUser, AttemptStats.None with { Steps = [.. steps] });
             var series = Assert.Single(board.Read([new ShownLoads(default, [job], 0)]).Series);
             return string.Join(' ', series.Steps.Select(step => step.Name));
         }
@@ -100,6 +100,6 @@ public sealed class LoadOverTimeTests
         Assert.Equal(("home pay", shown), (Read("home pay"), Read(later)));
     }
 
-    private static JobStatus Ended(string workflow, RunStats stats, string job = "") =>
+    private static JobStatus Ended(string workflow, AttemptStats stats, string job = "") =>
         EndedJob.Of(ScriptedHost.Read(workflow, job), stats);
 }

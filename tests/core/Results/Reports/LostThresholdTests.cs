@@ -130,10 +130,10 @@ public sealed class LostThresholdTests
                 Duration.FromMilliseconds(12_400)));
     }
 
-    private static ThresholdVerdict? LostIn(string load, string condition, RunStats stats) =>
+    private static ThresholdVerdict? LostIn(string load, string condition, AttemptStats stats) =>
         LostThreshold.In(Running(load, condition, stats));
 
-    private static JobStatus Running(string load, string condition, RunStats stats)
+    private static JobStatus Running(string load, string condition, AttemptStats stats)
     {
         var spec = TestJob.ReadValid($$"""
             { "name": "j", "thresholds": [{ "condition": "{{condition}}", "abort": true }],
@@ -146,7 +146,7 @@ public sealed class LostThresholdTests
     }
 
     // Answers take 5 ms, or 500 ms if they are slow.
-    private static RunStats Stats(long requests, long errors, long slow) => RunStats.None with
+    private static AttemptStats Stats(long requests, long errors, long slow) => AttemptStats.None with
     {
         Requests = requests,
         Errors = errors,

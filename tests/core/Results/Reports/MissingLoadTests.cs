@@ -135,7 +135,7 @@ public sealed class MissingLoadTests
     [Fact]
     public void A_load_that_lost_its_numbers_is_unknown_and_not_said_to_have_gone_on()
     {
-        var lost = new AttemptOutcome(AttemptState.Lost, "worker restarted", null, RunStats.None, default)
+        var lost = new AttemptOutcome(AttemptState.Lost, "worker restarted", null, AttemptStats.None, default)
         {
             Next = new ResumePoint(Duration.Zero, 0),
             Unknown = Duration.FromSeconds(10),
@@ -187,7 +187,7 @@ public sealed class MissingLoadTests
         Assert.Equal(JobConclusion.Inconclusive, JobReport.Of(status).Conclusion);
     }
 
-    private static JobReport Report(string job, string load, RunStats stats) =>
+    private static JobReport Report(string job, string load, AttemptStats stats) =>
         JobReport.Of(Status(job, load, Slot(Result(stats))));
 
     private static JobStatus Status(string job, string load, params SlotStatus[] slots)
@@ -205,17 +205,17 @@ public sealed class MissingLoadTests
     private static SlotStatus Slot(WorkflowResult result, SlotState state = SlotState.Completed) =>
         new(0, "a", SlotPhase.Reported, "", new SlotOutcome(state, "", [result]), []);
 
-    private static WorkflowResult Result(RunStats stats) =>
+    private static WorkflowResult Result(AttemptStats stats) =>
         new(0, 1, "worker", new AttemptOutcome(AttemptState.Completed, "", 0, stats, default));
 
-    private static RunStats Sent(long requests) => RunStats.None with
+    private static AttemptStats Sent(long requests) => AttemptStats.None with
     {
         Requests = requests,
         Succeeded = Fast(requests),
         Ran = Duration.FromSeconds(10),
     };
 
-    private static RunStats Steps(params (string Name, long Requests, long Errors)[] steps) =>
+    private static AttemptStats Steps(params (string Name, long Requests, long Errors)[] steps) =>
         Sent(steps.Sum(step => step.Requests)) with
         {
             Errors = steps.Sum(step => step.Errors),

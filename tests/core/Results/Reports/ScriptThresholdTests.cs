@@ -12,7 +12,7 @@ public sealed class ScriptThresholdTests
 {
     private const string OnPay = "{ 'condition': 'requests < 9', 'step': 'pay' }";
 
-    private static readonly RunStats Script = RunStats.None with { Began = new WallTime(1000) };
+    private static readonly AttemptStats Script = AttemptStats.None with { Began = new WallTime(1000) };
 
     [Theory]
     [InlineData("values > 1", 3)]
@@ -121,7 +121,7 @@ public sealed class ScriptThresholdTests
     public void A_result_of_an_older_release_keeps_its_verdicts()
     {
         var old = Steps("pay") with { Steps = [], Began = null };
-        var withoutRequests = RunStats.None with { Checks = [new("", "paid", 1, 0)] };
+        var withoutRequests = AttemptStats.None with { Checks = [new("", "paid", 1, 0)] };
 
         Assert.False(Judge(OnPay, old).IsCrossed);
         Assert.Equal([ThresholdVerdict.NoSuccess], Report("", withoutRequests).Thresholds);
@@ -176,20 +176,20 @@ public sealed class ScriptThresholdTests
           { 'name': 'w', 'kind': '{{kind}}', 'duration': 60, 'vus': 2, 'tool': { 'script': 's' } }] }
         """.Replace('\'', '"');
 
-    private static JobReport Report(string threshold, params RunStats[] datacenters) =>
+    private static JobReport Report(string threshold, params AttemptStats[] datacenters) =>
         JobReport.Of(EndedJob.Of(TestJob.ReadValid(Job(threshold)), datacenters));
 
-    private static ThresholdVerdict Judge(string threshold, params RunStats[] datacenters) =>
+    private static ThresholdVerdict Judge(string threshold, params AttemptStats[] datacenters) =>
         Report(threshold, datacenters).Thresholds[0];
 
-    private static RunStats Steps(params string[] names) => Script with
+    private static AttemptStats Steps(params string[] names) => Script with
     {
         Requests = names.Length,
         Succeeded = LatencyHistogram.From([(1000, names.Length)]),
         Steps = [.. names.Select(one => new StepStats(one, 1, 0, 0, Script.Failed, Script.Failed))],
     };
 
-    private static RunStats Metric(params long[] values) => Script with
+    private static AttemptStats Metric(params long[] values) => Script with
     {
         Metrics =
             [new("own", values.Sum() * 1000, LatencyHistogram.From(values.Select(one => (one * 1000, 1L))))],

@@ -146,7 +146,7 @@ public sealed class ThresholdTests
     [InlineData(1L << 62, (1L << 62) / 100, false)]
     public void An_error_rate_is_judged_as_the_exact_fraction(long requests, long errors, bool isCrossed)
     {
-        var stats = RunStats.None with { Requests = requests, Errors = errors };
+        var stats = AttemptStats.None with { Requests = requests, Errors = errors };
 
         Assert.Equal(isCrossed, Judge("errorRate < 0.01", stats).IsCrossed);
     }
@@ -154,7 +154,7 @@ public sealed class ThresholdTests
     [Fact]
     public void The_smallest_excess_over_an_error_rate_counts()
     {
-        var stats = RunStats.None with { Requests = 1_000_000_000, Errors = 10_000_001 };
+        var stats = AttemptStats.None with { Requests = 1_000_000_000, Errors = 10_000_001 };
 
         Assert.True(Judge("errorRate <= 0.01", stats).IsCrossed);
         Assert.False(Judge("errorRate > 0.01", stats).IsCrossed);
@@ -163,7 +163,7 @@ public sealed class ThresholdTests
     [Fact]
     public void Requests_are_judged_by_their_number()
     {
-        var stats = RunStats.None with { Requests = 1L << 62 };
+        var stats = AttemptStats.None with { Requests = 1L << 62 };
 
         Assert.False(Judge("requests > 1000000000000", stats).IsCrossed);
         Assert.True(Judge("requests < 1000000000000", stats).IsCrossed);
@@ -178,7 +178,7 @@ public sealed class ThresholdTests
     [InlineData("errorRate < 1")]
     public void What_was_not_measured_is_crossed(string text)
     {
-        var verdict = Judge(text, RunStats.None);
+        var verdict = Judge(text, AttemptStats.None);
 
         Assert.True(verdict.IsCrossed);
         Assert.Null(verdict.MeasuredMillionths);
@@ -187,7 +187,7 @@ public sealed class ThresholdTests
     [Fact]
     public void A_target_that_answers_nothing_has_an_error_rate_and_no_latency()
     {
-        var stats = RunStats.None with { Requests = 5, Errors = 5 };
+        var stats = AttemptStats.None with { Requests = 5, Errors = 5 };
 
         Assert.Equal(1_000_000, Judge("errorRate < 0.5", stats).MeasuredMillionths);
         Assert.Null(Judge("p95Ms < 1000", stats).MeasuredMillionths);
@@ -196,13 +196,13 @@ public sealed class ThresholdTests
     [Fact]
     public void No_requests_are_a_measurement_of_requests()
     {
-        Assert.False(Judge("requests < 1", RunStats.None).IsCrossed);
-        Assert.True(Judge("requests > 0", RunStats.None).IsCrossed);
+        Assert.False(Judge("requests < 1", AttemptStats.None).IsCrossed);
+        Assert.True(Judge("requests > 0", AttemptStats.None).IsCrossed);
     }
 
     [Fact]
     public void An_operator_and_its_opposite_never_agree_on_a_measurement() =>
-        Gen.Select(JobGens.RunStats, Gen.Enum<ThresholdMetric>(), Gen.Long[0, 1_000_000_000_000_000_000])
+        Gen.Select(JobGens.AttemptStats, Gen.Enum<ThresholdMetric>(), Gen.Long[0, 1_000_000_000_000_000_000])
             .Where(c => Judge(new Threshold(c.Item2, default, 0, ""), c.Item1).MeasuredMillionths is not null)
             .Sample((stats, metric, limit) =>
             {
@@ -225,7 +225,7 @@ public sealed class ThresholdTests
     [InlineData(JobState.Cancelled, true, 4)]
     public void The_end_and_the_thresholds_make_the_exit_code(JobState state, bool isCrossed, int? exitCode)
     {
-        var verdict = Judge("requests < 1", RunStats.None) with { IsCrossed = isCrossed };
+        var verdict = Judge("requests < 1", AttemptStats.None) with { IsCrossed = isCrossed };
 
         Assert.Equal(exitCode, (int?)ConclusionOf(state, [verdict]));
         if (!isCrossed) Assert.Equal(exitCode, (int?)ConclusionOf(state, []));
@@ -234,8 +234,8 @@ public sealed class ThresholdTests
     [Fact]
     public void One_crossed_threshold_among_many_is_enough()
     {
-        var holds = Judge("requests < 1", RunStats.None);
-        var crossed = Judge("requests > 1", RunStats.None);
+        var holds = Judge("requests < 1", AttemptStats.None);
+        var crossed = Judge("requests > 1", AttemptStats.None);
 
         Assert.Equal(
             JobConclusion.ThresholdCrossed, ConclusionOf(JobState.Completed, [holds, crossed, holds]));
@@ -245,15 +245,15 @@ public sealed class ThresholdTests
         new JobFindings(state, IsAborted: false, IsJudged: true, verdicts.Any(one => one.IsCrossed), false)
             .Conclusion;
 
-    private static RunStats Answered(LatencyHistogram latency) =>
-        RunStats.None with { Requests = latency.Count, Succeeded = latency };
+    private static AttemptStats Answered(LatencyHistogram latency) =>
+        AttemptStats.None with { Requests = latency.Count, Succeeded = latency };
 
-    private static ThresholdVerdict Judge(string text, RunStats stats)
+    private static ThresholdVerdict Judge(string text, AttemptStats stats)
     {
         Assert.True(ThresholdGrammar.TryRead(text, out var threshold, out _));
         return Judge(threshold, stats);
     }
 
-    private static ThresholdVerdict Judge(Threshold threshold, RunStats stats) =>
+    private static ThresholdVerdict Judge(Threshold threshold, AttemptStats stats) =>
         ThresholdVerdict.Of(threshold, new ThresholdNumbers(stats) { RateMillionths = stats.Requests });
 }

@@ -64,10 +64,10 @@ public sealed class UnusedStepsTests
     public void Nothing_is_said_of_steps_that_a_large_result_has_lost() => Assert.Empty(NotesOf(
         File, Stats((5, 5), (0, 0), (0, 0), (0, 0)), Stats((5, 0), (1, 0), (5, 0), (5, 0)).WithoutParts()));
 
-    private static IReadOnlyList<string> NotesOf(string file, params RunStats[] datacenters) =>
+    private static IReadOnlyList<string> NotesOf(string file, params AttemptStats[] datacenters) =>
         EndedJob.NotesOf(TestJob.ReadValid(file), datacenters);
 
-    private static RunStats Stats(params (long Requests, long Errors)[] steps) => RunStats.None with
+    private static AttemptStats Stats(params (long Requests, long Errors)[] steps) => AttemptStats.None with
     {
         Requests = steps.Sum(step => step.Requests),
         Errors = steps.Sum(step => step.Errors),

@@ -86,7 +86,7 @@ public sealed class AuthorityChangeTests : IAsyncDisposable
     [Fact(Explicit = true)]
     public async Task A_load_loses_no_request_while_the_authority_is_replaced()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Status(200));
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Status(200));
         await _folder.SetUpAsync(_folder.Local(3, 3, 1) + Joining);
         var (oldToken, nodes) = (Token, Bundle.NodeFilesIn(_folder.Host).Select(Path.GetFileName).ToList());
         foreach (var place in nodes.Append("old")) Copy(place!);

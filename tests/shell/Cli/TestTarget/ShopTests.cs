@@ -18,8 +18,8 @@ public sealed class ShopTests
         using var form = new FormUrlEncodedContent([new("user", "Zoë"), new("password", "x")]);
         foreach (var login in (HttpContent[])[json, form])
         {
-            using var answer = await client.PostAsync("/login", login, Cancellation);
-            using var read = JsonDocument.Parse(await answer.Content.ReadAsStringAsync(Cancellation));
+            using var response = await client.PostAsync("/login", login, Cancellation);
+            using var read = JsonDocument.Parse(await response.Content.ReadAsStringAsync(Cancellation));
             var token = read.RootElement.GetProperty("token").GetString()!;
             using var pay = new HttpRequestMessage(HttpMethod.Post, "/pay");
             pay.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
@@ -47,9 +47,9 @@ public sealed class ShopTests
         using var request = new HttpRequestMessage(HttpMethod.Post, target.Url + path);
         request.Content = new StringContent(body);
         if (token is not null) request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
-        using var answer = await client.SendAsync(request, Cancellation);
+        using var response = await client.SendAsync(request, Cancellation);
 
-        Assert.Equal(status, answer.StatusCode);
+        Assert.Equal(status, response.StatusCode);
     }
 
     [Fact]

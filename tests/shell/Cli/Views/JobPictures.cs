@@ -19,10 +19,10 @@ internal static class JobPictures
         JobSamples.Workflow("pay") with { Duration = Duration.FromSeconds(5), DependsOn = [0] },
     ]);
 
-    public static NumbersJson Nothing => NumbersJson.Of(RunStats.None);
+    public static NumbersJson Nothing => NumbersJson.Of(AttemptStats.None);
 
     /// <summary>Requests that took 10 ms each, but for the last one, which took 250 ms.</summary>
-    public static NumbersJson Numbers(long requests, long errors = 0) => NumbersJson.Of(new RunStats(
+    public static NumbersJson Numbers(long requests, long errors = 0) => NumbersJson.Of(new AttemptStats(
         requests, errors, 0, 0, LatencyHistogram.From([(10_000, requests - 1), (250_000, 1)]),
         errors == 0 ? [] : [new ErrorCount("status 503", errors)]));
 

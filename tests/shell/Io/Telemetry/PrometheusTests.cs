@@ -40,7 +40,8 @@ public sealed class PrometheusTests : IDisposable
     public async Task Its_sums_equal_the_report_although_the_leading_gate_is_killed()
     {
         Assert.SkipWhen(ProgramSearch.Find("promtool") is null, "Prometheus is not installed");
-        using var target = new ScriptedTarget(one => ScriptedAnswer.Status(one.Number % 10 == 0 ? 500 : 200));
+        using var target = new ScriptedTarget(
+            one => ScriptedResponse.Status(one.Number % 10 == 0 ? 500 : 200));
         await using var cluster = await ProcessCluster.StartAsync();
         await using var prometheus = await StartAsync(cluster);
         string[] gates = [.. cluster.Urls.SelectMany(url => new[] { "--gate", url })];

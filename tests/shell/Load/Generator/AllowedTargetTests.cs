@@ -12,7 +12,7 @@ public sealed class AllowedTargetTests
     [Fact]
     public async Task An_allowed_target_gets_the_load()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
         var stats = await Loads.RunAsync(Loads.Counted(target.Url, 3, vus: 1) with
         {
             AllowedTargets = ["127.0.0.1"],
@@ -27,7 +27,7 @@ public sealed class AllowedTargetTests
     [InlineData("2")]
     public async Task A_forbidden_target_gets_nothing(string version)
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
         var stats = await RunAsync(
             $$"""{ "http": { "version": "{{version}}" }, "steps": [{ "url": "{{target.Url}}" }] }""",
             target.Url, "127.0.0.2", "localhost");
@@ -41,7 +41,7 @@ public sealed class AllowedTargetTests
     [InlineData("2")]
     public async Task An_allowed_name_does_not_lead_to_a_private_address(string version)
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
         var url = $"http://localhost:{target.Port}/";
         var stats = await RunAsync(
             $$"""{ "http": { "version": "{{version}}" }, "steps": [{ "url": "{{url}}" }] }""",
@@ -54,7 +54,7 @@ public sealed class AllowedTargetTests
     [Fact]
     public async Task A_WebSocket_does_not_lead_to_a_forbidden_target()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
         var stats = await RunAsync(
             $$"""{ "steps": [{ "webSocket": { "url": "ws://127.0.0.1:{{target.Port}}/" } }] }""",
             target.Url, "127.0.0.2");
@@ -66,7 +66,7 @@ public sealed class AllowedTargetTests
     [Fact]
     public async Task A_redirect_does_not_lead_to_a_forbidden_target()
     {
-        using var other = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var other = new ScriptedTarget(_ => ScriptedResponse.Ok);
         using var target = new ScriptedTarget(_ => new(
             $"HTTP/1.1 302 Found\r\nLocation: {other.Url}\r\nContent-Length: 0\r\n\r\n"));
         var stats = await RunAsync(
@@ -81,7 +81,7 @@ public sealed class AllowedTargetTests
     [Fact]
     public async Task A_variable_does_not_lead_to_a_forbidden_target()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
         var stats = await RunAsync(
             $$"""
             { "variables": { "host": { "oneOf": ["127.0.0.1:{{target.Port}}"] } },
@@ -108,12 +108,12 @@ public sealed class AllowedTargetTests
             ["10.0.0.1:80"], addresses.Current!.Endpoints.Select(endpoint => endpoint.ToString()));
     }
 
-    private static void IsRefused(RunStats stats)
+    private static void IsRefused(AttemptStats stats)
     {
         Assert.Equal((0, 1), (stats.Requests, stats.Runs));
         Assert.StartsWith("not sent: target not allowed ", Loads.Errors(stats), StringComparison.Ordinal);
     }
 
-    private static Task<RunStats> RunAsync(string scenario, string url, params string[] allowed) =>
+    private static Task<AttemptStats> RunAsync(string scenario, string url, params string[] allowed) =>
         Loads.RunAsync(Loads.Counted(url, 1, vus: 1) with { Scenario = scenario, AllowedTargets = allowed });
 }

@@ -77,14 +77,14 @@ public sealed class Http2Tests
         Assert.Equal((3, 3), (stats.Requests, stats.Errors));
     }
 
-    private static async Task<WebApplication> StartAsync(HttpProtocols protocols, RequestDelegate answer)
+    private static async Task<WebApplication> StartAsync(HttpProtocols protocols, RequestDelegate response)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(kestrel =>
             kestrel.Listen(System.Net.IPAddress.Loopback, 0, listen => listen.Protocols = protocols));
         var server = builder.Build();
-        server.Run(answer);
+        server.Run(response);
         await server.StartAsync();
         return server;
     }

@@ -11,8 +11,8 @@ public sealed class LatencyTests
     public void Latencies_of_errors_count_and_are_kept_apart()
     {
         var target = new VirtualTarget(request => request.Number % 5 > 0
-            ? ScriptedAnswer.Ok
-            : ScriptedAnswer.Status(504) with { Delay = TimeSpan.FromMilliseconds(300) });
+            ? ScriptedResponse.Ok
+            : ScriptedResponse.Status(504) with { Delay = TimeSpan.FromMilliseconds(300) });
 
         var stats = target.Run(Loads.Counted(target.Url, 50, vus: 1));
 
@@ -24,7 +24,7 @@ public sealed class LatencyTests
     [Fact]
     public void A_timeout_counts_with_the_time_that_its_user_has_waited()
     {
-        var target = new VirtualTarget(_ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromSeconds(30) });
+        var target = new VirtualTarget(_ => ScriptedResponse.Ok with { Delay = TimeSpan.FromSeconds(30) });
 
         var stats = target.Run(Loads.Counted(target.Url, 4, vus: 2));
 
@@ -36,7 +36,7 @@ public sealed class LatencyTests
     public void A_rate_meets_all_of_a_pause_of_its_target()
     {
         // The target stands still from request 81, which is due at 400 ms, until 550 ms.
-        var target = new VirtualTarget(request => ScriptedAnswer.Ok with
+        var target = new VirtualTarget(request => ScriptedResponse.Ok with
         {
             Delay =
                 TimeSpan.FromMilliseconds(request.Number is > 80 and < 111 ? 555 - (5 * request.Number) : 0),

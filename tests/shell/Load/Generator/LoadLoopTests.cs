@@ -8,8 +8,8 @@ public sealed class LoadLoopTests
     [Fact]
     public void A_connection_that_replaces_another_one_takes_its_place()
     {
-        var order = Loads.Order("http://127.0.0.1/", 1, vus: 1);
-        Assert.True(HttpLoad.TryCreate(order, new SystemHost(), out var load, out _));
+        var config = Loads.Config("http://127.0.0.1/", 1, vus: 1);
+        Assert.True(HttpLoad.TryCreate(config, new SystemHost(), out var load, out _));
         using var disposed = load;
         var loop = load.Loops[0];
         var origin = Origin.Of(new Uri("http://127.0.0.1/"));

@@ -11,9 +11,9 @@ internal static class Loads
     // What runs for the first time is compiled first, which takes longer than some tests do.
     private static readonly Lazy<Task> Warm = new(async () =>
     {
-        var order = Order("http://127.0.0.1/", 1, vus: 1);
-        await WarmUp.RunAsync(order);
-        await WarmUp.RunAsync(order with
+        var config = Config("http://127.0.0.1/", 1, vus: 1);
+        await WarmUp.RunAsync(config);
+        await WarmUp.RunAsync(config with
         {
             Scenario = """
                 { "steps": [{ "webSocket": {
@@ -22,19 +22,20 @@ internal static class Loads
         });
     });
 
-    public static TestOrder Order(string url, int milliseconds, int? vus = null, int? rate = null) =>
+    public static TestConfig Config(string url, int milliseconds, int? vus = null, int? rate = null) =>
         new(url, milliseconds * 1_000_000L, vus, rate);
 
     /// <summary>Ends after a number of runs. In a short duration, a busy machine may send nothing.</summary>
-    public static TestOrder Counted(string url, int runs, int? vus = null, int? rate = null) =>
-        Order(url, 25_000, vus, rate) with { Iterations = runs };
+    public static TestConfig Counted(string url, int runs, int? vus = null, int? rate = null) =>
+        Config(url, 25_000, vus, rate) with { Iterations = runs };
 
     public static Task WarmUpAsync() => Warm.Value;
 
-    public static async Task<RunStats> RunAsync(HttpOrder order, CancellationToken stopping = default)
+    public static async Task<AttemptStats> RunAsync(
+        HttpLoadConfig config, CancellationToken stopping = default)
     {
         await WarmUpAsync();
-        Assert.True(HttpLoad.TryCreate(order, new SystemHost(), out var load, out var fault), fault);
+        Assert.True(HttpLoad.TryCreate(config, new SystemHost(), out var load, out var fault), fault);
         using (load)
         {
             await load.RunAsync(stopping).WaitAsync(TimeSpan.FromSeconds(30), CancellationToken.None);
@@ -44,13 +45,13 @@ internal static class Loads
 
     /// <summary>Runs a load of one loop turn by turn.</summary>
     /// <param name="onTurn">Is called on the loop's thread before each wait.</param>
-    public static async Task<RunStats> RunAsync(
-        HttpOrder order, Action<HttpLoad> onTurn, ILoadHost? host = null, TlsSettings? tls = null)
+    public static async Task<AttemptStats> RunAsync(
+        HttpLoadConfig config, Action<HttpLoad> onTurn, ILoadHost? host = null, TlsSettings? tls = null)
     {
         await WarmUpAsync();
         var standIn = tls is null ? null : new StandIn(null, tls, at => new(at.Host, at.Port));
         Assert.True(
-            HttpLoad.TryCreate(order, host ?? new SystemHost(), out var load, out var fault, null, standIn),
+            HttpLoad.TryCreate(config, host ?? new SystemHost(), out var load, out var fault, null, standIn),
             fault);
         using (load)
         {
@@ -73,6 +74,6 @@ internal static class Loads
         Assert.True(SpinWait.SpinUntil(condition, TimeSpan.FromSeconds(20)));
 
     /// <summary>Each kind of error with its count.</summary>
-    public static string Errors(RunStats stats) =>
+    public static string Errors(AttemptStats stats) =>
         string.Join(", ", stats.ErrorKinds.Select(kind => $"{kind.Kind} {kind.Count}"));
 }

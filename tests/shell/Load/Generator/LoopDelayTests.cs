@@ -7,11 +7,11 @@ namespace Hyperscale.Det.Tests.Shell.Load.Generator;
 public sealed class LoopDelayTests
 {
     [Fact]
-    public void What_a_connection_and_its_answer_wait_for_the_loop_is_lag_and_no_latency()
+    public void What_a_connection_and_its_response_wait_for_the_loop_is_lag_and_no_latency()
     {
-        // Once while the connection is made, and once while the answer is there.
+        // Once while the connection is made, and once while the response is there.
         var target = new VirtualTarget(
-            _ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromMilliseconds(10) },
+            _ => ScriptedResponse.Ok with { Delay = TimeSpan.FromMilliseconds(10) },
             Stall(at: 1, milliseconds: 300), Stall(at: 305, milliseconds: 300));
 
         // The timeout is shorter than a stall.
@@ -27,24 +27,24 @@ public sealed class LoopDelayTests
     public void No_answer_that_is_there_times_out_when_one_wait_cannot_tell_all()
     {
         var target = new VirtualTarget(
-            _ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromMilliseconds(50) },
+            _ => ScriptedResponse.Ok with { Delay = TimeSpan.FromMilliseconds(50) },
             Stall(at: 40, milliseconds: 900));
-        var order = Loads.Counted(target.Url, 2000, vus: 2000) with { TimeoutNanoseconds = 500_000_000 };
+        var config = Loads.Counted(target.Url, 2000, vus: 2000) with { TimeoutNanoseconds = 500_000_000 };
 
-        var stats = target.Run(order);
+        var stats = target.Run(config);
 
         Assert.Equal((2000, ""), (stats.Requests, Loads.Errors(stats)));
     }
 
     [Fact]
-    public void An_answer_that_ends_with_the_close_is_whole_after_a_stall()
+    public void A_response_that_ends_with_the_close_is_whole_after_a_stall()
     {
-        var answer = new ScriptedAnswer("HTTP/1.1 200 OK\r\n\r\nok") { ClosesAfter = TimeSpan.Zero };
+        var response = new ScriptedResponse("HTTP/1.1 200 OK\r\n\r\nok") { ClosesAfter = TimeSpan.Zero };
         var target = new VirtualTarget(
-            _ => answer with { Delay = TimeSpan.FromMilliseconds(50) }, Stall(at: 40, milliseconds: 900));
-        var order = Loads.Counted(target.Url, 3, vus: 3) with { TimeoutNanoseconds = 500_000_000 };
+            _ => response with { Delay = TimeSpan.FromMilliseconds(50) }, Stall(at: 40, milliseconds: 900));
+        var config = Loads.Counted(target.Url, 3, vus: 3) with { TimeoutNanoseconds = 500_000_000 };
 
-        var stats = target.Run(order);
+        var stats = target.Run(config);
 
         Assert.Equal((3, ""), (stats.Requests, Loads.Errors(stats)));
     }

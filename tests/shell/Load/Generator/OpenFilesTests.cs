@@ -22,9 +22,9 @@ public sealed class OpenFilesTests
     [InlineData("ulimit -n 200", "not sent: too many open files")]
     public async Task The_limit_of_open_files_is_raised_or_named(string limit, string error)
     {
-        // Each user sends once, as the answer takes longer than the load. Those that are refused try again.
+        // Each user sends once, as the response takes longer than the load. Those that are refused try again.
         using var target = new ScriptedTarget(
-            _ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromSeconds(2) });
+            _ => ScriptedResponse.Ok with { Delay = TimeSpan.FromSeconds(2) });
         var stats = await RunAsync(limit, Attempts.Http(target.Url, 1300, vus: Users, timeoutMs: 20_000));
         Assert.Equal(error == "" ? "" : $"{error}{Limit} {stats.Dropped}", Loads.Errors(stats));
         Assert.Equal(target.Requests.Count, stats.Requests);
@@ -35,9 +35,9 @@ public sealed class OpenFilesTests
     [Fact]
     public async Task A_rate_goes_on_with_what_a_limit_leaves_and_the_target_is_not_blamed()
     {
-        // 300 connections would be needed, and each ends with its answer.
+        // 300 connections would be needed, and each ends with its response.
         using var target = new ScriptedTarget(
-            _ => ScriptedAnswer.OkAndClose with { Delay = TimeSpan.FromMilliseconds(500) });
+            _ => ScriptedResponse.OkAndClose with { Delay = TimeSpan.FromMilliseconds(500) });
         var stats = await RunAsync("ulimit -n 200", Attempts.Http(target.Url, 4000, rate: 600));
         Assert.Equal(0, stats.Errors);
         Assert.Equal(4 * 600, stats.Requests + stats.Dropped);
@@ -53,7 +53,7 @@ public sealed class OpenFilesTests
         Assert.InRange(waited.Milliseconds, 0, 50 + stats.Lag.Max.Milliseconds);
     }
 
-    private static async Task<RunStats> RunAsync(string limit, WorkflowSpec workflow)
+    private static async Task<AttemptStats> RunAsync(string limit, WorkflowSpec workflow)
     {
         var program = Path.GetTempFileName();
         File.WriteAllText(program, $"#!/bin/sh\n{limit}\nexec '{WorkloadProgram.Own.Path}' \"$@\"\n");

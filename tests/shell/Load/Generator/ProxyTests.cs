@@ -13,7 +13,7 @@ public sealed class ProxyTests
     [Fact]
     public async Task A_plain_request_has_its_whole_URL_and_no_sample_has_the_login()
     {
-        using var proxy = new ScriptedTarget(_ => ScriptedAnswer.Status(502, ""));
+        using var proxy = new ScriptedTarget(_ => ScriptedResponse.Status(502, ""));
         var stats = await RunAsync(proxy, Plain);
 
         Assert.Equal(
@@ -37,8 +37,8 @@ public sealed class ProxyTests
     public async Task A_WebSocket_goes_through_a_tunnel_that_does_not_get_the_login()
     {
         using var proxy = new ScriptedTarget(request => request.Number == 1
-            ? new ScriptedAnswer("HTTP/1.0 200 Connection established\r\n\r\n")
-            : ScriptedAnswer.Status(404, ""));
+            ? new ScriptedResponse("HTTP/1.0 200 Connection established\r\n\r\n")
+            : ScriptedResponse.Status(404, ""));
         await RunAsync(proxy, """{ "webSocket": { "url": "ws://shop.invalid/chat" } }""");
         var (first, second) = (proxy.Requests.First().Text, proxy.Requests.Last().Text);
 
@@ -67,7 +67,7 @@ public sealed class ProxyTests
     [InlineData("""{ "url": "http://localhost:81/" }""", "127.0.0.1 localhost", "not sent: target not")]
     public async Task Both_the_proxy_and_the_target_must_be_allowed(string step, string allowed, string error)
     {
-        using var proxy = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var proxy = new ScriptedTarget(_ => ScriptedResponse.Ok);
         var stats = await RunAsync(proxy, step, allowed.Split(' '));
 
         Assert.StartsWith(error, Loads.Errors(stats), StringComparison.Ordinal);
@@ -77,13 +77,13 @@ public sealed class ProxyTests
     [Fact]
     public async Task An_allowed_proxy_gets_the_requests_for_an_allowed_target()
     {
-        using var proxy = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var proxy = new ScriptedTarget(_ => ScriptedResponse.Ok);
 
         Assert.Equal(1, (await RunAsync(proxy, Plain, ["127.0.0.1", "127.0.0.2"])).Succeeded.Count);
     }
 
-    private static Task<RunStats> RunAsync(ScriptedTarget proxy, string step, string[]? allowed = null) =>
-        OneRun.OfAsync(
+    private static Task<AttemptStats> RunAsync(ScriptedTarget proxy, string step, string[]? allowed = null) =>
+        OneIteration.OfAsync(
             $$"""
             { "http": { "proxy": "http://anna:hunter2@127.0.0.1:{{proxy.Port}}" }, "steps": [{{step}}] }
             """,

@@ -61,8 +61,9 @@ public sealed class RequestBytesTests
     [InlineData("GET /", "A", "a")]
     public void Nothing_can_break_out_of_its_line(string method, string name, string value)
     {
-        var order = Loads.Order("http://h/", 100, vus: 1) with { Method = method, Headers = [name, value] };
-        Assert.StartsWith("not a valid request", PlainRequest.FaultOf(((HttpOrder)order).Workflow.Http!));
+        var config = Loads.Config("http://h/", 100, vus: 1) with { Method = method, Headers = [name, value] };
+        Assert.StartsWith(
+            "not a valid request", PlainRequest.FaultOf(((HttpLoadConfig)config).Workflow.Http!));
     }
 
     private static string Request(
@@ -71,7 +72,8 @@ public sealed class RequestBytesTests
 
     private static FixedRequest Target(string url, string method, string? body, params string[] headers)
     {
-        HttpOrder order = Loads.Order(url, 100, 1) with { Method = method, Body = body, Headers = headers };
-        return StepRequests.Of(order.ToLoad(order.ToScenario()), _ => [])[0].Fixed!;
+        HttpLoadConfig config =
+            Loads.Config(url, 100, 1) with { Method = method, Body = body, Headers = headers };
+        return StepRequests.Of(config.ToLoad(config.ToScenario()), _ => [])[0].Fixed!;
     }
 }

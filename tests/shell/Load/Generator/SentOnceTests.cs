@@ -12,12 +12,12 @@ public sealed class SentOnceTests
     [Theory]
     [InlineData(null, 100)]
     [InlineData(2, null)]
-    public void A_request_without_an_answer_is_an_error_and_never_sent_again(int? vus, int? rate)
+    public void A_request_without_a_response_is_an_error_and_never_sent_again(int? vus, int? rate)
     {
         var target = new VirtualTarget(
-            request => request.Number % 3 == 0 ? ScriptedAnswer.None : ScriptedAnswer.Ok);
-        var order = Loads.Counted($"{target.Url}/pay", 12, vus, rate) with { Method = "POST" };
-        var stats = target.Run(order);
+            request => request.Number % 3 == 0 ? ScriptedResponse.None : ScriptedResponse.Ok);
+        var config = Loads.Counted($"{target.Url}/pay", 12, vus, rate) with { Method = "POST" };
+        var stats = target.Run(config);
         Assert.Equal(12, stats.Requests);
         Assert.Equal(target.Requests.Count, stats.Requests);
         Assert.Equal($"no answer {stats.Requests / 3}", Loads.Errors(stats));
@@ -31,15 +31,15 @@ public sealed class SentOnceTests
     {
         using var certificate = isTls ? TlsTests.NewCertificate() : null;
         using var target = new ScriptedTarget(
-            _ => ScriptedAnswer.Ok with { ClosesAfter = TimeSpan.FromMilliseconds(20) },
+            _ => ScriptedResponse.Ok with { ClosesAfter = TimeSpan.FromMilliseconds(20) },
             certificate: certificate);
-        var order = Loads.Counted(target.Url, 5, vus: 1) with
+        var config = Loads.Counted(target.Url, 5, vus: 1) with
         {
             Scenario = $$"""{ "steps": [{ "url": "{{target.Url}}", "think": "100ms" }] }""",
         };
         // A request that meets the close on its way would be an error.
         var stats = await Loads.RunAsync(
-            order, _ => Loads.HoldUntil(() => target.Closed >= target.Answers),
+            config, _ => Loads.HoldUntil(() => target.Closed >= target.Responses),
             tls: new TlsSettings(new TlsSpec(null, null, null, IsUnchecked: true), name => name));
 
         Assert.Equal("", Loads.Errors(stats));
@@ -51,7 +51,7 @@ public sealed class SentOnceTests
     [Fact]
     public void A_user_keeps_its_connection()
     {
-        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedResponse.Ok);
         var stats = target.Run(Loads.Counted(target.Url, 100, vus: 3));
         Assert.Equal("", Loads.Errors(stats));
         Assert.Equal(target.Requests.Count, stats.Requests);
@@ -64,10 +64,10 @@ public sealed class SentOnceTests
     [InlineData("HTTP/1.1 200 OK\r\nContent-Length: 20\r\n\r\nok", "connection closed")]
     [InlineData("HTTP/1.1 200 O", "connection closed")]
     [InlineData("220 mail.example.org ESMTP\r\n", "invalid response")]
-    public void An_answer_counts_when_it_is_whole(string answer, string error)
+    public void A_response_counts_when_it_is_whole(string response, string error)
     {
         var target = new VirtualTarget(
-            _ => new ScriptedAnswer(answer) { ClosesAfter = TimeSpan.Zero });
+            _ => new ScriptedResponse(response) { ClosesAfter = TimeSpan.Zero });
         var stats = target.Run(Loads.Counted(target.Url, 6, rate: 20));
         Assert.Equal(6, stats.Requests);
         Assert.Equal(stats.Requests, target.Requests.Count);
@@ -78,8 +78,8 @@ public sealed class SentOnceTests
     public void Answers_in_pieces_count_the_bytes_of_their_bodies()
     {
         var target = new VirtualTarget(request => request.Number % 2 == 0
-            ? ScriptedAnswer.Chunked("hello", new string('x', 100_000))
-            : ScriptedAnswer.Status(200, new string('y', 5)).Split(7));
+            ? ScriptedResponse.Chunked("hello", new string('x', 100_000))
+            : ScriptedResponse.Status(200, new string('y', 5)).Split(7));
         var stats = target.Run(Loads.Counted(target.Url, 5, vus: 1));
         Assert.Equal("", Loads.Errors(stats));
         Assert.Equal(5, stats.Requests);
@@ -90,24 +90,24 @@ public sealed class SentOnceTests
     public void A_request_that_a_stop_cuts_off_is_a_request_and_no_error()
     {
         var target = new VirtualTarget(
-            _ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromSeconds(60) });
+            _ => ScriptedResponse.Ok with { Delay = TimeSpan.FromSeconds(60) });
 
-        var stats = target.Run([Loads.Order(target.Url, 60_000, vus: 3)], stop: Duration.FromSeconds(1));
+        var stats = target.Run([Loads.Config(target.Url, 60_000, vus: 3)], stop: Duration.FromSeconds(1));
 
         Assert.Equal((3, 0, ""), (stats.Requests, stats.Errors, Loads.Errors(stats)));
     }
 
     [Fact]
-    public async Task An_answer_before_the_end_of_a_long_request_counts()
+    public async Task A_response_before_the_end_of_a_long_request_counts()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        var order = Loads.Counted($"http://{listener.LocalEndpoint}/", 1, vus: 1) with
+        var config = Loads.Counted($"http://{listener.LocalEndpoint}/", 1, vus: 1) with
         {
             Method = "POST",
             Body = new string('x', 20 * 1024 * 1024),
         };
-        var run = Loads.RunAsync(order);
+        var run = Loads.RunAsync(config);
         // Reads the first bytes only, and answers when the sender's buffers are full.
         using var socket = await AcceptRequestAsync(listener);
         await Task.Delay(200, TestContext.Current.CancellationToken);
@@ -118,16 +118,16 @@ public sealed class SentOnceTests
     [Fact]
     public async Task A_request_longer_than_what_the_system_buffers_arrives_whole()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
-        var order = Loads.Counted(target.Url, 2, vus: 1) with
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
+        var config = Loads.Counted(target.Url, 2, vus: 1) with
         {
             Method = "POST",
             Body = new string('x', 3 * 1024 * 1024),
         };
-        var stats = await Loads.RunAsync(order);
+        var stats = await Loads.RunAsync(config);
         Assert.Equal("", Loads.Errors(stats));
         Assert.Equal(2, stats.Requests);
-        Assert.All(target.Requests, request => Assert.EndsWith("\r\n\r\n" + order.Body, request.Text));
+        Assert.All(target.Requests, request => Assert.EndsWith("\r\n\r\n" + config.Body, request.Text));
     }
 
     private static async Task<Socket> AcceptRequestAsync(TcpListener listener)

@@ -14,8 +14,8 @@ public sealed class StepTests
     public void A_user_logs_in_and_pays_with_what_it_got()
     {
         var target = new VirtualTarget(request => request.Text.StartsWith("POST /login ")
-            ? Answer("""{ "token": "t-1" }""", "Set-Cookie: sid=7; Path=/")
-            : ScriptedAnswer.Ok);
+            ? Respond("""{ "token": "t-1" }""", "Set-Cookie: sid=7; Path=/")
+            : ScriptedResponse.Ok);
 
         var stats = Run(target, """
             { "variables": { "amount": 5 },
@@ -43,14 +43,14 @@ public sealed class StepTests
     [Fact]
     public void Each_row_is_used_once_over_all_workers_of_all_datacenters()
     {
-        var target = new VirtualTarget(_ => ScriptedAnswer.Ok).With(
+        var target = new VirtualTarget(_ => ScriptedResponse.Ok).With(
             "accounts.csv",
             $"id;name\r\n{string.Concat(Enumerable.Range(0, 50).Select(i => $"{i};\"Ann {i}\"\r\n"))}");
         var places = from datacenter in Enumerable.Range(0, 2)
                      from part in Enumerable.Range(0, 2)
-                     select new RunPlace(datacenter, 2, part, 2);
+                     select new LoadPlace(datacenter, 2, part, 2);
 
-        var stats = target.RunAll(places.Select(place => Order(target, """
+        var stats = target.RunAll(places.Select(place => Config(target, """
             { "data": { "accounts": { "file": "accounts.csv", "pick": "unique" } },
               "steps": [{ "url": "${TARGET}/${accounts.id}?name=${accounts.Name}" }] }
             """, users: 4, runs: 1000) with { Place = place }));
@@ -65,7 +65,7 @@ public sealed class StepTests
     [Fact]
     public void A_failed_check_is_an_error_of_its_own_and_ends_the_run()
     {
-        var target = new VirtualTarget(_ => Answer("""{ "state": "open" }"""));
+        var target = new VirtualTarget(_ => Respond("""{ "state": "open" }"""));
 
         var stats = Run(target, """
             { "steps": [
@@ -98,7 +98,7 @@ public sealed class StepTests
             request.Line.StartsWith("POST /login", StringComparison.Ordinal)
                 ? new("HTTP/1.1 302 Found\r\nLocation: home?a=1\r\nSet-Cookie: s=1\r\n"
                     + "Content-Length: 0\r\n\r\n")
-                : Answer("Welcome"));
+                : Respond("Welcome"));
 
         var stats = Run(target, """
             { "steps": [{ "method": "POST", "url": "${TARGET}/login", "body": "x", "redirects": 3,
@@ -137,7 +137,7 @@ public sealed class StepTests
         using (var gzip = new GZipStream(packed, CompressionLevel.Fastest, leaveOpen: true))
             gzip.Write("""{ "id": 7 }"""u8);
         var body = Encoding.Latin1.GetString(packed.ToArray());
-        var target = new VirtualTarget(_ => Answer(body, "Content-Encoding: gzip"));
+        var target = new VirtualTarget(_ => Respond(body, "Content-Encoding: gzip"));
 
         var stats = Run(target, """
             { "steps": [{ "url": "${TARGET}/", "headers": { "Accept-Encoding": "gzip" },
@@ -153,7 +153,7 @@ public sealed class StepTests
     [Fact]
     public void A_value_that_would_break_a_header_is_not_sent()
     {
-        var target = new VirtualTarget(_ => Answer("a\r\nX: 1"));
+        var target = new VirtualTarget(_ => Respond("a\r\nX: 1"));
 
         var stats = Run(target, """
             { "steps": [{ "name": "get", "url": "${TARGET}/", "extract": { "all": { "regex": "(?s).*" } },
@@ -172,7 +172,7 @@ public sealed class StepTests
     [Fact]
     public void Values_are_escaped_for_their_place_also_constant_ones()
     {
-        var target = new VirtualTarget(_ => Answer("""{ "say": "\"&\"", "item": { "id": 7 } }"""));
+        var target = new VirtualTarget(_ => Respond("""{ "say": "\"&\"", "item": { "id": 7 } }"""));
 
         Run(target, """
             { "variables": { "q": "\"&\"" },
@@ -190,10 +190,10 @@ public sealed class StepTests
     [Theory]
     [InlineData("/items?page=2")]
     [InlineData("http://${HOST}/items?page=2")]
-    public void A_link_in_an_answer_can_be_followed(string link)
+    public void A_link_in_a_response_can_be_followed(string link)
     {
         var next = link.Replace("${HOST}", "shop.test", StringComparison.Ordinal);
-        var target = new VirtualTarget(_ => Answer($$"""{ "next": "{{next}}" }"""));
+        var target = new VirtualTarget(_ => Respond($$"""{ "next": "{{next}}" }"""));
         var start = link.StartsWith('/') ? "${TARGET}" : "";
 
         var stats = Run(target, $$"""
@@ -213,10 +213,10 @@ public sealed class StepTests
     {
         var target = new VirtualTarget(request => request.Line.Split(' ')[1] switch
         {
-            "/" => Cases.Answer(302, ["Location: /own"]),
-            "/own" => Cases.Answer(302, [$"Location: {VirtualTarget.OtherUrl}/a"]),
-            "/a" => Cases.Answer(302, ["Location: /b"]),
-            _ => ScriptedAnswer.Ok,
+            "/" => Cases.Respond(302, ["Location: /own"]),
+            "/own" => Cases.Respond(302, [$"Location: {VirtualTarget.OtherUrl}/a"]),
+            "/a" => Cases.Respond(302, ["Location: /b"]),
+            _ => ScriptedResponse.Ok,
         });
 
         Run(target, """
@@ -244,7 +244,7 @@ public sealed class StepTests
     [Fact]
     public void Cookies_are_one_line_with_the_bytes_that_the_server_set()
     {
-        var target = new VirtualTarget(_ => Answer("", "Set-Cookie: name=\u00C3\u00A9"));
+        var target = new VirtualTarget(_ => Respond("", "Set-Cookie: name=\u00C3\u00A9"));
 
         Run(target, """
             { "steps": [{ "url": "${TARGET}/a/b" },
@@ -263,8 +263,8 @@ public sealed class StepTests
     [InlineData(null, 200)]
     public void A_load_without_a_row_left_ends_at_once_and_says_why(int? users, int? rate)
     {
-        var target = new VirtualTarget(_ => ScriptedAnswer.Ok).With("ids.csv", "id\n1\n2\n3\n4\n5\n6\n");
-        var order = Loads.Order(target.Url, 25_000, users, rate) with
+        var target = new VirtualTarget(_ => ScriptedResponse.Ok).With("ids.csv", "id\n1\n2\n3\n4\n5\n6\n");
+        var config = Loads.Config(target.Url, 25_000, users, rate) with
         {
             // Most users of the ramp would start later.
             RampNanoseconds = users is null ? null : 25_000_000_000,
@@ -274,7 +274,7 @@ public sealed class StepTests
                 """.Replace("${TARGET}", target.Url, StringComparison.Ordinal),
         };
 
-        var stats = target.Run(order);
+        var stats = target.Run(config);
 
         Assert.Equal(users is null ? 81 : 326, stats.Ran.Milliseconds);
         Assert.Equal((12, 12, 0, 0), (target.Requests.Count, stats.Requests, stats.Errors, stats.Dropped));
@@ -284,7 +284,7 @@ public sealed class StepTests
     [Fact]
     public void A_body_that_cannot_be_unpacked_is_named()
     {
-        var target = new VirtualTarget(_ => Answer("x", "Content-Encoding: zstd"));
+        var target = new VirtualTarget(_ => Respond("x", "Content-Encoding: zstd"));
 
         var stats = Run(target, """
             { "steps": [{ "url": "${TARGET}/", "extract": { "id": "$.id" }, "think": "20ms" }] }
@@ -299,7 +299,7 @@ public sealed class StepTests
     [Fact]
     public void A_run_that_begins_during_the_warm_up_counts_from_its_end_on()
     {
-        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedResponse.Ok);
 
         // The first request leaves in the warm-up, and the second one after it.
         var stats = Run(target, """
@@ -313,11 +313,11 @@ public sealed class StepTests
     public void Workers_share_the_most_users_exactly()
     {
         var target = new VirtualTarget(
-            _ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromSeconds(2) });
-        var order = Loads.Order(target.Url, 1000, rate: 100) with { MaxVus = 5 };
+            _ => ScriptedResponse.Ok with { Delay = TimeSpan.FromSeconds(2) });
+        var config = Loads.Config(target.Url, 1000, rate: 100) with { MaxVus = 5 };
 
         var stats = target.RunAll(
-            Enumerable.Range(0, 3).Select(part => order with { Place = new RunPlace(0, 1, part, 3) }));
+            Enumerable.Range(0, 3).Select(part => config with { Place = new LoadPlace(0, 1, part, 3) }));
 
         Assert.Equal((5, 5, 95), (target.Connections, stats.Requests, stats.Dropped));
         Assert.Equal("not sent: all 5 connections were busy 95", Loads.Errors(stats));
@@ -326,25 +326,25 @@ public sealed class StepTests
     [Fact]
     public void What_begins_during_the_warm_up_does_not_count()
     {
-        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
-        var order = Loads.Counted(target.Url, 60, rate: 100) with { WarmUpNanoseconds = 300_000_000 };
+        var target = new VirtualTarget(_ => ScriptedResponse.Ok);
+        var config = Loads.Counted(target.Url, 60, rate: 100) with { WarmUpNanoseconds = 300_000_000 };
 
-        var stats = target.Run(order);
+        var stats = target.Run(config);
 
         Assert.Equal((30, 60), (stats.Requests, target.Requests.Count));
     }
 
-    private static ScriptedAnswer Answer(string body, params string[] headers) => new(
+    private static ScriptedResponse Respond(string body, params string[] headers) => new(
         $"HTTP/1.1 200 OK\r\n{string.Concat(headers.Select(header => $"{header}\r\n"))}"
         + $"Content-Length: {body.Length}\r\n\r\n{body}");
 
     private static string[] Lines(VirtualTarget target, int request) =>
         target.Requests.ElementAt(request).Text.Split("\r\n");
 
-    private static RunStats Run(VirtualTarget target, string scenario, int runs = 2, int warmUp = 0) =>
-        target.Run(Order(target, scenario, 1, runs) with { WarmUpNanoseconds = warmUp * 1_000_000L });
+    private static AttemptStats Run(VirtualTarget target, string scenario, int runs = 2, int warmUp = 0) =>
+        target.Run(Config(target, scenario, 1, runs) with { WarmUpNanoseconds = warmUp * 1_000_000L });
 
-    private static TestOrder Order(VirtualTarget target, string scenario, int users, int runs) =>
+    private static TestConfig Config(VirtualTarget target, string scenario, int users, int runs) =>
         Loads.Counted(target.Url, runs, vus: users) with
         {
             Scenario = scenario.Replace("${TARGET}", target.Url, StringComparison.Ordinal),

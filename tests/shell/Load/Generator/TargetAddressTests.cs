@@ -18,7 +18,7 @@ public sealed class TargetAddressTests
     [InlineData("::1")]
     public async Task Localhost_works_whichever_loopback_address_listens(string address)
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok, IPAddress.Parse(address));
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok, IPAddress.Parse(address));
         var stats = await Loads.RunAsync(Loads.Counted($"http://localhost:{target.Port}/", 4, vus: 2));
         Assert.Equal("", Loads.Errors(stats));
         Assert.Equal(4, stats.Requests);
@@ -28,8 +28,8 @@ public sealed class TargetAddressTests
     [Fact]
     public async Task Load_follows_the_name_to_its_new_address()
     {
-        using var old = new ScriptedTarget(_ => ScriptedAnswer.Ok, First);
-        using var next = new ScriptedTarget(_ => ScriptedAnswer.Ok, Second, old.Port);
+        using var old = new ScriptedTarget(_ => ScriptedResponse.Ok, First);
+        using var next = new ScriptedTarget(_ => ScriptedResponse.Ok, Second, old.Port);
         var stats = await RunAsync(
             old.Port, () => next.Requests.Count > 5, () => old.Requests.Count < 5 ? [First] : [Second]);
         Assert.Equal("", Loads.Errors(stats));
@@ -42,8 +42,8 @@ public sealed class TargetAddressTests
     [Fact]
     public async Task A_connection_is_kept_while_look_ups_take_turns_with_the_addresses()
     {
-        using var first = new ScriptedTarget(_ => ScriptedAnswer.Ok, First);
-        using var second = new ScriptedTarget(_ => ScriptedAnswer.Ok, Second, first.Port);
+        using var first = new ScriptedTarget(_ => ScriptedResponse.Ok, First);
+        using var second = new ScriptedTarget(_ => ScriptedResponse.Ok, Second, first.Port);
         var lookUps = 0;
         var stats = await RunAsync(
             first.Port, () => Volatile.Read(ref lookUps) > 10,
@@ -57,7 +57,7 @@ public sealed class TargetAddressTests
     public async Task An_address_that_does_not_answer_is_left_for_the_next_one_by_all_connections()
     {
         using var silent = new SilentListener(IPAddress.IPv6Loopback);
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.OkAndClose, First, silent.Port);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.OkAndClose, First, silent.Port);
         var stats = await RunAsync(
             target.Port, () => target.Requests.Count >= 10, () => [IPAddress.IPv6Loopback, First], users: 2,
             timeoutMilliseconds: 3000);
@@ -85,8 +85,8 @@ public sealed class TargetAddressTests
     public async Task Users_spread_over_the_addresses_and_leave_out_those_that_refuse()
     {
         var refused = IPAddress.Parse("127.0.0.3");
-        using var first = new ScriptedTarget(_ => ScriptedAnswer.Ok, First);
-        using var second = new ScriptedTarget(_ => ScriptedAnswer.Ok, Second, first.Port);
+        using var first = new ScriptedTarget(_ => ScriptedResponse.Ok, First);
+        using var second = new ScriptedTarget(_ => ScriptedResponse.Ok, Second, first.Port);
         var stats = await RunAsync(
             first.Port, () => first.Connections + second.Connections >= 6, () => [First, refused, Second],
             users: 6);
@@ -107,16 +107,16 @@ public sealed class TargetAddressTests
         Assert.InRange(stats.Requests, 1, lookUps);
     }
 
-    private static Task<RunStats> RunAsync(
+    private static Task<AttemptStats> RunAsync(
         int port, Func<bool> isEnough, Func<IPAddress[]> lookUp, int users = 1,
         int timeoutMilliseconds = 5000)
     {
-        var order = Loads.Order($"http://moving.example:{port}/", 20_000, vus: users) with
+        var config = Loads.Config($"http://moving.example:{port}/", 20_000, vus: users) with
         {
             TimeoutNanoseconds = timeoutMilliseconds * 1_000_000L,
         };
         return Loads.RunAsync(
-            order,
+            config,
             load =>
             {
                 if (isEnough()) load.Stop();

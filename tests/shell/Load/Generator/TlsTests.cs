@@ -17,8 +17,8 @@ public sealed class TlsTests
         using var certificate = NewCertificate();
         using var target = new ScriptedTarget(
             request => request.Number == 2
-                ? ScriptedAnswer.Status(200, new string('x', 1_000_000))
-                : ScriptedAnswer.OkAndClose,
+                ? ScriptedResponse.Status(200, new string('x', 1_000_000))
+                : ScriptedResponse.OkAndClose,
             certificate: certificate);
         var trusted = Path.GetTempFileName();
         await File.WriteAllTextAsync(
@@ -49,7 +49,7 @@ public sealed class TlsTests
     public async Task A_job_says_which_servers_it_trusts(string tls, string error)
     {
         using var certificate = NewCertificate();
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok, certificate: certificate);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok, certificate: certificate);
         var files = Directory.CreateTempSubdirectory("tls-").FullName;
         await File.WriteAllTextAsync(
             Path.Combine(files, "ca.pem"), certificate.ExportCertificatePem(),

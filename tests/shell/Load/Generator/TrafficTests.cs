@@ -15,10 +15,10 @@ public sealed class TrafficTests
         using var certificate = TlsTests.NewCertificate();
         using var target = new ScriptedTarget(
             request => request.Number == 1
-                ? ScriptedAnswer.Ok with { Delay = delay }
-                : ScriptedAnswer.Status(404, ""),
+                ? ScriptedResponse.Ok with { Delay = delay }
+                : ScriptedResponse.Status(404, ""),
             certificate: certificate);
-        var stats = await OneRun.OfAsync($$"""
+        var stats = await OneIteration.OfAsync($$"""
             { "http": { "tls": { "unchecked": true } },
               "steps": [{ "name": "a", "url": "{{target.Url}}" }, { "name": "b", "url": "{{target.Url}}" }] }
             """);
@@ -37,8 +37,8 @@ public sealed class TrafficTests
     [Fact]
     public async Task A_setup_step_is_in_no_number_of_the_load()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Status(401, "no"));
-        var stats = await OneRun.OfAsync($$"""
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Status(401, "no"));
+        var stats = await OneIteration.OfAsync($$"""
             { "setup": [{ "name": "a", "url": "{{target.Url}}" }],
               "steps": [{ "name": "b", "url": "{{target.Url}}" }] }
             """);

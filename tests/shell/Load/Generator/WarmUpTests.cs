@@ -33,15 +33,15 @@ public sealed class WarmUpTests
         var scenario = $$"""{ "http": { {{http}} }, "steps": [{{Steps}}] }"""
             .Replace("URL", $"{scheme}://SERVER", StringComparison.Ordinal)
             .Replace("SERVER", $"{target.LocalEndpoint}", StringComparison.Ordinal);
-        var order = Loads.Order($"http://{target.LocalEndpoint}/", 1, vus: 1) with
+        var config = Loads.Config($"http://{target.LocalEndpoint}/", 1, vus: 1) with
         {
             Scenario = scenario,
             IsOnce = true,
             AllowedTargets = ["127.0.0.1"],
         };
-        var seen = new List<RunStats>();
+        var seen = new List<AttemptStats>();
 
-        await WarmUp.RunAsync(order, report =>
+        await WarmUp.RunAsync(config, report =>
         {
             if (report.Numbers!.TryRead(out var load, out _)) seen.Add(load.Stats);
         });
@@ -60,7 +60,7 @@ public sealed class WarmUpTests
     {
         var connections = new List<long>();
 
-        await WarmUp.RunAsync(Loads.Order("https://127.0.0.1/", 60_000, rate: 100_000), report =>
+        await WarmUp.RunAsync(Loads.Config("https://127.0.0.1/", 60_000, rate: 100_000), report =>
         {
             if (report.Numbers!.TryRead(out var load, out _))
                 connections.Add(load.Stats.Traffic?.Connections ?? 0);

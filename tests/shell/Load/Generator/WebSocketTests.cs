@@ -41,7 +41,7 @@ public sealed class WebSocketTests
     [InlineData(""" "send": "hello", """, "no message in time 1")]
     public void A_message_that_comes_with_the_handshake_is_no_answer_to_a_send(string send, string error)
     {
-        var target = new VirtualTarget(request => new ScriptedAnswer(
+        var target = new VirtualTarget(request => new ScriptedResponse(
             "HTTP/1.1 101 Yes\r\nSec-WebSocket-Accept: "
             + $"{WebSocketKey.AcceptOf(request.Header("Sec-WebSocket-Key")!)}\r\n\r\n\u0081\u0002hi"));
 
@@ -97,7 +97,7 @@ public sealed class WebSocketTests
     [InlineData("noise", "invalid message")]
     public async Task What_goes_wrong_is_counted_by_kind(string what, string error)
     {
-        using var plain = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var plain = new ScriptedTarget(_ => ScriptedResponse.Ok);
         using var target = new WebSocketTarget(async socket =>
         {
             if (what == "drop") return;
@@ -133,7 +133,7 @@ public sealed class WebSocketTests
             await Task.Delay(Long, TestContext.Current.CancellationToken);
         })
         {
-            // A frame right behind the answer to the handshake.
+            // A frame right behind the response to the handshake.
             First = [0x81, 5, .. "first"u8],
         };
 
@@ -226,7 +226,7 @@ public sealed class WebSocketTests
         Assert.InRange(stats.Requests, 2, 100);
     }
 
-    private static Task<RunStats> RunAsync(string url, string scenario, int users = 1, int runs = 1) =>
+    private static Task<AttemptStats> RunAsync(string url, string scenario, int users = 1, int runs = 1) =>
         Loads.RunAsync(Loads.Counted(url, runs, vus: users) with
         {
             Scenario = scenario.Replace("${TARGET}", url.TrimEnd('/'), StringComparison.Ordinal),

@@ -17,20 +17,20 @@ public sealed class ScriptedTarget : IDisposable
     private const int RequestBytesMax = 4 * 1024 * 1024;
 
     private readonly TcpListener _listener;
-    private readonly Func<ScriptedRequest, ScriptedAnswer> _script;
+    private readonly Func<ScriptedRequest, ScriptedResponse> _script;
     private readonly X509Certificate2? _certificate;
     private readonly CancellationTokenSource _end = new();
     private readonly ConcurrentQueue<ScriptedRequest> _requests = new();
     private int _connections;
     private int _numbers;
-    private int _answers;
+    private int _responses;
     private int _closed;
 
     /// <param name="address">Null is 127.0.0.1.</param>
     /// <param name="port">0 is any that is free.</param>
     /// <param name="certificate">Makes it speak TLS.</param>
     public ScriptedTarget(
-        Func<ScriptedRequest, ScriptedAnswer> script,
+        Func<ScriptedRequest, ScriptedResponse> script,
         IPAddress? address = null,
         int port = 0,
         X509Certificate2? certificate = null)
@@ -53,7 +53,7 @@ public sealed class ScriptedTarget : IDisposable
     public int Connections => Volatile.Read(ref _connections);
 
     /// <summary>Answers that were written in full.</summary>
-    public int Answers => Volatile.Read(ref _answers);
+    public int Responses => Volatile.Read(ref _responses);
 
     /// <summary>Connections that it has closed.</summary>
     public int Closed => Volatile.Read(ref _closed);
@@ -91,10 +91,10 @@ public sealed class ScriptedTarget : IDisposable
             {
                 var request = new ScriptedRequest(Interlocked.Increment(ref _numbers), connection, text);
                 _requests.Enqueue(request);
-                var answer = _script(request);
-                await SendAsync(stream, answer);
-                Interlocked.Increment(ref _answers);
-                idleMax = answer.ClosesAfter ?? Timeout.InfiniteTimeSpan;
+                var response = _script(request);
+                await SendAsync(stream, response);
+                Interlocked.Increment(ref _responses);
+                idleMax = response.ClosesAfter ?? Timeout.InfiniteTimeSpan;
                 if (idleMax == TimeSpan.Zero) return;
             }
         }
@@ -118,13 +118,13 @@ public sealed class ScriptedTarget : IDisposable
         return tls;
     }
 
-    private async Task SendAsync(Stream stream, ScriptedAnswer answer)
+    private async Task SendAsync(Stream stream, ScriptedResponse response)
     {
-        await Task.Delay(answer.Delay, _end.Token);
-        for (var i = 0; i < answer.Pieces.Count; i++)
+        await Task.Delay(response.Delay, _end.Token);
+        for (var i = 0; i < response.Pieces.Count; i++)
         {
-            if (i > 0) await Task.Delay(answer.Pause, _end.Token);
-            await stream.WriteAsync(Encoding.Latin1.GetBytes(answer.Pieces[i]), _end.Token);
+            if (i > 0) await Task.Delay(response.Pause, _end.Token);
+            await stream.WriteAsync(Encoding.Latin1.GetBytes(response.Pieces[i]), _end.Token);
         }
     }
 

@@ -18,7 +18,7 @@ internal sealed class VirtualTarget
     /// <summary>A second server, with the same script.</summary>
     public const string OtherUrl = "http://other.test";
 
-    private readonly Func<ScriptedRequest, ScriptedAnswer> _script;
+    private readonly Func<ScriptedRequest, ScriptedResponse> _script;
     private readonly Dictionary<string, string> _files = [];
     private readonly List<ScriptedRequest> _requests = [];
     private readonly LoadPlan _plan;
@@ -26,7 +26,7 @@ internal sealed class VirtualTarget
     private readonly Processor _processor;
 
     /// <param name="faults">Their times count from the start of the first load.</param>
-    public VirtualTarget(Func<ScriptedRequest, ScriptedAnswer> script, params LoadFault[] faults)
+    public VirtualTarget(Func<ScriptedRequest, ScriptedResponse> script, params LoadFault[] faults)
     {
         var agenda = new Agenda();
         var timetable = new FaultTimes(faults, agenda);
@@ -54,13 +54,13 @@ internal sealed class VirtualTarget
 
     /// <summary>Runs loads side by side, as workers do, and adds their numbers.</summary>
     /// <param name="stop">After this time they are cut off.</param>
-    public RunStats Run(IEnumerable<HttpOrder> orders, Duration? stop = null)
+    public AttemptStats Run(IEnumerable<HttpLoadConfig> orders, Duration? stop = null)
     {
         var (threads, loads, running) = (new LoopThreads(_internet, _processor), new List<HttpLoad>(), 0);
-        foreach (var order in orders)
+        foreach (var config in orders)
         {
             var host = new VirtualHost(_plan, _internet, _processor);
-            Assert.True(HttpLoad.TryCreate(order, host, out var load, out var fault), fault);
+            Assert.True(HttpLoad.TryCreate(config, host, out var load, out var fault), fault);
             loads.Add(load);
             load.Begin();
             running += load.Loops.Count;
@@ -71,12 +71,13 @@ internal sealed class VirtualTarget
         threads.RunUntil(() => running == 0);
         var stats = loads.ConvertAll(load => load.Snapshot().Stats);
         loads.ForEach(load => load.Dispose());
-        return stats is [var only] ? only : RunStats.Sum(stats);
+        return stats is [var only] ? only : AttemptStats.Sum(stats);
     }
 
-    public RunStats Run(HttpOrder order) => Run([order]);
+    public AttemptStats Run(HttpLoadConfig config) => Run([config]);
 
-    public RunStats RunAll(IEnumerable<TestOrder> orders) => Run(orders.Select(order => (HttpOrder)order));
+    public AttemptStats RunAll(IEnumerable<TestConfig> orders) =>
+        Run(orders.Select(config => (HttpLoadConfig)config));
 
     private static Duration Of(TimeSpan time) => new(time.Ticks * TimeSpan.NanosecondsPerTick);
 
@@ -102,11 +103,11 @@ internal sealed class VirtualTarget
             if (_isClosed) return;
             var (request, asked) = (new ScriptedRequest(target._requests.Count + 1, number, text), ++_asked);
             target._requests.Add(request);
-            var answer = target._script(request);
-            var at = Agenda.Now + Of(answer.Delay);
-            foreach (var (i, piece) in answer.Pieces.Index())
-                Agenda.At(at += i == 0 ? Duration.Zero : Of(answer.Pause), () => Send(piece));
-            if (answer.ClosesAfter is { } idle) Agenda.At(at + Of(idle), () => CloseAfter(asked));
+            var response = target._script(request);
+            var at = Agenda.Now + Of(response.Delay);
+            foreach (var (i, piece) in response.Pieces.Index())
+                Agenda.At(at += i == 0 ? Duration.Zero : Of(response.Pause), () => Send(piece));
+            if (response.ClosesAfter is { } idle) Agenda.At(at + Of(idle), () => CloseAfter(asked));
         }
 
         private void Send(string piece)

@@ -37,7 +37,7 @@ public sealed class WebSocketTarget : IDisposable
     /// <summary>Gets time to answer pings.</summary>
     public TimeSpan PingInterval { get; init; } = TimeSpan.Zero;
 
-    /// <summary>Sent with the answer to the handshake.</summary>
+    /// <summary>Sent with the response to the handshake.</summary>
     public byte[] First { get; init; } = [];
 
     public static Task SendAsync(WebSocket socket, string text) => socket.SendAsync(
@@ -89,7 +89,7 @@ public sealed class WebSocketTarget : IDisposable
             if (stream is SslStream tls) await tls.AuthenticateAsServerAsync(_certificate!);
             var head = await ReadHeadAsync(stream);
             _handshakes.Enqueue(head);
-            await stream.WriteAsync((byte[])[.. Encoding.ASCII.GetBytes(AnswerTo(head)), .. First]);
+            await stream.WriteAsync((byte[])[.. Encoding.ASCII.GetBytes(ResponseTo(head)), .. First]);
             using var socket = WebSocket.CreateFromStream(stream, new WebSocketCreationOptions
             {
                 IsServer = true,
@@ -118,7 +118,7 @@ public sealed class WebSocketTarget : IDisposable
         return head.ToString();
     }
 
-    private static string AnswerTo(string head)
+    private static string ResponseTo(string head)
     {
         var key = head.Split("Sec-WebSocket-Key: ")[1].Split("\r\n")[0];
         return "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"

@@ -66,7 +66,7 @@ internal sealed class TestCluster : IAsyncDisposable
         UntilAsync(job, status => status.IsTerminal, gate);
 
     /// <summary>All numbers of a job's accepted results.</summary>
-    public static RunStats Total(JobStatus job) => RunStats.Sum(job.Slots
+    public static AttemptStats Total(JobStatus job) => AttemptStats.Sum(job.Slots
         .SelectMany(slot => slot.Outcome?.Workflows ?? [])
         .Select(workflow => workflow.Outcome.Stats));
 

@@ -150,7 +150,7 @@ public sealed class JobOwnerTests : IDisposable
         Earlier = [new EarlierAttempt(1, "w", AttemptState.Failed, Secret, Stats(workflow))],
     };
 
-    private static RunStats Stats(int workflow) => new(
+    private static AttemptStats Stats(int workflow) => new(
         1, 1, 0, 0, LatencyHistogram.Empty, [new ErrorCount(workflow < 2 ? "status 500" : Secret, 1)])
     {
         Ran = Duration.FromSeconds(1),

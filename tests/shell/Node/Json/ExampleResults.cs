@@ -40,10 +40,10 @@ internal static class ExampleResults
     public static StatusJson With(this StatusJson status, Func<ReportJson, ReportJson> change) =>
         status with { Report = change(status.Report!) };
 
-    private static RunStats Stats(WorkflowSpec workflow, int errors)
+    private static AttemptStats Stats(WorkflowSpec workflow, int errors)
     {
         var steps = workflow.Scenario!.Steps;
-        return new RunStats(
+        return new AttemptStats(
             Requests * steps.Count, errors * steps.Count, 0, 0, Latency((Requests - errors) * steps.Count),
             errors == 0 ? [] : [new ErrorCount("status 503", errors * steps.Count)])
         {

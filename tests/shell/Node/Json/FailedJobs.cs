@@ -35,8 +35,8 @@ internal static class FailedJobs
                 [new WorkflowProgress(0, WorkflowPhase.Running, "worker", Stats([sample]))])),
         ]);
 
-    private static RunStats Stats(FailureSample[] samples) =>
-        RunStats.None with { Requests = 30, Errors = 30, Failures = samples };
+    private static AttemptStats Stats(FailureSample[] samples) =>
+        AttemptStats.None with { Requests = 30, Errors = 30, Failures = samples };
 
     private static StatusJson Job(JobState state, params SlotStatus[] slots)
     {

@@ -60,7 +60,7 @@ public sealed class JobJsonTests
 
     [Fact]
     public void Latencies_of_nothing_are_null_and_not_zero() =>
-        Assert.Null(NumbersJson.Of(RunStats.None).P99Ms);
+        Assert.Null(NumbersJson.Of(AttemptStats.None).P99Ms);
 
     [Fact]
     public void Microseconds_show_in_a_latency()

@@ -50,14 +50,14 @@ internal static class JobSamples
             [
                 new SlotStatus(0, "dc-a", SlotPhase.Running, "running", null,
                 [
-                    new WorkflowProgress(0, WorkflowPhase.Retrying, "dc-a/worker-1", RunStats.None)
+                    new WorkflowProgress(0, WorkflowPhase.Retrying, "dc-a/worker-1", AttemptStats.None)
                     {
                         Attempt = 2,
                         RetriesGranted = 1,
                         Reason = "backing off",
                         Wait = new Wait(WaitReason.Backoff, since, until),
                     },
-                    new WorkflowProgress(1, WorkflowPhase.Running, "dc-a/worker-1", RunStats.None)
+                    new WorkflowProgress(1, WorkflowPhase.Running, "dc-a/worker-1", AttemptStats.None)
                     {
                         Attempt = 1,
                         Started = since,
@@ -91,7 +91,7 @@ internal static class JobSamples
             Kill(GuardDimension.Memory, mib, 50 * mib, 48 * mib) with { Enforcer = "proc" });
         var result = new WorkflowResult(
             0, 2, "dc-a/worker-2",
-            new AttemptOutcome(AttemptState.KilledByGuard, last.Message, null, RunStats.None, default)
+            new AttemptOutcome(AttemptState.KilledByGuard, last.Message, null, AttemptStats.None, default)
             {
                 Kill = last,
             })
@@ -99,7 +99,7 @@ internal static class JobSamples
             Earlier =
             [
                 new EarlierAttempt(
-                    1, "dc-a/worker-1", AttemptState.KilledByGuard, first.Message, RunStats.None)
+                    1, "dc-a/worker-1", AttemptState.KilledByGuard, first.Message, AttemptStats.None)
                 {
                     Kill = first,
                 },
@@ -133,12 +133,12 @@ internal static class JobSamples
         ],
         3, WasForced: false);
 
-    public static RunStats Stats(params long[] microseconds) => new(
+    public static AttemptStats Stats(params long[] microseconds) => new(
         microseconds.Length, 0, 0, 0, LatencyHistogram.From(microseconds.Select(us => (us, 1L))), []);
 
     public static WorkflowResult Result(int workflow, AttemptState state, string output) => new(
         workflow, 1, "dc-a/worker-1",
-        new AttemptOutcome(state, "", 0, RunStats.None, Encoding.UTF8.GetBytes(output)));
+        new AttemptOutcome(state, "", 0, AttemptStats.None, Encoding.UTF8.GetBytes(output)));
 
     public static SlotStatus Ended(params WorkflowResult[] results) => new(
         0, "dc-a", SlotPhase.Reported, "", new SlotOutcome(SlotState.Completed, "", results), []);
@@ -157,14 +157,14 @@ internal static class JobSamples
     private static Gen<JobSpec> AnySpec() => Gen.Select(AnyText(), Gen.Int[1, 3], (name, workflows) =>
         Spec([.. Enumerable.Range(0, workflows).Select(i => $"w{i}")]) with { Name = name });
 
-    private static Gen<RunStats> AnyStats() => Gen.Select(
+    private static Gen<AttemptStats> AnyStats() => Gen.Select(
         Gen.Select(Gen.Long[0, HistogramBuckets.LatencyMax / 1000], Gen.Long[1, 1000]).List[0, 5],
         Gen.Long[0, 1000], Gen.Long[0, 10], Gen.Long[0, JobLimits.BytesReceivedMax],
         Gen.Select(AnyText(), Gen.Long[1, 9]).List[0, 3],
         (latencies, errors, dropped, bytes, kinds) =>
         {
             var latency = LatencyHistogram.From(latencies);
-            return new RunStats(
+            return new AttemptStats(
                 latency.Count + errors, errors, dropped, bytes, latency,
                 [.. kinds.Select(k => new ErrorCount(k.Item1, k.Item2))]);
         });

@@ -119,7 +119,7 @@ public sealed class ReportJsonTests
         const string Traffic = "\"connections\":2,\"bytesSent\":3,\"resent\":4";
         var (traffic, none) = (new TrafficStats(9, 2, 3, [], []) { Resent = 4 }, LatencyHistogram.Empty);
         var step = StepJson.Of(new StepStats("login", 9, 0, 0, none, none) { Traffic = traffic });
-        var numbers = NumbersJson.Of(RunStats.None with { Traffic = traffic });
+        var numbers = NumbersJson.Of(AttemptStats.None with { Traffic = traffic });
 
         Assert.EndsWith(
             Traffic + ",\"distribution\":[1]}",

@@ -155,7 +155,7 @@ public sealed class HtmlReportTests : IDisposable
         var timeline = Timeline.Of(1_700_000_000, new TimelineInterval(10, 0, 0, 1000, latency))
             .Merge(Timeline.Of(1_700_000_001, new TimelineInterval(20, 1, 0, 1000, latency)))
             .WithErrorKinds([new TimelineErrors("<b>late</b>", [0, 1])])!;
-        var stats = RunStats.None with
+        var stats = AttemptStats.None with
         {
             Requests = 30,
             Errors = 1,

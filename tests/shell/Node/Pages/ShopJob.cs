@@ -46,7 +46,7 @@ internal static class ShopJob
         return JobSamples.Status(state, revision) with { Spec = spec, Slots = slots, Since = Began };
     }
 
-    private static RunStats Stats(long orders) => RunStats.None with
+    private static AttemptStats Stats(long orders) => AttemptStats.None with
     {
         Requests = 300,
         Errors = 3,

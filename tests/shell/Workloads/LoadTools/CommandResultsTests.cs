@@ -42,7 +42,7 @@ public sealed class CommandResultsTests
     public void A_tool_that_is_not_installed_is_told_with_how_to_install_it()
     {
         var run = ToolRuns.Of(LoadTool.Hey);
-        var order = new CommandOrder([], []) { Results = new ResultsOrder(run, null, 0) };
+        var order = new CommandConfig([], []) { Results = new ResultsConfig(run, null, 0) };
         using var results = CommandResults.Of(order, _ => { });
 
         Assert.Equal(

@@ -88,7 +88,7 @@ public sealed class InstalledK6Tests : IAsyncLifetime
     [Fact]
     public async Task The_result_of_a_job_equals_the_log_of_its_target()
     {
-        using var target = new ScriptedTarget(request => ScriptedAnswer.Status(
+        using var target = new ScriptedTarget(request => ScriptedResponse.Status(
             request.Line.StartsWith("POST /pay/3", StringComparison.Ordinal) ? 503 : 200));
         await File.WriteAllTextAsync(Path.Combine(_directory, "pay.js"), """
             import http from 'k6/http';
@@ -125,7 +125,7 @@ public sealed class InstalledK6Tests : IAsyncLifetime
             target.Requests.Select(request => request.Line).Order(StringComparer.Ordinal));
         Assert.Equal((24, 23, 1), (totals.Requests, totals.Succeeded!.Count, totals.Errors));
         Assert.Equal([new ErrorKindJson("status 503", 1)], totals.ErrorKinds);
-        Assert.Equal(24 * ScriptedAnswer.Ok.Pieces[0].Length, totals.BytesReceived);
+        Assert.Equal(24 * ScriptedResponse.Ok.Pieces[0].Length, totals.BytesReceived);
     }
 
     private async Task<IReadOnlyList<NodeInput.WorkloadExited>> RunAsync(

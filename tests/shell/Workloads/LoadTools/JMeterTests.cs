@@ -73,7 +73,7 @@ public sealed class JMeterTests
         }
     }
 
-    private static RunStats Read(string text, ToolRun? run, string message = "")
+    private static AttemptStats Read(string text, ToolConfig? run, string message = "")
     {
         var (reader, results) = (new JMeterReader(run), new ToolResults());
         foreach (var line in text.Split('\n')) reader.Read(Encoding.UTF8.GetBytes(line), results);

@@ -309,7 +309,7 @@ public sealed class ResultReaderTests
         Assert.True(numbers.TryRead(out _, out var error), error);
     }
 
-    private static RunStats Read(ResultReader reader, string text, int shown = 0)
+    private static AttemptStats Read(ResultReader reader, string text, int shown = 0)
     {
         var results = new ToolResults();
         var others = text.Split('\n').Count(line => !reader.Read(Encoding.UTF8.GetBytes(line), results));

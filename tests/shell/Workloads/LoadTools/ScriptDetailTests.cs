@@ -19,7 +19,7 @@ public sealed class ScriptDetailTests
     // In the lines, ~ stands for the first digits of a time stamp, and the tool starts at ~0000.
     private const long Start = 1_798_505_970_000;
 
-    private static readonly ToolRun K6 = ToolRuns.Of(LoadTool.K6);
+    private static readonly ToolConfig K6 = ToolRuns.Of(LoadTool.K6);
 
     [Theory]
     [InlineData("http://ann:pw@shop:80/v2/items/17?token=a b/c#top", "GET /v2/items/:id")]
@@ -206,10 +206,10 @@ public sealed class ScriptDetailTests
         }
     }
 
-    private static List<(string Name, long Requests, long Errors)> RowsOf(RunStats stats) =>
+    private static List<(string Name, long Requests, long Errors)> RowsOf(AttemptStats stats) =>
         [.. stats.Steps.Select(step => (step.Name, step.Requests, step.Errors))];
 
-    private static RunStats Read(ToolRun run, string rows, string message = "")
+    private static AttemptStats Read(ToolConfig run, string rows, string message = "")
     {
         var clock = new Clock();
         var results = new ToolResults { Details = new ScriptDetails(clock) };

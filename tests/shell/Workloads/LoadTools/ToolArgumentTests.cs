@@ -43,7 +43,7 @@ public sealed class ToolArgumentTests
 
     private static string ArgumentsOf(LoadTool tool, int? vus, int? rate)
     {
-        var run = ToolRun.Of(new WorkflowSpec(
+        var run = ToolConfig.Of(new WorkflowSpec(
             "w", WorkflowKind.Tool, 1, Duration.FromSeconds(20), Duration.FromSeconds(5), vus,
             rate is { } each ? RequestRate.PerSecond(each) : null, [], null, null, null)
         {

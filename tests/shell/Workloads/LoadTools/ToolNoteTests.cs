@@ -14,7 +14,7 @@ public sealed class ToolNoteTests
 {
     private const string Time = "time=\"2026-12-25T21:41:22Z\" ";
 
-    private static readonly ToolRun K6 = ToolRuns.Of(LoadTool.K6);
+    private static readonly ToolConfig K6 = ToolRuns.Of(LoadTool.K6);
 
     [Theory]
     [InlineData(
@@ -125,7 +125,7 @@ public sealed class ToolNoteTests
         Assert.Equal(new UnsentLoad(UserTime: 60_000, AfterEnd: left), Stats(results).Unsent);
     }
 
-    private static ToolResults Read(ToolRun run, string messages, string rows = "")
+    private static ToolResults Read(ToolConfig run, string messages, string rows = "")
     {
         var (results, reader) = (new ToolResults(), ToolAdapter.Of(run.Spec.Tool).NewReader(run));
         foreach (var line in messages.Split('\n')) reader.ReadMessage(Encoding.UTF8.GetBytes(line), results);
@@ -135,5 +135,5 @@ public sealed class ToolNoteTests
         return results;
     }
 
-    private static RunStats Stats(ToolResults results) => results.ToStats(Duration.FromSeconds(1));
+    private static AttemptStats Stats(ToolResults results) => results.ToStats(Duration.FromSeconds(1));
 }

@@ -48,16 +48,16 @@ internal sealed record ToolSituation(string Name, TargetMood Target = TargetMood
         TargetMood.Healthy or TargetMood.Redirecting => false,
     };
 
-    public ScriptedAnswer Answer(ScriptedRequest request)
+    public ScriptedResponse Answer(ScriptedRequest request)
     {
         var answer = Target switch
         {
-            TargetMood.Failing when IsFailed(request) => ScriptedAnswer.Status(500),
+            TargetMood.Failing when IsFailed(request) => ScriptedResponse.Status(500),
             TargetMood.Redirecting when !IsRedirected(request) =>
-                new ScriptedAnswer("HTTP/1.1 302 Found\r\nLocation: /moved\r\nContent-Length: 2\r\n\r\nok"),
-            TargetMood.Closing => ScriptedAnswer.None,
+                new ScriptedResponse("HTTP/1.1 302 Found\r\nLocation: /moved\r\nContent-Length: 2\r\n\r\nok"),
+            TargetMood.Closing => ScriptedResponse.None,
             TargetMood.Healthy or TargetMood.Failing or TargetMood.Silent or TargetMood.Late
-                or TargetMood.Refusing or TargetMood.Redirecting => ScriptedAnswer.Ok,
+                or TargetMood.Refusing or TargetMood.Redirecting => ScriptedResponse.Ok,
         };
         return answer with
         {

@@ -19,7 +19,7 @@ public sealed class JournalCodecTests
     private static readonly FileId File = new(new string('a', 64), 9);
     private static readonly AttemptKey Attempt = new(new SlotKey(new JobId(1, 2), 0, 1), 3, 1);
     private static readonly byte[] Bytes = [1, 2, 3];
-    private static readonly RunStats Stats = RunStats.None with { Dropped = 4 };
+    private static readonly AttemptStats Stats = AttemptStats.None with { Dropped = 4 };
 
     private static readonly TreeReading Tree = new(
         new Instant(1), [new ProcessReading(2, 3, 4, 5, 6, 7, true)],

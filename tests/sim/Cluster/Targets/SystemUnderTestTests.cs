@@ -33,10 +33,10 @@ public sealed class SystemUnderTestTests
     {
         var counts = new SortedDictionary<long, long>();
         for (var before = 0; before < 7000; before += batch)
-            foreach (var (time, count) in AnswerTimes.Of(before, batch))
+            foreach (var (time, count) in ResponseTimes.Of(before, batch))
                 counts[time] = counts.GetValueOrDefault(time) + count;
 
-        Assert.Equal(AnswerTimes.Of(0, 7000), counts.Select(one => (one.Key, one.Value)));
+        Assert.Equal(ResponseTimes.Of(0, 7000), counts.Select(one => (one.Key, one.Value)));
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class SystemUnderTestTests
     private static void Same(Duration expected, Duration found) =>
         Assert.InRange(found.Nanoseconds, expected.Nanoseconds * 0.99, expected.Nanoseconds * 1.01);
 
-    private static (RunStats Stats, TargetCount Count) Load(PlannedTarget target)
+    private static (AttemptStats Stats, TargetCount Count) Load(PlannedTarget target)
     {
         var bench = Bench(target);
         bench.Run(seconds: 5);

@@ -106,10 +106,10 @@ public sealed class TargetLimitTests
         var answers = target.Serve(default, "dc-a", requests, Duration.FromSeconds(10), now);
         var errors = requests - answers.Succeeded.Sum(answer => answer.Count);
         var numbers = new ThresholdNumbers(
-            new RunStats(requests, errors, 0, 0, LatencyHistogram.From(answers.Succeeded), []));
+            new AttemptStats(requests, errors, 0, 0, LatencyHistogram.From(answers.Succeeded), []));
         List<ThresholdVerdict> verdicts = [.. Thresholds.Select(one => ThresholdVerdict.Of(one, numbers))];
         var conclusion =
             verdicts.Exists(one => one.IsCrossed) ? JobConclusion.ThresholdCrossed : JobConclusion.Passed;
-        return new StepResult(conclusion, requests, 0, [.. verdicts.Where(one => one.IsCrossed)]).Verdict;
+        return new TrialResult(conclusion, requests, 0, [.. verdicts.Where(one => one.IsCrossed)]).Verdict;
     }
 }

@@ -85,11 +85,11 @@ public sealed class SloTests
         var job = Assert.Single(gate.Ledger.All);
         var results = job.Slots[0].Outcome!.Workflows;
         Assert.Equal(64, results.Count);
-        var total = RunStats.Sum(results.Select(result => result.Outcome.Stats)).Latency;
+        var total = AttemptStats.Sum(results.Select(result => result.Outcome.Stats)).Latency;
         var exact = results
             .Select(result => world.Processes.Of(
                 new AttemptKey(new SlotKey(job.Id, 0, 1), result.Workflow, 1)))
-            .SelectMany(processes => AnswerTimes.Of(0, Assert.Single(processes).Load.Requests))
+            .SelectMany(processes => ResponseTimes.Of(0, Assert.Single(processes).Load.Requests))
             .OrderBy(pair => pair.Microseconds).ToList();
 
         Assert.Equal(exact.Sum(pair => pair.Count), total.Count);

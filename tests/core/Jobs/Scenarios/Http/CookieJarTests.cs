@@ -80,7 +80,7 @@ public sealed class CookieJarTests
     }
 
     [Fact]
-    public void An_answer_without_TLS_cannot_replace_a_secure_cookie()
+    public void A_response_without_TLS_cannot_replace_a_secure_cookie()
     {
         Take("a=1; Secure", "https://shop.test/");
         Take("a=2", "http://shop.test/");
@@ -134,9 +134,10 @@ public sealed class CookieJarTests
         _jar.BeginStep(Now);
         foreach (var cookie in cookies.Split('|')) Take(cookie);
 
-        var answer = new AnswerView(200, default, default, default) { Cookies = _jar, Site = SiteOf(Login) };
+        var response =
+            new ResponseView(200, default, default, default) { Cookies = _jar, Site = SiteOf(Login) };
 
-        Assert.Equal((value, ofStep), (answer.Cookie("a"), answer.Cookie("a", isOfStep: true)));
+        Assert.Equal((value, ofStep), (response.Cookie("a"), response.Cookie("a", isOfStep: true)));
     }
 
     [Fact]

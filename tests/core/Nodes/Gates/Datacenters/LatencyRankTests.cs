@@ -158,7 +158,7 @@ public sealed partial class LatencyRankTests
         {
             var recent = DigestOf(microseconds[_reported..(_reported + PerRound)]);
             _reported += PerRound;
-            var stats = RunStats.None with
+            var stats = AttemptStats.None with
             {
                 Requests = _reported,
                 Succeeded = LatencyHistogram.From(microseconds[.._reported].Select(us => (us, 1L))),

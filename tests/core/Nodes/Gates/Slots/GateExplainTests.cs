@@ -94,8 +94,8 @@ public sealed class GateExplainTests
             Attempts = 3,
             Earlier =
             [
-                new EarlierAttempt(1, "w", AttemptState.Failed, "exit code 3", RunStats.None),
-                new EarlierAttempt(2, "w", AttemptState.Failed, "exit code 4", RunStats.None),
+                new EarlierAttempt(1, "w", AttemptState.Failed, "exit code 3", AttemptStats.None),
+                new EarlierAttempt(2, "w", AttemptState.Failed, "exit code 4", AttemptStats.None),
             ],
         };
         _bench.Receive(East, new Message.SlotFinished(east, outcome with { Workflows = [result] }));
@@ -208,7 +208,7 @@ public sealed class GateExplainTests
         key, new BootId(1), revision,
         [
             new WorkflowProgress(
-                0, wait is null ? WorkflowPhase.Running : WorkflowPhase.Queued, "w", RunStats.None)
+                0, wait is null ? WorkflowPhase.Running : WorkflowPhase.Queued, "w", AttemptStats.None)
             {
                 Wait = wait,
                 RetriesGranted = causes.Length,

@@ -69,7 +69,7 @@ public sealed class GateSilenceTests
         Assert.Equal((JobState.Cancelled, true), (before.State, before.Totals.IsUnknown));
         Assert.Null(before.Coverage.DoneRequests);
 
-        var stats = RunStats.None with { Requests = 1923 };
+        var stats = AttemptStats.None with { Requests = 1923 };
         var attempt = new AttemptOutcome(AttemptState.Cancelled, "", null, stats, default);
         _bench.Receive(GateBench.East, new Message.SlotFinished(
             key, new SlotOutcome(SlotState.Cancelled, "", [new WorkflowResult(0, 1, "w", attempt)])));
@@ -108,7 +108,7 @@ public sealed class GateSilenceTests
     private SlotKey Run(JobSpec spec)
     {
         var key = _bench.Run(spec);
-        var progress = new WorkflowProgress(0, WorkflowPhase.Running, "w", RunStats.None)
+        var progress = new WorkflowProgress(0, WorkflowPhase.Running, "w", AttemptStats.None)
         {
             Attempt = 1,
             Started = _bench.Wall,

@@ -284,7 +284,7 @@ public sealed class GateSlotTests
             key, outcome with { Workflows = [outcome.Workflows[0] with { Workflow = 1 }] }));
         Assert.Equal(NodeVerdict.Refused, _bench.Verdict);
         _bench.Receive(East, new Message.SlotProgressed(
-            key, new BootId(1), 1, [new WorkflowProgress(1, WorkflowPhase.Running, "w", RunStats.None)]));
+            key, new BootId(1), 1, [new WorkflowProgress(1, WorkflowPhase.Running, "w", AttemptStats.None)]));
         Assert.Equal(NodeVerdict.Refused, _bench.Verdict);
     }
 

@@ -79,7 +79,7 @@ public sealed class GateThresholdTests
         new Message.SlotProgressed(key, new BootId(1), revision,
         [
             new WorkflowProgress(
-                0, WorkflowPhase.Running, "worker", RunStats.None with { Requests = requests })
+                0, WorkflowPhase.Running, "worker", AttemptStats.None with { Requests = requests })
             {
                 Attempt = 1,
             },

@@ -66,8 +66,8 @@ public sealed class GateWaitTests
             Workflows = [spec.Workflows[0], spec.Workflows[0] with { Name = "next" }],
         });
         _bench.Receive(East, new Message.SlotProgressed(key, new BootId(1), ++_reports, [
-            new WorkflowProgress(0, WorkflowPhase.Running, "", RunStats.None),
-            new WorkflowProgress(1, WorkflowPhase.Queued, "", RunStats.None),
+            new WorkflowProgress(0, WorkflowPhase.Running, "", AttemptStats.None),
+            new WorkflowProgress(1, WorkflowPhase.Queued, "", AttemptStats.None),
         ]));
 
         PassHeard(key, Duration.FromMinutes(20));
@@ -128,7 +128,7 @@ public sealed class GateWaitTests
     private void Report(SlotKey key, WorkflowPhase phase) => _bench.Receive(
         East,
         new Message.SlotProgressed(
-            key, new BootId(1), ++_reports, [new WorkflowProgress(0, phase, "", RunStats.None)]));
+            key, new BootId(1), ++_reports, [new WorkflowProgress(0, phase, "", AttemptStats.None)]));
 
     /// <summary>Lets time pass in which the datacenter asks about the slot as it does.</summary>
     private void PassHeard(SlotKey key, Duration time)

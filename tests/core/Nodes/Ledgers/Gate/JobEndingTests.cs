@@ -23,7 +23,7 @@ public sealed class JobEndingTests
 
     private static readonly Gen<int> Count = Gen.OneOf(Gen.Int[0, 1], Gen.Int[0, 50]);
 
-    private static readonly Gen<RunStats> Numbers = Gen.Select(
+    private static readonly Gen<AttemptStats> Numbers = Gen.Select(
         Count, Count, Gen.Int[1, 20_000], Stats);
 
     private readonly JobLedgerBench _bench = new();
@@ -99,10 +99,10 @@ public sealed class JobEndingTests
     private static JobEnding? Listed(JobLedgerBench bench) =>
         Assert.Single(bench.Ledger.Newest([0], 9)).Ending;
 
-    private static RunStats Stats(int good, int bad, int microseconds) =>
+    private static AttemptStats Stats(int good, int bad, int microseconds) =>
         new(good + bad, bad, 0, 0, LatencyHistogram.From([(microseconds, good)]), []);
 
-    private static SlotOutcome Outcome(RunStats stats) => new(
+    private static SlotOutcome Outcome(AttemptStats stats) => new(
         SlotState.Completed, "",
         [new WorkflowResult(0, 1, "w", new AttemptOutcome(AttemptState.Completed, "", 0, stats, default))]);
 

@@ -127,8 +127,8 @@ public sealed class JobLedgerHistoryTests
             },
             iter: 2000);
 
-        // JobLedgerArchiveTests has the entries that remove jobs, JobLedgerOnceTests the one for children,
-        // and LostSlotsTests those that move a part.
+        // JobLedgerArchiveTests has the entries that remove jobs, JobLedgerBeforeAfterTests the one for
+        // children, and LostSlotsTests those that move a part.
         var cases = Content.CasesOf(typeof(JobCommand))
             .Except([typeof(JobCommand.JobsExpired), typeof(JobCommand.JobsArchived)])
             .Except([typeof(JobCommand.SlotSaved), typeof(JobCommand.SlotLost)])

@@ -23,7 +23,7 @@ public sealed class JobRetriesTests
     private readonly JobLedgerBench _bench = new();
 
     private static readonly AttemptOutcome Failed = new(
-        AttemptState.Failed, "exit code 3", 3, RunStats.None with { Requests = 7 }, default);
+        AttemptState.Failed, "exit code 3", 3, AttemptStats.None with { Requests = 7 }, default);
 
     [Fact]
     public void A_retry_counts_once_for_its_workflow_in_whatever_datacenter_it_is()

@@ -70,7 +70,7 @@ public sealed class LostSlotsTests
 
     private static SlotOutcome After(int seconds, AttemptState state = AttemptState.Lost)
     {
-        var stats = RunStats.None with { Requests = seconds * 10, Ran = Duration.FromSeconds(seconds) };
+        var stats = AttemptStats.None with { Requests = seconds * 10, Ran = Duration.FromSeconds(seconds) };
         var outcome = new AttemptOutcome(state, "lost", null, stats, default);
         return new(SlotState.Cancelled, "lost", [new WorkflowResult(0, 1, "worker", outcome)]);
     }

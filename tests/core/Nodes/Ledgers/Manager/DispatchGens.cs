@@ -44,7 +44,7 @@ internal static class DispatchGens
             (1, Gen.Const(AttemptState.Cancelled)), (1, Gen.Const(AttemptState.Lost))),
         Gen.Int[0, 99],
         (state, n) => new AttemptOutcome(
-            state, $"reason {n}", n, RunStats.None with { Requests = n }, new byte[] { (byte)n }));
+            state, $"reason {n}", n, AttemptStats.None with { Requests = n }, new byte[] { (byte)n }));
 
     // One for all jobs, or none.
     private static readonly Gen<IdempotencyKey?> Key =

@@ -364,7 +364,7 @@ public sealed class DispatchLedgerTests
 
     private static AttemptOutcome OutcomeOf(
         AttemptState state = AttemptState.Completed, string reason = "exit code 0") =>
-        new(state, reason, 0, RunStats.None, default);
+        new(state, reason, 0, AttemptStats.None, default);
 
     private DispatchVerdict Apply(DispatchCommand command)
     {

@@ -16,7 +16,7 @@ public sealed class RetryGrantTests
     private static readonly AttemptKey Second = First with { Attempt = 2 };
 
     private static readonly AttemptOutcome Failed =
-        new(AttemptState.Failed, "exit code 3", 3, RunStats.None, default);
+        new(AttemptState.Failed, "exit code 3", 3, AttemptStats.None, default);
 
     private readonly DispatchLedger _ledger = new();
     private long _stamp = 1000;

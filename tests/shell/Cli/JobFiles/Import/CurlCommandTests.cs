@@ -159,7 +159,7 @@ public sealed class CurlCommandTests
     [Fact]
     public async Task The_command_writes_notes_as_comments_and_bodies_as_files()
     {
-        using var replays = new Replays(_ => ScriptedAnswer.Ok);
+        using var replays = new Replays(_ => ScriptedResponse.Ok);
         var (input, output) = (Path.Combine(replays.Folder, "in"), Path.Combine(replays.Folder, "a.yaml"));
         var text = "curl a.test --retry 2 -d $'\\xff'";
         await File.WriteAllTextAsync(input, text, Encoding.Unicode, TestContext.Current.CancellationToken);

@@ -27,8 +27,8 @@ public sealed class CurlJudgeTests : IDisposable
     private readonly Replays _replays = new(request => request.Line.Split(' ', '/', '?') switch
     {
         [_, _, "moved", var status, ..] =>
-            new ScriptedAnswer($"HTTP/1.1 {status} Moved\r\nLocation: /new\r\nContent-Length: 0\r\n\r\n"),
-        _ => ScriptedAnswer.Status(200, ""),
+            new ScriptedResponse($"HTTP/1.1 {status} Moved\r\nLocation: /new\r\nContent-Length: 0\r\n\r\n"),
+        _ => ScriptedResponse.Status(200, ""),
     });
 
     public CurlJudgeTests()

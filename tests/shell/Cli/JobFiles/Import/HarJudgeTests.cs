@@ -77,7 +77,7 @@ public sealed class HarJudgeTests
         Assert.Contains(notes, note => note.Contains("the recording does not have photo.png"));
     }
 
-    private static ScriptedAnswer Answer(ScriptedRequest request)
+    private static ScriptedResponse Answer(ScriptedRequest request)
     {
         var (status, headers, body) = request.Line.Split(' ', '?')[1] switch
         {

@@ -13,7 +13,7 @@ namespace Hyperscale.Det.Tests.Shell.Cli.JobFiles.Import;
 
 /// <summary>Converts a text, runs the job once through the load generator, and says what a target
 /// got.</summary>
-internal sealed partial class Replays(Func<ScriptedRequest, ScriptedAnswer> script) : IDisposable
+internal sealed partial class Replays(Func<ScriptedRequest, ScriptedResponse> script) : IDisposable
 {
     public ScriptedTarget Target { get; } = new(script);
 

@@ -43,15 +43,15 @@ public sealed class ArrivalTests
     [InlineData(false)]
     [InlineData(true)]
     [NeedsNative]
-    public async Task The_wait_for_a_lost_segment_of_an_answer_or_a_handshake_is_latency(bool isTls)
+    public async Task The_wait_for_a_lost_segment_of_a_response_or_a_handshake_is_latency(bool isTls)
     {
         using var certificate = isTls ? TlsTests.NewCertificate() : null;
         using var target = new ScriptedTarget(
-            _ => ScriptedAnswer.Status(200, new string('x', 900)), certificate: certificate);
+            _ => ScriptedResponse.Status(200, new string('x', 900)), certificate: certificate);
         using var relay = new TcpListener(IPAddress.Loopback, 0);
         relay.Start();
         var url = $"{(isTls ? "https" : "http")}://{relay.LocalEndpoint}/";
-        var run = OneRun.OfAsync(
+        var run = OneIteration.OfAsync(
             $$"""{ "http": { "tls": { "unchecked": true } }, "steps": [{ "url": "{{url}}" }] }""");
 
         await RelayAsync(relay, target.Port, TestContext.Current.CancellationToken);

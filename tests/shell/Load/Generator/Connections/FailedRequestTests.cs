@@ -9,10 +9,10 @@ namespace Hyperscale.Det.Tests.Shell.Load.Generator.Connections;
 public sealed class FailedRequestTests
 {
     [Fact]
-    public void A_request_without_an_answer_counts_with_the_time_that_it_waited()
+    public void A_request_without_a_response_counts_with_the_time_that_it_waited()
     {
         var target = new VirtualTarget(
-            _ => ScriptedAnswer.None with { Delay = TimeSpan.FromMilliseconds(60) });
+            _ => ScriptedResponse.None with { Delay = TimeSpan.FromMilliseconds(60) });
 
         var stats = target.Run(Loads.Counted(target.Url, 1, vus: 1));
 
@@ -24,7 +24,7 @@ public sealed class FailedRequestTests
     [Theory]
     [InlineData("1.1")]
     [InlineData("2")]
-    public async Task An_answer_that_breaks_off_counts_with_its_status(string version)
+    public async Task A_response_that_breaks_off_counts_with_its_status(string version)
     {
         using var older = new ScriptedTarget(_ =>
             new("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nok") { ClosesAfter = TimeSpan.Zero });
@@ -32,7 +32,7 @@ public sealed class FailedRequestTests
             stream => ([.. Frames.Head(stream), .. Frames.Data(stream, 2)], true));
         var url = version == "2" ? newer.Start() : older.Url;
 
-        var stats = await OneRun.OfAsync(
+        var stats = await OneIteration.OfAsync(
             $$"""{ "http": { "version": "{{version}}" }, "steps": [{ "url": "{{url}}" }] }""");
 
         Assert.Equal(1, stats.Errors);

@@ -12,7 +12,7 @@ namespace Hyperscale.Det.Tests.Shell.Load.Generator.Connections;
 
 public sealed class ResendTests
 {
-    private static readonly byte[] Ok = Encoding.ASCII.GetBytes(ScriptedAnswer.Ok.Pieces[0]);
+    private static readonly byte[] Ok = Encoding.ASCII.GetBytes(ScriptedResponse.Ok.Pieces[0]);
 
     private int _seen;
 
@@ -36,7 +36,7 @@ public sealed class ResendTests
         using var target = new ScriptedTarget(
             _ => new($"HTTP/1.1 204 No Content\r\nKeep-Alive: timeout={seconds}\r\n\r\n"));
 
-        var stats = await OneRun.OfAsync($$"""
+        var stats = await OneIteration.OfAsync($$"""
             { "steps": [{ "url": "{{target.Url}}", "think": "150ms" }, { "url": "{{target.Url}}" }] }
             """);
 
@@ -121,7 +121,7 @@ public sealed class ResendTests
         Assert.Equal(("", connections), (Loads.Errors(stats), stats.Traffic!.Connections));
     }
 
-    private static Task<RunStats> RunAsync(FrameTarget target, int runs, string fields = "")
+    private static Task<AttemptStats> RunAsync(FrameTarget target, int runs, string fields = "")
     {
         var url = target.Start();
         return Loads.RunAsync(Loads.Counted(url, runs, vus: 1) with

@@ -23,8 +23,8 @@ public sealed class TlsFailureTests
         var end = TestContext.Current.CancellationToken;
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        var order = Loads.Counted($"https://{listener.LocalEndpoint}/", 1, vus: 1);
-        var run = Loads.RunAsync(order, _ => { }, tls: Unchecked(isDirect));
+        var config = Loads.Counted($"https://{listener.LocalEndpoint}/", 1, vus: 1);
+        var run = Loads.RunAsync(config, _ => { }, tls: Unchecked(isDirect));
         using var socket = await listener.AcceptSocketAsync(end);
         await socket.ReceiveAsync(new byte[16 * 1024], end);
         await socket.SendAsync(Convert.FromHexString(hex), end);
@@ -38,19 +38,19 @@ public sealed class TlsFailureTests
     {
         using var certificate = TlsTests.NewCertificate();
         using var target = new ScriptedTarget(
-            request => new ScriptedAnswer(
+            request => new ScriptedResponse(
                 "HTTP/1.1 101 Yes\r\nSec-WebSocket-Accept: "
                 + WebSocketKey.AcceptOf(request.Text.Split("Key: ")[1].Trim())
                 + $"\r\n\r\n\u0081\u007e\u0043\u0000{"welcome".PadLeft(0x4300)}"),
             certificate: certificate);
-        var order = Loads.Counted(target.Url, 1, vus: 1) with
+        var config = Loads.Counted(target.Url, 1, vus: 1) with
         {
             Scenario = $$"""
                 { "steps": [{ "webSocket": { "url": "{{target.Url}}", "await": "welcome" } }] }
                 """,
         };
         var standIn = new StandIn(null, Unchecked(isDirect: false), at => new(at.Host, at.Port));
-        Assert.True(HttpLoad.TryCreate(order, new SystemHost(), out var load, out _, null, standIn));
+        Assert.True(HttpLoad.TryCreate(config, new SystemHost(), out var load, out _, null, standIn));
 
         using (load) await load.RunAsync(TestContext.Current.CancellationToken);
 

@@ -36,7 +36,7 @@ public sealed class UploadTests : IDisposable
     public async Task Files_and_fields_arrive_in_their_order(string way)
     {
         using var certificate = way == "https" ? TlsTests.NewCertificate() : null;
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok, certificate: certificate);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok, certificate: certificate);
         var http = way == "proxy" ? $"\"proxy\": \"{target.Url}\"" : "\"tls\": { \"unchecked\": true }";
 
         var stats = await Loads.RunAsync(Loads.Counted(target.Url, 2, vus: 1) with

@@ -11,7 +11,7 @@ internal static class Cases
 {
     /// <summary>Goes through the steps once for each row, whose values are <c>${c.v0}</c> and so on.
     /// </summary>
-    public static async Task<RunStats> RunAsync(
+    public static async Task<AttemptStats> RunAsync(
         string steps, IEnumerable<IEnumerable<string>> rows, string version = "1.1")
     {
         var files = Directory.CreateTempSubdirectory("cases-").FullName;
@@ -21,7 +21,7 @@ internal static class Cases
             await File.WriteAllLinesAsync(Path.Combine(files, "c.csv"), table
                 .Prepend([.. table[0].Select((_, i) => $"v{i}")])
                 .Select(row => string.Join(',', row.Select(value => $"\"{value}\""))));
-            return await Loads.RunAsync(Loads.Order("http://127.0.0.1/", 25_000, vus: 16) with
+            return await Loads.RunAsync(Loads.Config("http://127.0.0.1/", 25_000, vus: 16) with
             {
                 FilesDirectory = files,
                 Scenario = $$"""
@@ -64,7 +64,7 @@ internal static class Cases
     }
 
     /// <param name="body">Each character is one byte.</param>
-    public static ScriptedAnswer Answer(int status, IEnumerable<string> headers, string body = "") => new(
+    public static ScriptedResponse Respond(int status, IEnumerable<string> headers, string body = "") => new(
         $"HTTP/1.1 {status} X\r\n{string.Concat(headers.Select(header => $"{header}\r\n"))}"
         + $"Content-Length: {body.Length}\r\n\r\n{body}");
 

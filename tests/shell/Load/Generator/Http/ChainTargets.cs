@@ -9,10 +9,10 @@ namespace Hyperscale.Det.Tests.Shell.Load.Generator.Http;
 /// </summary>
 internal sealed partial class ChainTargets : IDisposable
 {
-    private readonly ConcurrentDictionary<string, ScriptedAnswer> _answers = new();
+    private readonly ConcurrentDictionary<string, ScriptedResponse> _responses = new();
     private readonly ConcurrentQueue<(int Case, ScriptedRequest Request)> _log = new();
 
-    public ChainTargets() => (First, Second) = (new(Answer), new(Answer));
+    public ChainTargets() => (First, Second) = (new(Respond), new(Respond));
 
     public ScriptedTarget First { get; }
 
@@ -20,7 +20,7 @@ internal sealed partial class ChainTargets : IDisposable
 
     public static string Key(int number, int hop) => $"k{number}x{hop}";
 
-    public void Set(string key, ScriptedAnswer answer) => _answers[key] = answer;
+    public void Set(string key, ScriptedResponse response) => _responses[key] = response;
 
     /// <summary>The requests of each case since the last call, as one text.</summary>
     public string[] TakeLog(int cases, Func<ScriptedRequest, string> describe)
@@ -39,11 +39,11 @@ internal sealed partial class ChainTargets : IDisposable
     [GeneratedRegex(@"k(\d+)x\d+", RegexOptions.RightToLeft)]
     private static partial Regex LastKey();
 
-    private ScriptedAnswer Answer(ScriptedRequest request)
+    private ScriptedResponse Respond(ScriptedRequest request)
     {
         var key = LastKey().Match(request.Line);
         if (key.Success)
             _log.Enqueue((int.Parse(key.Groups[1].Value, CultureInfo.InvariantCulture), request));
-        return _answers.GetValueOrDefault(key.Value) ?? Cases.Answer(200, ["Content-Type: text/html"]);
+        return _responses.GetValueOrDefault(key.Value) ?? Cases.Respond(200, ["Content-Type: text/html"]);
     }
 }

@@ -49,7 +49,7 @@ public sealed class CharsetJudgeTests
         using var targets = new ChainTargets();
         var pages = Pages().ToList();
         foreach (var (number, (type, body)) in pages.Index())
-            targets.Set(ChainTargets.Key(number, 0), Cases.Answer(200, [$"Content-Type: {type}"], body));
+            targets.Set(ChainTargets.Key(number, 0), Cases.Respond(200, [$"Content-Type: {type}"], body));
         var urls = pages.Select((_, number) => $"{targets.First.Url}/{ChainTargets.Key(number, 0)}").ToList();
         await using var browser = await Browser.StartAsync();
         await browser.Page.GoToAsync(targets.First.Url, timeout: 120_000);

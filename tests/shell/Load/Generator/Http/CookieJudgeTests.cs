@@ -109,7 +109,7 @@ public sealed class CookieJudgeTests : IDisposable
                     path = _rng.Pick(Folders) + ChainTargets.Key(number, hop + 1);
                     _targets.Set(
                         ChainTargets.Key(number, hop++),
-                        Cases.Answer(left == 0 ? 200 : 302, headers.Append($"Location: {path}")));
+                        Cases.Respond(left == 0 ? 200 : 302, headers.Append($"Location: {path}")));
                 }
             }
 

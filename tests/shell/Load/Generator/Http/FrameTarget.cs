@@ -5,12 +5,12 @@ using System.Text;
 namespace Hyperscale.Det.Tests.Shell.Load.Generator.Http;
 
 /// <summary>Speaks just enough HTTP/2 to answer with any bytes, which a real server would not send.</summary>
-/// <param name="answer">The frames for a stream, and whether the connection ends after them.</param>
-internal sealed class FrameTarget(Func<int, (byte[] Frames, bool Closes)> answer) : IDisposable
+/// <param name="response">The frames for a stream, and whether the connection ends after them.</param>
+internal sealed class FrameTarget(Func<int, (byte[] Frames, bool Closes)> response) : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
 
-    /// <summary>A whole answer. Each character of a header is one byte.</summary>
+    /// <summary>A whole response. Each character of a header is one byte.</summary>
     public static byte[] FramesOf(int stream, int status, IEnumerable<string> headers, byte[] body)
     {
         var block = headers.Select(header => header.Split(": ", 2)).Prepend([":status", $"{status}"])
@@ -64,7 +64,7 @@ internal sealed class FrameTarget(Func<int, (byte[] Frames, bool Closes)> answer
             if (head[3] == 4 && head[4] == 0) await stream.WriteAsync(Frame(4, 1, 0, []));
             if (head[3] == 0 && length > 0) await stream.WriteAsync(Frame(8, 0, 0, BigEndian(length)));
             if (head[3] > 1 || (head[4] & 1) == 0) continue;
-            var (frames, closes) = answer((head[6] << 16) + (head[7] << 8) + head[8]);
+            var (frames, closes) = response((head[6] << 16) + (head[7] << 8) + head[8]);
             await stream.WriteAsync(frames);
             if (closes) return;
         }

@@ -11,7 +11,7 @@ public sealed partial class RedirectJudgeTests : IDisposable
 {
     private const int End = 99;
 
-    // KEY stands for the next answer, ONE and TWO for the targets.
+    // KEY stands for the next response, ONE and TWO for the targets.
     private static readonly string[] Locations =
     [
         "/KEY", "KEY", "./KEY", "../KEY", "../../../../KEY", "x/y/KEY", "/a/./b/../KEY", "?KEY", "/a/?q=KEY",
@@ -116,7 +116,7 @@ public sealed partial class RedirectJudgeTests : IDisposable
                     .Replace("TWO", $"127.0.0.1:{_targets.Second.Port}", StringComparison.Ordinal);
                 _targets.Set(
                     ChainTargets.Key(number, hop),
-                    Cases.Answer(status, rng.Chance(1, 40) ? [] : [$"Location: {location}"]));
+                    Cases.Respond(status, rng.Chance(1, 40) ? [] : [$"Location: {location}"]));
             }
 
             _inputs.Add(input);

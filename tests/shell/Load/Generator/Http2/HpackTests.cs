@@ -58,7 +58,7 @@ public sealed class HpackTests
 
     // RFC 7541, C.6.
     [Fact]
-    public void The_answers_of_the_RFC_evict_entries()
+    public void The_responses_of_the_RFC_evict_entries()
     {
         var decoder = new HpackDecoder();
         decoder.Table.Resize(256);

@@ -29,14 +29,14 @@ public sealed class Http2SessionTests
     }
 
     [Fact]
-    public void An_answer_is_read_in_any_pieces_with_padding_continuations_interim_answers_and_trailers()
+    public void A_response_is_read_in_any_pieces_with_padding_continuations_interim_responses_and_trailers()
     {
         var rng = new Rng(9113);
         for (var i = 0; i < 300; i++)
         {
             _session = Agreed();
             var stream = Open();
-            var bytes = RichAnswer(1).AsSpan();
+            var bytes = RichResponse(1).AsSpan();
             for (int length; !bytes.IsEmpty; bytes = bytes[length..])
                 _session.Receive(bytes[..(length = (int)rng.Between(1, Math.Min(30, bytes.Length)))], 1);
 
@@ -61,7 +61,7 @@ public sealed class Http2SessionTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void HTTP_1_1_REQUIRED_asks_for_another_try_only_in_place_of_an_answer(bool isGoAway)
+    public void HTTP_1_1_REQUIRED_asks_for_another_try_only_in_place_of_a_response(bool isGoAway)
     {
         var (begun, unanswered) = (Open(), Open());
         var code = Http2Errors.Http1Required;
@@ -79,7 +79,7 @@ public sealed class Http2SessionTests
         foreach (var id in (int[])[1, 3])
         {
             var reading = Open().Request.Capture!.Stream = new StreamReading(null!);
-            // The answer is no stream of events, so the user wants no more of it.
+            // The response is no stream of events, so the user wants no more of it.
             reading.Expect(new StreamSpec(StreamFormat.Events, null, null, null));
             Receive(Head(id));
         }
@@ -159,7 +159,7 @@ public sealed class Http2SessionTests
     }
 
     [Fact]
-    public void An_answer_of_HTTP_1_is_named()
+    public void A_response_of_HTTP_1_is_named()
     {
         _session = new Http2Session(isTls: false);
         Open();
@@ -241,7 +241,7 @@ public sealed class Http2SessionTests
     }
 
     [Fact]
-    public void An_answer_before_the_end_of_the_body_ends_the_body()
+    public void A_response_before_the_end_of_the_body_ends_the_body()
     {
         Open(body: 100_000);
         while (Sent() != "") Assert.Equal(1, _session.Count);
@@ -268,7 +268,7 @@ public sealed class Http2SessionTests
     }
 
     [Fact]
-    public void Pings_are_answered_unless_the_server_never_reads_the_answers()
+    public void Pings_are_answered_unless_the_server_never_reads_the_responses()
     {
         var ping = Of(FrameType.Ping, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8);
 
@@ -285,7 +285,7 @@ public sealed class Http2SessionTests
         var (rng, answered) = (new Rng(3), 0);
         byte[][] frames =
         [
-            RichAnswer(1), RichAnswer(3), Head(5), Data(5, 9), Data(3, 0, true),
+            RichResponse(1), RichResponse(3), Head(5), Data(5, 9), Data(3, 0, true),
             Numbers(FrameType.Reset, 3, 7),
             Numbers(FrameType.GoAway, 0, 3, 0), Numbers(FrameType.WindowUpdate, 5, 1 << 30),
             Settings(new(1, 0), new(3, 1), new(4, 9)), Numbers(FrameType.Ping, 0, 0, 0),
@@ -321,7 +321,7 @@ public sealed class Http2SessionTests
         return session;
     }
 
-    private static byte[] RichAnswer(int stream)
+    private static byte[] RichResponse(int stream)
     {
         var block = Block(":status: 200|a: b");
         return
@@ -344,7 +344,7 @@ public sealed class Http2SessionTests
         stream.Begin(new OutgoingRequest
         {
             Bytes = Encoding.ASCII.GetBytes(request),
-            Capture = new AnswerCapture { WantsBody = true },
+            Capture = new ResponseCapture { WantsBody = true },
         });
         _session.Open(stream);
         return stream;

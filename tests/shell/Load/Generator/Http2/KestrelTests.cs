@@ -157,7 +157,7 @@ public sealed class KestrelTests : IAsyncDisposable
         await StartAsync(context => context.Response.WriteAsync("ok"), protocols, isTls);
         var (url, allocated) = (_server!.Urls.Single(), new List<long>(100_000));
         var shared = streams > 1 ? $", \"streams\": {streams}" : "";
-        var order = Loads.Counted(url, 400, vus: 1) with
+        var config = Loads.Counted(url, 400, vus: 1) with
         {
             Scenario = $$"""
                 { "http": { "version": "{{version}}"{{shared}} }, "steps": [{ "url": "{{url}}" }] }
@@ -165,7 +165,7 @@ public sealed class KestrelTests : IAsyncDisposable
         };
 
         var stats = await Loads.RunAsync(
-            order, _ => allocated.Add(GC.GetAllocatedBytesForCurrentThread()),
+            config, _ => allocated.Add(GC.GetAllocatedBytesForCurrentThread()),
             tls: new TlsSettings(new TlsSpec(null, null, null, IsUnchecked: true), name => name));
 
         Assert.Equal((400, ""), (stats.Requests, Loads.Errors(stats)));
@@ -179,10 +179,10 @@ public sealed class KestrelTests : IAsyncDisposable
     }
 
     // Each user goes through the steps once.
-    private Task<RunStats> RunAsync(string http, int vus, string fields = "", int steps = 1)
+    private Task<AttemptStats> RunAsync(string http, int vus, string fields = "", int steps = 1)
     {
         var url = _server!.Urls.Single();
-        return Loads.RunAsync(Loads.Order(url, 20_000, vus) with
+        return Loads.RunAsync(Loads.Config(url, 20_000, vus) with
         {
             Iterations = vus,
             Scenario = $$"""
@@ -193,7 +193,7 @@ public sealed class KestrelTests : IAsyncDisposable
     }
 
     private async Task StartAsync(
-        RequestDelegate answer, HttpProtocols protocols = HttpProtocols.Http2, bool isTls = false,
+        RequestDelegate response, HttpProtocols protocols = HttpProtocols.Http2, bool isTls = false,
         int streamsMax = 100, ILogger? log = null)
     {
         var builder = WebApplication.CreateSlimBuilder();
@@ -214,7 +214,7 @@ public sealed class KestrelTests : IAsyncDisposable
         _server.Run(context =>
         {
             _seen.Enqueue((context.Connection.Id, context.Request.Protocol));
-            return answer(context);
+            return response(context);
         });
         await _server.StartAsync();
     }

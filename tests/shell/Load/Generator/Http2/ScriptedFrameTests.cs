@@ -66,10 +66,10 @@ public sealed class ScriptedFrameTests
         Assert.Equal(("", 3, 1), (Loads.Errors(stats), stats.Requests, stats.Traffic!.Connections));
     }
 
-    private static Task<RunStats> RunAsync(FrameTarget target, int users, int runs, string fields = "")
+    private static Task<AttemptStats> RunAsync(FrameTarget target, int users, int runs, string fields = "")
     {
         var url = target.Start();
-        return Loads.RunAsync(Loads.Order(url, 20_000, users) with
+        return Loads.RunAsync(Loads.Config(url, 20_000, users) with
         {
             Iterations = runs,
             Scenario = $$"""

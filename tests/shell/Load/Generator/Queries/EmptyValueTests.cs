@@ -78,7 +78,7 @@ public sealed class EmptyValueTests
     {
         var scenario = OneStep.Scenario(
             "stream: { format: lines, until: { json: $.next, is: null } }, extract: { a: $.next }");
-        var run = new ScenarioRun(new ScenarioProgram(scenario), new AnswerParts(new AnswerQueries()));
+        var run = new Iteration(new ScenarioProgram(scenario), new ResponseParts(new ResponseQueries()));
         Assert.True(run.Begin(default, (_, _) => []) && run.MoveNext());
         string[] lines = ["{}", """{"next":null}""", """{"next":7}"""];
         var body = Encoding.UTF8.GetBytes(string.Join('\n', lines));
@@ -86,8 +86,9 @@ public sealed class EmptyValueTests
 
         Assert.Equal(
             [false, true, false],
-            lines.Select(line => run.IsAwaited(AnswerView.OfEvent("message", Encoding.UTF8.GetBytes(line)))));
-        Assert.Null(run.Take(new AnswerView(200, default, default, default) { Events = events }).Error);
+            lines.Select(
+                line => run.IsAwaited(ResponseView.OfEvent("message", Encoding.UTF8.GetBytes(line)))));
+        Assert.Null(run.Take(new ResponseView(200, default, default, default) { Events = events }).Error);
         Assert.Contains("7", run.Values);
     }
 

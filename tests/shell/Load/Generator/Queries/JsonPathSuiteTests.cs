@@ -40,7 +40,7 @@ public sealed class JsonPathSuiteTests(ITestOutputHelper output)
                 { "name": "a", "workflows": [{ "name": "a", "kind": "http", "duration": "1s", "vus": 1,
                   "steps": [{ "url": "http://a.test/", "extract": { "a": {{extract.ToJsonString()}} } }] }] }
                 """),
-            null, [], [], [], null, new AnswerQueries());
+            null, [], [], [], null, new ResponseQueries());
         if (job is null || one["invalid_selector"] is not null)
             return job is null && one["invalid_selector"] is not null;
         var found = OneStep.Judge(job.Workflows[0].Scenario!, one["document"]!.ToJsonString())[0].Actual;

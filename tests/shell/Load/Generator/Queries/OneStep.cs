@@ -9,7 +9,7 @@ using Hyperscale.Det.Shell.Load.Generator.Queries;
 
 namespace Hyperscale.Det.Tests.Shell.Load.Generator.Queries;
 
-/// <summary>Jobs of one step, whose rules judge an answer without any request.</summary>
+/// <summary>Jobs of one step, whose rules judge a response without any request.</summary>
 internal static class OneStep
 {
     /// <param name="rules">Fields of the step, in YAML.</param>
@@ -22,7 +22,7 @@ internal static class OneStep
               - { name: a, kind: http, duration: 1s, vus: 1, steps: [{ url: "http://a.test/", {{rules}} }] }
             """));
         Assert.Null(job.Fault);
-        return JobSpecReader.Read(job.Json, null, faults, notes ?? [], [], null, new AnswerQueries());
+        return JobSpecReader.Read(job.Json, null, faults, notes ?? [], [], null, new ResponseQueries());
     }
 
     /// <summary>As a worker gets it.</summary>
@@ -37,16 +37,16 @@ internal static class OneStep
     }
 
     public static IReadOnlyList<RuleOutcome> Judge(
-        ScenarioSpec scenario, string body, long number = 0, IAnswerQueries? queries = null,
+        ScenarioSpec scenario, string body, long number = 0, IResponseQueries? queries = null,
         string? type = null)
     {
-        var parts = new AnswerParts(queries ?? new AnswerQueries());
-        var run = new ScenarioRun(new ScenarioProgram(scenario), parts);
-        Assert.True(run.Begin(new RunNumber(0, 0, number), (_, _) => []) && run.MoveNext());
+        var parts = new ResponseParts(queries ?? new ResponseQueries());
+        var run = new Iteration(new ScenarioProgram(scenario), parts);
+        Assert.True(run.Begin(new IterationNumber(0, 0, number), (_, _) => []) && run.MoveNext());
         var headers = Encoding.UTF8.GetBytes(type is null ? "Link: a\nLink: b\n" : $"Content-Type: {type}\n");
-        var answer = new AnswerView(200, headers, Encoding.UTF8.GetBytes(body), default);
-        var verdict = run.Take(answer);
-        var rules = run.Explain(answer, verdict);
+        var response = new ResponseView(200, headers, Encoding.UTF8.GetBytes(body), default);
+        var verdict = run.Take(response);
+        var rules = run.Explain(response, verdict);
         Assert.Equal(verdict.Error is null, rules.All(rule => rule.Holds));
         return rules;
     }

@@ -22,7 +22,7 @@ public sealed class ConditionJudgeTests
         var conditions = Enumerable.Range(0, 64).Select(_ => Any(rng, depth: 3)).ToList();
         var rows = Enumerable.Range(0, 12)
             .Select(id => new Row(id, rng.Between(-3, 12), rng.Between(1, 4), rng.Pick(Words))).ToList();
-        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedResponse.Ok);
 
         var stats = target.RunJob(
             WholeJobs.OncePerRow(conditions.Select((condition, step) =>

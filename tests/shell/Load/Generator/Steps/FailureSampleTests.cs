@@ -10,9 +10,9 @@ public sealed class FailureSampleTests
     public void A_result_keeps_the_first_failures_of_a_fixed_request()
     {
         var target = new VirtualTarget(
-            request => Cases.Answer(400, ["X-Reason: none"], $"quantity {request.Number} is missing"));
+            request => Cases.Respond(400, ["X-Reason: none"], $"quantity {request.Number} is missing"));
 
-        var stats = target.Run(Loads.Order($"{target.Url}/orders", 1000, vus: 1));
+        var stats = target.Run(Loads.Config($"{target.Url}/orders", 1000, vus: 1));
 
         Assert.Equal(
             Enumerable.Range(1, 3).Select(i => $"quantity {i} is missing"),
@@ -27,8 +27,8 @@ public sealed class FailureSampleTests
     public void A_sample_has_what_the_check_wanted_and_no_secret_that_the_target_repeats()
     {
         var target = new VirtualTarget(request => request.Line.Contains("login")
-            ? Cases.Answer(200, ["Set-Cookie: s=SECRET-cookie"], """{ "t": "SECRET-token" }""")
-            : Cases.Answer(200, ["X-State: open"], request.Text));
+            ? Cases.Respond(200, ["Set-Cookie: s=SECRET-cookie"], """{ "t": "SECRET-token" }""")
+            : Cases.Respond(200, ["X-State: open"], request.Text));
 
         var stats = target.RunJob(
             WholeJobs.OncePerRow(
@@ -54,9 +54,9 @@ public sealed class FailureSampleTests
     }
 
     [Fact]
-    public void A_request_without_an_answer_has_a_sample_too()
+    public void A_request_without_a_response_has_a_sample_too()
     {
-        var target = new VirtualTarget(_ => ScriptedAnswer.None);
+        var target = new VirtualTarget(_ => ScriptedResponse.None);
 
         var stats = target.RunJob(
             WholeJobs.OncePerRow([new { url = "${TARGET}/${row.a}" }]), [new { a = 1 }]);
@@ -69,7 +69,7 @@ public sealed class FailureSampleTests
     [Fact]
     public void A_link_whose_host_is_not_valid_is_not_sent_and_has_a_sample()
     {
-        var stats = new VirtualTarget(_ => ScriptedAnswer.Ok).RunJob(
+        var stats = new VirtualTarget(_ => ScriptedResponse.Ok).RunJob(
             WholeJobs.OncePerRow([new { name = "link", url = "${row.a}" }]),
             [new { a = "http://xn--ü.test/" }]);
 
@@ -79,7 +79,7 @@ public sealed class FailureSampleTests
     [Fact]
     public void A_job_can_turn_samples_off()
     {
-        var target = new VirtualTarget(_ => ScriptedAnswer.Status(500));
+        var target = new VirtualTarget(_ => ScriptedResponse.Status(500));
         var http = new { url = "${TARGET}/" };
         var workflows = new[] { new { name = "main", kind = "http", duration = "1s", vus = 1, http } };
 
@@ -93,7 +93,7 @@ public sealed class FailureSampleTests
     [Fact]
     public void A_long_name_of_a_check_makes_a_result_that_nodes_can_read()
     {
-        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedResponse.Ok);
         var name = new string('c', JobLimits.NameLengthMax);
         var check = new Dictionary<string, object> { [name] = new { text = "no" } };
 

@@ -10,7 +10,8 @@ public sealed class FlowTests
     private const string List = "{ url: @/list, extract: { ids: $.ids, word: $.word } }, ";
 
     private readonly VirtualTarget _target = new(request =>
-        ScriptedAnswer.Status(PathOf(request) == "bad" ? 500 : 200, """{"ids":[1,"bad",3],"word":"w"}""") with
+        ScriptedResponse.Status(
+            PathOf(request) == "bad" ? 500 : 200, """{"ids":[1,"bad",3],"word":"w"}""") with
         {
             Delay = TimeSpan.FromMilliseconds(100),
         });

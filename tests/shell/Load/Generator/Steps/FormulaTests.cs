@@ -16,8 +16,8 @@ public sealed class FormulaTests
 
     private readonly VirtualTarget _target = new(request =>
         request.Line.Contains("/echo", StringComparison.Ordinal)
-            ? ScriptedAnswer.Status(500, request.Text)
-            : ScriptedAnswer.Ok);
+            ? ScriptedResponse.Status(500, request.Text)
+            : ScriptedResponse.Ok);
 
     private string Body => _target.Requests[^1].Text.Split("\r\n\r\n")[1];
 
@@ -72,7 +72,7 @@ public sealed class FormulaTests
 
         Gen.Int[0, pieces.Length - 1].Select(index => pieces[index]).Array[1, 7].Sample(
             drawn => Sending(string.Concat(drawn)) is var job && (job.Read([]) is null
-                || job.RunOn(new(_ => ScriptedAnswer.Ok)) is { Requests: 1 } or { Dropped: 1 }),
+                || job.RunOn(new(_ => ScriptedResponse.Ok)) is { Requests: 1 } or { Dropped: 1 }),
             iter: 1000);
     }
 
@@ -92,7 +92,8 @@ public sealed class FormulaTests
     [Fact]
     public void A_value_from_json_keeps_its_type_and_a_missing_part_is_null_in_a_condition()
     {
-        var target = new VirtualTarget(_ => ScriptedAnswer.Status(200, """{"a":"42","n":42,"l":["true"]}"""));
+        var target = new VirtualTarget(
+            _ => ScriptedResponse.Status(200, """{"a":"42","n":42,"l":["true"]}"""));
 
         new YamlJob("""
             { url: @/, extract: { r: $, a: $.a, n: $.n } },

@@ -17,13 +17,13 @@ public sealed class RequestEndsTests
 
     private const string Check = "'check': { 'fine': { 'status': 200 } }";
 
-    private static readonly Dictionary<string, ScriptedAnswer> Answers = new()
+    private static readonly Dictionary<string, ScriptedResponse> Responses = new()
     {
-        ["expected"] = ScriptedAnswer.Ok,
-        ["unexpected"] = ScriptedAnswer.Status(500),
+        ["expected"] = ScriptedResponse.Ok,
+        ["unexpected"] = ScriptedResponse.Status(500),
         ["silent"] = new(""),
         ["stalls"] = new($"{Head}abc"),
-        ["closes"] = ScriptedAnswer.None,
+        ["closes"] = ScriptedResponse.None,
         ["breaks off"] = new($"{Head}abc") { ClosesAfter = TimeSpan.Zero },
         ["no event"] = new(Events),
         ["one event"] = new($"{Events}data: a\n\n"),
@@ -38,7 +38,7 @@ public sealed class RequestEndsTests
     [InlineData("breaks off", "errors 1, latencies 1, checks 0/1, status 200, bytes 3, waiting 1")]
     public void A_request_counts_in_each_metric_however_it_ends(string end, string counted)
     {
-        var target = new VirtualTarget(_ => Answers[end]);
+        var target = new VirtualTarget(_ => Responses[end]);
 
         var stats = Run(Check, target);
 
@@ -53,7 +53,7 @@ public sealed class RequestEndsTests
     public void A_request_without_a_connection_fails_its_checks_and_has_no_latency()
     {
         var target = new VirtualTarget(
-            _ => ScriptedAnswer.Ok,
+            _ => ScriptedResponse.Ok,
             new LoadFault(LoadFaultKind.Refuse, Duration.Zero, Duration.FromSeconds(9)));
 
         var stats = Run(Check, target);
@@ -66,20 +66,20 @@ public sealed class RequestEndsTests
     [InlineData("one event", Phase.BetweenEvents)]
     public void A_stream_that_stalls_counts_its_last_wait(string end, Phase phase)
     {
-        var target = new VirtualTarget(_ => Answers[end]);
+        var target = new VirtualTarget(_ => Responses[end]);
 
         var stats = Run("'stream': true", target);
 
         Assert.Equal((1, 1), (stats.Errors, stats.Traffic!.Of(phase).Count));
     }
 
-    private static string Counted(RunStats stats) =>
+    private static string Counted(AttemptStats stats) =>
         $"errors {stats.Errors}, latencies {stats.Timed}, "
         + $"checks {stats.Checks[0].Passed}/{stats.Checks[0].Passed + stats.Checks[0].Failed}, "
         + $"status {stats.Traffic!.Statuses.SingleOrDefault()?.Status}, bytes {stats.BytesReceived}, "
         + $"waiting {stats.Traffic.Of(Phase.Waiting).Count}";
 
-    private static RunStats Run(string fields, VirtualTarget target) => target.RunJob(
+    private static AttemptStats Run(string fields, VirtualTarget target) => target.RunJob(
         JsonSerializer.Deserialize<JsonElement>($$"""
             { 'name': 'job', 'workflows': [{ 'name': 'main', 'kind': 'http', 'vus': 1, 'iterations': 1,
               'steps': [{ 'url': '${TARGET}/', 'timeout': 1, {{fields}} }] }] }

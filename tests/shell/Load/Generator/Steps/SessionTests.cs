@@ -33,7 +33,7 @@ public sealed class SessionTests
     public void A_listed_status_makes_the_user_log_in_again_without_its_old_cookie()
     {
         var target = new VirtualTarget(
-            request => request.Number == 3 ? ScriptedAnswer.Status(401) : Shop(request));
+            request => request.Number == 3 ? ScriptedResponse.Status(401) : Shop(request));
 
         var stats = Run(
             $"'vus': 1, 'iterations': 3, 'setupAgain': {{ 'status': [401] }}, {LogsIn}", target);
@@ -48,7 +48,7 @@ public sealed class SessionTests
     [InlineData("'rate': 500, 'maxVus': 6", 6)]
     public void A_failing_setup_is_told_and_not_repeated_at_once(string load, int logins)
     {
-        var target = new VirtualTarget(_ => ScriptedAnswer.Status(403));
+        var target = new VirtualTarget(_ => ScriptedResponse.Status(403));
 
         var stats = Run($"{load}, 'duration': '900ms', {LogsIn}", target, rows: 8);
 
@@ -81,7 +81,7 @@ public sealed class SessionTests
         var target = new VirtualTarget(Shop);
 
         var stats = target.Run(
-            Loads.Order(target.Url, milliseconds, vus: 3) with { Iterations = iterations });
+            Loads.Config(target.Url, milliseconds, vus: 3) with { Iterations = iterations });
 
         Assert.Equal(iterations, target.Requests.Count + stats.Notes.Sum(note => note.Count));
         Assert.Equal(target.Requests.Count, stats.Runs);
@@ -107,10 +107,10 @@ public sealed class SessionTests
         Assert.Equal((500, 500 + counts[0].C), (counts[0].A + counts[0].C, counts[0].All));
     }
 
-    private static ScriptedAnswer Shop(ScriptedRequest request) => Part(request, 1) == "login"
-        ? new ScriptedAnswer($"HTTP/1.1 200 OK\r\nSet-Cookie: s={Part(request, 2)}; Path=/\r\n"
+    private static ScriptedResponse Shop(ScriptedRequest request) => Part(request, 1) == "login"
+        ? new ScriptedResponse($"HTTP/1.1 200 OK\r\nSet-Cookie: s={Part(request, 2)}; Path=/\r\n"
             + $"Content-Length: 2\r\n\r\nt{Part(request, 2)}")
-        : ScriptedAnswer.Ok;
+        : ScriptedResponse.Ok;
 
     private static string Part(ScriptedRequest request, int index) =>
         request.Line.Split(' ')[1].Split('/')[index];
@@ -118,7 +118,7 @@ public sealed class SessionTests
     private static List<ScriptedRequest> Sent(VirtualTarget target, string path) =>
         [.. target.Requests.Where(request => Part(request, 1) == path)];
 
-    private static RunStats Run(
+    private static AttemptStats Run(
         string fields, VirtualTarget target, int datacenters = 1, int rows = 1) => target.RunJob(
         JsonSerializer.Deserialize<JsonElement>($$"""
             { 'name': 'job', 'seed': 1, 'datacenters': { 'count': {{datacenters}} },

@@ -30,8 +30,8 @@ public sealed class StreamTests
         string stream, bool serverEnds, string numbers, int connections)
     {
         var target = new VirtualTarget(request => request.Number > 1
-            ? ScriptedAnswer.Ok
-            : new ScriptedAnswer([Head, .. Chunks, serverEnds ? End : ""]));
+            ? ScriptedResponse.Ok
+            : new ScriptedResponse([Head, .. Chunks, serverEnds ? End : ""]));
 
         var stats = Run(target, $$"""
             { "url": "${TARGET}/", "stream": {{stream}},
@@ -49,7 +49,7 @@ public sealed class StreamTests
     [Fact]
     public void The_end_of_its_duration_is_no_timeout_even_without_the_awaited_event()
     {
-        var target = new VirtualTarget(_ => new ScriptedAnswer(Head + string.Concat(Chunks)));
+        var target = new VirtualTarget(_ => new ScriptedResponse(Head + string.Concat(Chunks)));
 
         var stats = Run(
             target, """{ "url": "${TARGET}/", "stream": { "duration": "1s", "until": "never" } }""");
@@ -67,9 +67,9 @@ public sealed class StreamTests
         "the stream is compressed; remove the header Accept-Encoding")]
     [InlineData("HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n", """{ "events": 5 }""", "status 503")]
     [InlineData("", """{ "duration": "50ms" }""", "timeout")]
-    public void A_stream_that_goes_wrong_is_an_error(string answer, string stream, string error)
+    public void A_stream_that_goes_wrong_is_an_error(string response, string stream, string error)
     {
-        var target = new VirtualTarget(_ => new ScriptedAnswer(answer));
+        var target = new VirtualTarget(_ => new ScriptedResponse(response));
 
         var stats = Run(target, $$"""{ "url": "${TARGET}/", "stream": {{stream}} }""");
 
@@ -82,7 +82,7 @@ public sealed class StreamTests
     public void Rules_look_at_each_line_or_at_all_chunks_together(string format, string check)
     {
         var target = new VirtualTarget(
-            _ => new ScriptedAnswer(Head, Chunk("a\nb"), Chunk("\nc"), End));
+            _ => new ScriptedResponse(Head, Chunk("a\nb"), Chunk("\nc"), End));
 
         var stats = Run(target, $$"""
             { "url": "${TARGET}/", "stream": { "format": "{{format}}" }, "check": { "a": {{check}} } }
@@ -94,7 +94,7 @@ public sealed class StreamTests
     [Fact]
     public void An_error_page_in_place_of_a_stream_has_no_events()
     {
-        var target = new VirtualTarget(_ => ScriptedAnswer.Status(500, "done"));
+        var target = new VirtualTarget(_ => ScriptedResponse.Status(500, "done"));
 
         var stats = Run(
             target, """{ "url": "${TARGET}/", "stream": true, "check": { "a": { "event": "done" } } }""");
@@ -112,11 +112,11 @@ public sealed class StreamTests
 
     private static string Chunk(string text) => $"{text.Length:x}\r\n{text}\r\n";
 
-    private static (long First, long Between) EventTimes(RunStats stats) => (
+    private static (long First, long Between) EventTimes(AttemptStats stats) => (
         stats.Steps[0].Traffic!.Of(Phase.FirstEvent).Count,
         stats.Steps[0].Traffic!.Of(Phase.BetweenEvents).Count);
 
-    private static RunStats Run(VirtualTarget target, string steps) => target.RunJob(
+    private static AttemptStats Run(VirtualTarget target, string steps) => target.RunJob(
         JsonNode.Parse($$"""
             { "name": "a", "workflows": [
               { "name": "a", "kind": "http", "iterations": 1, "vus": 1, "steps": [{{steps}}] }] }

@@ -21,8 +21,8 @@ public sealed class UnsentLoadTests
     {
         var target = new VirtualTarget(request =>
             Path(request) is ["login", var id] && id[0] - '0' < refused
-                ? ScriptedAnswer.Status(401)
-                : ScriptedAnswer.Ok);
+                ? ScriptedResponse.Status(401)
+                : ScriptedResponse.Ok);
 
         var unsent = Run($"'vus': 4, 'duration': 2, {LogsIn}", target, rows: 4).Unsent!;
 
@@ -33,7 +33,7 @@ public sealed class UnsentLoadTests
     public void Users_whose_setup_outlasts_the_load_spend_all_their_time_in_it()
     {
         var target =
-            new VirtualTarget(_ => ScriptedAnswer.Ok with { Delay = TimeSpan.FromSeconds(1) });
+            new VirtualTarget(_ => ScriptedResponse.Ok with { Delay = TimeSpan.FromSeconds(1) });
 
         var unsent = Run($"'vus': 2, 'duration': 1, {LogsIn}", target, rows: 2).Unsent!;
 
@@ -47,7 +47,7 @@ public sealed class UnsentLoadTests
     public void Users_that_pause_ask_the_server_how_long_it_keeps_their_connection(
         string steps, bool asks)
     {
-        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedResponse.Ok);
 
         Run($"'vus': 1, 'iterations': 1, {steps}", target, rows: 1);
 
@@ -57,7 +57,7 @@ public sealed class UnsentLoadTests
     [Fact]
     public void Users_without_rows_are_missing_until_the_planned_end()
     {
-        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedResponse.Ok);
 
         var unsent = Run($"'vus': 2, 'duration': '1h', {UsesRows}", target, rows: 5).Unsent!;
 
@@ -71,7 +71,7 @@ public sealed class UnsentLoadTests
     [InlineData("'rate': 100, 'duration': 20", 1995)]
     public void Runs_without_rows_are_left(string load, int left)
     {
-        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedResponse.Ok);
 
         var stats = Run($"{load}, {UsesRows}", target, rows: 5);
 
@@ -81,7 +81,7 @@ public sealed class UnsentLoadTests
     [Fact]
     public void With_a_rate_all_accounts_take_turns_and_none_is_missed()
     {
-        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedResponse.Ok);
 
         var stats = Run($"'rate': 50, 'iterations': 100, {LogsIn}", target, rows: 10);
 
@@ -94,7 +94,7 @@ public sealed class UnsentLoadTests
     [Fact]
     public void A_later_first_run_goes_on_with_the_next_rows()
     {
-        var target = new VirtualTarget(_ => ScriptedAnswer.Ok);
+        var target = new VirtualTarget(_ => ScriptedResponse.Ok);
 
         Run($"'vus': 1, 'iterations': 2, 'firstRun': 3, {UsesRows}", target, rows: 9);
 
@@ -103,7 +103,7 @@ public sealed class UnsentLoadTests
 
     private static string[] Path(ScriptedRequest request) => request.Line.Split(' ')[1].Split('/')[1..];
 
-    private static RunStats Run(string fields, VirtualTarget target, int rows) =>
+    private static AttemptStats Run(string fields, VirtualTarget target, int rows) =>
         target.RunJob(
             JsonSerializer.Deserialize<JsonElement>($$"""
                 { 'name': 'job', 'data': { 'row': { 'file': 'rows.jsonl', 'pick': 'unique' } },

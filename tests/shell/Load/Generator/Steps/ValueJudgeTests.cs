@@ -67,7 +67,7 @@ public sealed class ValueJudgeTests
         var rng = new Rng(1);
         var values = Enumerable.Range(0, 60)
             .Select(_ => $"x{string.Concat(Enumerable.Range(0, 4).Select(_ => rng.Pick(Pieces)))}").ToList();
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
 
         await WholeJobs.RunAsync(
             WholeJobs.OncePerRow(Places.Select(place => place.Step)), target.Url,
@@ -99,7 +99,7 @@ public sealed class ValueJudgeTests
     public async Task A_text_without_a_type_is_sent_as_what_it_is(
         string body, object? v, string? type, string sent)
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
 
         await WholeJobs.RunAsync(WholeJobs.OncePerRow([Untyped(body)]), target.Url, [new { v }]);
 
@@ -110,7 +110,7 @@ public sealed class ValueJudgeTests
     [Fact]
     public async Task A_constant_that_needs_quotes_does_not_hide_that_a_text_is_json()
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
         object[] steps = [Untyped("""{"a": ${v}}""")];
         var workflows = new[] { new { name = "main", kind = "http", vus = 1, iterations = 1, steps } };
 
@@ -145,7 +145,7 @@ public sealed class ValueJudgeTests
     [InlineData("multipart/related; boundary=other")]
     public async Task The_type_of_a_multipart_form_names_the_boundary_of_its_parts(string type)
     {
-        using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+        using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
         var headers = new JsonObject { ["Content-Type"] = type };
         var multipart = new[] { new { name = "v", text = Value } };
         var step = new { url = "${TARGET}/", headers, multipart };
@@ -164,7 +164,7 @@ public sealed class ValueJudgeTests
         var uuids = new List<string>();
         for (var i = 0; i < 12; i++)
         {
-            using var target = new ScriptedTarget(_ => ScriptedAnswer.Ok);
+            using var target = new ScriptedTarget(_ => ScriptedResponse.Ok);
             var rows = (int)rng.Between(20, 60);
 
             var stats = await WholeJobs.RunAsync(

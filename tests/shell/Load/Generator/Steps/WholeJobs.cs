@@ -17,15 +17,16 @@ internal static class WholeJobs
 
     /// <param name="job">Becomes the job file.</param>
     /// <param name="rows">Become the file <c>rows.jsonl</c>.</param>
-    public static async Task<RunStats> RunAsync(object job, string target, IEnumerable<object>? rows = null)
+    public static async Task<AttemptStats> RunAsync(
+        object job, string target, IEnumerable<object>? rows = null)
     {
         var files = Directory.CreateTempSubdirectory("job-").FullName;
         try
         {
             await File.WriteAllTextAsync(Path.Combine(files, RowsFile), TextOf(rows));
-            return RunStats.Sum(await Task.WhenAll(
+            return AttemptStats.Sum(await Task.WhenAll(
                 OrdersOf(job, target)
-                    .Select(order => Loads.RunAsync(order with { FilesDirectory = files }))));
+                    .Select(config => Loads.RunAsync(config with { FilesDirectory = files }))));
         }
         finally
         {
@@ -34,9 +35,10 @@ internal static class WholeJobs
     }
 
     /// <summary>The same in virtual time.</summary>
-    public static RunStats RunJob(this VirtualTarget target, object job, IEnumerable<object>? rows = null) =>
+    public static AttemptStats RunJob(
+        this VirtualTarget target, object job, IEnumerable<object>? rows = null) =>
         target.With(RowsFile, TextOf(rows)).Run(
-            OrdersOf(job, target.Url).Select((order, i) => order with { Salt = SaltOf(order, i) }));
+            OrdersOf(job, target.Url).Select((config, i) => config with { Salt = SaltOf(config, i) }));
 
     /// <summary>A job whose one user goes through the steps once for each row, which is <c>${row}</c>.
     /// </summary>
@@ -48,12 +50,12 @@ internal static class WholeJobs
     };
 
     // Without a seed, each run would draw other values.
-    private static ulong SaltOf(HttpOrder order, int index) => order.Salt == 0 ? 0 : (ulong)index + 1;
+    private static ulong SaltOf(HttpLoadConfig config, int index) => config.Salt == 0 ? 0 : (ulong)index + 1;
 
     private static string TextOf(IEnumerable<object>? rows) =>
         string.Join('\n', (rows ?? []).Select(row => JsonSerializer.Serialize(row)));
 
-    private static IEnumerable<HttpOrder> OrdersOf(object job, string target)
+    private static IEnumerable<HttpLoadConfig> OrdersOf(object job, string target)
     {
         var faults = new List<JobFault>();
         var spec = JobSpecReader.Read(JsonSerializer.SerializeToUtf8Bytes(job), target, faults);
@@ -61,6 +63,6 @@ internal static class WholeJobs
         return
             from datacenter in Enumerable.Range(0, spec.Datacenters.Count)
             from index in Enumerable.Range(0, spec.Workflows.Count)
-            select WorkloadOrders.HttpOrderOf(SharedValues.WorkflowOf(spec, index), index, datacenter);
+            select WorkloadConfigs.HttpConfigOf(SharedValues.WorkflowOf(spec, index), index, datacenter);
     }
 }

@@ -27,7 +27,7 @@ internal sealed record YamlJob(string Steps, string Job = "", string Load = "vus
     }
 
     public JobSpec? Read(List<JobFault> faults, List<JobNote>? notes = null) =>
-        JobSpecReader.Read(Json, null, faults, notes ?? [], [], null, new AnswerQueries());
+        JobSpecReader.Read(Json, null, faults, notes ?? [], [], null, new ResponseQueries());
 
     /// <summary>The message of its only fault.</summary>
     public string Fault()
@@ -37,5 +37,5 @@ internal sealed record YamlJob(string Steps, string Job = "", string Load = "vus
         return Assert.Single(faults).Message;
     }
 
-    public RunStats RunOn(VirtualTarget target) => target.RunJob(JsonNode.Parse(Json.Span)!);
+    public AttemptStats RunOn(VirtualTarget target) => target.RunJob(JsonNode.Parse(Json.Span)!);
 }

@@ -1,0 +1,347 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Hyperscale.Det.Kernel;
+
+namespace Hyperscale.Det.Jobs.Scenarios.Iterations;
+
+/// <summary>One user's way through the steps: which comes next, and the values on the way.</summary>
+/// <remarks>Each iteration begins as a new visitor, but with the values of the user's setup. It ends after
+/// its last step, or when a step fails.</remarks>
+public sealed class Iteration
+{
+    private const string Computable = "a value that can be computed";
+
+    // By status, which has three digits. So a target that fails costs no memory either.
+    private static readonly ImmutableArray<string> StatusErrors =
+        [.. Enumerable.Range(0, 1000).Select(status => $"status {Text(status)}")];
+
+    private readonly ScenarioProgram _program;
+    private readonly ResponseParts _parts;
+    private readonly Func<IIterationMeter>? _meter;
+    private readonly IterationValues _known;
+    private readonly StepCursor _cursor;
+    private readonly string[] _values;
+    private Rng? _rng;
+    private IterationNumber _number;
+    private ulong _setups;
+
+    // Whether a step follows; null unless the cursor has looked for it already.
+    private bool? _hasNext;
+    private string[]? _judged;
+
+    // Why the step that the cursor has found cannot be sent.
+    private string? _nextFault;
+
+    /// <param name="meter">Gives the one that counts just now.</param>
+    public Iteration(ScenarioProgram program, ResponseParts parts, Func<IIterationMeter>? meter = null)
+    {
+        (_program, _parts, _meter, _known) = (program, parts, meter, new IterationValues(program));
+        (_cursor, _values) = (new StepCursor(program, _known, meter), _known.Texts);
+    }
+
+    /// <summary>Why the current step cannot be sent; null if it can.</summary>
+    public string? Fault { get; private set; }
+
+    /// <summary>By number; valid until the next iteration.</summary>
+    public IReadOnlyList<string> Values => _values;
+
+    /// <summary>As the current step left them. The search for the next one may have changed them.</summary>
+    internal IReadOnlyList<string> Judged => _judged ?? _values;
+
+    /// <summary>For variables with a time. Set it before an iteration begins, if the program needs
+    /// it.</summary>
+    public WallTime Now { get; set; }
+
+    /// <summary>Null unless the iteration is traced. A setup never is.</summary>
+    public IterationTrace? Trace { get; private set; }
+
+    public ProgramStep Current => _program.Steps[Index];
+
+    /// <summary>The number of the current step, or of the last one after the end.</summary>
+    public int Index { get; private set; }
+
+    /// <summary>The think times of the steps that a failure has kept the user from; null unless the iteration
+    /// has failed.</summary>
+    public Duration? MissedThinking { get; private set; }
+
+    /// <summary>Whether the iteration has failed before its last step, or before the last repeat of
+    /// it.</summary>
+    public bool HasMissedSteps { get; private set; }
+
+    /// <summary>Whether a response with a status of 200 to 299 can fail the current step.</summary>
+    public bool HasRules => Current.HasRules || _program.LooksAhead;
+
+    /// <summary>Whether the steps are those of the user's setup.</summary>
+    public bool IsInSetup { get; private set; }
+
+    /// <summary>Whether no step follows the current one, not even one that may be skipped.</summary>
+    public bool IsAtEnd => !_hasNext ?? _cursor.IsAtEnd;
+
+    /// <summary>Begins an iteration. Rows of data files are drawn by <paramref name="rows"/>: table and
+    /// iteration to the row's columns in the order of <see cref="ProgramTable.Columns"/>.</summary>
+    /// <returns>False if a file has no row left for it: then there is no iteration.</returns>
+    public bool Begin(IterationNumber number, Func<int, IterationNumber, IReadOnlyList<string>?> rows) =>
+        Enter(number, rows, isSetup: false);
+
+    /// <summary>Begins the user's setup, which forgets all that was extracted. Its variables and rows follow
+    /// from the number of the user, so they are the same each time.</summary>
+    /// <returns>False if a file has no row for the user.</returns>
+    public bool BeginSetup(
+        IterationNumber ofSetup, Func<int, IterationNumber, IReadOnlyList<string>?> rows) =>
+        Enter(ofSetup, rows, isSetup: true);
+
+    /// <summary>Goes to the next step that is to be sent; false at the end of the iteration.</summary>
+    public bool MoveNext()
+    {
+        if (!Advance() && _cursor.Fault is null) return false;
+        (Index, _judged, Fault) = (_cursor.Index, null, _cursor.Fault ?? _nextFault);
+        _known.ComputeEach(Current.Judging.AtOnce);
+        if (Fault is null) NoteEmptyValues();
+        return true;
+    }
+
+    /// <summary>Computes what follows from the body of the current request; returns why it cannot.</summary>
+    public string? TakeBody(byte[] body)
+    {
+        _known.ComputeEach(Current.Judging.FromBody, body);
+        return _known.Compute(Current.Sent.FromBody, body);
+    }
+
+    /// <summary>Ends the iteration from outside; true if it had a further step to send.</summary>
+    public bool Cut()
+    {
+        // Without the response, an until could hold by mistake.
+        var hadStep = (_hasNext is null && _cursor.IsPolling) || Advance();
+        _cursor.Stop();
+        return hadStep;
+    }
+
+    private bool Enter(
+        IterationNumber number, Func<int, IterationNumber, IReadOnlyList<string>?> rows, bool isSetup)
+    {
+        (_number, _rng, _hasNext) = (number, null, null);
+        if (isSetup) _cursor.Begin(0, _program.SetupCount);
+        else _cursor.Begin(_program.SetupCount, _program.Steps.Length);
+        (IsInSetup, MissedThinking, HasMissedSteps) = (isSetup, null, false);
+        Trace = isSetup ? null : IterationTrace.Of(_program, number.OfAll, Now);
+        Forget();
+        if (_program.User is { } user) _values[user] = Text(number.User + 1);
+        if (_program.Run is { } run) _values[run] = Text(number.OfUser + 1);
+        if (isSetup) _setups++;
+        var ofUser = isSetup ? Rng.Stream(_program.Seed, "setup", n: (ulong)number.OfAll) : null;
+        // Shared headers need values in the setup too, and those last for the setup only.
+        var drawsAll = isSetup && _program.Scenario.SharedHeaders.Count > 0;
+        // A time is that of the iteration, also if the setup names it.
+        foreach (var (slot, variable, lane, isPerUser) in _program.Drawn)
+            if (isPerUser == isSetup || drawsAll || variable.Source is VariableSource.Time)
+                _values[slot] = Draw(variable, lane, isPerUser ? ofUser : null);
+        for (var i = 0; i < _cursor.Chosen.Length; i++) _cursor.Chosen[i] = Choose(_program.Choices[i]);
+        for (var i = 0; i < _program.Tables.Length; i++)
+        {
+            var table = _program.Tables[i];
+            if (table.IsPerUser == isSetup)
+            {
+                if (rows(i, number) is not { } row) return false;
+                Put(table, row);
+            }
+            else if (drawsAll)
+            {
+                // Only the iterations use these rows up, so a setup always has one.
+                var own = table.Data.Pick == RowPick.Random ? Random.Below(long.MaxValue) : number.OfAll;
+                if ((rows(i, number with { OfAll = own }) ?? rows(i, default)) is { } row) Put(table, row);
+            }
+        }
+
+        return true;
+    }
+
+    private void Put(ProgramTable table, IReadOnlyList<string> row)
+    {
+        for (var c = 0; c < table.Columns.Length; c++) _values[table.Columns[c].Slot] = row[c];
+    }
+
+    private void Forget()
+    {
+        if (_program.SetupCount > 0 && !IsInSetup)
+        {
+            foreach (var slot in _program.OfRun) _known.Put(slot, "");
+            return;
+        }
+
+        // What was computed from a secret is still masked if a later run gets it back.
+        for (var slot = 0; slot < _values.Length; slot++)
+            if (_program.At(slot).Formula is null) _known.Put(slot, "");
+    }
+
+    private int Choose(IReadOnlyList<int> weights)
+    {
+        var (left, list) = (Random.Below(weights.Sum()), 0);
+        while (left >= weights[list]) left -= weights[list++];
+        return list;
+    }
+
+    private bool Advance()
+    {
+        (var hasNext, _hasNext) = (_hasNext, null);
+        if (hasNext is { } known) return known;
+        if (!_cursor.Advance()) return false;
+        _nextFault = _known.Compute(_program.Steps[_cursor.Index].Sent.AtOnce);
+        return true;
+    }
+
+    private void NoteEmptyValues()
+    {
+        // A preview extracts nothing.
+        var isNoted = _program.Scenario.StandInValue is not null;
+        foreach (var (slot, _, missing) in Current.Needs)
+        {
+            if (_known.ExtractedAt[slot] > 0) continue;
+            _meter?.Invoke().Tell(missing);
+            isNoted = true;
+        }
+
+        foreach (var slot in Current.Segments)
+            if (!isNoted && _values[slot] == "")
+                _meter?.Invoke().Tell($"step '{Current.Step.Name}' had an empty value in its URL's path");
+    }
+
+    // What a response makes impossible is an error of its request, so that thresholds see it.
+    private string? LookAhead()
+    {
+        _judged = [.. _values];
+        _hasNext = Advance();
+        var next = _program.Steps[_cursor.Index];
+        if (_hasNext == false || _nextFault is null || !next.ComputesFromResponses) return _cursor.Fault;
+        _cursor.TakeBack();
+        return $"cannot send '{next.Step.Name}': {_nextFault}";
+    }
+
+    /// <summary>Whether the current step waits for this message or event.</summary>
+    public bool IsAwaited(in ResponseView message)
+    {
+        _parts.Forget();
+        return Current.Awaited?.Holds(message, _parts, _values) == true;
+    }
+
+    /// <summary>Judges the response to the current step, and takes values out of it.</summary>
+    /// <param name="isSound">False if the step fails whatever its rules say.</param>
+    public StepVerdict Take(in ResponseView response, bool isSound = true)
+    {
+        _parts.Forget();
+        var step = Current;
+        var (failed, error) = (0UL, (string?)null);
+        for (var i = 0; i < step.Checks.Length; i++)
+        {
+            var check = step.Checks[i];
+            var fault = _known.FaultIn(check.Computed);
+            if (fault is null && check.Holds(response, _parts, _values)) continue;
+            failed |= 1UL << i;
+            if (!check.IsSoft) error ??= $"check failed: {check.Name}{Because(fault)}";
+            else _meter?.Invoke().Tell(
+                $"soft check '{check.Name}' of step '{step.Step.Name}' failed{Because(fault)}");
+        }
+
+        error = ErrorOf(response.Status) ?? error;
+        foreach (var extract in step.Extracts)
+        {
+            // A step that fails may have made something, and a later step needs its id to clean up.
+            if (error is not null && !(_program.CleansUp && _program.OfRun.Contains(extract.Slot))) continue;
+            var fault = _known.FaultIn(extract.Computed);
+            if (fault is null
+                && extract.Find(response, _parts, _values, extract.IsRandom ? Random : null) is { } value)
+                _known.Put(extract.Slot, value, isExtracted: true);
+            else error ??= $"nothing found for {extract.Extract.Variable}{Because(fault)}";
+        }
+
+        if (error is null && isSound && _program.LooksAhead) error = LookAhead();
+        if (error is not null || !isSound) Fail();
+        return new StepVerdict(error, failed);
+    }
+
+    /// <summary>The error of a response to the current step with this status; null if it is expected.
+    /// </summary>
+    public string? ErrorOf(int status)
+    {
+        var expected = Current.Step.Request.Expect;
+        if (expected.Count > 0) return expected.Contains(status) ? null : StatusErrors[status];
+        if (status is >= 200 and < 400) return null;
+        foreach (var check in Current.Checks)
+            if (check.Wants(status)) return null;
+        return StatusErrors[status];
+    }
+
+    /// <summary>What each rule of the current step made of the response that it has just taken.</summary>
+    public IReadOnlyList<RuleOutcome> Explain(in ResponseView response, StepVerdict verdict)
+    {
+        var (step, rules) = (Current, new List<RuleOutcome>());
+        if (ErrorOf(response.Status) is not null)
+            rules.Add(RuleOutcome.OfWrongStatus(step.Step.Request.Expect, response.Status));
+        for (var i = 0; i < step.Checks.Length; i++)
+        {
+            var (check, holds) = (step.Checks[i], (verdict.FailedChecks & (1UL << i)) == 0);
+            var (expected, actual) = holds ? ("", "")
+                : _known.FaultIn(check.Computed) is { } fault ? (Computable, fault)
+                : check.Explain(response, _parts, Judged);
+            rules.Add(new RuleOutcome($"check {check.Name}", holds, expected, actual)
+            {
+                Source = (step.Step.Checks[i].Test as ResponseTest.Value)?.Source,
+            });
+        }
+
+        foreach (var extract in step.Extracts)
+            if (verdict.Error is null || rules.TrueForAll(rule => rule.Holds))
+                rules.Add(_known.FaultIn(extract.Computed) is { } fault
+                    ? new RuleOutcome($"extract {extract.Extract.Variable}", Holds: false, Computable, fault)
+                    : extract.Explain(response, _parts, Judged));
+        return rules;
+    }
+
+    /// <summary>The current step has failed: only steps that clean up are left.</summary>
+    public void Fail()
+    {
+        (var missed, _hasNext) = (_cursor.Fail(), null);
+        if (MissedThinking is null) (MissedThinking, HasMissedSteps) = missed;
+    }
+
+    /// <summary>How long the user thinks after the current step.</summary>
+    public Duration Think()
+    {
+        if (Current.Step.Think is not { } think) return Duration.Zero;
+        return think.From == think.To ? think.From : Random.Between(think.From, think.To);
+    }
+
+    private static string Because(string? fault) => fault is null ? "" : $": {fault}";
+
+    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
+
+    // A user that repeats its setup keeps its values, but chooses and thinks anew.
+    private Rng Random => _rng ??= IsInSetup
+        ? Rng.Stream(Rng.Draw(_program.Seed, "user", n: (ulong)_number.User), "setup", n: _setups)
+        : Rng.Stream(_program.Seed, "scenario", n: (ulong)_number.OfAll);
+
+    /// <param name="ofUser">Null for a value of this iteration or setup only.</param>
+    private string Draw(VariableSpec variable, ValueLane? lane, Rng? ofUser) => variable.Source switch
+    {
+        { Fixed: { } value } => value,
+        VariableSource.Secret or VariableSource.Given => "",
+        VariableSource.Time time => time.At(Now),
+        VariableSource.Random(var from, var to) => Text((ofUser ?? Random).Between(from, to)),
+        VariableSource.OneOf(var values) => (ofUser ?? Random).Pick(values),
+        VariableSource.Counter(var first) => Text(first + (lane?.NumberOf(_number.OfAll) ?? _number.OfAll)),
+        _ => new Uuid((ofUser ?? Random).Next(), (ofUser ?? Random).Next()).ToString(),
+    };
+}
+
+/// <summary>Which iteration it is. No two iterations of a job have the same
+/// <paramref name="OfAll"/>.</summary>
+/// <param name="User">The number of its user, unique in the job, from 0.</param>
+/// <param name="OfUser">The number among the iterations of its user, from 0.</param>
+public readonly record struct IterationNumber(long User, long OfUser, long OfAll)
+{
+    /// <summary>For the setup before an iteration of a user.</summary>
+    public static IterationNumber OfSetup(long user, long ofUser) => new(user, ofUser, user);
+}
+
+/// <param name="Error">Null if the step succeeded.</param>
+/// <param name="FailedChecks">One bit for each check, the first one lowest.</param>
+public readonly record struct StepVerdict(string? Error, ulong FailedChecks);

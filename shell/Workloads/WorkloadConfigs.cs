@@ -1,0 +1,142 @@
+using System.Collections;
+using System.Globalization;
+using System.Security.Cryptography;
+using Hyperscale.Det.Jobs;
+using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Shell.Load.WorkloadPipe;
+using Hyperscale.Det.Shell.Workloads.LoadTools;
+
+namespace Hyperscale.Det.Shell.Workloads;
+
+/// <summary>What a workload's process is started with.</summary>
+internal static class WorkloadConfigs
+{
+    // The runtime's settings for our processes. None of the user's reach them, as load would be measured with
+    // another collector, compiler or thread pool on each machine. A command of the user's gets the user's.
+    private static readonly string[] RuntimeSettings =
+    [
+        "DOTNET_gcServer=0", "DOTNET_gcConcurrent=0", "DOTNET_TieredPGO=0", "DOTNET_EnableDiagnostics=0",
+        // A portable socket only notes the time, which needs no second thread.
+        "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS=1",
+    ];
+
+    private static readonly string[] RuntimePrefixes = ["DOTNET_", "COMPlus_", "CORECLR_"];
+
+    // Without these, some machines find no runtime, and Wine cannot run it.
+    private static readonly string[] RuntimePlaces =
+        ["DOTNET_ROOT", "DOTNET_ROLL_FORWARD", "DOTNET_EnableWriteXorExecute"];
+
+    private static readonly string[] KeptNames = ["PATH", "HOME", "LANG", "TZ"];
+
+    private static readonly string[] UserNames = ["HOME", "USER", "LOGNAME"];
+
+    /// <summary>The hidden command and its first order.</summary>
+    /// <param name="directory">Made for this attempt, with the workflow's files; null if it needs
+    /// none.</param>
+    public static (string Mode, byte[] Order) For(
+        AttemptKey attempt, WorkflowSpec workflow, string? directory, WorkloadRules rules)
+    {
+        IReadOnlyList<string> environment =
+        [
+            .. Kept(rules, directory),
+            .. CommandVariables(attempt, workflow),
+            .. workflow.Files.Count > 0 ? [$"HYPERSCALE_FILES={directory}"] : (string[])[],
+        ];
+        switch (workflow.Kind)
+        {
+            case WorkflowKind.Http:
+                Invariant.Holds(workflow.Http is not null);
+                var http = HttpConfigOf(
+                    workflow, attempt.Workflow, attempt.Slot.Slot, attempt.Slot.Epoch, attempt.Attempt);
+                http = http with { FilesDirectory = directory, AllowedTargets = rules.Targets?.Written };
+                return (
+                    WorkloadProgram.LoadHttp,
+                    WorkloadControl.Encode(http, WorkloadJson.Default.HttpLoadConfig));
+            case WorkflowKind.Exec:
+                Invariant.Holds(workflow.Exec is not null);
+                return Supervised(new CommandConfig(workflow.Exec!.Command, environment)
+                {
+                    Directory = directory,
+                    User = rules.User,
+                    Results = workflow.Exec.Results is { } file
+                        ? new ResultsConfig(null, file, workflow.Duration.Nanoseconds)
+                        : null,
+                });
+            case WorkflowKind.Tool:
+                var run = ToolConfig.Of(workflow);
+                var tool = ToolAdapter.Of(run.Spec.Tool);
+                return Supervised(new CommandConfig(
+                    [ToolRules.Of(run.Spec.Tool).Name, .. tool.Arguments(run)],
+                    [.. environment, .. tool.Environment(run)])
+                {
+                    Directory = directory,
+                    User = rules.User,
+                    Results = new ResultsConfig(run, null, workflow.Duration.Nanoseconds),
+                });
+            default:
+                throw new System.Diagnostics.UnreachableException($"unhandled {workflow.Kind}");
+        }
+    }
+
+    private static (string Mode, byte[] Order) Supervised(CommandConfig command) =>
+        (WorkloadProgram.Supervise, WorkloadControl.Encode(command, WorkloadJson.Default.CommandConfig));
+
+    /// <summary>The environment of our own processes.</summary>
+    public static IReadOnlyList<string> OwnEnvironment() =>
+        [.. Inherited().Where(variable => !IsRuntimeSetting(variable)), .. RuntimeSettings];
+
+    /// <inheritdoc cref="HttpLoadConfig.Of"/>
+    public static HttpLoadConfig HttpConfigOf(
+        WorkflowSpec workflow, int index, int datacenter, int epoch = 1, int attempt = 1) =>
+            HttpLoadConfig.Of(
+            workflow, index, datacenter, epoch, attempt,
+            BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
+
+    /// <summary>What a command has of the worker's environment.</summary>
+    private static IEnumerable<string> Kept(WorkloadRules rules, string? directory)
+    {
+        var kept = rules.Commands is null
+            ? Inherited().Where(variable => !IsOurs(variable))
+            : Inherited().Where(variable => KeptNames.Contains(NameOf(variable)));
+        if (rules.User is { } user)
+            kept = kept.Where(variable => !UserNames.Contains(NameOf(variable))).Append($"HOME={user.Home}");
+        return rules.GivesDirectories
+            ? kept.Where(variable => NameOf(variable) != "TMPDIR").Append($"TMPDIR={directory}")
+            : kept;
+    }
+
+    private static string NameOf(string variable) => variable.Split('=')[0];
+
+    /// <summary>What tells a user's command about its job.</summary>
+    public static IReadOnlyList<string> CommandVariables(AttemptKey attempt, WorkflowSpec workflow) =>
+    [
+        $"HYPERSCALE_JOB={attempt.Slot.Job}",
+        $"HYPERSCALE_SLOT={Number(workflow.LoadPart?.Index ?? attempt.Slot.Slot)}",
+        $"HYPERSCALE_DATACENTERS={Number(workflow.Datacenters)}",
+        $"HYPERSCALE_EPOCH={Number(attempt.Slot.Epoch)}",
+        $"HYPERSCALE_WORKFLOW={workflow.Name}",
+        $"HYPERSCALE_WORKFLOW_INDEX={Number(attempt.Workflow)}",
+        $"HYPERSCALE_ATTEMPT={Number(attempt.Attempt)}",
+        $"HYPERSCALE_CORES={Number(workflow.Cores)}",
+        $"HYPERSCALE_DURATION_MS={Number(workflow.Duration.Milliseconds)}",
+        .. workflow.Tool?.Url is { } url ? [$"HYPERSCALE_URL={url}"] : (string[])[],
+    ];
+
+    private static IEnumerable<string> Inherited()
+    {
+        // Only the worker speaks to systemd for its service.
+        foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables())
+            if (variable.Key is not "NOTIFY_SOCKET") yield return $"{variable.Key}={variable.Value}";
+    }
+
+    private static bool IsOurs(string variable) =>
+        variable.StartsWith("HYPERSCALE_", StringComparison.Ordinal);
+
+    private static bool IsRuntimeSetting(string variable) =>
+        StartsWithAny(variable, RuntimePrefixes) && !StartsWithAny(variable, RuntimePlaces);
+
+    private static bool StartsWithAny(string variable, string[] prefixes) =>
+        prefixes.Any(prefix => variable.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
+
+    private static string Number(long value) => value.ToString(CultureInfo.InvariantCulture);
+}
