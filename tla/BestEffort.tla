@@ -1,5 +1,6 @@
 ---- MODULE BestEffort ----
-(* How one job is completed: core/Decisions/RetriesAndBestEffort, core/Jobs, core/Nodes. README.md maps actions to methods.
+(* How one job is completed: core/Decisions/RetriesAndBestEffort, core/Nodes.
+   README.md maps actions to methods.
 
    The gates' ledger is one sequence of committed entries; with a view change the first of the uncommitted
    ones survive and the rest are lost (PerJobVsr). Completion has no entry of its own: the entry that makes it

@@ -1,5 +1,6 @@
 ---- MODULE Idempotency ----
-(* One key, at most one job: core/Decisions/IdempotentSubmissions, core/Jobs, core/Nodes. README.md maps actions to methods.
+(* One key, at most one job: core/Decisions/IdempotentSubmissions, core/Nodes.
+   README.md maps actions to methods.
 
    Two gates keep one group's ledger; gate v % 2 leads it in view v. PerJobVsr gives what is used of
    replication here: one sequence of committed entries, and with a view change the first of the uncommitted

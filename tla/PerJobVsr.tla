@@ -1,5 +1,6 @@
 ---- MODULE PerJobVsr ----
-(* Replication of one ledger group: core/Foundations/Replication/VsrReplica*.cs. README.md maps actions to methods.
+(* Replication of one ledger group: core/Foundations/Replication/VsrReplica*.cs.
+   README.md maps actions to methods.
 
    A message is in its set from the moment it may leave; it may arrive at any time, any number of times, or
    never. A step of a backup and the disk write that its answer waits for are one action: nothing of the step

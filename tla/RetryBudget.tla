@@ -1,5 +1,6 @@
 ---- MODULE RetryBudget ----
-(* One job's retry budget over its datacenters: core/Decisions/RetriesAndBestEffort, core/Jobs, core/Nodes. README.md maps
+(* One job's retry budget over its datacenters: core/Decisions/RetriesAndBestEffort, core/Nodes.
+   README.md maps
    actions to methods.
 
    The gates' ledger counts every retry; each slot has the ledger of its datacenter. PerJobVsr gives what is

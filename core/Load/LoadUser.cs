@@ -106,7 +106,6 @@ public sealed partial class LoadUser
         // It has waited this long for its first event, and none came.
         if (_run.Current.Step.Stream is not null && !timing.HasEvents)
             OnEvent(timing, timing.From + response.Latency.Nanoseconds);
-
         var verdict = _run.Take(view, isSound: faults.ErrorWith(null) is null);
         var error = faults.ErrorWith(verdict.Error);
         if (IsWatched(error)) ShowResponse(error, response, _run.Explain(view, verdict));

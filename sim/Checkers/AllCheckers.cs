@@ -1,4 +1,5 @@
 using Hyperscale.Det.Sim.Checkers.Coverage;
+using Hyperscale.Det.Sim.Checkers.Turns;
 using Hyperscale.Det.Sim.Cluster;
 
 namespace Hyperscale.Det.Sim.Checkers;

@@ -9,11 +9,13 @@ internal static class CodeNames
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance;
 
     private static readonly ILookup<string, Type> Types =
-        new[] { typeof(Kernel.Rng), typeof(Sim.Cli.SimCommands) }
-            .Select(type => type.Assembly)
-            .Concat(ShellAssemblies.All)
+        SourceTree.All.SelectMany(tree => tree.Assemblies)
             .SelectMany(assembly => assembly.GetTypes())
             .ToLookup(type => type.Name.Split('`')[0], StringComparer.Ordinal);
+
+    private static readonly HashSet<string> Members =
+        [.. Types.SelectMany(types => types).SelectMany(type => type.GetMembers(Any))
+            .Select(one => one.Name)];
 
     /// <summary>Whether there is such a type, or such a member of a type: <c>Type.Member</c>.</summary>
     public static bool Exists(string name)
@@ -23,6 +25,5 @@ internal static class CodeNames
     }
 
     /// <summary>Whether any type has a member of that name.</summary>
-    public static bool IsMember(string name) =>
-        Types.SelectMany(types => types).Any(type => type.GetMember(name, Any).Length > 0);
+    public static bool IsMember(string name) => Members.Contains(name);
 }

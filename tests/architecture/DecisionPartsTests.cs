@@ -9,6 +9,8 @@ namespace Hyperscale.Det.Tests.Architecture;
 /// unused.</summary>
 public sealed class DecisionPartsTests
 {
+    private const string Page = "core/Decisions/README.md";
+
     private static readonly Dictionary<string, string> Parts = new()
     {
         ["AD-40"] = "IdempotencyKey IdempotencyKeyGenerator IdempotencyStatus IdempotencyEntry "
@@ -44,15 +46,24 @@ public sealed class DecisionPartsTests
 
     [Theory]
     [MemberData(nameof(Decisions))]
-    public void The_map_of_core_names_every_part_under_its_decision(string decision)
+    public void The_page_of_the_decisions_names_every_part_under_its_decision(string decision)
     {
-        var row = File.ReadLines(Path.Combine(Repository.Root, "core", "README.md"))
+        var row = File.ReadLines(Path.Combine(Repository.Root, Page))
             .Single(line => line.StartsWith($"| {decision} ", StringComparison.Ordinal));
 
         Rule.IsKept(Parts[decision].Split(' ')
             .Where(part => !row.Contains($"{part}`", StringComparison.Ordinal))
-            .Select(part => $"core/README.md does not name {part} under {decision}"));
+            .Select(part => $"{Page} does not name {part} under {decision}"));
     }
+
+    [Fact]
+    public void The_decisions_are_alone_in_their_room() => Assert.Equal(
+        [
+            "CapacitySpillover", "IdempotentSubmissions", "ResourceGuards", "RetriesAndBestEffort",
+            "RouteLearning", "SloHealth",
+        ],
+        SourceTree.Core.Files.Select(file => file.Folder.Split('/')).Where(path => path[0] == "Decisions")
+            .Select(path => path.ElementAtOrDefault(1)).Distinct());
 
     [Fact]
     public void A_type_that_exists_and_is_not_reached_does_not_count() =>

@@ -3,28 +3,33 @@ using System.Text.RegularExpressions;
 
 namespace Hyperscale.Det.Tests.Architecture;
 
-/// <summary>One type's use of a type in another folder of the same assembly.</summary>
+/// <summary>One type's use of a type in another folder of the same tree.</summary>
 internal sealed record Arrow(string FromFolder, string ToFolder, string FromType, string ToType)
 {
     public override string ToString() => $"{FromFolder} -> {ToFolder} ({FromType} uses {ToType})";
 }
 
-/// <summary>Reads from a compiled assembly which of its folders use which.</summary>
+/// <summary>Reads from compiled assemblies which of their folders use which.</summary>
 /// <remarks>Signatures, base types, attributes and method bodies count. Constants are inlined by the
 /// compiler; the using directives of the source, checked beside this, show those.</remarks>
 internal static class FolderArrows
 {
+    /// <summary>The simulator's package publishes it, so it alone does not follow its folder.</summary>
+    public const string PackageNamespace = "Hyperscale.Det.Sim.Machines";
+
+    public const string PackageFolder = "Engine/Machines";
+
     public const BindingFlags Declared =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly
         | BindingFlags.Static | BindingFlags.Instance;
 
-    public static IReadOnlyList<Arrow> Of(Assembly assembly, string root) =>
+    public static IReadOnlyList<Arrow> Of(IReadOnlyList<Assembly> assemblies, string root) =>
     [
-        .. (from type in assembly.GetTypes()
+        .. (from type in assemblies.SelectMany(assembly => assembly.GetTypes())
             let user = FolderOf(type, root)
             where user is not null
             from used in TypesUsedBy(type).SelectMany(Parts)
-            where used.Assembly == assembly
+            where assemblies.Contains(used.Assembly)
             let folder = FolderOf(used, root)
             where folder is not null && folder != user
             select new Arrow(user, folder, type.FullName!, used.FullName ?? used.Name)).Distinct(),
@@ -37,7 +42,8 @@ internal static class FolderArrows
 
     /// <summary>The namespace after the root, as a path; null outside of the root.</summary>
     public static string? FolderOf(Type type, string root) =>
-        type.Namespace?.StartsWith(root + ".", StringComparison.Ordinal) == true
+        type.Namespace == PackageNamespace ? PackageFolder
+        : type.Namespace?.StartsWith(root + ".", StringComparison.Ordinal) == true
             ? type.Namespace[(root.Length + 1)..].Replace('.', '/')
             : null;
 

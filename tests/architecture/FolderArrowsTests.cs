@@ -1,35 +1,64 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Runtime.Versioning;
 using System.Text.RegularExpressions;
 
 namespace Hyperscale.Det.Tests.Architecture;
 
-/// <summary>The folders of core and shell use each other as the diagrams in their READMEs show.</summary>
+/// <summary>Rooms and their folders use each other as the diagrams in their READMEs show.</summary>
 public sealed partial class FolderArrowsTests
 {
+    private const int RoomsMax = 8;
+
     private const int FilesMax = 32;
 
     private const string LinuxMark = """[SupportedOSPlatform("linux")]""";
 
     private const string Root = "Hyperscale.Det";
 
-    private static readonly Project Core = new("core", Root, [typeof(Kernel.Instant).Assembly]);
+    private static readonly SourceTree Core = SourceTree.Core;
 
-    private static readonly Project Program = new("shell", $"{Root}.Shell", ShellAssemblies.All);
+    private static readonly SourceTree Program = SourceTree.Shell;
+
+    public static TheoryData<string> Trees => [.. SourceTree.All.Select(tree => tree.Top)];
+
+    [Theory]
+    [MemberData(nameof(Trees))]
+    public void A_tree_has_few_rooms(string top) =>
+        Assert.InRange(SourceTree.Named(top).Rooms.Count, 1, RoomsMax);
+
+    [Theory]
+    [MemberData(nameof(Trees))]
+    public void The_diagram_of_a_tree_shows_the_arrows_between_its_rooms(string top) =>
+        Rule.IsKept(SourceTree.Named(top).FaultsOfRooms());
+
+    // The parts of a simulated world reach each other through it, so the simulator's rooms have no diagrams.
+    [Fact]
+    public void The_diagram_of_a_room_shows_the_arrows_between_its_folders() =>
+        Rule.IsKept(new[] { Core, Program }.SelectMany(tree => tree.Rooms.SelectMany(tree.FaultsIn)));
 
     [Fact]
-    public void The_diagrams_of_core_show_its_arrows() => Rule.IsKept(Core.Diagram.Faults(Core.Uses));
+    public void The_program_sees_only_the_door_of_the_load_generator()
+    {
+        var generator = Assembly.Load("Hyperscale.Det.LoadGenerator");
 
-    [Fact]
-    public void The_diagrams_of_the_shell_show_its_arrows() =>
-        Rule.IsKept(Program.Diagram.Faults(Program.Uses));
+        Assert.DoesNotContain(
+            generator.GetCustomAttributes<InternalsVisibleToAttribute>(),
+            friend => friend.AssemblyName == "hyperscale");
+        Assert.Equal(
+            [
+                "BeforeAfterIteration", "DataTable", "HttpLoadCommand", "RequestRules", "ResponseQueries",
+                "SingleIteration", "TlsErrors",
+            ],
+            generator.GetExportedTypes().Select(type => type.Name).Order(StringComparer.Ordinal));
+    }
 
     // The diagrams allow these, because a way leads there through other folders.
     [Theory]
-    [InlineData("Nodes", "JobFile")]
-    [InlineData("Nodes/Gate", "Ledgers/Manager")]
-    [InlineData("Nodes/Manager", "Ledgers/Gate")]
-    [InlineData("Nodes/Worker", "Ledgers")]
+    [InlineData("Nodes", "Jobs/JobFile")]
+    [InlineData("Nodes/Gate", "Nodes/Ledgers/Manager")]
+    [InlineData("Nodes/Manager", "Nodes/Ledgers/Gate")]
+    [InlineData("Nodes/Worker", "Nodes/Ledgers")]
     public void Nodes_use_neither_job_files_nor_the_ledger_of_another_role(string from, string to) =>
         Rule.IsKept(Core.Uses.Where(use => IsIn(use.FromFolder, from) && IsIn(use.ToFolder, to)));
 
@@ -68,13 +97,15 @@ public sealed partial class FolderArrowsTests
     [Fact]
     public void Linux_is_behind_ports() => Rule.IsKept(Program.Uses.Where(use =>
         use.ToFolder == "Platform/Linux"
-        && use.FromFolder is not ("Platform" or "Workloads" or "Resources")));
+        && use.FromFolder is not ("Platform" or "Workloads" or "Workloads/Resources")));
 
     [Fact]
     public void Every_namespace_follows_the_path_of_its_file() => Rule.IsKept(
-        from project in new[] { Core, Program }
-        from file in project.Files
-        let line = $"namespace {project.Root}.{file.Folder.Replace('/', '.')};"
+        from tree in SourceTree.All
+        from file in tree.Files
+        let line = file.Folder == FolderArrows.PackageFolder
+            ? $"namespace {FolderArrows.PackageNamespace};"
+            : $"namespace {tree.Root}.{file.Folder.Replace('/', '.')};"
         where !file.Text.Contains(line, StringComparison.Ordinal)
         select $"{file.Path} must have '{line}'");
 
@@ -99,7 +130,7 @@ public sealed partial class FolderArrowsTests
             namespace {{Root}}.{{from}} { using {{Root}}.{{to}}; {{low}} }
             """));
 
-        var arrow = Assert.Single(FolderArrows.Of(assembly, Root));
+        var arrow = Assert.Single(FolderArrows.Of([assembly], Root));
         Assert.Equal((from.Replace('.', '/'), to.Replace('.', '/')), (arrow.FromFolder, arrow.ToFolder));
     }
 
@@ -133,25 +164,4 @@ public sealed partial class FolderArrowsTests
 
     [GeneratedRegex(@"^Microsoft\.(AspNetCore|Extensions)|^hyperscale$")]
     private static partial Regex ServerAssembly();
-
-    /// <summary>A top folder of the repository, with its root namespace.</summary>
-    private sealed record Project(string Top, string Root, IReadOnlyList<Assembly> Assemblies)
-    {
-        public FolderDiagram Diagram =>
-            new($"{Top}/README.md", File.ReadAllText(Path.Combine(Repository.Root, Top, "README.md")));
-
-        public IReadOnlyList<(string Folder, string Path, string Text)> Files => field ??=
-        [
-            .. from file in Repository.Files(".cs")
-               let parts = file.Path.Split('/')
-               where parts.Length > 2 && parts[0] == Top
-               select (string.Join('/', parts[1..^1]), file.Path, file.Text),
-        ];
-
-        public IReadOnlyList<Arrow> Uses => field ??=
-        [
-            .. Assemblies.SelectMany(assembly => FolderArrows.Of(assembly, Root)),
-            .. Files.SelectMany(file => FolderArrows.OfUsings(file.Folder, file.Path, file.Text, Root)),
-        ];
-    }
 }

@@ -1,4 +1,4 @@
-namespace Hyperscale.Det.Sim.Checkers;
+namespace Hyperscale.Det.Sim.Checkers.Turns;
 
 /// <summary>In a cluster without faults, a waiting slot moves only to where it can start. So it moves seldom
 /// in vain, and does not go back and forth between two full datacenters.</summary>

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Sim.Checkers;
+namespace Hyperscale.Det.Sim.Checkers.Turns;
 
 /// <summary>Work that waits for cores: a ready workflow of a started slot, or a job that has not
 /// started.</summary>

@@ -2,7 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
-namespace Hyperscale.Det.Sim.Checkers;
+namespace Hyperscale.Det.Sim.Checkers.Turns;
 
 // Who may keep cores, and from when they need them.
 public sealed partial class JobsStart

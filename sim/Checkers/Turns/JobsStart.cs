@@ -6,7 +6,7 @@ using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
-namespace Hyperscale.Det.Sim.Checkers;
+namespace Hyperscale.Det.Sim.Checkers.Turns;
 
 /// <summary>In a healthy cluster, no job and no ready workflow waits for 5 seconds beside idle cores that it
 /// may use. Only the first waiter of a datacenter keeps cores, and a job that ends before they are needed may

@@ -1,6 +1,6 @@
 using Hyperscale.Det.Jobs;
 
-namespace Hyperscale.Det.Sim.Checkers;
+namespace Hyperscale.Det.Sim.Checkers.Turns;
 
 /// <summary>What a workflow needs to start: this many cores on each of this many workers.</summary>
 /// <remarks>The checkers share no code with the scheduler, so that they do not share its mistakes.</remarks>

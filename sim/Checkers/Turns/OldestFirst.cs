@@ -1,6 +1,6 @@
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Sim.Checkers;
+namespace Hyperscale.Det.Sim.Checkers.Turns;
 
 /// <summary>In a cluster without faults, waiting slots move to free cores oldest first, whichever gates lead
 /// their jobs.</summary>

@@ -5,7 +5,7 @@ using Hyperscale.Det.Results;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
-namespace Hyperscale.Det.Sim.Checkers;
+namespace Hyperscale.Det.Sim.Checkers.Turns;
 
 /// <summary>In a cluster without faults, a waiting job starts at about the time that its user was told,
 /// unless something happened that its datacenter could not know.</summary>

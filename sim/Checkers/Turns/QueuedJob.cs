@@ -2,7 +2,7 @@ using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Cluster.Plans;
 
-namespace Hyperscale.Det.Sim.Checkers;
+namespace Hyperscale.Det.Sim.Checkers.Turns;
 
 /// <summary>A job, as messages and processes show it.</summary>
 internal sealed class QueuedJob(JobId id, JobSpec spec, WallTime submitted, Instant seenAt, Plan plan)

@@ -1,7 +1,7 @@
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 
-namespace Hyperscale.Det.Sim.Checkers;
+namespace Hyperscale.Det.Sim.Checkers.Turns;
 
 /// <summary>A slot's time in the queue of one datacenter.</summary>
 /// <param name="before">Its stay in the datacenter that it came from; null for the first.</param>

@@ -3,7 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
-namespace Hyperscale.Det.Sim.Checkers;
+namespace Hyperscale.Det.Sim.Checkers.Turns;
 
 /// <summary>In a healthy cluster, the slots of a job start together. The load of all datacenters must hit the
 /// target at the same time.</summary>

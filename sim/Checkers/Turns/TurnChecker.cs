@@ -6,7 +6,7 @@ using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Processes;
 
-namespace Hyperscale.Det.Sim.Checkers;
+namespace Hyperscale.Det.Sim.Checkers.Turns;
 
 /// <summary>A rule about who gets cores when. It follows the queues of all datacenters from outside: by the
 /// reservations that gates send, and the processes that start.</summary>

@@ -1,5 +1,4 @@
 using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Search.Runs;
 using Hyperscale.Det.Sim.Search.Small;
 
 namespace Hyperscale.Det.Sim.Search.Coyote;

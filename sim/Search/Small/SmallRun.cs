@@ -1,6 +1,5 @@
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Sim.Engine;
-using Hyperscale.Det.Sim.Search.Runs;
 
 namespace Hyperscale.Det.Sim.Search.Small;
 

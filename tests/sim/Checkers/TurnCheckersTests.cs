@@ -1,4 +1,5 @@
 using Hyperscale.Det.Sim.Checkers;
+using Hyperscale.Det.Sim.Checkers.Turns;
 using static Hyperscale.Det.Tests.Sim.Checkers.TurnBench;
 
 namespace Hyperscale.Det.Tests.Sim.Checkers;

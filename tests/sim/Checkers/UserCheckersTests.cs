@@ -3,6 +3,7 @@ using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Sim.Checkers;
+using Hyperscale.Det.Sim.Checkers.Turns;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
 using Barrier = Hyperscale.Det.Nodes.Barrier;

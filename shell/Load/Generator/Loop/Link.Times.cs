@@ -33,8 +33,7 @@ internal sealed partial class Link
     }
 
     /// <summary>When the bytes that it has just received could first be read.</summary>
-    /// <param name="from">Bytes from before this instant cannot be a response, so their time is
-    /// wrong.</param>
+    /// <param name="from">Bytes from before this instant are no response, so their time is wrong.</param>
     public long ArrivedAt(long from) => _arrived > from ? _arrived : _loop.Now;
 
     // Follows each call that may read the socket. TLS can keep such bytes for later calls.

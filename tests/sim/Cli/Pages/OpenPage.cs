@@ -1,6 +1,5 @@
 using Hyperscale.Det.Sim.Cli;
 using Hyperscale.Det.Sim.Cluster.Plans;
-using Hyperscale.Det.Tests.Shell.Node.Pages;
 using PuppeteerSharp;
 using Browser = Hyperscale.Det.Tests.Shell.Node.Pages.Browser;
 

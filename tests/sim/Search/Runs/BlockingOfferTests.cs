@@ -4,7 +4,6 @@ using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Clients;
 using Hyperscale.Det.Sim.Cluster.Plans;
-using Hyperscale.Det.Sim.Cluster.Processes;
 using Hyperscale.Det.Sim.Search.Runs;
 using Workload = Hyperscale.Det.Sim.Cluster.Processes.SimProcess;
 

@@ -6,7 +6,6 @@ using Hyperscale.Det.Results.Reports;
 using Hyperscale.Det.Sim.Checkers;
 using Hyperscale.Det.Sim.Cluster;
 using Hyperscale.Det.Sim.Cluster.Plans;
-using Hyperscale.Det.Sim.Cluster.Processes;
 using Hyperscale.Det.Tests.Sim.Transcripts;
 using static Hyperscale.Det.Tests.Sim.Transcripts.Cluster;
 using Workload = Hyperscale.Det.Sim.Cluster.Processes.SimProcess;
