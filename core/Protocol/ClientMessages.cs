@@ -171,7 +171,7 @@ public abstract partial record ClientResponse
 
     public sealed record Status([Field(1, Codec = typeof(JobFields))] JobStatus Job) : ClientResponse;
 
-    public sealed record Explained([Field(1, Codec = typeof(JobFields))] JobExplanation Job) : ClientResponse;
+    public sealed record Explained([Field(1)] JobExplanation Job) : ClientResponse;
 
     public sealed record Routed([Field(1)] RoutingReport Report) : ClientResponse;
 

@@ -24,7 +24,7 @@ public abstract partial record Message
         [Field(2)] long Fence,
         [Field(3, Codec = typeof(JobFields))] JobSpec Spec,
         [Field(4)] IdempotencyKey? Key = null,
-        [Field(5, Codec = typeof(JobFields))] RetryShare? Retries = null) : Message, ISlotCommand
+        [Field(5)] RetryShare? Retries = null) : Message, ISlotCommand
     {
         /// <summary>When the job was submitted. Slots queue in that order.</summary>
         [Field(6, Min = long.MinValue)]

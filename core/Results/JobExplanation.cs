@@ -13,14 +13,15 @@ namespace Hyperscale.Det.Results;
 /// <param name="Deadline">When it ends at the latest.</param>
 /// <param name="Slots">Details of each slot.</param>
 public sealed record JobExplanation(
-    JobStatus Status,
-    JobTerms Terms,
-    CompletionReason Completion,
-    string CompletesWhen,
-    WallTime Deadline,
-    IReadOnlyList<SlotExplanation> Slots)
+    [Field(1)] JobStatus Status,
+    [Field(2)] JobTerms Terms,
+    [Field(3)] CompletionReason Completion,
+    [Field(4, Max = JobLimits.ReasonLengthMax, IsClipped = true)] string CompletesWhen,
+    [Field(5, Max = JobLimits.WallTimeMax)] WallTime Deadline,
+    [Field(6, CountMax = JobLimits.DatacentersMax)] IReadOnlyList<SlotExplanation> Slots)
 {
     /// <summary>How its datacenters were chosen, as text; empty if this gate does not know.</summary>
+    [Field(7, CountMax = JobLimits.RoutingLinesMax, Max = JobLimits.ReasonLengthMax, IsClipped = true)]
     public IReadOnlyList<string> Routing { get; init; } = [];
 
     /// <summary>Retries that no slot has used.</summary>

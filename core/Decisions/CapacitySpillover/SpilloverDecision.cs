@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Decisions.CapacitySpillover;
 
@@ -22,13 +23,13 @@ public enum SpilloverReason : byte
 /// <param name="LatencyPenaltyMs">How much longer a round trip to the candidate takes; may be
 /// negative.</param>
 public readonly record struct SpilloverDecision(
-    bool ShouldSpill,
-    SpilloverReason Reason,
-    string PrimaryDatacenter,
-    string? SpilloverDatacenter,
-    Duration? PrimaryWait,
-    Duration? SpilloverWait,
-    double LatencyPenaltyMs)
+    [Field(1)] bool ShouldSpill,
+    [Field(2)] SpilloverReason Reason,
+    [Field(3, Max = CapacityLimits.NameLengthMax)] string PrimaryDatacenter,
+    [Field(4, Max = CapacityLimits.NameLengthMax)] string? SpilloverDatacenter,
+    [Field(5, Max = CapacityLimits.WaitMsMax * 1_000_000)] Duration? PrimaryWait,
+    [Field(6, Max = CapacityLimits.WaitMsMax * 1_000_000)] Duration? SpilloverWait,
+    [Field(7)] double LatencyPenaltyMs)
 {
     /// <summary>The reason's name in JSON.</summary>
     public string ReasonName => NameOf(Reason);

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Decisions.RetriesAndBestEffort;
 
@@ -6,10 +7,20 @@ namespace Hyperscale.Det.Decisions.RetriesAndBestEffort;
 /// <param name="Total">The most retries of the job, over all its datacenters.</param>
 /// <param name="PerWorkflow">The most retries of one workflow, over all its datacenters.</param>
 /// <param name="Share">Retries that the gates gave the slot, including used ones.</param>
-public sealed record RetryShare(int Total, int PerWorkflow, int Share)
+[Encoded]
+public sealed partial record RetryShare(
+    [Field(1, Name = "retryBudget", Max = RetryBudgetConfig.CeilingMax)] int Total,
+    [Field(2, Name = "retryBudgetPerWorkflow", Max = RetryBudgetConfig.PerWorkflowCeilingMax)]
+    int PerWorkflow,
+    [Field(3, Max = RetryBudgetConfig.CeilingMax)] int Share)
 {
     /// <summary>No retries.</summary>
     public static readonly RetryShare None = new(0, 0, 0);
+
+    private void AfterRead(ref FieldReader reader)
+    {
+        if (Share > Total) reader.Fail($"share is {Share}; at most {Total}, the whole budget, is allowed");
+    }
 }
 
 /// <summary>How many retries a slot has used.</summary>

@@ -7,7 +7,8 @@ using Hyperscale.Det.Kernel.Wire;
 namespace Hyperscale.Det.Decisions.RouteLearning;
 
 /// <summary>Encodes the parts of a routing report that need more than a declaration.</summary>
-internal static class RoutingFields
+[Encoded(Of = typeof(SpilloverDecision))]
+internal static partial class RoutingFields
 {
     // How many numbers a score has.
     private const int Parts = 12;
@@ -48,7 +49,7 @@ internal static class RoutingFields
             {
                 case 1: datacenter = reader.Text("datacenter", CapacityLimits.NameLengthMax); break;
                 case 2: bucket = reader.Choice("bucket", DatacenterHealth.Unhealthy); break;
-                case 3: ReadReals(ref reader, parts); break;
+                case 3: ReadReals(ref reader, "values", parts); break;
                 case 4: reason = reader.Choice("reason", HealthReason.Resources); break;
                 case 5: level = reader.Choice("level", SloLevel.Critical); break;
                 default: break;
@@ -65,47 +66,20 @@ internal static class RoutingFields
         };
     }
 
-    public static void Write(FieldWriter writer, SpilloverDecision spillover)
+    public static void Write(FieldWriter writer, SpilloverDecision spillover) =>
+        WriteFields(writer, spillover);
+
+    public static SpilloverDecision ReadSpillover(ref FieldReader reader) => ReadFields(ref reader);
+
+    private static void WriteReal(FieldWriter writer, int field, double value) =>
+        WriteReals(writer, field, [value]);
+
+    private static double ReadReal(ref FieldReader reader, string name)
     {
-        writer.Flag(1, spillover.ShouldSpill);
-        writer.Number(2, (long)spillover.Reason);
-        writer.Text(3, spillover.PrimaryDatacenter);
-        if (spillover.SpilloverDatacenter is { } other) writer.Text(4, other);
-        if (spillover.PrimaryWait is { } wait) writer.Number(5, wait.Nanoseconds);
-        if (spillover.SpilloverWait is { } there) writer.Number(6, there.Nanoseconds);
-        WriteReals(writer, 7, [spillover.LatencyPenaltyMs]);
+        var values = new double[1];
+        ReadReals(ref reader, name, values);
+        return values[0];
     }
-
-    public static SpilloverDecision ReadSpillover(ref FieldReader reader)
-    {
-        var (shouldSpill, reason, primary) = (false, SpilloverReason.Disabled, "");
-        string? other = null;
-        Duration? wait = null, there = null;
-        var penalty = new double[1];
-        while (reader.Next(out var field))
-        {
-            switch (field)
-            {
-                case 1: shouldSpill = reader.Flag("shouldSpill"); break;
-                case 2: reason = reader.Choice("reason", SpilloverReason.ImprovesWaitTime); break;
-                case 3: primary = reader.Text("primary", CapacityLimits.NameLengthMax); break;
-                case 4: other = reader.Text("spillover", CapacityLimits.NameLengthMax); break;
-                case 5: wait = ReadWait(ref reader); break;
-                case 6: there = ReadWait(ref reader); break;
-                case 7: ReadReals(ref reader, penalty); break;
-                default: break;
-            }
-        }
-
-        reader.Require(1, "shouldSpill");
-        reader.Require(2, "reason");
-        reader.Require(3, "primary");
-        reader.Require(7, "penalty");
-        return new SpilloverDecision(shouldSpill, reason, primary, other, wait, there, penalty[0]);
-    }
-
-    private static Duration ReadWait(ref FieldReader reader) =>
-        new(reader.Number("wait", 0, CapacityLimits.WaitMax.Nanoseconds));
 
     private static void WriteReals(FieldWriter writer, int field, ReadOnlySpan<double> values)
     {
@@ -115,13 +89,13 @@ internal static class RoutingFields
         writer.Bytes(field, packed[..(values.Length * sizeof(double))]);
     }
 
-    private static void ReadReals(ref FieldReader reader, double[] values)
+    private static void ReadReals(ref FieldReader reader, string name, double[] values)
     {
-        var packed = reader.Bytes("values", values.Length * sizeof(double));
+        var packed = reader.Bytes(name, values.Length * sizeof(double));
         if (reader.Fault is not null) return;
         if (packed.Length != values.Length * sizeof(double))
         {
-            reader.Fail($"values has {packed.Length} bytes; {values.Length * sizeof(double)} are needed");
+            reader.Fail($"{name} has {packed.Length} bytes; {values.Length * sizeof(double)} are needed");
             return;
         }
 

@@ -1,9 +1,10 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Foundations.Files;
 
 /// <summary>What a <see cref="FileStore"/> learns.</summary>
-public abstract record FileInput
+public abstract partial record FileInput
 {
     private FileInput() { }
 
@@ -22,17 +23,25 @@ public abstract record FileInput
     public sealed record Received(NodeId From, FileMessage Message) : FileInput;
 
     /// <summary>The disk has the whole file, and its content is right.</summary>
-    public sealed record Stored(FileId File) : FileInput;
+    [Encoded(IsUnbounded = true)]
+    public sealed partial record Stored([Field(1)] FileId File) : FileInput;
 
     /// <summary>The file is not on disk: its content was wrong, or it could not be written.</summary>
-    public sealed record Lost(FileId File, string Reason) : FileInput
+    [Encoded(IsUnbounded = true)]
+    public sealed partial record Lost([Field(1)] FileId File, [Field(2)] string Reason) : FileInput
     {
+        [Field(3)]
         public bool IsDiskFault { get; init; }
     }
 
     /// <summary>The disk read a piece for another node.</summary>
     /// <param name="Piece">Null if the file cannot be read.</param>
-    public sealed record PieceRead(NodeId Reader, FileId File, long Offset, ReadOnlyMemory<byte>? Piece)
+    [Encoded(IsUnbounded = true)]
+    public sealed partial record PieceRead(
+        [Field(1)] NodeId Reader,
+        [Field(2)] FileId File,
+        [Field(3)] long Offset,
+        [Field(4)] ReadOnlyMemory<byte>? Piece)
         : FileInput;
 }
 

@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Foundations.Membership;
 
@@ -6,7 +7,9 @@ namespace Hyperscale.Det.Foundations.Membership;
 /// makes it.</summary>
 /// <param name="Number">0 to <see cref="NumberMax"/>.</param>
 /// <param name="Boot">The boot that made the claim.</param>
-public readonly record struct Incarnation(long Number, BootId Boot) : IComparable<Incarnation>
+public readonly record struct Incarnation(
+    [Field(2, Name = "incarnation", Max = Incarnation.NumberMax)] long Number,
+    [Field(1)] BootId Boot) : IComparable<Incarnation>
 {
     /// <summary>The largest number. If a peer reports it for a member, that member is silenced until its next
     /// start. It cannot be reached by contradictions.</summary>

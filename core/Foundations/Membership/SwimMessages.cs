@@ -1,4 +1,5 @@
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Foundations.Membership;
 
@@ -21,46 +22,73 @@ public enum MemberState : byte
 /// <param name="State">Never <see cref="MemberState.Unconfirmed"/>.</param>
 /// <param name="Accuser">The member that found the suspect silent. For other states, the member
 /// itself.</param>
-public sealed record MemberUpdate(NodeId Node, Incarnation Incarnation, MemberState State, NodeId Accuser);
+[Encoded]
+public sealed partial record MemberUpdate(
+    [Field(1)] NodeId Node,
+    [Field(2, IsFlat = true)] Incarnation Incarnation,
+    [Field(4, Min = (long)MemberState.Alive)] MemberState State,
+    [NotEncoded] NodeId Accuser)
+{
+    // Only a suspicion has another accuser than the member itself.
+    [Field(5, Name = "accuser")]
+    private NodeId? Other
+    {
+        get => State == MemberState.Suspect ? Accuser : null;
+        init => Accuser = State == MemberState.Suspect ? value ?? default : Node;
+    }
+
+    private void AfterRead(ref FieldReader reader) => reader.Require(Accuser != default, "accuser");
+}
 
 /// <summary>Messages between members (SWIM with Lifeguard).</summary>
 /// <param name="Incarnation">The sender's newest claim to be alive.</param>
 /// <param name="Updates">News about members.</param>
-public abstract record SwimMessage(Incarnation Incarnation, IReadOnlyList<MemberUpdate> Updates)
+[Encoded(typeof(SwimKind))]
+public abstract partial record SwimMessage(
+    [Field(2, IsFlat = true)] Incarnation Incarnation,
+    [Field(8, CountMax = SwimFields.UpdatesMax)] IReadOnlyList<MemberUpdate> Updates)
 {
     /// <summary>Health records of members.</summary>
+    [Field(9, CountMax = SwimFields.HealthMax)]
     public IReadOnlyList<HealthRecord> Health { get; init; } = [];
 
     /// <param name="ByStream">Whether the answer must use the stream, because datagrams may be
     /// blocked.</param>
     public sealed record Ping(
-        Incarnation Incarnation, long Sequence, bool ByStream, IReadOnlyList<MemberUpdate> Updates)
+        Incarnation Incarnation,
+        [Field(4)] long Sequence,
+        [Field(7)] bool ByStream,
+        IReadOnlyList<MemberUpdate> Updates)
         : SwimMessage(Incarnation, Updates);
 
     /// <param name="Sequence">From the ping or request that this answers.</param>
     /// <param name="ByStream">Copied from the ping.</param>
     public sealed record Ack(
-        Incarnation Incarnation, long Sequence, bool ByStream, IReadOnlyList<MemberUpdate> Updates)
+        Incarnation Incarnation,
+        [Field(4)] long Sequence,
+        [Field(7)] bool ByStream,
+        IReadOnlyList<MemberUpdate> Updates)
         : SwimMessage(Incarnation, Updates);
 
     /// <summary>Asks the receiver to ping a third member.</summary>
     /// <param name="NackAfter">When the sender wants to know that there is no answer yet.</param>
     public sealed record PingRequest(
         Incarnation Incarnation,
-        long Sequence,
-        NodeId Target,
-        Duration NackAfter,
+        [Field(4)] long Sequence,
+        [Field(5)] NodeId Target,
+        [Field(6, Max = SwimFields.NackAfterNanosecondsMax)] Duration NackAfter,
         IReadOnlyList<MemberUpdate> Updates)
         : SwimMessage(Incarnation, Updates);
 
     /// <summary>The third member has not answered yet. This shows that the sender itself is alive.</summary>
-    public sealed record Nack(Incarnation Incarnation, long Sequence, IReadOnlyList<MemberUpdate> Updates)
+    public sealed record Nack(
+        Incarnation Incarnation, [Field(4)] long Sequence, IReadOnlyList<MemberUpdate> Updates)
         : SwimMessage(Incarnation, Updates);
 
     /// <summary>All known members, sent by stream.</summary>
     /// <param name="WantsAnswer">Whether the receiver should answer with all it knows.</param>
     public sealed record PushPull(
-        Incarnation Incarnation, bool WantsAnswer, IReadOnlyList<MemberUpdate> Updates)
+        Incarnation Incarnation, [Field(7)] bool WantsAnswer, IReadOnlyList<MemberUpdate> Updates)
         : SwimMessage(Incarnation, Updates);
 }
 

@@ -1,39 +1,49 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 
 namespace Hyperscale.Det.Foundations.Replication;
 
 /// <summary>A change of a replica's stored data. All changes are replayed at a start.</summary>
-public abstract record VsrRecord
+[Encoded(typeof(VsrRecordKind))]
+public abstract partial record VsrRecord
 {
     private VsrRecord() { }
 
-    public sealed record Appended(IReadOnlyList<VsrEntry> Entries) : VsrRecord;
+    public sealed record Appended(
+        [Field(7, CountMax = VsrRecordFields.TailMax)] IReadOnlyList<VsrEntry> Entries) : VsrRecord;
 
     /// <summary>Joined a view. The log is still that of the last normal view.</summary>
-    public sealed record ViewJoined(long View) : VsrRecord;
+    public sealed record ViewJoined([Field(2)] long View) : VsrRecord;
 
     /// <summary>Took the log of a view at once: replaced everything after <paramref name="From"/>. With
     /// <paramref name="State"/>, also replaced everything up to <paramref name="From"/>.</summary>
     public sealed record LogInstalled(
-        long View,
-        LogPosition From,
-        WallTime FromStamp,
-        ReadOnlyMemory<byte>? State,
-        IReadOnlyList<VsrEntry> Tail,
-        long Commit) : VsrRecord;
+        [Field(2)] long View,
+        [Field(4)] LogPosition From,
+        [Field(5, Presence.Written, Min = long.MinValue)] WallTime FromStamp,
+        [Field(6, Max = VsrRecordFields.StateBytesMax)] ReadOnlyMemory<byte>? State,
+        [Field(7, CountMax = VsrRecordFields.TailMax)] IReadOnlyList<VsrEntry> Tail,
+        [Field(3)] long Commit) : VsrRecord;
 
     /// <summary>Committed up to this op. It is only a hint; a lower value is safe.</summary>
-    public sealed record Committed(long Op) : VsrRecord;
+    public sealed record Committed([Field(3)] long Op) : VsrRecord;
 
     /// <summary>A peer has this incarnation. Messages of earlier ones are ignored.</summary>
-    public sealed record PeerIncarnation(int Replica, long Incarnation) : VsrRecord;
+    public sealed record PeerIncarnation(
+        [Field(8)] int Replica, [Field(3, After = 8)] long Incarnation) : VsrRecord;
 
     /// <summary>This replica started anew after its disk lost data.</summary>
     /// <param name="Incarnation">The replica's incarnation, above every known one.</param>
     /// <param name="DiskLife">The incarnation of the disk.</param>
-    public sealed record DiskLost(long Incarnation, long DiskLife) : VsrRecord;
+    public sealed record DiskLost(
+        [Field(3)] long Incarnation, [Field(11, Presence.Written)] long DiskLife) : VsrRecord
+    {
+        // Older releases did not write the life of the disk.
+        internal DiskLost AfterRead(ref FieldReader reader) =>
+            reader.HasSeen(11) ? this : this with { DiskLife = Incarnation };
+    }
 }
 
 /// <summary>What a replica has on disk: the sum of its records.</summary>

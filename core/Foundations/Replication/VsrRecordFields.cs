@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
 
@@ -8,7 +7,10 @@ namespace Hyperscale.Det.Foundations.Replication;
 /// <summary>Encodes a replica's stored data: its records and its snapshot.</summary>
 public static class VsrRecordFields
 {
-    private const int Kind = 1;
+    internal const int StateBytesMax = int.MaxValue;
+    internal const int TailMax = 1 << 20;
+
+    // The fields of a snapshot. It is written by hand, so that a large state is not copied.
     private const int View = 2;
     private const int Number = 3;
     private const int Position = 4;
@@ -19,97 +21,16 @@ public static class VsrRecordFields
     private const int LastNormal = 9;
     private const int IsLost = 10;
     private const int DiskLife = 11;
-    private const int StateBytesMax = int.MaxValue;
-    private const int TailMax = 1 << 20;
-
-    private enum RecordKind : byte
-    {
-        Appended, ViewJoined, LogInstalled, Committed, PeerIncarnation, DiskLost,
-    }
 
     public static void Write(FieldWriter writer, VsrRecord record)
     {
-        switch (record)
-        {
-            case VsrRecord.Appended appended:
-                writer.Number(Kind, (long)RecordKind.Appended);
-                foreach (var entry in appended.Entries) writer.Nested(Entry, entry, VsrEntry.Write);
-                break;
-            case VsrRecord.ViewJoined joined:
-                writer.Number(Kind, (long)RecordKind.ViewJoined);
-                writer.Number(View, joined.View);
-                break;
-            case VsrRecord.LogInstalled installed:
-                writer.Number(Kind, (long)RecordKind.LogInstalled);
-                writer.Number(View, installed.View);
-                writer.Number(Number, installed.Commit);
-                writer.Nested(Position, installed.From, LogPosition.Write);
-                writer.Number(Stamp, installed.FromStamp.UnixMilliseconds);
-                if (installed.State is { } state) writer.Bytes(State, state.Span);
-                foreach (var entry in installed.Tail) writer.Nested(Entry, entry, VsrEntry.Write);
-                break;
-            case VsrRecord.Committed committed:
-                writer.Number(Kind, (long)RecordKind.Committed);
-                writer.Number(Number, committed.Op);
-                break;
-            case VsrRecord.PeerIncarnation peer:
-                writer.Number(Kind, (long)RecordKind.PeerIncarnation);
-                writer.Number(Peer, peer.Replica);
-                writer.Number(Number, peer.Incarnation);
-                break;
-            case VsrRecord.DiskLost lost:
-                writer.Number(Kind, (long)RecordKind.DiskLost);
-                writer.Number(Number, lost.Incarnation);
-                writer.Number(DiskLife, lost.DiskLife);
-                break;
-            default:
-                throw new UnreachableException($"unhandled {record}");
-        }
+        var kind = VsrRecord.KindOf(record);
+        writer.Number(1, (long)kind);
+        VsrRecord.WriteFields(writer, kind, record);
     }
 
-    public static VsrRecord? ReadRecord(ref FieldReader reader)
-    {
-        var kind = RecordKind.Appended;
-        long view = 0, number = 0, stamp = 0;
-        long? diskLife = null;
-        var peer = 0;
-        LogPosition position = default;
-        ReadOnlyMemory<byte>? state = null;
-        var entries = new List<VsrEntry>();
-        while (reader.Next(out var field))
-        {
-            switch (field)
-            {
-                case Kind: kind = reader.Choice("kind", RecordKind.DiskLost); break;
-                case View: view = reader.Number("view", 0); break;
-                case Number: number = reader.Number("number", 0); break;
-                case Position: position = reader.Nested("position", LogPosition.Read); break;
-                case Stamp: stamp = reader.Number("stamp"); break;
-                case State: state = reader.Bytes("state", StateBytesMax).ToArray(); break;
-                case Entry: reader.Element("entries", entries, TailMax, VsrEntry.Read); break;
-                case Peer: peer = reader.Integer("peer", 0); break;
-                case DiskLife: diskLife = reader.Number("diskLife", 0); break;
-                default: break;
-            }
-        }
-
-        reader.Require(Kind, "kind");
-        if (kind is RecordKind.ViewJoined or RecordKind.LogInstalled) reader.Require(View, "view");
-        if (kind is not (RecordKind.Appended or RecordKind.ViewJoined)) reader.Require(Number, "number");
-        if (kind is RecordKind.LogInstalled) reader.Require(Position, "position");
-        if (kind is RecordKind.PeerIncarnation) reader.Require(Peer, "peer");
-        if (reader.Fault is not null) return null;
-        return kind switch
-        {
-            RecordKind.Appended => new VsrRecord.Appended(entries),
-            RecordKind.ViewJoined => new VsrRecord.ViewJoined(view),
-            RecordKind.LogInstalled => new VsrRecord.LogInstalled(
-                view, position, new WallTime(stamp), state, entries, number),
-            RecordKind.Committed => new VsrRecord.Committed(number),
-            RecordKind.PeerIncarnation => new VsrRecord.PeerIncarnation(peer, number),
-            RecordKind.DiskLost => new VsrRecord.DiskLost(number, diskLife ?? number),
-        };
-    }
+    public static VsrRecord? ReadRecord(ref FieldReader reader) =>
+        VsrRecord.ReadFields(ref reader, reader.Kind(1, VsrRecordKind.DiskLost));
 
     /// <summary>Writes a replica with its group's state.</summary>
     public static void WriteSnapshot(
@@ -199,4 +120,10 @@ public static class VsrRecordFields
 
         return (replica, life);
     }
+}
+
+/// <summary>The encoded numbers of <see cref="VsrRecord"/>. Add new ones at the end.</summary>
+internal enum VsrRecordKind : byte
+{
+    Appended, ViewJoined, LogInstalled, Committed, PeerIncarnation, DiskLost,
 }

@@ -25,16 +25,31 @@ internal sealed class CodecSource(Part part)
 
     private static bool HasOwn(INamedTypeSymbol type, string method) => !type.GetMembers(method).IsEmpty;
 
-    // A list is only made for its first element.
-    private static string ValueOf(Field field) => field.IsList
-        ? $"({field.Type.Code()}?)read{field.Member.Name} ?? []"
-        : $"read{field.Member.Name}";
+    private static IEnumerable<Field> InOrder(List<Field> fields) => fields.OrderBy(field => field.Place);
+
+    private static string ValueOf(Field field)
+    {
+        // A list is only made for its first element.
+        if (field.IsList) return $"({field.Type.Code()}?){field.Local} ?? []";
+        if (!field.IsFlat) return field.Local;
+        var value = Construction((INamedTypeSymbol)field.ValueType, field.Inner);
+        return field.IsNullable ? $"reader.HasSeen({field.Number}) ? {value} : null" : value;
+    }
+
+    private static string Construction(INamedTypeSymbol type, List<Field> fields)
+    {
+        var arguments = type.Parameters().Select(parameter =>
+            fields.Find(field => field.Member.Is(parameter)) is { } field ? ValueOf(field) : "default");
+        var properties = InOrder(fields).Where(field => field.Member is IPropertySymbol)
+            .Select(field => $"{field.Member.Name} = {ValueOf(field)}");
+        return $"new {type.Code()}({string.Join(", ", arguments)}) {{ {string.Join(", ", properties)} }}";
+    }
 
     /// <summary>Writes the methods that choose among the records that derive from the type.</summary>
     private void WriteCases(INamedTypeSymbol kinds)
     {
         var (type, kind) = (part.Type.Code(), kinds.Code());
-        var cases = part.Type.Cases().ToList();
+        var cases = part.Type.Cases().Where(one => one.Marker("NotEncoded") is null).ToList();
         foreach (var one in cases.Where(one => kinds.GetMembers(one.Name).IsEmpty))
             part.Refuse(one, $"{one.Name} has no number; add {one.Name} to {kinds.Name}");
         cases.RemoveAll(one => kinds.GetMembers(one.Name).IsEmpty);
@@ -66,46 +81,59 @@ internal sealed class CodecSource(Part part)
     private void WriteMethods(INamedTypeSymbol type, string access, string suffix)
     {
         if (HasOwn(type, "Write") && HasOwn(type, "Read")) return;
-        var fields = FieldsOf(type).OrderBy(field => field.Place)
-            .Select(field => (field, FieldValue.Of(field, part))).ToList();
+        var fields = FieldsOf(type, offset: 0);
+        List<Field> leaves = [.. fields.SelectMany(field => field.Leaves)];
+        Check(leaves);
+        var codes = leaves.ToDictionary(field => field, field => FieldValue.Of(field, part));
         if (!HasOwn(type, "Write"))
         {
             part.Open($"{access} static void Write{suffix}({Writer}, {type.Code()} value)");
-            foreach (var (field, code) in fields) WriteField(field, code);
+            foreach (var field in InOrder(fields)) WriteField(field, "value", codes);
             part.Close();
         }
 
         if (HasOwn(type, "Read")) return;
         var result = type.Code() + (type.IsValueType ? "" : "?");
-        var others = fields.Exists(one => one.field.IsByHand) ? ", ref OtherFields others" : "";
+        var others = fields.Exists(field => field.IsByHand) ? ", ref OtherFields others" : "";
         part.Open($"{access} static {result} Read{suffix}({Reader}{others})");
-        ReadFields(fields);
-        Construct(type, [.. fields.Select(one => one.field)]);
+        ReadFields([.. InOrder(leaves).Select(field => (field, codes[field]))]);
+        Require(fields);
+        part.Line("if (reader.Fault is not null) return default;");
+        Construct(type, fields);
         part.Close();
     }
 
-    private List<Field> FieldsOf(INamedTypeSymbol type)
+    private List<Field> FieldsOf(INamedTypeSymbol type, int offset)
     {
+        var isUnbounded = part.Type.Marker("Encoded")!.Option("IsUnbounded") is true;
         var fields = new List<Field>();
-        foreach (var parameter in type.Parameters())
+        foreach (var parameter in type.Parameters().Where(one => one.Marker("NotEncoded") is null))
         {
             // A parameter that is passed on to the base record or to a property is declared there.
             var marker = type.WithBases().SelectMany(Symbols.Parameters).Concat(type.GetMembers())
                 .Where(one => one.Name == parameter.Name)
                 .Select(one => one.Marker("Field")).FirstOrDefault(one => one is not null);
-            if (marker is not null) fields.Add(new Field(parameter, parameter.Type, marker));
+            if (marker is not null)
+                fields.Add(new Field(parameter, parameter.Type, marker, offset, isUnbounded));
             else part.Refuse(parameter, $"{parameter.Name} would not be sent; give it a [Field]");
         }
 
         foreach (var member in type.WithBases().SelectMany(one => one.GetMembers()).OfType<IPropertySymbol>())
         {
             if (member.Marker("Field") is { } marker && !fields.Exists(one => one.Member.Name == member.Name))
-                fields.Add(new Field(member, member.Type, marker));
+                fields.Add(new Field(member, member.Type, marker, offset, isUnbounded));
             else if (member is { SetMethod: not null } && member.Marker("JobField") is not null
                 && member.Marker("Field") is null)
                 part.Refuse(member, $"{member.Name} would not be sent; give it a [Field]");
         }
 
+        foreach (var flat in fields.Where(field => field.IsFlat))
+            flat.Inner.AddRange(FieldsOf((INamedTypeSymbol)flat.ValueType, flat.Number - 1));
+        return fields;
+    }
+
+    private void Check(List<Field> fields)
+    {
         foreach (var field in fields)
         {
             var (name, most) = (field.Member.Name, field.IsRequired ? RequiredMax : NumberMax);
@@ -116,13 +144,21 @@ internal sealed class CodecSource(Part part)
             if (field is { IsList: true, CountMax: null })
                 part.Refuse(field.Member, $"{name} has no bound; add CountMax to its [Field]");
         }
-
-        return fields;
     }
 
-    private void WriteField(Field field, FieldValue code)
+    /// <param name="owner">The record that has the field, as code.</param>
+    private void WriteField(Field field, string owner, Dictionary<Field, FieldValue> codes)
     {
-        var (value, local) = ($"value.{field.Member.Name}", $"field{field.Number}");
+        var (value, local) = ($"{owner}.{field.Member.Name}", $"field{field.Number}");
+        if (field.IsFlat)
+        {
+            part.Open($"if ({value} is {{ }} flat{field.Number})");
+            foreach (var inner in InOrder(field.Inner)) WriteField(inner, $"flat{field.Number}", codes);
+            part.Close();
+            return;
+        }
+
+        var code = codes[field];
         if (field.IsByHand) part.Line($"Write{field.Member.Name}(writer, value);");
         else if (field.IsList)
         {
@@ -140,7 +176,7 @@ internal sealed class CodecSource(Part part)
     {
         foreach (var (field, code) in fields)
         {
-            var (local, empty) = ($"read{field.Member.Name}", field.Default ?? code.Empty);
+            var (local, empty) = (field.Local, field.Default ?? code.Empty);
             part.Line(field.IsList
                 ? $"System.Collections.Generic.List<{field.ValueType.Code()}>? {local} = null;"
                 : $"{field.Type.Code()} {local} = {(field.IsNullable ? "null" : empty)};");
@@ -150,7 +186,7 @@ internal sealed class CodecSource(Part part)
         part.Open("switch (number)");
         foreach (var (field, code) in fields.Where(one => !one.Field.IsByHand))
         {
-            var (local, name, most) = ($"read{field.Member.Name}", $"\"{field.Name}\"", field.CountMax ?? 0);
+            var (local, name, most) = (field.Local, $"\"{field.Name}\"", field.CountMax ?? 0);
             var read = !field.IsList ? $"{local} = {code.Read}"
                 : code.NestedReader is { } nested
                 ? $"reader.Element({name}, {local} ??= [], {most}, {nested})"
@@ -162,19 +198,25 @@ internal sealed class CodecSource(Part part)
         part.Line($"default: {(hasOthers ? "others.Read(ref reader, number); " : "")}break;");
         part.Close();
         part.Close();
-        foreach (var (field, _) in fields.Where(one => one.Field.IsRequired))
-            part.Line($"reader.Require({field.Number}, \"{field.Name}\");");
-        part.Line("if (reader.Fault is not null) return default;");
+    }
+
+    private void Require(List<Field> fields)
+    {
+        foreach (var field in InOrder(fields))
+        {
+            if (field.IsFlat)
+            {
+                part.Open($"if ({(field.IsNullable ? $"reader.HasSeen({field.Number})" : "true")})");
+                Require(field.Inner);
+                part.Close();
+            }
+            else if (field.IsRequired) part.Line($"reader.Require({field.Number}, \"{field.Name}\");");
+        }
     }
 
     private void Construct(INamedTypeSymbol type, List<Field> fields)
     {
-        var arguments = fields.Where(field => field.Member is IParameterSymbol)
-            .Select(field => $"@{field.Member.Name}: {ValueOf(field)}");
-        part.Open($"var value = new {type.Code()}({string.Join(", ", arguments)})");
-        foreach (var field in fields.Where(field => field.Member is IPropertySymbol))
-            part.Line($"{field.Member.Name} = {ValueOf(field)},");
-        part.Close(";");
+        part.Line($"var value = {Construction(type, fields)};");
         if (type.GetMembers("AfterRead") is not [IMethodSymbol after])
         {
             part.Line("return value;");

@@ -18,7 +18,7 @@ internal sealed record FieldValue(
         var (type, number, name) = (field.ValueType, field.Number, $"\"{field.Name}\"");
         if (field.IsByHand) return new(_ => "", "default", _ => "true");
         if (field.Codec is not null) return WithCodec(field, part);
-        if (type.TypeKind == TypeKind.Enum) return Choice(field);
+        if (field.IsEnum) return Choice(field);
         if ((type.IsBytes() || type.Name == "String") && field.Max is null)
             part.Refuse(field.Member, $"{field.Member.Name} has no bound; add Max to its [Field]");
         return type.Name switch
@@ -72,7 +72,7 @@ internal sealed record FieldValue(
             .Max(member => Convert.ToInt64(member.ConstantValue, null));
         return new(
             value => $"writer.Number({field.Number}, (long){value});",
-            $"({field.ValueType.Code()})reader.Number(\"{field.Name}\", 0, {field.Max ?? last})",
+            $"({field.ValueType.Code()})reader.Number(\"{field.Name}\", {field.Min}, {field.Max ?? last})",
             IsNotDefault);
     }
 
@@ -84,13 +84,14 @@ internal sealed record FieldValue(
         value => $"{value}.Length > 0",
         "\"\"");
 
-    /// <summary>A value whose methods are in the field's codec, in its own type, or in the class whose name
-    /// is the type's with "Fields" after it.</summary>
+    /// <summary>A value whose methods are in the field's codec, in its own type, in the class whose name is
+    /// the type's with "Fields" after it, or in the class that is being written.</summary>
     private static FieldValue WithCodec(Field field, Part part)
     {
         var type = field.ValueType;
         var beside = part.Compilation.GetSymbolsWithName(type.Name + "Fields", SymbolFilter.Type);
-        var methods = new[] { field.Codec, type }.Concat(beside).OfType<ITypeSymbol>()
+        var methods = new[] { field.Codec, type }.Concat(beside)
+            .Append(type.Marker("Encoded") is null ? part.Type : null).OfType<ITypeSymbol>()
             .SelectMany(home => home.GetMembers().OfType<IMethodSymbol>())
             .Where(method => method.IsStatic && part.Compilation.IsSymbolAccessibleWithin(method, part.Type))
             .ToList();

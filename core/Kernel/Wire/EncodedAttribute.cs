@@ -21,4 +21,13 @@ public sealed class EncodedAttribute : Attribute
     /// <summary>The record, if its codec needs what its own folder may not use. The marked class gets
     /// <c>WriteFields</c> and <c>ReadFields</c> for it.</summary>
     public Type? Of { get; set; }
+
+    /// <summary>Whether a reader takes every number and length. Only for journals, which must give back
+    /// whatever a host has told its node.</summary>
+    public bool IsUnbounded { get; set; }
 }
+
+/// <summary>Leaves a parameter or a derived record out of a generated codec. Such a parameter is read as its
+/// default, and <c>AfterRead</c> can set it.</summary>
+[AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Class)]
+public sealed class NotEncodedAttribute : Attribute;

@@ -29,6 +29,10 @@ public sealed class FieldAttribute(int number, Presence presence = Presence.Usua
     /// of the member's <c>[JobField]</c>, or zero.</summary>
     public string? Default { get; set; }
 
+    /// <summary>Whether the fields of a record stand among those of its owner. Its field 1 gets this number,
+    /// and the others follow. If the record may be null, its field 1 must be required.</summary>
+    public bool IsFlat { get; set; }
+
     /// <summary>Whether the value takes several fields. The codec's method <c>WriteX</c> writes them for the
     /// member <c>X</c>, and its struct <c>OtherFields</c> reads them.</summary>
     public bool IsByHand { get; set; }

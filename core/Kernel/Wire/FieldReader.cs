@@ -185,8 +185,11 @@ public ref struct FieldReader(ReadOnlySpan<byte> bytes)
     public bool HasRoom(string name, int count, int countMax) =>
         count < countMax || Fail("{0} has more than {1} elements", name, countMax);
 
+    /// <summary>Whether this field has come. Only for fields up to 63.</summary>
+    public readonly bool HasSeen(int field) => (_seen & (1UL << field)) != 0;
+
     /// <summary>Reports a fault if this field is missing. Only for fields up to 63.</summary>
-    public void Require(int field, string name) => Require((_seen & (1UL << field)) != 0, name);
+    public void Require(int field, string name) => Require(HasSeen(field), name);
 
     /// <summary>Reports a fault if a required field is missing.</summary>
     public void Require(bool isPresent, string name)

@@ -44,6 +44,12 @@ public sealed class StepFingerprints
         return fingerprint.Value;
     }
 
+    private void Add(NodeId peer, Message message)
+    {
+        _writer.Text(1, peer.Name);
+        MessageCodec.WriteField(_writer, 2, message);
+    }
+
     private void Add(NodeEffect effect, ref Fingerprint fingerprint)
     {
         _writer.Text(1, effect.GetType().Name);
@@ -51,10 +57,10 @@ public sealed class StepFingerprints
         {
             case NodeEffect.Send send:
                 fingerprint.Add((long)send.Barrier);
-                InputFields.Write(_writer, send.To, send.Message);
+                Add(send.To, send.Message);
                 break;
             case NodeEffect.SendDatagram datagram:
-                InputFields.Write(_writer, datagram.To, datagram.Message);
+                Add(datagram.To, datagram.Message);
                 break;
             case NodeEffect.Reply reply:
                 fingerprint.Add((long)reply.Barrier);

@@ -37,6 +37,21 @@ public static class MessageCodec
         return message is not null;
     }
 
+    /// <summary>Writes a message as one field of a journal's entry.</summary>
+    internal static void WriteField(FieldWriter writer, int field, Message message)
+    {
+        var mark = writer.Begin(field);
+        Encode(message, writer);
+        writer.End(mark);
+    }
+
+    internal static Message? ReadField(ref FieldReader reader, string name)
+    {
+        var bytes = reader.Bytes(name, Frame.PayloadBytesMax);
+        if (!TryDecode(bytes, out var message, out var fault)) reader.Fail(fault);
+        return message;
+    }
+
     private static void WriteMessage(FieldWriter writer, Message message)
     {
         var kind = Message.KindOf(message);

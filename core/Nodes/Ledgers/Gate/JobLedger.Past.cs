@@ -29,6 +29,7 @@ public abstract partial record JobCommand
 public sealed partial record LedgerSlot
 {
     /// <summary>Counts the <see cref="JobCommand.BudgetShare"/> entries of the slot.</summary>
+    [Field(8)]
     public long ShareRevision { get; init; }
 }
 

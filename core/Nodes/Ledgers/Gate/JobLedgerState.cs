@@ -2,6 +2,7 @@ using Hyperscale.Det.Decisions.IdempotentSubmissions;
 using Hyperscale.Det.Decisions.RetriesAndBestEffort;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Kernel.Wire;
 using Hyperscale.Det.Protocol.JobCodec;
 using Hyperscale.Det.Results;
 
@@ -223,25 +224,31 @@ public enum SlotStage : byte
 /// <param name="Datacenter">Empty while unassigned.</param>
 /// <param name="OutcomeDigest">Replaces <paramref name="Outcome"/> in fingerprints.</param>
 /// <param name="Refusals">The last refusal of each datacenter, newest last.</param>
+[Encoded]
 public sealed partial record LedgerSlot(
-    int Slot,
-    int Epoch,
-    SlotStage Stage,
-    string Datacenter,
+    [Field(1, Max = JobLimits.DatacentersMax - 1)] int Slot,
+    [Field(2, Max = JobLimits.EpochMax)] int Epoch,
+    [Field(3)] SlotStage Stage,
+    [Field(4, Presence.Written, Max = JobLimits.NameLengthMax)] string Datacenter,
+    [Field(5, Codec = typeof(JobFields))]
     [field: NotInFingerprint("OutcomeDigest replaces it")] SlotOutcome? Outcome,
-    ulong OutcomeDigest,
-    IReadOnlyList<SlotRefusal> Refusals)
+    [NotEncoded] ulong OutcomeDigest,
+    [Field(6, CountMax = int.MaxValue)] IReadOnlyList<SlotRefusal> Refusals)
 {
     /// <summary>When the slot reached its stage.</summary>
+    [Field(9, Presence.Written, Min = long.MinValue)]
     public WallTime Since { get; init; }
 
     /// <summary>Retries of the job's budget that are counted for the slot.</summary>
+    [Field(7, Max = JobLimits.RetryBudgetMax)]
     public int Share { get; init; }
 
     /// <inheritdoc cref="SlotStatus.Moved"/>
+    [Field(10)]
     public MovedPart? Moved { get; init; }
 
     /// <summary>Null unless its part may move, and may have run.</summary>
+    [Field(11)]
     public SavedSlot? Saved { get; init; }
 
     internal SlotOutcome? Numbers => Outcome ?? Saved?.Numbers;

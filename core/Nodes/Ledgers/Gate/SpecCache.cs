@@ -21,9 +21,11 @@ public sealed class SpecCache
     private long _bytes;
 
     /// <summary>Reads the spec in the reader's current field; null after a fault.</summary>
-    internal StoredSpec? Read(ref FieldReader reader)
+    internal StoredSpec? Read(ref FieldReader reader) => Read(ref reader, reader.Bytes("spec", int.MaxValue));
+
+    /// <summary>The same for bytes that the reader has already taken.</summary>
+    internal StoredSpec? Read(ref FieldReader reader, ReadOnlySpan<byte> bytes)
     {
-        var bytes = reader.Bytes("spec", int.MaxValue);
         if (Find(bytes, out var digest) is { } known) return known;
         var inner = new FieldReader(bytes);
         var spec = JobFields.ReadJobSpec(ref inner);

@@ -25,7 +25,7 @@ public abstract partial record DispatchCommand
         [Field(4)] NodeId Gate,
         [Field(5, Codec = typeof(JobFields))] JobSpec Spec,
         [Field(11)] IdempotencyKey? Key = null,
-        [Field(13, Codec = typeof(JobFields))] RetryShare? Retries = null) : DispatchCommand
+        [Field(13)] RetryShare? Retries = null) : DispatchCommand
     {
         /// <summary>When the job was submitted; slots queue in that order. Null in older entries.</summary>
         [Field(18, Min = long.MinValue)]
