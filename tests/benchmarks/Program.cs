@@ -1,11 +1,11 @@
 using Hyperscale.Det.Benchmarks;
 
 IBenchmark[] benchmarks =
-    [new CodecBenchmark(), new WalBenchmark(), new RecoveryBenchmark(), new IdempotencyBenchmark(),
-     new SubmissionsBenchmark(), new FailoverBenchmark(), new RoutingBenchmark(), new ResourcesBenchmark(),
-     new SloBenchmark(), new GeneratorBenchmark(), new SimulatorBenchmark(), new SnapshotBenchmark(),
-     new OverloadBenchmark(), new GrowthBenchmark(), new IdleBenchmark(), new ArchiveBenchmark(),
-     new LargeJobsBenchmark()];
+[
+    new CodecBenchmark(), new WalBenchmark(), new SubmissionsBenchmark(), new FailoverBenchmark(),
+    new GeneratorBenchmark(), new SnapshotBenchmark(), new OverloadBenchmark(), new GrowthBenchmark(),
+    new IdleBenchmark(), new ArchiveBenchmark(), new LargeJobsBenchmark(),
+];
 var chosen = args.Length == 0 ? null : Array.Find(benchmarks, benchmark => benchmark.Name == args[0]);
 if (chosen is not null) return chosen.Run(args[1..]);
 
