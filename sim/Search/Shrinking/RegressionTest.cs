@@ -25,7 +25,7 @@ internal static class RegressionTest
         {
             // Seed {{shrunk.Plan.Seed}} of profile {{shrunk.Plan.Profile}}, made smaller.
             private const string World = """
-        {{Packed(PlanFile.Write(shrunk.Plan).TrimEnd())}}
+        {{Packed(ShortPlan.Write(shrunk.Plan))}}
                 """;
 
             // What the run met before it failed. Keep those that the bug needs.
@@ -37,7 +37,7 @@ internal static class RegressionTest
             [Fact]
             public void The_rule_{{Identifier(shrunk.Failure.Checker)}}_holds()
             {
-                var plan = PlanFile.Read(World, out var fault);
+                var plan = ShortPlan.Read(World, out var fault);
                 Assert.Equal("", fault);
 
                 var run = PlanRunner.Run(plan!);

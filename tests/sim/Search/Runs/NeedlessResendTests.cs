@@ -31,73 +31,22 @@ public sealed class NeedlessResendTests
               "invariantsEvery": 16, "lookInterval": "1s", "pressedPerThousand": 0 },
             "workload": { "reportInterval": "200ms", "failPerThousand": 0, "hangPerThousand": 0,
               "noStartPerThousand": 0, "stubbornPerThousand": 0, "runawayPerThousand": 0,
-              "requestsPerSecondMax": 5000, "lostSamplePerThousand": 0, "lateSamplePerThousand": 0,
-              "processReadingPerThousand": 500, "pausePerThousand": 500, "looseThrottlePerThousand": 0,
-              "missedKillPerThousand": 0 },
-            "gate": { "resendInterval": "500ms", "watchDeadline": "10s", "forwardDeadline": "5s",
-              "defaultDeadlineAllowance": "1m", "waitersMax": 10000, "liveJobsMax": 100000,
-              "endedJobsMax": 10000, "snapshotEveryRecords": 10000, "replicaTimes": {
-              "heartbeatInterval": "500ms", "suspectAfter": "2s500ms", "leaseTerm": "2s",
-              "leaseTermMin": "600ms" }, "liveBytesMax": 134217728, "logBytesMax": 1073741824,
-              "snapshotStepBytes": 262144, "replicaLimits": { "batchEntriesMax": 256,
-              "batchBytesMax": 1048576, "windowMax": 4, "inFlightMax": 4096, "inFlightBytesMax": 8388608,
-              "keptEntries": 8192, "keptBytes": 16777216, "hintEvery": 64, "recordBytesMax": 8388608 },
-              "submissionsMax": 2048, "resumedAtOnce": 128, "resumeInterval": "10ms", "idempotency": {
-              "pendingTtl": "1m", "committedTtl": "5m", "rejectedTtl": "2s", "maxEntries": 64,
-              "cleanupInterval": "1s", "waitForPending": true, "pendingWaitTimeout": "3s" }, "retryBudget": {
-              "default": 10, "max": 50, "perWorkflowDefault": 3, "perWorkflowMax": 5 }, "bestEffort": {
-              "defaultMinDcs": 1, "defaultDeadline": null, "deadlineMax": "4w2d",
-              "lateResults": "updateResult", "checkInterval": "5s" }, "capacity": {
-              "isSpilloverEnabled": true, "maxWait": "2s", "maxLatencyPenaltyMs": 1000,
-              "minImprovementRatio": 0.5, "stalenessThreshold": "5s", "heartbeatInterval": "5s",
-              "jobMaxWait": "1m" }, "managerStaleness": "5s", "routing": { "isEnabled": true,
-              "ewmaAlpha": 0.2, "minSamples": 10, "maxStaleness": "5m", "latencyCapMs": 60000 }, "slo": {
-              "isEnabled": true, "tDigestDelta": 100, "tDigestMaxUnmerged": 2048,
-              "windowDuration": "4s524ms785us158ns", "maxWindows": 5,
-              "evaluationWindow": "22s623ms925us790ns", "target": { "p50Ms": null, "p95Ms": null,
-              "p99Ms": null, "isNone": true }, "p50Weight": 0.2, "p95Weight": 0.5, "p99Weight": 0.3,
-              "minSampleCount": 1, "slow": { "p50": 1.5, "p95": 2, "p99": 3 }, "summaryTtl": "10s",
-              "levels": { "exceeding": 0.8, "meeting": 1, "warning": 1.2, "violating": 1.5 },
-              "unhealthyP99Ratio": 5, "sustained": { "busy": "1m", "degraded": "3m", "unhealthy": "5m" },
-              "prediction": { "isEnabled": true, "cpuCorrelation": 0.7, "memoryCorrelation": 0.4,
-              "blendWeight": 0.4 }, "windowsJudged": 5 }, "hysteresis": { "holdDown": "30s",
-              "switchBelow": 0.8, "weights": { "utilization": 0.5, "circuits": 0.2, "preferred": 0.9 } },
-              "files": { "storeBytesMax": 1073741824 }, "archive": null },
-            "manager": { "leaseTerm": "10s", "resendInterval": "500ms", "heartbeatInterval": "1s",
-              "reservationTerm": "1m", "liveSlotsMax": 10000, "workersMax": 10000,
-              "snapshotEveryRecords": 10000, "replicaTimes": { "heartbeatInterval": "500ms",
-              "suspectAfter": "2s500ms", "leaseTerm": "2s", "leaseTermMin": null },
-              "ledgerBytesMax": 268435456, "logBytesMax": 1073741824, "replicaLimits": {
-              "batchEntriesMax": 256, "batchBytesMax": 1048576, "windowMax": 4, "inFlightMax": 4096,
-              "inFlightBytesMax": 8388608, "keptEntries": 8192, "keptBytes": 16777216, "hintEvery": 64,
-              "recordBytesMax": 8388608 }, "forecastMax": 256, "idempotency": { "pendingTtl": "1m",
-              "committedTtl": "5m", "rejectedTtl": "2s", "maxEntries": 64, "cleanupInterval": "1s",
-              "waitForPending": true, "pendingWaitTimeout": "3s" }, "slo": { "isEnabled": true,
-              "tDigestDelta": 100, "tDigestMaxUnmerged": 2048, "windowDuration": "4s524ms785us158ns",
-              "maxWindows": 5, "evaluationWindow": "22s623ms925us790ns", "target": { "p50Ms": null,
-              "p95Ms": null, "p99Ms": null, "isNone": true }, "p50Weight": 0.2, "p95Weight": 0.5,
-              "p99Weight": 0.3, "minSampleCount": 1, "slow": { "p50": 1.5, "p95": 2, "p99": 3 },
-              "summaryTtl": "10s", "levels": { "exceeding": 0.8, "meeting": 1, "warning": 1.2,
-              "violating": 1.5 }, "unhealthyP99Ratio": 5, "sustained": { "busy": "1m", "degraded": "3m",
-              "unhealthy": "5m" }, "prediction": { "isEnabled": true, "cpuCorrelation": 0.7,
-              "memoryCorrelation": 0.4, "blendWeight": 0.4 }, "windowsJudged": 5 }, "files": {
-              "storeBytesMax": 1073741824 }, "deadAfter": "12s", "gatherTerm": "2s",
-              "deadAfterTakeover": "14s400ms" },
-            "worker": { "cores": 1, "heartbeatInterval": "1s", "resendInterval": "500ms",
-              "stopGrace": "500ms", "finishedMax": 4096, "resources": { "isEnabled": true,
-              "sampleInterval": "500ms", "warnThreshold": 0.7, "throttleThreshold": 0.85, "killThreshold": 1,
-              "gracePeriod": "2s", "processNoise": 10, "measurementNoise": 25 }, "slo": { "isEnabled": true,
-              "tDigestDelta": 100, "tDigestMaxUnmerged": 2048, "windowDuration": "4s524ms785us158ns",
-              "maxWindows": 5, "evaluationWindow": "22s623ms925us790ns", "target": { "p50Ms": null,
-              "p95Ms": null, "p99Ms": null, "isNone": true }, "p50Weight": 0.2, "p95Weight": 0.5,
-              "p99Weight": 0.3, "minSampleCount": 1, "slow": { "p50": 1.5, "p95": 2, "p99": 3 },
-              "summaryTtl": "10s", "levels": { "exceeding": 0.8, "meeting": 1, "warning": 1.2,
-              "violating": 1.5 }, "unhealthyP99Ratio": 5, "sustained": { "busy": "1m", "degraded": "3m",
-              "unhealthy": "5m" }, "prediction": { "isEnabled": true, "cpuCorrelation": 0.7,
-              "memoryCorrelation": 0.4, "blendWeight": 0.4 }, "windowsJudged": 5 }, "files": {
-              "storeBytesMax": 1073741824 } },
-            "client": { "callDeadline": "15s", "backoffMin": "100ms", "backoffMax": "5s",
-              "giveUpAfter": "30s", "pendingMax": 10000 } },
+              "requestsPerSecondMax": 5000, "hasLoadMachines": false, "lostSamplePerThousand": 0,
+              "lateSamplePerThousand": 0, "processReadingPerThousand": 500, "pausePerThousand": 500,
+              "looseThrottlePerThousand": 0, "missedKillPerThousand": 0 },
+            "gate": { "defaultDeadlineAllowance": "1m", "idempotency": { "rejectedTtl": "2s",
+              "maxEntries": 64, "cleanupInterval": "1s", "pendingWaitTimeout": "3s" }, "retryBudget": {
+              "default": 10 }, "bestEffort": { "lateResults": "updateResult" }, "capacity": { "maxWait": "2s",
+              "maxLatencyPenaltyMs": 1000, "stalenessThreshold": "5s", "jobMaxWait": "1m" },
+              "managerStaleness": "5s", "slo": { "windowDuration": "4s524ms785us158ns",
+              "evaluationWindow": "22s623ms925us790ns", "minSampleCount": 1, "summaryTtl": "10s" } },
+            "manager": { "heartbeatInterval": "1s", "idempotency": { "rejectedTtl": "2s", "maxEntries": 64,
+              "cleanupInterval": "1s", "pendingWaitTimeout": "3s" }, "slo": {
+              "windowDuration": "4s524ms785us158ns", "evaluationWindow": "22s623ms925us790ns",
+              "minSampleCount": 1, "summaryTtl": "10s" } },
+            "worker": { "resources": { "sampleInterval": "500ms", "gracePeriod": "2s" }, "slo": {
+              "windowDuration": "4s524ms785us158ns", "evaluationWindow": "22s623ms925us790ns",
+              "minSampleCount": 1, "summaryTtl": "10s" } } },
           "faultsEnd": "1m25s144ms735us353ns",
           "settleWithin": "7m",
           "faults": [],
@@ -156,7 +105,7 @@ public sealed class NeedlessResendTests
     [Fact]
     public void The_rule_steady_is_quiet_holds()
     {
-        var plan = PlanFile.Read(World, out var fault);
+        var plan = ShortPlan.Read(World, out var fault);
         Assert.Equal("", fault);
 
         var run = PlanRunner.Run(plan!);

@@ -96,7 +96,7 @@ public sealed class PlanShrinkerTests
     {
         var test = RegressionTest.Write("LargeTests", new ShrunkPlan(Large, new RunFailure("rule", "", "")));
 
-        var plan = PlanFile.Read(test.Split("\"\"\"")[1], out _);
+        var plan = ShortPlan.Read(test.Split("\"\"\"")[1], out _);
 
         Assert.Equal(PlanFile.Write(Large), PlanFile.Write(plan!));
     }
