@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Kernel.Wire;
+using Hyperscale.Det.Sim.Search.Small.Replicas;
 
 namespace Hyperscale.Det.Sim.Search.Exhaustive;
 
@@ -16,19 +17,14 @@ internal sealed class ReplicaNode : IExploredNode<NodeFacts>
     private readonly IReadOnlyList<NodeId> _names;
     private readonly int _self;
     private readonly VsrReplica _replica;
-    private readonly List<VsrRecord> _disk;
-    private readonly List<VsrRecord> _unsynced = [];
-    private readonly SortedSet<int> _held = [];
+    private readonly VsrNode _node = new();
     private readonly List<int> _posted = [];
     private readonly List<VsrEntry> _applied = [];
     private readonly Outbox<VsrEffect> _outbox = new();
     private readonly SortedSet<long> _ledBefore;
     private readonly SortedSet<long> _led = [];
-    private (long View, long Op) _promised;
-    private LogPosition _last = LogPosition.Start;
     private Instant _now = Instant.Zero;
     private int _suspects;
-    private long _written;
     private bool _hasLeft;
 
     /// <summary>Starts a node.</summary>
@@ -37,12 +33,12 @@ internal sealed class ReplicaNode : IExploredNode<NodeFacts>
         ExplorationBounds bounds, LetterTable letters, IReadOnlyList<NodeId> names, int self, NodeBoot boot)
     {
         (_bounds, _letters, _names, _self) = (bounds, letters, names, self);
-        _disk = [.. boot.Disk];
+        _node.Disk.AddRange(boot.Disk);
         _ledBefore = [.. boot.Led];
-        _promised = boot.Promised;
+        _node.Promised = boot.Promised;
         _replica = new VsrReplica(VsrConfig.Default(0, names, self));
         var durable = Fold();
-        Invariant.Holds(durable.LastNormalView != _promised.View || durable.Log.Op >= _promised.Op);
+        Invariant.Holds(durable.LastNormalView != _node.Promised.View || durable.Log.Op >= _node.Promised.Op);
         Step(new VsrInput.Recovered(durable, Seed: 1, NewLife: null));
     }
 
@@ -87,7 +83,8 @@ internal sealed class ReplicaNode : IExploredNode<NodeFacts>
 
     public Func<IExploredNode<NodeFacts>> BootAfter(int kept)
     {
-        var boot = new NodeBoot([.. _disk, .. _unsynced.Take(kept)], [.. _ledBefore, .. _led], _promised);
+        var boot = new NodeBoot(
+            [.. _node.Disk, .. _node.Unsynced.Take(kept)], [.. _ledBefore, .. _led], _node.Promised);
         return () => new ReplicaNode(_bounds, _letters, _names, _self, boot);
     }
 
@@ -96,8 +93,8 @@ internal sealed class ReplicaNode : IExploredNode<NodeFacts>
         var durable = Fold();
         var mayCommit = _replica.IsPrimary;
         return new NodeFacts(
-            _replica.View, durable.View, DiskLog.Of(durable), mayCommit, _unsynced.Count,
-            _unsynced.Count > 0 && !_hasLeft, (_suspects & (1 << _bounds.PrimaryOf(_replica.View))) != 0,
+            _replica.View, durable.View, DiskLog.Of(durable), mayCommit, _node.Unsynced.Count,
+            _node.Unsynced.Count > 0 && !_hasLeft, (_suspects & (1 << _bounds.PrimaryOf(_replica.View))) != 0,
             _replica.NextDeadline != Instant.Never, CorePrint());
     }
 
@@ -105,7 +102,7 @@ internal sealed class ReplicaNode : IExploredNode<NodeFacts>
     {
         var print = default(Fingerprint);
         print.Add(CorePrint());
-        foreach (var letter in _held) print.Add((long)letter);
+        foreach (var letter in LettersOf(_node.Held.Select(held => held.Send))) print.Add((long)letter);
         return print.Value;
     }
 
@@ -120,11 +117,11 @@ internal sealed class ReplicaNode : IExploredNode<NodeFacts>
         print.Add(durable.Commit);
         durable.Log.AddTo(ref print);
         var writer = new FieldWriter();
-        foreach (var record in _unsynced) VsrRecordFields.Write(writer, record);
+        foreach (var record in _node.Unsynced) VsrRecordFields.Write(writer, record);
         print.Add(writer.Written);
         print.Add((long)_suspects);
-        print.Add(_promised.View);
-        print.Add(_promised.Op);
+        print.Add(_node.Promised.View);
+        print.Add(_node.Promised.Op);
         print.Add(_hasLeft);
         foreach (var view in _ledBefore) print.Add(view);
         print.Add(ulong.MaxValue);
@@ -134,20 +131,17 @@ internal sealed class ReplicaNode : IExploredNode<NodeFacts>
 
     private VsrDurable Fold()
     {
-        var durable = new VsrDurable();
-        foreach (var record in _disk) Invariant.Holds(durable.TryReplay(record));
+        var durable = _node.Fold(out _);
+        Invariant.Holds(durable is not null);
         return durable;
     }
 
     private void Sync()
     {
-        _disk.AddRange(_unsynced);
-        _written += _unsynced.Count;
-        _unsynced.Clear();
+        var free = _node.Sync(_node.Unsynced.Count);
         _hasLeft = false;
-        foreach (var letter in _held) Leave(letter);
-        _held.Clear();
-        Step(new VsrInput.Persisted(_written));
+        foreach (var letter in LettersOf(free)) Leave(letter);
+        Step(new VsrInput.Persisted(_node.Synced));
     }
 
     private void Step(VsrInput input)
@@ -156,7 +150,7 @@ internal sealed class ReplicaNode : IExploredNode<NodeFacts>
         _replica.Step(input, _now, _outbox);
         for (var i = 0; i < _outbox.Count; i++) CarryOut(_outbox[i]);
         // V5: entries that it acknowledged in the view of its log stay in the log.
-        Invariant.Holds(_promised.View != _replica.LastNormalView || _promised.Op <= _replica.Op);
+        Invariant.Holds(_node.Promised.View != _replica.LastNormalView || _node.Promised.Op <= _replica.Op);
     }
 
     private void CarryOut(VsrEffect effect)
@@ -164,16 +158,15 @@ internal sealed class ReplicaNode : IExploredNode<NodeFacts>
         switch (effect)
         {
             case VsrEffect.Persist persist:
-                _unsynced.Add(persist.Record);
+                _node.Unsynced.Add(persist.Record);
                 break;
             case VsrEffect.Send send:
-                var letter = _letters.NumberOf(_self, IndexOf(send.To), send.Message);
-                if (send.AfterPersist && _unsynced.Count > 0) _held.Add(letter);
-                else Leave(letter);
+                var letter = LetterOf(send);
+                if (!_node.Hold(send)) Leave(letter);
                 break;
             case VsrEffect.Apply apply:
-                Invariant.Holds(apply.Entry.Follows(_last));
-                _last = new LogPosition(apply.Entry.Op, apply.Entry.Hash);
+                Invariant.Holds(apply.Entry.Follows(_node.Applied));
+                _node.Applied = new LogPosition(apply.Entry.Op, apply.Entry.Hash);
                 _applied.Add(apply.Entry);
                 break;
             case VsrEffect.Restore or VsrEffect.ViewStarted or VsrEffect.ViewLeft:
@@ -185,9 +178,7 @@ internal sealed class ReplicaNode : IExploredNode<NodeFacts>
 
     private void Leave(int letter)
     {
-        if (_letters[letter].Message is VsrMessage.PrepareOk ok
-            && (ok.View, ok.End.Op).CompareTo(_promised) > 0)
-            _promised = (ok.View, ok.End.Op);
+        _node.OnLeft(_letters[letter].Message);
         if (_letters[letter].Message is VsrMessage.Prepare or VsrMessage.StartView or VsrMessage.Commit)
         {
             // Only one of the node's processes sends messages as the primary of a view.
@@ -195,9 +186,13 @@ internal sealed class ReplicaNode : IExploredNode<NodeFacts>
             _led.Add(_letters[letter].Message.View);
         }
 
-        _hasLeft |= _unsynced.Count > 0;
+        _hasLeft |= _node.Unsynced.Count > 0;
         _posted.Add(letter);
     }
+
+    private int LetterOf(VsrEffect.Send send) => _letters.NumberOf(_self, IndexOf(send.To), send.Message);
+
+    private SortedSet<int> LettersOf(IEnumerable<VsrEffect.Send> sends) => [.. sends.Select(LetterOf)];
 
     private int IndexOf(NodeId node)
     {

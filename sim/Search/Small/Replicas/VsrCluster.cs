@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Hyperscale.Det.Foundations.Replication;
 using Hyperscale.Det.Kernel;
+using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Search.Small.Replicas;
 
@@ -48,22 +49,17 @@ internal sealed class VsrCluster
         // Some short logs are limited by their bytes instead.
         if (KeptEntries < 1024 && i == 1)
             config = config with { KeptEntries = 1024, KeptBytes = KeptEntries };
+        node.Crash(kept: 0);
         node.Replica = new VsrReplica(config);
-        node.Unsynced.Clear();
-        node.Held.Clear();
-        (node.Issued, node.Synced) = (0, 0);
-        Step(i, new VsrInput.Recovered(
-            node.Fold(), Rng.Draw(_seed, "start", n: _starts++), newLife));
+        var durable = node.Fold(out var misfit)
+            ?? throw new CheckFailedException(VsrTruth.KeepsPromises, $"{misfit} does not fit its disk");
+        Step(i, new VsrInput.Recovered(durable, Rng.Draw(_seed, "start", n: _starts++), newLife));
     }
 
     /// <summary>The process ends; of what was not synced a random beginning is on disk.</summary>
     public void Crash(int i, Rng rng)
     {
-        var node = Nodes[i];
-        node.Disk.AddRange(node.Unsynced.Take((int)rng.Below(node.Unsynced.Count + 1)));
-        node.Replica = null;
-        node.Unsynced.Clear();
-        node.Held.Clear();
+        Nodes[i].Crash(kept: (int)rng.Below(Nodes[i].Unsynced.Count + 1));
         for (var index = _network.Count - 1; index >= 0; index--)
             if (_network[index].From == i && rng.Chance(1, 2)) Drop(index);
     }
@@ -74,7 +70,7 @@ internal sealed class VsrCluster
         var node = Nodes[i];
         node.Replica = null;
         node.Disk.Clear();
-        node.Base = new VsrDurable();
+        node.Base = null;
         (node.Promised, node.VotedIn) = (default, 0);
         _truth.OnDiskLost(i);
         node.Losses++;
@@ -89,7 +85,7 @@ internal sealed class VsrCluster
         var node = Nodes[i];
         node.Disk.Clear();
         node.Disk.AddRange(records);
-        node.Base = new VsrDurable();
+        node.Base = null;
         (node.Promised, node.VotedIn, node.Life) = (default, 0, 0);
         Start(i);
     }
@@ -99,15 +95,7 @@ internal sealed class VsrCluster
         var node = Nodes[i];
         if (node.Replica is null) return;
         count = Math.Min(count, node.Unsynced.Count);
-        node.Disk.AddRange(node.Unsynced.Take(count));
-        node.Unsynced.RemoveRange(0, count);
-        node.Synced += count;
-        foreach (var held in node.Held.TakeWhile(h => h.After <= node.Synced).ToList())
-        {
-            node.Held.RemoveAt(0);
-            Leave(i, held.To, held.Message);
-        }
-
+        foreach (var send in node.Sync(count)) Leave(i, send);
         if (count > 0) Step(i, new VsrInput.Persisted(node.Synced));
     }
 
@@ -263,13 +251,9 @@ internal sealed class VsrCluster
         {
             case VsrEffect.Persist persist:
                 node.Unsynced.Add(persist.Record);
-                node.Issued++;
                 break;
             case VsrEffect.Send send:
-                var to = Names.ToList().IndexOf(send.To);
-                if (send.AfterPersist && node.Unsynced.Count > 0)
-                    node.Held.Add((node.Issued, to, send.Message));
-                else Leave(i, to, send.Message);
+                if (!node.Hold(send)) Leave(i, send);
                 break;
             case VsrEffect.Apply apply:
                 _truth.OnApplied(i, node, apply.Entry);
@@ -292,12 +276,10 @@ internal sealed class VsrCluster
         }
     }
 
-    private void Leave(int from, int to, VsrMessage message)
+    private void Leave(int from, VsrEffect.Send send)
     {
-        var node = Nodes[from];
-        if (message is VsrMessage.PrepareOk ok && (ok.View, ok.End.Op).CompareTo(node.Promised) > 0)
-            node.Promised = (ok.View, ok.End.Op);
-        if (message is VsrMessage.DoViewChange) node.VotedIn = Math.Max(node.VotedIn, message.View);
+        var (to, message) = (Names.ToList().IndexOf(send.To), send.Message);
+        Nodes[from].OnLeft(message);
         if (message is VsrMessage.NewState { Piece: not null, Part: 0 }) _rules.Meet(VsrTruth.StateSent);
         if (Nodes[from].IsCutOff != Nodes[to].IsCutOff) return;
         _network.Add((from, to, message));

@@ -1,22 +1,23 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
 using Hyperscale.Det.Foundations.Replication;
-using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Search.Small.Replicas;
 
-/// <summary>One machine, its disk and its ledger: the position it has applied up to.</summary>
+/// <summary>One machine, its disk and its ledger: the position it has applied up to. The small world and the
+/// exhaustive search both run replicas on it.</summary>
 internal sealed class VsrNode
 {
     public VsrReplica? Replica { get; set; }
 
-    public VsrDurable Base { get; set; } = new();
+    /// <summary>The last snapshot; null without one.</summary>
+    public VsrDurable? Base { get; set; }
 
     public List<VsrRecord> Disk { get; } = [];
 
     public List<VsrRecord> Unsynced { get; } = [];
 
-    public List<(long After, int To, VsrMessage Message)> Held { get; } = [];
+    public List<(long After, VsrEffect.Send Send)> Held { get; } = [];
 
     /// <summary>The newest PrepareOk that left: view and op.</summary>
     public (long View, long Op) Promised { get; set; }
@@ -27,9 +28,8 @@ internal sealed class VsrNode
     /// <summary>Whether it is on the other side of a partition.</summary>
     public bool IsCutOff { get; set; }
 
-    public long Issued { get; set; }
-
-    public long Synced { get; set; }
+    /// <summary>How many records of this process are on the disk.</summary>
+    public long Synced { get; private set; }
 
     /// <summary>Of the disk; 0 in the first.</summary>
     public long Life { get; set; }
@@ -52,19 +52,57 @@ internal sealed class VsrNode
             BinaryPrimitives.ReadInt64LittleEndian(state.Span),
             BinaryPrimitives.ReadUInt64LittleEndian(state.Span[8..]));
 
-    /// <summary>What a start reads; the fold must not touch what the next start reads.</summary>
-    public VsrDurable Fold()
+    /// <summary>Ends the process. So many of its unsynced records have reached the disk.</summary>
+    public void Crash(int kept)
     {
-        var log = new VsrLog(Base.Log.Base, Base.Log.BaseStamp);
-        var tail = Base.Log.After(Base.Log.Base.Op, int.MaxValue, int.MaxValue);
-        foreach (var entry in tail) log.Append(entry);
-        var durable = new VsrDurable(
-            Base.View, Base.LastNormalView, Base.Incarnation, Base.DiskLife, Base.IsDiskLost, Base.State,
-            log,
-            Base.PeerIncarnations.ToImmutableSortedDictionary());
-        foreach (var record in Disk)
-            if (!durable.TryReplay(record))
-                throw new CheckFailedException(VsrTruth.KeepsPromises, $"{record} does not fit its disk");
-        return durable;
+        Disk.AddRange(Unsynced.Take(kept));
+        Unsynced.Clear();
+        Held.Clear();
+        (Replica, Synced) = (null, 0);
+    }
+
+    /// <summary>Keeps a message that must wait for the disk, and tells whether it must.</summary>
+    public bool Hold(VsrEffect.Send send)
+    {
+        if (!send.AfterPersist || Unsynced.Count == 0) return false;
+        Held.Add((Synced + Unsynced.Count, send));
+        return true;
+    }
+
+    /// <summary>Writes the oldest unsynced records, and returns the messages that may leave now.</summary>
+    public List<VsrEffect.Send> Sync(int count)
+    {
+        Disk.AddRange(Unsynced.Take(count));
+        Unsynced.RemoveRange(0, count);
+        Synced += count;
+        List<VsrEffect.Send> free = [.. Held.TakeWhile(one => one.After <= Synced).Select(one => one.Send)];
+        Held.RemoveRange(0, free.Count);
+        return free;
+    }
+
+    /// <summary>Notes what a message that leaves promises.</summary>
+    public void OnLeft(VsrMessage message)
+    {
+        if (message is VsrMessage.PrepareOk ok && (ok.View, ok.End.Op).CompareTo(Promised) > 0)
+            Promised = (ok.View, ok.End.Op);
+        if (message is VsrMessage.DoViewChange) VotedIn = Math.Max(VotedIn, message.View);
+    }
+
+    /// <summary>What a start reads. Null, with the record, if one does not fit those before it.</summary>
+    public VsrDurable? Fold(out VsrRecord? misfit)
+    {
+        var durable = Base is null ? new VsrDurable() : CopyOf(Base);
+        misfit = Disk.Find(record => !durable.TryReplay(record));
+        return misfit is null ? durable : null;
+    }
+
+    // A fold must not touch what the next start reads.
+    private static VsrDurable CopyOf(VsrDurable one)
+    {
+        var log = new VsrLog(one.Log.Base, one.Log.BaseStamp);
+        foreach (var entry in one.Log.After(one.Log.Base.Op, int.MaxValue, int.MaxValue)) log.Append(entry);
+        return new VsrDurable(
+            one.View, one.LastNormalView, one.Incarnation, one.DiskLife, one.IsDiskLost, one.State, log,
+            one.PeerIncarnations.ToImmutableSortedDictionary());
     }
 }
