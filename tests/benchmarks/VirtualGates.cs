@@ -1,4 +1,3 @@
-using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Foundations.Files;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
@@ -9,6 +8,7 @@ using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
 using Hyperscale.Det.Protocol.Codec;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Benchmarks;
 
@@ -17,12 +17,9 @@ internal sealed class VirtualGates
 {
     private static readonly JobSpec Spec = SubmittedJob.Spec();
 
-    private readonly Queue<(INode Node, NodeInput Input)> _inputs = new();
-    private readonly Outbox<NodeEffect> _outbox = new();
+    private readonly Queue<(Host Host, NodeInput Input)> _inputs = new();
     private readonly WallTime _began = new(DateTimeOffset.UtcNow.AddHours(-1).ToUnixTimeMilliseconds());
-    private readonly GateNode _gate;
-    private readonly INode[] _nodes;
-    private readonly Dictionary<INode, long> _lsns = [];
+    private readonly Host[] _hosts;
     private readonly FieldWriter _writer = new();
     private Instant _now = Instant.Zero;
     private int _jobs;
@@ -35,19 +32,14 @@ internal sealed class VirtualGates
             "benchmark", [.. Enumerable.Range(0, gates).Select(i => NodeId.Of($"gate-{i + 1}"))],
             [new DatacenterTopology("dc", [manager])]);
         config = config with { SnapshotEveryRecords = 1 };
-        _nodes =
+        INode[] nodes =
         [
             .. topology.Gates.Select(id => new GateNode(id, topology, config)),
             new StandInManager(manager, topology),
         ];
-        _gate = (GateNode)_nodes[0];
-        foreach (var node in _nodes)
-        {
-            _lsns[node] = 0;
-            _inputs.Enqueue((node, new NodeInput.Started(RecoveredLog.Nothing, 1, new BootId(1), Wall)));
-        }
-
-        Give(_gate, new NodeInput.Tick(Wall));
+        _hosts = Array.ConvertAll(nodes, node => new Host(this, node.Id));
+        foreach (var (host, node) in _hosts.Zip(nodes)) host.Start(node, 1, new BootId(1));
+        Settle();
     }
 
     /// <summary>CPU time of the longest step during the snapshot.</summary>
@@ -57,7 +49,7 @@ internal sealed class VirtualGates
     public double LongestWithoutGcMs { get; private set; }
 
     /// <summary>The first gate's ledger.</summary>
-    public JobLedger Ledger => _gate.Ledger;
+    public JobLedger Ledger => ((GateNode)_hosts[0].Node!).Ledger;
 
     public ReadOnlyMemory<byte> Snapshot { get; private set; }
 
@@ -67,19 +59,18 @@ internal sealed class VirtualGates
     /// <summary>How jobs end at once; null if they go on.</summary>
     public SlotOutcome? Outcome { get; set; }
 
-    private WallTime Wall => _began + (_now - Instant.Zero);
-
     public void Submit(int jobs, Duration every)
     {
         for (var end = _jobs + jobs; _jobs < end; _jobs++)
         {
             _now += every;
-            foreach (var node in _nodes)
-                if (node.NextDeadline <= _now) Give(node, new NodeInput.Tick(Wall));
+            foreach (var host in _hosts)
+                if (host.TickIfDue()) Settle();
             // Equal jobs would share their spec.
             var spec = Spec with { Name = $"job-{_jobs}" };
             var request = new ClientRequest.SubmitJob(spec, SubmittedJob.KeyOf(_jobs));
-            Give(_nodes[_jobs % (_nodes.Length - 1)], new NodeInput.ClientRequested(_jobs, request));
+            _hosts[_jobs % (_hosts.Length - 1)].Step(new NodeInput.ClientRequested(_jobs, request));
+            Settle();
         }
     }
 
@@ -88,39 +79,32 @@ internal sealed class VirtualGates
     {
         (_isTimed, Snapshot) = (true, default);
         // The last snapshot is on disk only now, so the next one begins.
-        Give(_gate, new NodeInput.SnapshotDurable(_lsns[_gate]));
+        _hosts[0].Step(new NodeInput.SnapshotDurable(_hosts[0].LastLsn));
+        Settle();
         Submit(900, Duration.FromMilliseconds(10));
         Invariant.Holds(!Snapshot.IsEmpty);
     }
 
-    private void Give(INode first, NodeInput input)
+    private void Settle()
     {
-        _inputs.Enqueue((first, input));
-        while (_inputs.TryDequeue(out var next))
-        {
-            _outbox.Clear();
-            if (_isTimed && next.Node == _gate) StepTimed(next.Node, next.Input);
-            else next.Node.Step(next.Input, _now, _outbox);
-            foreach (var effect in _outbox) CarryOut(next.Node, effect);
-        }
+        while (_inputs.TryDequeue(out var next)) next.Host.Step(next.Input);
     }
 
-    private void StepTimed(INode node, NodeInput input)
+    private void StepTimed(INode node, NodeInput input, Outbox<NodeEffect> outbox)
     {
         var (began, collections) = (ThreadTime.Now(), GC.CollectionCount(0));
-        node.Step(input, _now, _outbox);
+        node.Step(input, _now, outbox);
         var took = (ThreadTime.Now() - began).TotalMilliseconds;
         LongestMs = Math.Max(LongestMs, took);
         if (GC.CollectionCount(0) == collections) LongestWithoutGcMs = Math.Max(LongestWithoutGcMs, took);
     }
 
-    private void CarryOut(INode node, NodeEffect effect)
+    private void CarryOut(Host host, NodeEffect effect)
     {
-        if (effect is NodeEffect.Append) _inputs.Enqueue((node, new NodeInput.Durable(++_lsns[node])));
         if (effect is NodeEffect.Snapshot snapshot) Snapshot = snapshot.State;
-        if (effect is NodeEffect.UseFile use) _inputs.Enqueue((node, new NodeInput.FileUsed(Use(use.Order))));
-        if (effect is NodeEffect.SendDatagram datagram) Deliver(node.Id, datagram.To, datagram.Message);
-        if (effect is NodeEffect.Send send) Deliver(node.Id, send.To, send.Message);
+        if (effect is NodeEffect.UseFile use) _inputs.Enqueue((host, new NodeInput.FileUsed(Use(use.Order))));
+        if (effect is NodeEffect.SendDatagram datagram) Deliver(host.Id, datagram.To, datagram.Message);
+        if (effect is NodeEffect.Send send) Deliver(host.Id, send.To, send.Message);
     }
 
     private void Deliver(NodeId from, NodeId to, Message message)
@@ -135,7 +119,7 @@ internal sealed class VirtualGates
             Invariant.Holds(MessageCodec.TryDecode(_writer.Written, out message!, out _));
         }
 
-        _inputs.Enqueue((_nodes.First(one => one.Id == to), new NodeInput.Received(from, message)));
+        _inputs.Enqueue((_hosts.First(one => one.Id == to), new NodeInput.Received(from, message)));
     }
 
     private FileInput Use(FileEffect order)
@@ -150,5 +134,25 @@ internal sealed class VirtualGates
         var rest = File.ReadAllBytes(Path.Combine(FilesDirectory, read.File.Name)).AsMemory((int)read.Offset);
         return new FileInput.PieceRead(
             read.Reader, read.File, read.Offset, rest[..Math.Min(rest.Length, FileLimits.PieceBytes)]);
+    }
+
+    private sealed class Host(VirtualGates gates, NodeId id) : LightHost
+    {
+        public NodeId Id => id;
+
+        protected override Instant Clock => gates._now;
+
+        protected override WallTime Wall => gates._began + (Clock - Instant.Zero);
+
+        protected override void Step(INode node, NodeInput input, Outbox<NodeEffect> outbox)
+        {
+            if (gates._isTimed && this == gates._hosts[0]) gates.StepTimed(node, input, outbox);
+            else base.Step(node, input, outbox);
+        }
+
+        // No benchmark starts a gate again, and the records would count as its memory.
+        protected override void OnStepped(bool hasAppended) => Forget(LastLsn, default);
+
+        protected override void CarryOut(NodeEffect effect) => gates.CarryOut(this, effect);
     }
 }

@@ -1,54 +1,39 @@
 using System.Diagnostics;
-using Hyperscale.Det.Foundations.Durability;
 using Hyperscale.Det.Jobs;
 using Hyperscale.Det.Kernel;
 using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Results;
+using Hyperscale.Det.Sim.Engine;
 
 namespace Hyperscale.Det.Sim.Studies.Routing;
 
 /// <summary>Runs a real node of the study. Its disk takes no time, and its workloads only wait.</summary>
 /// <param name="site">Index of a gate's region, or of the datacenter of another node.</param>
-internal sealed class StudyHost(StudyWorld world, INode node, int site)
+internal sealed class StudyHost(StudyWorld world, INode node, int site) : LightHost
 {
     private const long WallOrigin = 1_700_000_000_000;
 
-    private readonly Outbox<NodeEffect> _outbox = new();
     private readonly SortedDictionary<AttemptKey, (int Cores, Instant Since)> _workloads = [];
     private Instant _timerAt = Instant.Never;
-    private long _lsn;
 
-    public INode Node => node;
+    public NodeId Id => node.Id;
 
     public int Site => site;
 
     public bool IsGate => node is GateNode;
 
-    /// <summary>A node that is down loses its inputs.</summary>
-    public bool IsUp { get; set; }
+    protected override Instant Clock => world.Now;
 
-    private WallTime Wall => new(WallOrigin + (world.Now.Nanoseconds / 1_000_000));
+    protected override WallTime Wall => new(WallOrigin + (world.Now.Nanoseconds / 1_000_000));
 
-    public void Start()
-    {
-        IsUp = true;
-        var seed = Rng.Draw(world.Model.Seed, "study-node", node.Id.Name);
-        Step(new NodeInput.Started(RecoveredLog.Nothing, seed, new BootId(1), Wall));
-    }
+    public void Start() => Start(node, Rng.Draw(world.Model.Seed, "study-node", Id.Name), new BootId(1));
 
-    public void Step(NodeInput input)
-    {
-        if (!IsUp) return;
-        var lsn = _lsn;
-        _outbox.Clear();
-        node.Step(input, world.Now, _outbox);
-        foreach (var effect in _outbox) CarryOut(effect);
-        if (_lsn > lsn) Step(new NodeInput.Durable(_lsn));
-        else ArmTimer();
-    }
+    public void CheckInvariants() => node.CheckInvariants();
 
-    private void CarryOut(NodeEffect effect)
+    protected override void OnStepped(bool hasAppended) => ArmTimer();
+
+    protected override void CarryOut(NodeEffect effect)
     {
         switch (effect)
         {
@@ -58,11 +43,8 @@ internal sealed class StudyHost(StudyWorld world, INode node, int site)
             case NodeEffect.SendDatagram datagram:
                 world.Network.Send(this, datagram.To, datagram.Message);
                 break;
-            case NodeEffect.Append:
-                _lsn++;
-                break;
             case NodeEffect.Snapshot snapshot:
-                world.At(world.Now, () => Step(new NodeInput.SnapshotDurable(snapshot.Lsn)));
+                world.At(world.Now, () => Store(snapshot));
                 break;
             case NodeEffect.Reply reply:
                 world.Users.OnReply(reply.RequestId, reply.Response);
@@ -106,10 +88,9 @@ internal sealed class StudyHost(StudyWorld world, INode node, int site)
         _timerAt = due;
         world.At(due, () =>
         {
-            if (_timerAt != due || !IsUp) return;
+            if (_timerAt != due || Node is null) return;
             _timerAt = Instant.Never;
-            if (node.NextDeadline <= due) Step(new NodeInput.Tick(Wall));
-            else ArmTimer();
+            if (!TickIfDue()) ArmTimer();
         });
     }
 }

@@ -23,7 +23,7 @@ internal sealed class StudyNetwork(StudyWorld world)
             world.Now + (Duration.FromMicroseconds(rttMs * 5) * percent),
             _lastArrival.GetValueOrDefault((from, to)));
         _lastArrival[(from, to)] = at;
-        world.At(at, () => to.Step(new NodeInput.Received(from.Node.Id, message)));
+        world.At(at, () => to.Step(new NodeInput.Received(from.Id, message)));
     }
 
     /// <summary>Null if the message is lost.</summary>

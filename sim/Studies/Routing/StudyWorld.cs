@@ -55,7 +55,7 @@ internal sealed class StudyWorld
             next.Fire();
         }
 
-        foreach (var host in _hosts.Values) host.Node.CheckInvariants();
+        foreach (var host in _hosts.Values) host.CheckInvariants();
         return Log.Measures(_policy) with { Stuck = Users.Open };
     }
 
@@ -81,7 +81,7 @@ internal sealed class StudyWorld
         {
             var host = Add(node, place, new Instant(phase));
             if (Model.Scenario == RoutingScenario.Failing && place == StudyModel.Affected)
-                At(Model.ChangeAt, () => host.IsUp = false);
+                At(Model.ChangeAt, host.Crash);
         }
     }
 

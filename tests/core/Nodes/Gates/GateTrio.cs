@@ -8,6 +8,7 @@ using Hyperscale.Det.Nodes;
 using Hyperscale.Det.Nodes.Gate;
 using Hyperscale.Det.Nodes.Ledgers.Gate;
 using Hyperscale.Det.Protocol;
+using Hyperscale.Det.Sim.Engine;
 using Hyperscale.Det.Tests.Core.Foundations.Files;
 
 namespace Hyperscale.Det.Tests.Core.Nodes.Gates;
@@ -106,7 +107,7 @@ internal sealed class GateTrio
 
     public void Crash(NodeId gate)
     {
-        _lives[gate].Gate = null;
+        _lives[gate].Crash();
         foreach (var other in Gates)
             if (_lives[other].Gate is not null) Step(other, new NodeInput.PeerLost(gate));
         Settle();
@@ -120,7 +121,7 @@ internal sealed class GateTrio
     }
 
     /// <summary>What is on a gate's disk.</summary>
-    public IReadOnlyList<WalRecord> DiskOf(NodeId gate) => [.. _lives[gate].Disk];
+    public IReadOnlyList<WalRecord> DiskOf(NodeId gate) => [.. _lives[gate].Records];
 
     /// <summary>Starts every gate anew with this on its disk.</summary>
     public void Restore(IReadOnlyList<WalRecord> disk)
@@ -128,8 +129,8 @@ internal sealed class GateTrio
         foreach (var gate in Gates) Crash(gate);
         foreach (var gate in Gates)
         {
-            _lives[gate].Disk.Clear();
-            _lives[gate].Disk.AddRange(disk);
+            _lives[gate].Records.Clear();
+            _lives[gate].Records.AddRange(disk);
             Start(gate);
         }
 
@@ -138,13 +139,8 @@ internal sealed class GateTrio
 
     public void Start(NodeId gate)
     {
-        if (!_lives.TryGetValue(gate, out var life)) _lives.Add(gate, life = new Life());
-        life.Gate = new GateNode(gate, Topology, Config);
-        var recovered = RecoveredLog.Nothing with { Records = [.. life.Disk] };
-        Step(gate, new NodeInput.Started(recovered, 7, new BootId(++_boots), WallOf(gate))
-        {
-            Files = [.. life.Files.Kept.Keys],
-        });
+        if (!_lives.TryGetValue(gate, out var life)) _lives.Add(gate, life = new Life(this, gate));
+        life.Start(new GateNode(gate, Topology, Config), 7, new BootId(++_boots), [.. life.Files.Kept.Keys]);
         Settle();
     }
 
@@ -156,9 +152,9 @@ internal sealed class GateTrio
             _now += Beat;
             foreach (var gate in Gates)
             {
-                if (_lives[gate].Gate is not { } node) continue;
-                for (var i = 0; i < 100 && node.NextDeadline <= _now; i++)
-                    Step(gate, new NodeInput.Tick(WallOf(gate)));
+                if (_lives[gate].Gate is null) continue;
+                for (var i = 0; i < 100; i++)
+                    if (!_lives[gate].TickIfDue()) break;
                 Step(gate, new NodeInput.Received(East, new Message.ManagerHeartbeat(
                     "east", new BootId(1), ++_heartbeats, true, 1, 1, 4, 4, 4, 0)
                 {
@@ -170,9 +166,6 @@ internal sealed class GateTrio
             Settle();
         }
     }
-
-    private WallTime WallOf(NodeId gate) =>
-        new WallTime(1_000_000) + (_now - Instant.Zero) + Ahead.GetValueOrDefault(gate);
 
     private Message AsTold(Message message) =>
         AreOlder && message is Message.ReplicaHeartbeat heartbeat ? heartbeat with { Minor = 0 } : message;
@@ -210,33 +203,33 @@ internal sealed class GateTrio
         }
     }
 
-    private void Step(NodeId gate, NodeInput input)
+    private void Step(NodeId gate, NodeInput input) => _lives[gate].Step(input);
+
+    private sealed class Life(GateTrio trio, NodeId id) : LightHost
     {
-        var life = _lives[gate];
-        var outbox = new Outbox<NodeEffect>();
-        life.Gate!.Step(input, _now, outbox);
-        life.Gate.CheckInvariants();
-        var appended = life.Disk.Count;
-        foreach (var effect in outbox.Effects)
-        {
-            if (effect is NodeEffect.Append append) life.Disk.Add(append.Record);
-            if (effect is NodeEffect.UseFile use && life.Files.Execute(use.Order) is { } told)
-                _used.Enqueue((gate, told));
-            if (effect is NodeEffect.Emit emit) Events.Add((gate, emit.Event));
-            if (effect is NodeEffect.Reply reply) _replies.Add((gate, reply.RequestId, reply.Response));
-            // The disk is as fast as the step, so nothing that waits for it is held back.
-            if (effect is NodeEffect.Send send) _network.Enqueue((gate, send.To, AsTold(send.Message)));
-        }
-
-        if (life.Disk.Count > appended) Step(gate, new NodeInput.Durable(life.Disk.Count));
-    }
-
-    private sealed class Life
-    {
-        public GateNode? Gate { get; set; }
-
-        public List<WalRecord> Disk { get; } = [];
+        public GateNode? Gate => (GateNode?)Node;
 
         public MemoryFiles Files { get; } = new();
+
+        protected override Instant Clock => trio._now;
+
+        protected override WallTime Wall =>
+            new WallTime(1_000_000) + (Clock - Instant.Zero) + trio.Ahead.GetValueOrDefault(id);
+
+        protected override void Step(INode node, NodeInput input, Outbox<NodeEffect> outbox)
+        {
+            base.Step(node, input, outbox);
+            node.CheckInvariants();
+        }
+
+        protected override void CarryOut(NodeEffect effect)
+        {
+            if (effect is NodeEffect.UseFile use && Files.Execute(use.Order) is { } told)
+                trio._used.Enqueue((id, told));
+            if (effect is NodeEffect.Emit emit) trio.Events.Add((id, emit.Event));
+            if (effect is NodeEffect.Reply reply) trio._replies.Add((id, reply.RequestId, reply.Response));
+            if (effect is NodeEffect.Send send)
+                trio._network.Enqueue((id, send.To, trio.AsTold(send.Message)));
+        }
     }
 }
