@@ -4,7 +4,7 @@
 publish_both() {
     if [ -e "$scratch/old/hyperscale" ]; then return; fi
     mkdir -p "$scratch/04a4f07" && git archive 04a4f07 | tar -x -C "$scratch/04a4f07" &&
-        dotnet publish shell -v quiet -r linux-x64 -p:RunAnalyzers=false -o "$scratch/new" &&
+        dotnet publish shell -v quiet -r linux-x64 -o "$scratch/new" &&
         dotnet publish "$scratch/04a4f07/shell" -v quiet -r linux-x64 -p:RunAnalyzers=false -o "$scratch/old"
 }
 

@@ -110,7 +110,7 @@ public sealed partial class BannedSymbolsTests
                 "build", "core", "-nodeReuse:false", "-verbosity:quiet", "-tl:off",
                 $"-property:ArtifactsPath={artifacts}",
                 $"-property:CustomAfterMicrosoftCommonTargets={targets}",
-                "-property:UseSharedCompilation=false",
+                "-property:UseSharedCompilation=false", "-property:RunAnalyzers=true",
             },
         };
         using var build = Process.Start(start)!;
